@@ -264,16 +264,11 @@ class Simulation:
 
 @contextmanager
 def _no_garbage_collection():
-    """A run only grows, so looking for garbage in it is time lost.
-
-    The collector pauses meanwhile. Afterwards what was made counts as old, or it would all be looked at again.
-    """
+    """A run only grows, so looking for garbage in it is time lost: the collector pauses meanwhile."""
     was = gc.isenabled()
     gc.disable()
     try:
         yield
     finally:
         if was:
-            gc.freeze()
-            gc.unfreeze()
             gc.enable()

@@ -1,6 +1,8 @@
 """A simulation is one schedule of the model, and its clock, losses, partitions and crashes are as they say."""
 
+import gc
 import random
+import weakref
 from collections import Counter
 from itertools import pairwise
 from statistics import mean
@@ -395,8 +397,6 @@ def test_a_simulation_stops_after_the_number_of_events_asked_for():
 
 
 def test_a_simulation_leaves_the_garbage_collector_as_it_was():
-    import gc
-
     assert gc.isenabled()
     simulate(System(Sender, 2, {0: 50}))
     assert gc.isenabled()
@@ -406,6 +406,13 @@ def test_a_simulation_leaves_the_garbage_collector_as_it_was():
         assert not gc.isenabled()
     finally:
         gc.enable()
+
+
+def test_what_simulations_leave_behind_is_collected_while_more_of_them_run():
+    alive = weakref.WeakSet()
+    for seed in range(2_000):
+        alive.add(simulate(System(Sender, 2, {0: 5}), seed).system)
+    assert len(alive) < 1_000
 
 
 def test_chance_of_the_protocol_comes_from_the_seed():
