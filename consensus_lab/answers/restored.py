@@ -3,6 +3,7 @@
 import builtins
 import sys
 from collections.abc import Callable
+from functools import lru_cache
 from typing import Any
 
 BUILTINS = builtins.__dict__
@@ -26,11 +27,9 @@ class Restored:
 
     def __enter__(self):
         self._builtins = BUILTINS.copy()
-        self._modules = {name: module for name, module in sys.modules.items() if name.partition(".")[0] == PACKAGE}
-        spaces = [(name, vars(module)) for name, module in self._modules.items()]
-        self._spaces = [(space, space.copy()) for _, space in spaces]
-        classes = (thing for name, space in spaces for thing in space.values() if _is_of(thing, name))
-        self._classes = [(cls, vars(cls).copy()) for cls in classes]
+        self._modules = {name: sys.modules[name] for name in _ours(tuple(sys.modules))}
+        self._spaces = [(space, space.copy()) for space in map(vars, self._modules.values())]
+        self._classes = [(cls, vars(cls).copy()) for cls in _classes(tuple(self._modules.items()))]
         self._settings = sys.getrecursionlimit(), sys.stdout, sys.stderr, sys.gettrace(), sys.getprofile()
         return self
 
@@ -54,6 +53,18 @@ class Restored:
 def _put_back(change: Callable[[Any], None], now: Any, before: Any) -> None:
     if now is not before and now != before:
         change(before)
+
+
+@lru_cache(maxsize=1)
+def _ours(names):
+    """Those of these modules' names that are of this package: the same from one import to the next."""
+    return [name for name in names if name.partition(".")[0] == PACKAGE]
+
+
+@lru_cache(maxsize=1)
+def _classes(modules):
+    """The classes that these modules define, which are given as (name, module)."""
+    return [thing for name, module in modules for thing in vars(module).values() if _is_of(thing, name)]
 
 
 def _is_of(thing, name):

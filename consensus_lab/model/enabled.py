@@ -22,7 +22,21 @@ from consensus_lab.model.events import (
 
 if TYPE_CHECKING:
     from consensus_lab.model.configuration import Configuration
+    from consensus_lab.model.network import Copy
     from consensus_lab.model.system import System
+
+
+def deliverable(system: System, c: Configuration) -> Iterator[Copy]:
+    """The copies that can be delivered in the configuration `c`, in a stable order; see `System.deliverable`."""
+    keeps = system.network.keeps
+    ignored = [system.reactions.ignored(i, local) for i, local in enumerate(c.nodes)] if keeps else []
+    for copy in sorted(c.network.difference(*ignored), key=system.order):
+        sender, i, message, number = copy
+        if number == 0 and c.nodes[i].up:
+            if keeps and not system.matters(i, c.nodes[i], sender, message):
+                ignored[i].add(copy)
+            else:
+                yield copy
 
 
 def due(system: System, c: Configuration) -> Iterator[Propose | Deliver | Timeout]:
@@ -30,7 +44,7 @@ def due(system: System, c: Configuration) -> Iterator[Propose | Deliver | Timeou
     for i, value in sorted(c.pending, key=lambda pair: pair[0]):
         if c.nodes[i].up:
             yield Propose(i, value)
-    yield from map(system.delivery, system.deliverable(c))
+    yield from map(system.delivery, deliverable(system, c))
     if c.left.timeouts != 0:
         for i, local in enumerate(c.nodes):
             for name in local.timers:

@@ -9,7 +9,7 @@ from __future__ import annotations
 
 from collections.abc import Callable, Iterator, Sequence
 from itertools import islice
-from typing import Any, NamedTuple
+from typing import TYPE_CHECKING, Any, NamedTuple
 
 from consensus_lab.model import redefined, repeated
 from consensus_lab.model.errors import ProtocolError, TooManyChoices, comes_from_outside, raised
@@ -19,6 +19,9 @@ from consensus_lab.model.local import Local, Reaction
 from consensus_lab.model.node import Node
 from consensus_lab.model.own_sets import turned_in
 from consensus_lab.model.values import Value, kinds
+
+if TYPE_CHECKING:
+    from consensus_lab.model.network import Copy
 
 Choices = tuple[Value, ...]
 Ways = tuple[tuple[Choices, Reaction], ...]  # every way that a node may react, with what its handler chose
@@ -65,6 +68,7 @@ class Reactions:
         everybody = frozenset(links.who)
         self._others = {who: everybody - {who} for who in everybody}
         self._memo: dict[tuple[Any, ...], Ways] = {}
+        self._ignored: dict[tuple[int, Local], set[Copy]] = {}
         self._tried = 0
         for cls in classes:
             redefined.used(cls)
@@ -94,9 +98,17 @@ class Reactions:
         mine, theirs = ((some.classes, some.names, some.servers, some.links) for some in (self, other))
         return other if mine == theirs else self
 
+    def ignored(self, i: int, local: Local) -> set[Copy]:
+        """The copies that are known to change nothing for node `i` in the local state `local`; who finds one adds it.
+
+        They are most of what a network has that keeps every message, and a set takes them out all at once.
+        """
+        return self._ignored.setdefault((i, local), set())
+
     def _keep(self, key: tuple[Any, ...], ways: Ways) -> None:
         if len(self._memo) >= MEMO:
             self._memo.clear()
+            self._ignored.clear()
         self._memo[key] = ways
 
     def one(self, i: int, local: Local, cause: Cause, pick: Callable[[Choices], Value]) -> tuple[Choices, Reaction]:

@@ -180,11 +180,7 @@ class System(Drawn):
 
         Where a delivery leaves the message in flight, one that changes nothing is no event, and not among them.
         """
-        for copy in sorted(c.network, key=self.order):
-            sender, i, message, number = copy
-            local = c.nodes[i]
-            if number == 0 and local.up and not (self.network.keeps and not self.matters(i, local, sender, message)):
-                yield copy
+        return enabled.deliverable(self, c)
 
     def step(self, configuration: Configuration, event: Event) -> Configuration:
         """The configuration that comes of `configuration` by `event`.

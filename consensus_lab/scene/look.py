@@ -115,11 +115,14 @@ class Look:
 
     def display(self, name, value):
         """The value of a field or of a message's field in words, with the names of nodes."""
+        return self._once(("display", name), value, lambda value: self._display(name, value))
+
+    def _display(self, name, value):
         told = first(room.display(name, value) for room in self.rooms.values())
         if told is not None:
             return told
         if isinstance(value, frozenset):
-            pairs = self._once("pairs", value, self._pairs)
+            pairs = self._pairs(value)
             if pairs:
                 return pairs
         if name in WHO or name == "voted":
@@ -131,8 +134,10 @@ class Look:
 
     def show(self, value):
         """A value as a person reads it, with the tag of every ballot in it."""
-        told = first(room.show(value) for room in self.rooms.values())
-        return show(value) if told is None else told
+        for room in self.rooms.values():
+            if (told := room.show(value)) is not None:
+                return told
+        return show(value)
 
     def parts(self, value):
         """A tuple as a person reads it, with the parts as `show` has them; None for other values."""
@@ -252,7 +257,10 @@ class Look:
 
 def first(found):
     """The first that is not None, or None."""
-    return next((one for one in found if one is not None), None)
+    for one in found:
+        if one is not None:
+            return one
+    return None
 
 
 def _key(value):

@@ -72,6 +72,9 @@ class _Views:
 
     def change(self, k, i):
         """What node `i` looks like after step `k`, its own, with the fields that are not as before; else None."""
+        earlier, later = self.look.run.configurations[k - 1 : k + 1]
+        if earlier.nodes[i] is later.nodes[i] and not self.look.run.reaction(k).clock and not self.look.rooms:
+            return None  # a room may show more than the node's own state
         before, now = self._last[i], self.view(k, i)
         self._last[i] = now
         fields = [field for field in now["fields"] if field not in before["fields"]]

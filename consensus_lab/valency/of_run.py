@@ -150,7 +150,7 @@ class _Tries:
         while low < high and self._left > 0:
             c = configurations[at]
             copies = sorted(c.network, key=self.system.order)
-            if any(self._decides(value, c, copies, attempt % 2 == 0) for attempt in range(TRIES)):
+            if any(self._decides(value, c, copies, attempt % 2 == 0) for attempt in range(TRIES) if self._left > 0):
                 low = at + 1
             else:
                 high = at
@@ -170,8 +170,8 @@ class _Tries:
             heappush(heap, (rank[source] if by_sender else rng.random(), next(number), i, cause))
 
         def send(*copy):
-            line = system.network.line(copy)
-            lines[line].append(copy)
+            line = lines[system.network.line(copy)]
+            line.append(copy)
             plan(copy[0], copy[1], "receive", line)
 
         for i, planned in sorted(c.pending, key=lambda pair: pair[0]):
@@ -186,7 +186,7 @@ class _Tries:
                 return False
             _, _, i, cause = heappop(heap)
             if cause[0] == "receive":
-                sender, _, message, _ = lines[cause[1]].popleft()
+                sender, _, message, _ = cause[1].popleft()
                 cause = "receive", sender, message
             local = nodes[i]
             if not local.up or cause[0] == "timeout" and cause[1] not in local.timers:

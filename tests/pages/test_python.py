@@ -46,20 +46,18 @@ def wait_for_road(stage, number, steps, **options):
 
 
 START = """
-async ({ places, files, ask, whole }) => {
+async ({ places, files, ask, whole, name }) => {
   const load = text => import(URL.createObjectURL(new Blob([text], { type: "text/javascript" })));
   const { createPython } = await load(files.python);
   const seconds = [], replies = [];
-  const kept = (window.pythons ??= {})[places.memory] ??=
-    { request: createPython({ ...places, worker: files.worker }), start: null };
-  for (const message of ask) {
+  const request = (window.pythons ??= {})[name] ??= createPython({ ...places, worker: files.worker });
+  for (const message of JSON.parse(ask)) {
     const before = performance.now();
-    const reply = await kept.request(message);
+    const reply = await request(message);
     seconds.push((performance.now() - before) / 1000);
     replies.push(whole ? reply : reply.scene.steps.length);
   }
-  kept.start ??= seconds[0];
-  return { replies, seconds, start: kept.start };
+  return [replies, seconds];
 }
 """
 
@@ -68,7 +66,7 @@ async ({ places, files, ask, whole }) => {
 def python(chromium, live_site, book):
     """A function that asks a page's Python a list of questions, of which the very first starts it.
 
-    It gives the replies, or how many steps they have; the seconds of each; and those of the very first.
+    It gives the replies, or how many steps they have, and the seconds of each. Another `name` is another Python.
     """
     with pages(chromium) as new_page:
         page = new_page()
@@ -76,14 +74,14 @@ def python(chromium, live_site, book):
         yield partial(ask_python, page, live_site, book)
 
 
-def ask_python(page, live_site, book, *messages, whole=True, memory=None):
+def ask_python(page, live_site, book, *messages, whole=True, memory=None, name="usual"):
     files = {name: text_of(f"{name}.js") for name in ("python", "worker")}
     (wheel,), (whole_memory,) = ((book / "_static").glob(f"consensus_lab-*.{kind}") for kind in ("whl", "memory"))
     static = {"wheel": wheel.name, "memory": memory or whole_memory.name}
     places = {name: f"{live_site}/_static/{file}" for name, file in static.items()}
     places["pyodide"] = f"{live_site}/pyodide/"
-    said = page.evaluate(START, {"places": places, "files": files, "ask": messages, "whole": whole})
-    return said["replies"], said["seconds"], said["start"]
+    given = {"places": places, "files": files, "ask": json.dumps(messages), "whole": whole, "name": name}
+    return page.evaluate(START, given)
 
 
 @pytest.mark.alone
@@ -96,8 +94,8 @@ def test_the_memory_of_another_spares_python_most_of_its_start_and_the_answers_a
         {"do": "extend", "run": run, "at": 4, "event": {"kind": "crash", "node": 77}},
         {"do": "dance"},
     ]
-    from_nothing, _, slow = python(questions[0], memory="mount.js")
-    replies, _, quick = python(*questions)
+    from_nothing, (slow,) = python(questions[0], memory="mount.js", name="from nothing")
+    replies, (quick, *_) = python(*questions)
     assert quick < slow / 2
     assert from_nothing == replies[:1]
     assert replies == [json.loads(json.dumps(answer(question))) for question in questions]
@@ -125,22 +123,24 @@ def questions_about(run):
 
 
 @pytest.mark.alone
-def test_later_answers_about_200_events_arrive_within_50_milliseconds(python):
+def test_later_answers_about_200_events_take_50_milliseconds_or_a_tenth_of_a_start(python):
     """From the request to the reply as an object in the page: the median of five answers of a kind, for 200 events.
 
-    The machine may be busy: of up to three rounds a kind's best counts, and a tenth of a start of Python is as good.
+    A shared machine changes its pace from second to second. So each of up to three rounds has a start of its own to be
+    compared with, and a kind's best round counts.
     """
     kinds = [questions for run in votes_of_200_events() for questions in questions_about(run)]
-    _, _, start = python(kinds[-1][-1], whole=False)
-    best, limit = [start] * len(kinds), max(0.05, start / 10)
+    python(kinds[-1][-1], whole=False)
+    shares = [[] for _ in kinds]  # of the limit
     for at in (0, 5, 10):
-        for kind, questions in enumerate(kinds):
-            steps, seconds, _ = python(*questions[at : at + 5], whole=False)
+        _, (start,) = python(kinds[-1][-1], whole=False, name=f"round {at}")
+        for questions, share in zip(kinds, shares):
+            steps, seconds = python(*questions[at : at + 5], whole=False)
             assert len(steps) == 5 and min(steps) >= 200
-            best[kind] = min(best[kind], median(200 * took / many for many, took in zip(steps, seconds)))
-        if max(best) <= limit:
+            share.append(median(200 * took / many for many, took in zip(steps, seconds)) / max(0.05, start / 10))
+        if max(map(min, shares)) <= 1:
             return
-    pytest.fail(f"a start took {start}, answers {best}")
+    pytest.fail(f"answers took these shares of their limit: {shares}")
 
 
 LISTENING = """{
