@@ -39,6 +39,9 @@ BODY = (
     ('role="doc-biblioentry"', 'role="listitem"'),
     ('<th class="head"><p></p></th>', "<td></td>"),
 )
+# Names, numbers, signs and spaces have no color of their own in book.css, and would be half of a chapter's elements.
+PLAIN_CODE = re.compile(r'<span class="(?:n|nb|nn|bp|mi|mf|o|p|w)">([^<]*)</span>')
+CODE = re.compile(r'<div class="highlight"><pre>.*?</pre>', re.DOTALL)
 
 
 class MendTemplates(Extension):
@@ -59,6 +62,7 @@ def mend_templates(app):
 def mend_page(app, pagename, templatename, context, doctree):
     for old, new in BODY:
         context["body"] = context.get("body", "").replace(old, new)
+    context["body"] = CODE.sub(lambda code: PLAIN_CODE.sub(r"\1", code[0]), context["body"])
     context["body"] = wait_for_reader(context["body"])
     context["script_files"] = [
         script
