@@ -1,4 +1,4 @@
-// What the frame of the page needs is fetched when the first widget is drawn; or soon after all else, should none be.
+// What the frame of the page needs is fetched when the widgets in the window are drawn; or soon after all else.
 (() => {
   let sources = SOURCES;
   const fetchAll = () => {
@@ -6,5 +6,5 @@
     sources = [];
   };
   addEventListener("load", () => setTimeout(fetchAll, 3000));
-  document.addEventListener("first-frame", fetchAll, { once: true });
+  document.addEventListener("window-drawn", fetchAll, { once: true });
 })();

@@ -2,7 +2,7 @@
 
 When all pages are written, their icons are drawn in place and the theme's style sheets are made one, with the rules
 that these pages have a use for. Scripts run when the page is there: the widgets first, and the theme's own, for
-menus and tooltips, when the first widget is drawn.
+menus and tooltips, when the widgets in the window are drawn.
 """
 
 import hashlib
@@ -87,7 +87,7 @@ def with_options(page, options):
 
 
 def after_first_frame(page):
-    """The text of a page with widgets, where the theme's scripts wait for the first of these to be drawn."""
+    """The text of a page with widgets, where the theme's scripts wait for those in the window to be drawn."""
     sources = json.dumps(re.findall(WAITS, page)).replace("<", "\\u003c")
     script = f"<script>\n{LATER.replace('SOURCES', sources)}</script>\n"
     return re.sub(WAITS, "", page).replace("</head>", f"{script}</head>", 1)

@@ -1,6 +1,6 @@
 """Widgets of a long chapter are started where the reader is, and nothing that is read moves away."""
 
-from tests.browser import come_to
+from tests.browser import come_to, open_whole
 from tests.pages.sharing import share
 
 LONG = "book/replication.html"
@@ -29,6 +29,27 @@ def test_a_widget_is_started_when_the_reader_comes_near_and_what_is_read_stays_w
     page.wait_for_function(STARTED, arg=stage)
     assert abs(read.bounding_box()["y"] - at) < 5
     assert waiting - page.locator(WAITING).count() < 10  # none of those between
+
+
+# The reader goes to the first stage at once. Noted is how things stand when the theme's scripts are called for.
+HURRIED = """{
+    let unpacked = 0;
+    window.DecompressionStream = class extends DecompressionStream { number = ++unpacked };
+    const stage = () => document.querySelector("[data-widget=stage]");
+    document.addEventListener("first-frame", () => queueMicrotask(() => stage().scrollIntoView()));
+    new MutationObserver(() => {
+        if (document.head?.querySelector("script[src*=bootstrap]"))
+            window.noted ??= { drawn: !!stage().querySelector(".cl-box"), unpacked };
+    }).observe(document, { childList: true, subtree: true });
+}"""
+
+
+def test_a_stage_in_the_window_waits_neither_for_the_theme_nor_for_the_runs_below_it(site, page):
+    page.add_init_script(HURRIED)
+    page.add_init_script("addEventListener('load', event => event.stopImmediatePropagation())")  # no time limit
+    open_whole(page, f"{site}/{LONG}")
+    noted = page.evaluate("noted")
+    assert noted["drawn"] and noted["unpacked"] < 5 < page.locator("script[type='application/zlib']").count()
 
 
 def test_a_link_starts_the_widget_that_it_names_and_the_next_link_names_it_too(site, page):

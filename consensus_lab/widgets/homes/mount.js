@@ -110,10 +110,12 @@ async function startAll() {
   if (!firstOf()) await Promise.race([happened("first-widget"), whole]);
   const first = firstOf();
   if (first) await (await start(first))?.ready;
+  const near = load("near");
   await Promise.all([painted(), whole]);
   document.dispatchEvent(new Event("first-frame"));
-  const { startNear } = await load("near");
-  startNear({ payloadOf, start, painted, load, request: settings.pyodide && request });
+  const { startNear } = await near;
+  await startNear({ payloadOf, start, painted, load, request: settings.pyodide && request });
+  document.dispatchEvent(new Event("window-drawn"));
 }
 if (new URLSearchParams(location.search).has("embed"))
   load("alone").then(({ showAlone }) => showAlone(payloadOf, start), startAll);

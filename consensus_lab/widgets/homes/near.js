@@ -8,6 +8,8 @@ const NEAR = "100% 0px 200%"; // of the window, above and below it
 /** @typedef {import("./places.js").PayloadOf} PayloadOf */
 
 /**
+ * Resolves when those in the window are drawn.
+ *
  * @param {object} page
  * @param {PayloadOf} page.payloadOf
  * @param {(element: HTMLElement, more: object) => Promise<void>} page.start
@@ -16,7 +18,7 @@ const NEAR = "100% 0px 200%"; // of the window, above and below it
  * @param {Ask | null} page.request
  */
 export async function startNear({ payloadOf, start, painted, load, request }) {
-  const { elements, named, nthOf } = await findPlaces(payloadOf);
+  const { elements, named, nthOf } = findPlaces(payloadOf);
   const waiting = new Set(elements.slice(1)); // the first is there
   /** @type {Set<Element>} */
   const near = new Set();
@@ -36,9 +38,10 @@ export async function startNear({ payloadOf, start, painted, load, request }) {
   async function begin(element) {
     if (!waiting.delete(element)) return;
     // Once these are there nobody scrolls while it is started.
-    await Promise.allSettled([load(element.dataset.widget ?? ""), payloadOf(element)]);
+    const parts = Promise.allSettled([load(element.dataset.widget ?? ""), payloadOf(element)]);
+    const [nth] = await Promise.all([nthOf(element), parts]);
     const { bottom } = element.getBoundingClientRect();
-    await start(element, { nth: nthOf(element) });
+    await start(element, { nth });
     // It is higher than its picture was: what is read below it stays where it is.
     const moved = element.getBoundingClientRect().bottom - bottom;
     if (bottom < innerHeight / 2) scrollBy({ top: moved, behavior: "instant" });
@@ -60,7 +63,7 @@ export async function startNear({ payloadOf, start, painted, load, request }) {
 
   /* A link leads into a widget, or to a place of the page. */
   async function follow() {
-    const element = named();
+    const element = await named();
     if (element) return begin(element);
     if (!location.hash || document.querySelector(":target")) return;
     for (const element of waiting) near.add(cellOf(element)); // any may know it
@@ -94,5 +97,8 @@ export async function startNear({ payloadOf, start, painted, load, request }) {
   );
   await follow();
   window.addEventListener("hashchange", follow);
-  for (const cell of new Set(elements.map(cellOf))) observer.observe(cell);
+  const cells = new Set(elements.map(cellOf));
+  for (const cell of cells) if (cell.clientHeight && !away(cell)) near.add(cell);
+  await startThose();
+  for (const cell of cells) observer.observe(cell);
 }

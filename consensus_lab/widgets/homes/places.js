@@ -3,29 +3,40 @@
 /** @typedef {(element: HTMLElement) => Promise<Partial<StagePayload>>} PayloadOf */
 
 /** @param {PayloadOf} payloadOf */
-export async function findPlaces(payloadOf) {
+export function findPlaces(payloadOf) {
   /** @type {HTMLElement[]} */
   const all = Array.from(document.querySelectorAll("[data-widget]"));
   const elements = all.filter((element) => !element.parentElement?.closest("[data-widget]")); // and no parts of them
-  // What cannot be read fails when it is started, and alone.
-  const payloads = await Promise.all(
-    elements.map((element) =>
-      payloadOf(element).catch(() => /** @type {Partial<StagePayload>} */ ({})),
-    ),
-  );
-  /** @param {string | null} run */
-  const having = (run) =>
-    elements.filter((_, i) => payloads[i].entries?.some(({ id }) => id === run));
+
+  /**
+   * The ids of a widget's runs. What cannot be read fails when it is started, and alone.
+   *
+   * @param {HTMLElement} element
+   */
+  async function runsOf(element) {
+    const payload = await payloadOf(element).catch(() => null);
+    return payload?.entries?.map(({ id }) => id) ?? [];
+  }
 
   return {
     /** The widgets of the page, from top to bottom. */
     elements,
     /** The one that the page's address names, if any. */
-    named() {
+    async named() {
       const query = new URLSearchParams(location.hash.slice(1));
-      return having(query.get("run"))[(Number(query.get("nth")) || 1) - 1];
+      const run = query.get("run");
+      if (run === null) return;
+      const runs = await Promise.all(elements.map(runsOf));
+      return elements.filter((_, i) => runs[i].includes(run))[(Number(query.get("nth")) || 1) - 1];
     },
-    /** @param {HTMLElement} element */
-    nthOf: (element) => (/** @type {string} */ run) => 1 + having(run).indexOf(element),
+    /**
+     * A function of a run's id: which of the widgets with such a run this one is. Those below it stay packed.
+     *
+     * @param {HTMLElement} element
+     */
+    async nthOf(element) {
+      const above = await Promise.all(elements.slice(0, elements.indexOf(element)).map(runsOf));
+      return (/** @type {string} */ run) => 1 + above.filter((runs) => runs.includes(run)).length;
+    },
   };
 }

@@ -17,9 +17,9 @@ const whole = () =>
 export async function showAlone(payloadOf, start) {
   document.documentElement.classList.add("cl-alone");
   await whole();
-  const { elements, named, nthOf } = await findPlaces(payloadOf);
+  const { elements, named, nthOf } = findPlaces(payloadOf);
   const isStage = (/** @type {HTMLElement} */ element) => element.dataset.widget === "stage";
-  const element = named() ?? elements.find(isStage);
+  const element = (await named()) ?? elements.find(isStage);
   const book = h("a", { target: "_blank", rel: "noopener" }, "Open this run in Consensus Lab");
   const follow = () => (book.href = location.pathname + location.hash);
   const frame = h("main.cl-only", element ?? "There is no run on this page.", h("p", book));
@@ -28,7 +28,7 @@ export async function showAlone(payloadOf, start) {
   fit();
   window.addEventListener("resize", fit);
   window.addEventListener("hashchange", follow);
-  if (element) await start(element, { nth: nthOf(element) });
+  if (element) await start(element, { nth: await nthOf(element) });
   /* The page around may make the frame as high as this (share.js). */
   const tell = () => parent.postMessage({ height: frame.offsetTop + frame.offsetHeight }, "*");
   new ResizeObserver(tell).observe(frame);
