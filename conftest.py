@@ -1,5 +1,6 @@
 """How tests are shared out among the processes that run them."""
 
+import gc
 import signal
 import subprocess
 import sys
@@ -37,6 +38,16 @@ def pytest_collection_modifyitems(items):
     for item in items:
         if stay_together(item):
             item.add_marker(pytest.mark.xdist_group(item.path.stem))
+
+
+@pytest.hookimpl(wrapper=True)
+def pytest_runtest_protocol(item, nextitem):
+    """What outlives the tests of a file is not searched for garbage again: with each file that would take longer."""
+    result = yield
+    if nextitem is None or nextitem.path != item.path:
+        gc.collect()
+        gc.freeze()
+    return result
 
 
 def stay_together(item):

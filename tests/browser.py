@@ -216,6 +216,7 @@ MARK_LOOKS = """([within, known]) => {
     ] });
     return [...seen];
 }"""
+VIOLATIONS = "async within => (await axe.run(within, { preload: false, resultTypes: ['violations'] })).violations"
 
 
 @pytest.fixture(scope="session")
@@ -228,8 +229,7 @@ def axe():
         if not page.evaluate("'axe' in window"):
             page.evaluate(source)
         seen[:] = page.evaluate(MARK_LOOKS, [within, seen])
-        found = page.evaluate("within => axe.run(within, { preload: false, resultTypes: ['violations'] })", within)
-        found = found["violations"]
+        found = page.evaluate(VIOLATIONS, within)
         return [f"{rule['id']}: {rule['help']}: {node['html'][:200]}" for rule in found for node in rule["nodes"]]
 
     return violations

@@ -21,7 +21,7 @@ SMALL = 500  # bytes that fit a packet anyway
 def compressed(path, changed, size):
     """The bytes of a file, compressed; `changed` and `size` tell one state of it from the next."""
     with open(path, "rb") as file:
-        return gzip.compress(file.read(), mtime=0)
+        return gzip.compress(file.read(), compresslevel=6, mtime=0)  # gzip's own default
 
 
 def is_local(host):

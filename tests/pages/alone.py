@@ -79,10 +79,10 @@ class Alone:
         self.page.evaluate(
             """([given, address]) => {
                 history.replaceState(null, "", address);
-                window.name = JSON.stringify(given);
-                return show(given);
+                window.name = given;
+                return show(JSON.parse(given));
             }""",
-            [given, self.address + fragment],
+            [json.dumps(given), self.address + fragment],  # Playwright would take a payload apart value by value
         )
         return self.page
 

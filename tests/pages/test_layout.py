@@ -1,5 +1,7 @@
 """Stages at every width: no word over another, none cut off, and each thing to press large enough for a finger."""
 
+import json
+
 import pytest
 
 from consensus_lab import Crash, System, simulate
@@ -16,7 +18,7 @@ NAMES = ["the memory", "thread 1", "thread 2", "thread 3"]
 
 MOUNT = """payloads => {
     document.querySelector("main").style.maxWidth = "none";
-    window.stages = [stage, ...payloads.map(payload => {
+    window.stages = [stage, ...JSON.parse(payloads).map(payload => {
         const place = document.createElement("div");
         document.querySelector("main").append(place);
         return again(place, payload);
@@ -79,7 +81,7 @@ def runs():
 def test_no_words_meet_or_are_cut_off_at_any_width(stage):  # noqa: F811
     first, *others = (Stage(run).payload for run in runs())
     page = stage(first, request="async () => ({})", width=1600, reduced_motion="reduce")
-    page.evaluate(MOUNT, others)
+    page.evaluate(MOUNT, json.dumps(others))
     found = {}
     for width in WIDTHS:
         page.set_viewport_size({"width": width, "height": 900})
@@ -97,7 +99,7 @@ SPACED = "* { letter-spacing: .12em !important; word-spacing: .16em !important; 
 def test_a_reader_who_spaces_letters_and_words_loses_none(stage, width):  # noqa: F811
     page = stage(Stage(next(runs())).payload, request="async () => ({})", width=width, reduced_motion="reduce")
     page.evaluate(STYLE, SPACED)
-    page.evaluate(MOUNT, [])
+    page.evaluate(MOUNT, "[]")
     assert page.evaluate(FAULTS, 9) == []
 
 
