@@ -40,8 +40,10 @@ class Memos:
 
     def made(self):
         """The node of each table of events, and what the kernel makes it of."""
-        kinds = {self.space._free_ways: FREE, self.space._paid_ways: PAID}
-        return [(i, kinds.get(ways, ASKED)) for i, ways in self.space._ways]
+        space = self.space
+        some_free = DROP in space._paid and not space.system.atomic_broadcast  # the kernel would pay for every loss
+        kinds = {space._free_ways: FREE, space._paid_ways: ASKED if some_free else PAID}
+        return [(i, kinds.get(ways, ASKED)) for i, ways in space._ways]
 
     def purses(self):
         """For each budget its first bit, how many it has, and whether it pays for lost messages."""

@@ -60,18 +60,19 @@ class Successors(Encoding):
         self._free = [kind for kind, count in left.items() if count is None]
         self._paid = [kind for kind, count in left.items() if count]
         self.tables, self._ways = [], []
-        for i in system.nodes:
-            self._add_table(i, 0, self._free_ways)
-            if self._paid:  # apart, as these alone depend on the budgets
-                self._add_table(i, self.budgets, self._paid_ways)
         if not system.atomic_broadcast:
             self._down = [self._new_bit(i) for i in system.nodes]
             self.states = list(self._down)
+        for i in system.nodes:
+            self._add_table(i, 0, self._free_ways)
+            if self._paid:  # apart, as these alone depend on the budgets
+                self._add_table(i, self.budgets | (sum(self._down) if DROP in self._paid else 0), self._paid_ways)
+        if not system.atomic_broadcast:
             for i in system.nodes:  # apart, as these alone depend on who is down
-                self._add_table(i, sum(self._down) | self.inboxes[i], self._torn_ways)
+                self._add_table(i, sum(self._down), self._torn_ways)
 
     def _add_table(self, i, mask, ways):
-        self.tables.append((mask, Memo(partial(_distinct, ways, i))))
+        self.tables.append((mask | self.inboxes[i], Memo(partial(_distinct, ways, i))))
         self._ways.append((i, ways))
 
     def _new_bit(self, i):
@@ -178,7 +179,8 @@ class Successors(Encoding):
             price = purse ^ purse - self.coins[kind] if purse else 0
             if price and kind == DROP:
                 for bit in ones(inbox & self.firsts & self.mail):
-                    yield price ^ self._taken(inbox, bit), 0, (DROP, bit), ()
+                    if not self._torn(inbox, bit):
+                        yield price ^ self._lost(inbox, bit), 0, (DROP, bit), ()
             elif price:
                 for cause in faults(local, kind):
                     yield from self._ways_of(i, inbox, cause, price)
@@ -186,8 +188,12 @@ class Successors(Encoding):
     def _torn_ways(self, i, inbox):
         """The losses at node `i` of what crashed nodes have sent; `inbox` has the bits of who is down, too."""
         for bit in ones(inbox & self.firsts & self.mail):
-            if inbox & self._down[self.item(bit)[0]]:
-                yield self._taken(inbox, bit), 0, (DROP, bit), ()
+            if self._torn(inbox, bit):
+                yield self._lost(inbox, bit), 0, (DROP, bit), ()
+
+    def _torn(self, inbox, bit):
+        """Whether a message can be lost at no cost, since its sender is down."""
+        return bool(inbox & self._down[self.item(bit)[0]])
 
     def _ways_of(self, i, inbox, cause, taken):
         code = inbox & self.states[i]
@@ -202,8 +208,12 @@ class Successors(Encoding):
         """What a proposal or a delivery changes in the inbox: the bits to turn."""
         if bit & self.plan:
             return bit
+        return 0 if self.network.keeps else self._lost(inbox, bit)
+
+    def _lost(self, inbox, bit):
+        """What the loss of a message changes in the inbox, also where a delivery would leave it: the bits to turn."""
         mail = inbox & self.mail
-        return 0 if self.network.keeps else mail ^ self.without(mail, bit)
+        return mail ^ self.without(mail, bit)
 
     def _react(self, i, code_and_cause):
         """Each way in which node `i` may react: (bits of its next local state, of what it sends, choices)."""

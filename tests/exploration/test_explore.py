@@ -90,6 +90,29 @@ def check_everything(system, depths, *graphs):
         assert {image.nodes for c in graph for image in graph.orbit(c)} == {c.nodes for c in depths}
 
 
+class Herald(Node):
+    """Who proposes decides, and tells the others: they all decide, unless word of it is lost."""
+
+    class Decided(Message):
+        value: str
+
+    def propose(self, value):
+        self.broadcast(self.Decided(value))
+
+    def receive(self, sender, message):
+        self.decide(message.value)
+
+
+@pytest.mark.parametrize(("network", "losses"), [("lossy", 0), ("reliable", 0), ("reliable", 1), ("fifo", 1)])
+@pytest.mark.parametrize("engine", ["python", "compiled"])
+def test_what_a_crash_tears_is_lost_on_every_network_and_costs_no_loss(network, losses, engine):
+    system = System(Herald, 3, {0: "red"}, network=network, crashes=1, losses=losses, atomic_broadcast=False)
+    depths, graph = every_configuration(system), explore(system, reduce=False, engine=engine)
+    assert "Termination" in graph.violations and set(graph) == set(depths)
+    assert all(exact for *_, exact in graph.to_networkx().edges(data="exact"))
+    check_everything(system, depths, graph, explore(system, engine=engine))
+
+
 @given(systems())
 @settings(max_examples=examples(50))
 def test_an_unreduced_search_visits_every_configuration_once_by_a_shortest_run(system):
