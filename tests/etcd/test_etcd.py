@@ -227,6 +227,7 @@ def test_without_a_majority_nothing_is_promised_and_with_one_again_nothing_is_lo
         late.try_initialize("in vain?")
     waiting = late.final_value()
     assert not waiting.done() and Order(late).state() == "pending"
+    monkeypatch.undo()  # a member that has just come back may need longer than that
     whole.kill(2)
     for i in range(3):
         whole.restart(i)
