@@ -61,14 +61,17 @@ PREFERRED = """() => ({
 })"""
 
 
+def page_text():
+    """The page as HTML, with all modules in it."""
+    modules = json.dumps({path.stem: path.read_text(encoding="utf-8") for path in BUNDLES.glob("*.js")})
+    return PAGE % {"loader": LOADER, "modules": modules.replace("<", "\\u003c"), "been_here": BEEN_HERE}
+
+
 class Alone:
     """One page, where widgets are shown one after the other: a page that is there costs a fifth of a new one."""
 
-    def __init__(self, page, folder):
-        modules = json.dumps({path.stem: path.read_text(encoding="utf-8") for path in BUNDLES.glob("*.js")})
-        text = PAGE % {"loader": LOADER, "modules": modules.replace("<", "\\u003c"), "been_here": BEEN_HERE}
-        (folder / "page.html").write_text(text, encoding="utf-8")
-        self.page, self.address, self.answer = page, (folder / "page.html").as_uri(), answer
+    def __init__(self, page, address):
+        self.page, self.address, self.answer = page, address, answer
         page.expose_function("python", lambda text: json.dumps(self.answer(json.loads(text))))
         page.goto(self.address)
         page.wait_for_function("window.ready")
@@ -99,6 +102,6 @@ class Alone:
         self.page.evaluate("forget()")
 
 
-def open_alone(page, widget, folder, request=PYTHON, payload=None):
+def open_alone(page, widget, address, request=PYTHON, payload=None):
     """Show a widget on a page of a test's own; with `request="null"` there is no Python."""
-    Alone(page, folder).show(widget.kind, payload or widget.payload, widget.needs, request)
+    Alone(page, address).show(widget.kind, payload or widget.payload, widget.needs, request)

@@ -2,18 +2,28 @@
 
 import pytest
 
-from tests.browser import pages
-from tests.pages.alone import PYTHON, Alone
+from tests.browser import pages, serving
+from tests.pages.alone import PYTHON, Alone, page_text
+from tools.serve import Handler
 
 
 @pytest.fixture(scope="session")
-def _shared(chromium, tmp_path_factory):
+def alone_at(tmp_path_factory):
+    """The address of that page. It is served: of a file a private Chromium now and then forgets what it has stored."""
+    folder = tmp_path_factory.mktemp("alone")
+    (folder / "page.html").write_text(page_text(), encoding="utf-8")
+    with serving(folder, Handler) as address:
+        yield f"{address}/page.html"
+
+
+@pytest.fixture(scope="session")
+def _shared(chromium, alone_at):
     with pages(chromium) as new_page:
-        yield Alone(new_page(), tmp_path_factory.mktemp("alone")), new_page.complaints
+        yield Alone(new_page(), alone_at), new_page.complaints
 
 
 @pytest.fixture
-def alone(_shared, new_page, tmp_path):
+def alone(_shared):
     """The page that all tests of a process share, with nothing in it and nothing kept.
 
     A test that changes what belongs to the browser, as `Storage.prototype`, asks for a page of its own.

@@ -102,9 +102,9 @@ def test_the_keyboard_gets_out_of_the_editor(exercise):
     assert exercise.page.evaluate("document.activeElement.textContent") == "Check"
 
 
-def test_the_text_survives_a_reload_and_a_reset_can_be_undone(page, tmp_path):
+def test_the_text_survives_a_reload_and_a_reset_can_be_undone(page, alone_at):
     code = page.get_by_role("textbox", name="Your code")
-    open_alone(page, Exercise("keep_promise"), tmp_path, request="null")
+    open_alone(page, Exercise("keep_promise"), alone_at, request="null")
     code.fill("# mine")
     page.reload()
     assert code.input_value() == "# mine"

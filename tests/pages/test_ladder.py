@@ -46,12 +46,12 @@ def test_a_challenge_is_refuted_by_a_run_then_passed_and_the_book_remembers(live
 
 
 @pytest.fixture
-def puzzle(new_page, tmp_path):
+def puzzle(new_page, alone_at):
     """A function that opens the first puzzle, on a page of its own."""
 
     def puzzle(**options):
         page = new_page(reduced_motion="reduce", **options)
-        open_alone(page, Ladder(), tmp_path)
+        open_alone(page, Ladder(), alone_at)
         page.locator("[data-rung=two_voices]").click()
         page.locator(".cl-puzzle").wait_for()
         return page

@@ -72,8 +72,8 @@ def test_what_was_kept_and_makes_no_sense_is_left_alone(ask, kept):
     assert not page.locator(".cl-result").is_visible()
 
 
-def test_a_page_that_may_keep_nothing_answers_all_the_same(page, tmp_path):
-    open_alone(page, Predict("any-rule"), tmp_path, "null")
+def test_a_page_that_may_keep_nothing_answers_all_the_same(page, alone_at):
+    open_alone(page, Predict("any-rule"), alone_at, "null")
     page.evaluate("() => { Storage.prototype.setItem = () => { throw new Error('refused') } }")
     page.locator("[data-choice='2']").click()
     page.get_by_role("button", name="Certain").click()

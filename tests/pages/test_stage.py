@@ -66,12 +66,12 @@ def test_play_moves_the_run_and_stops_at_its_end(stage):
     assert page.get_by_role("button", name="Play").is_visible()
 
 
-def test_play_goes_on_where_a_busy_page_tells_late_that_the_stage_left_the_window_and_came_back(page, tmp_path):
+def test_play_goes_on_where_a_busy_page_tells_late_that_the_stage_left_the_window_and_came_back(page, alone_at):
     keep = """window.IntersectionObserver = class extends IntersectionObserver {
         constructor(heard, options) { super(() => {}, options); window.tell = heard; }
     };"""
     page.add_init_script(keep)
-    Alone(page, tmp_path).show("stage", recorded())
+    Alone(page, alone_at).show("stage", recorded())
     page.evaluate("tell([{ isIntersecting: false }, { isIntersecting: true }])")
     page.evaluate("stage.play()")
     page.wait_for_function("stage.step > 1")
@@ -710,10 +710,10 @@ def test_a_frame_of_300_messages_costs_at_most_three_times_what_moving_as_many_s
     assert min(ratios) <= 3, ratios
 
 
-def test_who_comes_first_plays_the_runs_with_play_alone_and_gets_the_tools_one_by_one(new_page, tmp_path):
+def test_who_comes_first_plays_the_runs_with_play_alone_and_gets_the_tools_one_by_one(new_page, alone_at):
     three = payload(*(entry(title, [split(title=title)]) for title in ("one", "two", "three"))) | {"beats": True}
     page = new_page(newcomer=True, reduced_motion="reduce", width=892)
-    Alone(page, tmp_path).show("stage", three, request="async () => ({})")
+    Alone(page, alone_at).show("stage", three, request="async () => ({})")
     tools = """() => [...document.querySelectorAll("button, select, input, .grip")]
         .filter(one => one.checkVisibility({ visibilityProperty: true }))
         .map(one => one.ariaLabel || one.textContent)"""
