@@ -142,7 +142,12 @@ def test_step_is_a_pure_function(system, data):
 
 @given(systems(st.just(UNLIMITED)), st.data())
 def test_schedules_of_disjoint_sets_of_nodes_commute(system, data):
-    """Lemma 1 of Fischer, Lynch and Paterson (1985)."""
+    """Lemma 1 of Fischer, Lynch and Paterson (1985).
+
+    They have no losses, and it is not true of these: all nodes share their budget, and whether a message can be torn
+    off depends on its sender.
+    """
+    system = system.replace(losses=0, atomic_broadcast=True)
     _, c = walk(data, system, system.initial(), system.nodes, most=8)
     one = data.draw(st.sets(st.sampled_from(list(system.nodes)), min_size=1, max_size=system.n - 1))
     first, after_first = walk(data, system, c, one)
@@ -181,8 +186,13 @@ def test_equal_configurations_have_equal_hashes_and_equal_futures(system, data):
 @given(systems(BUDGETS), st.data())
 def test_budgets_bound_every_schedule(system, data):
     events, _ = walk(data, system, system.initial(), system.nodes, most=25)
+    paid = [
+        event
+        for event, c in zip(events, Run(system, events).configurations)
+        if system.atomic_broadcast or not (isinstance(event, Drop) and event.envelope.sender in c.crashed)
+    ]
     for kind, budget in zip((Crash, Restart, Timeout, Drop), system.budgets, strict=True):
-        assert budget is None or sum(isinstance(event, kind) for event in events) <= budget
+        assert budget is None or sum(isinstance(event, kind) for event in paid) <= budget
 
 
 # -- one rule a test ------------------------------------------------------------------------------------------
