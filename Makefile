@@ -24,6 +24,9 @@ SOURCES := $(shell find book consensus_lab -type f -not -path '*/.*' -not -path 
 # Dozens of Pythons start here: what one has compiled, the next need not.
 unexport PYTHONDONTWRITEBYTECODE
 
+# Or make looks, for each of a thousand sources, for a file to compile it from.
+MAKEFLAGS += --no-builtin-rules
+
 .DELETE_ON_ERROR:
 .PHONY: book html offline executed test notebooks bundles bench soak pythons clean
 

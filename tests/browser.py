@@ -16,6 +16,7 @@ from playwright.sync_api import sync_playwright
 from tests.build import ROOT, build
 from tools.serve import Handler
 
+LONGEST = ("test_lab", "test_lite", "test_pages")  # files that take one process a minute or more
 PYODIDE = ROOT / ".venv" / "pyodide"
 BROWSERS = ("chromium-headless-shell", "chromium", "chromium-browser", "google-chrome", "google-chrome-stable")
 FLAGS = (
@@ -28,6 +29,7 @@ FLAGS = (
     "--disable-component-update",
     "--host-resolver-rules=MAP * ~NOTFOUND, EXCLUDE 127.0.0.1",
 )
+SHARED_MEMORY = Path("/dev/shm")
 
 
 def pytest_collection_modifyitems(items):
@@ -35,7 +37,8 @@ def pytest_collection_modifyitems(items):
         if {"book", "chromium"} & set(getattr(item, "fixturenames", ())):
             item.add_marker(pytest.mark.pages)
     pages = {item.path for item in items if item.get_closest_marker("pages")}
-    items.sort(key=lambda item: item.path in pages)  # the book may still be building
+    # Pages come last, as the book may still be building; and of them first what would keep the others waiting.
+    items.sort(key=lambda item: (item.path in pages, item.path.stem not in LONGEST))
 
 
 @pytest.fixture(scope="session")
@@ -101,13 +104,19 @@ def find_chromium():
 
 @pytest.fixture(scope="session")
 def chromium():
+    roomy = SHARED_MEMORY.exists() and shutil.disk_usage(SHARED_MEMORY).free > 2**31  # a container's may have 64 MB
     with sync_playwright() as playwright:
-        browser = playwright.chromium.launch(executable_path=find_chromium(), args=FLAGS)
+        browser = playwright.chromium.launch(
+            executable_path=find_chromium(),
+            args=FLAGS,
+            ignore_default_args=["--disable-dev-shm-usage"] if roomy else [],  # with it, frames are files on a disk
+        )
         yield browser
         browser.close()
 
 
 PATIENCE = 180_000  # milliseconds: on a busy machine a page is slow, and only what fails waits so long
+SELDOM = 100  # milliseconds between two looks at what takes seconds; or the page has to make a frame for each look
 BEEN_HERE = "try { localStorage.setItem('consensus-lab beats', '{\"done\":true}') } catch {}"
 
 
@@ -151,11 +160,16 @@ def pages(chromium):
         page.on("pageerror", lambda error: complaints.append(f"raised: {error}"))
         return page
 
-    new_page.complaints = complaints  # for who looks at them earlier
+    def check():
+        found = complaints[:]
+        complaints.clear()
+        assert not found
+
+    new_page.check = check  # for who keeps a page for several tests
     yield new_page
     for context in contexts:
         context.close()
-    assert not complaints
+    check()
 
 
 @pytest.fixture
@@ -222,14 +236,14 @@ VIOLATIONS = "async within => (await axe.run(within, { preload: false, resultTyp
 @pytest.fixture(scope="session")
 def axe():
     """A function that lists what axe-core finds wrong with a page, or with what a selector finds there, as text."""
-    source = files("axe_playwright_python").joinpath("axe.min.js").read_text(encoding="utf-8")
     seen = []
 
     def violations(page, within="html"):
         if not page.evaluate("'axe' in window"):
-            page.evaluate(source)
+            page.add_script_tag(url=f"{address}/axe.min.js")
         seen[:] = page.evaluate(MARK_LOOKS, [within, seen])
         found = page.evaluate(VIOLATIONS, within)
         return [f"{rule['id']}: {rule['help']}: {node['html'][:200]}" for rule in found for node in rule["nodes"]]
 
-    return violations
+    with serving(files("axe_playwright_python"), Handler) as address:
+        yield violations

@@ -15,7 +15,8 @@ FILES = ("consensus_lab/widgets/**/*.{js,ts,json}", "tests/widgets/javascript/*.
 
 def main(how="--write"):
     settings = ["--config", WIDGETS / "package.json", "--ignore-path", WIDGETS / ".prettierignore"]
-    command = [NODE, npm.prettier(), how, "--log-level=warn", *settings, *FILES]
+    changed = ["--cache", "--cache-strategy=content", "--cache-location", Path(sys.prefix) / "laid-out"]
+    command = [NODE, npm.prettier(), how, "--log-level=warn", *settings, *changed, *FILES]
     return subprocess.run(command, cwd=ROOT).returncode
 
 

@@ -4,7 +4,7 @@ import json
 import re
 import time
 
-from tests.browser import PATIENCE
+from tests.browser import PATIENCE, SELDOM
 from tests.pages.sharing import share
 
 NOTEBOOK = "jupyterapp.shell.currentWidget"
@@ -14,14 +14,19 @@ PATIENT = "AbortSignal.timeout = () => new AbortController().signal"  # anywidge
 def open_chapter(page, address):
     page.add_init_script(PATIENT)
     page.goto(address)
-    page.wait_for_function(f"window.jupyterapp && {NOTEBOOK}?.context?.isReady")
-    page.wait_for_function(f"{NOTEBOOK}.sessionContext.session?.kernel?.status === 'idle'")
+    wait_for_kernel(page)
+
+
+def wait_for_kernel(page):
+    page.wait_for_function(f"window.jupyterapp && {NOTEBOOK}?.context?.isReady", polling=SELDOM)
+    page.wait_for_function(f"{NOTEBOOK}.sessionContext.session?.kernel?.status === 'idle'", polling=SELDOM)
 
 
 def run_all(page):
     """Run all cells as the menu does, and return those with code as the notebook has them then."""
+    page.evaluate("window.allRan = false")
     page.evaluate("void jupyterapp.commands.execute('notebook:run-all-cells').then(() => { window.allRan = true; })")
-    page.wait_for_function("window.allRan")  # unlike `evaluate`, it gives up
+    page.wait_for_function("window.allRan", polling=SELDOM)  # unlike `evaluate`, it gives up
     cells = page.evaluate(f"{NOTEBOOK}.content.model.toJSON().cells")
     return [cell for cell in cells if cell["cell_type"] == "code"]
 

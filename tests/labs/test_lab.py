@@ -6,12 +6,15 @@ from pathlib import Path
 
 import pytest
 
-from tests.labs.chapter import errors, open_chapter, run_all, session
+from tests.browser import pages
+from tests.labs.chapter import NOTEBOOK, errors, open_chapter, run_all, session, wait_for_kernel
 from tools.notebooks import NOTEBOOKS
 
 ROOT = Path(__file__).resolve().parent.parent.parent
-
-one_server = pytest.mark.xdist_group("JupyterLab")  # it is started once
+ONLY_THIS = """async path => {
+    const wanted = await jupyterapp.commands.execute("docmanager:open", { path });
+    for (const other of [...jupyterapp.shell.widgets("main")]) if (other !== wanted) other.dispose();
+}"""
 
 
 def test_what_is_installed_is_what_binder_installs():
@@ -25,24 +28,31 @@ def test_binders_button_opens_the_chapter_in_jupyterlab(book):
         assert f"/consensus-lab/consensus-lab/main?urlpath=lab/tree/{notebook}" in page
 
 
-def run_chapter(page, address):
-    open_chapter(page, address)
+@pytest.fixture(scope="module")
+def page(lab, chromium):
+    """JupyterLab, opened as Binder's button opens it."""
+    with pages(chromium) as new_page:
+        page = new_page(height=1300, logs=("error",), reduced_motion="reduce")
+        open_chapter(page, lab("book/intro.ipynb"))
+        yield page
+
+
+def run_chapter(page, path):
+    page.evaluate(ONLY_THIS, path)
+    page.wait_for_function(f"path => {NOTEBOOK}?.context?.path === path", arg=path)
+    wait_for_kernel(page)
     cells = run_all(page)
     assert errors(cells) == [] and all(cell["execution_count"] for cell in cells)
 
 
-@one_server
-def test_a_chapter_runs_and_the_same_session_gives_the_same_runs_as_in_the_page(lab, in_the_page, new_page):
-    page = new_page(height=1300, logs=("error",), reduced_motion="reduce")
-    run_chapter(page, lab("book/intro.ipynb"))
+def test_a_chapter_runs_and_the_same_session_gives_the_same_runs_as_in_the_page(in_the_page, page):
+    run_chapter(page, "book/intro.ipynb")
     assert session(page) == in_the_page
     assert len({str(run) for run in in_the_page}) == 5
 
 
-@one_server
-def test_what_asks_the_reader_answers_in_jupyterlab(lab, new_page):
-    page = new_page(height=1300, logs=("error",), reduced_motion="reduce")
-    run_chapter(page, lab("asking.ipynb"))
+def test_what_asks_the_reader_answers_in_jupyterlab(page):
+    run_chapter(page, "asking.ipynb")
 
     def widget(kind):
         found = page.locator(f".cl-{kind}").first

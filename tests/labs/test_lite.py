@@ -55,6 +55,7 @@ def chapter(live_site, new_page):
     page.goto(f"{live_site}/book/{CHAPTER}.html")
     page.get_by_role("button", name="Launch interactive content").click()
     address = page.get_by_role("link", name="JupyterLite").evaluate("link => link.href")
+    page.close()
     page = new_page(height=1300, logs=(), reduced_motion="reduce")
     open_chapter(page, address)
     assert page.evaluate("jupyterapp.shell.currentWidget.context.path") == f"book/{CHAPTER}.ipynb"

@@ -17,6 +17,8 @@ PAGE = """<!doctype html><html lang="en"><meta charset="utf-8"><title>Alone</tit
   %(loader)s
   const texts = %(modules)s, load = createLoader(async name => texts[name]);
   const main = document.querySelector("main"), before = main.innerHTML, mounted = new Set();
+  const style = document.querySelector("#sheet");
+  document.querySelector("script").remove(); // or who looks for words in the page reads all modules
 
   window.clear = () => {
     for (const one of mounted) one.destroy();
@@ -26,7 +28,7 @@ PAGE = """<!doctype html><html lang="en"><meta charset="utf-8"><title>Alone</tit
   };
   window.show = async ({ kind, sheet, payload, request }) => {
     clear();
-    document.querySelector("#sheet").textContent = sheet;
+    if (style.textContent !== sheet) style.textContent = sheet;
     const { mount } = await load(kind), answer = eval(`(${request})`), place = document.querySelector("#here");
     place.dataset.widget = kind;
     window.asked = [];

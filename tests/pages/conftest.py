@@ -19,7 +19,7 @@ def alone_at(tmp_path_factory):
 @pytest.fixture(scope="session")
 def _shared(chromium, alone_at):
     with pages(chromium) as new_page:
-        yield Alone(new_page(), alone_at), new_page.complaints
+        yield Alone(new_page(), alone_at), new_page.check
 
 
 @pytest.fixture
@@ -28,12 +28,10 @@ def alone(_shared):
 
     A test that changes what belongs to the browser, as `Storage.prototype`, asks for a page of its own.
     """
-    shared, complaints = _shared
+    shared, check = _shared
     yield shared
     shared.forget()
-    found = complaints[:]
-    complaints.clear()
-    assert not found
+    check()
 
 
 @pytest.fixture

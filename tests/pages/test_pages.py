@@ -2,6 +2,7 @@
 
 import gzip
 import re
+from functools import cache
 from html.parser import HTMLParser
 from pathlib import Path
 from urllib.parse import unquote, urlsplit
@@ -9,7 +10,7 @@ from urllib.parse import unquote, urlsplit
 import pytest
 import yaml
 
-from tests.browser import come_to, open_whole, resize
+from tests.browser import come_to, open_whole, pages, resize
 from tests.model.small import WHOLE
 
 ROOT = Path(__file__).resolve().parent.parent.parent
@@ -37,6 +38,20 @@ every_page = pytest.mark.parametrize("name", PAGES)
 every_page_with_widgets = pytest.mark.parametrize("name", WITH_WIDGETS)
 
 
+@pytest.fixture(scope="module")
+def _tabs(chromium):
+    with pages(chromium) as new_page:
+        yield cache(new_page), new_page.check
+
+
+@pytest.fixture
+def tab(_tabs):
+    """As `new_page`, but one page for all who ask for the same: a reader, too, goes through the book in one tab."""
+    tab, check = _tabs
+    yield tab
+    check()
+
+
 LIMIT = 700_000  # bytes over the line for a whole page, its text compressed
 NOT_BEFORE_WANTED = ("fontawesome", "searchtools", "searchindex", "language_data", ".woff", ".ttf", "design-tabs")
 DRAWN = "!document.querySelector('[data-widget]').querySelector(':scope > script')"
@@ -46,14 +61,15 @@ DRAWN = "!document.querySelector('[data-widget]').querySelector(':scope > script
 @pytest.mark.parametrize(
     ("name", "width", "scheme"), [(PAGES[0], 1280, "light"), *((name, 390, "dark") for name in PAGES)]
 )
-def test_a_page_is_light_scrolls_only_down_and_axe_finds_nothing(name, width, scheme, site, new_page, axe):
-    page = new_page(width=width, color_scheme=scheme, reduced_motion="reduce")
+def test_a_page_is_light_scrolls_only_down_and_axe_finds_nothing(name, width, scheme, site, tab, axe):
+    page = tab(width=width, color_scheme=scheme, reduced_motion="reduce")
     client, names, sizes = page.context.new_cdp_session(page), [], []
     client.send("Network.enable")
+    client.send("Network.setCacheDisabled", {"cacheDisabled": True})
     client.on("Network.loadingFinished", lambda event: sizes.append(event["encodedDataLength"]))
-    page.on("request", lambda request: names.append(request.url))
-    page.add_init_script(f"document.addEventListener('first-frame', () => (window.drawn = {DRAWN}))")
-    open_whole(page, f"{site}/{name}")
+    client.on("Network.requestWillBeSent", lambda event: names.append(event["request"]["url"]))
+    with page.add_init_script(f"document.addEventListener('first-frame', () => (window.drawn = {DRAWN}))"):
+        open_whole(page, f"{site}/{name}")
     if name in WITH_WIDGETS:  # what the page can do without has waited for the first
         assert page.evaluate("window.drawn")
     assert page.locator("html").get_attribute("data-theme") == scheme
@@ -100,7 +116,8 @@ def unfold(page):
 
 # Where there is a server, the tests of each widget play it; from a folder fewer things are allowed.
 @pytest.mark.parametrize(("origin", "name"), [("http", WITH_WIDGETS[0]), *(("file", name) for name in WITH_WIDGETS)])
-def test_every_widget_starts(name, origin, site, book, page):
+def test_every_widget_starts(name, origin, site, book, tab):
+    page = tab()
     page.goto(f"{site}/{name}" if origin == "http" else (book / name).as_uri())
     unfold(page)
     widgets = page.locator("[data-widget]")
@@ -128,8 +145,8 @@ STILL = """() => Promise.all([...document.querySelectorAll("[data-widget]")].map
 
 
 @every_page_with_widgets
-def test_the_picture_and_the_transcript_show_without_scripts(name, site, new_page):
-    page = new_page(java_script_enabled=False)
+def test_the_picture_and_the_transcript_show_without_scripts(name, site, tab):
+    page = tab(java_script_enabled=False)
     page.goto(f"{site}/{name}")
     unfold(page)
     widgets = page.evaluate(STILL)

@@ -14,7 +14,7 @@ from consensus_lab.protocols import MajorityVote, TieBreakVote
 from consensus_lab.scene.packed import unpack
 from consensus_lab.scene.scene import scene
 from consensus_lab.widgets.base import text_of
-from tests.browser import pages
+from tests.browser import SELDOM, pages
 from tests.pages.sharing import made
 from tests.pages.test_stage import AT_ONCE
 
@@ -174,7 +174,7 @@ def test_who_comes_near_a_stage_has_python_before_it_is_asked_and_changes_its_ru
     began = monotonic()
     page.wait_for_function("answers === 1")
     start = monotonic() - began
-    page.wait_for_function("answers === 3")
+    page.wait_for_function("answers === 3", polling=SELDOM)
     stage = page.locator(".cl-stage:has(> .cl-box)").first
     for _ in range(4):
         stage.get_by_role("button", name="Step forward").click()

@@ -195,6 +195,7 @@ def test_every_learner_may_be_the_first_to_know():
     assert data["ballots"]["says"][-1][2] == "red is chosen, and C knows"
 
 
+@pytest.mark.xdist_group("test_derive")
 def test_a_ballot_that_two_nodes_share_belongs_to_none():
     run = next(draft for draft in DETOURS if draft.protocol is SharedBallots).counterexample
     data = scene(run, valencies=False)

@@ -18,6 +18,7 @@ def page_of(widget):
     return data["text/html"]
 
 
+@pytest.mark.xdist_group("test_derive")  # which has the same runs found, once a process
 @pytest.mark.parametrize("name", QUESTIONS)
 def test_a_question_brings_a_run_for_each_misconception(name):
     payload = Predict(name).payload
