@@ -15,6 +15,7 @@ from pathlib import Path
 
 import pytest
 
+TITLE = "Consensus Lab"
 TELLING = {  # classes that have a run to show, by module; looked up only where the test has imported them
     "consensus_lab.verdicts.finding": "Verdict",
     "consensus_lab.model.run": "Run",
@@ -46,10 +47,12 @@ def pytest_runtest_makereport(item, call):
     if not (call.excinfo and report.failed and call.when == "call"):
         return
     for thing in _told(call.excinfo.traceback):
-        report.sections.append(("Consensus Lab", str(thing)))
-        if item.config.option.pages:
-            page = _page(thing, Path(item.config.option.pages), item.nodeid)
-            report.sections.append(("Consensus Lab", page))
+        try:
+            report.sections.append((TITLE, str(thing)))
+            if item.config.option.pages:
+                report.sections.append((TITLE, _page(thing, Path(item.config.option.pages), item.nodeid)))
+        except Exception as error:  # it may be the very fault that failed the test; raised here it would end all tests
+            report.sections.append((TITLE, f"This {type(thing).__name__} cannot be shown: {error!r}"))
 
 
 def _told(traceback):

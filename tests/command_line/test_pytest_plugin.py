@@ -17,6 +17,12 @@ def test_graph():
     assert not graph.violations
 
 
+def test_half_made():
+    run = simulate(System(Coordinator, 3, {0: "red"}))
+    vars(run).clear()
+    assert False
+
+
 def test_fine():
     run = simulate(System(Coordinator, 3, {0: "red"}))
     assert run.decisions
@@ -35,7 +41,7 @@ def told_by_pytest(folder, *arguments):
 def test_a_failure_shows_the_run_and_a_page_plays_it(tmp_path):
     (tmp_path / "test_theirs.py").write_text(THEIRS, encoding="utf-8")
     told = told_by_pytest(tmp_path, "test_theirs.py")
-    assert "2 failed, 1 passed" in told
+    assert "3 failed, 1 passed" in told and "cannot be shown: AttributeError" in told
     assert "DISAGREES" in told and "A proposes red" in told and "Agreement: broken" in told
     pages = sorted((tmp_path / "pages").iterdir())
     assert len(pages) == 2 and all("proposes red" in page.read_text(encoding="utf-8") for page in pages)
