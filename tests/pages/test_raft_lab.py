@@ -193,3 +193,13 @@ def test_what_was_there_before_comes_back(opened):
     page = opened()
     page.evaluate("widget.destroy()")
     assert page.locator("#here").inner_text() == "What was there before"
+
+
+def test_what_can_be_done_to_a_server_stays_in_sight_though_its_fields_fill_the_inspector(opened):
+    page = opened()
+    go(page, 40)
+    page.locator('.cl-ring .node[data-node="1"]').click()
+    inspector = page.locator(".cl-insp")
+    button, box = inspector.get_by_role("button", name="Crash").bounding_box(), inspector.bounding_box()
+    assert inspector.evaluate("box => box.scrollHeight - box.clientHeight") > button["height"]
+    assert button["y"] + button["height"] <= box["y"] + box["height"]
