@@ -30,7 +30,7 @@ def test_no_module_makes_markup_or_code_of_text():
 
 
 def test_a_module_is_read_in_one_sitting():
-    long = {path.name: n for path in SOURCES if (n := len(path.read_text(encoding="utf-8").splitlines())) > 330}
+    long = {path.name: n for path in SOURCES if (n := len(path.read_text(encoding="utf-8").splitlines())) > 300}
     assert not long
 
 

@@ -5,7 +5,10 @@
 
 import { cutInside, h } from "../../shared/dom.js";
 import { icon, miniSvg, swatch } from "../../shared/glyphs.js";
-import { inFlight, remaining, titleOf } from "../model.js";
+import { remaining, titleOf } from "../model.js";
+import { possible } from "../possible.js";
+
+/** @typedef {import("../possible.js").Line} Line */
 
 const GROUPS = [
   ["again", "Deliver once more"],
@@ -15,49 +18,6 @@ const GROUPS = [
   ["restart", "Restart"],
 ];
 const POSTAL = ["deliver", "drop", "duplicate"];
-
-/** What can happen: to a message or a node, with a value or a timer; of a group, if it is rarely used. */
-/** @typedef {{ kind: string, id: number, text?: string, group?: string }} Line */
-
-/**
- * What can happen after k steps, as { kind, id, text, group }: the id of a message or a node, and for the rarely used a group.
- *
- * @param {Run & { next: Moves }} run
- * @param {number} k
- * @returns {Line[]}
- */
-function possible(run, k) {
-  /** @param {MoveRow} given */
-  const now = ([, first, last]) => first <= k && k <= (last ?? run.N);
-  const { deliver = [] } = run.next;
-  /**
-   * @param {string} kind
-   * @param {string} [group]
-   * @returns {Line[]}
-   */
-  const rows = (kind, group) =>
-    (run.next[kind] ?? []).filter(now).map(([id, , , text]) => ({ kind, id, text, group }));
-  /** @param {{ id: number }} given */
-  const flying = ({ id }) => inFlight(run.messages[id], k);
-  const told = new Set(deliver.map(([id]) => id));
-  /** @type {Line[]} */
-  const letters = run.messages
-    .filter((m) =>
-      told.has(m.id) ? deliver.some((row) => row[0] === m.id && now(row)) : flying(m),
-    )
-    .map(({ id }) => ({ kind: "deliver", id }));
-  const open = run.network === "lossy" ? run.messages.filter(flying) : [];
-  return [
-    ...rows("propose"),
-    ...letters.filter(flying),
-    ...rows("timeout"),
-    ...letters.filter((one) => !flying(one)).map((one) => ({ ...one, group: "again" })),
-    ...["drop", "duplicate"].flatMap((kind) => open.map(({ id }) => ({ kind, id, group: kind }))),
-    ...rows("drop", "drop"),
-    ...rows("crash", "crash"),
-    ...rows("restart", "restart"),
-  ];
-}
 
 /** @param {Stage} stage */
 export function createMoves(stage) {

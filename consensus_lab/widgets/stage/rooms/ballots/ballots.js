@@ -5,6 +5,7 @@ import { g, h, path, put, s } from "../../../shared/dom.js";
 import { swatch, ticket } from "../../../shared/glyphs.js";
 import looks from "./ballots.css";
 import { bar, flag } from "./promises_and_votes.js";
+import { createQuorums } from "./quorums.js";
 
 const MOST = 6; // so many ballots are shown, the latest
 
@@ -24,16 +25,14 @@ export function createRoom(stage) {
   let run;
   /** @type {BallotsPart} */
   let data;
-  /** @type {RingLayers} */
-  let lights;
+  /** @type {(k: number) => void} */
+  let light;
   /** @type {ChartRow[]} */
   let rows = [];
   /** @type {Element[]} */
   let heads = [];
   /** @type {Mark[]} */
   let marks = [];
-  /** @type {string | undefined} */
-  let lit;
 
   /** @param {number} row */
   const owner = (row) => run.owner(row);
@@ -80,50 +79,6 @@ export function createRoom(stage) {
     );
     mark.own.replaceChildren(
       ...(view.ballot === undefined || view.state === "crashed" ? [] : [ticketOf(view.ballot).el]),
-    );
-  }
-
-  /* -- quorums: the last to form is lit, with a rim once somebody knows of it -- */
-  /** @param {number[]} nodes */
-  function hull(nodes) {
-    const spots = nodes.map((i) => lights.G.nodes[i]);
-    const cx = spots.reduce((sum, p) => sum + p.x, 0) / spots.length;
-    const cy = spots.reduce((sum, p) => sum + p.y, 0) / spots.length;
-    /** @param {{ x: number, y: number }} p */
-    const turn = (p) => Math.atan2(p.y - cy, p.x - cx);
-    return `M${spots
-      .sort((a, b) => turn(a) - turn(b))
-      .map((p) => `${Math.round(p.x)} ${Math.round(p.y)}`)
-      .join("L")}Z`;
-  }
-  /** @param {number} k */
-  function light(k) {
-    const formed = data.quorums.filter(([step]) => step <= k).at(-1);
-    const key = formed && `${formed.slice(0, 3)} ${formed[0] === k}`;
-    if (lit === key) return;
-    lit = key;
-    if (!formed) return lights.under.replaceChildren();
-    const [step, row, kind, nodes, value] = formed;
-    const width = 2 * (lights.G.r + 15);
-    const d = hull(nodes);
-    const fresh = step === k;
-    const look = {
-      class: `quorum ${kind === "prepared" ? "prepared" : "chosen"}`,
-      "data-owner": owner(row),
-      "data-slot": run.slot(value),
-    };
-    lights.under.replaceChildren(
-      g(
-        look,
-        kind !== "chosen" && [
-          path("rim", d, {
-            "stroke-width": width + (fresh ? 5 : 2.5),
-            opacity: fresh ? 0.9 : 0.45,
-          }),
-          path("inner", d, { "stroke-width": width }),
-        ],
-        path("tint", d, { "stroke-width": width, opacity: fresh ? 0.24 : 0.12 }),
-      ),
     );
   }
 
@@ -260,8 +215,7 @@ export function createRoom(stage) {
     run = stage.run;
     if (!run.ballots) return; // no run without ballots is drawn here
     data = run.ballots;
-    lights = ring;
-    lit = undefined;
+    light = createQuorums(run, data.quorums, ring);
     const { G, over } = ring;
     marks = G.nodes.map(({ x, y, up }, i) => {
       const size = G.sizes[i];

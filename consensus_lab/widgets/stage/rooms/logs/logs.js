@@ -1,16 +1,15 @@
 /* Replicated logs: a row for each server with its term, its role, its entries and its state machine; the term and the role on
    the ring; the calls of clients as spans in the diagram. All of it is in the scene; here it is only drawn. */
 
-import { g, h, path, put, s } from "../../../shared/dom.js";
-import { crossed, isStriped, swatch, ticket } from "../../../shared/glyphs.js";
+import { h, path, put, s } from "../../../shared/dom.js";
+import { crossed, isStriped, swatch } from "../../../shared/glyphs.js";
 import { clamp } from "../../../shared/values.js";
 import { callItems } from "./calls.js";
 import looks from "./logs.css";
+import { CROWN, createMarks } from "./marks.js";
 import { entryAt, expand } from "./versions.js";
 
 /** @typedef {import("./versions.js").Log} Log */
-
-const CROWN = "M-7.5 5V-3.5L-3.4 .2 0-6 3.4 .2 7.5-3.5V5Z";
 
 /** @typedef {{ el: HTMLElement, drawn: string | null }} Cell */
 /**
@@ -41,8 +40,8 @@ export function createRoom(stage) {
   let rows = [];
   /** @type {Element[]} */
   let heads = [];
-  /** @type {LogMark[]} */
-  let marks = [];
+  /** @type {() => void} */
+  let showMarks;
 
   /** @param {number | undefined} row */
   const tag = (row) => run.tag(row) ?? "";
@@ -209,57 +208,6 @@ export function createRoom(stage) {
     );
   }
 
-  /* -- on the ring: the term as a ticket and a color, a crown for a leader -- */
-  /**
-   * @param {Log} given
-   * @param {number} commit
-   * @param {number} room
-   */
-  function strip({ first, ids, known }, commit, room) {
-    // the latest entries, a square each
-    const shown = ids.slice(-room);
-    const start = first + ids.length - shown.length;
-    const more = start > 1;
-    /** @param {number} j */
-    const x = (j) => (j - (shown.length - 1) / 2) * 11;
-    /**
-     * @param {number | null} id
-     * @param {number} j
-     */
-    const square = (id, j) =>
-      id !== null &&
-      s(`rect.sq${start + j > commit && !known.includes(start + j) ? ".open" : ""}`, {
-        "data-owner": owner(data.entries[id][0]),
-        x: x(j) - 4,
-        y: -4,
-        width: 8,
-        height: 8,
-        rx: 1.5,
-      });
-    return [more && s("circle.more", { cx: x(-1) + 2, r: 1.5 }), ...shown.map(square)].filter(
-      Boolean,
-    );
-  }
-  /**
-   * @param {LogMark} given
-   * @param {number} j
-   */
-  function showMark({ i, node, badge, crown, squares, drawn }, j) {
-    const { term, role, state, log, commit } = view(stage.k, i);
-    const key = `${term} ${role} ${state} ${log} ${commit}`;
-    const up = state !== "crashed";
-    if (drawn === key) return;
-    marks[j].drawn = key;
-    put(node, "data-owner", owner(term));
-    put(badge, "data-owner", owner(term));
-    put(crown, "data-owner", owner(term));
-    badge.replaceChildren(
-      ...(term === undefined ? [] : [ticket(stage, tag(term), owner(term)).el]),
-    );
-    squares.replaceChildren(...strip(logs[log ?? 0], commit ?? 0, run.n > 5 ? 8 : 10));
-    crown.replaceChildren(...(role === "leader" && up ? [path("crown", CROWN)] : []));
-  }
-
   /**
    * @param {RingLayers} ring
    * @param {boolean} small
@@ -270,20 +218,7 @@ export function createRoom(stage) {
     data = run.logs;
     logs = expand(data.versions);
     lasts = logs.map(({ first, ids }) => first + ids.length - 1);
-    const { G, over, node } = ring;
-    marks = data.servers.map((i) => {
-      const { x, y } = G.nodes[i];
-      const d = G.r * 0.84;
-      /** @param {number} dx */
-      const at = (dx) => ({ transform: `translate(${x + dx} ${y - d})` });
-      const badge = g(at(-d));
-      const crown = g(at(d));
-      const up = G.nodes[i].up;
-      const off = up ? -G.r + (G.sizes[i] ? -18 : -54) : G.r + (G.sizes[i] ? 19 : 60);
-      const squares = g({ transform: `translate(${x} ${y + off})` });
-      over.append(badge, crown, squares);
-      return { i, node: node(i), badge, crown, squares, drawn: null };
-    });
+    showMarks = createMarks(stage, data, logs, ring);
     chart.hidden = !data.servers.length;
     build(small, stage.box.clientWidth);
   }
@@ -295,7 +230,7 @@ export function createRoom(stage) {
       head.textContent = `${start + j}`;
     });
     for (const row of rows) showRow(row, k, start);
-    marks.forEach(showMark);
+    showMarks();
   }
   /** @param {KeyItem} item */
   function key(item) {
