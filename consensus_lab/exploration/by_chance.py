@@ -50,12 +50,12 @@ class ByChance:
         if cause[0] != "timeout":
             self._waiting.remove((i, cause))
 
-        def toss(options):
+        def pick(options):
             return rng.choice([option for option in options if option == wanted] or options)
 
-        choices, reaction = system.reactions.one(i, c.nodes[i], cause, toss)
+        choices, reaction = system.reactions.one(i, c.nodes[i], cause, pick)
         if not choices:
-            rng.randrange(1)  # one way of one: each event takes its toss, so that a seed stands for the same schedule
+            rng.randrange(1)  # one way of one: each event takes a number, so that a seed stands for the same schedule
         event = event_of(i, cause, choices)
         self.last = system.apply(c, event, reaction)
         self._waiting += [(to, ("receive", i, message)) for to, message in reaction.sent]

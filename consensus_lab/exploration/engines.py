@@ -49,7 +49,7 @@ def _advance(kernel, most, progress, enough):
             status = kernel.ask("advance", SOON if enough else STEP)
             if status == FULL:
                 stopped = "memory"
-            elif enough and enough(*_news(kernel, enough)):
+            elif enough and enough(*_unchecked(kernel, enough)):
                 stopped = "violation"
             found = len(kernel)
             if progress and found >= due:
@@ -67,7 +67,7 @@ def _advance(kernel, most, progress, enough):
     return kernel.expanded, stopped
 
 
-def _news(kernel, enough):
+def _unchecked(kernel, enough):
     """What FirstViolation is to look at, of what was expanded and found since the last time."""
     kernel.select(-1 if enough.reads_messages else ~kernel.space.mail)
     return list(kernel.walk("next_quiet")), list(kernel.walk("next_distinct"))

@@ -9,8 +9,8 @@
    The functions, in the order of their numbers:
 
      events     a table of successors.py each: an inbox to pairs of rows (x, o); a successor is (key ^ x) | o
-     moves      one a node: a local state, with a letter, to pairs of rows (the next local state, what is sent). The
-                letter is a bit on its way to the node, the least of a purse for the faults that it pays, or nothing
+     moves      one a node: a local state, with a cause, to pairs of rows (the next local state, what is sent). The
+                cause is a bit on its way to the node, the least of a purse for the faults that it pays, or nothing
                 for those that are free
      vital      one a node, where messages may be left out: a local state to the bits of what can still matter to it
      decides    one a node: a local state to the bits of the values decided
@@ -371,12 +371,12 @@ static int push(const u64 *inbox, const u64 *there, const u64 *sent, u32 begun) 
     return 1;
 }
 
-/* All that node `i` can make of a letter; `rest` is what is then left of its inbox, without the local state. */
-static int react(u32 i, const u64 *inbox, const u64 *letter, const u64 *rest, u32 begun) {
+/* All that node `i` can make of a cause; `rest` is what is then left of its inbox, without the local state. */
+static int react(u32 i, const u64 *inbox, const u64 *cause, const u64 *rest, u32 begun) {
     u64 part[MOST_WIDTH + 1], there[MOST_WIDTH], dead[MOST_WIDTH];
     int whole = 1;
     part[0] = moves + i;
-    for (u32 w = 0; w < width; w++) part[w + 1] = (inbox[w] & state_mask(width, i)[w]) | letter[w];
+    for (u32 w = 0; w < width; w++) part[w + 1] = (inbox[w] & state_mask(width, i)[w]) | cause[w];
     u32 first = look_up(width, part);
     if (first == UNKNOWN) return 0;
     for (u32 r = first, end = r + *number(&rows, width, r); r < end; r += 2) {
@@ -393,35 +393,35 @@ static int react(u32 i, const u64 *inbox, const u64 *letter, const u64 *rest, u3
 }
 
 static int free_ways(u32 i, const u64 *inbox, u64 *rest, u32 begun) {
-    u64 left[MOST_WIDTH], letter[MOST_WIDTH], none[MOST_WIDTH];
+    u64 left[MOST_WIDTH], cause[MOST_WIDTH], none[MOST_WIDTH];
     int whole = 1;
-    for (u32 w = 0; w < width; w++) letter[w] = none[w] = 0;
-    for (u32 w = 0; w < width; letter[w++] = 0) {
+    for (u32 w = 0; w < width; w++) cause[w] = none[w] = 0;
+    for (u32 w = 0; w < width; cause[w++] = 0) {
         for (u64 bits = inbox[w] & first_mask(width)[w]; bits; bits &= bits - 1) {
-            letter[w] = bits & -bits;
-            int stays = keeps && letter[w] & mail_mask(width)[w];
+            cause[w] = bits & -bits;
+            int stays = keeps && cause[w] & mail_mask(width)[w];
             for (u32 v = 0; v < width; v++) left[v] = rest[v];
-            whole &= leave(left, stays ? none : letter) && react(i, inbox, letter, left, begun);
+            whole &= leave(left, stays ? none : cause) && react(i, inbox, cause, left, begun);
         }
     }
     return whole & react(i, inbox, none, rest, begun);
 }
 
 static int paid_ways(u32 i, const u64 *inbox, u64 *rest, u32 begun) {
-    u64 left[MOST_WIDTH], letter[MOST_WIDTH], none[MOST_WIDTH];
+    u64 left[MOST_WIDTH], cause[MOST_WIDTH], none[MOST_WIDTH];
     int whole = 1;
-    for (u32 w = 0; w < width; w++) letter[w] = none[w] = 0;
+    for (u32 w = 0; w < width; w++) cause[w] = none[w] = 0;
     for (u32 p = 0; p < purse_count; p++) {
         if (!(inbox[0] & purses[p].all)) continue;
         rest[0] -= purses[p].coin;
-        letter[0] = purses[p].coin;
-        if (!purses[p].drops) whole &= react(i, inbox, letter, rest, begun);
-        letter[0] = 0;
-        for (u32 w = 0; purses[p].drops && w < width; letter[w++] = 0) {
+        cause[0] = purses[p].coin;
+        if (!purses[p].drops) whole &= react(i, inbox, cause, rest, begun);
+        cause[0] = 0;
+        for (u32 w = 0; purses[p].drops && w < width; cause[w++] = 0) {
             for (u64 bits = inbox[w] & first_mask(width)[w] & mail_mask(width)[w]; bits; bits &= bits - 1) {
-                letter[w] = bits & -bits;
+                cause[w] = bits & -bits;
                 for (u32 v = 0; v < width; v++) left[v] = rest[v] | (inbox[v] & state_mask(width, i)[v]);
-                whole &= leave(left, letter) && push(inbox, left, none, begun);
+                whole &= leave(left, cause) && push(inbox, left, none, begun);
             }
         }
         rest[0] += purses[p].coin;

@@ -66,11 +66,11 @@ class Memos:
     def _moves(self, i, part):
         space, local = self.space, self.space.local(i, part)
         state = part & space.states[i]
-        letter = part ^ state
-        if letter & space.budgets:
-            causes = faults(local, next(kind for kind in space._paid if space.coins[kind] == letter))
-        elif letter:
-            causes = [letter] if local.up else []
+        bit = part ^ state
+        if bit & space.budgets:
+            causes = faults(local, next(kind for kind in space._paid if space.coins[kind] == bit))
+        elif bit:
+            causes = [bit] if local.up else []
         else:
             causes = [cause for kind in space._free for cause in faults(local, kind)]
         return [bits for cause in causes for after, o, _ in space._moves[i][state, cause] for bits in (after, o)]

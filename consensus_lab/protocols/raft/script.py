@@ -41,11 +41,11 @@ class Script:
 
     def restart(self, node):
         """The node comes back."""
-        self._toss(Restart(node))
+        self._with_first_choices(Restart(node))
 
     def fire(self, node, timer):
         """A timer of the node fires."""
-        self._toss(Timeout(node, timer))
+        self._with_first_choices(Timeout(node, timer))
 
     def arrive(self, sender, receiver, kind, **fields):
         """The last message of a kind, with these fields, that one has sent to the other arrives."""
@@ -55,7 +55,7 @@ class Script:
         if not meant:
             a, b = (self.run.system.names[i] for i in (sender, receiver))
             raise ProtocolError(f"{self.run.system}: no such {kind.__name__} is on its way from {a} to {b}")
-        self._toss(Deliver(meant[-1]))
+        self._with_first_choices(Deliver(meant[-1]))
 
     def elect(self, node, *voters):
         """The node stands for election, in a term later than all before, and asks these for their votes."""
@@ -77,6 +77,6 @@ class Script:
         self.fire(leader, "heartbeat")
         self.replicate(leader, *followers)
 
-    def _toss(self, event):
+    def _with_first_choices(self, event):
         """A coin that the node tosses meanwhile falls on its first side."""
         self.happen(self.run.system.ways(self.run.last, event)[0])

@@ -27,7 +27,7 @@ export function possible(run, k) {
   const flying = ({ id }) => inFlight(run.messages[id], k);
   const told = new Set(deliver.map(([id]) => id));
   /** @type {Line[]} */
-  const letters = run.messages
+  const deliveries = run.messages
     .filter((m) =>
       told.has(m.id) ? deliver.some((row) => row[0] === m.id && now(row)) : flying(m),
     )
@@ -35,9 +35,9 @@ export function possible(run, k) {
   const open = run.network === "lossy" ? run.messages.filter(flying) : [];
   return [
     ...rows("propose"),
-    ...letters.filter(flying),
+    ...deliveries.filter(flying),
     ...rows("timeout"),
-    ...letters.filter((one) => !flying(one)).map((one) => ({ ...one, group: "again" })),
+    ...deliveries.filter((one) => !flying(one)).map((one) => ({ ...one, group: "again" })),
     ...["drop", "duplicate"].flatMap((kind) => open.map(({ id }) => ({ kind, id, group: kind }))),
     ...rows("drop", "drop"),
     ...rows("crash", "crash"),
