@@ -14,9 +14,10 @@ FILES = ("consensus_lab/widgets/**/*.{js,ts,json}", "tests/widgets/javascript/*.
 
 
 def main(how="--write"):
+    prettier = npm.prettier()
     settings = ["--config", WIDGETS / "package.json", "--ignore-path", WIDGETS / ".prettierignore"]
-    changed = ["--cache", "--cache-strategy=content", "--cache-location", Path(sys.prefix) / "laid-out"]
-    command = [NODE, npm.prettier(), how, "--log-level=warn", *settings, *changed, *FILES]
+    changed = ["--cache", "--cache-strategy=content", "--cache-location", prettier.with_name("laid-out")]
+    command = [NODE, prettier, how, "--log-level=warn", *settings, *changed, *FILES]
     return subprocess.run(command, cwd=ROOT).returncode
 
 
