@@ -69,7 +69,7 @@ class Cluster(Variables):
         self._tick, self._patience = tick, patience
         self._temporary: Any = None if directory else tempfile.TemporaryDirectory(prefix="consensus-lab-")
         folder = Path(directory or self._temporary.name)
-        self._supervisor = Supervisor(self.system, folder, host, tick, limit, self._read, self._report, self._fail)
+        self._supervisor = Supervisor(self.system, folder, host, tick, limit, self._read, self._report)
         self.heal()
         self._lock = threading.Lock()
         self._futures = [Future() for _ in self.system.nodes]
@@ -262,19 +262,17 @@ class Cluster(Variables):
         return read_value(data, self._messages)
 
     def _report(self, node, name, value):
-        """A process tells what its node has come to."""
-        if name == "decided":
-            future = self._futures[node]
-        else:
+        """A process tells what its node has come to: it has "decided", was "answered", or a handler has "failed"."""
+        future = self._futures[node]
+        if name == "answered":
             serial, value = value
             future = self._answer(node, serial)
-        if not future.done():
+        if future.done():
+            return
+        if name == "failed":
+            future.set_exception(ProtocolError(value))
+        else:
             future.set_result(self._read(value))
-
-    def _fail(self, node, why):
-        """A handler of the node has broken a rule, and ended its process."""
-        if not self._futures[node].done():
-            self._futures[node].set_exception(ProtocolError(why))
 
     def _answer(self, client, serial):
         with self._lock:

@@ -154,7 +154,9 @@ class Host:
         self._sent.clear()
         for to, written in lost:
             self._write_down("drop", [self._number, to, written])
-            self._plan_to_flush()
+        if lost:  # whoever is answered next may read the record at once
+            self._store.save(self._events)
+            self._events.clear()
         self._tell()
         after, self._after = self._after, []
         for call in after:

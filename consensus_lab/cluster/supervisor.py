@@ -29,16 +29,14 @@ class Supervisor:
     read : function of data
         Reads a value from its JSON form.
     on_report : function of (node, name, value)
-        Called in another thread when a process tells what its node has come to.
-    on_failure : function of (node, why)
-        Called in another thread when a process has been ended by a handler of its node.
+        Called in another thread when a process tells what its node has come to, or that a handler has failed.
     """
 
-    def __init__(self, system, directory, host, tick, limit, read, on_report, on_failure):
+    def __init__(self, system, directory, host, tick, limit, read, on_report):
         self._system, self._directory, self._read = system, directory, read
         self._spec, self._token, self._name = to_spec(system.classes), secrets.token_hex(16), secrets.token_hex(8)
         self._host, self._tick, self._limit = host, tick, limit
-        self._on_report, self._on_failure = on_report, on_failure
+        self._on_report = on_report
         self._lock, self._workers, self._closed = threading.RLock(), {}, False
         self.open = frozenset()  # the pairs of a sender and a receiver that are in touch
         self._saves = {}  # of a node that has been launched
@@ -98,11 +96,10 @@ class Supervisor:
 
     def restart(self, node):
         """Start the process of a node that has died."""
+        self._known(node)
         with self._lock:
-            worker = self._known(node)
-            if worker.alive:
+            if not self._workers[node].reaped.is_set():
                 raise ProtocolError(f"node {node} is up; only one that is down restarts")
-            worker.reaped.wait()
             if node in self._crashes:
                 self._note_crash(node)
             Store(self.file(node), self._read, self._owner(node), self._progress[node]).close()  # or it says why not
@@ -124,11 +121,14 @@ class Supervisor:
     # -- how it is done -------------------------------------------------------------------------------------
 
     def _known(self, node):
+        """The process of a node; if it is dead, once it has been reaped. Reaping takes the lock: do not hold it."""
         worker = self._workers.get(self._system.number(node))
         if self._closed:
             raise ProtocolError("the cluster is closed; make another one")
         if worker is None:
             raise ProtocolError("the cluster has not started; use it as a context manager: with Cluster(...) as it:")
+        if not worker.alive:
+            worker.reaped.wait()
         return worker
 
     def _launch(self, node):
@@ -139,7 +139,7 @@ class Supervisor:
             self._system.names[node],
             self._directory / f"node-{node}.log",
             lambda name, value: self._on_report(node, name, value),
-            lambda why: self._reap(node, why),
+            lambda: self._reap(node),
             self._limit,
             number=node, spec=self._spec, path=str(self.file(node)), owner=self._owner(node),
             least=self._progress.get(node, (0, 0)), host=self._host, token=self._token, tick=self._tick,
@@ -171,7 +171,7 @@ class Supervisor:
         """Whom node `i` can send to, and whom it hears."""
         return {"reach": sorted(b for a, b in self.open if a == i), "hears": sorted(a for a, b in self.open if b == i)}
 
-    def _reap(self, node, why):
+    def _reap(self, node):
         """A process has died: its record ends with the crash, and the others look for it no longer."""
         if self._closed:
             return
@@ -180,8 +180,6 @@ class Supervisor:
         self._progress[node] = self._saves[node].read(), events
         with suppress(Exception):  # whatever is wrong with its file; `records` has it all the same
             self._note_crash(node)
-        if why:
-            self._on_failure(node, why)
         self._tell(wait=False)
 
     def _note_crash(self, node):

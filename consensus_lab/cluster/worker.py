@@ -25,9 +25,10 @@ class Worker:
     log : path
         Where its standard error goes.
     on_report : function of (name, value)
-        Called in another thread.
-    on_death : function of (why)
-        Called in another thread, once, after the last report.
+        Called in another thread. Where a handler has ended the process, the last call is ("failed", why), once it
+        is reaped.
+    on_death : function
+        Called in that thread, once.
     limit : float
         Seconds that it may take to answer an order.
     **configuration
@@ -36,6 +37,8 @@ class Worker:
     Attributes
     ----------
     address : Future of [host, port]
+    alive : bool
+        True until the process has ended and all that it wrote has been read.
     paused : bool
         Its parent has paused it.
     reaped : threading.Event
@@ -46,7 +49,7 @@ class Worker:
         self._name, self._on_report, self._on_death, self._limit = name, on_report, on_death, limit
         self._unsent = bytearray()  # orders that the pipe has no room for, as its process takes none
         self._orders, self._answers, self._lock, self._failure = 0, {}, threading.Lock(), None
-        self.address, self.paused, self.reaped = Future(), False, threading.Event()
+        self.address, self.alive, self.paused, self.reaped = Future(), True, False, threading.Event()
         paths = [path or os.getcwd() for path in sys.path]
         with open(log, "ab") as errors:
             self._process: Any = subprocess.Popen(
@@ -65,11 +68,6 @@ class Worker:
     def pid(self):
         """The number of the process."""
         return self._process.pid
-
-    @property
-    def alive(self):
-        """True until the process has ended."""
-        return self._process.returncode is None
 
     @property
     def stopped(self):
@@ -146,17 +144,20 @@ class Worker:
             for report in reports.feed(data):
                 self._take(*report)
         self._process.wait()
+        with self._lock:  # no order is being written, and none will be
+            self.alive = False
+            waiting, self._answers = self._answers, {}
         stream.close()
         try:
             self._process.stdin.close()
         except OSError:
             pass  # what was still to be written goes nowhere
-        with self._lock:
-            waiting, self._answers = self._answers, {}
         try:
-            self._on_death(self._failure)
+            self._on_death()
         finally:
             self.reaped.set()
+            if self._failure:
+                self._on_report("failed", self._failure)
             for answer in (self.address, *waiting.values()):
                 if not answer.done():
                     answer.set_exception(self.gone())

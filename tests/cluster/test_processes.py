@@ -6,24 +6,27 @@ import signal
 import subprocess
 import sys
 import threading
+import time
+from concurrent.futures import Future
 from types import ModuleType
 
 import nbformat
 import pytest
 from nbclient import NotebookClient
 
-from consensus_lab import ProtocolError
+from consensus_lab import Crash, ProtocolError, Restart
 from consensus_lab.cluster import Cluster
 from consensus_lab.cluster.code import Messages
 from consensus_lab.cluster.files import create
 from consensus_lab.cluster.frames import frame
 from consensus_lab.cluster.host import Host
-from consensus_lab.cluster.store import Store
+from consensus_lab.cluster.store import Store, record
+from consensus_lab.cluster.supervisor import Supervisor
 from consensus_lab.model.json_values import read_value
 from consensus_lab.protocols import Coordinator, Synod
 from consensus_lab.protocols.paxos.synod import Prepare
-from tests.cluster.nodes import Forgetful, Stillborn
-from tests.cluster.test_cluster import until, value_of
+from tests.cluster.nodes import Forgetful, Stillborn, Touchy
+from tests.cluster.test_cluster import SOON, until, value_of
 
 OWN = """
 from consensus_lab import Message, Node
@@ -138,6 +141,42 @@ def test_a_process_that_dies_by_itself_is_missed_at_once():
         assert cluster.run().last.crashed == {0}
 
 
+@pytest.fixture
+def just_died(monkeypatch):
+    """A cluster whose only process is dead, while the thread that takes note of that is held up."""
+    reap = Supervisor._reap
+
+    def late(supervisor, *arguments):
+        time.sleep(0.3)
+        assert supervisor._lock.acquire(timeout=SOON), "a deadlock"  # which is to fail the test, and not hang it
+        supervisor._lock.release()
+        reap(supervisor, *arguments)
+
+    monkeypatch.setattr(Supervisor, "_reap", late)
+    with Cluster(Forgetful, n=1) as cluster:
+        os.kill(cluster.processes[0], signal.SIGTERM)
+        until(lambda: cluster.alive == ())
+        yield cluster
+
+
+def test_a_node_that_is_seen_to_be_down_has_crashed_in_the_run(just_died):
+    assert just_died.run().events == (Crash(0),)
+
+
+def test_a_node_that_is_seen_to_be_down_can_restart_at_once(just_died):
+    just_died.restart(0)
+    assert just_died.run().events == (Crash(0), Restart(0))
+
+
+def test_who_is_called_back_about_a_failure_can_look_at_the_run():
+    with Cluster(Touchy, n=1, patience=0) as cluster:
+        seen = Future()
+        cluster.write_once(0).final_value().add_done_callback(lambda _: seen.set_result(cluster.run()))
+        with pytest.raises(ProtocolError, match="I am touchy"):
+            cluster.propose(0, "boo")
+        assert seen.result(SOON).events == (Crash(0),)
+
+
 def test_a_cluster_that_cannot_start_says_why_and_leaves_nothing():
     cluster = Cluster(Stillborn, n=1)
     with pytest.raises(ProtocolError, match="Stillborn, node 0.*not today"), cluster:
@@ -166,7 +205,7 @@ class Now:
         return threading.Timer(after, print)
 
 
-def host(path, cls, diary):
+def host(path, cls, diary, unreachable=()):
     messages = Messages([cls])
     create(path, "me")
     store = Disk(path, lambda data: read_value(data, messages), "me")
@@ -174,7 +213,7 @@ def host(path, cls, diary):
 
     def send(to, data):
         diary.append(("send", to, data))
-        return True
+        return to not in unreachable
 
     made = Host(0, [cls] * 3, messages, store, 1.0, Now(), send, None)
     made.begin()
@@ -192,6 +231,15 @@ def test_a_promise_is_on_the_disk_before_it_leaves(tmp_path):
         ("save", 2),  # FULL
         ("send", 1, frame([[1, 1, 0], ["Promise", {"tuple": [1, 1]}, None]])),
     ]
+
+
+def test_what_a_proposal_has_lost_is_in_the_record_before_it_is_acknowledged(tmp_path):
+    path, kinds = tmp_path / "x.sqlite", []
+    node = host(path, Forgetful, [], unreachable={2})
+    node.propose("one")
+    node.after_saving(lambda: kinds.extend(event[0] for _, event in record(path)))
+    node.flush()
+    assert kinds == ["propose", "drop"]
 
 
 def test_an_event_that_changes_nothing_durable_spares_the_disk(tmp_path):
