@@ -6,6 +6,7 @@ import random
 import socket
 import threading
 import time
+from concurrent.futures import ThreadPoolExecutor
 from contextlib import suppress
 from pathlib import Path
 
@@ -345,7 +346,8 @@ def test_a_stranger_that_passes_all_on_to_where_the_node_is_now_hears_no_message
         server.close()
         return heard
 
-    assert asyncio.run(asyncio.wait_for(meet(), SOON)) == [(0, "secret")]
+    with ThreadPoolExecutor() as threads:  # after a test of a page, Playwright's loop runs in this thread
+        assert threads.submit(asyncio.run, asyncio.wait_for(meet(), SOON)).result() == [(0, "secret")]
 
 
 def test_the_token_is_in_no_log_no_file_and_no_list_of_processes(tmp_path):
