@@ -20,7 +20,7 @@ from consensus_lab import (
 from consensus_lab.protocols import Raft
 from consensus_lab.protocols.raft.properties import FIGURE_3, with_history
 from consensus_lab.protocols.raft.raft import within
-from consensus_lab.protocols.state_machines import Entry
+from consensus_lab.protocols.state_machines import Entry, Put
 from consensus_lab.runtime.write_once import SimulatedCluster
 from consensus_lab.runtime.write_once.examples import Order, OrderState
 from tests.model.small import weekly
@@ -171,3 +171,22 @@ def test_order_survives_leader_crash():
 def find_leader(running):
     last = running.to_run().last
     return next(i for i in last.system.nodes if last.state(i)["role"] == "leader")
+
+
+def test_log_replay_is_linear():
+    """A restarted server applies its whole log in one handler, and can't respond until it has finished."""
+
+    class CountingList(list):
+        reads = 0
+
+        def __getitem__(self, index):
+            result = super().__getitem__(index)
+            self.reads += len(result) if isinstance(index, slice) else 1
+            return result
+
+    runner = System(Raft, 3).runner
+    server = runner.instantiate(0, runner.default_state(0), None)
+    server.log = CountingList((1, Entry(3, serial, Put("x", serial))) for serial in range(1, 101))
+    server.learn(100)
+    assert server.last_applied == 100
+    assert server.log.reads <= 200

@@ -147,7 +147,7 @@ def test_order_survives_leader_crash(protocol):
         assert pages[0] == pages[1]
 
 
-# -- Multi-Paxos leadership --- --------------------------------------------------------------------------------
+# -- Multi-Paxos leadership ------------------------------------------------------------------------------------
 
 
 def test_leader_prepares_once_for_all_slots():

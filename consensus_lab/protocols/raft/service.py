@@ -78,7 +78,7 @@ class Service(Node):
         """Mark the log as committed up to `index`, and apply the newly committed entries."""
         self.commit_index = max(self.commit_index, index)
         while self.last_applied < self.commit_index:
-            _, entry = self.entries_after(self.last_applied)[0]
+            _, entry = self.log[self.last_applied - self.snapshot_index()]
             self.last_applied += 1
             self.execute(entry)
 
@@ -95,7 +95,7 @@ class Service(Node):
             self.reply(entry, answer)
             self.submit_pending()
 
-    # -- membership --- -------------------------------------------------------------------------------------
+    # -- membership -----------------------------------------------------------------------------------------
 
     def members(self) -> Sequence[int]:
         """Return the sorted IDs of the cluster's members."""
