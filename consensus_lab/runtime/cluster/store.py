@@ -132,7 +132,9 @@ class Store:
                 for position, item in enumerate(value[shared:], shared)
             ]
             rows.append((name, TUPLE_ROW if type(value) is tuple else LIST_ROW, str(len(value))))
-            self._db.execute("DELETE FROM durable WHERE field = ? AND (position >= ? OR position < 0)", (name, shared))
+            # Combining these conditions with OR would make SQLite scan every row of the field.
+            self._db.execute("DELETE FROM durable WHERE field = ? AND position < 0", (name,))
+            self._db.execute("DELETE FROM durable WHERE field = ? AND position >= ?", (name, shared))
         else:
             rows = [(name, SCALAR_ROW, encode_json(encode_value(value)))]
             self._db.execute("DELETE FROM durable WHERE field = ?", (name,))

@@ -4,7 +4,7 @@ import resource
 import shutil
 import subprocess
 import sys
-from contextlib import contextmanager, suppress
+from contextlib import closing, contextmanager, suppress
 
 import pytest
 
@@ -162,6 +162,19 @@ def test_create_database_rejects_existing_file(tmp_path):
     create_database(tmp_path / "x.sqlite", "me")
     with pytest.raises(ProtocolError, match="already exists"):
         create_database(tmp_path / "x.sqlite", "you")
+
+
+def test_append_cost_is_independent_of_log_length(tmp_path):
+    def count_sqlite_steps(length):
+        path, steps = tmp_path / f"{length}.sqlite", []
+        create_database(path, "me")
+        with closing(Store(path, None, "me")) as store:
+            store.save([], {"log": tuple(range(length))})
+            store._db.set_progress_handler(lambda: steps.append(1), 1)
+            store.save([], {"log": tuple(range(length + 1))})
+        return len(steps)
+
+    assert count_sqlite_steps(1_000) < 2 * count_sqlite_steps(10)
 
 
 @contextmanager
