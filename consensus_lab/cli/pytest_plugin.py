@@ -14,6 +14,7 @@ from typing import Any
 import pytest
 
 TITLE = "Consensus Lab"
+MAX_EVENTS = 10_000  # replaying a longer run could delay the failure report indefinitely
 # Module -> class name. These are strings so that the plugin doesn't import the checker into every pytest session.
 REPORTED_CLASSES = {
     "consensus_lab.checker.verdicts.result": "Verdict",
@@ -50,6 +51,9 @@ def pytest_runtest_makereport(item: pytest.Item, call: pytest.CallInfo[None]) ->
         return
     for result in _find_results(call.excinfo):
         try:
+            if type(result).__name__ == "Run" and len(result) > MAX_EVENTS:
+                report.sections.append((TITLE, f"{result!r} is too long to show; call its transcript() method."))
+                continue
             report.sections.append((TITLE, _format_result(result)))
             if item.config.option.pages:
                 report.sections.append((TITLE, _write_replay(result, Path(item.config.option.pages), item.nodeid)))
@@ -57,7 +61,7 @@ def pytest_runtest_makereport(item: pytest.Item, call: pytest.CallInfo[None]) ->
             report.sections.append((TITLE, f"This {type(result).__name__} cannot be shown: {error!r}"))
 
 
-def _find_results(excinfo: pytest.ExceptionInfo[BaseException]) -> list[object]:
+def _find_results(excinfo: pytest.ExceptionInfo[BaseException]) -> list[Any]:
     """Find reportable objects among the traceback's locals, which include the operands of a failed assert."""
     classes = tuple(
         getattr(sys.modules[module], name) for module, name in REPORTED_CLASSES.items() if module in sys.modules

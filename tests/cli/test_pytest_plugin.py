@@ -8,7 +8,7 @@ from consensus_lab.cli.pytest_plugin import REPORTED_CLASSES
 from consensus_lab.protocols import Coordinator
 
 USER_TESTS = """\
-from consensus_lab import System, explore, simulate, verdict
+from consensus_lab import System, explore, fuzz, simulate, verdict
 from consensus_lab.protocols import Coordinator, TieBreakVote
 
 
@@ -19,6 +19,11 @@ def test_verdict():
 def test_graph():
     graph = explore(System(TieBreakVote, 3, {0: "red", 1: "blue"}, timeouts=2))
     assert not graph.violations
+
+
+def test_fuzz():
+    result = fuzz(System(TieBreakVote, 3, {0: "red", 1: "blue"}, timeouts=2), seed=0)
+    assert result.run is None
 
 
 def test_corrupt_run():
@@ -54,12 +59,27 @@ def test_reported_classes_match_result_types():
 def test_failure_report_includes_run_and_replay(tmp_path):
     (tmp_path / "test_user.py").write_text(USER_TESTS, encoding="utf-8")
     output = run_pytest(tmp_path, "test_user.py")
-    assert "3 failed, 1 passed" in output and "cannot be shown: AttributeError" in output
+    assert "4 failed, 1 passed" in output and "cannot be shown: AttributeError" in output
     assert (
         "can decide different values" in output
         and "A proposes red" in output
         and "Agreement     VIOLATED in 6 steps" in output
     )
     pages = sorted((tmp_path / "pages").iterdir())
-    assert len(pages) == 2 and all("proposes red" in page.read_text(encoding="utf-8") for page in pages)
+    assert len(pages) == 3 and all("proposes red" in page.read_text(encoding="utf-8") for page in pages)
     assert all(str(page.relative_to(tmp_path)) in output for page in pages)
+
+
+def test_failure_report_summarizes_long_run(tmp_path):
+    source = """
+from consensus_lab import Crash, Restart, Run, System
+from consensus_lab.protocols import Coordinator
+
+def test_long_run():
+    run = Run(System(Coordinator, 3), [Crash(0), Restart(0)] * 6_000)
+    assert False
+"""
+    (tmp_path / "test_user.py").write_text(source, encoding="utf-8")
+    output = run_pytest(tmp_path, "test_user.py")
+    assert "12000 events> is too long to show" in output
+    assert len(output.splitlines()) < 100
