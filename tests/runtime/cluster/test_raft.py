@@ -17,8 +17,8 @@ from consensus_lab.runtime.write_once.examples import Order, user_of_the_day
 from tests.runtime.cluster.nodes import VolatileClient
 from tests.runtime.cluster.test_cluster import TIMEOUT, wait_until
 
-BATCH_TIMEOUT = 120  # seconds
 COMMANDS = int(os.environ.get("SOAK", 300))  # `make soak` raises this
+SOAK_TIMEOUT = 120 + COMMANDS // 200  # seconds; detects a hang, allowing for the time to replay or send a long log
 
 
 def wait_for_leader(cluster):
@@ -29,7 +29,7 @@ def wait_for_leader(cluster):
         leaders = [(state["current_term"], i) for i, state in states.items() if state["role"] == "leader"]
         return leaders and [max(leaders)[1]]
 
-    (leader,) = wait_until(poll)
+    (leader,) = wait_until(poll, SOAK_TIMEOUT)
     return leader
 
 
@@ -95,12 +95,12 @@ def test_acknowledged_commands_survive_random_kills():
         i: [generate_commands(rng, f"{i}.{batch}", COMMANDS // len(clients) // batches + 1) for batch in range(batches)]
         for i in clients
     }
-    with Cluster([Raft] * 3 + [VolatileClient] * len(clients), tick=0.03) as cluster:
+    with Cluster([Raft] * 3 + [VolatileClient] * len(clients), tick=0.03, reply_timeout=SOAK_TIMEOUT) as cluster:
         killed = 0
         for batch in range(batches):
             answers = [cluster.ask(i, commands[i][batch]) for i in clients]
             threshold = rng.randrange(len(clients))  # kill once this many clients have finished
-            wait_until(lambda: sum(answer.done() for answer in answers) >= threshold, BATCH_TIMEOUT)  # noqa: B023
+            wait_until(lambda: sum(answer.done() for answer in answers) >= threshold, SOAK_TIMEOUT)  # noqa: B023
             victims = [wait_for_leader(cluster)] if rng.random() < 0.5 else rng.sample(range(3), rng.choice((1, 1, 2)))
             for node in victims:
                 cluster.kill(node)
@@ -109,8 +109,8 @@ def test_acknowledged_commands_survive_random_kills():
                 wait_for_leader(cluster)  # stay down until the remaining majority has a leader
             for node in victims:
                 cluster.restart(node)
-            wait_until(lambda: all(answer.done() for answer in answers), BATCH_TIMEOUT)  # noqa: B023
-        wait_until(lambda: len({cluster.state(i, "commit_index")["commit_index"] for i in range(3)}) == 1)
+            wait_until(lambda: all(answer.done() for answer in answers), SOAK_TIMEOUT)  # noqa: B023
+        wait_until(lambda: len({cluster.state(i, "commit_index")["commit_index"] for i in range(3)}) == 1, SOAK_TIMEOUT)
         run = cluster.run()
         restart_all_servers(cluster)
         logs = [[entry for _, entry in cluster.state(i, "log")["log"]] for i in range(3)]
