@@ -41,7 +41,7 @@ NO_BALLOT = (0, 0)  # lower than every ballot, because rounds start at 1
 
 
 class Prepare(Message):
-    """Phase 1a."""
+    """Phase 1a: a proposer asks the acceptors to ignore earlier ballots."""
 
     ballot: tuple[int, int]
 
@@ -58,7 +58,7 @@ class Promise(Message):
 
 
 class Accept(Message):
-    """Phase 2a."""
+    """Phase 2a: a proposer asks the acceptors to vote for a value."""
 
     ballot: tuple[int, int]
     value: object
@@ -67,7 +67,7 @@ class Accept(Message):
 
 
 class Accepted(Message):
-    """Phase 2b."""
+    """Phase 2b: an acceptor reports that it voted in this ballot."""
 
     ballot: tuple[int, int]
 

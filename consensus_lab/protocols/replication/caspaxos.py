@@ -48,7 +48,7 @@ class Promise(Message):
 
 
 class Accept(Message):
-    """Phase 2a."""
+    """Phase 2a: a proposer asks the acceptors to vote for a value."""
 
     ballot: tuple[int, int]
     value: tuple

@@ -69,7 +69,7 @@ class Promise(Message):
 
 
 class Accept(Message):
-    """Phase 2a."""
+    """Phase 2a: a proposer asks the acceptors to vote for an entry in one slot."""
 
     ballot: tuple[int, int]
     slot: int
@@ -79,7 +79,7 @@ class Accept(Message):
 
 
 class Accepted(Message):
-    """Phase 2b."""
+    """Phase 2b: an acceptor reports that it voted in this ballot."""
 
     ballot: tuple[int, int]
     slot: int

@@ -43,7 +43,7 @@ class Promise(Message):
 
 
 class Accept(Message):
-    """Phase 2a."""
+    """Phase 2a: a proposer asks the acceptors to vote for an entry in one slot."""
 
     slot: int
     ballot: tuple[int, int]
@@ -53,7 +53,7 @@ class Accept(Message):
 
 
 class Accepted(Message):
-    """Phase 2b."""
+    """Phase 2b: an acceptor reports that it voted in this ballot."""
 
     slot: int
     ballot: tuple[int, int]
