@@ -13,6 +13,7 @@ from collections import Counter
 from collections.abc import Callable
 from functools import cache
 from random import Random
+from statistics import fmean
 from typing import NamedTuple
 
 from consensus_lab.model.errors import ProtocolError
@@ -101,7 +102,7 @@ def measure_costs(
     busiest = max(load[server] for server in run.system.servers)
     return Costs(
         sent / completed,
-        sum(latencies) / len(latencies),
+        fmean(latencies),
         max(latencies),
         completed / (end - start),
         busiest / completed,

@@ -7,6 +7,7 @@ edge crossings within each group.
 """
 
 from collections.abc import Hashable, Iterable, Sequence
+from statistics import fmean
 from typing import NamedTuple
 
 from consensus_lab.checker.exploration.state_graph import StateGraph
@@ -173,8 +174,8 @@ class GraphMap:
 
     @staticmethod
     def _compute_barycenter(neighbors: Iterable[Hashable], positions: dict[Hashable, float], default: float) -> float:
-        placed = sorted(positions[other] for other in neighbors if other in positions)
-        return sum(placed) / len(placed) if placed else default
+        placed = [positions[other] for other in neighbors if other in positions]
+        return fmean(placed) if placed else default  # sum() rounds differently before Python 3.12
 
     def _label_edges(self, numbers: list[int]) -> dict[int, str]:
         """Label the edges that leave the given vertices, keyed by target point."""
