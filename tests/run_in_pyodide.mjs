@@ -1,10 +1,10 @@
 // Run Python code from standard input in Pyodide, with the current directory on its path.
 
-import { readFileSync } from "node:fs";
+import { text } from "node:stream/consumers";
 import { loadPyodide } from "pyodide";
 
 const env = { HOME: "/", PYTHONHASHSEED: "7", PYTHONDONTWRITEBYTECODE: "1" };
 const python = await loadPyodide({ env });
 python.mountNodeFS("/repository", process.cwd());
 python.runPython('import sys; sys.path.insert(0, "/repository")');
-python.runPython(readFileSync(0, "utf-8"));
+python.runPython(await text(process.stdin));

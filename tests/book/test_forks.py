@@ -3,21 +3,20 @@
 import base64
 import json
 import re
-import subprocess
-import sys
 import zlib
 
 import pytest
 
+from tests.pyodide import run_in_pyodide
 from tools.notebooks import NOTEBOOKS
 
 PAYLOAD = re.compile(r'data-widget="figure"[^>]*><script type="application/(\w+)">(.*?)</script>')
 FIGURE_NOTEBOOKS = [path for path in NOTEBOOKS if r"data-widget=\"figure" in path.read_text(encoding="utf-8")]
 REPLAY = """
-import json, sys
+import json
 from consensus_lab.widgets.handlers.dispatch import handle_request_json
 
-for payload in json.load(sys.stdin):
+for payload in json.loads(PAYLOADS):
     for entry in payload["entries"]:
         run = entry["seeds"][0][0]["run"]
         request = json.dumps({"do": "moves", "run": run, "at": len(run["events"])})
@@ -34,7 +33,7 @@ def read_payloads(path):
 
 
 @pytest.mark.parametrize("path", FIGURE_NOTEBOOKS, ids=lambda path: path.stem)
-def test_figures_replay_in_a_fresh_interpreter(path):
+def test_figures_replay_in_pyodide(path):
     payloads = list(read_payloads(path))
     assert payloads
-    assert subprocess.check_output([sys.executable, "-c", REPLAY], input=json.dumps(payloads), text=True) == ""
+    assert run_in_pyodide(f"PAYLOADS = {json.dumps(payloads)!r}{REPLAY}") == ""

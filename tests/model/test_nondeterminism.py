@@ -14,6 +14,7 @@ import pytest
 
 from consensus_lab import Message, Node, ProtocolError, System, explore, fuzz, never, simulate, verdict
 from consensus_lab.course.exercises.submission import load_submission
+from tests.pyodide import run_in_pyodide
 
 TOOLS = [explore, lambda system: simulate(system).last, lambda system: verdict(system.classes[0], 2)]
 DISK, SETTINGS, TICKETS, COUNT = {"logs": [[]]}, SimpleNamespace(last=None), itertools.count(), 0
@@ -115,6 +116,25 @@ class Mine(Node):
 """)["Mine"]
     with pytest.raises(ProtocolError, match="changes FIRST"):
         explore(System(protocol, 2, {0: "red"}))
+
+
+def test_garbage_collection_is_not_a_write_to_shared_state():
+    """In Python 3.14, a message's annotations refer to the namespace of a class that ``@dataclass`` has discarded."""
+    output = run_in_pyodide("""
+import gc
+from consensus_lab import Message, Node, System, simulate
+gc.disable()
+class Say(Message):
+    value: str
+class Collects(Node):
+    def propose(self, value):
+        gc.collect()
+        self.broadcast(Say(value))
+    def receive(self, sender, message):
+        self.decide(message.value)
+print(simulate(System(Collects, 1, {0: "red"})))
+""")
+    assert "decides red" in output
 
 
 def make_picker(words, pick):
