@@ -57,6 +57,16 @@ POLITE = """
             self.mine = message.value
             self.send(sender, message)
 """
+# Nobody reacts to an echo, so a reduced search omits it. On a lossy network it stays in flight all the same.
+ECHO = """
+    def propose(self, value):
+        self.send(1 - self.id, Say(value))
+
+    def receive(self, sender, message):
+        if not message.value.startswith("echo"):
+            self.send(sender, message)
+            self.send(sender, Say(f"echo {message.value}"))
+"""
 SLEEPY = """
     def propose(self, value):
         self.set_timer("tick")
@@ -80,12 +90,12 @@ class Row(NamedTuple):
     code: str
     name: str | None
     status: str
-    budgets: dict = {}
+    options: dict = {}
 
     @property
     def source(self):
         proposals = {0: "red", 1: "blue"} if "def propose" in self.code else {}
-        return f"{HEADER}{self.code}\nsystem = System(Subject, 2, {proposals}, **{self.budgets})\n"
+        return f"{HEADER}{self.code}\nsystem = System(Subject, 2, {proposals}, **{self.options})\n"
 
 
 def leader_with(prop):
@@ -118,6 +128,7 @@ TABLE = {
     "deadlock": Row(SILENT, "Termination", "violated"),
     "crash": Row(DICTATOR, "Termination", "violated", {"crashes": 1}),
     "livelock": Row(POLITE, "Termination", "violated"),
+    "livelock_with_dead_messages": Row(ECHO, "Termination", "violated", {"network": "lossy"}),
     "timers_never_fire": Row(SLEEPY, "Termination", "inconclusive", {"timeouts": 0}),
     "timeouts_run_out": Row(SLEEPY, "Termination", "inconclusive", {"timeouts": 2}),
     "mutex": Row(LEADER.format([0]) + ONE_LEADER, "P", "holds"),
@@ -189,7 +200,7 @@ def test_notebook_shows_report_first(graph, monkeypatch):
 
 @every_row
 def test_page(row, graph):
-    answer = handle_check({"exercise": "own", "code": row.source, "system": {"n": 2, **row.budgets}}, None)["check"]
+    answer = handle_check({"exercise": "own", "code": row.source, "system": {"n": 2, **row.options}}, None)["check"]
     assert (answer["kind"], answer["headline"]) == (OUTCOME_KINDS[row.status], graph.results.headline)
     assert row.name is None or f"{row.name}: {graph.results[row.name].summary}" in [
         text.replace("<your code>", "subject.py") for _, text in answer["lines"]
@@ -198,9 +209,9 @@ def test_page(row, graph):
 
 @every_row
 def test_grader(row, graph):
-    case = Case(2, tuple(graph.system.proposals.items()), properties=graph.properties, sometimes=(), **row.budgets)
+    case = Case(2, tuple(graph.system.proposals.items()), properties=graph.properties, sometimes=(), **row.options)
     outcome = Exercise("subject", "", "", "Subject", (case,)).check(graph.system.classes[0])
-    if "timeouts" in row.budgets and row.status == "inconclusive":  # a student can't raise the budget
+    if "timeouts" in row.options and row.status == "inconclusive":  # a student can't raise the budget
         (run,) = outcome.runs.values()
         assert outcome.kind == "never" and any(local.timers for local in run.last.local_states)
     else:

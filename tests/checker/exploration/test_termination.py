@@ -6,17 +6,22 @@ from hypothesis import strategies as st
 
 from consensus_lab import Message, Node, System, Termination, Timeout, explore
 from consensus_lab.model.events import FAULTS
+from tests.model.small import examples
 
 
 class Token(Message):
     pass
 
 
+class Noise(Message):
+    """A dead message: no node reacts to it."""
+
+
 @st.composite
 def token_games(draw):
     """Draw a protocol that never multiplies its tokens, so that its graph is small and often cyclic."""
     actions = st.sampled_from(["reply", "to first", "keep", "wait"])
-    rules = tuple(draw(st.tuples(st.integers(0, 2), actions, st.booleans())) for _ in range(3))
+    rules = tuple(draw(st.tuples(st.integers(0, 2), actions, st.booleans(), st.booleans())) for _ in range(3))
 
     class Player(Node):
         phase: int = 0
@@ -25,7 +30,11 @@ def token_games(draw):
             self.broadcast(Token())
 
         def receive(self, sender, message):
-            self.phase, action, decides = rules[self.phase]
+            if isinstance(message, Noise):
+                return
+            self.phase, action, decides, is_noisy = rules[self.phase]
+            if is_noisy:
+                self.send(0, Noise())
             if decides:
                 self.decide("red")
             if action == "wait":
@@ -62,7 +71,7 @@ def naive_status(system, configurations):
 
 
 @given(token_games(), st.sampled_from(["python", "compiled"]))
-@settings(max_examples=150)
+@settings(max_examples=examples(150))
 def test_termination_matches_naive_analysis(system, engine):
     full = explore(system, reduce=False, max_states=500)
     assume(full.complete)

@@ -17,6 +17,7 @@ from consensus_lab.checker.exploration.engine.successors import StateSpace
 from consensus_lab.checker.exploration.reductions.drain import drain
 from consensus_lab.checker.exploration.reductions.property_reads import restrict_view
 from consensus_lab.model.events import FAULTS, Event
+from consensus_lab.model.fairness import is_repeat
 from consensus_lab.model.liveness import LeadsTo
 from consensus_lab.model.properties import Property, evaluate
 from consensus_lab.model.run import Run
@@ -56,8 +57,14 @@ def check_liveness(graph: LabeledGraph, start: Run, prop: Property, deadline: De
 def build_lasso(
     graph: LabeledGraph, system: System, prefix: list[Event], cycle: list[Event]
 ) -> tuple[list[Event], list[Event]]:
-    """Return the schedules to the start and the end of a cycle, delivering the dead messages that `graph` omits."""
+    """Return the schedules to the start and the end of a cycle, accounting for the dead messages that `graph` omits."""
     if graph.space.live_messages is None:
+        return prefix, prefix + cycle
+    if system.network.retains_messages:
+        # Dead messages stay in flight, so if the first lap sends new ones, only the second returns to its start.
+        run = Run(system, prefix + cycle)
+        if not is_repeat(run.configurations[len(prefix)], run.last):
+            prefix = prefix + cycle
         return prefix, prefix + cycle
     prefix = drain(system, prefix, keep=graph.space.live_messages)
     return prefix, drain(system, prefix + cycle, keep=graph.space.live_messages)
