@@ -22,6 +22,7 @@ from consensus_lab.checker.exploration.analyses.fair_cycles import (
     rank_undecided,
 )
 from consensus_lab.checker.exploration.analyses.labeled_graph import LabeledGraph, LabeledSpace
+from consensus_lab.checker.exploration.reductions.drain import drain
 from consensus_lab.checker.exploration.reductions.local_reachability import TIMEOUT, compute_closure
 from consensus_lab.checker.verdicts import explanations
 from consensus_lab.checker.verdicts.result import Finding, verify_finding
@@ -100,11 +101,24 @@ def _build_graph(system: System, max_states: int) -> LabeledGraph:
     )
 
 
+def _deliver_dead_messages(system: System, graph: LabeledGraph, events: Sequence[Event]) -> list[Event]:
+    """Deliver the dead messages that `graph` omits before each timeout and at the end, so that the run is timely."""
+    live_messages, schedule = graph.space.live_messages, []
+    if live_messages is None:
+        return list(events)
+    for event in events:
+        if isinstance(event, Timeout):
+            schedule = drain(system, schedule, keep=live_messages)
+        schedule.append(event)
+    return drain(system, schedule, keep=live_messages)
+
+
 def _find_disagreement(system: System, graph: LabeledGraph) -> Finding | None:
     """Find a schedule in which two nodes decide different values."""
     for state_id in range(len(graph)):
         if len(graph.decided(state_id)) > 1:
-            run = Run(system, graph.schedule(state_id))
+            events = graph.schedule(state_id)
+            run = Run(system, [*_deliver_dead_messages(system, graph, events[:-1]), *events[-1:]])
             text = explanations.explain_safety_violation(Agreement(), run)
             return Finding("disagrees", run, text, system, violated_property=Agreement())
     return None
@@ -115,7 +129,7 @@ def _find_deadlock(system: System, graph: LabeledGraph) -> Finding | None:
     for state_id, moves in enumerate(graph.edges):
         is_quiescent = all(isinstance(event, FAULTS) for event, _ in moves)
         if is_quiescent and _rank_waiting(graph, state_id):
-            run = Run(system, graph.schedule(state_id))
+            run = Run(system, _deliver_dead_messages(system, graph, graph.schedule(state_id)))
             return Finding("blocks", run, explanations.explain_timely_deadlock(run), system)
     return None
 
@@ -125,10 +139,10 @@ def _find_cycle(system: System, graph: LabeledGraph) -> Finding | None:
     lasso = find_fair_cycle(graph, find_cyclic_components(graph), lambda state_id: _rank_waiting(graph, state_id))
     if lasso is None:
         return None
-    prefix = Run(system, graph.schedule(lasso[0]))
-    run = Run(system, [*prefix.events, *lasso[1]])
-    explanation = explanations.explain_cycle(run, prefix, lasso[1])
-    return Finding("runs forever", run, explanation, system, prefix, tuple(lasso[1]))
+    prefix = Run(system, _deliver_dead_messages(system, graph, graph.schedule(lasso[0])))
+    run = Run(system, _deliver_dead_messages(system, graph, [*prefix.events, *lasso[1]]))
+    cycle = run.events[len(prefix) :]
+    return Finding("runs forever", run, explanations.explain_cycle(run, prefix, cycle), system, prefix, cycle)
 
 
 def _rank_waiting(graph: LabeledGraph, state_id: int) -> int:

@@ -2,7 +2,7 @@
 
 import pytest
 
-from consensus_lab import Deliver, Propose, ProtocolError, Timeout, never, verdict
+from consensus_lab import Deliver, Message, Node, Propose, ProtocolError, Timeout, never, verdict
 from consensus_lab.course.experiments.partial_networks import (
     DISRUPTIVE_SERVER_LINKS,
     simulate_disruptive_server,
@@ -64,6 +64,44 @@ def test_raft_decides_with_full_network_or_check_quorum(protocol, n, links):
     options = dict(proposals={0: "x"}, crashes=0, timely=True, max_states=100_000)
     result = verdict(with_fixed_timeout(protocol), n, links=links, **options)
     assert result.kind == "decides" and result.complete
+
+
+class Noise(Message):
+    pass
+
+
+class Noisy(Node):
+    """Sends messages that have no effect, which the search omits but a counterexample has to deliver."""
+
+    def propose(self, value):
+        self.send(1 - self.id, Noise())
+        self.set_timer("tick")
+
+    def receive(self, sender, message):
+        pass
+
+    def timeout(self, name):
+        self.send(1 - self.id, Noise())
+
+
+class NoisyForever(Noisy):
+    def timeout(self, name):
+        self.propose(None)
+
+
+class NoisySelfish(Noisy):
+    def timeout(self, name):
+        self.decide(("red", "blue")[self.id])
+
+
+@pytest.mark.parametrize("protocol, kind, violated", [
+    (Noisy, "blocks", "Termination"), (NoisyForever, "runs forever", "Termination"),
+    (NoisySelfish, "disagrees", "Agreement"),
+])  # fmt: skip
+def test_counterexample_delivers_dead_messages(protocol, kind, violated):
+    result = verdict(protocol, 2, proposals={0: "red", 1: "blue"}, crashes=0, timely=True)
+    assert result.kind == kind and violated in result.run.violations
+    assert_timely(result.run)
 
 
 def get_final_terms(protocol):
