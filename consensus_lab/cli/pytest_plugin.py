@@ -68,20 +68,25 @@ def _find_results(excinfo: pytest.ExceptionInfo[BaseException]) -> list[Any]:
     )
     frames = [entry.frame.f_locals.values() for entry in excinfo.traceback]
     results = [value for values in frames for value in values if isinstance(value, classes)]
-    results.sort(key=lambda result: "results" in vars(result))  # a report gives way to the object that it belongs to
-    return list({id(vars(result).get("results", result)): result for result in results}.values())
+    attached = {id(vars(result).get("results")) for result in results}  # these reports are shown with their owner
+    return list({id(result): result for result in results if id(result) not in attached}.values())
+
+
+def _get_report(result: Any) -> Any:
+    """Return the report of a search. A report or a run is returned unchanged."""
+    return result if type(result).__name__ == "Report" else getattr(result, "results", result)
 
 
 def _format_result(result: Any) -> str:
     """Format a result with its counterexamples."""
-    return str(result) if type(result).__name__ == "Verdict" else getattr(result, "results", result).transcript()
+    return str(result) if type(result).__name__ == "Verdict" else _get_report(result).transcript()
 
 
 def _write_replay(result: Any, folder: Path, test_id: str) -> str:
     """Write an HTML replay if the result has a run, and return a note for the report."""
     from consensus_lab.widgets import Stage
 
-    runs = getattr(getattr(result, "results", result), "counterexamples", result)
+    runs = getattr(_get_report(result), "counterexamples", result)
     if not runs:
         return "There is no run to replay."
     folder.mkdir(parents=True, exist_ok=True)

@@ -3,6 +3,8 @@
 import subprocess
 import sys
 
+import pytest
+
 from consensus_lab import System, explore, fuzz, simulate, verdict
 from consensus_lab.cli.pytest_plugin import REPORTED_CLASSES
 from consensus_lab.protocols import Coordinator
@@ -68,6 +70,22 @@ def test_failure_report_includes_run_and_replay(tmp_path):
     pages = sorted((tmp_path / "pages").iterdir())
     assert len(pages) == 3 and all("proposes red" in page.read_text(encoding="utf-8") for page in pages)
     assert all(str(page.relative_to(tmp_path)) in output for page in pages)
+
+
+@pytest.mark.parametrize("body", ["assert explore(system).results", "report = explore(system).results; assert report"])
+def test_failure_report_shows_checker_report_once(tmp_path, body):
+    source = f"""
+from consensus_lab import System, explore
+from consensus_lab.protocols import MajorityVote
+
+def test_report():
+    system = System(MajorityVote, 2, {{0: "red", 1: "blue"}})
+    {body}
+"""
+    (tmp_path / "test_user.py").write_text(source, encoding="utf-8")
+    output = run_pytest(tmp_path, "test_user.py")
+    assert "cannot be shown" not in output
+    assert output.count("Termination is violated at step 6") == output.count("Replay: ") == 1
 
 
 def test_failure_report_summarizes_long_run(tmp_path):
