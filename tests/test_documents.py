@@ -13,11 +13,7 @@ BASE_DIRS = (ROOT, ROOT / "consensus_lab", ROOT / "consensus_lab" / "protocols")
 @pytest.mark.parametrize("document", DOCUMENTS, ids=lambda path: path.name)
 def test_mentioned_paths_exist(document):
     paths = re.findall(r"`([a-z_./-]+/[a-z_./-]*)`", document.read_text(encoding="utf-8"))
-    generated = {".executed/"}
-    missing = [
-        path for path in paths if path not in generated and not any((base / path).exists() for base in BASE_DIRS)
-    ]
-    assert not missing
+    assert [path for path in paths if not any((base / path).exists() for base in BASE_DIRS)] == []
 
 
 @pytest.mark.parametrize("document", DOCUMENTS, ids=lambda path: path.name)

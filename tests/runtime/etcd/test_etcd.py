@@ -326,7 +326,6 @@ def test_start_retries_after_port_conflict(monkeypatch):
     ],
 )
 def test_invalid_arguments_are_rejected(call, message):
-    pytest.importorskip("etcd3gw")
     with pytest.raises(ValueError, match=message):
         call()
 
