@@ -33,9 +33,11 @@ setup: .venv/dev.stamp $(ASSETS)
 system-packages:
 	@tools/system-packages
 
+# Notebooks run one at a time: a kernel's ports are chosen before it starts, and a parallel test could take them.
 test: setup system-packages lint test-wheel html
 	$(BIN)/npm test
-	$(PYTEST) --nbval --durations=10
+	$(BIN)/pytest --nbval book
+	$(PYTEST) --durations=10
 
 test-fast: setup
 	$(BIN)/npm test

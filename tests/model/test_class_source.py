@@ -2,13 +2,12 @@
 
 import json
 
-import nbformat
 import pytest
-from nbclient import NotebookClient
 
 from consensus_lab.model.class_source import collect_source
 from consensus_lab.protocols import MajorityVote
 from consensus_lab.widgets.handlers.dispatch import handle_request_json
+from tests.kernels import run_cells
 
 CELLS = [
     "from consensus_lab import Message, Node, System, simulate\nimport math",
@@ -39,9 +38,7 @@ print(json.dumps({"source": collect_source([Loud]), "run": run}))""",
 @pytest.fixture(scope="module")
 def notebook_output():
     """Execute the notebook and return the JSON that its last cell prints."""
-    notebook = nbformat.v4.new_notebook(cells=[nbformat.v4.new_code_cell(cell) for cell in CELLS])
-    NotebookClient(notebook, timeout=120).execute()
-    return json.loads(notebook.cells[-1].outputs[0]["text"])
+    return json.loads(run_cells(*CELLS))
 
 
 def test_source_contains_only_class_and_dependencies(notebook_output):

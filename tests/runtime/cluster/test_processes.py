@@ -11,9 +11,7 @@ from subprocess import PIPE
 from types import ModuleType
 from unittest.mock import Mock
 
-import nbformat
 import pytest
-from nbclient import NotebookClient
 
 from consensus_lab import Crash, ProtocolError, Restart
 from consensus_lab.model.serialization.values import decode_value
@@ -26,6 +24,7 @@ from consensus_lab.runtime.cluster.frames import encode_frame
 from consensus_lab.runtime.cluster.host import Host
 from consensus_lab.runtime.cluster.store import Store, read_event_log
 from consensus_lab.runtime.cluster.supervisor import Supervisor
+from tests.kernels import run_cells
 from tests.runtime.cluster.nodes import Clock, FailsOnBoo, FailsOnStart, Recorder
 from tests.runtime.cluster.test_cluster import TIMEOUT, wait_for_value, wait_until
 
@@ -69,10 +68,7 @@ def test_classes_defined_in_script(tmp_path):
 
 
 def test_classes_defined_in_notebook():
-    cells = [nbformat.v4.new_code_cell(cell) for cell in (PROTOCOL_SOURCE, DRIVER_SOURCE)]
-    notebook = nbformat.v4.new_notebook(cells=cells)
-    NotebookClient(notebook, timeout=60).execute()
-    assert notebook.cells[-1].outputs[0]["text"] == "RED\n"
+    assert run_cells(PROTOCOL_SOURCE, DRIVER_SOURCE) == "RED\n"
 
 
 def test_classes_without_source_are_rejected():
