@@ -68,7 +68,8 @@ def verdict(
     values : sequence
         The distinct values that can be proposed.
     crashes : int or None
-        The maximum number of crashes, or None for no limit.
+        The maximum number of crashes, or None for no limit. Unlike `explore`, `verdict` does not report nodes that are
+        blocked because every proposer has crashed.
     seconds : float, optional
         A time limit. If it is reached, the result may differ between machines.
     max_states : int, optional
