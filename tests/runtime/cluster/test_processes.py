@@ -11,6 +11,7 @@ from subprocess import PIPE
 from types import ModuleType
 from unittest.mock import Mock
 
+import psutil
 import pytest
 
 from consensus_lab import Crash, ProtocolError, Restart
@@ -58,7 +59,11 @@ with Cluster(Loud, n=2) as cluster:
 
 
 def has_exited(pid):
-    return not os.path.exists(f"/proc/{pid}")
+    """Return whether a process has exited, even if it has not been reaped yet."""
+    try:
+        return psutil.Process(pid).status() == psutil.STATUS_ZOMBIE
+    except psutil.NoSuchProcess:
+        return True
 
 
 def test_classes_defined_in_script(tmp_path):
@@ -87,7 +92,7 @@ def test_duplicate_message_names_are_rejected(monkeypatch):
 
 
 def test_close_releases_all_resources():
-    files, threads = len(os.listdir("/proc/self/fd")), threading.active_count()
+    files, threads = psutil.Process().num_fds(), threading.active_count()
     with Cluster(Synod, n=2) as cluster:
         pids = [*cluster.processes.values()]
         cluster.pause(0)
@@ -96,10 +101,10 @@ def test_close_releases_all_resources():
         pids.append(cluster.processes[1])
         directory = cluster._supervisor._directory
         assert directory.exists()
-    assert all(map(has_exited, pids))
+    assert not any(map(psutil.pid_exists, pids))
     assert not directory.exists()
     wait_until(lambda: threading.active_count() <= threads)
-    assert len(os.listdir("/proc/self/fd")) <= files
+    assert psutil.Process().num_fds() <= files
 
 
 def test_paused_and_stuck_processes_exit_with_parent(tmp_path):
@@ -118,15 +123,7 @@ with Cluster(Hangs, n=2, directory={str(tmp_path)!r}) as cluster:
         wait_until(lambda: "hanging" in (tmp_path / "node-0.log").read_text())
         assert not any(map(has_exited, pids))
         parent.send_signal(signal.SIGKILL)
-    wait_until(lambda: all(has_exited(pid) or get_process_state(pid) == "Z" for pid in pids))
-
-
-def get_process_state(pid):
-    try:
-        with open(f"/proc/{pid}/stat") as file:
-            return file.read().rpartition(")")[2].split()[0]
-    except FileNotFoundError:
-        return "Z"
+    wait_until(lambda: all(map(has_exited, pids)))
 
 
 def test_externally_killed_process_is_detected():

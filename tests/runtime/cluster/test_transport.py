@@ -7,8 +7,8 @@ import socket
 import threading
 from concurrent.futures import ThreadPoolExecutor
 from contextlib import suppress
-from pathlib import Path
 
+import psutil
 import pytest
 from hypothesis import given, settings
 from hypothesis import strategies as st
@@ -364,10 +364,11 @@ def test_token_does_not_leak_to_files_or_process_list(tmp_path):
         with connect(cluster, 1) as connection:
             connection.sendall(b"GET / HTTP/1.1\r\n\r\n")
             assert is_closed(connection)
-        token, pid = cluster._supervisor._token.encode(), cluster.processes[1]
-        paths = [*tmp_path.iterdir(), *(Path(f"/proc/{pid}/{name}") for name in ("cmdline", "environ"))]
+        token, process = cluster._supervisor._token, psutil.Process(cluster.processes[1])
+        paths = list(tmp_path.iterdir())
         assert any(b"handler failed" in path.read_bytes() for path in paths)  # the log is among the files searched
-        assert not [path for path in paths if token in path.read_bytes()]
+        assert not [path for path in paths if token.encode() in path.read_bytes()]
+        assert token not in repr([process.cmdline(), process.environ()])
 
 
 def test_nodes_listen_on_loopback_by_default():
