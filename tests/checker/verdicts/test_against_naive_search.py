@@ -1,9 +1,10 @@
 """Compare the verdicts for randomly generated protocols with a naive search."""
 
+import pytest
 from hypothesis import assume, given, settings
 from hypothesis import strategies as st
 
-from consensus_lab import Agreement, Crash, System, Validity, verdict
+from consensus_lab import Agreement, Crash, Node, System, Validity, verdict
 from consensus_lab.model.network import NETWORK_NAMES
 from tests.model.small import RULES, TooManyStates, examples, explore_naively, make_automaton
 
@@ -75,3 +76,19 @@ def test_verdict_matches_naive_search(rules, network, crashes):
     elif not any(search.can_block() or search.has_undecided_cycle() for search in searches):
         assert not waits
     assert (result.kind == "decides") == (len(findings) == 1 and "decides" in findings)
+
+
+@pytest.mark.parametrize("usual, rare", [(0, False), (1, 1.0), ((1,), (True,))])
+def test_verdict_distinguishes_equal_decisions_of_different_types(usual, rare):
+    """The disagreement is too rare for random schedules, so only the exhaustive search can find it."""
+
+    class RarelyDiffers(Node):
+        def propose(self, value):
+            is_rare = self.id == 1 and all(self.choose((0, 1)) for _ in range(30))
+            self.decide(rare if is_rare else usual)
+
+        def receive(self, sender, message):
+            pass
+
+    result = verdict(RarelyDiffers, 2, proposals={0: "red", 1: "red"}, crashes=0, validity=False)
+    assert result.kind == "disagrees"

@@ -18,7 +18,7 @@ from consensus_lab.model.events import FAULTS, Event
 from consensus_lab.model.local_state import LocalState
 from consensus_lab.model.properties import Reads
 from consensus_lab.model.system import System
-from consensus_lab.model.values import Value
+from consensus_lab.model.values import Value, type_signature
 
 MAX_DEPTH = 200  # events; cuts off protocols that resend a message forever
 
@@ -173,8 +173,13 @@ class LabeledGraph:
         """Group the configurations by the part that `reads` names, and return the first index in each group."""
         mask = {"decisions": self.space.proposal_mask, "nodes": ~self.space.message_mask, "messages": -1}[reads]
         codes, decisions = {}, [0] * len(self._keys)
+
+        def encode_decisions(node: int, local: LocalState) -> int:
+            # The signature separates equal values that Agreement tells apart, such as 0 and False.
+            return codes.setdefault((node, local.decisions, type_signature(local.decisions)), 1 << len(codes))
+
         if reads == "decisions":
-            decisions = self.collect_bits(lambda i, local: codes.setdefault((i, local.decisions), 1 << len(codes)))
+            decisions = self.collect_bits(encode_decisions)
         first = {}
         for index, (bits, key) in enumerate(zip(decisions, self._keys)):
             first.setdefault((bits, key & mask), index)
