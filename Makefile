@@ -12,12 +12,13 @@ export PATH := $(CURDIR)/$(BIN):$(PATH)
 # The tests start many interpreters, so cached bytecode saves minutes.
 unexport PYTHONDONTWRITEBYTECODE
 
+PACKAGES := consensus_lab book/src/consensus_book
 BUNDLES := consensus_lab/widgets/bundles
 ENGINE := consensus_lab/checker/exploration/engine/engine
 ASSETS := $(BUNDLES)/shared.js $(ENGINE).wasm
-PYTHON_SOURCES := $(shell find consensus_lab -name '*.py')
-WEB_SOURCES := $(shell find consensus_lab \( -name '*.js' -o -name '*.css' \) -not -path '$(BUNDLES)/*')
-BOOK_SOURCES := $(shell find book tools -type f -not -path '*/.*' -not -name '*.pyc')
+PYTHON_SOURCES := $(shell find $(PACKAGES) -name '*.py')
+WEB_SOURCES := $(shell find $(PACKAGES) \( -name '*.js' -o -name '*.css' \) -not -path '*/bundles/*')
+BOOK_SOURCES := $(shell find book tools -type f -not -path '*/.*' -not -path 'book/src/*' -not -name '*.pyc')
 
 MAKEFLAGS += --no-builtin-rules
 .DELETE_ON_ERROR:
@@ -80,7 +81,7 @@ soak: setup
 	SOAK=$(COMMANDS) $(BIN)/pytest tests/runtime/cluster/test_raft.py -k acknowledged -s --timeout=0
 
 clean:
-	rm -rf .venv _build node_modules $(BUNDLES) $(ENGINE).wasm .hypothesis .*_cache
+	rm -rf .venv _build node_modules $(BUNDLES) book/src/*/bundles $(ENGINE).wasm .hypothesis .*_cache
 	find . -name __pycache__ -prune -exec rm -rf {} +
 
 $(BIN)/pip:

@@ -5,6 +5,8 @@ import signal
 
 import pytest
 
+import consensus_book.widgets  # noqa: F401  registers the book's requests and bundles
+
 pytest_plugins = ["tests.prerequisites", "tests.browser"]
 
 

@@ -11,13 +11,13 @@ from math import inf
 from statistics import median
 from time import process_time
 
+from consensus_book.replication.raft_bugs import ChangesEarly
 from consensus_lab import Agreement, System, fuzz
 from consensus_lab.protocols import Raft, Synod
-from consensus_lab.protocols.known_bugs import KNOWN_BUGS
-from consensus_lab.protocols.raft.bugs import ChangesEarly
 from consensus_lab.protocols.raft.membership import AddServer, RemoveServer
 from consensus_lab.protocols.raft.properties import FIGURE_3, with_history
 from tests.checker.fuzzing.viewstamped import COMMITS_AGREE, LongestLog, build_system
+from tests.known_bugs import KNOWN_BUGS
 
 SEEDS = range(3)
 MAX_SCHEDULES = 10_000  # per seed

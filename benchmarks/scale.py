@@ -13,8 +13,8 @@ from concurrent.futures import ProcessPoolExecutor
 from pathlib import Path
 from resource import RUSAGE_SELF, getrusage
 
+from consensus_book.deeper.sweeps import split_vote
 from consensus_lab import System, explore, sweep
-from consensus_lab.course.experiments.sweeps import split_vote
 from consensus_lab.protocols import MajorityVote, Synod
 
 SEARCHES = {

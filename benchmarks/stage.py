@@ -96,12 +96,12 @@ def measure_pyodide(browser, book):
 
         def time_startup(use_snapshot):
             connect_pyodide(page, site, book, use_snapshot)
-            return page.evaluate(TIME_REQUEST, {"do": "seed", "run": data, "seed": 1})
+            return page.evaluate(TIME_REQUEST, {"type": "seed", "run": data, "seed": 1})
 
         cold, warm = time_startup(False), time_startup(True)
         yield "startup from snapshot / cold startup (target: < 0.5)", warm / cold
         for kind, variants in requests.items():
-            latency = median(page.evaluate(TIME_REQUEST, {"do": kind, "run": data} | fields) for fields in variants)
+            latency = median(page.evaluate(TIME_REQUEST, {"type": kind, "run": data} | fields) for fields in variants)
             yield f"{kind} request / startup from snapshot (target: < 0.1)", latency / warm
 
 

@@ -1,9 +1,15 @@
 """Consensus Lab: write a distributed protocol once, then simulate, model-check and visualize it."""
 
 from importlib import import_module
-from typing import TYPE_CHECKING
 
-from consensus_lab._lazy import lazy_exports
+from consensus_lab.checker.exploration.analyses.inductive import Induction, is_inductive
+from consensus_lab.checker.exploration.explore import StateGraph, explore
+from consensus_lab.checker.fuzzing.fuzz import FuzzResult, fuzz
+from consensus_lab.checker.mutation.mutants import Mutant, mutants
+from consensus_lab.checker.mutation.score import MutationScore, mutation_score
+from consensus_lab.checker.results import Report, Result
+from consensus_lab.checker.verdicts.result import Verdict
+from consensus_lab.checker.verdicts.verdict import verdict
 from consensus_lab.model._display import set_renderer
 from consensus_lab.model.assertions import Assertion
 from consensus_lab.model.configuration import Configuration
@@ -19,17 +25,7 @@ from consensus_lab.model.system import System
 from consensus_lab.simulation.delays import constant, exponential, uniform
 from consensus_lab.simulation.faults import Cut, Partition
 from consensus_lab.simulation.simulation import Simulation, simulate
-
-if TYPE_CHECKING:
-    from consensus_lab.checker.exploration.analyses.inductive import Induction, is_inductive
-    from consensus_lab.checker.exploration.explore import StateGraph, explore
-    from consensus_lab.checker.fuzzing.fuzz import FuzzResult, fuzz
-    from consensus_lab.checker.mutation.mutants import Mutant, mutants
-    from consensus_lab.checker.mutation.score import MutationScore, mutation_score
-    from consensus_lab.checker.results import Report, Result
-    from consensus_lab.checker.verdicts.result import Verdict
-    from consensus_lab.checker.verdicts.verdict import verdict
-    from consensus_lab.simulation.sweeps import sweep
+from consensus_lab.simulation.sweeps import sweep
 
 __version__ = "0.1.0"
 
@@ -41,27 +37,6 @@ __all__ = [
     "every_message", "explore", "exponential", "fuzz", "is_inductive", "leads_to", "mutants", "mutation_score", "never",
     "simulate", "sometimes", "sweep", "uniform", "verdict",
 ]  # fmt: skip
-
-
-# Imported on first use, so that programs that only simulate start faster.
-_LAZY_EXPORTS = {
-    "StateGraph": "checker.exploration.explore",
-    "explore": "checker.exploration.explore",
-    "Induction": "checker.exploration.analyses.inductive",
-    "is_inductive": "checker.exploration.analyses.inductive",
-    "FuzzResult": "checker.fuzzing.fuzz",
-    "fuzz": "checker.fuzzing.fuzz",
-    "Mutant": "checker.mutation.mutants",
-    "mutants": "checker.mutation.mutants",
-    "MutationScore": "checker.mutation.score",
-    "mutation_score": "checker.mutation.score",
-    "Report": "checker.results",
-    "Result": "checker.results",
-    "sweep": "simulation.sweeps",
-    "Verdict": "checker.verdicts.result",
-    "verdict": "checker.verdicts.verdict",
-}
-__getattr__, __dir__ = lazy_exports(__name__, _LAZY_EXPORTS)
 
 
 def _render_widget(obj: object) -> object:

@@ -5,12 +5,12 @@ from typing import NamedTuple
 
 import pytest
 
+from consensus_book.exercises.definition import Case, Exercise
+from consensus_book.exercises.exercise.handlers import handle_check
 from consensus_lab import explore, fuzz, verdict
 from consensus_lab.cli.main import main
 from consensus_lab.cli.target import load_target
-from consensus_lab.course.exercises.exercise import Case, Exercise
 from consensus_lab.model.properties import CONSENSUS
-from consensus_lab.widgets.handlers.exercise import handle_check
 from tests.cli.test_pytest_plugin import run_pytest
 
 HEADER = """

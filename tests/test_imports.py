@@ -11,12 +11,12 @@ import pytest
 
 from tools.notebooks import NOTEBOOKS
 
-PUBLIC_MODULE = re.compile(r"consensus_lab(\.\w+|\.protocols\.(voting|paxos|replication|raft))?")
+PUBLIC_MODULE = re.compile(r"consensus_(lab|book)(\.\w+|\.protocols\.(voting|paxos|replication|raft))?")
 
 
 @pytest.fixture(scope="module")
 def graph():
-    return grimp.build_graph("consensus_lab", exclude_type_checking_imports=True, cache_dir=None)
+    return grimp.build_graph("consensus_lab", "consensus_book", exclude_type_checking_imports=True, cache_dir=None)
 
 
 def test_no_runtime_import_cycle(graph):
@@ -37,7 +37,7 @@ def test_book_imports_only_public_names(path):
     cells = [cell.source for cell in nbformat.read(path, as_version=4).cells if cell.cell_type == "code"]
     code = re.sub(r"^[%!]", "#", "\n".join(cells), flags=re.MULTILINE)
     for node in ast.walk(ast.parse(code)):
-        if isinstance(node, ast.ImportFrom) and node.module.startswith("consensus_lab"):
+        if isinstance(node, ast.ImportFrom) and node.module.startswith("consensus_"):
             assert PUBLIC_MODULE.fullmatch(node.module)
             names = {alias.name for alias in node.names}
             if node.module == "consensus_lab" and "protocols" in names:  # check the names used through it instead

@@ -1,4 +1,4 @@
-// Bundle the widgets into consensus_lab/widgets/bundles: `npm run build`.
+// Bundle each package's widgets into its own bundles/ folder: `npm run build`.
 //
 // Each module that is loaded by name becomes one file. Common code goes into shared.js, which the
 // other bundles import and hosts/loader.js resolves at run time.
@@ -8,20 +8,13 @@ import { basename, join } from "node:path";
 import { build } from "esbuild";
 
 const WIDGETS = "consensus_lab/widgets";
-const BUNDLES = join(WIDGETS, "bundles");
-
-const sources = readdirSync(WIDGETS, { recursive: true })
-    .map((path) => path.replaceAll("\\", "/"))
-    .filter((path) => !path.startsWith("bundles/"))
-    .sort();
-const find = (pattern) =>
-    sources.filter((path) => pattern.test(path)).map((path) => join(WIDGETS, path));
+const BOOK = "book/src/consensus_book";
 
 async function bundle(entryPoints, options) {
     const { outputFiles } = await build({
         entryPoints,
         entryNames: "[name]",
-        outdir: BUNDLES,
+        outdir: "bundles",
         bundle: true,
         minify: true,
         format: "esm",
@@ -59,19 +52,36 @@ const externalShared = {
     },
 };
 
-const overlays = find(/^stage\/overlays\/(\w+)\/\1\.js$/);
-const outputs = await Promise.all([
-    bundle(find(/^shared\/shared\.js$/)),
-    bundle(find(/^hosts\/(?!(link_target|loader|mount|sidebar|worker_lockdown)\.)\w+\.js$/)),
-    bundle(find(/^hosts\/(mount|sidebar)\.js$/), { format: "iife" }),
-    bundle([...find(/^(?!shared)(\w+)\/(\1|lazy\/\w+)\.js$/), ...overlays], {
-        define: { OVERLAYS: JSON.stringify(overlays.map((path) => basename(path, ".js"))) },
-        plugins: [externalShared],
-    }),
-    bundle(find(/^\w+\/\w+\.css$/), { loader: {} }),
+/** Bundle the sources under `root`, and add the `extra` outputs. */
+async function bundlePackage(root, extra = []) {
+    const sources = readdirSync(root, { recursive: true })
+        .map((path) => path.replaceAll("\\", "/"))
+        .filter((path) => !path.startsWith("bundles/"))
+        .sort();
+    const find = (pattern) =>
+        sources.filter((path) => pattern.test(path)).map((path) => join(root, path));
+
+    const overlays = find(/^stage\/overlays\/(\w+)\/\1\.js$/);
+    const outputs = await Promise.all([
+        bundle(find(/^shared\/shared\.js$/)),
+        bundle(find(/^hosts\/(?!(link_target|loader|mount|worker_lockdown)\.)\w+\.js$/)),
+        bundle(find(/^(hosts\/mount|questions\/sidebar)\.js$/), { format: "iife" }),
+        bundle(find(/^(?!shared)(?:\w+\/)*(\w+)\/(\1|lazy\/\w+)\.js$/), {
+            define: { OVERLAYS: JSON.stringify(overlays.map((path) => basename(path, ".js"))) },
+            plugins: [externalShared],
+        }),
+        bundle(find(/^(?!stage\/overlays).*\.css$/), { loader: {} }),
+        ...extra,
+    ]);
+
+    const folder = join(root, "bundles");
+    rmSync(folder, { recursive: true, force: true });
+    mkdirSync(folder);
+    for (const { path, contents } of outputs.flat())
+        writeFileSync(join(folder, basename(path)), contents);
+}
+
+await bundlePackage(WIDGETS);
+await bundlePackage(BOOK, [
     bundle(["tools/editor.js"], { banner: { js: `/*! ${readEditorLicenses()} */` } }),
 ]);
-
-rmSync(BUNDLES, { recursive: true, force: true });
-mkdirSync(BUNDLES);
-for (const { path, contents } of outputs.flat()) writeFileSync(path, contents);

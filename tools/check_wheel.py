@@ -4,6 +4,7 @@ import subprocess
 import sys
 from pathlib import Path
 
+import consensus_book.handlers
 import consensus_lab
 from consensus_lab import System, explore
 from consensus_lab.protocols import MajorityVote
@@ -14,8 +15,12 @@ assert package.is_relative_to(sys.prefix), f"imported {package} instead of the i
 system = System(MajorityVote, n=4, proposals={0: "red", 1: "blue"})
 assert len(explore(system, engine="compiled")) == len(explore(system, engine="python"))
 
-for name in "shared.js", "stage.js", "stage.css", "editor.js":
+for name in "shared.js", "stage.js", "stage.css":
     assert (package / "widgets" / "bundles" / name).is_file(), f"{name} is missing from the wheel"
 
+book = Path(consensus_book.__file__).parent
+assert book.parent == package.parent, f"imported {book} instead of the installed wheel"
+assert (book / "bundles" / "editor.js").is_file(), "editor.js is missing from the wheel"
+
 subprocess.run([Path(sys.executable).with_name("consensus-lab"), "--help"], check=True, stdout=subprocess.DEVNULL)
-print("The wheel includes the compiled engine, the widgets and the command line.")
+print("The wheel includes both packages, the compiled engine, the widgets and the command line.")

@@ -1,4 +1,4 @@
-"""Build JupyterLite with the book's notebooks and the package preinstalled.
+"""Build JupyterLite with the book's notebooks and both packages preinstalled.
 
 lite.py download-args    print the `pip download` arguments for the wheels that the kernel needs
 lite.py build FOLDER     build JupyterLite into a subdirectory of the built book
@@ -14,10 +14,11 @@ import shutil
 import subprocess
 import sys
 import tempfile
-import tomllib
 import zipfile
 from importlib.metadata import version
 from pathlib import Path
+
+from pyodide_wheel import write_wheel
 
 ROOT = Path(__file__).resolve().parent.parent
 VENV = ROOT / ".venv"
@@ -49,7 +50,7 @@ def build(folder):
         wheels.mkdir()
         for wheel in [*WHEELS.glob("*.whl"), *find_kernel_wheels()]:
             shutil.copy(wheel, wheels)
-        write_wheel(wheels)
+        write_wheel(wheels, bundles=True)
         packages = write_lock(wheels)
         configure(Path(temporary), packages)
         result = subprocess.run(
@@ -92,26 +93,6 @@ def configure(source, packages):
             "FederatedExtensionAddon": {"extra_labextensions_path": [str(EXTENSIONS)]},
         },
     )
-
-
-def write_wheel(folder):
-    """Write a wheel of the package. Its build number is a digest, so browsers never use a stale copy."""
-    project = tomllib.loads((ROOT / "pyproject.toml").read_text(encoding="utf-8"))["project"]
-    name = f"consensus_lab-{project['version']}"
-    metadata = {
-        "METADATA": f"Metadata-Version: 2.1\nName: {project['name']}\nVersion: {project['version']}\n",
-        "WHEEL": "Wheel-Version: 1.0\nGenerator: consensus-lab\nRoot-Is-Purelib: true\nTag: py3-none-any\n",
-        "RECORD": "",
-    }
-    files = {f"{name}.dist-info/{path}": text.encode() for path, text in metadata.items()}
-    package = ROOT / "consensus_lab"
-    bundles = [path for path in (package / "widgets" / "bundles").iterdir() if path.suffix in (".js", ".css")]
-    for path in sorted([*package.rglob("*.py"), *package.rglob("*.json"), *package.rglob("*.wasm"), *bundles]):
-        files[path.relative_to(ROOT).as_posix()] = path.read_bytes()
-    digest = hashlib.sha256(b"".join(files.values())).hexdigest()[:12]
-    with zipfile.ZipFile(folder / f"{name}-0{digest}-py3-none-any.whl", "w", zipfile.ZIP_DEFLATED) as wheel:
-        for path, content in files.items():
-            wheel.writestr(zipfile.ZipInfo(path), content, zipfile.ZIP_DEFLATED)
 
 
 def write_lock(folder):

@@ -7,6 +7,7 @@ from concurrent.futures import ThreadPoolExecutor
 from dataclasses import asdict
 from pathlib import Path
 
+from consensus_book.exercises.challenges import CHALLENGES
 from consensus_lab.cli.commands import EXIT_FAILED, EXIT_OK, load_stage
 from consensus_lab.cli.grading import Grade, grade_file
 from consensus_lab.cli.report import format_grade, format_junit, format_summary
@@ -18,7 +19,6 @@ from consensus_lab.cli.solutions import (
     load_exercises,
     render_starter,
 )
-from consensus_lab.course.challenges import CHALLENGES
 from consensus_lab.model.errors import ProtocolError
 
 

@@ -11,15 +11,15 @@ from collections.abc import Mapping
 from pathlib import Path
 from typing import Any
 
-from consensus_lab.cli.solutions import Gradable, load_exercises
-from consensus_lab.course.challenges.challenge import Challenge
-from consensus_lab.course.exercises.outcome import Outcome
-from consensus_lab.course.exercises.submission import (
+from consensus_book.exercises.challenges.challenge import Challenge
+from consensus_book.exercises.outcome import Outcome
+from consensus_book.exercises.submission import (
     SubmissionError,
     find_last_protocol,
     load_submission,
     to_submission_error,
 )
+from consensus_lab.cli.solutions import Gradable, load_exercises
 from consensus_lab.model.node import Node
 from consensus_lab.model.serialization.run import encode_run
 

@@ -6,10 +6,10 @@ from collections.abc import Iterable, Mapping
 from pathlib import Path
 from typing import Any, Protocol, runtime_checkable
 
+from consensus_book.exercises import CATALOG
+from consensus_book.exercises.challenges import CHALLENGES
+from consensus_book.exercises.outcome import Outcome
 from consensus_lab.cli.target import import_file
-from consensus_lab.course.challenges import CHALLENGES
-from consensus_lab.course.exercises import CATALOG
-from consensus_lab.course.exercises.outcome import Outcome
 from consensus_lab.model.errors import ProtocolError
 
 EXERCISES_FILE = "exercises.py"  # an instructor's custom exercises, next to the solutions folder

@@ -7,7 +7,7 @@ from pathlib import Path
 from types import ModuleType
 from typing import Any, NamedTuple
 
-from consensus_lab.course.exercises.submission import find_protocols, to_submission_error
+from consensus_book.exercises.submission import find_protocols, to_submission_error
 from consensus_lab.model.assertions import Assertion, uses_assert
 from consensus_lab.model.errors import ProtocolError
 from consensus_lab.model.node import Node

@@ -18,10 +18,11 @@ class Message(metaclass=MessageMeta):
 
     Attributes
     ----------
-    says : str
+    caption : str
         An optional template that captions quote, such as ``"I voted {value}"``.
-    short : str
-        An optional template for event lists, such as ``"votes {value}"``.
+    label : str
+        An optional template for event lists, such as ``"votes {value}"``. Neither is a template if it is annotated,
+        which makes it an ordinary field.
 
     Examples
     --------
@@ -33,8 +34,6 @@ class Message(metaclass=MessageMeta):
 
     __slots__ = ()
 
-    says = ""
-    short = ""
     _fields: ClassVar[tuple[str, ...]] = ()
     _is_atomic: ClassVar[Callable[..., bool]]  # a fast test that there is nothing to freeze or thaw
     _values_of: ClassVar[Callable[[Any], tuple[Value, ...]]]

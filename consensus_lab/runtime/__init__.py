@@ -6,16 +6,11 @@
 - `raft_trace` validates the logs of real Raft servers.
 """
 
-from typing import TYPE_CHECKING
-
-from consensus_lab._lazy import lazy_exports
-
-if TYPE_CHECKING:
-    from consensus_lab.runtime.cluster.cluster import Cluster
-    from consensus_lab.runtime.etcd import EtcdCluster, EtcdWriteOnce, run_on_etcd
-    from consensus_lab.runtime.raft_trace import RaftTrace, check_raft_log
-    from consensus_lab.runtime.write_once import BasicWriteOnce, LockedWriteOnce, SimulatedCluster, WriteOnce
-    from consensus_lab.runtime.write_once.examples import Order, OrderState, user_of_the_day
+from consensus_lab.runtime.cluster.cluster import Cluster
+from consensus_lab.runtime.etcd import EtcdCluster, EtcdWriteOnce, run_on_etcd
+from consensus_lab.runtime.raft_trace import RaftTrace, check_raft_log
+from consensus_lab.runtime.write_once import BasicWriteOnce, LockedWriteOnce, SimulatedCluster, WriteOnce
+from consensus_lab.runtime.write_once.examples import Order, OrderState, user_of_the_day
 
 __all__ = [
     "BasicWriteOnce",
@@ -32,22 +27,3 @@ __all__ = [
     "run_on_etcd",
     "user_of_the_day",
 ]
-
-__getattr__, __dir__ = lazy_exports(
-    __name__,
-    {
-        "Cluster": "cluster.cluster",
-        "EtcdCluster": "etcd",
-        "EtcdWriteOnce": "etcd",
-        "run_on_etcd": "etcd",
-        "RaftTrace": "raft_trace",
-        "check_raft_log": "raft_trace",
-        "BasicWriteOnce": "write_once",
-        "LockedWriteOnce": "write_once",
-        "SimulatedCluster": "write_once",
-        "WriteOnce": "write_once",
-        "Order": "write_once.examples",
-        "OrderState": "write_once.examples",
-        "user_of_the_day": "write_once.examples",
-    },
-)

@@ -4,19 +4,12 @@
 experiment over many seeds and parameters.
 """
 
-from typing import TYPE_CHECKING
-
-from consensus_lab._lazy import lazy_exports
 from consensus_lab.simulation.delays import constant, exponential, uniform
 from consensus_lab.simulation.faults import Cut, Partition
 from consensus_lab.simulation.simulation import Simulation, simulate
-
-if TYPE_CHECKING:
-    from consensus_lab.simulation.sweeps import iter_sweep, sweep, wilson
+from consensus_lab.simulation.sweeps import iter_sweep, sweep, wilson
 
 __all__ = [
     "Cut", "Partition", "Simulation", "constant", "exponential", "iter_sweep", "simulate", "sweep", "uniform",
     "wilson",
 ]  # fmt: skip
-
-__getattr__, __dir__ = lazy_exports(__name__, dict.fromkeys(["iter_sweep", "sweep", "wilson"], "sweeps"))

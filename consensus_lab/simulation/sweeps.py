@@ -83,7 +83,7 @@ def sweep(
 
     Examples
     --------
-    >>> from consensus_lab.course.experiments.sweeps import split_vote
+    >>> from consensus_book.deeper.sweeps import split_vote
     >>> print(sweep(split_vote, {"n": [3, 4], "spread": [0.2, 1.0]}, seeds=100))
     split_vote: 100 seeds at 4 points
     n  spread         decides blue             decides red                splits

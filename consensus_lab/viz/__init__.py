@@ -4,19 +4,14 @@
 writes the formats of other tools.
 """
 
-from typing import TYPE_CHECKING
-
-from consensus_lab._lazy import lazy_exports
-
-if TYPE_CHECKING:
-    from consensus_lab.viz.export.dot import to_dot
-    from consensus_lab.viz.export.itf import to_itf
-    from consensus_lab.viz.export.sequence_diagram import to_mermaid, to_plantuml
-    from consensus_lab.viz.figures.history import draw_history
-    from consensus_lab.viz.figures.picture import Picture
-    from consensus_lab.viz.figures.quorum import draw_quorums
-    from consensus_lab.viz.figures.spacetime import draw_run
-    from consensus_lab.viz.figures.style import color, style
+from consensus_lab.viz.export.dot import to_dot
+from consensus_lab.viz.export.itf import to_itf
+from consensus_lab.viz.export.sequence_diagram import to_mermaid, to_plantuml
+from consensus_lab.viz.figures.history import draw_history
+from consensus_lab.viz.figures.picture import Picture
+from consensus_lab.viz.figures.quorum import draw_quorums
+from consensus_lab.viz.figures.spacetime import draw_run
+from consensus_lab.viz.figures.style import color, style
 
 __all__ = [
     "Picture",
@@ -30,19 +25,3 @@ __all__ = [
     "to_mermaid",
     "to_plantuml",
 ]
-
-__getattr__, __dir__ = lazy_exports(
-    __name__,
-    {
-        "Picture": "figures.picture",
-        "color": "figures.style",
-        "draw_history": "figures.history",
-        "draw_quorums": "figures.quorum",
-        "draw_run": "figures.spacetime",
-        "style": "figures.style",
-        "to_dot": "export.dot",
-        "to_itf": "export.itf",
-        "to_mermaid": "export.sequence_diagram",
-        "to_plantuml": "export.sequence_diagram",
-    },
-)

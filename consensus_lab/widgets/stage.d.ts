@@ -62,7 +62,7 @@ interface FigurePayload extends StagePayload {
 
 /** A request to Python. `do` selects the handler. */
 interface Message {
-    do: string;
+    type: string;
     run?: RunJson;
     at?: number;
     event?: Move | null;
@@ -109,10 +109,6 @@ interface Modules {
     links: typeof import("./stage/lazy/links.js");
     saved_state: typeof import("./stage/lazy/saved_state.js");
     decompress: typeof import("./hosts/decompress.js");
-    pyodide_client: typeof import("./hosts/pyodide_client.js");
-    editor: { createEditor: CreateEditor };
-    exercise: typeof import("./exercise/exercise.js");
-    puzzle: typeof import("./exercise/lazy/puzzle.js");
 }
 interface Load {
     <Name extends keyof Modules>(name: Name): Promise<Modules[Name]>;

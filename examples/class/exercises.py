@@ -2,8 +2,8 @@
 
 from pathlib import Path
 
+from consensus_book.exercises import Case, Exercise
 from consensus_lab import at_most_one, sometimes
-from consensus_lab.course import Case, Exercise
 
 one_eater = at_most_one(lambda node: node.eats, name="One slice, one eater")
 eaten = sometimes(lambda c: any(node.eats for node in c), name="somebody eats it")

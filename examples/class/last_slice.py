@@ -2,11 +2,11 @@ from consensus_lab import Message, Node
 
 
 class MayI(Message):
-    says = "may I have the last slice?"
+    caption = "may I have the last slice?"
 
 
 class Yes(Message):
-    says = "it is yours"
+    caption = "it is yours"
 
 
 class Kitchen(Node):

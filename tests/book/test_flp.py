@@ -8,14 +8,14 @@ from statistics import mean
 import nbformat
 import pytest
 
+from consensus_book.exercises import one_sided_round
+from consensus_book.flp.adversary_game.handlers import compute_status, play_round
+from consensus_book.questions.flp import build_tied_vote, simulate_recovery
 from consensus_lab import Crash, Deliver, Run, System, explore, simulate
 from consensus_lab.checker import analyze_crash
-from consensus_lab.course.exercises import one_sided_round
-from consensus_lab.course.questions.flp import build_tied_vote, simulate_recovery
 from consensus_lab.model import without_choices
 from consensus_lab.protocols import Coordinator, MajorityVote, RotatingCoordinator
-from consensus_lab.widgets.handlers.adversary_game import compute_status, play_round
-from tests.course.exercises.test_solutions import grade
+from tests.book_package.exercises.test_solutions import grade
 from tools.cells import run_cell
 
 BOOK = Path(__file__).resolve().parents[2] / "book"

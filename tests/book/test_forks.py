@@ -14,12 +14,12 @@ PAYLOAD = re.compile(r'data-widget="figure"[^>]*><script type="application/(\w+)
 FIGURE_NOTEBOOKS = [path for path in NOTEBOOKS if r"data-widget=\"figure" in path.read_text(encoding="utf-8")]
 REPLAY = """
 import json
-from consensus_lab.widgets.handlers.dispatch import handle_request_json
+from consensus_book.handlers import handle_request_json
 
 for payload in json.loads(PAYLOADS):
     for entry in payload["entries"]:
         run = entry["seeds"][0][0]["run"]
-        request = json.dumps({"do": "moves", "run": run, "at": len(run["events"])})
+        request = json.dumps({"type": "moves", "run": run, "at": len(run["events"])})
         if error := json.loads(handle_request_json(request, payload.get("source", ""))).get("error"):
             print(entry["title"], error)
 """

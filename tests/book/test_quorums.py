@@ -4,7 +4,8 @@ from itertools import combinations, product
 
 import pytest
 
-from consensus_lab.protocols import PromiseAgain, SharedRounds, at_least, find_disjoint, grid
+from consensus_book.paxos import PromiseAgain, SharedRounds
+from consensus_lab.protocols import at_least, find_disjoint, grid
 from tests.book.test_paxos import check_agreement
 
 

@@ -6,9 +6,16 @@ from types import SimpleNamespace
 
 import pytest
 
+from consensus_book.replication import (
+    BUGS,
+    SCENARIOS,
+    figure_7,
+    simulate_constrained_election,
+    simulate_disruptive_server,
+    simulate_isolated_leader,
+)
 from consensus_lab import Crash, Restart, Run
 from consensus_lab.checker import extract_history, linearize
-from consensus_lab.course import simulate_constrained_election, simulate_disruptive_server, simulate_isolated_leader
 from consensus_lab.protocols import (
     Cancel,
     CheckQuorum,
@@ -71,9 +78,9 @@ def test_repair_discards_only_uncommitted_entries(chapter):
     assert not chapter.repair.check(raft.FIGURE_3)
 
 
-@pytest.mark.parametrize("bug", [bug for bug in raft.BUGS if bug.__base__ is Raft])
+@pytest.mark.parametrize("bug", [bug for bug in BUGS if bug.__base__ is Raft])
 def test_printed_handlers_behave_like_raft(chapter, bug):
-    printed, real = (raft.SCENARIOS[bug](protocol).last for protocol in (chapter.Follower, Raft))
+    printed, real = (SCENARIOS[bug](protocol).last for protocol in (chapter.Follower, Raft))
     assert [printed.state(i) for i in (A, B, C)] == [real.state(i) for i in (A, B, C)]
 
 
@@ -100,7 +107,7 @@ def test_timeout_trades_elections_for_failover_time(chapter):
 def test_raft_safety_page():
     page = run_page("deeper/raft_safety")
     assert page.graph.results
-    _, *followers = raft.figure_7().last
+    _, *followers = figure_7().last
     assert [name for name, server in zip("abcdef", followers) if server.is_up_to_date(6, 10)] == list("abef")
     assert [run.last[4].role for run in page.endings.values()] == ["leader", "candidate"]
     assert not any(run.check(raft.FIGURE_3) for run in (page.repair, page.second_case, *page.endings.values()))

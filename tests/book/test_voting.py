@@ -4,9 +4,9 @@ from math import exp
 
 import pytest
 
+from consensus_book.deeper.sweeps import split_vote
+from consensus_book.runs import deliver
 from consensus_lab import Crash, System, Timeout, explore, simulate
-from consensus_lab.course.experiments.sweeps import split_vote
-from consensus_lab.course.questions.runs import deliver
 from consensus_lab.protocols import MajorityVote
 from tests.book.variables import evaluate
 

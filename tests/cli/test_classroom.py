@@ -9,11 +9,11 @@ from xml.etree import ElementTree
 import pytest
 
 import consensus_lab
+from consensus_book.exercises.challenges import CHALLENGES
 from consensus_lab.cli.main import main
 from consensus_lab.cli.solutions import load_exercises, render_starter
-from consensus_lab.course.challenges import CHALLENGES
+from tests.book_package.exercises.test_solutions import read_book_solutions
 from tests.cli.test_pytest_plugin import run_pytest
-from tests.course.exercises.test_solutions import read_book_solutions
 
 ROOT = Path(__file__).resolve().parent.parent.parent
 CLASS = ROOT / "examples" / "class"
@@ -115,7 +115,7 @@ def test_misbehaving_solutions_are_isolated(tmp_path, capfd):
         (tmp_path / f"{name}.py").write_text(code, encoding="utf-8")
     (tmp_path / "two_votes.py").write_text(
         "import threading, time\nthreading.Thread(target=time.sleep, args=(999,)).start()\n"
-        "print('I pass')\nfrom consensus_lab.course.exercises import two_votes\nexec(two_votes.starter)\n"
+        "print('I pass')\nfrom consensus_book.exercises import two_votes\nexec(two_votes.starter)\n"
         "class Mine(TwoVotes):\n    phase_1 = at_least(3, 4)\n",
         encoding="utf-8",
     )
@@ -144,7 +144,7 @@ def test_infinite_loop_times_out(tmp_path, capfd):
         (
             {
                 "solutions/mine.py": "",
-                "exercises.py": "from consensus_lab.course.exercises import Exercise\n"
+                "exercises.py": "from consensus_book.exercises import Exercise\n"
                 "mine = Exercise('give_in', '', '', 'X', (), 'x = 1')",
             },
             "'give_in' is the name of a built-in exercise",

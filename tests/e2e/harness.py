@@ -2,10 +2,10 @@
 
 import json
 
-from consensus_lab.widgets.base import BUNDLES, read_bundle, stylesheet_names
-from consensus_lab.widgets.handlers.dispatch import handle_request
+from consensus_lab.widgets.base import BUNDLE_FOLDERS, find_bundles, read_bundle, stylesheet_names
+from consensus_lab.widgets.dispatch import handle_request
 
-LOADER = (BUNDLES.parent / "hosts" / "loader.js").read_text(encoding="utf-8").replace("export ", "")
+LOADER = (BUNDLE_FOLDERS[0].parent / "hosts" / "loader.js").read_text(encoding="utf-8").replace("export ", "")
 PYTHON = "async message => JSON.parse(await window.python(JSON.stringify(message)))"
 PAGE = """<!doctype html><html lang="en"><meta charset="utf-8"><title>Widget harness</title>
 <meta name="viewport" content="width=device-width, initial-scale=1"><link rel="icon" href="data:,">
@@ -65,7 +65,9 @@ READ_MEDIA = """() => ({
 
 def render_page():
     """Return the harness page with all bundles inlined."""
-    modules = json.dumps({path.stem: path.read_text(encoding="utf-8") for path in BUNDLES.glob("*.js")})
+    modules = json.dumps(
+        {name.removesuffix(".js"): read_bundle(name) for name in find_bundles() if name.endswith(".js")}
+    )
     return PAGE % {"loader": LOADER, "modules": modules.replace("<", "\\u003c")}
 
 

@@ -2,9 +2,9 @@
 
 import pytest
 
+from consensus_book.widgets import AdversaryGame
 from consensus_lab import System
 from consensus_lab.protocols import BenOr, Coordinator, MajorityVote
-from consensus_lab.widgets import AdversaryGame
 
 VOTE = {"Majority vote": System(MajorityVote, 3, {0: "red", 1: "blue"})}
 ICONS = {"open": "svg", "red only": ".sw[data-slot='0']", "blue only": ".sw[data-slot='1']", "stuck": ".cl-i"}

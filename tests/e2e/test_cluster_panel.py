@@ -7,7 +7,7 @@ from consensus_lab.protocols import Raft, Synod
 from consensus_lab.protocols.replication.clients import Client
 from consensus_lab.protocols.state_machines import PutIfAbsent
 from consensus_lab.widgets import ClusterPanel
-from consensus_lab.widgets.handlers.dispatch import handle_request
+from consensus_lab.widgets.dispatch import handle_request
 from tests.runtime.cluster.test_cluster import wait_until
 
 
@@ -89,7 +89,7 @@ def test_shows_recorded_run_without_kernel(panel, show):
 
 
 def test_cluster_request_requires_kernel():
-    assert "need a kernel" in handle_request({"do": "cluster", "act": "start"})["error"]
+    assert "need a kernel" in handle_request({"type": "cluster", "act": "start"})["error"]
 
 
 def test_static_html_is_not_live(panel):
@@ -105,20 +105,20 @@ INVALID_COMMANDS = [
 
 
 def test_rejects_invalid_commands(panel):
-    assert "have not been started" in panel.handle_request({"do": "cluster", "act": "kill", "node": 0})["error"]
+    assert "have not been started" in panel.handle_request({"type": "cluster", "act": "kill", "node": 0})["error"]
     panel._cluster = panel._create_cluster()  # as if it had been started
     try:
         for command in INVALID_COMMANDS:
-            assert panel.handle_request({"do": "cluster", **command})["error"], command
+            assert panel.handle_request({"type": "cluster", **command})["error"], command
     finally:
         panel._cluster = None
 
 
 def test_starting_a_panel_stops_the_previous_one(panel):
-    panel.handle_request({"do": "cluster", "act": "start"})
+    panel.handle_request({"type": "cluster", "act": "start"})
     first = panel._cluster
     other = ClusterPanel(Synod, n=1, run=simulate(System(Synod, n=1, proposals={0: "red"})), at=[0])
-    assert other.handle_request({"do": "cluster", "act": "start"})["nodes"][0]["state"] == "up"
+    assert other.handle_request({"type": "cluster", "act": "start"})["nodes"][0]["state"] == "up"
     assert panel._cluster is None and first.alive == ()
     other.close()
     assert other._cluster is None
@@ -128,10 +128,10 @@ def test_client_summary_shows_reply():
     classes = [Raft, Client]
     options = {"values": {"ship": PutIfAbsent("order 7", "shipped")}, "at": [1], "tick": 0.02}
     panel = ClusterPanel(classes, run=simulate(System(classes), until=1), **options)
-    summary = panel.handle_request({"do": "cluster", "act": "start"})["nodes"][1]["words"]
+    summary = panel.handle_request({"type": "cluster", "act": "start"})["nodes"][1]["words"]
     assert summary == "no reply yet"
-    panel.handle_request({"do": "cluster", "act": "propose", "node": 1, "value": "ship"})
+    panel.handle_request({"type": "cluster", "act": "propose", "node": 1, "value": "ship"})
     wait_until(
-        lambda: panel.handle_request({"do": "cluster", "act": "look"})["nodes"][1]["words"] == "received shipped"
+        lambda: panel.handle_request({"type": "cluster", "act": "look"})["nodes"][1]["words"] == "received shipped"
     )
     panel.close()

@@ -2,8 +2,9 @@
 
 import pytest
 
+from consensus_book.voting import FirstHeard
 from consensus_lab import System, simulate, verdict
-from consensus_lab.protocols import FirstHeard, MajorityVote
+from consensus_lab.protocols import MajorityVote
 from consensus_lab.widgets import Stage
 from tests.widgets.handlers.test_findings import Relay
 

@@ -2,8 +2,8 @@
 
 import pytest
 
-from consensus_lab.course.experiments.synod_derivation import DETOURS, DRAFTS
-from consensus_lab.widgets import Derive
+from consensus_book.paxos.derivation import DETOURS, DRAFTS
+from consensus_book.widgets import Derive
 from tests.e2e.harness import PYTHON
 
 TITLES = {draft.protocol.__name__: draft.title for draft in (*DRAFTS, *DETOURS)}

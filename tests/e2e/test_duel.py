@@ -2,7 +2,7 @@
 
 import pytest
 
-from consensus_lab.widgets import Duel
+from consensus_book.widgets import Duel
 
 
 @pytest.fixture(scope="module")

@@ -4,8 +4,8 @@ import re
 
 import pytest
 
-from consensus_lab.course.exercises import keep_promise
-from consensus_lab.widgets import Exercise, YourProtocol
+from consensus_book.exercises import keep_promise
+from consensus_book.widgets import Exercise, YourProtocol
 from tests.browser import page_factory, scroll_to_widget
 from tests.e2e.harness import open_widget
 from tests.e2e.sharing import explore

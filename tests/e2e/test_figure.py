@@ -74,7 +74,7 @@ def test_fork_replaces_the_narration_until_reset(show, name):
     page.locator(":is([data-node='1'], [data-at='1']):visible").last.click()
     press(page, "Crash")
     caption(page).get_by_text("B crashes").wait_for()
-    assert [request["do"] for request in page.evaluate("requests")] == ["extend", "continue"]
+    assert [request["type"] for request in page.evaluate("requests")] == ["extend", "continue"]
     assert_fits(page.locator(".cl-fig"), 520)
     assert caption(page).inner_text() not in (MOMENTS[-1][1], "It ends.")
     press(page, "Back to the original run")

@@ -4,8 +4,8 @@ import re
 
 import pytest
 
-from consensus_lab.course.challenges import CHALLENGES
-from consensus_lab.widgets import Ladder
+from consensus_book.exercises.challenges import CHALLENGES
+from consensus_book.widgets import Ladder
 from tests.browser import resize
 from tests.e2e.harness import open_widget
 from tests.e2e.test_exercise import check, enter_code, get_headline

@@ -5,12 +5,12 @@ import re
 
 import pytest
 
+from consensus_book.paxos.proposer_duel import build_duel
+from consensus_book.replication.log_bugs import Pick, PicksWhenApplied
+from consensus_book.replication.raft_scenarios import figure_7
 from consensus_lab import Crash, Restart, System, simulate
-from consensus_lab.course.experiments.proposer_duel import build_duel
 from consensus_lab.protocols import Synod
 from consensus_lab.protocols.raft.raft import Raft
-from consensus_lab.protocols.raft.scenarios import figure_7
-from consensus_lab.protocols.replication.bugs import Pick, PicksWhenApplied
 from consensus_lab.protocols.replication.clients import Client
 from consensus_lab.protocols.state_machines import Get, Put
 from consensus_lab.viz.scene.scene import build_scene

@@ -4,7 +4,7 @@ import re
 
 import pytest
 
-from consensus_lab.course.exercises import pick_a_value
+from consensus_book.exercises import pick_a_value
 from tests.browser import page_factory, scroll_to_widget
 from tests.e2e.sharing import explore
 from tests.e2e.test_exercise import check, enter_code, get_headline

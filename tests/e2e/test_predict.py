@@ -2,7 +2,7 @@
 
 import pytest
 
-from consensus_lab.widgets import Invariant, Misconceptions, Overview, Predict, Review
+from consensus_book.widgets import Invariant, Misconceptions, Overview, Predict, Review
 from tests.e2e.harness import open_widget
 
 PHONE = {"width": 320, "color_scheme": "dark"}

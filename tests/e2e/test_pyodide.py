@@ -5,10 +5,11 @@ import re
 
 import pytest
 
+from consensus_book.handlers import handle_request_json
 from consensus_lab import Crash, Node, Run
 from consensus_lab.viz.scene.compression import unpack
 from consensus_lab.widgets.base import read_bundle
-from consensus_lab.widgets.handlers.dispatch import handle_request, handle_request_json
+from consensus_lab.widgets.dispatch import handle_request
 from tests.browser import POLL_INTERVAL_MS
 from tests.e2e.sharing import encode_link, explore
 from tests.e2e.test_stage import CLICK_ALL
@@ -69,11 +70,11 @@ def test_pyodide_replies_match_cpython(page, site, book, use_snapshot):
     connect_pyodide(page, site, book, use_snapshot)
     run = first_run(book)
     messages = [
-        {"do": "extend", "run": run, "at": 4, "event": {"kind": "deliver", "msg": 2}},
-        {"do": "continue", "run": run, "at": 9, "seed": 5},
-        {"do": "seed", "run": run, "seed": 11},
-        {"do": "extend", "run": run, "at": 4, "event": {"kind": "crash", "node": 77}},
-        {"do": "dance"},
+        {"type": "extend", "run": run, "at": 4, "event": {"kind": "deliver", "msg": 2}},
+        {"type": "continue", "run": run, "at": 9, "seed": 5},
+        {"type": "seed", "run": run, "seed": 11},
+        {"type": "extend", "run": run, "at": 4, "event": {"kind": "crash", "node": 77}},
+        {"type": "dance"},
     ]
     replies = page.evaluate("messages => Promise.all(messages.map(message => request(message)))", messages)
     assert replies == [json.loads(json.dumps(handle_request(message))) for message in messages]
@@ -152,7 +153,7 @@ def count_handler_calls(monkeypatch, messages):
     """Send requests starting from an empty cache, and count the handler calls made by the last one."""
     calls, react = [], Node._react
     with monkeypatch.context() as patch:
-        patch.setattr("consensus_lab.widgets.handlers.parsing._systems", {})
+        patch.setattr("consensus_lab.widgets.parsing._systems", {})
         patch.setattr(Node, "_react", lambda *args: calls.append(1) or react(*args))
         for text, source in messages:
             calls.clear()

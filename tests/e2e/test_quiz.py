@@ -1,6 +1,6 @@
 """Browser test for the Quiz widget."""
 
-from consensus_lab.course.questions.pretest import PRETEST
+from consensus_book.questions.pretest import PRETEST
 
 
 def test_complete_quiz_by_keyboard_across_reload(site, new_page, axe):

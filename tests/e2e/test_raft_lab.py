@@ -5,8 +5,8 @@ from itertools import permutations
 
 import pytest
 
-from consensus_lab.widgets.handlers.raft_live import simulate_actions
-from consensus_lab.widgets.raft_lab.raft_lab import RECORDED_UNTIL
+from consensus_book.replication.raft_lab.live import simulate_actions
+from consensus_book.replication.raft_lab.raft_lab import RECORDED_UNTIL
 from tests.widgets.test_raft_lab import A, B, E, lab  # noqa: F401
 
 

@@ -4,8 +4,8 @@ import re
 
 import pytest
 
-from consensus_lab.widgets import YourProtocol
-from consensus_lab.widgets.handlers import exercise
+from consensus_book.exercises.exercise import handlers as exercise
+from consensus_book.widgets import YourProtocol
 
 COUNTS = """class Counts(Node):
     count: int = 0

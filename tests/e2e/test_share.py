@@ -9,7 +9,7 @@ from consensus_lab import Deliver, Run, System, simulate
 from consensus_lab.protocols import MajorityVote, TieBreakVote
 from consensus_lab.viz.scene.scene import build_scene
 from consensus_lab.widgets import Stage
-from consensus_lab.widgets.handlers.dispatch import handle_request
+from consensus_lab.widgets.dispatch import handle_request
 from tests.e2e.harness import PYTHON
 from tests.e2e.sharing import encode_link, share
 from tests.e2e.test_stage import current_step, follow_link, wait_for_step
@@ -33,7 +33,7 @@ def stage(bare_stage):  # noqa: F811
 
 def sent_requests(page):
     """Return the requests sent so far, except those that list enabled events."""
-    return [message for message in page.evaluate("requests") if message["do"] != "moves"]
+    return [message for message in page.evaluate("requests") if message["type"] != "moves"]
 
 
 def expand_moves(page):
@@ -268,7 +268,7 @@ def test_user_branch_round_trips_through_link(stage):
     recipient = stage(fragment=shared)
     wait_for_branch(recipient, 2)
     wait_for_step(recipient, 8)
-    assert sent_requests(recipient) == [{"do": "open", "run": continued}]
+    assert sent_requests(recipient) == [{"type": "open", "run": continued}]
     assert recipient.locator(".cl-branches [data-branch='1']").get_attribute("aria-label").startswith(
         "Branch 2: forks from branch 1 at step 4, C crashes"
     )  # fmt: skip

@@ -397,7 +397,7 @@ def test_each_action_forks_at_current_step(stage):
         assert [branch.get_attribute("aria-label") for branch in branches.all()] == names
         page.get_by_role("button", name="Reset").click()
         assert page.locator(".cl-branches [aria-pressed=true]").inner_text() == "1" and branches.count() == len(names)
-    extend = {"do": "extend", "run": {"version": 1, "title": "split"}}
+    extend = {"type": "extend", "run": {"version": 1, "title": "split"}}
     assert page.evaluate("requests") == [extend | {"at": k, "event": event} for k, _, _, event in INTERVENTIONS]
 
 
@@ -426,7 +426,7 @@ def test_continue_and_new_seed_send_requests(stage):
     page.get_by_role("button", name="Simulate from here").click()
     page.wait_for_function("stage.playing")
     assert page.evaluate("requests") == [
-        {"do": "continue", "run": {"version": 1, "title": "split"}, "at": 3, "seed": 8}
+        {"type": "continue", "run": {"version": 1, "title": "split"}, "at": 3, "seed": 8}
     ]
     page.get_by_role("button", name="New seed").click()
     page.wait_for_function("requests.length === 2 && stage.playing && stage.step < 3")

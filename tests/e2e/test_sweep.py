@@ -6,7 +6,7 @@ from functools import partial
 import pytest
 
 from consensus_lab.widgets import Sweep
-from consensus_lab.widgets.handlers.dispatch import handle_request
+from consensus_lab.widgets.dispatch import handle_request
 from tests.e2e.harness import PYTHON
 
 NODES, SPREAD, LOSS = range(3)
@@ -58,7 +58,7 @@ def test_batches_match_python_and_can_be_stopped_and_resumed(sweep):
     stopped = page.evaluate("widget.result.runs")
     page.evaluate("lastRequest")  # waits for the batch in flight
     assert page.evaluate("widget.result.runs") == stopped < 1000
-    batch = {"do": "sweep", "experiment": "split", "point": {"n": 4, "spread": 0.7, "loss": 0}, "counts": {}}
+    batch = {"type": "sweep", "experiment": "split", "point": {"n": 4, "spread": 0.7, "loss": 0}, "counts": {}}
     assert page.evaluate("widget.result.counts") == handle_request(batch | {"seeds": stopped})["sweep"]["counts"]
     page.get_by_role("button", name=f"{1000 - stopped} more votes").click()
     wait_until_done(page, 1000)

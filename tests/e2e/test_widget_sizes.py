@@ -4,9 +4,10 @@ from functools import partial
 
 import pytest
 
+from consensus_book.widgets import AdversaryGame, Derive, Duel, Exercise, Predict
 from consensus_lab import System, explore
 from consensus_lab.protocols import BenOr, Coordinator, MajorityVote, TieBreakVote
-from consensus_lab.widgets import AdversaryGame, Derive, Detour, Duel, Exercise, GraphView, Predict
+from consensus_lab.widgets import Detour, GraphView
 from tests.widgets.test_detour import hook  # noqa: F401
 
 HEADER_HEIGHT = 50  # the book's sticky header

@@ -5,11 +5,11 @@ from concurrent.futures import ThreadPoolExecutor
 
 import pytest
 
+from consensus_book.exercises.exercise.handlers import handle_check
+from consensus_book.exercises.submission import load_submission
 from consensus_lab import HandlerError, Node, Run, System, explore, fuzz, simulate, verdict
 from consensus_lab.cli.main import main
-from consensus_lab.course.exercises.submission import load_submission
 from consensus_lab.viz.scene.scene import build_scene
-from consensus_lab.widgets.handlers.exercise import handle_check
 
 SOURCE = """from consensus_lab import Message, Node
 class Put(Message):

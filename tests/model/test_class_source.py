@@ -4,9 +4,9 @@ import json
 
 import pytest
 
+from consensus_book.handlers import handle_request_json
 from consensus_lab.model.class_source import collect_source
 from consensus_lab.protocols import MajorityVote
-from consensus_lab.widgets.handlers.dispatch import handle_request_json
 from tests.kernels import run_cells
 
 CELLS = [
@@ -49,13 +49,13 @@ def test_source_contains_only_class_and_dependencies(notebook_output):
 
 
 def test_request_handler_loads_extracted_source(notebook_output):
-    request = json.dumps({"do": "continue", "run": notebook_output["run"], "at": 1, "seed": 4})
+    request = json.dumps({"type": "continue", "run": notebook_output["run"], "at": 1, "seed": 4})
     reply = json.loads(handle_request_json(request, notebook_output["source"]))
     assert reply["scene"]["protocol"] == "Loud" and len(reply["scene"]["steps"]) > 1
 
 
 def test_source_field_in_request_is_not_executed(notebook_output):
-    request = {"do": "continue", "run": notebook_output["run"], "at": 1, "seed": 4, "source": "raise SystemExit"}
+    request = {"type": "continue", "run": notebook_output["run"], "at": 1, "seed": 4, "source": "raise SystemExit"}
     assert "scene" in json.loads(handle_request_json(json.dumps(request), notebook_output["source"]))
 
 

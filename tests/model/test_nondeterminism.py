@@ -12,8 +12,8 @@ from types import SimpleNamespace
 
 import pytest
 
+from consensus_book.exercises.submission import load_submission
 from consensus_lab import Message, Node, ProtocolError, System, explore, fuzz, never, simulate, verdict
-from consensus_lab.course.exercises.submission import load_submission
 from tests.pyodide import run_in_pyodide
 
 TOOLS = [explore, lambda system: simulate(system).last, lambda system: verdict(system.classes[0], 2)]

@@ -2,30 +2,19 @@
 
 import pytest
 
+from consensus_book.paxos import AdoptAny, AdoptEarliest, AdoptMostCommon
+from consensus_book.replication import OneByOne, figure_8
+from consensus_book.replication.scenario_builder import ScenarioBuilder
 from consensus_lab import Agreement, Crash, Deliver, Node, System, explore, mutation_score
-from consensus_lab.protocols import (
-    AdoptAny,
-    AdoptEarliest,
-    AdoptMostCommon,
-    BackoffSynod,
-    Client,
-    Get,
-    OneByOne,
-    Put,
-    Synod,
-    TieBreakVote,
-    paxos,
-    raft,
-)
-from consensus_lab.protocols.known_bugs import KNOWN_BUGS
+from consensus_lab.protocols import BackoffSynod, Client, Get, Put, Synod, TieBreakVote, paxos, raft
 from consensus_lab.protocols.paxos import Accept, Prepare, Promise
 from consensus_lab.protocols.paxos.properties import chosen_proposals
 from consensus_lab.protocols.paxos.synod_proposers import Nack
 from consensus_lab.protocols.raft.reads import ConfirmLeader, LeaderConfirmed
-from consensus_lab.protocols.raft.scenario_builder import ScenarioBuilder
 from consensus_lab.protocols.replication import Answer, Request
 from consensus_lab.protocols.state_machines import Write
 from consensus_lab.protocols.voting import Voted, VoteFor
+from tests.known_bugs import KNOWN_BUGS
 
 A, B, C = range(3)
 
@@ -59,7 +48,7 @@ def test_catching_all_paxos_bugs_takes_both_searches():
 
 
 def test_entry_on_majority_can_be_overwritten():
-    before, after = (raft.figure_8(OneByOne, end).last for end in "cd")
+    before, after = (figure_8(OneByOne, end).last for end in "cd")
     entry = before[A].log[1]
     assert sum(entry in node.log for node in before) == 3
     assert all(node.commit_index < 2 for node in before)

@@ -7,53 +7,55 @@ import inspect
 
 import pytest
 
+from consensus_book import paxos, replication, voting
 from consensus_lab import Deliver, Node, System, exponential, protocols, simulate
-from consensus_lab.protocols import paxos, raft, replication
-from consensus_lab.protocols.known_bugs import KNOWN_BUGS
+from consensus_lab.protocols import raft
+from consensus_lab.protocols.paxos import Accept, Prepare, Promise
+from tests.known_bugs import KNOWN_BUGS
 
 # reference protocol -> variant -> the attributes in which they differ
 DIFFERENCES = {
-    protocols.MajorityVote: {protocols.CountsMessages: {"receive", "received"}},
-    protocols.OneBallot: {
-        protocols.HalfIsEnough: {"is_chosen"},
-        protocols.GiveUp: {"start_ballot", "timeout", "retry_timeout"},
+    protocols.MajorityVote: {voting.CountsMessages: {"receive", "received"}},
+    paxos.OneBallot: {
+        paxos.HalfIsEnough: {"is_chosen"},
+        paxos.GiveUp: {"start_ballot", "timeout", "retry_timeout"},
     },
-    protocols.ManyBallots: {protocols.VoteAsBefore: {"receive", "value"}},
-    protocols.AskFirst: {protocols.AskAnyone: {"is_prepared"}, protocols.AskEverybody: {"is_prepared"}},
+    paxos.ManyBallots: {paxos.VoteAsBefore: {"receive", "value"}},
+    paxos.AskFirst: {paxos.AskAnyone: {"is_prepared"}, paxos.AskEverybody: {"is_prepared"}},
     protocols.Synod: {
-        protocols.AdoptAny: {"select_value"},
-        protocols.AdoptEarliest: {"select_value"},
-        protocols.AdoptMostCommon: {"select_value"},
-        protocols.AcceptAlways: {"receive"},
-        protocols.PromiseAgain: {"receive"},
-        protocols.SharedRounds: {"reset_proposer"},
-        protocols.ForgetsPromise: {"durable promised"},
-        protocols.ForgetsVote: {"durable accepted"},
+        paxos.AdoptAny: {"select_value"},
+        paxos.AdoptEarliest: {"select_value"},
+        paxos.AdoptMostCommon: {"select_value"},
+        paxos.AcceptAlways: {"receive"},
+        paxos.PromiseAgain: {"receive"},
+        paxos.SharedRounds: {"reset_proposer"},
+        paxos.ForgetsPromise: {"durable promised"},
+        paxos.ForgetsVote: {"durable accepted"},
     },
-    protocols.PromiseAgain: {protocols.SharedBallots: {"reset_proposer"}},
-    protocols.FlexibleSynod: {protocols.HalvesSynod: {"phase_1"}},
-    protocols.AllThenOneSynod: {protocols.TwoThenOneSynod: {"phase_1"}},
-    protocols.ReplicatedLog: {protocols.PicksWhenApplied: {"apply_entry"}, protocols.AppliesPastGaps: {"learn"}},
-    protocols.Client: {protocols.NumbersTries: {"send_request", "serial", "tries", "durable tries"}},
+    paxos.PromiseAgain: {paxos.SharedBallots: {"reset_proposer"}},
+    protocols.FlexibleSynod: {paxos.HalvesSynod: {"phase_1"}},
+    protocols.AllThenOneSynod: {paxos.TwoThenOneSynod: {"phase_1"}},
+    protocols.ReplicatedLog: {replication.PicksWhenApplied: {"apply_entry"}, replication.AppliesPastGaps: {"learn"}},
+    protocols.Client: {replication.RenumbersRetries: {"send_request", "serial", "tries", "durable tries"}},
     protocols.MultiPaxos: {protocols.LocalReads: {"submit", "read", "answer_read"}},
     protocols.Raft: {
-        protocols.ElectsByHalf: {"count_votes"},
-        protocols.VotesAgain: {"receive"},
-        protocols.VotesBlindly: {"is_up_to_date"},
-        protocols.LongestLogLeads: {"is_up_to_date"},
-        protocols.AppendsBlindly: {"has_entry"},
-        protocols.CutsAlways: {"store"},
-        protocols.ObeysFormerLeaders: {"receive"},
-        protocols.ForgetsItsVote: {"durable voted_for"},
-        protocols.ForgetsItsTerm: {"durable current_term"},
-        protocols.ForgetsItsLog: {"durable log"},
-        protocols.OneByOne: {"batch"},
+        replication.ElectsByHalf: {"count_votes"},
+        replication.VotesAgain: {"receive"},
+        replication.VotesBlindly: {"is_up_to_date"},
+        replication.LongestLogLeads: {"is_up_to_date"},
+        replication.AppendsBlindly: {"has_entry"},
+        replication.AlwaysTruncates: {"store"},
+        replication.AcceptsStaleTerms: {"receive"},
+        replication.ForgetsItsVote: {"durable voted_for"},
+        replication.ForgetsItsTerm: {"durable current_term"},
+        replication.ForgetsItsLog: {"durable log"},
+        replication.OneByOne: {"batch"},
         raft.LocalReadRaft: {"submit", "read", "answer_read"},
     },
-    protocols.OneByOne: {protocols.CommitsOldTerms: {"can_commit"}},
-    protocols.MembershipRaft: {protocols.FourMembers: {"initial"}},
-    protocols.FourMembers: {protocols.ChangesEarly: {"can_change_members"}},
-    raft.LeaseReadRaft: {raft.SlowClockRaft: {"lease"}, raft.ForgetsItsLease: {"restart"}},
+    replication.OneByOne: {replication.CommitsOldTerms: {"can_commit"}},
+    protocols.MembershipRaft: {replication.FourMembers: {"initial"}},
+    replication.FourMembers: {replication.ChangesEarly: {"can_change_members"}},
+    raft.LeaseReadRaft: {replication.SlowClockRaft: {"lease"}, replication.ForgetsItsLease: {"restart"}},
 }
 REFERENCES = {variant: reference for reference, variants in DIFFERENCES.items() for variant in variants}
 
@@ -61,13 +63,13 @@ REFERENCES = {variant: reference for reference, variants in DIFFERENCES.items() 
 # variant -> (message type, condition under which it may behave differently)
 TRIGGERS = {
     # A Promise can make the proposer send itself an Accept, which is handled in the same step.
-    protocols.AcceptAlways: (paxos.Accept | paxos.Promise, lambda node, message: message.ballot < node.promised),
-    protocols.PromiseAgain: (paxos.Prepare, lambda node, message: message.ballot == node.promised),
-    protocols.VotesAgain: (
+    paxos.AcceptAlways: (Accept | Promise, lambda node, message: message.ballot < node.promised),
+    paxos.PromiseAgain: (Prepare, lambda node, message: message.ballot == node.promised),
+    replication.VotesAgain: (
         raft.RequestVote,
         lambda node, message: message.term == node.current_term and node.voted_for is not None,
     ),
-    protocols.ObeysFormerLeaders: (raft.AppendEntries, lambda node, message: message.term < node.current_term),
+    replication.AcceptsStaleTerms: (raft.AppendEntries, lambda node, message: message.term < node.current_term),
 }
 
 
@@ -79,7 +81,7 @@ def get_attributes(protocol):
 
 
 def test_every_variant_has_a_reference():
-    for module in (paxos.bugs, raft.bugs, replication.bugs):
+    for module in (paxos.bugs, replication.raft_bugs, replication.log_bugs):
         for _, cls in inspect.getmembers(module, inspect.isclass):
             if issubclass(cls, Node) and cls.__module__ == module.__name__:
                 assert cls in REFERENCES

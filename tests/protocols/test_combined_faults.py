@@ -4,6 +4,7 @@ from random import Random
 
 import pytest
 
+from consensus_book import paxos, replication
 from consensus_lab import (
     Agreement,
     Crash,
@@ -27,12 +28,12 @@ SYNODS = (
 )  # fmt: skip
 STATE_MACHINES = (
     protocols.CoordinatedMachine, protocols.Register, protocols.ReplicatedLog, protocols.MultiPaxos,
-    protocols.QuorumReads, protocols.Raft, protocols.OneByOne, protocols.PreVote, protocols.CheckQuorum,
+    protocols.QuorumReads, protocols.Raft, replication.OneByOne, protocols.PreVote, protocols.CheckQuorum,
     protocols.SnapshotRaft, protocols.TransferRaft, protocols.MembershipRaft, raft.QuorumReadRaft, raft.LeaseReadRaft,
 )  # fmt: skip
 CRASH_STOP = (
     protocols.Coordinator, protocols.MajorityVote, protocols.BenOr, protocols.RotatingCoordinator,
-    protocols.PromiseAndAdopt,
+    paxos.PromiseAndAdopt,
 )  # fmt: skip
 END = 200
 EFFORT = 8 if FULL_SUITE else 1
@@ -57,7 +58,7 @@ def test_crash_stop_protocols_need_durable_state_to_restart(protocol):
     assert fuzz_consensus(type("Durable", (protocol,), {"durable": tuple(protocol.state_defaults)})) is None
 
 
-@pytest.mark.parametrize("protocol", [protocols.ForgetsVote, protocols.MajorityVote])
+@pytest.mark.parametrize("protocol", [paxos.ForgetsVote, protocols.MajorityVote])
 def test_volatile_votes_are_unsafe(protocol):
     assert fuzz_consensus(protocol, schedules=2_000) == "Agreement"
 

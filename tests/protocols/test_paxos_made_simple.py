@@ -6,10 +6,11 @@ Statements about all runs are model checked with two competing proposers on a lo
 
 import pytest
 
+from consensus_book.paxos import PromiseOnly
+from consensus_book.paxos.proposer_duel import build_duel
 from consensus_lab import Agreement, Crash, Deliver, Envelope, Propose, Restart, Run, System, Timeout, Validity, explore
-from consensus_lab.course.experiments.proposer_duel import build_duel
 from consensus_lab.model.properties import Property
-from consensus_lab.protocols import BroadcastSynod, EagerSynod, LeaderSynod, PromiseOnly, Synod
+from consensus_lab.protocols import BroadcastSynod, EagerSynod, LeaderSynod, Synod
 from consensus_lab.protocols.paxos.properties import (
     OneValuePerBallot,
     P2c,

@@ -6,17 +6,9 @@ import pytest
 from hypothesis import given
 from hypothesis import strategies as st
 
+from consensus_book.paxos import HalvesSynod, TwoThenOneSynod
 from consensus_lab import Crash, ProtocolError, System, explore, simulate
-from consensus_lab.protocols import (
-    AllThenOneSynod,
-    FlexibleSynod,
-    GridSynod,
-    HalvesSynod,
-    QuorumSynod,
-    Synod,
-    TwoThenOneSynod,
-    WeightedSynod,
-)
+from consensus_lab.protocols import AllThenOneSynod, FlexibleSynod, GridSynod, QuorumSynod, Synod, WeightedSynod
 from consensus_lab.protocols.paxos.properties import ValueSafeAtBallot, with_history
 from consensus_lab.protocols.paxos.synod import within
 from consensus_lab.protocols.quorums import at_least, find_disjoint, grid, has_quorum, majorities, weighted

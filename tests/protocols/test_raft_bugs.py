@@ -2,12 +2,11 @@
 
 import pytest
 
-from consensus_lab import Propose, ProtocolError, System, explore, simulate
-from consensus_lab.protocols.raft.bugs import (
+from consensus_book.replication.raft_bugs import (
     BUGS,
+    AlwaysTruncates,
     AppendsBlindly,
     CommitsOldTerms,
-    CutsAlways,
     ElectsByHalf,
     ForgetsItsLog,
     ForgetsItsTerm,
@@ -16,11 +15,12 @@ from consensus_lab.protocols.raft.bugs import (
     VotesAgain,
     VotesBlindly,
 )
+from consensus_book.replication.raft_scenarios import SCENARIOS, Section5, figure_7, figure_8
+from consensus_book.replication.scenario_builder import ScenarioBuilder
+from consensus_lab import Propose, ProtocolError, System, explore, simulate
 from consensus_lab.protocols.raft.messages import RequestVote
 from consensus_lab.protocols.raft.properties import FIGURE_3, with_history
 from consensus_lab.protocols.raft.raft import within
-from consensus_lab.protocols.raft.scenario_builder import ScenarioBuilder
-from consensus_lab.protocols.raft.scenarios import SCENARIOS, Section5, figure_7, figure_8
 
 A, B = ({i} for i in range(2))
 RIVALS, IN_TURN = (A | B,), (A, B)
@@ -37,7 +37,7 @@ RESTART = {"crashes": 1, "restarts": 1}
         (ForgetsItsVote, RIVALS, RESTART, {"ElectionSafety": 8}, 20_000),
         (ForgetsItsTerm, RIVALS, RESTART, {"ElectionSafety": 8}, 20_000),
         (ForgetsItsLog, IN_TURN, RESTART, {"LeaderCompleteness": 11}, 100_000),
-        (CutsAlways, IN_TURN, {}, {"LeaderCompleteness": 10}, 30_000),
+        (AlwaysTruncates, IN_TURN, {}, {"LeaderCompleteness": 10}, 30_000),
         (AppendsBlindly, IN_TURN, BOTH, {"LogMatching": 13, "StateMachineSafety": 13}, 200_000),
     ],
 )

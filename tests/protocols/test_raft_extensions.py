@@ -2,6 +2,7 @@
 
 import pytest
 
+from consensus_book.replication.scenario_builder import ScenarioBuilder
 from consensus_lab import (
     Agreement,
     Crash,
@@ -18,7 +19,6 @@ from consensus_lab.protocols.raft.membership import AddServer, Members, Membersh
 from consensus_lab.protocols.raft.messages import AppendEntries, AppendEntriesReply
 from consensus_lab.protocols.raft.properties import FIGURE_3, with_history
 from consensus_lab.protocols.raft.raft import Raft, within
-from consensus_lab.protocols.raft.scenario_builder import ScenarioBuilder
 from consensus_lab.protocols.raft.snapshots import InstallSnapshot, SnapshotRaft
 from consensus_lab.protocols.raft.transfer import HandOver, TimeoutNow, TransferRaft
 from consensus_lab.protocols.replication.clients import Client

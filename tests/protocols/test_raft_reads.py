@@ -2,17 +2,12 @@
 
 import pytest
 
+from consensus_book.replication import ForgetsItsLease, SlowClockRaft
 from consensus_lab import Crash, Partition, Propose, Restart, Run, System, Timeout, constant, simulate
 from consensus_lab.checker.linearizability import extract_history, linearize
 from consensus_lab.protocols import state_machines
 from consensus_lab.protocols.raft.raft import Raft
-from consensus_lab.protocols.raft.reads import (
-    ForgetsItsLease,
-    LeaseReadRaft,
-    LocalReadRaft,
-    QuorumReadRaft,
-    SlowClockRaft,
-)
+from consensus_lab.protocols.raft.reads import LeaseReadRaft, LocalReadRaft, QuorumReadRaft
 from consensus_lab.protocols.replication.clients import Client
 from consensus_lab.protocols.state_machines import Read, Write
 

@@ -2,20 +2,12 @@
 
 import pytest
 
+from consensus_book.replication import AppliesPastGaps, PicksWhenApplied, RenumbersRetries
+from consensus_book.replication.log_bugs import Pick
 from consensus_lab import Partition, Propose, System, explore, exponential, simulate
 from consensus_lab.checker.linearizability import Linearizable
-from consensus_lab.protocols import (
-    AppliesPastGaps,
-    Client,
-    LocalReads,
-    MultiPaxos,
-    NumbersTries,
-    PicksWhenApplied,
-    QuorumReads,
-    ReplicatedLog,
-)
+from consensus_lab.protocols import Client, LocalReads, MultiPaxos, QuorumReads, ReplicatedLog
 from consensus_lab.protocols.paxos.synod import within
-from consensus_lab.protocols.replication.bugs import Pick
 from consensus_lab.protocols.replication.properties import REPLICATION, AnswersStand, NothingTwice, SameLog, SameStates
 from consensus_lab.protocols.state_machines import Add, Entry, Get, KeyValue, Put, PutIfAbsent
 from tests.model.small import examples
@@ -52,7 +44,7 @@ def test_applying_past_gaps_diverges_final_states():
     assert {len(states) for states in finals(ReplicatedLog)} == {1}
 
 
-@pytest.mark.parametrize("client, expected", [(NumbersTries, {"NothingTwice": 13}), (Client, {})])
+@pytest.mark.parametrize("client, expected", [(RenumbersRetries, {"NothingTwice": 13}), (Client, {})])
 def test_renumbered_retry_runs_twice(client, expected):
     system = System([within(with_counter(ReplicatedLog), 1)] * 2 + [client], proposals={2: Add(1)}, timeouts=1)
     assert counterexample_lengths(system) == expected

@@ -2,8 +2,9 @@
 
 import pytest
 
+from consensus_book.voting import AlwaysRed, FirstHeard
 from consensus_lab import Crash, System, explore, simulate
-from consensus_lab.protocols import AlwaysRed, BenOr, FirstHeard, RotatingCoordinator
+from consensus_lab.protocols import BenOr, RotatingCoordinator
 
 ROUNDS = (BenOr, RotatingCoordinator)
 

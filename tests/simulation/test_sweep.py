@@ -9,8 +9,8 @@ from random import Random
 
 import pytest
 
+from consensus_book.deeper.sweeps import split_vote
 from consensus_lab import ProtocolError
-from consensus_lab.course.experiments.sweeps import split_vote
 from consensus_lab.simulation.sweeps import Share, iter_sweep, sweep, wilson
 
 GRID = {"n": [3, 4], "loss": [0.0, 0.2]}

@@ -5,15 +5,16 @@ from types import SimpleNamespace
 
 import pytest
 
+from consensus_book.flp.adversary_game.handlers import compute_status, play_round
+from consensus_book.handlers import handle_request_json
+from consensus_book.widgets import AdversaryGame
 from consensus_lab import Deliver, Message, Node, ProtocolError, Run, System, explore
 from consensus_lab.model.values import show
 from consensus_lab.protocols import BenOr, Coordinator, MajorityVote, TieBreakVote
 from consensus_lab.viz.scene.enabled_events import tabulate_enabled_events
 from consensus_lab.viz.scene.scene import build_scene
-from consensus_lab.widgets import AdversaryGame
-from consensus_lab.widgets.handlers import random_choice
-from consensus_lab.widgets.handlers.adversary_game import compute_status, play_round
-from consensus_lab.widgets.handlers.dispatch import handle_request, handle_request_json
+from consensus_lab.widgets.dispatch import handle_request
+from consensus_lab.widgets.stage import handlers as random_choice
 from tests.viz.scene.test_enabled_events import list_offered
 
 PROTOCOLS = (Coordinator, MajorityVote, TieBreakVote, BenOr)
@@ -40,7 +41,7 @@ def make_system(cls, **faults):
 
 def send_request(action, run, at=None, protocol=None):
     return handle_request(
-        {"do": action, "run": build_scene(run)["run"], "at": len(run) if at is None else at}, protocol
+        {"type": action, "run": build_scene(run)["run"], "at": len(run) if at is None else at}, protocol
     )
 
 
@@ -188,7 +189,7 @@ def test_page_and_kernel_replies_match_for_custom_protocol():
     widget = AdversaryGame([names["Loud"]])
     data = widget.payload["opponents"][0]["stage"]["entries"][0]["seeds"][0][0]["run"]
     for action in ("prospects", "hint", "adversary"):
-        text = json.dumps({"do": action, "run": data, "at": 0})
+        text = json.dumps({"type": action, "run": data, "at": 0})
         reply = widget.request(text)
         assert json.loads(handle_request_json(text, source)) == json.loads(reply) and "error" not in reply
 
@@ -196,7 +197,7 @@ def test_page_and_kernel_replies_match_for_custom_protocol():
 @pytest.mark.parametrize("at", [-1, 1, "0", None, True])
 def test_rejects_invalid_step(at):
     run = build_scene(Run(make_system(Coordinator)))["run"]
-    assert list(handle_request({"do": "prospects", "run": run, "at": at})) == ["error"]
+    assert list(handle_request({"type": "prospects", "run": run, "at": at})) == ["error"]
 
 
 def test_default_payload_and_static_output():

@@ -4,13 +4,14 @@ import json
 
 import pytest
 
+from consensus_book.paxos import SharedBallots, VoteAsBefore
+from consensus_book.paxos.derivation import DETOURS, DRAFTS, find_draft, find_fixes
+from consensus_book.paxos.derive.handlers import DRAFTS_BY_NAME, build_draft_details, describe_bounds, summarize_search
+from consensus_book.widgets import Derive
 from consensus_lab import Run
-from consensus_lab.course.experiments.synod_derivation import DETOURS, DRAFTS, find_draft, find_fixes
-from consensus_lab.protocols import SharedBallots, Synod, VoteAsBefore
+from consensus_lab.protocols import Synod
 from consensus_lab.viz.scene.compression import pack, unpack
-from consensus_lab.widgets import Derive
-from consensus_lab.widgets.handlers.derive import DRAFTS_BY_NAME, build_draft_details, describe_bounds, summarize_search
-from consensus_lab.widgets.handlers.dispatch import handle_request
+from consensus_lab.widgets.dispatch import handle_request
 
 every_draft = pytest.mark.parametrize("draft", [*DRAFTS, *DETOURS], ids=lambda draft: draft.protocol.__name__)
 
@@ -68,12 +69,12 @@ def test_only_the_synod_holds(payload):
 def test_rerun_matches_recorded_result(payload):
     recorded = {draft["name"]: draft["found"] for draft in payload["drafts"]}
     for name in ("OneBallot", "ManyBallots"):
-        assert handle_request({"do": "draft", "name": name}) == {"draft": recorded[name]}
+        assert handle_request({"type": "draft", "name": name}) == {"draft": recorded[name]}
 
 
 @pytest.mark.parametrize("name", ["Paxos", None, ["Synod"]])
 def test_rejects_unknown_draft(name):
-    assert "unknown draft" in handle_request({"do": "draft", "name": name})["error"]
+    assert "unknown draft" in handle_request({"type": "draft", "name": name})["error"]
 
 
 def test_describes_checked_system():

@@ -4,14 +4,14 @@ import json
 
 import pytest
 
+from consensus_book.paxos.duel.handlers import build_duel_scene
+from consensus_book.paxos.proposer_duel import build_duel, compute_standings
+from consensus_book.widgets import Duel
 from consensus_lab import Run, System
-from consensus_lab.course.experiments.proposer_duel import build_duel, compute_standings
 from consensus_lab.protocols import BackoffSynod, Coordinator, Synod
 from consensus_lab.viz.scene.compression import unpack
 from consensus_lab.viz.scene.enabled_events import event_to_request
-from consensus_lab.widgets import Duel
-from consensus_lab.widgets.handlers.dispatch import handle_request
-from consensus_lab.widgets.handlers.duel import build_duel_scene
+from consensus_lab.widgets.dispatch import handle_request
 
 PROPOSE = {"kind": "propose", "node": 0, "value": "red"}
 
@@ -22,7 +22,7 @@ def build_initial_scene(protocol):
 
 def play_move(scene, event, clock, seed=1, at=None):
     at = len(scene["steps"]) if at is None else at
-    return handle_request({"do": "duel", "run": scene["run"], "at": at, "event": event, "clock": clock, "seed": seed})
+    return handle_request({"type": "duel", "run": scene["run"], "at": at, "event": event, "clock": clock, "seed": seed})
 
 
 @pytest.fixture(scope="module")
@@ -102,7 +102,7 @@ def test_branch_from_earlier_step():
 )
 def test_rejects_invalid_request(change, error):
     message = {
-        "do": "duel",
+        "type": "duel",
         "run": build_initial_scene(BackoffSynod)["run"],
         "at": 0,
         "event": PROPOSE,

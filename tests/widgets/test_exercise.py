@@ -6,21 +6,20 @@ from dataclasses import replace
 
 import pytest
 
-from consensus_lab import ProtocolError, System, explore
-from consensus_lab.course.exercises import CATALOG, grader, keep_promise
-from consensus_lab.course.exercises.playground import (
+from consensus_book.exercises import CATALOG, grader, keep_promise
+from consensus_book.exercises.playground import (
     SETTINGS,
     TEMPLATES,
     case_from_settings,
     describe_template,
     read_template,
 )
-from consensus_lab.course.exercises.submission import find_last_protocol, load_submission
+from consensus_book.exercises.submission import find_last_protocol, load_submission
+from consensus_book.widgets import Exercise, YourProtocol
+from consensus_lab import ProtocolError, System, explore
 from consensus_lab.model.properties import CONSENSUS
-from consensus_lab.widgets import Exercise, YourProtocol
-from consensus_lab.widgets.base import handle_module_request
-from consensus_lab.widgets.handlers.dispatch import handle_request
-from tests.course.exercises.test_solutions import grade
+from consensus_lab.widgets.dispatch import handle_request
+from tests.book_package.exercises.test_solutions import grade
 from tests.viz.scene.test_scene import check_scene
 
 PROMISE, FIELD = keep_promise.starter, "    value: str | None = None\n"
@@ -36,7 +35,7 @@ def edit_starter(name, *replacements):
 
 
 def check_code(code, exercise="keep_promise", **options):
-    return handle_request({"do": "check", "exercise": exercise, "code": code, **options})["check"]
+    return handle_request({"type": "check", "exercise": exercise, "code": code, **options})["check"]
 
 
 # -- the checker --------------------------------------------------------------------------------------------
@@ -50,8 +49,8 @@ def test_failure_includes_shortest_playable_counterexample():
     scene = result["stage"]["entries"][0]["seeds"][0][0]
     check_scene(scene)
     assert len(scene["steps"]) == 6 and [p["name"] for p in scene["properties"]] == ["Agreement", "Validity"]
-    request = {"do": "continue", "run": scene["run"], "at": 5, "seed": 3}
-    reply = handle_request({"do": "with", "code": PROMISE, "request": request})
+    request = {"type": "continue", "run": scene["run"], "at": 5, "seed": 3}
+    reply = handle_request({"type": "with", "code": PROMISE, "request": request})
     assert reply["scene"]["steps"][:5] == scene["steps"][:5] and len(reply["scene"]["steps"]) > 6
 
 
@@ -179,7 +178,7 @@ def test_interrupt_stops_check():
     code = edit_starter("off_by_one", (DECIDE, interrupt))
     result = check_code(code, "off_by_one")  # returns a partial result
     assert result["kind"] == "bound" and "1 configuration (search incomplete)" in result["lines"][0][1]
-    assert handle_request({"do": "check", "exercise": "off_by_one", "code": interrupt}) == {
+    assert handle_request({"type": "check", "exercise": "off_by_one", "code": interrupt}) == {
         "error": "the check was interrupted"
     }
 
@@ -191,23 +190,23 @@ def test_submissions_do_not_share_classes():
     )
     assert json.dumps(first["stage"]) != json.dumps(second["stage"])
     scene = first["stage"]["entries"][0]["seeds"][0][0]
-    request = {"do": "continue", "run": scene["run"], "at": 5, "seed": 1}
-    reply = handle_request({"do": "with", "code": PROMISE, "request": request})
+    request = {"type": "continue", "run": scene["run"], "at": 5, "seed": 1}
+    reply = handle_request({"type": "with", "code": PROMISE, "request": request})
     assert [step["say"] for step in reply["scene"]["steps"][:5]] == [step["say"] for step in scene["steps"][:5]]
 
 
 @pytest.mark.parametrize(
     ("message", "expected"),
     [
-        ({"do": "check", "exercise": "nothing", "code": ""}, "unknown exercise 'nothing'"),
-        ({"do": "check", "exercise": [], "code": ""}, "unknown exercise []"),
-        ({"do": "check", "code": ""}, "unknown exercise None"),
-        ({"do": "check", "exercise": "own", "code": PROMISE, "system": {"n": 99}}, "n must be one of 1, 2"),
-        ({"do": "check", "exercise": "own", "code": PROMISE, "system": {"crashes": True}}, "0, 1, 2, got True"),
-        ({"do": "check", "exercise": "own", "code": PROMISE, "system": {"nodes": 3}}, "unknown setting"),
-        ({"do": "check", "exercise": "own", "code": PROMISE, "system": {"network": []}}, "fifo, got []"),
-        ({"do": "with", "code": "1 +", "request": {}}, "Syntax error"),
-        ({"do": "with", "code": PROMISE, "request": None}, "a request must be an object"),
+        ({"type": "check", "exercise": "nothing", "code": ""}, "unknown exercise 'nothing'"),
+        ({"type": "check", "exercise": [], "code": ""}, "unknown exercise []"),
+        ({"type": "check", "code": ""}, "unknown exercise None"),
+        ({"type": "check", "exercise": "own", "code": PROMISE, "system": {"n": 99}}, "n must be one of 1, 2"),
+        ({"type": "check", "exercise": "own", "code": PROMISE, "system": {"crashes": True}}, "0, 1, 2, got True"),
+        ({"type": "check", "exercise": "own", "code": PROMISE, "system": {"nodes": 3}}, "unknown setting"),
+        ({"type": "check", "exercise": "own", "code": PROMISE, "system": {"network": []}}, "fifo, got []"),
+        ({"type": "with", "code": "1 +", "request": {}}, "Syntax error"),
+        ({"type": "with", "code": PROMISE, "request": None}, "a request must be an object"),
     ],
 )
 def test_rejects_invalid_request(message, expected):
@@ -307,9 +306,9 @@ def test_unknown_exercise_lists_choices():
 
 
 def test_module_request_serves_only_bundles():
-    assert re.search(r"export\{[\w$]+ as mount\}", handle_module_request("stage")["module"])
+    assert re.search(r"export\{[\w$]+ as mount\}", handle_request({"type": "module", "name": "stage"})["module"])
     for name in ("../answer", "stage.js", "answer", None, ["stage"]):
-        assert set(handle_module_request(name)) == {"error"}
+        assert set(handle_request({"type": "module", "name": name})) == {"error"}
 
 
 def test_custom_exercise(tmp_path):
@@ -320,7 +319,7 @@ def test_custom_exercise(tmp_path):
     widget = Exercise(custom)
     try:
         assert widget.payload["starter"] == PROMISE and repr(widget) == "Exercise('Mine')"
-        assert "check" in widget.handle_request({"do": "check", "exercise": "mine", "code": PROMISE})
+        assert "check" in widget.handle_request({"type": "check", "exercise": "mine", "code": PROMISE})
     finally:
         del CATALOG["mine"]
     with pytest.raises(ValueError, match="another name"):
@@ -351,8 +350,8 @@ def test_submission_can_extend_starter_classes():
     result = check_code(SOLUTION, "keep_promise")
     assert result["headline"] == "Passed"
     run = result["stage"]["entries"][0]["seeds"][0][0]["run"]
-    request = {"do": "continue", "run": run, "at": 1, "seed": 3}
-    assert "scene" in handle_request({"do": "with", "exercise": "keep_promise", "code": SOLUTION, "request": request})
+    request = {"type": "continue", "run": run, "at": 1, "seed": 3}
+    assert "scene" in handle_request({"type": "with", "exercise": "keep_promise", "code": SOLUTION, "request": request})
     assert "Promise" in check_code(SOLUTION, "own")["why"], "the playground has no starter classes"
     assert "no protocol" in check_code("Promise", "keep_promise")["why"], "starter classes are not a submission"
     assert check_code("x = Promise\n1 / 0", "keep_promise")["line"] == 2

@@ -1,6 +1,6 @@
 """Tests for the Ladder widget's static output."""
 
-from consensus_lab.widgets import Ladder
+from consensus_book.widgets import Ladder
 
 
 def test_static_html_renders_inline_markdown():

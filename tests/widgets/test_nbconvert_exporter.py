@@ -43,6 +43,6 @@ def sent(monkeypatch):
 
 
 def test_widget_replies_only_to_requests(sent):
-    STAGE._on_message(STAGE, {"id": "7", "request": '{"do": "module", "name": "no such"}'}, [])
+    STAGE._on_message(STAGE, {"id": "7", "request": '{"type": "module", "name": "no such"}'}, [])
     STAGE._on_message(STAGE, {"something": "else"}, [])
     assert sent == [{"id": "7", "answer": '{"error":"unknown module \'no such\'"}'}]

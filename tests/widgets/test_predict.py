@@ -5,11 +5,11 @@ import re
 
 import pytest
 
+from consensus_book.exercises import CATALOG
+from consensus_book.questions.catalog import MISCONCEPTIONS_BY_CHAPTER, QUESTIONS
+from consensus_book.widgets import Misconceptions, Overview, Predict, Review
 from consensus_lab import Run
-from consensus_lab.course.exercises import CATALOG
-from consensus_lab.course.questions.catalog import MISCONCEPTIONS_BY_CHAPTER, QUESTIONS
 from consensus_lab.viz.scene.compression import unpack
-from consensus_lab.widgets import Misconceptions, Overview, Predict, Review
 
 
 def render_html(widget):

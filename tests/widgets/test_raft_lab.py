@@ -5,15 +5,15 @@ from functools import cache
 
 import pytest
 
+from consensus_book.replication.raft_lab.live import LINK_ACTIONS, NODE_ACTIONS, build_excerpt, simulate_actions
+from consensus_book.replication.raft_lab.missions import narrate
+from consensus_book.replication.raft_lab.raft_lab import OPENING
+from consensus_book.replication.raft_lab.variants import VARIANTS
+from consensus_book.widgets import RaftLab
 from consensus_lab import Deliver, Drop, Timeout
 from consensus_lab.viz.scene.compression import pack
 from consensus_lab.viz.scene.scene import build_scene
-from consensus_lab.widgets import RaftLab
-from consensus_lab.widgets.handlers.dispatch import handle_request
-from consensus_lab.widgets.handlers.raft_lab import VARIANTS
-from consensus_lab.widgets.handlers.raft_live import LINK_ACTIONS, NODE_ACTIONS, build_excerpt, simulate_actions
-from consensus_lab.widgets.handlers.raft_missions import narrate
-from consensus_lab.widgets.raft_lab.raft_lab import OPENING
+from consensus_lab.widgets.dispatch import handle_request
 
 A, B, C, D, E = range(5)
 CORRECT, *RULES = VARIANTS
@@ -47,7 +47,7 @@ def test_static_output(lab):
 def test_every_rule_runs_and_has_a_counterexample(rule):
     scene = build_excerpt(make_spec(rule=rule), 0, 15)["scene"]
     assert scene["protocol"].startswith(VARIANTS[rule][0].__name__) and len(scene["names"]) == 5
-    ((example,),) = handle_request({"do": "raft_example", "rule": rule})["stage"]["entries"][0]["seeds"]
+    ((example,),) = handle_request({"type": "raft_example", "rule": rule})["stage"]["entries"][0]["seeds"]
     assert any(prop["broken"] for prop in example["properties"])
     assert example["budgets"] == {"crash": None, "restart": None, "timeout": None}
 
@@ -105,14 +105,14 @@ def test_committed_entry_is_lost_only_without_its_rule(rule):
 
 def test_late_excerpt_is_short_and_labels_old_terms():
     spec = make_spec((15, "command"), (25, "timeout", B))
-    scene = handle_request({"do": "raft_live", "time": 500} | spec)["excerpt"]["scene"]
+    scene = handle_request({"type": "raft_live", "time": 500} | spec)["excerpt"]["scene"]
     ((term, text, _),) = scene["logs"]["entries"]
     assert len(scene["steps"]) < 250 and (scene["tags"]["rows"][term][0], text) == ("T1", "x=1")
 
 
 def test_continued_run_is_bounded():
     run = build_scene(play(servers=3, until=0))["run"]
-    for message in ({"do": "continue", "at": 0, "seed": 1}, {"do": "seed", "seed": 1}):
+    for message in ({"type": "continue", "at": 0, "seed": 1}, {"type": "seed", "seed": 1}):
         assert 20 < len(handle_request({"run": run, **message})["scene"]["steps"]) < 200
 
 
@@ -134,7 +134,7 @@ def test_continued_run_is_bounded():
     ],
 )
 def test_rejects_invalid_request(fields, error):
-    assert error in handle_request({"do": "raft_live", "time": 0} | OPENING | fields)["error"]
+    assert error in handle_request({"type": "raft_live", "time": 0} | OPENING | fields)["error"]
 
 
 def test_captions_explain_messages():

@@ -127,7 +127,7 @@ def test_requests_prefer_stage_classes():
 
     stage = Stage(simulate(System([Memory, MajorityVote, MajorityVote], **THREADS), seed=1))
     data = stage.payload["entries"][0]["seeds"][0][0]["run"]
-    reply = stage.request(json.dumps({"do": "seed", "run": data, "seed": 1}))
+    reply = stage.request(json.dumps({"type": "seed", "run": data, "seed": 1}))
     assert json.loads(reply)["scene"]["run"] == data
     assert json.loads(stage.request('"?"')) == {"error": "a request must be an object, got '?'"}
 
@@ -147,11 +147,11 @@ class Block:
 sys.meta_path.insert(0, Block())
 import consensus_lab
 from consensus_lab.protocols import MajorityVote
-from consensus_lab.widgets.handlers.dispatch import handle_request
+from consensus_lab.widgets.dispatch import handle_request
 from consensus_lab.viz import Picture, draw_run
 run = consensus_lab.simulate(consensus_lab.System(MajorityVote, 3, {0: "red"}), seed=1)
 draw_run(run)
-assert "scene" in handle_request({"do": "seed", "run": __import__("json").loads(run.to_json()), "seed": 1})
+assert "scene" in handle_request({"type": "seed", "run": __import__("json").loads(run.to_json()), "seed": 1})
 try:
     from consensus_lab.widgets import Stage
 except ImportError as error:

@@ -13,7 +13,7 @@ from consensus_lab.model.values import show
 from consensus_lab.protocols import Coordinator, MajorityVote, TieBreakVote
 from consensus_lab.viz.scene.graph_map import MAX_POINTS, GraphMap
 from consensus_lab.widgets import GraphView
-from consensus_lab.widgets.handlers.dispatch import handle_request
+from consensus_lab.widgets.dispatch import handle_request
 
 VOTE = {"n": 3, "proposals": {0: "red", 2: "blue"}}
 SYSTEMS = {
@@ -82,7 +82,7 @@ def test_edges_match_state_graph(graph):
 def test_payload_paths_replay_to_node_labels(vote):
     payload = json.loads(json.dumps(vote.payload))
     for point in range(0, len(payload["kind"]), 130):
-        reply = handle_request({"do": "state", "run": payload["run"], "events": get_events_to(payload, point)})
+        reply = handle_request({"type": "state", "run": payload["run"], "events": get_events_to(payload, point)})
         assert get_final_labels(reply["scene"]) == [payload["states"][state] for state in payload["nodes"][point]]
     assert [step["t"] for step in reply["scene"]["steps"][:3]] == [0.5, 1.0, 1.5]
 
@@ -146,7 +146,7 @@ def test_large_graph_is_grouped():
     assert "too many to draw individually" in payload["say"] and "search is incomplete" in payload["say"]
     assert any(kind["can"] is None and "unknown" in kind["label"] for kind in payload["kinds"])
     for point in range(0, len(payload["kind"]), 4):
-        reply = handle_request({"do": "state", "run": payload["run"], "events": get_events_to(payload, point)})
+        reply = handle_request({"type": "state", "run": payload["run"], "events": get_events_to(payload, point)})
         assert get_final_labels(reply["scene"]) == [payload["states"][state] for state in payload["nodes"][point]]
     ET.fromstring(view.picture.svg)
 
@@ -170,7 +170,7 @@ NEVER_SENT = [["deliver", 0, 1, ["Voted", "red"]]]
 
 @pytest.mark.parametrize("events", [None, 3, [3], [[]], [["propose"]], [["<b>", 0]], NEVER_SENT])
 def test_rejects_invalid_events(vote, events):
-    reply = handle_request({"do": "state", "run": vote.payload["run"], "events": events})
+    reply = handle_request({"type": "state", "run": vote.payload["run"], "events": events})
     assert reply.keys() == {"error"} and "\n" not in reply["error"] and len(reply["error"]) < 300
 
 
@@ -184,4 +184,4 @@ JSON = st.recursive(
 @given(run=JSON, events=JSON)
 def test_state_request_handles_arbitrary_json(run, events):
     # A crash in the handler would add an "internal" key.
-    assert handle_request({"do": "state", "run": run, "events": events}).keys() == {"error"}
+    assert handle_request({"type": "state", "run": run, "events": events}).keys() == {"error"}

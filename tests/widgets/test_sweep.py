@@ -6,18 +6,18 @@ import pytest
 from hypothesis import given
 from hypothesis import strategies as st
 
+from consensus_book.deeper.sweeps import split_vote
 from consensus_lab import sweep
-from consensus_lab.course.experiments.sweeps import split_vote
 from consensus_lab.model.errors import ProtocolError
 from consensus_lab.widgets import Sweep
-from consensus_lab.widgets.handlers.dispatch import handle_request
-from consensus_lab.widgets.handlers.sweep import EXPERIMENTS
+from consensus_lab.widgets.dispatch import handle_request
+from consensus_lab.widgets.sweep.handlers import EXPERIMENTS
 
 POINT = {"n": 4, "spread": 1, "loss": 0.2}
 
 
 def request_batch(**changes):
-    return handle_request({"do": "sweep", "experiment": "split", "point": POINT, "counts": {}, "seeds": 10} | changes)
+    return handle_request({"type": "sweep", "experiment": "split", "point": POINT, "counts": {}, "seeds": 10} | changes)
 
 
 def test_batches_add_up_to_a_sweep():
@@ -87,6 +87,6 @@ def test_static_output_and_kernel_reply():
     assert "<b>" not in data["text/html"] and data["text/html"].count("</script>") == 1
     assert "<b>" not in data["image/svg+xml"] and 'alt="' in data["text/html"]
     assert Sweep("split", seeds=5, title="</script><b>Splits").payload == widget.payload
-    message = {"do": "sweep", "experiment": "split", "point": POINT, "counts": {}, "seeds": 5}
+    message = {"type": "sweep", "experiment": "split", "point": POINT, "counts": {}, "seeds": 5}
     reply = widget.request(json.dumps(message))
     assert json.loads(reply) == handle_request(message)

@@ -1,4 +1,4 @@
-"""Single-decree Paxos (the synod), with its drafts, variants and invariants."""
+"""Single-decree Paxos (the synod), with its variants and invariants."""
 
 from consensus_lab.protocols.paxos.invariant import INVARIANT, with_proposal_history
 from consensus_lab.protocols.paxos.properties import OneValuePerBallot, P2c, ValueSafeAtBallot, with_history

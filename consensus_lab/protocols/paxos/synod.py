@@ -45,7 +45,7 @@ class Prepare(Message):
 
     ballot: tuple[int, int]
 
-    says = "will you take part in ballot {ballot}?"
+    caption = "will you take part in ballot {ballot}?"
 
 
 class Promise(Message):
@@ -54,7 +54,7 @@ class Promise(Message):
     ballot: tuple[int, int]
     accepted: tuple | None
 
-    says = "I promise to ignore all ballots before {ballot}; my last vote: {accepted}"
+    caption = "I promise to ignore all ballots before {ballot}; my last vote: {accepted}"
 
 
 class Accept(Message):
@@ -63,7 +63,7 @@ class Accept(Message):
     ballot: tuple[int, int]
     value: object
 
-    says = "in ballot {ballot}, accept {value}!"
+    caption = "in ballot {ballot}, accept {value}!"
 
 
 class Accepted(Message):
@@ -71,7 +71,7 @@ class Accepted(Message):
 
     ballot: tuple[int, int]
 
-    says = "I accept it in ballot {ballot}"
+    caption = "I accept it in ballot {ballot}"
 
 
 class Decided(Message):
@@ -79,7 +79,7 @@ class Decided(Message):
 
     value: object
 
-    says = "{value} is decided"
+    caption = "{value} is decided"
 
 
 class Synod(Node):

@@ -15,7 +15,7 @@ class Vote(Message):
     ballot: tuple[int, int]
     value: object
 
-    says = "in ballot {ballot}, I accept {value}"
+    caption = "in ballot {ballot}, I accept {value}"
 
 
 class BroadcastSynod(Synod):

@@ -17,7 +17,7 @@ class Nack(Message):
     ballot: tuple[int, int]
     promised: tuple[int, int]
 
-    says = "I reject ballot {ballot}: I have promised {promised}"
+    caption = "I reject ballot {ballot}: I have promised {promised}"
 
 
 class Request(Message):
@@ -25,7 +25,7 @@ class Request(Message):
 
     value: object
 
-    says = "please get {value} decided"
+    caption = "please get {value} decided"
 
 
 class EagerSynod(Synod):

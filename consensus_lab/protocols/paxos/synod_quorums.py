@@ -57,15 +57,3 @@ class GridSynod(QuorumSynod):
     """Four nodes in a grid: phase 1 needs a row, and phase 2 needs a column."""
 
     phase_1, phase_2 = grid(2, 2)
-
-
-class HalvesSynod(QuorumSynod):
-    """Four nodes with quorums of two. This is unsafe, because two halves need not intersect."""
-
-    phase_1 = phase_2 = at_least(2, 4)
-
-
-class TwoThenOneSynod(QuorumSynod):
-    """Three nodes: phase 1 needs two, and phase 2 one. This is unsafe, because they need not intersect."""
-
-    phase_1, phase_2 = at_least(2, 3), at_least(1, 3)

@@ -19,8 +19,8 @@ class RequestVote(InTerm):
     last_log_index: int
     last_log_term: int
 
-    says = "vote for me in term {term}; my log ends with entry {last_log_index} from term {last_log_term}"
-    short = "vote request, term {term}"
+    caption = "vote for me in term {term}; my log ends with entry {last_log_index} from term {last_log_term}"
+    label = "vote request, term {term}"
 
 
 class RequestVoteReply(InTerm):
@@ -29,14 +29,14 @@ class RequestVoteReply(InTerm):
     vote_granted: bool
 
     @property
-    def says(self) -> str:
+    def caption(self) -> str:
         """The format string used in transcripts."""
         return (
             "you have my vote in term {term}" if self.vote_granted else "you do not have my vote; I am in term {term}"
         )
 
     @property
-    def short(self) -> str:
+    def label(self) -> str:
         """The format string used in event lists."""
         return "vote granted, term {term}" if self.vote_granted else "vote denied"
 
@@ -50,7 +50,7 @@ class AppendEntries(InTerm):
     leader_commit: int
 
     @property
-    def says(self) -> str:
+    def caption(self) -> str:
         """The format string used in transcripts."""
         if not self.entries:
             return "I lead term {term}; my commit index is {leader_commit}"
@@ -58,7 +58,7 @@ class AppendEntries(InTerm):
         return f"I lead term {{term}}; append {entries} after entry {{prev_log_index}} from term {{prev_log_term}}"
 
     @property
-    def short(self) -> str:
+    def label(self) -> str:
         """The format string used in event lists."""
         if not self.entries:
             return "heartbeat, term {term}"
@@ -73,14 +73,14 @@ class AppendEntriesReply(InTerm):
     index: int
 
     @property
-    def says(self) -> str:
+    def caption(self) -> str:
         """The format string used in transcripts."""
         return (
             "my log matches yours up to entry {index}" if self.success else "I cannot append that; I am in term {term}"
         )
 
     @property
-    def short(self) -> str:
+    def label(self) -> str:
         """The format string used in event lists."""
         return "ack up to entry {index}" if self.success else "append rejected"
 
@@ -90,8 +90,8 @@ class Forward(Message):
 
     entry: Entry
 
-    says = "please append {entry}"
-    short = "forwarded {entry}"
+    caption = "please append {entry}"
+    label = "forwarded {entry}"
 
 
 class NoOp(Message):

@@ -27,10 +27,10 @@ class PreVoteRequest(Message):
     last_log_index: int
     last_log_term: int
 
-    says = (
+    caption = (
         "would you vote for me in term {next_term}? My log ends with entry {last_log_index} from term {last_log_term}"
     )
-    short = "pre-vote request, term {next_term}"
+    label = "pre-vote request, term {next_term}"
 
 
 class PreVoteReply(InTerm):
@@ -40,7 +40,7 @@ class PreVoteReply(InTerm):
     vote_granted: bool
 
     @property
-    def says(self) -> str:
+    def caption(self) -> str:
         """The format string used in transcripts."""
         return (
             "I would vote for you in term {next_term}"
@@ -49,7 +49,7 @@ class PreVoteReply(InTerm):
         )
 
     @property
-    def short(self) -> str:
+    def label(self) -> str:
         """The format string used in event lists."""
         return "pre-vote granted" if self.vote_granted else "pre-vote denied"
 

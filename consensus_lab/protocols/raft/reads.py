@@ -9,8 +9,8 @@ know which of its entries are committed.
    elected at that time, so its log held every committed entry. It answers once that whole log is applied. This
    variant of ReadIndex costs a round trip but no disk write.
 3. `LeaseReadRaft` avoids most round trips. A server that confirms a leader promises not to vote for a while, and the
-   leader skips confirmation for a slightly shorter time. Safety now depends on bounded clock drift, which
-   `SlowClockRaft` violates. The promise must also outlast a restart, which `ForgetsItsLease` overlooks.
+   leader skips confirmation for a slightly shorter time. Safety now depends on bounded clock drift, and the
+   promise must outlast a restart.
 
 References
 ----------
@@ -29,8 +29,8 @@ class ConfirmLeader(InTerm):
 
     number: int
 
-    says = "check {number}: is term {term} still current?"
-    short = "leadership check {number}"
+    caption = "check {number}: is term {term} still current?"
+    label = "leadership check {number}"
 
 
 class LeaderConfirmed(InTerm):
@@ -38,8 +38,8 @@ class LeaderConfirmed(InTerm):
 
     number: int
 
-    says = "check {number}: term {term} is still current"
-    short = "ack of check {number}"
+    caption = "check {number}: term {term} is still current"
+    label = "ack of check {number}"
 
 
 class LocalReadRaft(Raft):
@@ -131,16 +131,3 @@ class LeaseReadRaft(QuorumReadRaft):
                 self.lease_granted = False
             case _:
                 super().timeout(name)
-
-
-class SlowClockRaft(LeaseReadRaft):
-    """Lease reads with a slow clock on the leader: a lease of 8 time units actually lasts 60."""
-
-    lease = 60.0
-
-
-class ForgetsItsLease(LeaseReadRaft):
-    """A restarted server votes immediately, although it may have just promised a leader not to."""
-
-    def restart(self):
-        QuorumReadRaft.restart(self)

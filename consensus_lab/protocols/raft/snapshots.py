@@ -24,8 +24,8 @@ class InstallSnapshot(InTerm):
     last_term: int
     state: tuple
 
-    says = "in term {term}: the state after entry {last_index} from term {last_term}"
-    short = "snapshot up to entry {last_index}"
+    caption = "in term {term}: the state after entry {last_index} from term {last_term}"
+    label = "snapshot up to entry {last_index}"
 
 
 class SnapshotRaft(Raft):

@@ -32,7 +32,7 @@ class Append(Message):
     entries: int
 
     @property
-    def says(self) -> str:
+    def caption(self) -> str:
         """The format string used in transcripts."""
         entries = {0: "no entries", 1: "one entry"}.get(self.entries, f"{self.entries} entries")
         return f"send {entries} after entry {{after}}"
@@ -41,7 +41,7 @@ class Append(Message):
 class StepDown(Message):
     """A command that makes the leader step down because it has lost its quorum."""
 
-    says = "step down"
+    caption = "step down"
 
 
 class Heartbeat(InTerm):
@@ -49,13 +49,13 @@ class Heartbeat(InTerm):
 
     commit: int
 
-    says = "I lead term {term}; my commit index is {commit}"
+    caption = "I lead term {term}; my commit index is {commit}"
 
 
 class Alive(InTerm):
     """The answer to a `Heartbeat`."""
 
-    says = "I follow you in term {term}"
+    caption = "I follow you in term {term}"
 
 
 class TraceDrivenRaft(Raft):

@@ -23,8 +23,8 @@ class HandOver(Message):
 class TimeoutNow(InTerm):
     """An instruction from the leader to start an election immediately."""
 
-    says = "start an election now"
-    short = "leadership transfer"
+    caption = "start an election now"
+    label = "leadership transfer"
 
 
 class TransferRaft(Raft):

@@ -44,7 +44,7 @@ class Promise(Message):
     ballot: tuple[int, int]
     accepted: tuple | None
 
-    says = "I promise to ignore all ballots before {ballot}; my last vote: {accepted}"
+    caption = "I promise to ignore all ballots before {ballot}; my last vote: {accepted}"
 
 
 class Accept(Message):
@@ -53,7 +53,7 @@ class Accept(Message):
     ballot: tuple[int, int]
     value: tuple
 
-    says = "in ballot {ballot}, accept {value}!"
+    caption = "in ballot {ballot}, accept {value}!"
 
 
 class First(Message):
@@ -61,7 +61,7 @@ class First(Message):
 
     command: object
 
-    says = "{command} was the first"
+    caption = "{command} was the first"
 
 
 class Register(Server):

@@ -16,7 +16,7 @@ class Request(Message):
     serial: int
     command: object
 
-    says = "my request {serial}: {command}"
+    caption = "my request {serial}: {command}"
 
 
 class Answer(Message):
@@ -25,7 +25,7 @@ class Answer(Message):
     serial: int
     answer: object
 
-    says = "the answer to your request {serial}: {answer}"
+    caption = "the answer to your request {serial}: {answer}"
 
 
 class Client(Node):

@@ -55,7 +55,7 @@ class Prepare(Message):
     ballot: tuple[int, int]
     after: int
 
-    says = "will you take part in ballot {ballot}, in all slots after {after}?"
+    caption = "will you take part in ballot {ballot}, in all slots after {after}?"
 
 
 class Promise(Message):
@@ -65,7 +65,7 @@ class Promise(Message):
     snapshot: tuple
     votes: tuple
 
-    says = "I promise to ignore all ballots before {ballot}; my last votes: {votes}"
+    caption = "I promise to ignore all ballots before {ballot}; my last votes: {votes}"
 
 
 class Accept(Message):
@@ -75,7 +75,7 @@ class Accept(Message):
     slot: int
     entry: Message
 
-    says = "slot {slot}: in ballot {ballot}, accept {entry}!"
+    caption = "slot {slot}: in ballot {ballot}, accept {entry}!"
 
 
 class Accepted(Message):
@@ -84,7 +84,7 @@ class Accepted(Message):
     ballot: tuple[int, int]
     slot: int
 
-    says = "slot {slot}: I accept it in ballot {ballot}"
+    caption = "slot {slot}: I accept it in ballot {ballot}"
 
 
 class Chosen(Message):
@@ -93,7 +93,7 @@ class Chosen(Message):
     slot: int
     entry: Message
 
-    says = "slot {slot}: {entry} is chosen"
+    caption = "slot {slot}: {entry} is chosen"
 
 
 class Forward(Message):
@@ -101,7 +101,7 @@ class Forward(Message):
 
     entry: Entry
 
-    says = "please get {entry} into the log"
+    caption = "please get {entry} into the log"
 
 
 class Missing(Message):
@@ -109,7 +109,7 @@ class Missing(Message):
 
     after: int
 
-    says = "what is chosen after slot {after}?"
+    caption = "what is chosen after slot {after}?"
 
 
 class Snapshot(Message):
@@ -119,7 +119,7 @@ class Snapshot(Message):
     state: tuple
     first: object
 
-    says = "the state after slot {slot} is {state}"
+    caption = "the state after slot {slot} is {state}"
 
 
 class MultiPaxos(Replica):

@@ -22,7 +22,7 @@ class Confirm(Message):
     ballot: tuple[int, int]
     number: int
 
-    says = "check {number}: is ballot {ballot} still current?"
+    caption = "check {number}: is ballot {ballot} still current?"
 
 
 class Confirmed(Message):
@@ -31,7 +31,7 @@ class Confirmed(Message):
     ballot: tuple[int, int]
     number: int
 
-    says = "check {number}: ballot {ballot} is still current"
+    caption = "check {number}: ballot {ballot} is still current"
 
 
 class LocalReads(MultiPaxos):

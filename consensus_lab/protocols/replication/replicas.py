@@ -15,7 +15,7 @@ from consensus_lab.protocols.state_machines import Entry, ExactlyOnce, KeyValue,
 class NoOp(Message):
     """An entry that does nothing."""
 
-    says = "nothing"
+    caption = "nothing"
 
 
 class Server(Node):

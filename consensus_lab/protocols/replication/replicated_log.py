@@ -29,7 +29,7 @@ class Prepare(Message):
     slot: int
     ballot: tuple[int, int]
 
-    says = "slot {slot}: will you take part in ballot {ballot}?"
+    caption = "slot {slot}: will you take part in ballot {ballot}?"
 
 
 class Promise(Message):
@@ -39,7 +39,7 @@ class Promise(Message):
     ballot: tuple[int, int]
     accepted: tuple | None
 
-    says = "slot {slot}: I promise to ignore all ballots before {ballot}; my last vote: {accepted}"
+    caption = "slot {slot}: I promise to ignore all ballots before {ballot}; my last vote: {accepted}"
 
 
 class Accept(Message):
@@ -49,7 +49,7 @@ class Accept(Message):
     ballot: tuple[int, int]
     entry: Entry
 
-    says = "slot {slot}: in ballot {ballot}, accept {entry}!"
+    caption = "slot {slot}: in ballot {ballot}, accept {entry}!"
 
 
 class Accepted(Message):
@@ -58,7 +58,7 @@ class Accepted(Message):
     slot: int
     ballot: tuple[int, int]
 
-    says = "slot {slot}: I accept it in ballot {ballot}"
+    caption = "slot {slot}: I accept it in ballot {ballot}"
 
 
 class Chosen(Message):
@@ -67,7 +67,7 @@ class Chosen(Message):
     slot: int
     entry: Entry
 
-    says = "slot {slot}: {entry} is chosen"
+    caption = "slot {slot}: {entry} is chosen"
 
 
 class ReplicatedLog(Replica):

@@ -14,7 +14,7 @@ class Redirect(Message):
 
     entry: Entry
 
-    says = "please do {entry}"
+    caption = "please do {entry}"
 
 
 class CoordinatedMachine(Node):

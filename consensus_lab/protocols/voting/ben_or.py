@@ -27,8 +27,8 @@ class Report(Message):
     round: int
     value: object
 
-    says = "in round {round} I hold {value}"
-    short = "report of {value}, round {round}"
+    caption = "in round {round} I hold {value}"
+    label = "report of {value}, round {round}"
 
 
 class Suggest(Message):
@@ -37,8 +37,8 @@ class Suggest(Message):
     round: int
     value: object  # None: no value had a majority of the reports
 
-    says = "in round {round} I suggest {value}"
-    short = "suggestion of {value}, round {round}"
+    caption = "in round {round} I suggest {value}"
+    label = "suggestion of {value}, round {round}"
 
 
 class BenOr(Node):

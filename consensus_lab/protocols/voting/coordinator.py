@@ -17,7 +17,7 @@ class Initialize(Message):
 
     value: object
 
-    says = "please initialize to {value}"
+    caption = "please initialize to {value}"
 
 
 class Final(Message):
@@ -25,7 +25,7 @@ class Final(Message):
 
     value: object
 
-    says = "the value is {value}"
+    caption = "the value is {value}"
 
 
 def bully(nodes: Iterable[int]) -> int:

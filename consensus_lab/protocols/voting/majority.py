@@ -12,7 +12,7 @@ class VoteFor(Message):
 
     value: object
 
-    says = "vote for {value}!"
+    caption = "vote for {value}!"
 
 
 class Voted(Message):
@@ -20,7 +20,7 @@ class Voted(Message):
 
     value: object
 
-    says = "I voted {value}"
+    caption = "I voted {value}"
 
 
 class MajorityVote(Node):

@@ -30,7 +30,7 @@ class Estimate(InRound):
     value: object
     stamp: int
 
-    says = "round {round}: my estimate is {value} from round {stamp}"
+    caption = "round {round}: my estimate is {value} from round {stamp}"
 
 
 class Adopt(InRound):
@@ -38,13 +38,13 @@ class Adopt(InRound):
 
     value: object
 
-    says = "round {round}: please adopt {value}"
+    caption = "round {round}: please adopt {value}"
 
 
 class Adopted(InRound):
     """An acknowledgment of `Adopt`."""
 
-    says = "round {round}: adopted"
+    caption = "round {round}: adopted"
 
 
 class Decision(Message):
@@ -52,7 +52,7 @@ class Decision(Message):
 
     value: object
 
-    says = "{value} it is"
+    caption = "{value} it is"
 
 
 class RotatingCoordinator(Node):

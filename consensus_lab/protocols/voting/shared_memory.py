@@ -12,7 +12,7 @@ MEMORY = 0  # the memory is node 0, the threads are the others
 class Read(Message):
     """A request to read the variable."""
 
-    says = "what is it?"
+    caption = "what is it?"
 
 
 class Holds(Message):
@@ -20,7 +20,7 @@ class Holds(Message):
 
     value: object
 
-    says = "it is {value}"
+    caption = "it is {value}"
 
 
 class Write(Message):
@@ -28,31 +28,31 @@ class Write(Message):
 
     value: object
 
-    says = "set it to {value}"
+    caption = "set it to {value}"
 
 
 class Written(Message):
     """The reply to `Write`."""
 
-    says = "done"
+    caption = "done"
 
 
 class Acquire(Message):
     """A request to acquire the lock."""
 
-    says = "I want the lock"
+    caption = "I want the lock"
 
 
 class Granted(Message):
     """A notification that the receiver now holds the lock."""
 
-    says = "the lock is yours"
+    caption = "the lock is yours"
 
 
 class Release(Message):
     """A request to release the lock."""
 
-    says = "I release the lock"
+    caption = "I release the lock"
 
 
 class Memory(Node):

@@ -17,7 +17,7 @@ CSS = f"""
 
 
 def draw_sweep(result: JsonObject, title: str) -> Picture:
-    """Draw the output of `consensus_lab.widgets.handlers.sweep.tally_to_json`."""
+    """Draw the output of `consensus_lab.widgets.sweep.handlers.tally_to_json`."""
     parts, y = [draw_text(10, 26, title, "title"), draw_text(10, 48, result["name"], "about")], TOP
     for row in result["rows"]:
         low, high, middle = (round(LEFT + BAR * row["low"], 1), round(LEFT + BAR * row["high"], 1), y + 11)

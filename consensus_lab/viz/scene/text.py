@@ -21,7 +21,7 @@ def get_field_verbs(field: str | None) -> tuple[str, str]:
 def fill_template(message: Message, template: str, format_value: Callable[[Value], str] = show) -> str:
     """Format the message's `template` attribute with its fields; return "" if it is missing or invalid."""
     try:
-        text = getattr(message, template)
+        text = "" if template in message._fields else getattr(message, template)
         return text and text.format_map({name: format_value(getattr(message, name)) for name in message._fields})
     except (LookupError, AttributeError, ValueError):
         return ""

@@ -167,13 +167,13 @@ class RunViewModel:
         return self._memoize("label", message, self._format_message)
 
     def _format_message(self, message: Message) -> str:
-        return fill_template(message, "short", self.format_value) or " ".join(
+        return fill_template(message, "label", self.format_value) or " ".join(
             [type(message).__name__, *(self.format_value(getattr(message, name)) for name in message._fields)]
         )
 
     def quote_message(self, message: Message) -> str:
-        """Return the message's ``says`` text in quotation marks, or "" if it has none."""
-        text = self._memoize("quote", message, lambda message: fill_template(message, "says", self.format_value))
+        """Return the message's ``caption`` text in quotation marks, or "" if it has none."""
+        text = self._memoize("quote", message, lambda message: fill_template(message, "caption", self.format_value))
         return f"“{text}”" if text else ""
 
     def format_message_fields(self, message: Message) -> list[list[str]]:

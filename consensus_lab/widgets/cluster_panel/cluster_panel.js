@@ -151,7 +151,7 @@ export function mount(element, payload, { request = null, load }) {
         note.textContent = "Starting…";
         draw();
       }
-      const reply = await request({ do: "cluster", ...message }).catch(toErrorReply);
+      const reply = await request({ type: "cluster", ...message }).catch(toErrorReply);
       isBusy = false;
       if (lifecycle.destroyed) return;
       if (message.act !== "look" || reply.error) note.textContent = reply.error ?? "";

@@ -117,14 +117,14 @@ class ClusterPanel(BaseWidget):
         Parameters
         ----------
         message : dict
-            A cluster command, ``{"do": "cluster", "act": ...}``, or a stage request.
+            A cluster command, ``{"type": "cluster", "act": ...}``, or a stage request.
 
         Returns
         -------
         dict
             The reply. For a cluster command, it includes the status of every process.
         """
-        if not (isinstance(message, dict) and message.get("do") == "cluster"):
+        if not (isinstance(message, dict) and message.get("type") == "cluster"):
             return super().handle_request(message)
         try:
             reply = self._execute(message)

@@ -4,11 +4,10 @@ from collections.abc import Mapping, Sequence
 from html import escape
 from typing import Any, Literal, get_args
 
-from consensus_lab.model.errors import ProtocolError, format_error
 from consensus_lab.model.properties import CONSENSUS, Property
 from consensus_lab.model.run import Run
 from consensus_lab.viz.figures.spacetime import draw_scene
-from consensus_lab.viz.scene.scene import check_property, default_properties
+from consensus_lab.viz.scene.scene import default_properties
 from consensus_lab.widgets.figure.moments import Condition, find_steps
 from consensus_lab.widgets.stage.stage import Entries, Stage, count_shared_events
 
@@ -104,20 +103,10 @@ class Figure(Stage):
         self.needs = ("stage", view) if view in ("ballots", "logs") else ("stage",)
         super().__init__({name: [run, *(fork for fork, _ in branches)] for name, run in panes.items()})
 
-    def handle_request(self, message: Any) -> Mapping[str, Any]:
-        """Return the reply to `message`, checking any new run against the figure's own properties."""
-        reply = super().handle_request(message)
-        if scene := reply.get("scene"):
-            run = Run.from_object(scene["run"], self.protocols)
-            results = {result["name"]: result for result in scene["properties"]}
-            for prop in self._list_properties(self._initial[1]):
-                if prop.name in self._options["show"]:
-                    try:
-                        results[prop.name] = check_property(prop, run)
-                    except ProtocolError as error:
-                        return {"error": format_error(error)}
-            scene["properties"] = list(results.values())
-        return reply
+    @property
+    def properties(self) -> Sequence[Property]:
+        """The properties that the figure shows."""
+        return [prop for prop in self._list_properties(self._initial[1]) if prop.name in self._options["show"]]
 
     def _list_properties(self, run: Run) -> Sequence[Property]:
         own = () if run.properties is CONSENSUS else run.properties

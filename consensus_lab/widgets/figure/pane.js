@@ -44,9 +44,9 @@ export function createPane(payload, side, { mount }, options) {
   function continueAfterFork(request) {
     return async (message, settings) => {
       const reply = await request({ ...message, properties: show }, settings);
-      if (message.do !== "extend" || !reply.scene || !stage.isCompact()) return reply;
+      if (message.type !== "extend" || !reply.scene || !stage.isCompact()) return reply;
       const { run, steps } = reply.scene;
-      const rest = { do: "continue", run, at: steps.length, seed: 1, limit: MAX_FORK_EVENTS };
+      const rest = { type: "continue", run, at: steps.length, seed: 1, limit: MAX_FORK_EVENTS };
       return request({ ...rest, properties: show }, settings);
     };
   }

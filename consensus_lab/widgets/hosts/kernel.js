@@ -53,7 +53,7 @@ function render({ model, el }) {
   /** @param {string} name */
   async function getSource(name) {
     if (name in texts) return texts[name];
-    const { module, error } = await request({ do: "module", name });
+    const { module, error } = await request({ type: "module", name });
     if (error) throw new Error(error);
     return module;
   }

@@ -68,7 +68,7 @@ export function createRequests(stage) {
     const existing = findBranch(stage.branches(), branch, event, k);
     if (existing < 0)
       return requestScene(
-        { do: "extend", run: run.run, at: k, event },
+        { type: "extend", run: run.run, at: k, event },
         describeEvent(event),
         createBranchHandler(k, stepForward),
       );
@@ -117,14 +117,14 @@ export function createRequests(stage) {
     };
     if (next < seeds.length) return playSeed(next);
     if (!request && next > 1) return playSeed(0);
-    const message = { do: "seed", run: stage.branches()[0].run, seed: freshSeed() };
+    const message = { type: "seed", run: stage.branches()[0].run, seed: freshSeed() };
     requestScene(message, "try another seed", (scene) =>
       playSeed(seeds.push({ branches: [scene], recordedCount: 0 }) - 1),
     );
   }
   function continueRun() {
     const k = player.targetStep();
-    const message = { do: "continue", run: stage.run.run, at: k, seed: freshSeed() };
+    const message = { type: "continue", run: stage.run.run, at: k, seed: freshSeed() };
     requestScene(message, "simulate from here", createBranchHandler(k, player.play));
   }
 
@@ -134,7 +134,7 @@ export function createRequests(stage) {
     /** @param {Scene} scene */
     const onScene = async (scene) =>
       (await stage.loadModule?.("explain"))?.applyExplanation(stage, branches, branch, scene);
-    requestScene({ do: "why", run: stage.run.run }, "explain the violation", onScene);
+    requestScene({ type: "why", run: stage.run.run }, "explain the violation", onScene);
   }
 
   /** @type {(action: (argument?: any) => void) => (argument?: any) => void} queues the action */

@@ -8,6 +8,7 @@ from typing import Any
 
 import traitlets
 
+import consensus_lab.widgets.stage.handlers  # noqa: F401  registers the widget's requests
 from consensus_lab.checker.verdicts.result import Finding
 from consensus_lab.model.class_source import collect_source
 from consensus_lab.model.properties import Property
@@ -18,7 +19,7 @@ from consensus_lab.viz.figures.spacetime import draw_scene
 from consensus_lab.viz.scene.enabled_events import tabulate_enabled_events
 from consensus_lab.viz.scene.scene import build_scene
 from consensus_lab.widgets.base import BaseWidget
-from consensus_lab.widgets.handlers.findings import build_finding_entries
+from consensus_lab.widgets.stage.findings import build_finding_entries
 from consensus_lab.widgets.stage.standalone_html import render_standalone_html
 
 Entries = list[tuple[str, Sequence[Run]]]  # runs by title

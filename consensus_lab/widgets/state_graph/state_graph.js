@@ -183,7 +183,7 @@ export function mount(element, payload, { request = null, load = null } = {}) {
         const events = path.slice(1).map((target) => payload.rows[tree[target][1]]);
         note.textContent = "Replaying the run…";
         const reply = await request(
-          { do: "state", run: payload.run, events },
+          { type: "state", run: payload.run, events },
           { signal: abortController.signal, progress },
         );
         if (!reply?.scene) throw new Error(reply?.error ?? "Python did not reply.");

@@ -3,6 +3,7 @@
 import json
 from typing import Any
 
+import consensus_lab.widgets.state_graph.handlers  # noqa: F401  registers the widget's requests
 from consensus_lab.checker.exploration.state_graph import StateGraph
 from consensus_lab.model.class_source import collect_source
 from consensus_lab.model.errors import ProtocolError

@@ -200,7 +200,7 @@ export function mount(element, payload, { request = null } = {}) {
         seeds = Math.min(seeds, targetRuns - result.runs);
         const reply = await request(
           {
-            do: "sweep",
+            type: "sweep",
             experiment: payload.experiment,
             point: result.point,
             counts: result.counts,

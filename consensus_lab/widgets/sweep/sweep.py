@@ -5,7 +5,7 @@ from consensus_lab.simulation.sweeps import sweep
 from consensus_lab.viz.figures.picture import Picture
 from consensus_lab.viz.figures.sweep import draw_sweep
 from consensus_lab.widgets.base import BaseWidget
-from consensus_lab.widgets.handlers.sweep import EXPERIMENTS, tally_to_json
+from consensus_lab.widgets.sweep.handlers import EXPERIMENTS, tally_to_json
 
 
 class Sweep(BaseWidget):

@@ -16,12 +16,12 @@ from consensus_lab import Message, Node
 class CompareAndSet(Message):
     expected: str | None
     new: str
-    says = "if it is {expected}, make it {new}"
+    caption = "if it is {expected}, make it {new}"
 
 
 class Holds(Message):
     value: str | None
-    says = "it is {value}"
+    caption = "it is {value}"
 
 
 class CasMemory(Node):

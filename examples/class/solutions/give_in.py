@@ -16,12 +16,12 @@ from consensus_lab import Message, Node
 
 class VoteFor(Message):
     value: str
-    says = "vote for {value}!"
+    caption = "vote for {value}!"
 
 
 class Voted(Message):
     value: str
-    says = "I vote {value}"
+    caption = "I vote {value}"
 
 
 class GiveIn(Node):

@@ -13,12 +13,12 @@ from consensus_lab import Message, Node
 
 class Initialize(Message):
     value: str
-    says = "please initialize to {value}"
+    caption = "please initialize to {value}"
 
 
 class Final(Message):
     value: str
-    says = "the value is {value}"
+    caption = "the value is {value}"
 
 
 class Promise(Node):

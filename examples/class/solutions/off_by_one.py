@@ -13,12 +13,12 @@ from consensus_lab import Message, Node
 
 class VoteFor(Message):
     value: str
-    says = "vote for {value}!"
+    caption = "vote for {value}!"
 
 
 class Voted(Message):
     value: str
-    says = "I voted {value}"
+    caption = "I voted {value}"
 
 
 class TidyVote(Node):

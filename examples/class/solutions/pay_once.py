@@ -18,13 +18,13 @@ from consensus_lab import Message, Node
 class Charge(Message):
     serial: int
     amount: int
-    says = "my purchase {serial}: charge me {amount}"
+    caption = "my purchase {serial}: charge me {amount}"
 
 
 class Receipt(Message):
     serial: int
     total: int
-    says = "purchase {serial} is done; your total is {total}"
+    caption = "purchase {serial} is done; your total is {total}"
 
 
 class Customer(Node):

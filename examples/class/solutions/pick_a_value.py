@@ -9,7 +9,7 @@
 # Write the correct version. The checker tries every schedule of two competing proposers
 # with two ballots each.
 
-from consensus_lab.protocols import PromiseAndAdopt
+from consensus_book.paxos import PromiseAndAdopt
 from consensus_lab.protocols.paxos import within
 
 

@@ -14,7 +14,7 @@ from consensus_lab.protocols.voting import Final, bully
 
 
 class Ask(Message):
-    says = "what is it right now?"
+    caption = "what is it right now?"
 
 
 class Curious(Coordinator):

@@ -14,6 +14,7 @@ import consensus_lab.protocols as protocols
 from consensus_lab import Agreement, Message, Node, Property, ProtocolError, Sometimes, System, explore
 from consensus_lab.checker.exploration.engine import selection, wasm_engine, wasm_host
 from consensus_lab.model.network import NETWORK_NAMES
+from tests.catalog import PROTOCOLS
 from tests.checker.exploration.reference_paxos import COUNTS, ORBITS, paxos_system
 from tests.checker.exploration.test_symmetry import gossip_systems
 from tests.model.small import Spy, examples, make_book_systems, systems, weekly
@@ -68,13 +69,13 @@ def test_engines_agree_on_random_systems(system, reduce, max_states):
 
 @cache  # shares the handler cache between networks
 def make_book_system(name):
-    return System(getattr(protocols, name), 3, PROPOSALS, crashes=1, restarts=1, timeouts=1)
+    return System(PROTOCOLS[name], 3, PROPOSALS, crashes=1, restarts=1, timeouts=1)
 
 
-PROTOCOLS = *VOTERS, *SYNODS, *DRAFTS, *LOGS
-ALL_CASES = [*product(PROTOCOLS, NETWORK_NAMES, REDUCE)]
+NAMES = *VOTERS, *SYNODS, *DRAFTS, *LOGS
+ALL_CASES = [*product(NAMES, NETWORK_NAMES, REDUCE)]
 # Covers each protocol once, and every pair of network and reduction.
-SAMPLE_CASES = [(name, NETWORK_NAMES[i % 3], REDUCE[i % 4]) for i, name in enumerate(PROTOCOLS)]
+SAMPLE_CASES = [(name, NETWORK_NAMES[i % 3], REDUCE[i % 4]) for i, name in enumerate(NAMES)]
 
 
 @pytest.mark.parametrize("name, network, reduce", weekly(*ALL_CASES) or SAMPLE_CASES)

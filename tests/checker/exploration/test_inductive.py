@@ -2,11 +2,12 @@
 
 import pytest
 
+from consensus_book.paxos import AcceptAlways
 from consensus_lab import Agreement, ProtocolError, System, always, every_message, explore, is_inductive
 from consensus_lab.checker.exploration.analyses.inductive import InductionChecker
 from consensus_lab.checker.exploration.reductions.local_reachability import START, Closure
 from consensus_lab.model.configuration import Configuration
-from consensus_lab.protocols import AcceptAlways, BenOr, Coordinator, MajorityVote, Synod
+from consensus_lab.protocols import BenOr, Coordinator, MajorityVote, Synod
 from consensus_lab.protocols.paxos.invariant import INVARIANT, with_proposal_history
 from consensus_lab.protocols.paxos.synod import within
 from consensus_lab.viz.scene.scene import build_scene

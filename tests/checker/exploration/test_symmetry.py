@@ -4,10 +4,11 @@ import pytest
 from hypothesis import given, settings
 from hypothesis import strategies as st
 
-from consensus_lab import Agreement, Message, Node, Property, Sometimes, System, explore, protocols
+from consensus_lab import Agreement, Message, Node, Property, Sometimes, System, explore
 from consensus_lab.checker.exploration.reductions.local_reachability import compute_closure
 from consensus_lab.checker.exploration.reductions.symmetry import find_symmetry_group
 from consensus_lab.protocols import Coordinator, MajorityVote
+from tests.catalog import PROTOCOLS
 from tests.checker.exploration.reference_paxos import ORBITS, paxos_system
 from tests.checker.exploration.test_explore import assert_matches_naive, naive_valencies, search_naively
 from tests.model.small import BUDGETS, NETWORKS, explore_naively, weekly
@@ -147,7 +148,7 @@ def test_symmetry_supports_properties_that_read_messages(system):
 @pytest.mark.parametrize("proposals", [{2: "red"}, {0: "red", 1: "red"}])
 def test_symmetric_book_protocols_match_naive_search(name, proposals):
     budgets = {"crashes": 1} if name == "Coordinator" else {"timeouts": 1}
-    system = System(getattr(protocols, name), 3, proposals, **budgets)
+    system = System(PROTOCOLS[name], 3, proposals, **budgets)
     graph = explore(system)
     assert any(len(graph.orbit(c)) > 1 for c in graph)
     assert_matches_naive(system, explore_naively(system, 10_000), graph)

@@ -6,14 +6,15 @@ from random import Random
 
 import pytest
 
+from consensus_book.paxos import AcceptAlways, ForgetsVote
+from consensus_book.replication.raft_bugs import AppendsBlindly, ChangesEarly, ElectsByHalf, VotesBlindly
 from consensus_lab import Agreement, Node, ProtocolError, Run, Sometimes, System, Termination, always, explore, fuzz
 from consensus_lab.checker.exploration.engine.bounds import NO_DEADLINE
 from consensus_lab.checker.fuzzing.fuzz import UNGUIDED_SCHEDULES, check_schedules
 from consensus_lab.checker.fuzzing.leader_scheduler import LeaderScheduler
 from consensus_lab.checker.fuzzing.novelty_search import NoveltySearch
 from consensus_lab.checker.fuzzing.shrinking import shrink
-from consensus_lab.protocols import AcceptAlways, ForgetsVote, MajorityVote, Synod, TieBreakVote
-from consensus_lab.protocols.raft.bugs import AppendsBlindly, ChangesEarly, ElectsByHalf, VotesBlindly
+from consensus_lab.protocols import MajorityVote, Synod, TieBreakVote
 from consensus_lab.protocols.raft.membership import AddServer, RemoveServer
 from consensus_lab.protocols.raft.properties import FIGURE_3, with_history
 from tests.checker.fuzzing import plain_raft

@@ -4,8 +4,9 @@ from functools import cache
 
 import pytest
 
+from consensus_book.paxos import AcceptAlways, ForgetsPromise, ForgetsVote, PromiseAgain
 from consensus_lab import Agreement, Sometimes, System, explore, mutants, mutation_score
-from consensus_lab.protocols import AcceptAlways, ForgetsPromise, ForgetsVote, MajorityVote, PromiseAgain, Synod
+from consensus_lab.protocols import MajorityVote, Synod
 from consensus_lab.protocols.paxos.synod import within
 
 DECIDES = Sometimes("somebody decides", lambda c: c.decisions, reads="decisions")

@@ -2,12 +2,12 @@
 
 import pytest
 
-from consensus_lab import Deliver, Message, Node, Propose, ProtocolError, Timeout, never, verdict
-from consensus_lab.course.experiments.partial_networks import (
+from consensus_book.replication.partial_networks import (
     DISRUPTIVE_SERVER_LINKS,
     simulate_disruptive_server,
     simulate_isolated_leader,
 )
+from consensus_lab import Deliver, Message, Node, Propose, ProtocolError, Timeout, never, verdict
 from consensus_lab.protocols import (
     CheckQuorum,
     Coordinator,

@@ -2,6 +2,7 @@
 
 import pytest
 
+from consensus_book.voting import FirstHeard
 from consensus_lab import (
     Agreement,
     Propose,
@@ -15,7 +16,7 @@ from consensus_lab import (
     verdict,
 )
 from consensus_lab.checker.verdicts.root_cause import explain_violation, find_terminating_branch
-from consensus_lab.protocols import Coordinator, FirstHeard, MajorityVote, TieBreakVote
+from consensus_lab.protocols import Coordinator, MajorityVote, TieBreakVote
 
 PROPOSALS = {0: "red", 1: "blue"}
 CASES = {

@@ -1,6 +1,7 @@
 """With default arguments, `verdict` finds the safety violations that a short `explore` or `fuzz` finds."""
 
-from consensus_lab import Agreement, ProtocolError, System, Validity, explore, fuzz, mutants, protocols, verdict
+from consensus_lab import Agreement, ProtocolError, System, Validity, explore, fuzz, mutants, verdict
+from tests.catalog import PROTOCOLS
 from tests.checker.verdicts.chandra_toueg import AdoptsOldest
 from tests.model.small import FULL_SUITE
 
@@ -34,7 +35,7 @@ def list_mutants(names):
     """Return (mutant, node count) pairs. An inherited method is mutated only in the first protocol that has it."""
     cases = {}
     for name in names:
-        protocol, n = getattr(protocols, name), 4 if name in ("FlexibleSynod", "GridSynod") else 3
+        protocol, n = PROTOCOLS[name], 4 if name in ("FlexibleSynod", "GridSynod") else 3
         for mutant in mutants(protocol, system=System(protocol, n, PROPOSALS), max_states=1):
             cases.setdefault((getattr(protocol, mutant.location), str(mutant)), (mutant, n))
     return list(cases.values())

@@ -4,6 +4,7 @@ from functools import cache, partial
 
 import pytest
 
+from consensus_book.voting import AlwaysRed, FirstHeard, ImpatientCoordinator
 from consensus_lab import (
     Agreement,
     Crash,
@@ -17,12 +18,9 @@ from consensus_lab import (
     verdict,
 )
 from consensus_lab.protocols import (
-    AlwaysRed,
     BenOr,
     CheckThenAct,
     Coordinator,
-    FirstHeard,
-    ImpatientCoordinator,
     LockThenAct,
     MajorityVote,
     Memory,

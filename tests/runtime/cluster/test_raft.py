@@ -5,9 +5,9 @@ import random
 
 import pytest
 
+from consensus_book.replication.raft_bugs import ForgetsItsLog
 from consensus_lab import Crash, Deliver, Envelope, Propose, ProtocolError, Run, System, Timeout
 from consensus_lab.checker.linearizability import Operation, extract_history, linearize
-from consensus_lab.protocols.raft.bugs import ForgetsItsLog
 from consensus_lab.protocols.raft.properties import FIGURE_3, with_history
 from consensus_lab.protocols.raft.raft import Raft
 from consensus_lab.protocols.replication.clients import Client, Request

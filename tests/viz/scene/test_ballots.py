@@ -5,10 +5,10 @@ import re
 
 import pytest
 
+from consensus_book.paxos.bugs import SharedBallots
+from consensus_book.paxos.derivation import DETOURS, DRAFTS
 from consensus_lab import Crash, Deliver, Propose, Restart, Run, System, Timeout, simulate
-from consensus_lab.course.experiments.synod_derivation import DETOURS, DRAFTS
 from consensus_lab.protocols import MajorityVote, Synod
-from consensus_lab.protocols.paxos.bugs import SharedBallots
 from consensus_lab.protocols.paxos.synod import NO_BALLOT, Accept, Accepted, Decided, Prepare, Promise
 from consensus_lab.protocols.paxos.synod_learners import BroadcastSynod
 from consensus_lab.protocols.paxos.synod_proposers import BackoffSynod, EagerSynod, LeaderSynod

@@ -9,7 +9,7 @@ from consensus_lab.model.values import show
 from consensus_lab.protocols import MajorityVote, TieBreakVote
 from consensus_lab.viz.scene.enabled_events import tabulate_enabled_events
 from consensus_lab.viz.scene.scene import build_scene
-from consensus_lab.widgets.handlers.dispatch import handle_request
+from consensus_lab.widgets.dispatch import handle_request
 from tests.widgets.schedules import Coin, runs
 
 KINDS = {"propose": Propose, "deliver": Deliver, "timeout": Timeout, "crash": Crash, "restart": Restart}
@@ -58,15 +58,15 @@ def test_every_offered_event_can_be_applied():
     for run in (simulate(VOTE, seed=3), simulate(SPLIT, seed=1)):
         data = build_scene(run)
         for k in (0, 9):
-            reply = handle_request({"do": "moves", "run": data["run"], "at": k})
+            reply = handle_request({"type": "moves", "run": data["run"], "at": k})
             offers = list_offered(run.rewind(k), k, reply["next"])
             assert set(offers) == set(list_offered(run, k, tabulate_enabled_events(run)))
             for kind, number, text in offers:
                 event = {"kind": kind, "msg" if kind == "deliver" else "node": number}
                 event |= {{"propose": "value", "timeout": "name"}[kind]: text} if text else {}
-                step = handle_request({"do": "extend", "run": data["run"], "at": k, "event": event})["scene"]["steps"][
-                    k
-                ]
+                step = handle_request({"type": "extend", "run": data["run"], "at": k, "event": event})["scene"][
+                    "steps"
+                ][k]
                 assert (step["kind"], step["by"]) == (kind, "reader")
 
 
@@ -83,7 +83,7 @@ def test_exhausted_budget_disables_event():
 def test_choices_share_one_row_and_proposal_keeps_type():
     run = Run(System(Coin, 2, {0: 7}, timeouts=None))
     assert tabulate_enabled_events(run)["propose"] == [[0, 0, None, "7"]]
-    reply = handle_request({"do": "extend", "run": build_scene(run)["run"], "at": 0,
+    reply = handle_request({"type": "extend", "run": build_scene(run)["run"], "at": 0,
                     "event": {"kind": "propose", "node": 0, "value": "7"}}, Coin)  # fmt: skip
     assert reply["scene"]["run"]["events"][0][3] == 7
 

@@ -10,8 +10,8 @@ from hypothesis import strategies as st
 from consensus_lab import Crash, Run, System, simulate
 from consensus_lab.protocols import MajorityVote, TieBreakVote
 from consensus_lab.viz.scene.scene import build_scene
-from consensus_lab.widgets.handlers.dispatch import HANDLERS, handle_request
-from consensus_lab.widgets.handlers.parsing import _systems
+from consensus_lab.widgets.dispatch import HANDLERS, handle_request
+from consensus_lab.widgets.parsing import _systems
 from tests.model.small import FULL_SUITE, examples
 from tests.viz.scene.test_scene import check_scene
 from tests.widgets.schedules import Coin, runs, systems
@@ -24,7 +24,7 @@ QUICK = [system for system in systems() if system.n <= 3 and not system.network.
 
 
 def extend(at, event, run=DATA):
-    reply = handle_request({"do": "extend", "run": run, "at": at, "event": event}, Coin)
+    reply = handle_request({"type": "extend", "run": run, "at": at, "event": event}, Coin)
     assert "internal" not in reply, reply
     if "scene" in reply:
         check_scene(reply["scene"])
@@ -37,7 +37,7 @@ def test_extend_keeps_prefix_and_marks_manual_step():
     assert reply["steps"][5]["kind"] == "crash" and reply["steps"][5]["by"] == "reader" and len(reply["steps"]) == 6
     restarted = extend(6, {"kind": "restart", "node": 1}, reply["run"])["scene"]
     assert [step.get("by") for step in restarted["steps"]] == [None] * 5 + ["reader"] * 2
-    continued = handle_request({"do": "continue", "run": restarted["run"], "at": 7, "seed": 3})["scene"]
+    continued = handle_request({"type": "continue", "run": restarted["run"], "at": 7, "seed": 3})["scene"]
     assert continued["steps"][:7] == restarted["steps"] and len(continued["steps"]) > 7
     assert continued["steps"][7].get("by") is None and continued["seed"] == 3
 
@@ -60,7 +60,7 @@ def test_timeout_propose_and_seed_requests():
     assert extend(armed, {"kind": "timeout", "node": 0, "name": "tie"})["scene"]["steps"][-1]["kind"] == "timeout"
     proposed = extend(2, {"kind": "propose", "node": 1, "value": "amber"})["scene"]
     assert ["amber", 2] in proposed["values"]
-    assert handle_request({"do": "seed", "run": DATA, "seed": 1})["scene"]["run"] == SCENE["run"]
+    assert handle_request({"type": "seed", "run": DATA, "seed": 1})["scene"]["run"] == SCENE["run"]
 
 
 def test_extend_resolves_random_choices():
@@ -74,23 +74,29 @@ def test_extend_resolves_random_choices():
     [
         (None, "a request must be an object"),
         ({}, "no such request: None"),
-        ({"do": "erase"}, "no such request: 'erase'"),
-        ({"do": "seed", "seed": 1}, "invalid run"),
-        ({"do": "seed", "run": DATA, "seed": "x"}, "seed must be an integer, got 'x'"),
-        ({"do": "continue", "run": DATA, "at": 99, "seed": 1}, "rewind"),
-        ({"do": "extend", "run": DATA, "at": None}, "at must be an integer, got None"),
-        ({"do": "extend", "run": DATA, "at": 1, "event": 3}, "no such event: None"),
-        ({"do": "extend", "run": DATA, "at": 1, "event": {"kind": "explode"}}, "no such event: 'explode'"),
-        ({"do": "extend", "run": DATA, "at": 1, "event": {"kind": "deliver", "msg": 999}}, "no message 999"),
-        ({"do": "extend", "run": DATA, "at": 0, "event": {"kind": "deliver", "msg": 0}}, "no message 0 at step 0"),
-        ({"do": "extend", "run": DATA, "at": 1, "event": {"kind": "crash", "node": 77}}, "no node 77"),
-        ({"do": "extend", "run": DATA, "at": 1, "event": {"kind": "restart", "node": 1}}, "is up"),
-        ({"do": "extend", "run": DATA, "at": 1, "event": {"kind": "timeout", "node": 1, "name": []}}, "no such timer"),
+        ({"type": "erase"}, "no such request: 'erase'"),
+        ({"type": "seed", "seed": 1}, "invalid run"),
+        ({"type": "seed", "run": DATA, "seed": "x"}, "seed must be an integer, got 'x'"),
+        ({"type": "continue", "run": DATA, "at": 99, "seed": 1}, "rewind"),
+        ({"type": "extend", "run": DATA, "at": None}, "at must be an integer, got None"),
+        ({"type": "extend", "run": DATA, "at": 1, "event": 3}, "no such event: None"),
+        ({"type": "extend", "run": DATA, "at": 1, "event": {"kind": "explode"}}, "no such event: 'explode'"),
+        ({"type": "extend", "run": DATA, "at": 1, "event": {"kind": "deliver", "msg": 999}}, "no message 999"),
+        ({"type": "extend", "run": DATA, "at": 0, "event": {"kind": "deliver", "msg": 0}}, "no message 0 at step 0"),
+        ({"type": "extend", "run": DATA, "at": 1, "event": {"kind": "crash", "node": 77}}, "no node 77"),
+        ({"type": "extend", "run": DATA, "at": 1, "event": {"kind": "restart", "node": 1}}, "is up"),
         (
-            {"do": "extend", "run": DATA, "at": 1, "event": {"kind": "propose", "node": 1, "value": None}},
+            {"type": "extend", "run": DATA, "at": 1, "event": {"kind": "timeout", "node": 1, "name": []}},
+            "no such timer",
+        ),
+        (
+            {"type": "extend", "run": DATA, "at": 1, "event": {"kind": "propose", "node": 1, "value": None}},
             "None cannot be proposed",
         ),
-        ({"do": "extend", "run": DATA | {"by_reader": 3}, "at": 1, "event": {"kind": "crash", "node": 9}}, "no node 9"),
+        (
+            {"type": "extend", "run": DATA | {"by_reader": 3}, "at": 1, "event": {"kind": "crash", "node": 9}},
+            "no node 9",
+        ),
     ],
 )
 def test_invalid_request_returns_one_line_error(request_, expected):
@@ -122,7 +128,7 @@ def test_extend_handles_arbitrary_events(event, data):
 @settings(max_examples=examples(12), deadline=None)
 @given(runs(longest=12), st.data())
 def test_continue_works_from_any_step(run, data):
-    request = {"do": "continue", "run": build_scene(run, valencies=False)["run"], "seed": 1}
+    request = {"type": "continue", "run": build_scene(run, valencies=False)["run"], "seed": 1}
     reply = handle_request(request | {"at": data.draw(st.integers(0, len(run)))}, Coin)
     check_scene(reply["scene"])
 
@@ -132,7 +138,7 @@ def test_caller_class_takes_precedence():
         pass
 
     run = simulate(System(MajorityVote, 2, {0: "red"}), seed=1, faults=[(9.0, Crash(0))])
-    steps = handle_request({"do": "seed", "run": build_scene(run)["run"], "seed": 1}, MajorityVote)["scene"]["steps"]
+    steps = handle_request({"type": "seed", "run": build_scene(run)["run"], "seed": 1}, MajorityVote)["scene"]["steps"]
     assert "rounds" in json.dumps(steps)
 
 
@@ -143,12 +149,12 @@ def generate_requests(run):
         waiting = (
             i for i, record in enumerate(run.message_records) if record.sent <= at < (record.end or len(run) + 1)
         )
-        yield {"do": "extend", "run": data, "at": at, "event": {"kind": "deliver", "msg": next(waiting, 0)}}
-        yield {"do": "extend", "run": data, "at": at, "event": {"kind": "crash", "node": 0}}
-        yield {"do": "continue", "run": data, "at": at, "seed": at}
-    yield {"do": "extend", "run": data, "at": middle, "event": {"kind": "propose", "node": 0, "value": 1}}
-    yield {"do": "extend", "run": data, "at": middle, "event": {"kind": "propose", "node": 0, "value": True}}
-    yield {"do": "seed", "run": data, "seed": 1}
+        yield {"type": "extend", "run": data, "at": at, "event": {"kind": "deliver", "msg": next(waiting, 0)}}
+        yield {"type": "extend", "run": data, "at": at, "event": {"kind": "crash", "node": 0}}
+        yield {"type": "continue", "run": data, "at": at, "seed": at}
+    yield {"type": "extend", "run": data, "at": middle, "event": {"kind": "propose", "node": 0, "value": 1}}
+    yield {"type": "extend", "run": data, "at": middle, "event": {"kind": "propose", "node": 0, "value": True}}
+    yield {"type": "seed", "run": data, "seed": 1}
 
 
 @settings(max_examples=examples(4), deadline=None)
@@ -166,7 +172,7 @@ def test_reply_is_independent_of_earlier_requests(run, rng):
 def test_system_cache_is_bounded_and_keyed_by_class():
     _systems.clear()
     for n in range(2, 12):
-        handle_request({"do": "seed", "run": build_scene(Run(System(MajorityVote, n, {0: "red"})))["run"], "seed": 1})
+        handle_request({"type": "seed", "run": build_scene(Run(System(MajorityVote, n, {0: "red"})))["run"], "seed": 1})
     assert [system.n for system in _systems.values()] == [8, 9, 10, 11]
 
     def define_class():
@@ -176,7 +182,7 @@ def test_system_cache_is_bounded_and_keyed_by_class():
         return Redefined
 
     for cls in (define_class(), define_class()):
-        handle_request({"do": "seed", "run": build_scene(Run(System(cls, 2)))["run"], "seed": 1}, cls)
+        handle_request({"type": "seed", "run": build_scene(Run(System(cls, 2)))["run"], "seed": 1}, cls)
         assert list(_systems.values())[-1].classes[0] is cls
 
 
@@ -188,26 +194,26 @@ def test_extend_replays_only_the_prefix_once(monkeypatch):
 
 
 def test_unhashable_code_is_a_submission_error():
-    assert handle_request({"do": "check", "exercise": "keep_promise", "code": []})["check"]["kind"] == "flaw"
+    assert handle_request({"type": "check", "exercise": "keep_promise", "code": []})["check"]["kind"] == "flaw"
 
 
 def test_handler_crash_is_marked_internal(monkeypatch):
-    monkeypatch.setattr("consensus_lab.widgets.handlers.stage.handle_seed", lambda *_: 1 / 0)
-    assert handle_request({"do": "seed"}) == {"error": "ZeroDivisionError: division by zero", "internal": True}
+    monkeypatch.setattr("consensus_lab.widgets.stage.handlers.handle_seed", lambda *_: 1 / 0)
+    assert handle_request({"type": "seed"}) == {"error": "ZeroDivisionError: division by zero", "internal": True}
 
 
 @pytest.mark.parametrize("kind", HANDLERS)
 def test_every_handler_rejects_missing_fields(kind):
-    assert handle_request({"do": kind}).keys() == {"error"}
+    assert handle_request({"type": kind}).keys() == {"error"}
 
 
 @pytest.mark.parametrize(
     "request_",
     [
-        {"do": "with", "code": [], "request": {}},
-        {"do": "with", "code": "", "exercise": [], "request": {}},
-        {"do": "raft_live", "rule": []},
-        {"do": "raft_fuzz"},
+        {"type": "with", "code": [], "request": {}},
+        {"type": "with", "code": "", "exercise": [], "request": {}},
+        {"type": "raft_live", "rule": []},
+        {"type": "raft_fuzz"},
     ],
 )
 def test_malformed_fields_do_not_crash_handler(request_):

@@ -4,7 +4,7 @@ import pytest
 
 from consensus_lab import Deliver, Message, Node, verdict
 from consensus_lab.protocols import BenOr, Coordinator, MajorityVote
-from consensus_lab.widgets.handlers.findings import build_finding_entries
+from consensus_lab.widgets.stage.findings import build_finding_entries
 from tests.checker.verdicts.invented import Waverer
 
 

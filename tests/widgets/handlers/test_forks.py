@@ -5,11 +5,11 @@ from math import inf
 
 import pytest
 
+from consensus_book.deeper.real_failures import read_from_old_leader
 from consensus_lab import Deliver, Partition, Run, System, never, simulate
-from consensus_lab.course.experiments.real_failures import read_from_old_leader
 from consensus_lab.protocols import MajorityVote
 from consensus_lab.widgets import Figure
-from consensus_lab.widgets.handlers.dispatch import handle_request
+from consensus_lab.widgets.dispatch import handle_request
 
 CRASH_B = {"kind": "crash", "node": 1}
 
@@ -20,7 +20,7 @@ def isolate_proposer(network="reliable", end=inf):
 
 
 def build_request(kind, run, **fields):
-    return {"do": kind, "run": json.loads(run.to_json()), **fields}
+    return {"type": kind, "run": json.loads(run.to_json()), **fields}
 
 
 def send(kind, run, **fields):

@@ -7,25 +7,26 @@ import sys
 
 import pytest
 
-from consensus_lab import Node, Run, System, simulate
-from consensus_lab.course.exercises import CATALOG
-from consensus_lab.course.exercises.interpreter_state import InterpreterSnapshot
-from consensus_lab.course.exercises.submission import (
+from consensus_book.exercises import CATALOG
+from consensus_book.exercises.interpreter_state import InterpreterSnapshot
+from consensus_book.exercises.submission import (
     MAX_BRANCHES,
     MAX_EXPRESSION_TOKENS,
     SubmissionError,
     load_submission,
 )
+from consensus_book.handlers import handle_request_json
+from consensus_lab import Node, Run, System, simulate
 from consensus_lab.model.errors import ProtocolError, format_error
 from consensus_lab.model.serialization.safe_json import MAX_JSON_DEPTH, is_too_deep, parse
 from consensus_lab.protocols import MajorityVote
-from consensus_lab.widgets.handlers.dispatch import HANDLERS, handle_request, handle_request_json
+from consensus_lab.widgets.dispatch import HANDLERS, handle_request
 from tests.model.small import examples
 from tests.viz.scene.test_scene import check_scene
 
 STARTER, HANDLER_BODY = CATALOG["keep_promise"].starter, "self.decide(value)"
 RUN = simulate(System(MajorityVote, 3, {0: "red", 1: "blue"}), seed=1)
-VALID_REQUEST = {"do": "extend", "run": json.loads(RUN.to_json()), "at": 3, "event": {"kind": "continue"}}
+VALID_REQUEST = {"type": "extend", "run": json.loads(RUN.to_json()), "at": 3, "event": {"kind": "continue"}}
 
 
 def replace_handler(body, before="", after=""):
@@ -126,8 +127,8 @@ HOSTILE = {  # name: (code, expected result kind or part of the explanation)
 def assert_unaffected():
     """Return a function that asserts that ordinary requests still get their original replies."""
     requests = (
-        {"do": "continue", "run": VALID_REQUEST["run"], "at": 3, "seed": 2},
-        {"do": "check", "exercise": "keep_promise", "code": CATALOG["keep_promise"].starter},  # a quick one
+        {"type": "continue", "run": VALID_REQUEST["run"], "at": 3, "seed": 2},
+        {"type": "check", "exercise": "keep_promise", "code": CATALOG["keep_promise"].starter},  # a quick one
     )
     before = [handle_request(request) for request in requests]
 
@@ -141,7 +142,7 @@ def assert_unaffected():
 @pytest.mark.parametrize("name", HOSTILE)
 def test_hostile_code_is_contained(name, assert_unaffected):
     code, expected = HOSTILE[name]
-    request = json.dumps({"do": "check", "exercise": "keep_promise", "code": code})
+    request = json.dumps({"type": "check", "exercise": "keep_promise", "code": code})
     before = builtins.__dict__.copy()
     reply = json.loads(handle_request_json(request))
     assert builtins.__dict__ == before
@@ -162,7 +163,7 @@ def test_hostile_code_is_contained(name, assert_unaffected):
     ],
 )
 def test_error_line_matches_editor(code, line):
-    result = handle_request({"do": "check", "exercise": "keep_promise", "code": code})["check"]
+    result = handle_request({"type": "check", "exercise": "keep_promise", "code": code})["check"]
     assert line in code.split("\n")[result["line"] - 1]
 
 
@@ -170,11 +171,11 @@ def test_with_request_contains_hostile_code(assert_unaffected):
     code = replace_handler("__import__('sys').exit()")
     names = load_submission(STARTER)
     run = json.loads(Run(System(names["Promise"], 3, {0: "red"})).to_json())
-    for request in ({"do": "continue", "run": run, "at": 0, "seed": 1}, {"do": "seed", "run": run, "seed": 1}):
-        assert "it raised SystemExit" in handle_request({"do": "with", "code": code, "request": request})["error"]
-    inner = {"do": "with", "code": STARTER, "request": {"do": "with", "code": STARTER, "request": {}}}
+    for request in ({"type": "continue", "run": run, "at": 0, "seed": 1}, {"type": "seed", "run": run, "seed": 1}):
+        assert "it raised SystemExit" in handle_request({"type": "with", "code": code, "request": request})["error"]
+    inner = {"type": "with", "code": STARTER, "request": {"type": "with", "code": STARTER, "request": {}}}
     assert "cannot be nested" in handle_request(inner)["error"]
-    assert "too" in handle_request({"do": "with", "code": "x = " + "-" * 9_000, "request": {}})["error"]
+    assert "too" in handle_request({"type": "with", "code": "x = " + "-" * 9_000, "request": {}})["error"]
     assert_unaffected()
 
 
@@ -190,7 +191,7 @@ def test_chapter_protocol_errors_are_reported():
     run = json.loads(Run(System(Exits, 2, {0: "red"})).to_json())
     event = {"kind": "propose", "node": 0, "value": "red"}
     error = "Exits, node 0 (A), in propose('red'): it raised SystemExit"
-    assert handle_request({"do": "extend", "run": run, "at": 0, "event": event}, Exits)["error"].startswith(error)
+    assert handle_request({"type": "extend", "run": run, "at": 0, "event": event}, Exits)["error"].startswith(error)
     assert "error" in json.loads(handle_request_json("{}", source="raise SystemExit"))
     assert "error" in json.loads(handle_request_json("{}", source="def ("))
 
@@ -221,7 +222,7 @@ def test_depth_limit_is_exact(depth, pair):
 
 
 @pytest.mark.parametrize(
-    "text", ["", "[", "nothing", '{"do": "moves"', "[1,]", '"\ud800', "9" * 5_000, "NaN", "[]" * 300]
+    "text", ["", "[", "nothing", '{"type": "moves"', "[1,]", '"\ud800', "9" * 5_000, "NaN", "[]" * 300]
 )
 def test_invalid_json_returns_error(text):
     assert set(json.loads(handle_request_json(text))) == {"error"}
@@ -231,12 +232,12 @@ def test_mutated_requests_do_not_crash_handlers(assert_unaffected):
     rng = random.Random(17)
     run = VALID_REQUEST["run"]
     unusual = [None, True, -1, 10**30, 1.5, float("inf"), float("nan"), "", "red", "\ud800", [], {}, [[]], {"kind": []}]
-    values = [*unusual, run, run["events"], run["system"], {"kind": "deliver", "msg": 0}, {"do": "moves"}, STARTER]
+    values = [*unusual, run, run["events"], run["system"], {"kind": "deliver", "msg": 0}, {"type": "moves"}, STARTER]
     kinds = [*HANDLERS, "unknown"]
     keys = "run at event seed code exercise system name request clock apart servers events point counts seeds".split()
     successes, count = 0, examples(100)
     for _ in range(count):
-        request = {"do": rng.choice(kinds), "run": run, "at": rng.randrange(4), "seed": 1}
+        request = {"type": rng.choice(kinds), "run": run, "at": rng.randrange(4), "seed": 1}
         for key in rng.sample(keys, rng.randrange(4)):
             request[key] = rng.choice(values)
         if rng.random() < 0.3:

@@ -12,7 +12,7 @@ from consensus_lab import Crash, System, simulate
 from consensus_lab.model.serialization.run import encode_run
 from consensus_lab.protocols import MajorityVote
 from consensus_lab.viz.scene.scene import build_scene
-from consensus_lab.widgets.handlers.dispatch import handle_request
+from consensus_lab.widgets.dispatch import handle_request
 from tests.model.small import examples
 from tests.model.test_run_json import damage
 from tests.widgets.schedules import Coin, runs
@@ -22,7 +22,7 @@ DATA = json.loads(json.dumps(encode_run(RUN) | {"by_reader": [4]}))
 
 
 def open_run(run, protocol=None):
-    reply = handle_request({"do": "open", "run": run}, protocol)
+    reply = handle_request({"type": "open", "run": run}, protocol)
     assert "internal" not in reply, reply
     assert set(reply) in ({"scene"}, {"error"})
     if "error" in reply:
@@ -105,5 +105,5 @@ def test_open_run_handles_arbitrary_json(value):
 def test_message_flood_is_rejected_before_building_scene(monkeypatch):
     flood = [["propose", 0.0, k % 30, "red"] for k in range(666)]
     system = encode_run(simulate(System(MajorityVote, 30, {0: "red"}), max_events=0))["system"]
-    monkeypatch.delattr("consensus_lab.widgets.handlers.shared_run.build_scene_reply")
+    monkeypatch.delattr("consensus_lab.widgets.stage.handlers.build_scene_reply")
     assert "too many messages in flight" in open_run(DATA | {"system": system, "events": flood})["error"]

@@ -4,7 +4,7 @@ import {
     parseArrangement,
     guessDepth,
     toSource,
-} from "../../../consensus_lab/widgets/exercise/arrangement.js";
+} from "../../../book/src/consensus_book/exercises/exercise/arrangement.js";
 
 const puzzle = {
     given: "class One(Node):\n    value = None\n",

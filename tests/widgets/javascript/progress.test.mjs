@@ -4,7 +4,7 @@ import { test } from "node:test";
 import {
     selectForReview,
     sanitizeProgress,
-} from "../../../consensus_lab/widgets/predict/progress.js";
+} from "../../../book/src/consensus_book/questions/predict/progress.js";
 
 const answer = (overrides) => ({
     said: 0,

@@ -1,6 +1,6 @@
 import assert from "node:assert/strict";
 import test, { beforeEach, mock } from "node:test";
-import { createPyodideClient } from "../../../consensus_lab/widgets/hosts/pyodide_client.js";
+import { createPyodideClient } from "../../../book/src/consensus_book/hosts/pyodide_client.js";
 
 /* Fake workers whose replies are scripted by each test. */
 let workers = [];
@@ -40,7 +40,7 @@ const settled = async (promise) =>
     Promise.race([promise, new Promise((done) => setImmediate(done, "still waiting"))]);
 
 test("replies are matched to their requests", async () => {
-    const [first, second] = [request({ do: 1 }), request({ do: 2 })].map(outcome);
+    const [first, second] = [request({ type: 1 }), request({ type: 2 })].map(outcome);
     const [worker] = workers;
     worker.emit({ ready: true });
     worker.emit({ id: 1, text: '{"a":1}' });
@@ -52,7 +52,7 @@ test("replies are matched to their requests", async () => {
 });
 
 test("each request has its own timeout", async () => {
-    const [first, second] = [request({ do: 1 }), request({ do: 2 })].map(outcome);
+    const [first, second] = [request({ type: 1 }), request({ type: 2 })].map(outcome);
     const [worker] = workers;
     worker.emit({ ready: true });
     worker.emit({ id: 1, text: "1" });
@@ -63,12 +63,12 @@ test("each request has its own timeout", async () => {
 });
 
 test("an unresponsive worker is replaced", async () => {
-    const first = outcome(request({ do: 1 }));
+    const first = outcome(request({ type: 1 }));
     workers[0].emit({ ready: true });
     workers[0].emit({ id: 1, text: "1" });
     assert.equal(await first, "1");
     mock.timers.tick(1_000_000);
-    const [second, third] = [request({ do: 2 }), request({ do: 3 })].map(outcome);
+    const [second, third] = [request({ type: 2 }), request({ type: 3 })].map(outcome);
     mock.timers.tick(60_000);
     assert.match(await settled(second), /more than 60 seconds/);
     assert.ok(workers[0].terminated);
@@ -79,7 +79,7 @@ test("an unresponsive worker is replaced", async () => {
 });
 
 test("a timeout rejects one request and resends the rest", async () => {
-    const [first, second] = [request({ do: 1 }), request({ do: 2 })].map(outcome);
+    const [first, second] = [request({ type: 1 }), request({ type: 2 })].map(outcome);
     workers[0].emit({ ready: true });
     mock.timers.tick(60_000);
     assert.match(await settled(first), /stopped/);
@@ -94,7 +94,7 @@ test("a crash or invalid reply restarts the worker", async () => {
     for (const bad of [{ crashed: "SystemExit: 1" }, { text: "no JSON" }, { text: "undefined" }]) {
         workers = [];
         request = createPyodideClient({ pyodide: "p/", wheel: "w.whl", worker: "" });
-        const [first, second] = [request({ do: 1 }), request({ do: 2 })].map(outcome);
+        const [first, second] = [request({ type: 1 }), request({ type: 2 })].map(outcome);
         workers[0].emit({ ready: true });
         workers[0].emit({ id: 1, ...bad });
         assert.match(await settled(first), /crashed/);
@@ -106,13 +106,13 @@ test("a crash or invalid reply restarts the worker", async () => {
 
 test("a startup timeout is retryable", async () => {
     const error = await (async () => {
-        const messages = request({ do: 1 }).catch((error) => error);
+        const messages = request({ type: 1 }).catch((error) => error);
         mock.timers.tick(120_000);
         return settled(messages);
     })();
     assert.match(error.message, /did not start within 2 minutes/);
     assert.ok(error.again && workers[0].terminated);
-    const retry = outcome(request({ do: 1 }));
+    const retry = outcome(request({ type: 1 }));
     workers[1].emit({ ready: true });
     workers[1].emit({ id: 2, text: "1" });
     assert.equal(await settled(retry), "1");
@@ -120,8 +120,8 @@ test("a startup timeout is retryable", async () => {
 
 test("canceling terminates the worker and ignores its late replies", async () => {
     const cancel = new AbortController();
-    const first = outcome(request({ do: 1 }, { signal: cancel.signal }));
-    const second = outcome(request({ do: 2 }));
+    const first = outcome(request({ type: 1 }, { signal: cancel.signal }));
+    const second = outcome(request({ type: 2 }));
     cancel.abort();
     assert.equal(await settled(first), "Canceled.");
     workers[0].emit({ id: 2, text: '"old"' });
@@ -133,7 +133,7 @@ test("an already canceled request starts no worker", async () => {
     const cancel = new AbortController();
     cancel.abort();
     assert.equal(
-        await settled(outcome(request({ do: 1 }, { signal: cancel.signal }))),
+        await settled(outcome(request({ type: 1 }, { signal: cancel.signal }))),
         "Canceled.",
     );
     assert.equal(workers.length, 0);
@@ -141,7 +141,7 @@ test("an already canceled request starts no worker", async () => {
 
 test("createWorker replaces the default worker, which the sandbox relies on", () => {
     const createWorker = mock.fn(() => ({ postMessage() {} }));
-    createPyodideClient({ worker: "source", createWorker })({ do: 1 });
+    createPyodideClient({ worker: "source", createWorker })({ type: 1 });
     assert.deepEqual(createWorker.mock.calls[0].arguments, ["source"]);
     assert.equal(workers.length, 0);
 });

@@ -3,7 +3,7 @@ import { test } from "node:test";
 import {
     decodeProtocol,
     encodeProtocol,
-} from "../../../consensus_lab/widgets/exercise/share_link.js";
+} from "../../../book/src/consensus_book/exercises/exercise/share_link.js";
 import * as share from "../../../consensus_lab/widgets/stage/lazy/share.js";
 
 const SETTINGS = [

@@ -56,7 +56,7 @@ export function createLinks(stage) {
       const run = await readRun(share);
       /** @type {(run: RunJson, onScene: (scene: Scene) => void) => void} */
       const replay = (run, onScene) =>
-        requests.requestScene({ do: "open", run }, description, onScene, errorPrefix);
+        requests.requestScene({ type: "open", run }, description, onScene, errorPrefix);
       share.importRun(run, stage.entry().seeds, k, stage.load, replay);
     } catch (error) {
       showToolNotice(getErrorMessage(error), true);

@@ -160,7 +160,7 @@ export function createMoves(stage) {
     const next = run.next ?? steps.get(k);
     if (request && !next && !steps.has(k) && !list.hidden && !stage.playing) {
       cache.set(run.run, steps.set(k, null));
-      request({ do: "moves", run: run.run, at: k }, {})
+      request({ type: "moves", run: run.run, at: k }, {})
         .then(({ next }) => {
           steps.set(k, next);
           update();

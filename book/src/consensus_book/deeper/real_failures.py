@@ -1,0 +1,116 @@
+"""Short schedules that illustrate publicly reported Raft failures.
+
+Where the failure is a bug, the function takes a protocol, so that the same schedule can be tried with the fix.
+"""
+
+from consensus_book.replication.raft_bugs import CommitsOldTerms, ForgetsItsLog
+from consensus_book.replication.scenario_builder import ScenarioBuilder
+from consensus_lab.model.events import Drop
+from consensus_lab.model.message import Message
+from consensus_lab.model.run import Run
+from consensus_lab.model.system import System
+from consensus_lab.protocols import Client, Get, PreVote, Put, Raft
+from consensus_lab.protocols.raft import LocalReadRaft, PreVoteRequest
+from consensus_lab.simulation.faults import Partition
+from consensus_lab.simulation.simulation import simulate
+
+NAMES = ("A", "B", "C")
+A, B, C = range(3)
+
+
+class RollingUpgrade(PreVote):
+    """Raft that enables pre-vote when it restarts."""
+
+    upgraded: bool = False
+
+    def restart(self) -> None:
+        self.upgraded = True
+        super().restart()
+
+    def start_pre_vote(self) -> None:
+        if self.upgraded:
+            super().start_pre_vote()
+        else:
+            self.campaign()
+
+
+class IgnoresOldPreVotes(RollingUpgrade):
+    """A server that drops pre-vote requests from earlier terms instead of rejecting them."""
+
+    def receive(self, sender: int, message: Message) -> None:
+        if not (isinstance(message, PreVoteRequest) and message.next_term < self.current_term):
+            super().receive(sender, message)
+
+
+def overwrite_old_entry(protocol: type[Raft] = CommitsOldTerms) -> Run:
+    """Copy an entry from an earlier term to a majority, and then overwrite it."""
+    script = ScenarioBuilder(protocol, NAMES)
+    script.propose(A, "x")
+    script.elect(A, B)
+    script.propose(C, "y")
+    script.elect(C, B)
+    script.heartbeat(A, B)  # B's rejection makes A step down.
+    script.elect(A, B)
+    script.replicate(A, B, B)  # The first attempt fails the consistency check.
+    script.crash(A)
+    script.heartbeat(C, B)
+    script.elect(C, B)
+    script.replicate(C, B, B)
+    return script.run
+
+
+def read_from_old_leader(protocol: type[Raft] = LocalReadRaft) -> Run:
+    """Partition the leader and a reader from the rest of the cluster and a writer."""
+    writer, reader = 3, 4
+    commands = {writer: (Put("x", "foo"),), reader: (Get("x"),) * 4}
+    system = System([protocol] * 3 + [Client] * 2, proposals=commands, names=[*NAMES, "writer", "reader"])
+    return simulate(system, 1, faults=[Partition(15.4, 75, [{A, reader}, {B, C, writer}])], until=52)
+
+
+def restart_follower(protocol: type[Raft] = ForgetsItsLog) -> Run:
+    """Restart the only follower that has a committed entry, and then elect it."""
+    script = ScenarioBuilder(protocol, NAMES)
+    script.propose(A, "x")
+    script.elect(A, B)
+    script.replicate(A, B)
+    script.crash(B)
+    script.restart(B)
+    script.elect(B, C)
+    return script.run
+
+
+def upgrade_to_pre_vote(protocol: type[Raft] = IgnoresOldPreVotes) -> Run:
+    """Upgrade one server with a higher term and one with a longer log, and then crash the leader."""
+    script = ScenarioBuilder(protocol, NAMES)
+    script.propose(A, "x")
+    script.elect(A, C)
+    script.replicate(A, C)
+    for _ in range(3):
+        script.fire(B, "election")
+    script.apply(*map(Drop, script.run.last.in_flight))
+    for server in (B, C):
+        script.crash(server)
+        script.restart(server)
+    script.crash(A)
+    return simulate(script.run.system, 0, after=script.run, until=80)
+
+
+def disrupt_leader() -> Run:
+    """Let a server that can't reach the leader depose it twice."""
+    script = ScenarioBuilder(Raft, NAMES, links=[{A, B}, {B, C}])
+    script.propose(A, "x")
+    for _ in range(2):
+        script.elect(A, B)
+        script.replicate(A, B)
+        script.elect(C, B)
+        script.heartbeat(A, B)
+    return script.run
+
+
+REAL_FAILURES = {
+    "LogCabin": overwrite_old_entry,
+    "etcd": read_from_old_leader,
+    "dqlite": restart_follower,
+    "CockroachDB": upgrade_to_pre_vote,
+    "Cloudflare": disrupt_leader,
+}

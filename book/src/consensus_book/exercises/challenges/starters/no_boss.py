@@ -1,0 +1,32 @@
+from consensus_lab import Message, Node
+
+
+class Ask(Message):
+    value: str
+
+    caption = "can we use {value}?"
+
+
+class Final(Message):
+    value: str
+
+    caption = "it is {value}"
+
+
+class WithoutABoss(Node):
+    """Node 0 stores the first value and announces it, unless it crashes."""
+
+    value: str | None = None
+
+    durable = ("value",)
+
+    def propose(self, value):
+        self.send(0, Ask(value))
+
+    def receive(self, sender, message):
+        match message:
+            case Ask(value) if self.value is None:
+                self.value = value
+                self.broadcast(Final(value))
+            case Final(value):
+                self.decide(value)

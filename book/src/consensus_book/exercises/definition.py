@@ -1,0 +1,182 @@
+"""Exercises and the cases they are graded on."""
+
+from collections.abc import Collection, Hashable, Mapping
+from dataclasses import dataclass
+from importlib.resources import files
+from pathlib import Path
+from typing import Any
+
+from consensus_book.exercises.grader import Grader
+from consensus_book.exercises.outcome import Outcome
+from consensus_lab.model.invariants import Sometimes
+from consensus_lab.model.node import Node
+from consensus_lab.model.properties import CONSENSUS, Agreement, Property, Validity
+from consensus_lab.model.system import System
+from consensus_lab.model.text import format_count
+from consensus_lab.model.topology import Links
+from consensus_lab.model.values import show
+
+SYSTEM_OPTIONS = ("network", "links", "crashes", "restarts", "timeouts", "losses", "names")
+SAFETY = (Agreement(), Validity())
+NUMBER_WORDS = ("no", "one", "two", "three", "four", "five", "six")
+
+
+def can_decide(*values: Hashable) -> tuple[Sometimes, ...]:
+    """Require that each value is decided in at least one schedule.
+
+    Parameters
+    ----------
+    *values : hashable
+        The values that must be possible decisions.
+
+    Returns
+    -------
+    tuple of Sometimes
+        One property per value.
+    """
+    return tuple(
+        Sometimes(f"a node decides {show(value)}", lambda c, value=value: value in c.decisions.values())
+        for value in values
+    )
+
+
+@dataclass(frozen=True)
+class Case:
+    """A test case: the parameters of a `System` and the properties to check in it.
+
+    Attributes
+    ----------
+    n : int
+        Number of nodes.
+    proposals : tuple of (int, hashable)
+        Each proposing node and its value.
+    network : str
+        The network model; see `System`.
+    crashes, restarts, timeouts, losses : int
+        Fault budgets. ``timeouts=None`` allows any number of timeouts.
+    links : collection of (int, int), optional
+        The connected (sender, receiver) pairs. Fully connected by default.
+    names : tuple of str, optional
+        Display names of the nodes.
+    properties : tuple of Property
+        Properties that must hold in every schedule.
+    sometimes : tuple of Sometimes
+        Conditions that must be reachable. Each name should complete "there is no schedule in which ...".
+    classes : tuple of str
+        The class name of each node, if the nodes don't all run the submitted protocol.
+    """
+
+    n: int = 3
+    proposals: tuple = ((0, "red"), (1, "blue"))
+    network: str = "reliable"
+    crashes: int = 0
+    restarts: int = 0
+    timeouts: int | None = 0
+    losses: int = 0
+    links: Collection[tuple[int, int]] | None = None
+    names: tuple[str, ...] | None = None
+    properties: tuple[Property, ...] = CONSENSUS
+    sometimes: tuple[Sometimes, ...] = can_decide("red", "blue")
+    classes: tuple[str, ...] = ()
+
+    def system(self, protocol: type[Node], namespace: Mapping[str, Any] | None = None) -> System:
+        """Build the system for this case.
+
+        Parameters
+        ----------
+        protocol : type[Node]
+            The submitted protocol.
+        namespace : mapping, optional
+            The classes listed in `classes`, by name.
+
+        Returns
+        -------
+        System
+            The system to check.
+        """
+        options = {name: getattr(self, name) for name in SYSTEM_OPTIONS}
+        classes = [(namespace or {})[name] for name in self.classes] or protocol
+        return System(classes, self.n, dict(self.proposals), **options)
+
+    def __str__(self) -> str:
+        names = self.names or "ABCDEFGHIJ"
+        proposals = [f"{names[node]} proposes {show(value)}" for node, value in self.proposals]
+        counts = self.crashes, self.restarts, self.timeouts, self.losses
+        budgets = [
+            f"at most {NUMBER_WORDS[count]} {word}{'s' * (count > 1)}"
+            for word, count in zip(("crash", "restart", "timeout", "lost message"), counts)
+            if count
+        ]
+        if self.timeouts is None:
+            budgets.append("unlimited timeouts")
+        links = [topology] if (topology := Links(self.n, self.links).describe(names)) else []
+        text = ", ".join(
+            [format_count(self.n, "node"), f"{self.network} network", *links, *proposals, *(budgets or ["no faults"])]
+        )
+        return text.replace("crashs", "crashes")
+
+
+@dataclass(frozen=True)
+class Exercise:
+    """A programming task and the cases it is graded on.
+
+    Attributes
+    ----------
+    name : str
+        Unique ID, also used as the name of the solution file.
+    title, task : str
+        The text shown to the student. The task may contain paragraphs and code in backticks.
+    class_name : str
+        The name of the class to complete. A subclass is also accepted.
+    cases : tuple of Case
+        The cases, in grading order.
+    starter : str or Path
+        The starter code or its path. Defaults to the bundled starter for `name`.
+    """
+
+    name: str
+    title: str
+    task: str
+    class_name: str
+    cases: tuple[Case, ...]
+    starter: str | Path = ""
+
+    def __post_init__(self) -> None:
+        bundled = files("consensus_book.exercises").joinpath("starters", f"{self.name}.py")
+        starter = self.starter or (bundled if bundled.is_file() else "")
+        text = starter if isinstance(starter, str) else starter.read_text(encoding="utf-8")
+        object.__setattr__(self, "starter", text)
+
+    def create_grader(self, protocol: type[Node], namespace: Mapping[str, Any] | None = None) -> Grader:
+        """Create a resumable grader for a submission.
+
+        Parameters
+        ----------
+        protocol : type[Node]
+            The submitted protocol.
+        namespace : mapping, optional
+            Other node classes that the cases need, by name.
+
+        Returns
+        -------
+        Grader
+            Call its `resume` method to start grading.
+        """
+        return Grader(self.cases, protocol, {**(namespace or {}), self.class_name: protocol})
+
+    def check(self, protocol: type[Node], namespace: Mapping[str, Any] | None = None) -> Outcome:
+        """Grade a submission against every case, without a time limit.
+
+        Parameters
+        ----------
+        protocol : type[Node]
+            The submitted protocol.
+        namespace : mapping, optional
+            Other node classes that the cases need, by name.
+
+        Returns
+        -------
+        Outcome
+            The first failure, or a summary if every case passes.
+        """
+        return self.create_grader(protocol, namespace).resume()

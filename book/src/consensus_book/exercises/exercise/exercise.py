@@ -1,0 +1,86 @@
+"""Widgets that check the reader's protocol and play any counterexample."""
+
+from consensus_book.exercises import CATALOG
+from consensus_book.exercises import Exercise as ExerciseDefinition
+from consensus_book.exercises.exercise.handlers import PLAYGROUND
+from consensus_book.exercises.exercise.user_property import EXAMPLE
+from consensus_book.exercises.playground import SETTINGS, TEMPLATES, describe_template, read_template
+from consensus_lab.viz.figures.code import draw_code
+from consensus_lab.viz.figures.picture import Picture
+from consensus_lab.widgets.base import BaseWidget
+
+BUILTIN_NAMES = frozenset(CATALOG)
+
+
+class CodeWidget(BaseWidget):
+    """Base class for widgets with a code editor, a Check button and a result panel."""
+
+    kind, heading = "exercise", "Task and starter code"
+    needs = ("stage", "figure")
+
+    def __init__(self, name: str, title: str, task: str, starter: str, **extra: object) -> None:
+        self._title = title
+        super().__init__(payload={"version": 1, "name": name, "title": title, "task": task, "starter": starter} | extra)
+
+    def __repr__(self) -> str:
+        return f"{type(self).__name__}({self._title!r})"
+
+    @property
+    def picture(self) -> Picture:
+        """An image of the starter code."""
+        return draw_code(self.payload["title"], self.payload["starter"])
+
+    @property
+    def transcript(self) -> str:
+        """The task and the starter code."""
+        return f"{self.payload['task']}\n\n{self.payload['starter']}"
+
+
+class Exercise(CodeWidget):
+    """An editor and checker for a built-in or custom exercise.
+
+    Parameters
+    ----------
+    exercise : str or consensus_book.exercises.Exercise
+        The name of a built-in exercise, or a custom exercise to register in this kernel.
+
+    Raises
+    ------
+    ValueError
+        If the name is unknown, or a custom exercise has the name of a built-in one.
+
+    Examples
+    --------
+    >>> Exercise("off_by_one")
+    Exercise('Off by one')
+    """
+
+    def __init__(self, exercise: str | ExerciseDefinition) -> None:
+        if isinstance(exercise, str):
+            if exercise not in CATALOG:
+                raise ValueError(f"unknown exercise {exercise!r}; choose from {', '.join(CATALOG)}")
+            exercise = CATALOG[exercise]
+        elif exercise.name in BUILTIN_NAMES and exercise is not CATALOG[exercise.name]:
+            raise ValueError(f"{exercise.name!r} is a built-in exercise; give yours another name")
+        CATALOG[exercise.name] = exercise
+        bounds = [str(case) for case in exercise.cases]
+        super().__init__(exercise.name, exercise.title, exercise.task, str(exercise.starter), bounds=bounds)
+
+
+class YourProtocol(CodeWidget):
+    """A playground for checking any protocol, with templates and a configurable system.
+
+    Examples
+    --------
+    >>> YourProtocol()
+    YourProtocol('Your own protocol')
+    """
+
+    def __init__(self) -> None:
+        templates = [
+            {"name": name, "about": describe_template(name), "code": read_template(name)} for name in TEMPLATES
+        ]
+        task = "Write a protocol or start from a template, then press Check."
+        starter = templates[0]["code"]
+        extra = {"templates": templates, "budgets": SETTINGS, "example": EXAMPLE}
+        super().__init__(PLAYGROUND, "Your own protocol", task, starter, **extra)

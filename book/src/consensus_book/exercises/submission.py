@@ -1,0 +1,213 @@
+"""Load submitted code and map errors back to its lines."""
+
+import ast
+import hashlib
+import io
+import linecache
+import re
+import tokenize
+from collections.abc import Iterator, Mapping
+from typing import Any
+
+from consensus_book.exercises.interpreter_state import InterpreterSnapshot
+from consensus_book.exercises.loop_guard import add_loop_guards
+from consensus_lab.model.errors import format_error
+from consensus_lab.model.node import Node
+
+SUBMISSION_FILE, STARTER_FILE = "<your code>", "<starter code>"
+MAX_CODE_LENGTH = 100_000  # characters
+MAX_EXPRESSION_TOKENS, MAX_BRANCHES, MAX_NESTING = 500, 200, 200  # keep the compiler within its stack
+SURROGATE = re.compile("[\ud800-\udfff]")  # JavaScript strings can contain unpaired UTF-16 surrogates
+LINE_END = re.compile(r"\r\n|\r|\n")  # Python's line terminators; str.splitlines() accepts more
+
+
+class SubmissionError(Exception):
+    """Submitted code failed to load or run. `line` is the offending line number, if known."""
+
+    def __init__(self, why: str, line: int | None = None) -> None:
+        super().__init__(why)
+        self.why, self.line = why, line
+
+
+def load_submission(code: str | None, starter: str = "") -> dict[str, Any]:
+    """Execute submitted code and return its global namespace.
+
+    The code is not sandboxed. If it uses a name that only `starter` defines, the starter is executed first. Every
+    exception except KeyboardInterrupt is converted to a SubmissionError.
+
+    Examples
+    --------
+    >>> names = load_submission("x = y + 1", starter="y = 1")
+    >>> names["x"]
+    2
+    >>> load_submission("x = 1 +")
+    Traceback (most recent call last):
+    consensus_book.exercises.submission.SubmissionError: Syntax error: invalid syntax.
+    """
+    if not isinstance(code, str) or len(code) > MAX_CODE_LENGTH:
+        raise SubmissionError(f"The code must be a string of at most {MAX_CODE_LENGTH:,} characters.")
+    _validate_source(code)
+    module = _make_module_name(code)
+    namespace = {"__name__": module}
+    try:
+        tree = ast.parse(code, SUBMISSION_FILE)
+        with InterpreterSnapshot():
+            if _needs_starter(tree, starter):
+                namespace["__name__"] = f"{module}_starter"
+                _execute(starter, STARTER_FILE, namespace)
+                namespace["__name__"] = module
+            _execute(code, SUBMISSION_FILE, namespace)
+    except SyntaxError as error:
+        raise SubmissionError(
+            f"Syntax error: {error.msg}.", error.lineno if error.filename == SUBMISSION_FILE else None
+        ) from None
+    except KeyboardInterrupt:
+        raise
+    except BaseException as error:  # including SystemExit
+        raise to_submission_error(error, code) from None
+    namespace["__name__"] = module
+    return namespace
+
+
+def _execute(code: str, file: str, namespace: dict[str, Any]) -> None:
+    linecache.cache[file] = len(code), None, code.splitlines(keepends=True), file
+    exec(compile(add_loop_guards(ast.parse(code, file)), file, "exec", dont_inherit=True), namespace)
+
+
+def _needs_starter(tree: ast.Module, starter: str) -> bool:
+    """Return whether the code uses a name that only the starter defines."""
+    bound_names = _find_bound_names(tree)
+    used = {node.id for node in ast.walk(tree) if isinstance(node, ast.Name) and isinstance(node.ctx, ast.Load)}
+    return bool((used - bound_names) & _find_bound_names(ast.parse(starter)))
+
+
+def _find_bound_names(tree: ast.Module) -> set[str]:
+    """Return the names bound by a module's top-level statements."""
+    bound_names = set()
+    for statement in tree.body:
+        match statement:
+            case ast.ClassDef(name=name) | ast.FunctionDef(name=name) | ast.AsyncFunctionDef(name=name):
+                bound_names.add(name)
+            case ast.Import(names=names) | ast.ImportFrom(names=names):
+                bound_names |= {(alias.asname or alias.name).partition(".")[0] for alias in names}
+            case _:
+                nodes = ast.walk(statement)
+                bound_names |= {
+                    node.id for node in nodes if isinstance(node, ast.Name) and isinstance(node.ctx, ast.Store)
+                }
+    return bound_names
+
+
+def _validate_source(code: str) -> None:
+    """Reject source that is invalid Unicode or could overflow the compiler's stack."""
+    surrogate = SURROGATE.search(code)
+    if surrogate:
+        line = len(LINE_END.findall(code, 0, surrogate.start())) + 1
+        raise SubmissionError("This line contains an invalid Unicode character. Please retype it.", line)
+    token_counts, branches = [0], 0  # tokens since the last comma, per open bracket
+    try:
+        for token in tokenize.generate_tokens(io.StringIO(code).readline):
+            if token.type == tokenize.NEWLINE or token.string == ",":
+                token_counts[-1] = 0
+            elif token.type == tokenize.OP and token.string in "([{":
+                token_counts.append(0)
+                if len(token_counts) > MAX_NESTING:
+                    return  # the compiler rejects this much nesting itself
+            elif token.type == tokenize.OP and token.string in ")]}":
+                token_counts.pop()
+                token_counts[-1] += 1
+            elif token.type not in (tokenize.COMMENT, tokenize.NL, tokenize.INDENT, tokenize.DEDENT):
+                token_counts[-1] += 1 + _estimate_fstring_tokens(token)
+            branches += token.string in ("elif", "lambda")
+            if sum(token_counts) > MAX_EXPRESSION_TOKENS or branches > MAX_BRANCHES:
+                excess = (
+                    f"over {MAX_EXPRESSION_TOKENS} tokens"
+                    if sum(token_counts) > MAX_EXPRESSION_TOKENS
+                    else f"over {MAX_BRANCHES} branches"
+                )
+                raise SubmissionError(
+                    f"This code is too complex ({excess}). Split it into smaller pieces.", token.start[0]
+                )
+    except (tokenize.TokenError, SyntaxError, IndexError):
+        pass  # the compiler gives a better error
+
+
+def _estimate_fstring_tokens(token: tokenize.TokenInfo) -> int:
+    """Estimate the number of tokens inside an f-string, which is a single token before Python 3.12."""
+    is_fstring = token.type == tokenize.STRING and "f" in token.string.partition(token.string[-1])[0].lower()
+    return len(token.string) // 2 if is_fstring and "{" in token.string else 0
+
+
+def _make_module_name(code: str) -> str:
+    """Derive a module name from the source, so that classes from different submissions stay distinct."""
+    return f"reader_{hashlib.sha256(code.encode(errors='replace')).hexdigest()[:12]}"
+
+
+def find_protocols(namespace: Mapping[str, Any]) -> list[type[Node]]:
+    """Return the Node subclasses that a submission defines, in definition order."""
+    classes = [value for value in namespace.values() if issubclass(type(value), type) and issubclass(value, Node)]
+    return [cls for cls in classes if cls.__module__ == namespace["__name__"]]
+
+
+def find_last_protocol(namespace: Mapping[str, Any]) -> type[Node]:
+    """Return the last protocol that a submission defines, raising SubmissionError if there is none."""
+    protocols = find_protocols(namespace)
+    if not protocols:
+        raise SubmissionError("This code defines no protocol. Add one: class MyProtocol(Node): ...")
+    return protocols[-1]
+
+
+def to_submission_error(error: BaseException, code: str, file: str = SUBMISSION_FILE) -> SubmissionError:
+    """Convert an exception to a one-line error that points into `code`, which was compiled as `file`."""
+    text, lines = format_error(error), LINE_END.split(code)
+    line = _find_traceback_line(error, file)
+    if line is None or line > len(lines) or lines[line - 1].startswith("class "):
+        line = _find_field_line(text, code) or line
+    return SubmissionError(text, line)
+
+
+def _find_traceback_line(error: BaseException | None, file: str) -> int | None:
+    """Return the innermost line of `file` in the tracebacks of an exception and its causes."""
+    line, seen = None, set()
+    while error is not None and id(error) not in seen:
+        seen.add(id(error))
+        traceback = error.__traceback__
+        while traceback is not None:
+            if traceback.tb_frame.f_code.co_filename == file:
+                line = traceback.tb_lineno
+            traceback = traceback.tb_next
+        error = error.__cause__
+    return line
+
+
+def _find_field_line(message: str, code: str) -> int | None:
+    """Return the line that assigns or declares the field mentioned in an error message."""
+    assigned, declared = {}, {}
+    try:
+        tree = ast.parse(code)
+    except (SyntaxError, ValueError, RecursionError, MemoryError):
+        return None
+    for node, cls in _walk_with_class(tree):
+        match node:
+            case ast.Attribute(attr=name, ctx=ast.Store() | ast.Del()):
+                table = assigned
+            case ast.AnnAssign(target=ast.Name(id=name)) | ast.Assign(targets=[ast.Name(id=name)]):
+                table = declared
+            case _:
+                continue
+        for key in ((cls, name), (None, name)):  # (None, name) is the fallback for any class
+            table.setdefault(key, node.lineno)
+    line_numbers = assigned | declared if ", in " not in message else declared | assigned
+    message = message.replace("self.", message.partition(",")[0] + ".")  # a handler's error starts with its class
+    names = [(cls, name) for owner, name in re.findall(r"\b(\w+)\.(\w+)", message) for cls in (owner, None)]
+    return next((line_numbers[name] for name in names if name in line_numbers), None)
+
+
+def _walk_with_class(tree: ast.AST) -> Iterator[tuple[ast.AST, str | None]]:
+    """Yield each AST node in source order, with the name of its enclosing class."""
+    stack: list[tuple[ast.AST, str | None]] = [(tree, None)]
+    while stack:
+        node, owner = stack.pop()
+        yield node, owner
+        child_owner = node.name if isinstance(node, ast.ClassDef) else owner
+        stack += [(child, child_owner) for child in ast.iter_child_nodes(node)][::-1]

@@ -1,0 +1,40 @@
+"""Echo: a value counts once a majority has repeated it. It's safe, but two proposals can get stuck."""
+
+from consensus_lab import Message, Node
+
+
+class Say(Message):
+    value: str
+    caption = "I say {value}"
+
+
+class Echo(Message):
+    value: str
+    caption = "I echo {value}"
+
+
+class Ready(Message):
+    value: str
+    caption = "a majority echoed {value}"
+
+
+class EchoBroadcast(Node):
+    """Say, echo, ready: half of Bracha's reliable broadcast."""
+
+    echoed: str | None = None
+    echoes: dict = {}  # node -> value
+
+    def propose(self, value):
+        self.broadcast(Say(value))
+
+    def receive(self, sender, message):
+        match message:
+            case Say(value) if self.echoed is None:
+                self.echoed = value
+                self.broadcast(Echo(value))
+            case Echo(value):
+                self.echoes[sender] = value
+                if list(self.echoes.values()).count(value) == self.majority:
+                    self.broadcast(Ready(value))
+            case Ready(value):
+                self.decide(value)

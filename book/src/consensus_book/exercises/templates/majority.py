@@ -1,0 +1,31 @@
+"""Majority vote: safe in every schedule. Try four nodes, or three with one crash."""
+
+from consensus_lab import Message, Node
+
+
+class VoteFor(Message):
+    value: str
+    caption = "vote for {value}!"
+
+
+class Voted(Message):
+    value: str
+    caption = "I voted {value}"
+
+
+class MajorityVote(Node):
+    vote: str | None = None
+    votes: dict = {}  # node -> value
+
+    def propose(self, value):
+        self.broadcast(VoteFor(value))
+
+    def receive(self, sender, message):
+        match message:
+            case VoteFor(value) if self.vote is None:
+                self.vote = value
+                self.broadcast(Voted(value))
+            case Voted(value):
+                self.votes[sender] = value
+                if list(self.votes.values()).count(value) >= self.majority:
+                    self.decide(value)

@@ -1,0 +1,47 @@
+"""Two-phase commit: commit a value only if nobody objects. Between phases, everyone depends on node A."""
+
+from consensus_lab import Message, Node
+
+
+class Prepare(Message):
+    value: str
+    caption = "can you commit {value}?"
+
+
+class Yes(Message):
+    value: str
+    caption = "I can commit {value}"
+
+
+class Commit(Message):
+    value: str
+    caption = "{value} it is"
+
+
+class Want(Message):
+    value: str
+    caption = "I would like {value}"
+
+
+class TwoPhaseCommit(Node):
+    """Node 0 asks all of the others, and commits when all have said yes."""
+
+    asked: str | None = None
+    agreed: set[int] = set()
+
+    def propose(self, value):
+        self.send(0, Want(value))
+
+    def receive(self, sender, message):
+        match message:
+            case Want(value) if self.asked is None:
+                self.asked = value
+                self.broadcast(Prepare(value))
+            case Prepare(value):
+                self.send(sender, Yes(value))
+            case Yes(value):
+                self.agreed.add(sender)
+                if len(self.agreed) == len(self.nodes):
+                    self.broadcast(Commit(value))
+            case Commit(value):
+                self.decide(value)

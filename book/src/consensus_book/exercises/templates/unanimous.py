@@ -1,0 +1,21 @@
+"""Unanimous: decide when everybody wants the same value. With different proposals, that never happens."""
+
+from consensus_lab import Message, Node
+
+
+class Say(Message):
+    value: str
+    caption = "I propose {value}"
+
+
+class Unanimous(Node):
+    received: dict = {}  # node -> value
+
+    def propose(self, value):
+        self.broadcast(Say(value))
+
+    def receive(self, sender, message):
+        self.received[sender] = message.value
+        wanted = set(self.received.values())
+        if len(self.received) == len(self.nodes) and len(wanted) == 1:
+            self.decide(message.value)

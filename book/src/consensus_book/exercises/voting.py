@@ -1,0 +1,56 @@
+"""Exercises for the voting chapter."""
+
+from consensus_book.exercises.definition import SAFETY, Case, Exercise
+
+BLUE_FIRST = ((0, "blue"), (1, "red"))
+
+off_by_one = Exercise(
+    "off_by_one",
+    "Off by one",
+    "A colleague has tidied up the vote counting. It works with three nodes, and all the tests used three nodes. "
+    "Press Check to see what happens with four.\n\n"
+    "One character in this code is wrong. Find it, and make the code work for any number of nodes.",
+    "TidyVote",
+    (
+        Case(n=3),
+        Case(n=4, properties=SAFETY),
+        Case(n=3, network="lossy", crashes=1, properties=SAFETY),
+    ),
+)
+
+tie_break = Exercise(
+    "tie_break",
+    "Your own tie-break rule",
+    "When the timer fires, one vote is missing, and `pick` has to name a winner. It gets the votes received so far as "
+    "`{node: value}`, and it can use `self.id`, `self.nodes` and `self.choose([...])`. It may be called before the "
+    "node itself has voted.\n\n"
+    "Write a rule you believe in, press Check, and read the run that breaks it. Which case of the argument above did "
+    "it run into?\n\n"
+    "When you've had enough, give something up: `pick` can also return `None` to keep waiting. It's called again when "
+    "the last vote arrives. Find a rule where nobody ever disagrees, and everybody decides as long as all nodes are "
+    "up, even if four of them split two against two.",
+    "MyRule",
+    (
+        Case(crashes=1, timeouts=2, properties=SAFETY),
+        Case(crashes=1, timeouts=2, proposals=BLUE_FIRST, properties=SAFETY),
+        Case(n=4, timeouts=None),
+    ),
+)
+
+give_in = Exercise(
+    "give_in",
+    "A change of mind",
+    "Maybe we can fix a split vote if some voters give in. This node does: if the votes it has seen are tied and it "
+    "voted red, it switches to blue and tells everyone. Only a node's latest vote counts, so once it has said blue it "
+    "stays blue, even if its older red vote arrives later. Is that safe? Try to find a bad run in your head, then "
+    "press Check.\n\n"
+    "Then change `should_give_in` so that nobody disagrees, and two or four nodes never get stuck while all of them "
+    "are up.",
+    "GiveIn",
+    (
+        Case(n=2),
+        Case(n=3),
+        Case(n=4),
+        Case(n=3, crashes=1, properties=SAFETY),
+    ),
+)

@@ -1,0 +1,1 @@
+"""The FLP chapter's adversary game."""

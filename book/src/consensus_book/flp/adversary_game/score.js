@@ -1,0 +1,90 @@
+/* Scoreboard and status line of the adversary game. */
+
+import { h } from "#widgets/shared/dom.js";
+import { swatch } from "#widgets/shared/glyphs.js";
+import { pluralize } from "#widgets/shared/text.js";
+import { formatScore } from "./high_scores.js";
+import { renderOutcomeIcon, getUrgency, getSettledValue, describeEvent } from "./event_labels.js";
+
+const MAX_ROUND_MARKS = 24; // More would not fit.
+
+/** @typedef {ReturnType<typeof import("./template.js").createTemplate>} Page */
+
+/**
+ * Return whether the outcome can no longer change.
+ * @type {(state: EventOutcome[0]) => boolean}
+ */
+export const isOver = (state) => state === "only" || state === "decided" || state === "stuck";
+
+/**
+ * @param {Page} page
+ * @param {Prospects} prospects
+ */
+export function drawCounters({ events, rounds }, prospects) {
+  events.value.textContent = prospects.kept;
+  events.label.textContent = `${prospects.kept === 1 ? "event" : "events"} survived`;
+  rounds.value.textContent = prospects.rounds;
+  rounds.label.textContent = `fair ${prospects.rounds === 1 ? "round" : "rounds"}`;
+}
+
+/**
+ * @param {Page} page
+ * @param {Run} run
+ * @param {number} k
+ * @param {Prospects} prospects
+ */
+export function drawStatus(
+  { box, rounds, roundProgress, statusIcon, statusText, oldest },
+  run,
+  k,
+  prospects,
+) {
+  const { state, say: text } = prospects;
+  const [done, total] = prospects.round;
+  const hasEnded = isOver(state);
+  rounds.el.title = hasEnded
+    ? ""
+    : `A round ends once every event pending at its start has happened (${done} of ${total} so far)`;
+  roundProgress.replaceChildren(
+    ...Array.from({ length: Math.min(total, MAX_ROUND_MARKS) }, (_, i) =>
+      h(i < done ? "i.on" : "i"),
+    ),
+  );
+  roundProgress.hidden = hasEnded;
+  box.dataset.state = state;
+  statusIcon.replaceChildren(
+    ...(state === "open"
+      ? run.values.slice(0, 4).map(([, slot]) => swatch(slot))
+      : [renderOutcomeIcon(run, [state, getSettledValue(run, k)])]),
+  );
+  statusText.textContent = text;
+  drawOldest(oldest, run, hasEnded ? null : prospects.oldest);
+}
+
+/**
+ * @param {HTMLElement} element
+ * @param {Run} run
+ * @param {PendingEvent | null} waiting
+ */
+function drawOldest(element, run, waiting) {
+  element.hidden = !waiting?.waits;
+  if (!waiting?.waits) return;
+  element.style.setProperty("--urgency", getUrgency(waiting));
+  element.replaceChildren(
+    h("span.cl-bar", { "aria-hidden": true }, h("i")),
+    h(
+      "span",
+      `${describeEvent(run, waiting.event)} has waited for `,
+      h("b", pluralize(waiting.waits, "event")),
+    ),
+  );
+}
+
+/**
+ * @param {HTMLElement} highScore
+ * @param {import("./high_scores.js").GameScore} [score]
+ */
+export function drawHighScore(highScore, score) {
+  highScore.hidden = !score;
+  if (score) highScore.replaceChildren(h("b", "Your best"), h("span", formatScore(score)));
+}

@@ -1,0 +1,30 @@
+"""The Paxos chapter's drafts, buggy variants and games."""
+
+from consensus_book.paxos.bugs import (
+    AcceptAlways,
+    AdoptAny,
+    AdoptEarliest,
+    AdoptMostCommon,
+    AskAnyone,
+    AskEverybody,
+    ForgetsPromise,
+    ForgetsVote,
+    GiveUp,
+    HalfIsEnough,
+    HalvesSynod,
+    PromiseAgain,
+    SharedBallots,
+    SharedRounds,
+    TwoThenOneSynod,
+    VoteAsBefore,
+)
+from consensus_book.paxos.derivation import DETOURS, DRAFTS
+from consensus_book.paxos.drafts import AskFirst, ManyBallots, OneBallot, PromiseAndAdopt, PromiseOnly
+from consensus_book.paxos.proposer_duel import build_duel, compute_standings, round_trip, simulate_duel
+
+__all__ = [
+    "AcceptAlways", "AdoptAny", "AdoptEarliest", "AdoptMostCommon", "AskAnyone", "AskEverybody", "AskFirst", "DETOURS",
+    "DRAFTS", "ForgetsPromise", "ForgetsVote", "GiveUp", "HalfIsEnough", "HalvesSynod", "ManyBallots", "OneBallot",
+    "PromiseAgain", "PromiseAndAdopt", "PromiseOnly", "SharedBallots", "SharedRounds", "TwoThenOneSynod",
+    "VoteAsBefore", "build_duel", "compute_standings", "round_trip", "simulate_duel",
+]  # fmt: skip

@@ -1,0 +1,269 @@
+"""The step-by-step derivation of Paxos: successive drafts, tempting wrong turns and their counterexamples."""
+
+import ast
+import difflib
+import inspect
+import re
+from collections.abc import Mapping
+from dataclasses import dataclass, field
+from functools import cached_property
+
+from consensus_book.paxos import bugs, drafts
+from consensus_lab.checker.exploration.explore import explore
+from consensus_lab.checker.exploration.state_graph import StateGraph
+from consensus_lab.model.configuration import Configuration
+from consensus_lab.model.node import Node
+from consensus_lab.model.properties import CONSENSUS, Property
+from consensus_lab.model.run import Run
+from consensus_lab.model.system import System
+from consensus_lab.protocols.paxos import synod_quorums
+from consensus_lab.protocols.paxos.synod import Synod, within
+
+
+class MajorityPossible(Property):
+    """Some value can still win a majority, assuming that nodes never change their votes."""
+
+    name = "Majority possible"
+
+    def check(self, configuration: Configuration) -> tuple[tuple[int, ...], str] | None:
+        c, system = configuration, configuration.system
+        votes = [c.state(i)["value"] for i in system.nodes]
+        free = sum(vote is None and i not in c.crashed for i, vote in enumerate(votes))
+        if any(votes.count(value) + free > system.n // 2 for value in system.proposals.values()):
+            return None
+        waiting = tuple(i for i in system.nodes if i not in c.crashed)
+        return waiting, "the votes are split, and no live node will ever change its vote"
+
+
+@dataclass(frozen=True)
+class Draft:
+    """A draft of the synod, or a wrong turn in its derivation.
+
+    Attributes
+    ----------
+    protocol : type[Node]
+        The implementation.
+    title, idea : str
+        A short name, and a sentence on what this draft changes.
+    predecessor : type[Node] or None
+        The draft that this one tries to fix.
+    violates : str or None
+        The name of the property it violates, or None if it is correct.
+    options : mapping
+        `System` options for the smallest system that shows the result.
+    rounds : int or None
+        The maximum number of ballot rounds to search, if the options don't already bound it.
+    n : int
+        Number of nodes. The first proposes red and the second blue.
+    properties : tuple of Property
+        The properties to check.
+    key_lines : tuple of str
+        How the statements that `excerpt` shows begin.
+    """
+
+    protocol: type
+    title: str
+    idea: str
+    predecessor: type | None
+    violates: str | None
+    options: Mapping = field(default_factory=dict)
+    rounds: int | None = None
+    n: int = 3
+    properties: tuple[Property, ...] = CONSENSUS
+    key_lines: tuple[str, ...] = ()
+
+    def system(self, protocol: type[Node] | None = None) -> System:
+        """Build the system that this draft is checked in."""
+        return System(protocol or self.protocol, self.n, {0: "red", 1: "blue"}, **self.options)
+
+    @cached_property
+    def graph(self) -> StateGraph:
+        """The state graph of all its schedules."""
+        limited = within(self.protocol, self.rounds) if self.rounds else self.protocol
+        return explore(self.system(limited), properties=self.properties)
+
+    @cached_property
+    def counterexample(self) -> Run | None:
+        """The shortest run that violates the expected property, or None."""
+        run = self.graph.violations.get(self.violates) if self.violates else None
+        return run and Run(self.system(), run.events)
+
+    def source(self) -> str:
+        """Return the class's source, with inherited members inlined where possible."""
+        source = _flatten_source(self.protocol)
+        if self.predecessor is drafts.PromiseOnly:
+            # Nodes don't restart at this step, so inherited durable state has no effect and would spoil the next one.
+            return re.sub(r"(?m)^    durable = .*\n", "", source)
+        return source
+
+    def excerpt(self) -> str:
+        """Return the statements that express the draft's idea, with a "+" before each new line."""
+        source = re.sub(r'(?s) *""".*?"""\n', "", self.source())
+        before = _flatten_source(self.predecessor or self.protocol)
+        diff = "\n".join(line for line in difflib.ndiff(before.splitlines(), source.splitlines()) if line[0] in " +")
+        lines = []
+        for start in self.key_lines:
+            block = re.search(rf"(?m)^.( +){start}\b.*(\n.\1 .*)*", diff)  # the statement and its indented body
+            assert block, f"{self.title} has no {start!r}"
+            lines += ["@@", *(line.replace(block[1], " ", 1) for line in block[0].splitlines())]
+        return "\n".join(lines)
+
+    def diff(self, against: type | None = None) -> str:
+        """Return a unified diff against the predecessor or another class.
+
+        Every line counts as added if there is no predecessor, or if the class can't be shown without its base.
+        """
+        old = against or self.predecessor
+        before = "" if old is None or _needs_base(self.protocol) else _flatten_source(old)
+        lines = difflib.unified_diff(before.splitlines(), self.source().splitlines(), lineterm="", n=1)
+        return "\n".join(list(lines)[2:])
+
+
+def find_fixes(protocol: type[Node]) -> list[Draft]:
+    """Return the drafts that try to fix `protocol`, wrong turns first."""
+    return [draft for draft in (*DETOURS, *DRAFTS) if draft.predecessor is protocol]
+
+
+def find_draft(protocol: type[Node]) -> Draft:
+    """Return the entry of `DRAFTS` or `DETOURS` for a protocol."""
+    return next(draft for draft in (*DRAFTS, *DETOURS) if draft.protocol is protocol)
+
+
+ASYNC = {"network": "lossy", "timeouts": None}
+RESTART = ASYNC | {"crashes": 1, "restarts": 1}
+
+DRAFTS = (
+    Draft(
+        drafts.OneBallot, "One ballot", "A ballot has one candidate: a node votes for it, or not at all.",
+        None, "Termination", {"crashes": 1}, key_lines=("case Accept", "case Accepted"),
+    ),
+    Draft(
+        drafts.ManyBallots, "Many ballots", "If a ballot doesn't reach a decision, start another.",
+        drafts.OneBallot, "Agreement", key_lines=("def timeout", "case Accept"),
+    ),
+    Draft(
+        drafts.AskFirst, "Ask first",
+        "Before starting a ballot, ask a majority how they voted and adopt that value.",
+        drafts.ManyBallots, "Agreement", key_lines=("case Prepare", "def select_value"),
+    ),
+    Draft(
+        drafts.PromiseOnly, "Promise", "A majority promises to ignore earlier ballots.",
+        drafts.AskFirst, "Agreement", {"timeouts": None}, 1,
+        key_lines=("case Prepare", "case Accept", "def select_value"),
+    ),
+    Draft(
+        drafts.PromiseAndAdopt, "Promise and adopt",
+        "Each promise reports the node's last vote, and the proposer adopts the latest one.",
+        drafts.PromiseOnly, "Agreement", RESTART, 1, key_lines=("case Prepare", "def select_value"),
+    ),
+    Draft(
+        Synod, "The synod", "A node writes its promise and its vote to disk.",
+        drafts.PromiseAndAdopt, None, RESTART | {"restarts": 0}, 2, key_lines=("durable",),
+    ),
+)  # fmt: skip
+
+DETOURS = (
+    Draft(
+        bugs.HalfIsEnough, "Half is enough", "Half of the nodes choose a value, so that a tie has a winner.",
+        drafts.OneBallot, "Agreement",
+    ),
+    Draft(
+        bugs.GiveUp, "Wait, then decide", "A candidate that has waited long enough declares itself the winner.",
+        drafts.OneBallot, "Agreement", {"timeouts": 1},
+    ),
+    Draft(
+        bugs.VoteAsBefore, "Never change your mind", "Once a node votes red, it votes red in every later ballot.",
+        drafts.ManyBallots, "Majority possible", {"crashes": 1, "timeouts": 1},
+        properties=(*CONSENSUS, MajorityPossible()),
+    ),
+    Draft(
+        bugs.AskAnyone, "Ask anyone", "One answer is enough to know how the others have voted.",
+        drafts.ManyBallots, "Agreement",
+    ),
+    Draft(
+        bugs.AskEverybody, "Ask everybody", "Wait for every node to answer, so that no vote is missed.",
+        drafts.AskFirst, "Agreement",
+    ),
+    Draft(
+        bugs.AdoptAny, "Adopt any vote", "Any vote reported to the proposer will do.",
+        drafts.PromiseOnly, "Agreement", {"timeouts": None}, 2,
+    ),
+    Draft(
+        bugs.AdoptEarliest, "Adopt the earliest vote", "First come, first served.",
+        drafts.PromiseOnly, "Agreement", {"timeouts": None}, 2,
+    ),
+    Draft(
+        bugs.AdoptMostCommon, "Adopt the most common vote", "Let the majority win.",
+        drafts.PromiseOnly, "Agreement", {"timeouts": None}, 2,
+    ),
+    Draft(
+        bugs.ForgetsVote, "Keep the promise on disk", "A node writes its promise to disk.",
+        drafts.PromiseAndAdopt, "Agreement", RESTART, 1,
+    ),
+    Draft(
+        bugs.ForgetsPromise, "Keep the vote on disk", "A node writes its vote to disk.",
+        drafts.PromiseAndAdopt, "Agreement", RESTART, 1,
+    ),
+    Draft(
+        bugs.AcceptAlways, "Accept whatever comes", "An acceptor makes promises but never checks them.",
+        Synod, "Agreement", {"timeouts": None}, 1,
+    ),
+    Draft(
+        bugs.SharedBallots, "Share ballot numbers", "Every proposer numbers its ballots 1, 2, 3.",
+        Synod, "Agreement", ASYNC, 2,
+    ),
+    Draft(
+        bugs.TwoThenOneSynod, "Shrink phase 2", "Require two promises but only one vote.",
+        Synod, "Agreement", ASYNC, 2,
+    ),
+    Draft(
+        bugs.HalvesSynod, "Settle for half", "With four nodes, any two are a quorum.",
+        Synod, "Agreement", ASYNC, 1, 4,
+    ),
+)  # fmt: skip
+
+
+def _needs_base(protocol: type) -> bool:
+    """Return whether a class can't be flattened, because it calls ``super()`` or only sets quorums."""
+    return "super()" in inspect.getsource(protocol) or issubclass(protocol, synod_quorums.QuorumSynod)
+
+
+def _flatten_source(protocol: type) -> str:
+    """Return a class's source with inherited members inlined, if possible."""
+    source = inspect.getsource(protocol)
+    return (
+        source
+        if protocol.__bases__[0] is Node or _needs_base(protocol)
+        else _merge_sources(_flatten_source(protocol.__bases__[0]), source)
+    )
+
+
+def _merge_sources(base: str, subclass: str) -> str:
+    """Merge two class definitions, letting the subclass override the header, docstring and members."""
+    lines, added = base.splitlines(), subclass.splitlines()
+    old, new = (ast.parse(text).body[0] for text in (base, subclass))
+    assert isinstance(old, ast.ClassDef) and isinstance(new, ast.ClassDef)
+    base_members = {_get_member_name(member): member for member in old.body}
+    for member in sorted(new.body, key=lambda m: _find_insertion_line(base_members, m, len(lines)), reverse=True):
+        text = added[member.lineno - 1 : member.end_lineno]
+        overridden = base_members.get(_get_member_name(member))
+        if overridden:
+            lines[overridden.lineno - 1 : overridden.end_lineno] = text
+        else:
+            lines += ["", *text]
+    return "\n".join([added[new.lineno - 1], *lines[old.lineno :]]) + "\n"
+
+
+def _find_insertion_line(base_members: Mapping[str | None, ast.stmt], member: ast.stmt, end: int) -> int:
+    overridden = base_members.get(_get_member_name(member))
+    return overridden.lineno if overridden else end
+
+
+def _get_member_name(member: ast.stmt) -> str | None:
+    """Return the name of a class member, or None for the docstring."""
+    match member:
+        case ast.FunctionDef(name=name) | ast.AnnAssign(target=ast.Name(id=name)):
+            return name
+        case ast.Assign(targets=[ast.Name(id=name)]):
+            return name
+    return None

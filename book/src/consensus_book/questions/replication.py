@@ -1,0 +1,219 @@
+"""Questions and misconceptions for the replication chapter."""
+
+from collections.abc import Callable
+from functools import partial
+
+from consensus_book.questions.question import Choice, Misconception, Question, Source
+from consensus_book.replication import (
+    AlwaysTruncates,
+    AppliesPastGaps,
+    CommitsOldTerms,
+    ForgetsItsVote,
+    LongestLogLeads,
+    PicksWhenApplied,
+    RenumbersRetries,
+    VotesBlindly,
+)
+from consensus_book.replication.log_bugs import Pick
+from consensus_book.replication.partial_networks import simulate_disruptive_server
+from consensus_book.replication.raft_scenarios import SCENARIOS
+from consensus_book.replication.scenario_builder import ScenarioBuilder
+from consensus_book.runs import find_counterexample
+from consensus_lab.checker.exploration.explore import explore
+from consensus_lab.model.events import Propose
+from consensus_lab.model.run import Run
+from consensus_lab.model.system import System
+from consensus_lab.protocols import Client, LocalReads, Raft, ReplicatedLog, Synod
+from consensus_lab.protocols.paxos.synod import within
+from consensus_lab.protocols.raft.properties import FIGURE_3, with_history
+from consensus_lab.protocols.replication.properties import NothingTwice, SameStates
+from consensus_lab.protocols.state_machines import Add, Get, Put
+from consensus_lab.simulation.faults import Partition
+from consensus_lab.simulation.simulation import simulate
+
+GUIDE = Source(
+    "A common bug in MIT’s distributed systems labs (J. Gjengset, Students’ Guide to Raft, 2016)",
+    "https://thesquareplanet.com/blog/students-guide-to-raft/",
+)
+raft_misconception = partial(Misconception, properties=FIGURE_3)
+
+
+def _defer_scenario(variant: type[Raft]) -> Callable[[], Run]:
+    """Return a function that builds the scenario in which a buggy Raft variant violates a property."""
+    return lambda: SCENARIOS[variant](with_history(variant))
+
+
+def _simulate_stale_read() -> Run:
+    """Simulate a stale read: D writes 1 and is partitioned with leader A, E writes 2, and then D reads."""
+    faults = [
+        Partition(20.0, 60.0, [{0, 3}, {1, 2, 4}]),
+        (0.0, Propose(3, Put("x", 1))), (21.0, Propose(4, Put("x", 2))), (50.0, Propose(3, Get("x"))),
+    ]  # fmt: skip
+    return simulate(System([LocalReads] * 3 + [Client] * 2, network="lossy"), 0, faults=faults, until=56)
+
+
+def _build_longest_log_election() -> Run:
+    """Build a run in which C elects A for its longer log, although A is missing a committed entry."""
+    a, b, c = range(3)
+    script = ScenarioBuilder(with_history(LongestLogLeads), "ABC")
+    script.elect(a, b)
+    script.propose(a, "x")
+    script.propose(a, "y")
+    script.crash(a)
+    script.restart(a)
+    script.elect(b, c)
+    script.propose(b, "z")
+    script.replicate(b, c)
+    script.elect(a, c)
+    return script.run
+
+
+decide_again = Misconception(
+    "decide-again", "To change a value, the nodes just decide again.",
+    "Red is decided. B then proposes blue and every message arrives, but the value stays red. A change needs a new "
+    "slot in the log.",
+    lambda: simulate(System(Synod, 3), 1, faults=[(0.0, Propose(0, "red")), (8.0, Propose(1, "blue"))]),
+    "replication#the-replicated-log",
+)  # fmt: skip
+same_log_same_state = Misconception(
+    "same-log-same-state", "Replicas with the same log are always in the same state.",
+    "Both replicas apply the same command, but each makes its own random choice, and they pick different users.",
+    lambda: explore(
+        System(within(PicksWhenApplied, 1), 2, {0: Pick("today", ("Ada", "Grace"))}), properties=[SameStates()]
+    ).violations["SameStates"],
+    "replication#determinism", properties=(SameStates(),),
+)  # fmt: skip
+skip_the_gap = Misconception(
+    "skip-the-gap", "A replica can apply a command as soon as it’s chosen.",
+    "The missing command may affect the same data. Here both commands write x, and the replica that skips ahead ends "
+    "up in a different state.",
+    lambda: find_counterexample(
+        System([within(AppliesPastGaps, 1)] * 3 + [Client], proposals={3: (Put("x", 1), Put("x", 2))}), SameStates()
+    ),
+    "replication#gaps-in-the-log", properties=(SameStates(),),
+)  # fmt: skip
+ask_again_is_free = Misconception(
+    "ask-again-is-free", "If there’s no reply, the client can simply send the request again.",
+    "The first request wasn’t lost, only slow. The servers treat the retry as a new command and run both.",
+    lambda: find_counterexample(
+        System([within(ReplicatedLog, 1)] * 2 + [RenumbersRetries], proposals={2: Add(1)}, timeouts=1), NothingTwice()
+    ),
+    "replication#retries-and-deduplication", properties=(NothingTwice(),), source=GUIDE,
+)  # fmt: skip
+leader_knows = Misconception(
+    "leader-knows", "The leader always has the latest data, so it can answer reads from memory.",
+    "A is cut off by a partition. The others pick a new leader and change the value, but A doesn’t know that and "
+    "returns the old one.",
+    _simulate_stale_read, "replication#linearizability", step=31,
+)  # fmt: skip
+anybody_may_lead = raft_misconception(
+    "anybody-may-lead", "Any Raft server can become the leader and catch up afterward.",
+    "A Raft leader never fetches entries from its followers. In this run, voters don’t compare logs, so B is elected "
+    "without a committed entry.",
+    _defer_scenario(VotesBlindly), "replication#the-election-restriction", source=GUIDE,
+)  # fmt: skip
+longest_log = raft_misconception(
+    "longest-log", "The longest log is the most up to date.",
+    "A has two uncommitted entries, and C has one committed entry from a later term. If C compares only lengths, it "
+    "elects A, which lacks the committed entry.",
+    _build_longest_log_election, "replication#the-election-restriction",
+)  # fmt: skip
+copies_are_enough = raft_misconception(
+    "copies-are-enough", "An entry is committed as soon as a majority has it.",
+    "An old entry reaches three of five servers. A server with an entry from a later term still wins the next "
+    "election and overwrites it.",
+    _defer_scenario(CommitsOldTerms), "replication#committing-entries-from-earlier-terms", step=55, source=GUIDE,
+)  # fmt: skip
+cut_what_follows = raft_misconception(
+    "cut-what-follows", "A follower should delete any entries beyond those in the leader’s message.",
+    "A delayed heartbeat reaches C after a newer entry has been committed, and C deletes that entry.",
+    _defer_scenario(AlwaysTruncates), "replication#log-repair", source=GUIDE,
+)  # fmt: skip
+forget_the_vote = raft_misconception(
+    "forget-the-vote", "A vote only lasts one term, so it doesn’t need to be on disk.",
+    "C votes for A, restarts, and votes for B in the same term. Now that term has two leaders.",
+    _defer_scenario(ForgetsItsVote), "replication#leader-election-with-requestvote",
+)  # fmt: skip
+connected_majority = Misconception(
+    "connected-majority", "Raft keeps its leader as long as a majority can communicate.",
+    "A, B and C are connected, but D can only reach B. D gets no heartbeats, so it keeps starting elections, and its "
+    "higher term forces the leader to step down.",
+    lambda: simulate_disruptive_server(Raft, until=45.0), "replication#snapshots-and-other-extensions",
+)  # fmt: skip
+
+MISCONCEPTIONS = (
+    decide_again, same_log_same_state, skip_the_gap, ask_again_is_free, leader_knows, anybody_may_lead,
+    longest_log, copies_are_enough, cut_what_follows, forget_the_vote, connected_majority,
+)  # fmt: skip
+
+QUESTIONS = (
+    Question(
+        "a-lottery",
+        "Three replicas apply the same log. One command says “pick a random user of the day.” Nothing crashes, and no"
+        " messages are lost. What happens?",
+        (
+            Choice("They get the same user, though some may find out later.", wrong=same_log_same_state),
+            Choice(
+                "They get the user that the proposer’s replica picks.",
+                "Replicas share commands, but they never share results. Here each one picks a different user.",
+                wrong=same_log_same_state,
+            ),
+            Choice("They each pick a user, and nothing makes them match."),
+        ),
+        "Consensus only makes the replicas agree on the command. Each one runs it with its own random number "
+        "generator.",
+    ),
+    Question(
+        "slot-three",
+        "A replica has applied slot 1. It learns that “cancel order 7” was chosen for slot 3, but hasn’t heard about "
+        "slot 2. When can it safely apply slot 3?",
+        (
+            Choice("Right away, since it’s chosen.", wrong=skip_the_gap),
+            Choice("Once it has learned and applied slot 2."),
+            Choice("Once a majority confirms that it has slot 3.", wrong=skip_the_gap),
+        ),
+        "Slot 2 might say “ship order 7.” A replica that skipped it would cancel an order that the others ship.",
+    ),
+    Question(
+        "a-lagging-candidate",
+        "Raft leader A commits an entry on itself and C, then crashes. B never got the entry, and its election timer "
+        "expires first. Entries only flow from leaders to followers. What should happen next?",
+        (
+            Choice("C rejects B and later wins an election itself."),
+            Choice("C votes for B, which can catch up once it’s the leader.", wrong=anybody_may_lead),
+            Choice(
+                "C votes for B, and the entry may be dropped.",
+                "A client may already have been told that the write succeeded. Here C votes for B anyway, and the new"
+                " leader lacks a committed entry.",
+                wrong=anybody_may_lead,
+            ),
+        ),
+        "B can’t win without C’s vote, so C can protect the entry by saying no. Nothing is lost.",
+        has_spoiler=True,
+    ),
+    Question(
+        "an-old-entry",
+        "In a five-server Raft cluster, the leader of term 4 has an uncommitted entry from term 2. It copies the "
+        "entry until three servers have it. What would it take to lose that entry now?",
+        (
+            Choice("A disk failure on some of those three servers.", wrong=copies_are_enough),
+            Choice("An ordinary crash, followed by an election."),
+            Choice("A server that votes twice in one term.", wrong=copies_are_enough),
+        ),
+        "Another server may hold an entry from term 3 at that index. Its log counts as more up to date than any that "
+        "ends in term 2, so it can win and overwrite the entry.",
+        has_spoiler=True,
+    ),
+    Question(
+        "a-lonely-leader",
+        "A leader answers reads from memory, and the value is red. A partition cuts off the leader and Alice. The "
+        "other servers elect a new leader, and Bob writes blue. Then Alice reads. What does she get?",
+        (
+            Choice("Blue, though it may take longer.", wrong=leader_knows),
+            Choice("An error, since her server has been replaced.", wrong=leader_knows),
+            Choice("Red, with no sign that anything’s wrong."),
+        ),
+        "News of the election can’t cross the partition, so the old leader answers as usual.",
+        has_spoiler=True,
+    ),
+)

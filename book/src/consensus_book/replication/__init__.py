@@ -1,0 +1,38 @@
+"""The replication chapter's buggy variants and scripted runs, and the Raft playground."""
+
+from consensus_book.replication.log_bugs import AppliesPastGaps, Pick, PicksWhenApplied, RenumbersRetries
+from consensus_book.replication.partial_networks import (
+    DISRUPTIVE_SERVER_LINKS,
+    simulate_constrained_election,
+    simulate_disruptive_server,
+    simulate_isolated_leader,
+)
+from consensus_book.replication.raft_bugs import (
+    BUGS,
+    AcceptsStaleTerms,
+    AlwaysTruncates,
+    AppendsBlindly,
+    ChangesEarly,
+    CommitsOldTerms,
+    ElectsByHalf,
+    ForgetsItsLease,
+    ForgetsItsLog,
+    ForgetsItsTerm,
+    ForgetsItsVote,
+    FourMembers,
+    LongestLogLeads,
+    OneByOne,
+    SlowClockRaft,
+    VotesAgain,
+    VotesBlindly,
+)
+from consensus_book.replication.raft_scenarios import SCENARIOS, figure_7, figure_8, later_term
+from consensus_book.replication.scenario_builder import ScenarioBuilder
+
+__all__ = [
+    "AppendsBlindly", "AppliesPastGaps", "BUGS", "ChangesEarly", "CommitsOldTerms", "AlwaysTruncates",
+    "DISRUPTIVE_SERVER_LINKS", "ElectsByHalf", "ForgetsItsLease", "ForgetsItsLog", "ForgetsItsTerm", "ForgetsItsVote",
+    "FourMembers", "LongestLogLeads", "RenumbersRetries", "AcceptsStaleTerms", "OneByOne", "Pick", "PicksWhenApplied",
+    "SCENARIOS", "ScenarioBuilder", "SlowClockRaft", "VotesAgain", "VotesBlindly", "figure_7", "figure_8", "later_term",
+    "simulate_constrained_election", "simulate_disruptive_server", "simulate_isolated_leader",
+]  # fmt: skip

@@ -1,1 +1,0 @@
-"""Experiments and scenarios whose results appear in the book."""

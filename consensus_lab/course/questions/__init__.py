@@ -1,1 +1,0 @@
-"""Prediction questions, quizzes and the misconceptions behind their wrong answers."""

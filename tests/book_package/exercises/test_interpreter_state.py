@@ -1,0 +1,28 @@
+"""Restoring interpreter state after running submitted code."""
+
+import builtins
+import sys
+
+from consensus_book.exercises.interpreter_state import InterpreterSnapshot
+
+
+def test_restores_replaced_deleted_and_added_builtins():
+    original = dict(vars(builtins))
+    with InterpreterSnapshot():
+        builtins.ascii = None
+        del builtins.oct
+        builtins.added_by_submission = 1
+    assert vars(builtins) == original
+
+
+def test_unchanged_builtins_stay_available_during_restore():
+    """Another thread could run between any two calls, so observe the builtins at each one."""
+    namespace, observations = vars(builtins), []
+    previous = sys.getprofile()
+    sys.setprofile(lambda *_: observations.append("len" in namespace))
+    try:
+        with InterpreterSnapshot():
+            builtins.ascii = None
+    finally:
+        sys.setprofile(previous)
+    assert observations and all(observations)

@@ -1,0 +1,62 @@
+"""The solutions printed in the chapters pass their graders."""
+
+import re
+from dataclasses import replace
+from functools import cache
+
+import nbformat
+import pytest
+
+from consensus_book.exercises import CATALOG
+from consensus_book.exercises.submission import find_last_protocol, load_submission
+from tools.notebooks import NOTEBOOKS
+
+SOLUTION = re.compile(r"^(:{3,})\{admonition\} Solution\b.*?^\1$", re.MULTILINE | re.DOTALL)
+CODE = re.compile(r"^```python\n(.*?)^```$", re.MULTILINE | re.DOTALL)
+GRADED = re.compile(r'^Exercise\("(\w+)"\)$', re.MULTILINE)
+
+
+@cache
+def read_book_solutions():
+    """Return the solution that follows each exercise in the book, by exercise ID."""
+    solutions = {}
+    for path in NOTEBOOKS:
+        cells = nbformat.read(path, as_version=4).cells
+        for number, cell in enumerate(cells):
+            if cell.cell_type == "code" and (match := GRADED.search(cell.source)):
+                admonition = SOLUTION.search(
+                    next(text.source for text in cells[number:] if text.cell_type == "markdown")
+                )
+                solutions[match[1]] = "\n".join(CODE.findall(admonition[0])) if admonition else None
+    return solutions
+
+
+def grade_protocol(name, protocol, names, case=None):
+    """Grade a protocol against an exercise or one of its cases, stopping at the first violation."""
+    exercise = CATALOG[name]
+    if case is not None:
+        exercise = replace(exercise, cases=(exercise.cases[case],))
+    grader = exercise.create_grader(protocol, names)
+    grader.explore_options = {"stop_on_violation": True, "engine": "compiled"}
+    return grader.resume()
+
+
+def grade(name, code, case=None):
+    names = load_submission(code)
+    return grade_protocol(name, find_last_protocol(names), names, case)
+
+
+def test_every_exercise_is_in_a_chapter_and_has_a_solution():
+    solutions = read_book_solutions()
+    assert solutions.keys() == CATALOG.keys() and all(solutions.values())
+
+
+@pytest.mark.parametrize("name", CATALOG)
+def test_starter_fails(name):
+    assert grade(name, CATALOG[name].starter).kind == "broken"
+
+
+@pytest.mark.parametrize("name", CATALOG)
+def test_book_solution_passes(name):
+    outcome = grade(name, f"{CATALOG[name].starter}\n\n{read_book_solutions()[name]}")
+    assert outcome.passed, outcome

@@ -1,0 +1,196 @@
+"""Results and shortest counterexamples for each draft in the derivation of Paxos."""
+
+import ast
+
+import pytest
+
+from consensus_book.paxos import (
+    AcceptAlways,
+    AdoptAny,
+    AskFirst,
+    ForgetsPromise,
+    ForgetsVote,
+    ManyBallots,
+    OneBallot,
+    PromiseAgain,
+    PromiseAndAdopt,
+    PromiseOnly,
+    SharedBallots,
+    SharedRounds,
+    VoteAsBefore,
+)
+from consensus_book.paxos.derivation import DETOURS, DRAFTS, find_draft, find_fixes
+from consensus_lab import Agreement, Crash, Deliver, Propose, Restart, Run, System, explore, verdict
+from consensus_lab.protocols import Synod
+from consensus_lab.protocols.paxos.properties import OneValuePerBallot, P2c, ValueSafeAtBallot, with_history
+from consensus_lab.protocols.paxos.synod import NO_BALLOT, Accept, Promise, within
+from tests.model.small import weekly
+
+PROPOSALS = {0: "red", 1: "blue"}
+LENGTHS = {  # events in the shortest counterexample
+    "OneBallot": 5, "ManyBallots": 6, "AskFirst": 10, "PromiseOnly": 10, "PromiseAndAdopt": 12, "Synod": None,
+    "HalfIsEnough": 2, "GiveUp": 5, "VoteAsBefore": 3, "AskAnyone": 6, "AskEverybody": 14,
+    "AdoptAny": 13, "AdoptEarliest": 13, "AdoptMostCommon": 13, "ForgetsVote": 12, "ForgetsPromise": 12,
+    "AcceptAlways": 10, "SharedBallots": 10, "TwoThenOneSynod": 6, "HalvesSynod": 10,
+}  # fmt: skip
+COUNTS = {  # configurations
+    "OneBallot": 492, "ManyBallots": 1_299, "AskFirst": 16_021, "PromiseOnly": 777, "PromiseAndAdopt": 12_671,
+    "Synod": 35_331, "AdoptAny": 13_163, "ForgetsVote": 4_777, "AcceptAlways": 3_055,
+}  # fmt: skip
+
+every_draft = pytest.mark.parametrize("draft", [*DRAFTS, *DETOURS], ids=lambda draft: draft.protocol.__name__)
+
+
+@every_draft
+def test_shortest_counterexample_length(draft):
+    run = draft.counterexample
+    assert (run and len(run)) == LENGTHS[draft.protocol.__name__]
+    assert (draft.violates is None) == (run is None)
+    assert draft.graph.complete
+    if run is None:
+        assert not draft.graph.violations.keys() & {"Agreement", "Validity"}
+    else:
+        assert draft.violates in run.check(draft.properties) and run.system.classes[0] is draft.protocol
+
+
+@pytest.mark.parametrize("name", COUNTS)
+def test_draft_state_count(name):
+    (draft,) = [draft for draft in (*DRAFTS, *DETOURS) if draft.protocol.__name__ == name]
+    assert len(draft.graph) == COUNTS[name]
+
+
+@every_draft
+def test_counterexample_round_trips_through_json(draft):
+    if draft.counterexample:
+        assert Run.from_json(draft.counterexample.to_json()) == draft.counterexample
+
+
+@pytest.mark.parametrize("protocol, kind", [(OneBallot, "blocks"), (Synod, "runs forever")])
+def test_draft_verdict(protocol, kind):
+    assert verdict(protocol, max_states=1_000).kind == kind
+
+
+def test_drafts_form_chain_to_synod():
+    assert [draft.protocol for draft in DRAFTS] == [
+        OneBallot, ManyBallots, AskFirst, PromiseOnly, PromiseAndAdopt, Synod
+    ]  # fmt: skip
+    assert [draft.predecessor for draft in DRAFTS] == [None, *(draft.protocol for draft in DRAFTS[:-1])]
+
+
+def test_each_draft_has_wrong_and_correct_fixes():
+    for draft, following in zip(DRAFTS, DRAFTS[1:]):
+        fixes = find_fixes(draft.protocol)
+        assert following in fixes and len(fixes) >= 2
+    assert find_draft(AdoptAny) in find_fixes(PromiseOnly)
+
+
+def test_consecutive_drafts_have_small_diffs():
+    for draft in DRAFTS[1:]:
+        changed = [line for line in draft.diff().splitlines() if line[:1] in "+-" and line[1:].strip()]
+        assert 0 < len(changed) <= 36, draft.protocol
+
+
+def test_last_diff_adds_durable_fields():
+    added = [line for line in DRAFTS[-1].diff().splitlines() if line.startswith("+")]
+    assert added[2:] == ['+    durable = ("promised", "accepted")'] and added[0] == "+class Synod(Node):"
+
+
+def test_diff_shows_overridden_method():
+    diff = find_draft(AdoptAny).diff()
+    assert "-        return self.client_value" in diff and "self.choose(" in diff and "def receive" not in diff
+    assert find_draft(AdoptAny).diff(against=PromiseAndAdopt).count("\n+") == 3
+
+
+def test_class_calling_super_is_not_flattened():
+    assert all(line[0] in "+@" for line in find_draft(AcceptAlways).diff().splitlines())
+
+
+@every_draft
+def test_draft_source_is_one_class(draft):
+    (definition,) = ast.parse(draft.source()).body
+    assert definition.name == draft.protocol.__name__
+
+
+# -- draft by draft -------------------------------------------------------------------------------------------
+
+
+def test_one_ballot_is_safe():
+    for network in ("reliable", "lossy"):
+        graph = explore(System(OneBallot, 3, PROPOSALS, network=network, crashes=1))
+        assert graph.complete and set(graph.violations) == {"Termination"}
+        assert graph.valency(graph.system.initial()) == {"red", "blue"}
+
+
+def test_one_ballot_blocks_on_split_vote():
+    run = find_draft(OneBallot).counterexample
+    assert {run.last.state(i)["voted"] for i in (0, 1)} == {(1, 0), (1, 1)} and run.last.crashed == {2}
+
+
+def test_many_ballots_chooses_two_values():
+    run = find_draft(ManyBallots).counterexample
+    voted = {c.state(i)["voted"] for c in run.configurations for i in (0, 1, 2)}
+    assert set(run.decisions.values()) == {"red", "blue"} and voted == {NO_BALLOT, (1, 0), (1, 1)}
+
+
+def test_ask_first_fails_with_concurrent_ballots():
+    run = find_draft(AskFirst).counterexample
+    both_proposing = [c for c in run.configurations if c.state(0)["proposal"] and c.state(1)["proposal"]]
+    assert not both_proposing[0].decisions, "both proposers must pick a value before any node decides"
+    assert {both_proposing[0].state(i)["proposal"] for i in (0, 1)} == {"red", "blue"}
+
+
+def test_promise_only_ignores_reported_vote():
+    run = find_draft(PromiseOnly).counterexample
+    delivered = [e.envelope.message for e in run.events if isinstance(e, Deliver)]
+    promises = [m for m in delivered if isinstance(m, Promise) and m.accepted]
+    assert promises and all(Accept(m.ballot, m.accepted[1]) not in delivered for m in promises)
+
+
+def test_vote_as_before_is_safe_but_blocks():
+    system = System(VoteAsBefore, 3, PROPOSALS, network="lossy", crashes=1, timeouts=1)
+    run = Run(system).then(Propose(0, "red"), Propose(1, "blue"), Crash(2))
+    assert [run.last.state(i)["value"] for i in (0, 1)] == ["red", "blue"]
+    graph = explore(system)
+    assert graph.complete and graph.valency(run.last) == set() and "Agreement" not in graph.violations
+
+
+@pytest.mark.parametrize("protocol, durable", [
+    (PromiseAndAdopt, set()), (ForgetsPromise, {"accepted"}), (ForgetsVote, {"promised"})
+])  # fmt: skip
+def test_missing_durable_field_violates_agreement(protocol, durable):
+    assert set(protocol.durable) == durable
+    run = find_draft(protocol).counterexample
+    assert [type(event) for event in run.events if isinstance(event, (Crash, Restart))] == [Crash, Restart]
+    graph = explore(System(within(protocol, 1), 3, PROPOSALS, network="lossy", timeouts=None, crashes=1))
+    assert graph.complete and "Agreement" not in graph.violations, "the bug must require a restart"
+
+
+def test_durable_promise_and_vote_are_sufficient():
+    graph = explore(System(within(Synod, 1), 3, PROPOSALS, network="lossy", timeouts=None, crashes=2, restarts=2))
+    assert graph.complete and not graph.violations.keys() & {"Agreement", "Validity"}
+    assert set(Synod.durable) == {"promised", "accepted"}
+
+
+def test_shared_rounds_and_repeated_promises_fail_only_together():
+    for protocol in (SharedRounds, PromiseAgain):
+        graph = explore(System(within(protocol, 1), 3, PROPOSALS, network="lossy", timeouts=None))
+        assert graph.complete and "Agreement" not in graph.violations
+        assert graph.valency(graph.system.initial()) == {"red", "blue"}
+    assert "Agreement" in explore(System(within(SharedBallots, 1), 3, PROPOSALS, network="lossy")).violations
+
+
+# -- Invariant violations precede disagreement --
+
+
+@pytest.mark.parametrize("protocol, unsafe, p2c, agreement", [
+    (PromiseOnly, 6, 7, 10), (ForgetsVote, 8, 9, 12),
+    *weekly((AdoptAny, 9, 10, 13), (AcceptAlways, 6, 7, 10), (ForgetsPromise, 4, 9, 12)),
+])  # fmt: skip
+def test_invariants_fail_before_agreement(protocol, unsafe, p2c, agreement):
+    draft = find_draft(protocol)
+    options = draft.options | {"network": "lossy"} | ({"timeouts": 1} if draft.rounds == 2 else {})
+    system = System(with_history(within(protocol, draft.rounds)), 3, PROPOSALS, **options)
+    graph = explore(system, properties=[Agreement(), P2c(), ValueSafeAtBallot(), OneValuePerBallot()])
+    assert {name: len(run) for name, run in graph.violations.items()} == {
+        "ValueSafeAtBallot": unsafe, "P2c": p2c, "Agreement": agreement
+    }  # fmt: skip

@@ -1,0 +1,20 @@
+"""Buggy variants of each protocol family, for measuring what a check can detect."""
+
+from consensus_book.paxos import (
+    AcceptAlways,
+    AdoptAny,
+    AdoptEarliest,
+    AdoptMostCommon,
+    ForgetsPromise,
+    ForgetsVote,
+    SharedBallots,
+)
+from consensus_book.replication import AppliesPastGaps, PicksWhenApplied
+from consensus_book.replication.raft_bugs import BUGS
+from consensus_lab.protocols import Raft, ReplicatedLog, Synod
+
+KNOWN_BUGS = {
+    Synod: (AdoptAny, AdoptEarliest, AdoptMostCommon, AcceptAlways, SharedBallots, ForgetsPromise, ForgetsVote),
+    ReplicatedLog: (PicksWhenApplied, AppliesPastGaps),
+    Raft: BUGS,
+}
