@@ -49,9 +49,8 @@ def test_requirements_are_pinned(name):
     assert lines and [line for line in lines if not re.fullmatch(r"[\w-]+==[\w.]+(  # .+)?", line)] == []
 
 
-@pytest.mark.parametrize("folder", [".", "examples/class"])
-def test_actions_are_pinned(folder):
-    workflows = (ROOT / folder / ".github" / "workflows").glob("*.yml")
+def test_actions_are_pinned():
+    workflows = (ROOT / ".github" / "workflows").glob("*.yml")
     actions = re.findall(r"uses: (.*)", "\n".join(path.read_text(encoding="utf-8") for path in workflows))
     assert actions and [action for action in actions if not re.fullmatch(r"\S+@[0-9a-f]{40}  # v\S+", action)] == []
 

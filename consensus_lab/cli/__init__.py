@@ -1,6 +1,6 @@
 """The ``consensus-lab`` command and the pytest plugin.
 
-The command checks protocols, validates histories and Raft logs, and grades exercises; see ``consensus-lab --help``.
+The command checks and simulates protocols; see ``consensus-lab --help``.
 Arguments are parsed in `main`. This package has no public Python API.
 """
 

@@ -8,9 +8,8 @@ from functools import partial
 
 from consensus_lab.checker.exploration.engine.selection import ENGINES
 from consensus_lab.checker.linearizability import OBJECTS
-from consensus_lab.cli import classroom, commands
+from consensus_lab.cli import commands
 from consensus_lab.cli.arg_types import parse_limit, parse_proposal, parse_value
-from consensus_lab.cli.grading import TIME_LIMIT
 from consensus_lab.cli.target import format_with_location, load_target
 from consensus_lab.model.errors import ProtocolError
 from consensus_lab.model.network import NETWORKS
@@ -54,14 +53,13 @@ def build_parser() -> argparse.ArgumentParser:
     """Build the argument parser for all commands."""
     parser = argparse.ArgumentParser(
         prog="consensus-lab",
-        description="Check, simulate and grade consensus protocols.",
+        description="Check and simulate consensus protocols.",
         epilog=EXIT_STATUS_HELP,
         formatter_class=argparse.RawDescriptionHelpFormatter,
     )
     subparsers = parser.add_subparsers(title="commands", metavar="COMMAND", required=True)
     _add_protocol_commands(subparsers)
     _add_log_commands(subparsers)
-    _add_classroom_commands(subparsers)
     return parser
 
 
@@ -131,24 +129,3 @@ def _add_log_commands(subparsers: argparse._SubParsersAction) -> None:
 
     raft_log = add("check-raft-log", commands.run_check_raft_log, "check real server logs against the Raft model")
     raft_log.add_argument("logs", nargs="+", metavar="FILE", help="the logs of all etcd servers, or a state trace")
-
-
-def _add_classroom_commands(subparsers: argparse._SubParsersAction) -> None:
-    add = partial(_add_command, subparsers)
-    starters = add("starters", classroom.run_starters, "write a starter file for each exercise")
-    starters.add_argument("folder", metavar="FOLDER", help="output folder; existing files are never overwritten")
-    starters.add_argument("names", metavar="EXERCISE", nargs="*", help="exercises to write (default: all)")
-    starters.add_argument("--ladder", action="store_true", help="write the ladder's challenges instead")
-
-    grade = add("grade", classroom.run_grade, "grade the solutions in one or more folders")
-    grade.add_argument("solutions", metavar="FOLDER", nargs="+", help="a folder of EXERCISE.py files, or a single file")
-    _add_json_option(grade)
-    grade.add_argument("--junitxml", metavar="FILE", help="write a JUnit XML report")
-    grade.add_argument("--pages", metavar="FOLDER", help="write an HTML replay of each failure")
-    grade.add_argument("--seconds", type=float, default=TIME_LIMIT, help="time limit per file (default: %(default)s)")
-    grade.add_argument("--processes", type=int, default=1, metavar="K", help="number of workers (default: 1)")
-
-    for command in (starters, grade):
-        command.add_argument(
-            "--exercises", metavar="FILE.py", help="custom exercises (default: exercises.py next to FOLDER)"
-        )

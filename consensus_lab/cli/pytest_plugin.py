@@ -1,8 +1,6 @@
 """A pytest plugin that adds verdicts, runs, state graphs and fuzzing results to the reports of failed tests.
 
 It is installed with the package. ``pytest --pages FOLDER`` also writes an HTML replay of each such failure.
-
-The plugin also grades exercises: a file such as ``solutions/off_by_one.py`` is collected as a test.
 """
 
 import re
@@ -29,18 +27,6 @@ def pytest_addoption(parser: pytest.Parser) -> None:
     """Register the plugin's command-line options."""
     group = parser.getgroup("consensus-lab")
     group.addoption("--pages", metavar="FOLDER", help="write an HTML replay of each failed test's run")
-    group.addoption(
-        "--exercises", metavar="FILE.py", help="custom exercises (default: exercises.py next to solutions/)"
-    )
-
-
-def pytest_collect_file(file_path: Path, parent: pytest.Collector) -> pytest.Collector | None:
-    """Collect exercise solutions as tests."""
-    if file_path.suffix != ".py" or file_path.parent.name != "solutions":
-        return None
-    from consensus_lab.cli.pytest_solutions import collect
-
-    return collect(file_path, parent)
 
 
 @pytest.hookimpl(hookwrapper=True)

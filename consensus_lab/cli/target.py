@@ -7,12 +7,12 @@ from pathlib import Path
 from types import ModuleType
 from typing import Any, NamedTuple
 
-from consensus_book.exercises.submission import find_protocols, to_submission_error
 from consensus_lab.model.assertions import Assertion, uses_assert
-from consensus_lab.model.errors import ProtocolError
+from consensus_lab.model.errors import ProtocolError, format_error
 from consensus_lab.model.node import Node
 from consensus_lab.model.properties import CONSENSUS, Property
 from consensus_lab.model.system import System
+from consensus_lab.model.user_code import find_error_line, find_protocols
 from consensus_lab.model.validation import require_properties
 
 
@@ -84,8 +84,8 @@ def format_with_location(error: Exception, path: str) -> str:
     if isinstance(error, SyntaxError) and error.filename == str(Path(path).resolve()):
         return f"{path}:{error.lineno}: {error.msg}"
     file = Path(path).resolve()
-    details = to_submission_error(error, file.read_text(encoding="utf-8", errors="replace"), str(file))
-    return f"{path}:{details.line}: {details.why}" if details.line else details.why
+    line = find_error_line(error, file.read_text(encoding="utf-8", errors="replace"), str(file))
+    return f"{path}:{line}: {format_error(error)}" if line else format_error(error)
 
 
 def _import_module(name: str) -> ModuleType:

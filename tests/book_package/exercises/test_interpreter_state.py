@@ -3,7 +3,16 @@
 import builtins
 import sys
 
+from consensus_book.exercises import Exercise
 from consensus_book.exercises.interpreter_state import InterpreterSnapshot
+from consensus_lab import Node
+
+
+def test_restores_classes_of_both_packages():
+    original = Node.decide, Exercise.check
+    with InterpreterSnapshot():
+        Node.decide = Exercise.check = None
+    assert (Node.decide, Exercise.check) == original
 
 
 def test_restores_replaced_deleted_and_added_builtins():

@@ -8,11 +8,11 @@ from types import ModuleType
 from typing import Any, Self
 
 BUILTINS = builtins.__dict__
-PACKAGE = "consensus_lab"
+PACKAGES = ("consensus_lab", "consensus_book")
 
 
 class InterpreterSnapshot:
-    """A context manager that restores builtins, `sys` settings and this package's modules and classes on exit.
+    """A context manager that restores builtins, `sys` settings and both packages' modules and classes on exit.
 
     It guards against accidents such as ``builtins.len = None`` or ``Node.decide = my_function``; it is not a
     sandbox. Added attributes are left in place, except for builtins, which would affect unrelated code.
@@ -62,8 +62,8 @@ def _restore_setting(setter: Callable[[Any], None], current: Any, saved: Any) ->
 
 @lru_cache(maxsize=1)
 def _filter_package_modules(names: tuple[str, ...]) -> list[str]:
-    """Return the module names that belong to this package."""
-    return [name for name in names if name.partition(".")[0] == PACKAGE]
+    """Return the module names that belong to the library or the book."""
+    return [name for name in names if name.partition(".")[0] in PACKAGES]
 
 
 @lru_cache(maxsize=1)

@@ -6,19 +6,19 @@ import io
 import linecache
 import re
 import tokenize
-from collections.abc import Iterator, Mapping
+from collections.abc import Mapping
 from typing import Any
 
 from consensus_book.exercises.interpreter_state import InterpreterSnapshot
 from consensus_book.exercises.loop_guard import add_loop_guards
 from consensus_lab.model.errors import format_error
 from consensus_lab.model.node import Node
+from consensus_lab.model.user_code import LINE_END, find_error_line, find_protocols
 
 SUBMISSION_FILE, STARTER_FILE = "<your code>", "<starter code>"
 MAX_CODE_LENGTH = 100_000  # characters
 MAX_EXPRESSION_TOKENS, MAX_BRANCHES, MAX_NESTING = 500, 200, 200  # keep the compiler within its stack
 SURROGATE = re.compile("[\ud800-\udfff]")  # JavaScript strings can contain unpaired UTF-16 surrogates
-LINE_END = re.compile(r"\r\n|\r|\n")  # Python's line terminators; str.splitlines() accepts more
 
 
 class SubmissionError(Exception):
@@ -143,12 +143,6 @@ def _make_module_name(code: str) -> str:
     return f"reader_{hashlib.sha256(code.encode(errors='replace')).hexdigest()[:12]}"
 
 
-def find_protocols(namespace: Mapping[str, Any]) -> list[type[Node]]:
-    """Return the Node subclasses that a submission defines, in definition order."""
-    classes = [value for value in namespace.values() if issubclass(type(value), type) and issubclass(value, Node)]
-    return [cls for cls in classes if cls.__module__ == namespace["__name__"]]
-
-
 def find_last_protocol(namespace: Mapping[str, Any]) -> type[Node]:
     """Return the last protocol that a submission defines, raising SubmissionError if there is none."""
     protocols = find_protocols(namespace)
@@ -157,57 +151,6 @@ def find_last_protocol(namespace: Mapping[str, Any]) -> type[Node]:
     return protocols[-1]
 
 
-def to_submission_error(error: BaseException, code: str, file: str = SUBMISSION_FILE) -> SubmissionError:
-    """Convert an exception to a one-line error that points into `code`, which was compiled as `file`."""
-    text, lines = format_error(error), LINE_END.split(code)
-    line = _find_traceback_line(error, file)
-    if line is None or line > len(lines) or lines[line - 1].startswith("class "):
-        line = _find_field_line(text, code) or line
-    return SubmissionError(text, line)
-
-
-def _find_traceback_line(error: BaseException | None, file: str) -> int | None:
-    """Return the innermost line of `file` in the tracebacks of an exception and its causes."""
-    line, seen = None, set()
-    while error is not None and id(error) not in seen:
-        seen.add(id(error))
-        traceback = error.__traceback__
-        while traceback is not None:
-            if traceback.tb_frame.f_code.co_filename == file:
-                line = traceback.tb_lineno
-            traceback = traceback.tb_next
-        error = error.__cause__
-    return line
-
-
-def _find_field_line(message: str, code: str) -> int | None:
-    """Return the line that assigns or declares the field mentioned in an error message."""
-    assigned, declared = {}, {}
-    try:
-        tree = ast.parse(code)
-    except (SyntaxError, ValueError, RecursionError, MemoryError):
-        return None
-    for node, cls in _walk_with_class(tree):
-        match node:
-            case ast.Attribute(attr=name, ctx=ast.Store() | ast.Del()):
-                table = assigned
-            case ast.AnnAssign(target=ast.Name(id=name)) | ast.Assign(targets=[ast.Name(id=name)]):
-                table = declared
-            case _:
-                continue
-        for key in ((cls, name), (None, name)):  # (None, name) is the fallback for any class
-            table.setdefault(key, node.lineno)
-    line_numbers = assigned | declared if ", in " not in message else declared | assigned
-    message = message.replace("self.", message.partition(",")[0] + ".")  # a handler's error starts with its class
-    names = [(cls, name) for owner, name in re.findall(r"\b(\w+)\.(\w+)", message) for cls in (owner, None)]
-    return next((line_numbers[name] for name in names if name in line_numbers), None)
-
-
-def _walk_with_class(tree: ast.AST) -> Iterator[tuple[ast.AST, str | None]]:
-    """Yield each AST node in source order, with the name of its enclosing class."""
-    stack: list[tuple[ast.AST, str | None]] = [(tree, None)]
-    while stack:
-        node, owner = stack.pop()
-        yield node, owner
-        child_owner = node.name if isinstance(node, ast.ClassDef) else owner
-        stack += [(child, child_owner) for child in ast.iter_child_nodes(node)][::-1]
+def to_submission_error(error: BaseException, code: str) -> SubmissionError:
+    """Convert an exception to a one-line error that points into the submitted code."""
+    return SubmissionError(format_error(error), find_error_line(error, code, SUBMISSION_FILE))

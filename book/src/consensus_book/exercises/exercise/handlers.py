@@ -20,12 +20,12 @@ from consensus_book.exercises.submission import (
     SUBMISSION_FILE,
     SubmissionError,
     find_last_protocol,
-    find_protocols,
     load_submission,
     to_submission_error,
 )
 from consensus_lab.model.errors import ProtocolError
 from consensus_lab.model.node import Node
+from consensus_lab.model.user_code import find_protocols
 from consensus_lab.model.validation import require_properties
 from consensus_lab.viz._types import JsonObject
 from consensus_lab.widgets.dispatch import Context, dispatch, handler
