@@ -19,7 +19,7 @@ MAX_CACHED_SYSTEMS = 4
 
 def read_manual_steps(request: JsonObject, last_step: int) -> set[int]:
     """Return the steps up to `last_step` that the user chose."""
-    steps = request["run"].get("by_reader")
+    steps = request["run"].get("manual_steps")
     return {k for k in steps if type(k) is int and 0 < k <= last_step} if isinstance(steps, list) else set()
 
 

@@ -11,7 +11,7 @@ type Timer = [string, number, number | null];
 interface View {
     state: "undecided" | "voted" | "decided" | "crashed";
     value: string | null;
-    words: string;
+    status: string;
     tally?: (string | null)[];
     timers?: Timer[];
     fields: [string, string][];
@@ -42,7 +42,7 @@ interface StepOf<Kind extends string, Message extends number | undefined = undef
     text: string;
     effect?: string;
     mark: string;
-    say: string;
+    caption: string;
     set?: Record<number, View>;
     by?: "reader";
 }
@@ -75,7 +75,7 @@ interface Violation extends Property {
 }
 
 interface Fork {
-    road: number;
+    branch: number;
     step: number;
 }
 
@@ -92,7 +92,7 @@ interface Scene extends OverlayParts {
     steps: Step[];
     messages: MessageRow[];
     properties: Property[];
-    can: [number, string[] | null][] | null;
+    valency: [number, string[] | null][] | null;
     budgets?: Record<string, number | null>;
     tags?: { rows: [string, number | null][]; messages: (number | null)[] };
     fork?: Fork;
@@ -116,7 +116,7 @@ type Moves = Record<string, MoveRow[]>;
 
 /** Overlay data by scene key. Each overlay extends this interface in its part.d.ts. */
 interface OverlayParts {}
-type OverlayName = Exclude<keyof OverlayParts, "course"> | "counterexample";
+type OverlayName = Exclude<keyof OverlayParts, "annotation"> | "counterexample";
 /** The overlay's height in lines, used to reserve space before its module loads. */
 interface OverlayPart {
     lines: number;
@@ -125,7 +125,7 @@ interface OverlayPart {
 interface DuelPart {
     /** Per step: ballots started, ballots preempted, deliveries, and the age of the oldest message. */
     standings: [number, number, number, number][];
-    chosen: { step: number; say: string } | null;
+    chosen: { step: number; caption: string } | null;
     ends: Move[];
 }
 

@@ -41,7 +41,7 @@ interface HoverTarget {
 
 interface StagePayload {
     version: number;
-    open?: Partial<Record<"entry" | "seed" | "road" | "step", number>>;
+    open?: Partial<Record<"entry" | "seed" | "branch" | "step", number>>;
     entries: { id: string; title: string; about?: string; seeds: Scene[][] }[];
     source?: string;
 }

@@ -40,7 +40,7 @@ interface Editor {
 type EventOutcome = ["only" | "decided" | "open" | "stuck" | "unknown", string | null];
 interface Prospects {
     state: EventOutcome[0];
-    say: string;
+    caption: string;
     moves: [Move, EventOutcome[]][];
     oldest: PendingEvent | null;
     kept: number;
@@ -101,14 +101,14 @@ interface SweepResult {
     counts: Record<string, number>;
     runs: number;
     name: string;
-    say: string;
+    caption: string;
     rows: SweepRow[];
 }
 
 /** The status of a cluster process. */
 interface Process {
     state: "up" | "paused" | "down";
-    words: string;
+    status: string;
     cut: boolean;
     pid?: number | null;
 }
@@ -125,11 +125,11 @@ interface AdversaryGamePayload {
 
 /** A class of configurations with the same valency, decisions and verdict. */
 interface GraphKind {
-    can: string[] | null;
+    valency: string[] | null;
     decided: string[];
     sign: "" | "none" | "ne";
     label: string;
-    say: string;
+    caption: string;
     count: number;
 }
 /** A recorded run and the search tree nodes it visits. */
@@ -139,7 +139,7 @@ interface RecordedPath {
 }
 interface GraphPayload {
     title: string;
-    say: string;
+    caption: string;
     names: string[];
     values: [string, number][];
     kinds: GraphKind[];
@@ -396,7 +396,7 @@ interface DetourPayload {
         event: string;
         node: string;
         steps: { text: string; node: string; same: boolean }[];
-        stops: { here: DetourDot; then: DetourDot; say: string }[];
+        stops: { here: DetourDot; then: DetourDot; caption: string }[];
     }[];
 }
 interface DuelPayload {

@@ -16,7 +16,7 @@ def share(container, label, nth=0):
 def encode_link(run, k=3, name="majorityvote"):
     """Return the URL fragment for step `k` of a run, given as JSON data or raw bytes."""
     text = base64.urlsafe_b64encode(zlib.compress(run if isinstance(run, bytes) else json.dumps(run).encode(), 9))
-    return f"#run={name}&step={k}&made=1.{text.decode().rstrip('=')}"
+    return f"#run={name}&step={k}&data=1.{text.decode().rstrip('=')}"
 
 
 def explore(page):

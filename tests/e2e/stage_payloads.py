@@ -4,8 +4,8 @@ import random
 
 
 def view(state="undecided", value=None, **extra):
-    words = f"{state} {value}" if value else state
-    return {"state": state, "value": value, "words": words, "fields": [["vote", value or "none"]], **extra}
+    status = f"{state} {value}" if value else state
+    return {"state": state, "value": value, "status": status, "fields": [["vote", value or "none"]], **extra}
 
 
 class SceneBuilder:
@@ -14,8 +14,9 @@ class SceneBuilder:
     def __init__(self, names="ABC", values=("red", "blue"), **extra):
         self.names, self.steps, self.messages, self.time = list(names), [], [], 0.0
         slots = [[value, min(slot, 4)] for slot, value in enumerate(values)]
-        self.extra = {"title": "A split vote", "protocol": "MajorityVote", "network": "lossy", "seed": 7, "can": None}
+        self.extra = {"title": "A split vote", "protocol": "MajorityVote", "network": "lossy", "seed": 7}
         self.extra |= {
+            "valency": None,
             "properties": [],
             "budgets": {"crash": None, "restart": None, "timeout": None},
             "run": {"version": 1, "title": "split"},
@@ -26,12 +27,12 @@ class SceneBuilder:
         self.messages.append([sender, receiver, label, value, len(self.steps), None, None])
         return len(self.messages) - 1
 
-    def step(self, kind, node, text, *, after=0.4, say=None, effect="", mark="", changed=None, **extra):
+    def step(self, kind, node, text, *, after=0.4, caption=None, effect="", mark="", changed=None, **extra):
         self.time = round(self.time + after, 3)
         changed = {} if changed is None else {str(node): changed}
         self.steps.append(
             {"t": self.time, "kind": kind, "node": node, "text": text, "effect": effect, "mark": mark}
-            | {"say": say or f"{text}.", "set": changed}
+            | {"caption": caption or f"{text}.", "set": changed}
             | extra
         )
 
@@ -81,7 +82,7 @@ def split_vote_scene(names="ABC", values=("red", "blue"), title="A split vote", 
     back, ack = s.send(c, a, "VoteFor", blue), s.send(c, b, "Ack", None)
     s.end("deliver", to_b, mark="vote", effect=f"votes {red}", changed=view("voted", red, tally=[red, None, None]))
     lost = s.send(b, c, "Voted", red)
-    s.end("deliver", back, say=f"{names[a]} hears of {blue}. It has already voted.")
+    s.end("deliver", back, caption=f"{names[a]} hears of {blue}. It has already voted.")
     s.end("deliver", ack)
     s.step("duplicate", c, f"{names[a]} → {names[c]} VoteFor {red}", msg=to_c)
     twin = s.send(a, c, "VoteFor", red)
@@ -118,7 +119,7 @@ def split_vote_scene(names="ABC", values=("red", "blue"), title="A split vote", 
     s.step("timeout", c, f"{names[c]}: lease times out", name="lease")
     properties = [make_property("Agreement", "ne", 13, (c, a)), make_property("Validity", "cross")]
     properties.append(make_property("Termination", "none", eventual=True, met=15))
-    return s.json(properties=properties, can=[[0, [red, blue]], [9, [blue]], [12, None], [13, [red, blue]]])
+    return s.json(properties=properties, valency=[[0, [red, blue]], [9, [blue]], [12, None], [13, [red, blue]]])
 
 
 def gossip_scene(nodes, in_flight, steps, seed=1, **extra):
@@ -152,7 +153,7 @@ def entry(name, *seeds, about=""):
 
 
 def payload(*entries, **position):
-    return {"version": 1, "open": {"entry": 0, "seed": 0, "road": 0, "step": 0} | position, "entries": list(entries)}
+    return {"version": 1, "open": {"entry": 0, "seed": 0, "branch": 0, "step": 0} | position, "entries": list(entries)}
 
 
 def sample_payload():
@@ -161,13 +162,13 @@ def sample_payload():
     other["steps"] = other["steps"][:6] + [
         dict(other["steps"][6], kind="drop", msg=1, text="A → C VoteFor red", node=2)
     ]
-    other["steps"][6]["say"] = "The vote is lost on the other branch."
+    other["steps"][6]["caption"] = "The vote is lost on the other branch."
     other["messages"] = [
         [*m[:5], *([7, "drop"] if i == 1 else m[5:] if (m[5] or 99) < 7 else [None, None])]
         for i, m in enumerate(other["messages"])
         if m[4] < 7
     ]
-    other |= {"fork": {"road": 0, "step": 6}, "properties": [make_property("Agreement", "ne")]}
+    other |= {"fork": {"branch": 0, "step": 6}, "properties": [make_property("Agreement", "ne")]}
     runs = entry("split", [split_vote_scene(), other], [split_vote_scene(seed=8)], about="Three nodes, two proposals.")
     return payload(
         runs, entry("words", [split_vote_scene(["memory", "thread 1", "thread 2"], title="A shared memory", seed=None)])

@@ -128,10 +128,10 @@ def test_client_summary_shows_reply():
     classes = [Raft, Client]
     options = {"values": {"ship": PutIfAbsent("order 7", "shipped")}, "at": [1], "tick": 0.02}
     panel = ClusterPanel(classes, run=simulate(System(classes), until=1), **options)
-    summary = panel.handle_request({"type": "cluster", "act": "start"})["nodes"][1]["words"]
+    summary = panel.handle_request({"type": "cluster", "act": "start"})["nodes"][1]["status"]
     assert summary == "no reply yet"
     panel.handle_request({"type": "cluster", "act": "propose", "node": 1, "value": "ship"})
     wait_until(
-        lambda: panel.handle_request({"type": "cluster", "act": "look"})["nodes"][1]["words"] == "received shipped"
+        lambda: panel.handle_request({"type": "cluster", "act": "look"})["nodes"][1]["status"] == "received shipped"
     )
     panel.close()

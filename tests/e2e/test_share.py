@@ -254,7 +254,7 @@ def copy_link(page):
 def test_recorded_run_is_linked_by_id(stage):
     page = stage()
     page.evaluate("stage.goTo(6, 0)")
-    assert copy_link(page) == "#run=majorityvote&seed=7&road=1&step=6"
+    assert copy_link(page) == "#run=majorityvote&seed=7&branch=1&step=6"
     assert read_notice(page) in ("Link to this step copied.", "The link to this step is in the address bar.")
 
 
@@ -263,7 +263,7 @@ def test_user_branch_round_trips_through_link(stage):
     fork(page)
     page.evaluate("stage.goTo(8, 0)")
     shared, run = copy_link(page), sent_requests(page)[-1]
-    assert shared.startswith("#run=majorityvote&step=8&made=1.") and len(shared) < 1200
+    assert shared.startswith("#run=majorityvote&step=8&data=1.") and len(shared) < 1200
     continued = handle_request(run)["scene"]["run"]
     recipient = stage(fragment=shared)
     wait_for_branch(recipient, 2)
@@ -314,11 +314,11 @@ def link_with_protocol(protocol):
 INVALID_LINKS = {
     "truncated": (VALID_LINK[:-40], "damaged"),
     "altered": (VALID_LINK[:150] + ("A" if VALID_LINK[150] != "A" else "B") + VALID_LINK[151:], "damaged"),
-    "empty": ("#run=majorityvote&made=1.", "damaged"),
-    "markup": (f"#run=majorityvote&made={MARKUP}", "damaged"),
-    "not base64": ("#run=majorityvote&made=1.\u2603%00%ff", "damaged"),
-    "another version": (VALID_LINK.replace("made=1.", "made=2."), "another version"),
-    "far too long": ("#run=majorityvote&made=1." + "A" * 30_000, "too long"),
+    "empty": ("#run=majorityvote&data=1.", "damaged"),
+    "markup": (f"#run=majorityvote&data={MARKUP}", "damaged"),
+    "not base64": ("#run=majorityvote&data=1.\u2603%00%ff", "damaged"),
+    "another version": (VALID_LINK.replace("data=1.", "data=2."), "another version"),
+    "far too long": ("#run=majorityvote&data=1." + "A" * 30_000, "too long"),
     "decompression bomb": (BOMB, "damaged"),
     "not an object": (encode_link([1, 2]), "damaged"),
     "a string": (encode_link(MARKUP), "damaged"),
@@ -352,7 +352,7 @@ def test_invalid_link_shows_error_and_keeps_run(stage):
     page.wait_for_function("stage.step >= 1")
 
 
-UNRELATED_FRAGMENTS = ["#a-heading", f"#run={MARKUP}", "#run=__proto__&made=1.x", "#made=1.x", "#%E0%A4%A", "#"]
+UNRELATED_FRAGMENTS = ["#a-heading", f"#run={MARKUP}", "#run=__proto__&data=1.x", "#data=1.x", "#%E0%A4%A", "#"]
 
 
 def test_unrelated_fragments_are_ignored(stage):
@@ -396,7 +396,7 @@ def test_downloaded_run_can_be_reopened(stage):
     run = Run.from_json(saved)
     assert recipient.locator(".cl-count").inner_text().startswith(f"0 / {len(run)}")
     recipient.evaluate("stage.goTo(99, 0)")
-    assert recipient.locator(".cl-caption .s").inner_text() == build_scene(run)["steps"][-1]["say"]
+    assert recipient.locator(".cl-caption .s").inner_text() == build_scene(run)["steps"][-1]["caption"]
 
 
 INVALID_FILES = [

@@ -169,7 +169,7 @@ def test_keyboard_navigation(stage):
 
 
 def test_keyboard_selection(stage):
-    page = stage(sample_payload(), fragment="#run=split&seed=7&road=1&step=3")
+    page = stage(sample_payload(), fragment="#run=split&seed=7&branch=1&step=3")
     page.locator(".node").first.focus()
     page.keyboard.press("Enter")
     assert page.locator(".cl-inspector .t").inner_text() == "Node A"
@@ -186,7 +186,7 @@ def test_keyboard_selection(stage):
 
 
 def test_focus_stays_in_stage(stage):
-    page = stage(sample_payload(), fragment="#run=split&seed=7&road=1&step=2")
+    page = stage(sample_payload(), fragment="#run=split&seed=7&branch=1&step=2")
     page.locator(".msg").first.focus()
     page.evaluate("stage.goTo(16, 0)")
     assert page.evaluate("document.activeElement !== document.body && stage.step === 16")
@@ -230,7 +230,7 @@ def test_dragging_cursor_seeks(stage):
 
 
 def test_chips_and_marks_jump_to_step(stage):
-    page = stage(sample_payload(), fragment="#run=split&seed=7&road=1&step=16")
+    page = stage(sample_payload(), fragment="#run=split&seed=7&branch=1&step=16")
     page.get_by_role("button", name="Agreement violated at step 13").click()
     wait_for_step(page, 13)
     assert page.locator(".conflict .sign").count() == 1
@@ -275,7 +275,7 @@ def test_outcomes_panel_follows_step(stage):
 
 
 def test_switching_branches(stage):
-    page = stage(sample_payload(), fragment="#run=split&seed=7&road=1&step=10")
+    page = stage(sample_payload(), fragment="#run=split&seed=7&branch=1&step=10")
     page.locator(".cl-branches").get_by_role("button", name="Branch 2: forks from branch 1 at step 6").click()
     assert current_step(page) == 6
     page.evaluate("stage.goTo(7, 0)")
@@ -285,7 +285,7 @@ def test_switching_branches(stage):
 
 
 def test_recorded_branch_needs_no_python(stage):
-    page = stage(sample_payload(), fragment="#run=split&seed=7&road=1&step=6")
+    page = stage(sample_payload(), fragment="#run=split&seed=7&branch=1&step=6")
     page.locator(".msg[data-m='1']").dispatch_event("click")
     page.get_by_role("button", name="Drop").click()
     wait_for_step(page, 7)
@@ -317,7 +317,7 @@ def test_seed_picker_and_reset(stage):
 
 
 def test_inspector_highlights_changed_fields(stage):
-    page = stage(sample_payload(), fragment="#run=split&seed=7&road=1&step=9")
+    page = stage(sample_payload(), fragment="#run=split&seed=7&branch=1&step=9")
     page.locator(".node").nth(2).click()
     rows = [row.inner_text().split("\n") for row in page.locator(".cl-inspector .row").all()]
     assert rows == [["vote", "blue"], ["timer tie", "due at 5.20"], ["timer lease", "may fire at any moment"]]
@@ -366,7 +366,7 @@ def test_rapid_actions_use_target_step(stage):
 
 
 def test_double_click_applies_event_once(stage):
-    page = stage(sample_payload(), "() => {}", fragment="#run=split&seed=7&road=1&step=9")
+    page = stage(sample_payload(), "() => {}", fragment="#run=split&seed=7&branch=1&step=9")
     page.locator(".node").nth(1).click()
     page.evaluate(CLICK_ALL, ["Restart", "Restart"])  # the next step, as recorded
     wait_for_step(page, 10)
@@ -525,7 +525,7 @@ def test_load_failure_can_be_retried(stage):
 
 
 def test_outcomes_panel_shows_single_decision(stage):
-    scene = split_vote_scene() | {"can": [[0, ["red", "blue"]], [11, ["blue"]]]}
+    scene = split_vote_scene() | {"valency": [[0, ["red", "blue"]], [11, ["blue"]]]}
     page = stage(payload(entry("split", [scene])))
     page.evaluate("stage.goTo(12, 0)")
     assert " ".join(page.locator(".cl-outcomes").inner_text().split()) == "Ends in blue", "no stray 0"
@@ -548,7 +548,7 @@ def test_stage_escapes_markup(stage):
     scene["nodes"][0]["fields"] = [[markup, markup]]
     scene["properties"][0] |= {"name": markup, "why": markup, "sign": markup}
     page = stage(
-        payload(entry(markup, [scene, scene | {"fork": {"road": 0, "step": 2}}], about=markup), entry("b", [scene])),
+        payload(entry(markup, [scene, scene | {"fork": {"branch": 0, "step": 2}}], about=markup), entry("b", [scene])),
         width=390,
     )
     count = "document.querySelectorAll('img, .cl-stage script, .cl-stage a').length"
@@ -562,7 +562,7 @@ def test_stage_escapes_markup(stage):
 
 @pytest.mark.parametrize("width, scheme", [(320, "dark"), (1280, "light")])
 def test_stage_is_accessible_and_fits_viewport(stage, axe, width, scheme):
-    page = stage(sample_payload(), width=width, color_scheme=scheme, fragment="#run=split&seed=7&road=1&step=13")
+    page = stage(sample_payload(), width=width, color_scheme=scheme, fragment="#run=split&seed=7&branch=1&step=13")
     page.get_by_role("button", name="Legend").click()
     page.locator(".node").first.dispatch_event("click")
     page.get_by_role("button", name="Propose…").click()
@@ -598,7 +598,7 @@ def test_reduced_motion_jumps_between_steps(stage):
 
 
 def test_hover_highlights_message_in_all_views(stage):
-    page = stage(sample_payload(), fragment="#run=split&seed=7&road=1&step=3")
+    page = stage(sample_payload(), fragment="#run=split&seed=7&branch=1&step=3")
     page.locator(".ev").nth(11).hover()
     assert page.locator(".arr.hovered").get_attribute("data-m") == "1"
     assert page.locator(".msg.hovered").get_attribute("data-m") == "1"
@@ -607,21 +607,21 @@ def test_hover_highlights_message_in_all_views(stage):
 
 
 def test_links_restore_position(stage):
-    page = stage(sample_payload(), fragment="#run=split&seed=7&road=2&step=7")
+    page = stage(sample_payload(), fragment="#run=split&seed=7&branch=2&step=7")
     assert current_step(page) == 7 and page.locator(".cl-branches [aria-pressed=true]").inner_text() == "2"
-    page.evaluate("location.hash = '#run=split&seed=8&road=9&step=4'")
+    page.evaluate("location.hash = '#run=split&seed=8&branch=9&step=4'")
     page.wait_for_function("stage.step === 4")
     assert page.locator(".cl-head select:visible").last.evaluate("list => list.selectedOptions[0].text") == "seed 8"
-    page.evaluate("location.hash = '#run=split&seed=no&road=-3&step=1e99'")
+    page.evaluate("location.hash = '#run=split&seed=no&branch=-3&step=1e99'")
     page.wait_for_function("stage.step === 16")
     follow_link(page, "#run=other&step=2")
     assert current_step(page) == 16
     share(page, "Copy link")
-    page.wait_for_function("location.hash === '#run=split&seed=7&road=1&step=16'")
+    page.wait_for_function("location.hash === '#run=split&seed=7&branch=1&step=16'")
 
 
 def test_json_and_svg_downloads(stage):
-    page = stage(sample_payload(), fragment="#run=split&seed=7&road=1&step=13")
+    page = stage(sample_payload(), fragment="#run=split&seed=7&branch=1&step=13")
     with page.expect_download() as download:
         share(page, "JSON")
     assert json.loads(download.value.path().read_text()) == {"version": 1, "title": "split"}

@@ -130,11 +130,11 @@ def test_shows_request_errors(graph, coordinator, request_, message):
 
 def test_escapes_markup(graph, coordinator):
     evil = "<img src=x onerror=alert(1)>"
-    payload = json.loads(json.dumps(coordinator.payload)) | {"title": evil, "say": evil}
+    payload = json.loads(json.dumps(coordinator.payload)) | {"title": evil, "caption": evil}
     payload["labels"] = [evil] * len(payload["labels"])
     payload["states"] = [evil] * len(payload["states"])
     for kind in payload["kinds"]:
-        kind["label"] = kind["say"] = evil
+        kind["label"] = kind["caption"] = evil
     page = graph(payload)
     page.locator(".plot").press("ArrowDown")
     assert page.locator("#here img, #here script").count() == 0 and evil in get_description(page)
@@ -162,7 +162,7 @@ def test_large_graph_is_accessible_and_fits_viewport(graph, axe, vote, options):
 def test_large_graph_starts_collapsed(graph, vote):
     page, payload = graph(vote.payload), vote.payload
     visible = page.evaluate("widget.positions.x.flatMap((x, i) => isNaN(x) ? [] : [i])")
-    bivalent = [i for i, kind in enumerate(payload["kind"]) if len(payload["kinds"][kind]["can"]) > 1]
+    bivalent = [i for i, kind in enumerate(payload["kind"]) if len(payload["kinds"][kind]["valency"]) > 1]
     successors, point = (
         {to for i in bivalent for to in get_successors(payload, i)},
         next(iter(get_successors(payload, visible[-1]))),

@@ -39,7 +39,7 @@ def test_shows_recorded_results_without_python(sweep, widget):
     page = sweep(request="null")
     first = widget.payload["recorded"][2]
     assert get_percentages(page) == [row["text"] for row in first["rows"]]
-    assert page.locator(".cl-caption").inner_text() == first["say"]
+    assert page.locator(".cl-caption").inner_text() == first["caption"]
     set_slider(page, NODES, 3)
     assert get_percentages(page)[2] == "0.0%" and "none ever will" in page.locator(".cl-caption").inner_text()
     assert page.locator(".cl-tools .key").inner_text() == "before: 4 nodes, spread 1, no loss"
@@ -103,7 +103,7 @@ def test_escapes_markup(sweep, widget):
     payload = json.loads(json.dumps(widget.payload))
     payload["title"] = payload["settings"][0]["label"] = evil
     for result in payload["recorded"]:
-        result["say"] = result["name"] = result["rows"][0]["label"] = result["rows"][0]["between"] = evil
+        result["caption"] = result["name"] = result["rows"][0]["label"] = result["rows"][0]["between"] = evil
     page = sweep(payload=payload)
     set_slider(page, NODES, 1)
     assert page.locator("img, #here script").count() == 0
@@ -139,4 +139,4 @@ def test_static_picture_matches_results(page, widget):
     page.set_content(f'<html lang="en"><title>Picture</title>{widget.picture.image}')
     assert page.locator("img").evaluate("image => image.decode().then(() => image.naturalWidth)") == 700
     first = widget.payload["recorded"][2]
-    assert first["say"] in widget.picture.alt and first["rows"][2]["text"] in widget.picture.svg
+    assert first["caption"] in widget.picture.alt and first["rows"][2]["text"] in widget.picture.svg

@@ -52,7 +52,7 @@ def test_search_reports_shortest_run(search, capsys):
     assert (result.status, result.reason, len(result.run)) == ("violated", REASON, 2)
     assert not any(report), "nothing holds while a handler fails"
     assert Run.from_json(result.run.to_json(), protocol).violations["Assertion"].step == 2
-    assert REASON in build_scene(result.run)["steps"][-1]["say"]
+    assert REASON in build_scene(result.run)["steps"][-1]["caption"]
     assert len(simulate(result.run.system, after=result.run)) == 2
     assert str(result.run).count("| from") == 2 and not capsys.readouterr().out
 
@@ -108,5 +108,5 @@ def test_output_belongs_to_its_step_in_any_thread(capsys):
     with ThreadPoolExecutor(4) as pool:
         runs = list(pool.map(lambda value: simulate(System(Chatty, 1, {0: value})), range(20)))
     assert [(run.output(0), run.output(1)) for run in runs] == [("ready\n", f"got {k}\n") for k in range(20)]
-    assert "It prints “got 3”" in build_scene(runs[3])["steps"][0]["say"]
+    assert "It prints “got 3”" in build_scene(runs[3])["steps"][0]["caption"]
     assert sys.stdout is stdout and not capsys.readouterr().out

@@ -101,15 +101,16 @@ def test_score_stops_before_deciding_step():
     red = next(e for e in run.system.enabled_events(run.last) if isinstance(e, Deliver) and e.node == 2)
     settled = run.then(red)
     before, after = compute_status(run), compute_status(settled)
-    assert before["state"] == "open" and before["say"] == "Red and blue can still be decided." and before["kept"] == 2
+    assert before["state"] == "open" and before["caption"] == "Red and blue can still be decided."
+    assert before["kept"] == 2
     assert after["state"] == "only" and after["kept"] == 2
-    assert after["say"] == "Step 3, taken by C (A → C VoteFor red), settled it: only red can be decided."
+    assert after["caption"] == "Step 3, taken by C (A → C VoteFor red), settled it: only red can be decided."
     longer = settled
     while not longer.decisions:
         longer = longer.then(next(e for e in longer.system.enabled_events(longer.last) if isinstance(e, Deliver)))
     end = compute_status(longer)
-    assert end["state"] == "decided" and end["kept"] == 2 and end["say"].startswith(after["say"])
-    assert end["say"].endswith("has decided red.")
+    assert end["state"] == "decided" and end["kept"] == 2 and end["caption"].startswith(after["caption"])
+    assert end["caption"].endswith("has decided red.")
 
 
 def test_coordinator_crash_is_reported_as_stuck():
@@ -117,14 +118,14 @@ def test_coordinator_crash_is_reported_as_stuck():
     status = compute_status(end)
     assert status["state"] == "stuck" and status["kept"] == 2 and status["moves"] == []
     prefix = "The protocol depends on C. It crashed at step 3"
-    assert status["say"] == f"{prefix}, and A and B can never decide, no matter what happens."
+    assert status["caption"] == f"{prefix}, and A and B can never decide, no matter what happens."
 
 
 def test_reports_possible_disagreement():
     run = Run(make_system(TieBreakVote))
     while not run.decisions:
         run = play_round(run)
-    assert "But blue" in compute_status(run)["say"] and compute_status(run)["say"].endswith(
+    assert "But blue" in compute_status(run)["caption"] and compute_status(run)["caption"].endswith(
         "this protocol can disagree."
     )
 

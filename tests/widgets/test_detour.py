@@ -48,7 +48,7 @@ def test_only_step_on_same_node_changes_outcome(hook):
     assert [stop["then"]["label"] for stop in case["stops"]] == ["red decided"] * 3 + ["blue decided"]
     assert [stop["here"]["shape"] for stop in case["stops"]] == ["open"] * 4
     assert [step["same"] for step in case["steps"]] == [False, False, True]
-    assert "red decided without it, blue decided after it" in case["stops"][-1]["say"]
+    assert "red decided without it, blue decided after it" in case["stops"][-1]["caption"]
 
 
 def test_static_output_escapes_markup(hook):

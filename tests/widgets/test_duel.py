@@ -64,9 +64,9 @@ def test_listed_final_moves_end_duel():
     for event in scene["duel"]["ends"]:
         result = play_move(scene, event, clock=False)["scene"]["duel"]
         assert result["chosen"]["step"] == len(build_duel(3)) + 1 and result["ends"] == []
-        assert result["chosen"]["say"].startswith("Red was chosen at step 20: with ")
-        assert "a majority has accepted it in ballot 3A. " in result["chosen"]["say"]
-        assert "Nobody knows it yet" in result["chosen"]["say"]
+        assert result["chosen"]["caption"].startswith("Red was chosen at step 20: with ")
+        assert "a majority has accepted it in ballot 3A. " in result["chosen"]["caption"]
+        assert "Nobody knows it yet" in result["chosen"]["caption"]
 
 
 def test_other_moves_do_not_end_duel():

@@ -192,7 +192,7 @@ def test_submissions_do_not_share_classes():
     scene = first["stage"]["entries"][0]["seeds"][0][0]
     request = {"type": "continue", "run": scene["run"], "at": 5, "seed": 1}
     reply = handle_request({"type": "with", "code": PROMISE, "request": request})
-    assert [step["say"] for step in reply["scene"]["steps"][:5]] == [step["say"] for step in scene["steps"][:5]]
+    assert [step["caption"] for step in reply["scene"]["steps"][:5]] == [step["caption"] for step in scene["steps"][:5]]
 
 
 @pytest.mark.parametrize(

@@ -139,7 +139,7 @@ def test_rejects_invalid_request(fields, error):
 
 def test_captions_explain_messages():
     steps = build_scene(play((15, "command"), until=20))["steps"]
-    captions = " ".join(step["say"] for step in steps)
+    captions = " ".join(step["caption"] for step in steps)
     for phrase in ("you have my vote in term 1", "append this entry after entry 0", "up to entry 1"):
         assert phrase in captions
     assert "A → C heartbeat, term 1" in [step["text"] for step in steps]

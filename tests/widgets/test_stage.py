@@ -26,7 +26,7 @@ def bundle(stage):
 def test_single_run_payload():
     stage = Stage(RUN, title="A vote", about="Four nodes vote.", step=3)
     (entry,) = stage.payload["entries"]
-    assert stage.payload["version"] == 1 and stage.payload["open"] == {"entry": 0, "seed": 0, "road": 0, "step": 3}
+    assert stage.payload["version"] == 1 and stage.payload["open"] == {"entry": 0, "seed": 0, "branch": 0, "step": 3}
     assert (entry["id"], entry["title"], entry["about"]) == ("a-vote", "A vote", "Four nodes vote.")
     assert [len(branches) for branches in entry["seeds"]] == [1]
     check_scene(entry["seeds"][0][0])
@@ -46,9 +46,9 @@ def test_runs_are_grouped_into_seeds_and_branches():
     assert stage.payload["open"]["entry"] == 1 and [len(branches) for branches in first["seeds"]] == [1]
     assert [len(branches) for branches in second["seeds"]] == [4, 1]
     forks = [branches.get("fork") for branches in second["seeds"][0]]
-    assert forks == [None, {"road": 0, "step": 9}, {"road": 0, "step": 6}, {"road": 1, "step": 10}]
+    assert forks == [None, {"branch": 0, "step": 9}, {"branch": 0, "step": 6}, {"branch": 1, "step": 10}]
     for fork, scene in zip(forks[1:], second["seeds"][0][1:], strict=True):
-        assert scene["steps"][: fork["step"]] == second["seeds"][0][fork["road"]]["steps"][: fork["step"]]
+        assert scene["steps"][: fork["step"]] == second["seeds"][0][fork["branch"]]["steps"][: fork["step"]]
     assert repr(stage).endswith(", and 5 more runs)")
 
 

@@ -43,10 +43,10 @@ def get_events_to(payload, vertex):
 
 
 def get_final_labels(scene):
-    labels = [view["words"] for view in scene["nodes"]]
+    labels = [view["status"] for view in scene["nodes"]]
     for step in scene["steps"]:
         for node, view in step.get("set", {}).items():
-            labels[int(node)] = view["words"]
+            labels[int(node)] = view["status"]
     return labels
 
 
@@ -105,7 +105,7 @@ def test_payload_is_small_and_deterministic(vote):
 def test_layers_are_sorted_by_valency(vote):
     payload, start = vote.payload, 0
     for size in payload["layers"]:
-        valencies = [payload["kinds"][number]["can"] for number in payload["kind"][start : start + size]]
+        valencies = [payload["kinds"][number]["valency"] for number in payload["kind"][start : start + size]]
         assert valencies == sorted(valencies, key=[["red"], ["red", "blue"], ["blue"]].index)
         start += size
 
@@ -114,7 +114,7 @@ def test_marks_stuck_and_disagreeing_configurations():
     stuck = GraphView(explore(SYSTEMS["coordinator"])).payload["kinds"]
     assert {kind["label"]: kind["sign"] for kind in stuck}["stuck"] == "none"
     disagreeing = GraphView(explore(SYSTEMS["tie"])).payload["kinds"]
-    assert [kind["say"] for kind in disagreeing if kind["sign"] == "ne"] == [
+    assert [kind["caption"] for kind in disagreeing if kind["sign"] == "ne"] == [
         "Red and blue have been decided, so Agreement is violated."
     ]
 
@@ -143,8 +143,8 @@ def test_large_graph_is_grouped():
     view = GraphView(graph)
     payload = view.payload
     assert sum(payload["count"]) == len(graph) > MAX_POINTS > 50 > len(payload["count"])
-    assert "too many to draw individually" in payload["say"] and "search is incomplete" in payload["say"]
-    assert any(kind["can"] is None and "unknown" in kind["label"] for kind in payload["kinds"])
+    assert "too many to draw individually" in payload["caption"] and "search is incomplete" in payload["caption"]
+    assert any(kind["valency"] is None and "unknown" in kind["label"] for kind in payload["kinds"])
     for point in range(0, len(payload["kind"]), 4):
         reply = handle_request({"type": "state", "run": payload["run"], "events": get_events_to(payload, point)})
         assert get_final_labels(reply["scene"]) == [payload["states"][state] for state in payload["nodes"][point]]

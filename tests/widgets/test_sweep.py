@@ -33,14 +33,14 @@ def test_reports_proportions_intervals_and_caption():
     result = request_batch(counts=counts, seeds=0)["sweep"]
     assert [row["text"] for row in result["rows"]] == ["60.0%", "10.0%", "25.0%", "5.0%"]
     assert result["rows"][1]["between"] == "5.5% to 17.4%" and result["name"] == "4 nodes, spread 1, 20% loss"
-    assert result["say"] == (
+    assert result["caption"] == (
         "25 of 100 votes split, or 25.0%. With 95% confidence, the true share is between 17.5% and 34.3%. "
         "In 5 more, too many messages were lost for anyone to decide."
     )
     fault_free = {"n": 5, "spread": 0, "loss": 0}
-    assert request_batch(point=fault_free)["sweep"]["say"].startswith("None of 10 votes split, and none ever will")
-    assert "at most 27.8%" in request_batch(point=fault_free | {"n": 4})["sweep"]["say"]
-    assert request_batch(seeds=0)["sweep"]["say"] == "No vote has been held yet."
+    assert request_batch(point=fault_free)["sweep"]["caption"].startswith("None of 10 votes split, and none ever will")
+    assert "at most 27.8%" in request_batch(point=fault_free | {"n": 4})["sweep"]["caption"]
+    assert request_batch(seeds=0)["sweep"]["caption"] == "No vote has been held yet."
 
 
 @pytest.mark.parametrize(

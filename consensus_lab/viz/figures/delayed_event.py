@@ -32,7 +32,7 @@ def draw_delayed_event(payload: JsonObject) -> Picture:
         f'width="{DISPLAY_WIDTH}" height="{round(height * DISPLAY_WIDTH / WIDTH)}">'
         f"<style>{style.build_css('.cl-ladder')}{_CSS}</style>{''.join(parts)}</svg>"
     )
-    captions = " ".join(stop["say"] for stop in case["stops"])
+    captions = " ".join(stop["caption"] for stop in case["stops"])
     return Picture(svg, f"{payload['title']}: {case['name']}. {captions}")
 
 

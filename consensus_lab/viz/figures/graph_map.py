@@ -19,7 +19,7 @@ ROW = 8.5
 def draw_graph_map(payload: JsonObject) -> Picture:
     """Draw the payload of a `GraphView`."""
     drawing = _Drawing(payload)
-    return Picture(drawing.render(), f"State graph, {payload['title']}: {payload['say']}")
+    return Picture(drawing.render(), f"State graph, {payload['title']}: {payload['caption']}")
 
 
 class _Drawing:
@@ -53,7 +53,7 @@ class _Drawing:
         parts = [draw_text(10, 24, payload["title"], "title")]
         parts += [draw_text(10, y + 4, k, "layer") for k, y in enumerate(self.layer_centers)]
         parts += [*self._draw_edges(), *self._draw_points(), *self._draw_legend()]
-        for line in wrap(payload["say"], WIDTH - 20, 13):
+        for line in wrap(payload["caption"], WIDTH - 20, 13):
             parts.append(draw_text(10, self.height, line, "v"))
             self.height += 18
         return (
@@ -79,8 +79,8 @@ class _Drawing:
 
     def _get_slot(self, category: JsonObject) -> int | None:
         return (
-            self.slots[category["can"][0]]
-            if not category["sign"] and category["can"] and len(category["can"]) == 1
+            self.slots[category["valency"][0]]
+            if not category["sign"] and category["valency"] and len(category["valency"]) == 1
             else None
         )
 
@@ -111,10 +111,10 @@ class _Drawing:
             equals = "".join(f"M{round(x - h, 1)} {round(y - h / 2, 1)}h{2 * h}m0 {h}h{-2 * h}" for x, y in points)
             return stroke("i", 2 * r + 2) + stroke("p", 1.2, slash if category["sign"] == "none" else equals)
         core = round(r * 0.62, 1) if category["decided"] else r
-        rim = "f" if category["can"] is None else "i" if slot is None else f"l{slot}"
+        rim = "f" if category["valency"] is None else "i" if slot is None else f"l{slot}"
         ring = stroke(rim, 2 * r + 1.4) + stroke("p", 2 * r - 1) if core < r else ""
         if filled is None:
-            return stroke("f" if category["can"] is None else "d", 2 * r) + stroke("p", 2 * r - 2.2)
+            return stroke("f" if category["valency"] is None else "d", 2 * r) + stroke("p", 2 * r - 2.2)
         h = round(core * 0.6, 1)
         bars = ("m0 {a}v{b}", "m{a} 0h{b}", "h0", "m{a} {c}l{b} -{b}", "")[filled].format(a=-h, b=2 * h, c=h)
         marks = "".join(f"M{x} {y}{bars}" for x, y in points)
@@ -150,7 +150,7 @@ def _build_dot_path(points: Sequence[Point]) -> str:
 
 
 def _is_bivalent(category: JsonObject) -> bool:
-    return category["can"] is not None and len(category["can"]) > 1
+    return category["valency"] is not None and len(category["valency"]) > 1
 
 
 _CSS = (

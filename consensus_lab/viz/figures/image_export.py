@@ -82,7 +82,7 @@ class _FrameRenderer:
             axes.axis("off")
         self._draw_ring(ring, k, now)
         self._draw_timeline(timeline, now)
-        caption = f"{k}. {self.data['steps'][k - 1]['say']}" if k else "Nothing has happened yet."
+        caption = f"{k}. {self.data['steps'][k - 1]['caption']}" if k else "Nothing has happened yet."
         figure.text(0.03, 0.95, self.data["title"], weight="bold", fontsize=12)
         figure.text(0.5, 0.02, fill(caption, CAPTION_WIDTH), ha="center", fontsize=10.5)
         canvas.draw()
@@ -108,7 +108,7 @@ class _FrameRenderer:
             axes.text(x, y, name[:3], ha="center", va="center", weight="bold", color=ink, bbox=box, zorder=5)
             below = -1 if y < 0.2 else 1
             axes.text(
-                x, y + below * (NODE_RADIUS + 0.15), view["words"], ha="center", va="center", fontsize=9.5, zorder=5
+                x, y + below * (NODE_RADIUS + 0.15), view["status"], ha="center", va="center", fontsize=9.5, zorder=5
             )
 
     def _draw_messages(self, axes: Axes, now: float) -> None:

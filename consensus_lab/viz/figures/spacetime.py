@@ -67,7 +67,7 @@ class _Diagram:
         self.states = compute_states(data)
         self.first, self.last = self._choose_window()
         self.times = compute_times(data)
-        self.labels = [shorten(view["words"], 22) for view in self.states[self.last]]
+        self.labels = [shorten(view["status"], 22) for view in self.states[self.last]]
         self.left = MARGIN + estimate_width(max(self.names, key=estimate_width), 15) + 10
         self.right = WIDTH - MARGIN - estimate_width(max(self.labels, key=estimate_width), 13) - 24
         has_title, has_violation = (

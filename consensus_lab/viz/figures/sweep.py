@@ -32,7 +32,7 @@ def draw_sweep(result: JsonObject, title: str) -> Picture:
             draw_text(LEFT + BAR + 14, y + 16, row["text"], "share"),
         ]
         y += ROW
-    lines = wrap(result["say"], WIDTH - 20, 14)
+    lines = wrap(result["caption"], WIDTH - 20, 14)
     parts += [draw_text(10, y + 20 + 20 * number, line, "foot") for number, line in enumerate(lines)]
     height = y + 16 + 20 * len(lines)
     svg = (
@@ -41,7 +41,7 @@ def draw_sweep(result: JsonObject, title: str) -> Picture:
         f"<style>{style.build_css('.cl-bars')}{CSS}</style>{''.join(parts)}</svg>"
     )
     shares = ", ".join(f"{row['label'].lower()} {row['text']}" for row in result["rows"])
-    return Picture(svg, f"{title} {result['name']}: {shares}. {result['say']}")
+    return Picture(svg, f"{title} {result['name']}: {shares}. {result['caption']}")
 
 
 def _draw_hatching(kind: str, width: float, y: float) -> str:

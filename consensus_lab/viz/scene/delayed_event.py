@@ -38,7 +38,7 @@ def analyze_delayed_event(run: Run, event: Event, others: Sequence[Event]) -> Js
         {"here": _build_marker(stop, slots), "then": _build_marker(stop.then(event), slots)} for stop in prefixes
     ]
     for index, stop in enumerate(stops):
-        stop["say"] = _build_caption(description, names[event.node], steps[:index], stops[: index + 1])
+        stop["caption"] = _build_caption(description, names[event.node], steps[:index], stops[: index + 1])
     return {"event": description, "node": names[event.node], "steps": steps, "stops": stops}
 
 

@@ -29,12 +29,12 @@ def build_scene(
     title: str = "",
     *,
     properties: Iterable[Property] | None = None,
-    reader_steps: Collection[int] = (),
+    manual_steps: Collection[int] = (),
     valencies: bool = True,
 ) -> JsonObject:
     """Build the scene for a run.
 
-    `title` defaults to the protocol's name and `properties` to `default_properties`. `reader_steps` lists steps that
+    `title` defaults to the protocol's name and `properties` to `default_properties`. `manual_steps` lists steps that
     the user chose. Pass ``valencies=False`` to skip the valency analysis, which dominates the cost.
     """
     view_model, system = RunViewModel(run), run.system
@@ -50,14 +50,14 @@ def build_scene(
         "names": list(view_model.names),
         "values": [[text, slot] for text, slot in view_model.slots.items()],
         "nodes": [views.build(0, i) for i in system.nodes],
-        "steps": [_encode_step(view_model, views, narrator, k, reader_steps) for k in range(1, len(run) + 1)],
+        "steps": [_encode_step(view_model, views, narrator, k, manual_steps) for k in range(1, len(run) + 1)],
         "messages": [_encode_message(view_model, record) for record in run.message_records],
         "properties": verdicts,
-        "can": _list_valency_changes(view_model) if valencies else None,
+        "valency": _list_valency_changes(view_model) if valencies else None,
         "budgets": {
             kind: system.budgets.get(name) for kind, name in BUDGET_BY_EVENT.items() if system.budgets.get(name) != 0
         },
-        "run": encode_run(run) | ({"by_reader": sorted(reader_steps)} if reader_steps else {}),
+        "run": encode_run(run) | ({"manual_steps": sorted(manual_steps)} if manual_steps else {}),
     }
     tags = first_not_none(overlay.build_tags() for overlay in view_model.overlays.values())
     overlay_data = {
@@ -118,7 +118,7 @@ class _NodeViewBuilder:
         ]
         if decided:
             fields.append(["decided", ", then ".join(decided)])
-        view = {"state": state, "value": decided[0] if decided else held, "words": label}
+        view = {"state": state, "value": decided[0] if decided else held, "status": label}
         if tally is not None:
             view["tally"] = tally
         timers = self._list_timers(step, node)
@@ -165,7 +165,7 @@ def _encode_step(
     views: _NodeViewBuilder,
     narrator: Narrator,
     step_number: int,
-    reader_steps: Collection[int],
+    manual_steps: Collection[int],
 ) -> JsonObject:
     run = view_model.run
     event = run.events[step_number - 1]
@@ -184,12 +184,12 @@ def _encode_step(
         step["effect"] = caption.effect
     if caption.mark:
         step["mark"] = caption.mark
-    step["say"] = caption.text
+    step["caption"] = caption.text
     if not isinstance(event, (Drop, Duplicate)):
         view = views.build_update(step_number, event.node)
         if view:
             step["set"] = {str(event.node): view}
-    if step_number in reader_steps:
+    if step_number in manual_steps:
         step["by"] = "reader"
     return step
 

@@ -170,7 +170,7 @@ export function mount(element, payload, { request = null, load }) {
       startButton.classList.toggle("cl-go", !isRunning);
       replayButton.classList.toggle("cl-go", isRunning);
       for (const part of [proposeForm, replayButton, list]) part.hidden = !isRunning;
-      nodes.forEach(({ state, words: summary, cut, pid }, i) => {
+      nodes.forEach(({ state, status: summary, cut, pid }, i) => {
         const card = cards[i];
         card.el.dataset.state = state;
         card.el.classList.toggle("cut", cut);

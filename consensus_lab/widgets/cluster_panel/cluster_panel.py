@@ -193,7 +193,7 @@ class ClusterPanel(BaseWidget):
             with suppress(ProtocolError):  # the process may have just exited
                 self._summaries[node] = _describe_state(cluster.state(node, *STATUS_FIELDS))
         summary = {"down": "no process", "paused": "not responding"}.get(state, self._summaries.get(node, ""))
-        return {"state": state, "words": summary, "cut": node in self._isolated, "pid": cluster.processes.get(node)}
+        return {"state": state, "status": summary, "cut": node in self._isolated, "pid": cluster.processes.get(node)}
 
 
 def _build_replay(run: Run) -> dict[str, Any]:

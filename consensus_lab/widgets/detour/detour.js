@@ -55,7 +55,7 @@ export function mount(element, payload) {
       row.dataset.now = row.matches(".rung") ? index === selected : index < selected;
     }
     ladder.querySelectorAll("input")[selected].checked = true;
-    caption.textContent = stops[selected].say;
+    caption.textContent = stops[selected].caption;
   }
 
   /** @param {number} index */

@@ -61,5 +61,5 @@ class Detour(BaseWidget):
         """The caption of each rung in each case."""
         lines = []
         for case in self.payload["cases"]:
-            lines += [case["name"], *(f"  {index}. {stop['say']}" for index, stop in enumerate(case["stops"]))]
+            lines += [case["name"], *(f"  {index}. {stop['caption']}" for index, stop in enumerate(case["stops"]))]
         return "\n".join(lines)

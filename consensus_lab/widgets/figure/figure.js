@@ -128,7 +128,7 @@ function createFigure(element, payload, options, stageModule) {
       k >= active.stops[0].k &&
       k <= active.stops[last()].k;
     const text = isNarrated ? active.stops[Math.floor(playback.position)]?.text : undefined;
-    return text ?? run.steps[k - 1]?.say ?? "The run starts here.";
+    return text ?? run.steps[k - 1]?.caption ?? "The run starts here.";
   }
   function renderControls() {
     const { position, playing } = playback;
@@ -158,7 +158,7 @@ function createFigure(element, payload, options, stageModule) {
     dom.reset.hidden = !panes.some((pane) => pane.isForked());
     const captions = active.stops[0].text
       ? (payload.moments?.[0] ?? []).flat().map(({ text = "" }) => text)
-      : active.stage.run.steps.map(({ say }) => say);
+      : active.stage.run.steps.map(({ caption }) => caption);
     const longest = captions.sort((a, b) => b.length - a.length).slice(0, 6);
     dom.captions.replaceChildren(dom.caption, ...longest.map((text) => h("div", text)));
   }

@@ -127,7 +127,7 @@ class Figure(Stage):
             step = count_shared_events(fork, main)
             if step == len(fork) or not fork.system.is_equivalent(main.system):
                 raise ValueError(f"a branch must have the same system as the run and diverge from it, got {fork!r}")
-            scene["fork"] = {"road": 0, "step": step}
+            scene["fork"] = {"branch": 0, "step": step}
         return [scenes]
 
     def _build_payload(self, entries: Entries, step: int) -> dict[str, Any]:

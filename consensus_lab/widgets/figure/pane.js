@@ -54,7 +54,7 @@ export function createPane(payload, side, { mount }, options) {
   /** @param {number} k */
   function renderStatus(k) {
     const { run } = stage;
-    const values = outcomes && run.can[k];
+    const values = outcomes && run.valency[k];
     const chips = run.properties
       .filter(({ name }) => show.includes(name))
       .map((property) => {
@@ -69,7 +69,7 @@ export function createPane(payload, side, { mount }, options) {
       .map(({ name }) => h("span.cl-chip.open", h("b", splitCamelCase(name)), "not checked here"));
     return [
       entries.length > 1 && h("b.cl-pane-title", entries[side].title),
-      values && h("span.cl-can", ...describeOutcome(run, values, getDecided(run, k))),
+      values && h("span.cl-valency", ...describeOutcome(run, values, getDecided(run, k))),
       ...chips,
       ...unchecked,
     ].filter(Boolean);

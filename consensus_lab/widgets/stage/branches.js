@@ -1,4 +1,4 @@
-/* Helpers for the tree of branches that share a seed. `fork.road` is the parent branch's index. */
+/* Helpers for the tree of branches that share a seed. `fork.branch` is the parent branch's index. */
 
 import { isPresent } from "../shared/values.js";
 
@@ -16,10 +16,10 @@ export function lastCommonStep(branches, first, second) {
     const ancestors = new Map([[branch, Infinity]]);
     for (
       let fork = branches[branch].fork, k = Infinity;
-      fork && !ancestors.has(fork.road) && branches[fork.road];
-      fork = branches[fork.road].fork
+      fork && !ancestors.has(fork.branch) && branches[fork.branch];
+      fork = branches[fork.branch].fork
     )
-      ancestors.set(fork.road, (k = Math.min(k, fork.step)));
+      ancestors.set(fork.branch, (k = Math.min(k, fork.step)));
     return ancestors;
   };
   const otherAncestors = getAncestors(second);
@@ -50,7 +50,7 @@ export const matchesEvent = (step, { kind, msg, node, name, value }) =>
 export const findBranch = (branches, current, event, k) =>
   branches.findIndex(
     ({ fork, steps }) =>
-      fork?.road === current &&
+      fork?.branch === current &&
       matchesEvent(steps[fork.step], event) &&
       (event.kind === "drop" ? k <= fork.step : k === fork.step),
   );
@@ -58,12 +58,12 @@ export const findBranch = (branches, current, event, k) =>
 /**
  * Return the label for a branch's button.
  *
- * @param {Branch} road
+ * @param {Branch} branch
  * @param {number} i
  */
 export function describeBranch({ fork, steps }, i) {
   const first = fork && steps[fork.step]?.text;
-  const origin = fork && `forks from branch ${fork.road + 1} at step ${fork.step}`;
+  const origin = fork && `forks from branch ${fork.branch + 1} at step ${fork.step}`;
   return `Branch ${i + 1}: ${fork ? origin + (first ? `, ${first}` : "") : "the original run"}`;
 }
 

@@ -84,7 +84,7 @@ export function createDiagram(stage) {
     const span = isWindowed ? medianSpan(run, WINDOW_STEPS) : run.uEnd - run.uStart;
     const isCompact = stage.isCompact(); // a figure has its own scrubber and hides the future
     const top = isCompact ? 38 : stage.branches().length > 1 ? 88 : isWindowed ? 80 : 74;
-    const bottom = run.course ? 58 : isCompact ? 34 : 22;
+    const bottom = run.annotation ? 58 : isCompact ? 34 : 22;
     const maxRowHeight = stage.maxViewHeight < Infinity ? 88 : isNarrow ? 34 : 40;
     const rowHeight = clamp(
       Math.floor((stage.maxViewHeight - top - bottom) / (run.n - 1)),
@@ -300,7 +300,7 @@ export function createDiagram(stage) {
    */
   function updateText(k, event) {
     updateAttribute(parts.grip, "aria-valuenow", k);
-    updateAttribute(parts.grip, "aria-valuetext", event ? `Step ${k}: ${event.say}` : "Start");
+    updateAttribute(parts.grip, "aria-valuetext", event ? `Step ${k}: ${event.caption}` : "Start");
   }
 
   /* -- dragging: the scrubber spans the whole run; the pane spans its pinned window -- */

@@ -87,7 +87,7 @@ export function createEventList(stage) {
     if (!row) return;
     const major = mark && mark !== "vote" ? " major" : "";
     const hoverClass = msg === stage.hoveredMessage ? " hovered" : "";
-    const causalClass = run.course?.needed?.includes(k) ? " causal" : "";
+    const causalClass = run.annotation?.needed?.includes(k) ? " causal" : "";
     row.className = `ev num${major}${hoverClass}${causalClass}${k > stage.k ? " future" : ""}`;
     row.setAttribute("aria-selected", k === stage.k);
   }

@@ -67,7 +67,7 @@ def build_branches(finding: Finding) -> list[dict[str, Any]]:
     assert run is not None, f"{finding.kind} has no run"
     if finding.kind == "runs forever":
         return add_branch(
-            build_scene(run, get_title(finding)) | {"course": _annotate_infinite_run(finding, run)},
+            build_scene(run, get_title(finding)) | {"annotation": _annotate_infinite_run(finding, run)},
             run,
             find_terminating_branch(run),
         )
@@ -86,20 +86,20 @@ def handle_why(request: JsonObject, context: Context) -> JsonObject:
     if len(run) > limit:
         raise ProtocolError(f"only runs of up to {limit} events can be explained, got {len(run):,}")
     scene, *branches = explain_run(run, "", default_properties(run.system), read_manual_steps(request, len(run)), limit)
-    if "course" not in scene:
+    if "annotation" not in scene:
         raise ProtocolError("this run has no violation to explain")
-    return {"scene": scene | {"course": scene["course"] | ({"branch": branches[0]} if branches else {})}}
+    return {"scene": scene | {"annotation": scene["annotation"] | ({"branch": branches[0]} if branches else {})}}
 
 
 def explain_run(
     run: Run,
     title: str,
     properties: tuple[Property, ...],
-    reader_steps: Collection[int] = (),
+    manual_steps: Collection[int] = (),
     max_events: int = MAX_EXPLAINED_EVENTS,
 ) -> list[dict[str, Any]]:
     """Build a run's scene, annotated with the cause of its first violation, and any alternative branch."""
-    data = build_scene(run, title, properties=properties, reader_steps=reader_steps)
+    data = build_scene(run, title, properties=properties, manual_steps=manual_steps)
     if run.system.halt_on_error:  # the exception already says what went wrong
         return [data]
     explainable = {
@@ -112,14 +112,14 @@ def explain_run(
         return [data]
     prop = explainable[earliest[0]]
     cause = explain_violation(run, prop)
-    settled = _find_deciding_step(data["can"])
+    settled = _find_deciding_step(data["valency"])
     annotation = {
         "lines": 2,
-        "say": _describe_cause(cause, prop),
+        "caption": _describe_cause(cause, prop),
         "needed": cause.needed and list(cause.needed),
         "marks": [[k, text] for k, text in ((settled, "settled"), (cause.inevitable, "too late")) if k],
     }
-    return add_branch(data | {"course": annotation}, run, cause.better, properties)
+    return add_branch(data | {"annotation": annotation}, run, cause.better, properties)
 
 
 def add_branch(
@@ -131,8 +131,8 @@ def add_branch(
     fork_step = next(
         k for k, (event, other) in enumerate(zip([*run.events, None], alternative.events)) if event != other
     )
-    branch = build_scene(alternative, data["title"], properties=properties) | {"fork": {"road": 0, "step": fork_step}}
-    return [data | {"course": data["course"] | {"better": 1}}, branch]
+    branch = build_scene(alternative, data["title"], properties=properties) | {"fork": {"branch": 0, "step": fork_step}}
+    return [data | {"annotation": data["annotation"] | {"alternative": 1}}, branch]
 
 
 def _find_deciding_step(valencies: list[list[Any]] | None) -> int | None:
@@ -164,13 +164,13 @@ def _annotate_infinite_run(finding: Finding, run: Run) -> JsonObject:
     """Mark the rounds of a nonterminating run, which either ends in a cycle or was built by the adversary."""
     begin = len(finding.prefix) if finding.cycle and finding.prefix is not None else find_cycle_start(run)
     if begin is not None:
-        return {"lines": 1, "say": _describe_fairness(run, begin), "rounds": [begin, len(run)], "cycle": True}
+        return {"lines": 1, "caption": _describe_fairness(run, begin), "rounds": [begin, len(run)], "cycle": True}
     rounds = find_round_boundaries(run)
     text = (
         "This run was constructed by the adversary and never repeats a configuration. In each of its "
         f"{len(rounds) - 1} rounds, every event pending at the start happens. It can be extended forever."
     )
-    return {"lines": 2, "say": text, "rounds": rounds, "cycle": False}
+    return {"lines": 2, "caption": text, "rounds": rounds, "cycle": False}
 
 
 def _describe_fairness(run: Run, begin: int) -> str:

@@ -103,7 +103,7 @@ export function createFrame(stage) {
     const { run } = stage;
     const event = run.steps[k - 1];
     caption.step.textContent = k ? `Step ${k}` : "Start";
-    caption.text.textContent = event ? event.say : "Nothing has happened yet.";
+    caption.text.textContent = event ? event.caption : "Nothing has happened yet.";
     playback.step.textContent = k;
     playback.total.textContent = ` / ${run.N}`;
     playback.time.textContent = `t ${run.T[k].toFixed(2)}`;

@@ -112,14 +112,14 @@ def _check_size(data: Any) -> None:
 
 
 def build_scene_reply(
-    request: JsonObject, context: Context, run: Run, reader_steps: Collection[int] = ()
+    request: JsonObject, context: Context, run: Run, manual_steps: Collection[int] = ()
 ) -> JsonObject:
     """Return a reply with the run's scene. Unknown names in the request's "properties" are left unchecked."""
     properties = {prop.name: prop for prop in default_properties(run.system)}
     if isinstance(names := request.get("properties"), list):
         properties |= {prop.name: prop for prop in _list_built_in_properties(run.system) if prop.name in names}
     properties |= {prop.name: prop for prop in context.properties}
-    return {"scene": build_scene(run, properties=properties.values(), reader_steps=reader_steps)}
+    return {"scene": build_scene(run, properties=properties.values(), manual_steps=manual_steps)}
 
 
 def _list_built_in_properties(system: System) -> list[Property]:

@@ -32,8 +32,8 @@ export function indexScene(scene, { T, U } = buildTimeline(scene.steps)) {
   const slot = (value) => (isPresent(value) ? (slots.get(value) ?? 4) : "none");
   const states = [scene.nodes];
   /** @type {(string[] | null)[]} */
-  const can = [];
-  const changes = new Map(scene.can ?? []);
+  const valency = [];
+  const changes = new Map(scene.valency ?? []);
   for (const { set = {} } of steps) {
     const row = states[states.length - 1];
     /** @type {(view: View, i: number) => View} */
@@ -41,7 +41,8 @@ export function indexScene(scene, { T, U } = buildTimeline(scene.steps)) {
       set[i] ? { ...set[i], fields: mergeFields(view.fields, set[i].fields) } : view;
     states.push(Object.keys(set).length ? row.map(change) : row);
   }
-  for (let k = 0; k <= N; k++) can.push((changes.has(k) ? changes.get(k) : can[k - 1]) ?? null);
+  for (let k = 0; k <= N; k++)
+    valency.push((changes.has(k) ? changes.get(k) : valency[k - 1]) ?? null);
 
   const downtime = [names.map(() => 0)]; // prefix sums of the steps each node spent crashed
   for (const row of states)
@@ -101,15 +102,15 @@ export function indexScene(scene, { T, U } = buildTimeline(scene.steps)) {
     U,
     uStart: U[0],
     uEnd: U[N] + TAIL,
-    cycleStart: scene.course?.cycle ? U[scene.course.rounds?.[0] ?? 0] : null,
-    isCausal: createCausalFilter(scene.course?.needed),
+    cycleStart: scene.annotation?.cycle ? U[scene.annotation.rounds?.[0] ?? 0] : null,
+    isCausal: createCausalFilter(scene.annotation?.needed),
     stepAt,
     toDisplayTime,
     slot,
     tag,
     owner,
     states,
-    can,
+    valency,
     messages,
     visibleMessages: createSpanIndex(messages, N),
     violations,

@@ -7,7 +7,7 @@ import { getErrorMessage } from "../shared/values.js";
  *
  * @param {OverlayName} name
  */
-const sceneKey = (name) => (name === "counterexample" ? "course" : name);
+const sceneKey = (name) => (name === "counterexample" ? "annotation" : name);
 
 /** @param {Stage} stage */
 export function createOverlays(stage) {

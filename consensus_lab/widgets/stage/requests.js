@@ -47,7 +47,7 @@ export function createRequests(stage) {
     const { branches } = stage.seed();
     const { branch } = position;
     return (/** @type {Scene} */ scene) => {
-      const to = game ? branch : branches.push({ ...scene, fork: { road: branch, step: k } }) - 1;
+      const to = game ? branch : branches.push({ ...scene, fork: { branch, step: k } }) - 1;
       if (branches !== stage.branches())
         return showNotice("The result was added as a branch of the previous run.");
       if (game) branches[to] = scene;

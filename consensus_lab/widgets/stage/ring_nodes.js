@@ -100,7 +100,7 @@ export function createNodes(stage) {
   function updateStatus(i) {
     const item = nodes[i];
     if (!item.view) return;
-    const status = item.view.words + (item.parked ? `, ${item.parked} waiting` : "");
+    const status = item.view.status + (item.parked ? `, ${item.parked} waiting` : "");
     if (item.statusText === status) return;
     item.statusText = status;
     const weight = item.view.state === "decided" ? 650 : 400;
@@ -168,7 +168,7 @@ export function createNodes(stage) {
       geometry.labelWidth,
       Math.max(
         geometry.fontSizes[i] ? 2 * geometry.r : stage.ruler.width(run.names[i], 14, 650),
-        ...[...new Set(run.states.map((row) => row[i].words))].map((status) =>
+        ...[...new Set(run.states.map((row) => row[i].status))].map((status) =>
           stage.ruler.width(status, 13, 650),
         ),
       ),

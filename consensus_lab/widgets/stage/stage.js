@@ -246,7 +246,7 @@ export function mount(element, payload, options = {}) {
     element.replaceChildren(...fallback);
   }
   try {
-    const { entry = 0, seed = 0, road: branch = 0, step: k = 0 } = payload.open ?? {};
+    const { entry = 0, seed = 0, branch = 0, step: k = 0 } = payload.open ?? {};
     load({ entry, seed, branch }, { k });
     element.classList.add("cl-stage");
     element.replaceChildren(box);

@@ -106,7 +106,7 @@ class Stage(BaseWidget):
         self._classes = list(dict.fromkeys(cls for run in self._runs for cls in run.system.classes))
         self._initial = titles[self._first], entries[self._first][1][0]
         source = collect_source(self._classes)
-        position = {"entry": self._first, "seed": 0, "road": 0, "step": step}
+        position = {"entry": self._first, "seed": 0, "branch": 0, "step": step}
         return {"version": 1, "open": position, "entries": recorded} | ({"source": source} if source else {})
 
     def _record_seeds(self, title: str, runs: Sequence[Run]) -> list[list[dict[str, Any]]]:
@@ -274,7 +274,7 @@ def _group_branches(runs: Sequence[Run]) -> list[list[tuple[Run, dict[str, int] 
         for branches in seeds:
             shared, parent = max((count_shared_events(run, other), -index) for index, (other, _) in enumerate(branches))
             if _is_branch(run, shared):
-                branches.append((run, {"road": -parent, "step": shared}))
+                branches.append((run, {"branch": -parent, "step": shared}))
                 break
         else:
             seeds.append([(run, None)])

@@ -32,7 +32,7 @@ const stepButton = (action, label, key) =>
  */
 export function countCaptionLines({ run, ruler, width }, isNarrow) {
   const longest = run.steps
-    .map((event) => event.say)
+    .map((event) => event.caption)
     .sort((a, b) => b.length - a.length)
     .slice(0, 8);
   const space = width - (isNarrow ? 34 : 102);

@@ -108,7 +108,7 @@ export function createVerdicts(stage) {
   function update() {
     const { run, k } = stage;
     const states = run.properties.map((p) => getStatus(p, k, run.N));
-    const values = run.can[k];
+    const values = run.valency[k];
     const decided = getDecided(run, k);
     const satisfied = states.filter((state) => state.startsWith("holds"));
     const folded = !isExpanded && satisfied.length > MAX_CHIPS;
@@ -116,7 +116,8 @@ export function createVerdicts(stage) {
     if (key === renderedKey) return;
     renderedKey = key;
     const focus = el.contains(stage.focused()) && stage.focused().dataset.k;
-    const canExplain = stage.request && !stage.game && !run.course && states.includes("violated");
+    const canExplain =
+      stage.request && !stage.game && !run.annotation && states.includes("violated");
     el.replaceChildren(
       ...run.properties.flatMap((p, j) =>
         folded && satisfied.includes(states[j]) ? [] : [createChip(p, states[j])],

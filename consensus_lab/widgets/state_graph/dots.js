@@ -54,11 +54,11 @@ const SIGNS = {
  */
 export function renderDots(kind, slots, points, r) {
   const d = points.map(([x, y]) => `M${x} ${y}h0`).join("");
-  const isOpen = kind.can?.length !== 1;
+  const isOpen = kind.valency?.length !== 1;
   const slot =
     kind.sign || (isOpen && !kind.decided.length)
       ? "none"
-      : (slots.get(isOpen ? kind.decided[0] : (kind.can?.[0] ?? "")) ?? 4);
+      : (slots.get(isOpen ? kind.decided[0] : (kind.valency?.[0] ?? "")) ?? 4);
   /**
    * @param {string} name
    * @param {number} width
@@ -83,7 +83,7 @@ export function renderDots(kind, slots, points, r) {
     );
   else {
     const core = kind.decided.length ? round(r * 0.62) : r;
-    const rim = !kind.can ? "faint" : isOpen ? "ink" : "line";
+    const rim = !kind.valency ? "faint" : isOpen ? "ink" : "line";
     if (core < r) group.append(createDiscs(rim, 2 * r + 1.4), createDiscs("paper", 2 * r - 1));
     if (slot !== "none")
       group.append(
@@ -92,10 +92,10 @@ export function renderDots(kind, slots, points, r) {
       );
     else
       group.append(
-        createDiscs(kind.can ? "dim" : "faint", 2 * r),
+        createDiscs(kind.valency ? "dim" : "faint", 2 * r),
         createDiscs("paper", 2 * r - (r < 4.5 ? 2.2 : 3)),
       );
-    if (slot === "none" && !kind.can) group.append(createDiscs("faint", 2.4));
+    if (slot === "none" && !kind.valency) group.append(createDiscs("faint", 2.4));
   }
   return group;
 }

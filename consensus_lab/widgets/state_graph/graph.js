@@ -40,7 +40,7 @@ export function createGraph(payload) {
 
   /** @param {number} point */
   const describeOutlook = (point) =>
-    [kinds[kind[point]].say, twoWay.get(point)].filter(isPresent).join(" ");
+    [kinds[kind[point]].caption, twoWay.get(point)].filter(isPresent).join(" ");
   /** @param {number} point */
   function describeNodes(point) {
     /** @type {Map<number, string[]>} */
@@ -67,11 +67,11 @@ export function createGraph(payload) {
 
   /** @param {number} point */
   const getValueSlot = (point) => {
-    const { can, sign } = kinds[kind[point]];
-    return !sign && can?.length === 1 ? slots.get(can[0]) : "none";
+    const { valency, sign } = kinds[kind[point]];
+    return !sign && valency?.length === 1 ? slots.get(valency[0]) : "none";
   };
   /** @param {number} point */
-  const isBivalent = (point) => (kinds[kind[point]].can?.length ?? 0) > 1;
+  const isBivalent = (point) => (kinds[kind[point]].valency?.length ?? 0) > 1;
   /* The core: bivalent configurations and their immediate successors. */
   const corePoints = new Set(
     depth.flatMap((_, point) =>

@@ -138,7 +138,7 @@ export function mount(element, payload, { request = null, load = null } = {}) {
           type: "button",
           "data-to": to,
           "aria-current": i === choice && outgoing.length > 1 ? "true" : null,
-          title: kinds[kind[to]].say,
+          title: kinds[kind[to]].caption,
         },
         renderSwatch(to),
         labels[text],

@@ -72,7 +72,7 @@ class GraphView(BaseWidget):
     @property
     def transcript(self) -> str:
         """The number of configurations of each category in each layer."""
-        payload, lines, start = self.payload, [self.payload["say"]], 0
+        payload, lines, start = self.payload, [self.payload["caption"]], 0
         for depth, size in enumerate(payload["layers"]):
             counts = [0] * len(payload["kinds"])
             for index in range(start, start + size):
@@ -122,7 +122,7 @@ def _build_payload(graph_map: GraphMap, title: str) -> dict[str, Any]:
     return {
         "version": 1,
         "title": title,
-        "say": graph_map.describe(),
+        "caption": graph_map.describe(),
         "names": list(system.names),
         "values": [[text, slot] for text, slot in graph_map.slots.items()],
         "kinds": [_encode_category(graph_map, kind) for kind in graph_map.categories],
@@ -147,11 +147,11 @@ def _build_payload(graph_map: GraphMap, title: str) -> dict[str, Any]:
 
 def _encode_category(graph_map: GraphMap, category: Category) -> dict[str, Any]:
     return {
-        "can": None if category.valency is None else list(category.valency),
+        "valency": None if category.valency is None else list(category.valency),
         "decided": list(category.decided),
         "sign": "ne" if len(category.decided) > 1 else "none" if category.stuck else "",
         "label": label_category(category),
-        "say": describe_category(category),
+        "caption": describe_category(category),
         "count": graph_map.count(category),
     }
 

@@ -44,7 +44,7 @@ export function createTemplate(payload, graph) {
       tabindex: 0,
       role: "application",
       ...SUPPRESS_SHORTCUTS,
-      "aria-label": `State graph. ${payload.say} Down follows an event, up goes back, left and right move within a layer, and Enter shows the run.`,
+      "aria-label": `State graph. ${payload.caption} Down follows an event, up goes back, left and right move within a layer, and Enter shows the run.`,
     },
     svg,
   );

@@ -85,7 +85,7 @@ def tally_to_json(experiment: Experiment, tally: Tally) -> JsonObject:
         "runs": tally.runs,
         "rows": rows,
         "name": experiment.format_point(**texts),
-        "say": experiment.summarize(tally) if tally.runs else "No vote has been held yet.",
+        "caption": experiment.summarize(tally) if tally.runs else "No vote has been held yet.",
     }
 
 

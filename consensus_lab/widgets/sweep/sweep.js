@@ -143,7 +143,7 @@ export function mount(element, payload, { request = null } = {}) {
     count.textContent = activeRequest
       ? `${formatNumber(runs)} of ${formatNumber(targetRuns)} votes`
       : pluralize(runs, "vote");
-    caption.textContent = result.say;
+    caption.textContent = result.caption;
     box.classList.toggle("running", activeRequest !== null);
     const remaining = targetRuns > result.runs ? targetRuns - result.runs : TARGET_RUNS;
     runButton.replaceChildren(
@@ -169,7 +169,7 @@ export function mount(element, payload, { request = null } = {}) {
     counts: {},
     runs: 0,
     name: "",
-    say: "",
+    caption: "",
     rows: result.rows.map((row) => ({ ...row, share: 0, low: 0, high: 1 })),
   });
   // Let the pending batch finish: it is short, and aborting it would restart Python.
@@ -220,7 +220,7 @@ export function mount(element, payload, { request = null } = {}) {
         );
         draw();
       }
-      announcer.textContent = result.say;
+      announcer.textContent = result.caption;
     } catch (error) {
       if (activeRequest === token) setStatus(getErrorMessage(error));
     }
@@ -251,7 +251,7 @@ export function mount(element, payload, { request = null } = {}) {
     result = cached ?? createEmptyResult(point);
     targetRuns = Math.max(TARGET_RUNS, result.runs);
     setStatus("");
-    if (cached) announcer.textContent = result.say;
+    if (cached) announcer.textContent = result.caption;
     else timer = setTimeout(runBatches, DEBOUNCE_MS);
     draw();
   }

@@ -63,4 +63,4 @@ class Sweep(BaseWidget):
     @property
     def transcript(self) -> str:
         """The recorded results, with one line per setting."""
-        return "\n".join(f"{result['name']}: {result['say']}" for result in self.payload["recorded"])
+        return "\n".join(f"{result['name']}: {result['caption']}" for result in self.payload["recorded"])

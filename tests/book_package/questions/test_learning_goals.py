@@ -34,7 +34,7 @@ def split_words(text):
 
 
 def is_hedged(text, _):
-    return not {"may", "can", "some"}.isdisjoint(split_words(text))
+    return not {"may", "valency", "some"}.isdisjoint(split_words(text))
 
 
 def has_no_absolutes(text, _):

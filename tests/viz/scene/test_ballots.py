@@ -65,7 +65,7 @@ def check_ballots(data):
         assert (value is None) == (kind == "prepared")
         heard = [g for g in part["grants"] if g[0] == row and g[1] in nodes and (g[4] is None) == (value is None)]
         assert all(any(g[1] == node and g[2] <= step for g in heard) for node in nodes)
-    assert part["says"] == sorted(part["says"], key=lambda status: status[:2])
+    assert part["statuses"] == sorted(part["statuses"], key=lambda status: status[:2])
     for view in [*data["nodes"], *(view for step in data["steps"] for view in step.get("set", {}).values())]:
         for key in ("floor", "ballot"):
             assert view.get(key, 0) in rows
@@ -77,7 +77,7 @@ def test_overlay_is_valid_for_drafts_and_bugs(draft):
     data = build_scene(draft.counterexample or simulate(draft.system(), seed=1), valencies=False)
     check_scene(data)
     check_ballots(data)
-    text = " ".join(step["say"] for step in data["steps"])
+    text = " ".join(step["caption"] for step in data["steps"])
     assert not re.search(" sets (?!its timer|value)", text), "no field falls back to the generic caption"
 
 
@@ -107,13 +107,13 @@ def test_value_is_chosen_before_it_is_learned():
     run = deliver(deliver(deliver(start_ballot(), Prepare, (0, 1)), Promise, (1, 0)), Accept, (0, 1))
     assert list_quorums(run)[1:] == [(4, "1A", "chosen", [0, 1], "red")] and not run.decisions
     data = build_scene(run, valencies=False)
-    assert data["steps"][-1]["say"].endswith(
+    assert data["steps"][-1]["caption"].endswith(
         "With that, red is chosen: A and B have accepted it in 1A, though nobody knows it yet."
     )
-    assert data["ballots"]["says"][-1] == [4, 0, "red is chosen, and nobody knows", "red"]
+    assert data["ballots"]["statuses"][-1] == [4, 0, "red is chosen, and nobody knows", "red"]
     run = deliver(run, Accepted, (1, 0))
     assert list_quorums(run)[2:] == [(5, "1A", "known", [0, 1], "red")]
-    assert build_scene(run, valencies=False)["steps"][-1]["say"].endswith("Now A knows that red is chosen.")
+    assert build_scene(run, valencies=False)["steps"][-1]["caption"].endswith("Now A knows that red is chosen.")
 
 
 def test_value_stays_chosen_in_later_ballot():
@@ -123,7 +123,7 @@ def test_value_stays_chosen_in_later_ballot():
         run = deliver(run, kind, pair)
     formed = [(tag, kind) for _, tag, kind, *_ in list_quorums(run)]
     assert formed == [("1A", "prepared"), ("1A", "chosen"), ("2A", "prepared")]
-    statuses = build_scene(run, valencies=False)["ballots"]["says"]
+    statuses = build_scene(run, valencies=False)["ballots"]["statuses"]
     assert [0, "red is chosen, and nobody knows", "red"] in [row[1:] for row in statuses]
 
 
@@ -131,21 +131,21 @@ def test_view_after_restart_reflects_durable_state():
     run = deliver(deliver(deliver(start_ballot(), Prepare, (0, 1)), Promise, (1, 0)), Accept, (0, 1))
     data = build_scene(run.then(Crash(1), Restart(1)), valencies=False)
     assert (
-        data["steps"][-1]["set"]["1"] | {"floor": 0, "flag": [0, "red"], "words": "accepted red"}
+        data["steps"][-1]["set"]["1"] | {"floor": 0, "flag": [0, "red"], "status": "accepted red"}
         == (data["steps"][-1]["set"]["1"])
     )
     forgetful = next(draft.protocol for draft in DETOURS if draft.protocol.__name__ == "ForgetsVote")
     run = deliver(deliver(deliver(start_ballot(forgetful), Prepare, (0, 1)), Promise, (1, 0)), Accept, (0, 1))
     after = build_scene(run.then(Crash(1), Restart(1)), valencies=False)["steps"][-1]
     assert "flag" not in after["set"]["1"] and after["set"]["1"]["floor"] == 0
-    assert after["say"] == "B restarts. It remembers its promise and has forgotten its last vote."
+    assert after["caption"] == "B restarts. It remembers its promise and has forgotten its last vote."
 
 
 def test_proposal_is_not_shown_as_vote():
     step = build_scene(start_ballot(), valencies=False)["steps"][0]
     view = step["set"]["0"]
-    assert (view["state"], view["value"], view["words"], view["ballot"]) == ("undecided", None, "wants red", 0)
-    assert "mark" not in step and step["say"].startswith("A proposes red, opens ballot 1A, promises to take part, ")
+    assert (view["state"], view["value"], view["status"], view["ballot"]) == ("undecided", None, "wants red", 0)
+    assert "mark" not in step and step["caption"].startswith("A proposes red, opens ballot 1A, promises to take part, ")
 
 
 def test_message_shows_ballot_and_value():
@@ -162,13 +162,13 @@ def test_message_shows_ballot_and_value():
 def test_caption_explains_ignored_message():
     run = start_ballot().then(Propose(1, "blue"))
     run = deliver(deliver(run, Prepare, (1, 2)), Prepare, (0, 2))
-    assert build_scene(run, valencies=False)["steps"][-1]["say"].endswith("But it has promised 1B.")
+    assert build_scene(run, valencies=False)["steps"][-1]["caption"].endswith("But it has promised 1B.")
 
 
 def test_caption_lists_reported_votes():
     run = deliver(deliver(deliver(start_ballot(), Prepare, (0, 1)), Promise, (1, 0)), Accept, (0, 1))
     run = deliver(deliver(run.then(Propose(2, "blue")), Prepare, (2, 1)), Promise, (1, 2))
-    text = build_scene(run, valencies=False)["steps"][-1]["say"]
+    text = build_scene(run, valencies=False)["steps"][-1]["caption"]
     assert "It has learned of 1A red, settles on red, accepts it, and tells everyone." in text
 
 
@@ -191,13 +191,14 @@ def test_any_learner_can_learn_first():
     vote = type(run.last.in_flight[-1].message)
     run = deliver(run, vote, (0, 2), (1, 2))
     data = build_scene(run, valencies=False)
-    assert data["ballots"]["says"][-1][2] == "red is chosen, and C knows"
+    assert data["ballots"]["statuses"][-1][2] == "red is chosen, and C knows"
 
 
 def test_shared_ballot_has_no_owner():
     run = next(draft for draft in DETOURS if draft.protocol is SharedBallots).counterexample
     data = build_scene(run, valencies=False)
-    assert data["tags"]["rows"] == [["1", None]] and data["ballots"]["says"][-1][2] == "blue and red are both chosen"
+    assert data["tags"]["rows"] == [["1", None]]
+    assert data["ballots"]["statuses"][-1][2] == "blue and red are both chosen"
 
 
 def test_tag_separates_long_names_from_round():

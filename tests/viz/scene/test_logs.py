@@ -89,9 +89,9 @@ def test_entry_is_committed_once_a_server_knows():
     run = deliver(deliver(propose_commands("red"), Copy, 0, 1), Copied, 1, 0)
     data = build_scene(run, valencies=False)
     assert data["logs"]["committed"] == [[1, 0, 3]]
-    assert data["steps"][-1]["say"].endswith("Entry 1 (red) is committed: 2 of 3 servers have it.")
+    assert data["steps"][-1]["caption"].endswith("Entry 1 (red) is committed: 2 of 3 servers have it.")
     view = data["steps"][-1]["set"]["0"]
-    assert (view["commit"], view["role"], view["words"]) == (1, "leader", "leader")
+    assert (view["commit"], view["role"], view["status"]) == (1, "leader", "leader")
     assert data["steps"][1]["set"]["1"]["commit"] == 0, "B has the entry but does not know it is committed"
 
 
@@ -99,7 +99,7 @@ def test_restart_loses_volatile_entries():
     run = deliver(deliver(propose_commands("red"), Copy, 0, 1), Copied, 1, 0)
     data = build_scene(run.then(Crash(0), Restart(0)), valencies=False)
     assert data["logs"]["lost"] == [[5, 0, 1, 0, True]]
-    assert data["steps"][-1]["say"].endswith("Entry 1 (red), which was committed, is lost.")
+    assert data["steps"][-1]["caption"].endswith("Entry 1 (red), which was committed, is lost.")
 
 
 def test_overwritten_entries_are_lost():
@@ -108,7 +108,7 @@ def test_overwritten_entries_are_lost():
     labels = [entry[1] for entry in data["logs"]["entries"]]
     lost = [(node, index, labels[number], committed) for _, node, index, number, committed in data["logs"]["lost"]]
     assert lost == [(1, 1, "red", False), (1, 2, "amber", False)]
-    assert "It drops entries 1 to 2, appends entry 1 (blue), and sends Copied" in data["steps"][-1]["say"]
+    assert "It drops entries 1 to 2, appends entry 1 (blue), and sends Copied" in data["steps"][-1]["caption"]
 
 
 def test_terms_tag_messages_and_entries():
@@ -125,14 +125,14 @@ def test_candidate_label_shows_votes():
         role: str = "candidate"
         votes: frozenset = frozenset({0, 2})
 
-    assert build_scene(Run(System(Electing, 3)), valencies=False)["nodes"][0]["words"] == "candidate, 2 votes"
+    assert build_scene(Run(System(Electing, 3)), valencies=False)["nodes"][0]["status"] == "candidate, 2 votes"
 
 
 def test_state_machine_is_displayed():
     run = deliver(deliver(propose_commands(Set("y", 2), Set("x", 1)), Copy, 0, 1), Copied, 1, 0)
     data = build_scene(run, valencies=False)
     assert data["steps"][-1]["set"]["0"]["machine"] == "x = 1, y = 2" and data["nodes"][0]["machine"] == "empty"
-    assert "It applies entries 1 to 2 (x = 1, y = 2)" in data["steps"][-1]["say"]
+    assert "It applies entries 1 to 2 (x = 1, y = 2)" in data["steps"][-1]["caption"]
     assert decode_log(data, 2, 0) == {1: "set y 2", 2: "set x 1"}
 
 
@@ -154,12 +154,12 @@ def test_call_spans_command_to_response():
     system = System([*[Copying] * 3, Asking], proposals={3: Set("x", 1)}, **LOSSY)
     run = Run(system).then(Propose(3, Set("x", 1)))
     assert build_scene(run, valencies=False)["logs"]["calls"] == [[3, "set x 1", "Set x 1", 1, None, None]]
-    assert build_scene(run, valencies=False)["steps"][0]["set"]["3"]["words"] == "asks for set x 1"
+    assert build_scene(run, valencies=False)["steps"][0]["set"]["3"]["status"] == "asks for set x 1"
     run = run.then(Deliver(run.last.in_flight[0]))
     run = run.then(Deliver(next(e for e in run.last.in_flight if e.receiver == 3)))
     data = build_scene(run, valencies=False)
     assert data["logs"]["calls"] == [[3, "set x 1", "Set x 1", 1, 3, "done"]]
-    assert data["steps"][-1]["set"]["3"]["words"] == "has 1 answer"
+    assert data["steps"][-1]["set"]["3"]["status"] == "has 1 answer"
 
 
 class Vote(Message):

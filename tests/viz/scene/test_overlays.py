@@ -26,12 +26,12 @@ def test_discovered_overlay_contributes_to_scene(example_overlay):
     assert data["crashes"] == {"down": [[2, begin, end]], "lines": 1}
     assert [view["crashes"] for view in data["nodes"]] == [0, 0, 0]
     assert data["steps"][begin - 1]["set"]["2"]["crashes"] == 1
-    assert data["steps"][end - 1]["say"].endswith(f"It was down for {end - begin} steps.")
+    assert data["steps"][end - 1]["caption"].endswith(f"It was down for {end - begin} steps.")
 
 
 def test_unregistered_overlay_is_absent():
     data = build_scene(RUN)
-    assert "crashes" not in data and "It was down" not in data["steps"][-1]["say"]
+    assert "crashes" not in data and "It was down" not in data["steps"][-1]["caption"]
 
 
 def test_empty_overlay_adds_no_data(example_overlay):

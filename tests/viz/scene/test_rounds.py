@@ -8,7 +8,7 @@ PREFIX = Run(System(BenOr, 3, {0: "red", 1: "blue", 2: "red"})).then(Propose(0, 
 
 
 def list_captions(run):
-    return [step["say"] for step in build_scene(run, valencies=False)["steps"]]
+    return [step["caption"] for step in build_scene(run, valencies=False)["steps"]]
 
 
 def test_received_votes_are_tallied():

@@ -26,10 +26,10 @@ def check_scene(data):
     assert len(named) == len(set(named))
     views = list(data["nodes"])
     for step in steps:
-        assert step["kind"] in KINDS and step["node"] in range(n) and step["say"].strip() and step["text"]
-        assert step["say"][-1] in ".”"
+        assert step["kind"] in KINDS and step["node"] in range(n) and step["caption"].strip() and step["text"]
+        assert step["caption"][-1] in ".”"
         quotes_code = step.get("effect") == "fails"
-        assert quotes_code or ".." not in step["say"] and "None" not in step["say"]
+        assert quotes_code or ".." not in step["caption"] and "None" not in step["caption"]
         for i, view in step.get("set", {}).items():
             assert view != views[int(i)]
             before = dict(data["nodes"][int(i)]["fields"])
@@ -50,12 +50,12 @@ def check_scene(data):
     for verdict in data["properties"]:
         assert verdict["sign"] in ("ne", "cross", "none", "bang") and len(verdict["between"]) in (0, 2)
         assert verdict["broken"] is None or verdict["broken"] in range(len(steps) + 1) and verdict["why"]
-    assert data["can"] is None or data["can"][0][0] == 0
+    assert data["valency"] is None or data["valency"][0][0] == 0
     assert set(data["budgets"]) <= {"crash", "restart", "timeout"} and 0 not in data["budgets"].values()
 
 
 def check_view(view, n, texts):
-    assert view["state"] in ("undecided", "voted", "decided", "crashed") and view["words"]
+    assert view["state"] in ("undecided", "voted", "decided", "crashed") and view["status"]
     assert view["value"] is None or view["value"] in texts
     assert (view["state"] != "voted") or view["value"]
     if "tally" in view:
@@ -81,7 +81,7 @@ def test_scene_is_valid_for_simulations(system):
 
 
 def list_captions(run):
-    return [step["say"] for step in build_scene(run)["steps"]]
+    return [step["caption"] for step in build_scene(run)["steps"]]
 
 
 def test_majority_vote_captions():
@@ -157,7 +157,7 @@ def test_restart_caption_lists_durable_and_lost_state():
     run = simulate(System(MajorityVote, 3, {0: "red"}), seed=1, faults=[(5.0, Crash(2)), (6.0, Restart(2))])
     assert list_captions(run)[-1] == "C restarts. It remembers its decision and has forgotten its vote and its votes."
     view = build_scene(run)["steps"][-2]["set"]["2"]
-    assert (view["state"], view["value"], view["words"]) == ("crashed", "red", "crashed") and view["tally"][0] == "red"
+    assert (view["state"], view["value"], view["status"]) == ("crashed", "red", "crashed") and view["tally"][0] == "red"
 
 
 def test_drop_caption():
@@ -186,7 +186,7 @@ def test_shared_memory_captions():
     data = build_scene(simulate(System([Memory, LockThenAct, LockThenAct], **THREADS), seed=1))
     assert data["nodes"][0]["fields"] == [["value", "none"], ["holder", "none"], ["waiting", "none"]]
     assert data["steps"][2]["set"]["0"]["fields"] == [["holder", "thread 1"]], "only changed fields are included"
-    assert data["values"] == [["Ada", 0], ["Grace", 1]] and data["nodes"][0]["words"] == "empty"
+    assert data["values"] == [["Ada", 0], ["Grace", 1]] and data["nodes"][0]["status"] == "empty"
 
 
 def test_palette():
@@ -207,12 +207,12 @@ def test_custom_property_appears_in_scene():
 
     data = build_scene(simulate(System(MajorityVote, 2, {0: "red"}), seed=1), properties=[*CONSENSUS, Hurry()])
     assert data["properties"][-1] | {"sign": "bang", "broken": 1} == data["properties"][-1]
-    assert data["steps"][0]["say"].endswith("Hurry is violated: A has voted.")
+    assert data["steps"][0]["caption"].endswith("Hurry is violated: A has voted.")
 
 
 def test_valency_changes_are_listed():
     data = build_scene(simulate(System(MajorityVote, 2, {0: "red", 1: "blue"}), seed=1))
-    assert data["can"] == [[0, ["red", "blue"]], [1, ["red"]], [2, []]]
+    assert data["valency"] == [[0, ["red", "blue"]], [1, ["red"]], [2, []]]
 
 
 def test_budgets():

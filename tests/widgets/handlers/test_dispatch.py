@@ -66,7 +66,7 @@ def test_timeout_propose_and_seed_requests():
 def test_extend_resolves_random_choices():
     run = Run(System(Coin, 2, {0: "red"}, timeouts=None))
     reply = extend(0, {"kind": "propose", "node": 0, "value": "red"}, build_scene(run)["run"])
-    assert "draws" in reply["scene"]["steps"][0]["say"]
+    assert "draws" in reply["scene"]["steps"][0]["caption"]
 
 
 @pytest.mark.parametrize(
@@ -94,7 +94,7 @@ def test_extend_resolves_random_choices():
             "None cannot be proposed",
         ),
         (
-            {"type": "extend", "run": DATA | {"by_reader": 3}, "at": 1, "event": {"kind": "crash", "node": 9}},
+            {"type": "extend", "run": DATA | {"manual_steps": 3}, "at": 1, "event": {"kind": "crash", "node": 9}},
             "no node 9",
         ),
     ],

@@ -24,7 +24,7 @@ class Relay(Node):
 
 def find_annotation(cls, **options):
     ((run, entry),) = build_finding_entries(verdict(cls, **options)).values()
-    return run, entry["seeds"][0][0]["course"]
+    return run, entry["seeds"][0][0]["annotation"]
 
 
 @pytest.mark.parametrize("cls", [Relay, Waverer])
@@ -38,12 +38,12 @@ def test_cycle_is_described_as_fair(cls):
     idle = alive - {event.node for event in run.events[begin:]}
     exception = " except C, which had nothing to do" if idle else ""
     ending = f"every live node took a step{exception}, so the schedule is fair."
-    assert idle <= {2} and annotation["say"] == f"Every message of this round was delivered and {ending}"
+    assert idle <= {2} and annotation["caption"] == f"Every message of this round was delivered and {ending}"
 
 
 def test_acyclic_run_is_described_as_constructed():
     run, annotation = find_annotation(BenOr, max_states=3_000)
-    assert not annotation["cycle"] and "constructed" in annotation["say"]
+    assert not annotation["cycle"] and "constructed" in annotation["caption"]
     assert annotation["rounds"][0] == 0 and annotation["rounds"][-1] == len(run) and len(annotation["rounds"]) == 6
     assert len(set(run.configurations)) == len(run) + 1
 
@@ -51,7 +51,7 @@ def test_acyclic_run_is_described_as_constructed():
 def test_violation_has_cause_and_successful_branch():
     ((run, entry),) = build_finding_entries(verdict(MajorityVote)).values()
     bad, good = entry["seeds"][0]
-    assert bad["course"]["needed"] == [1, 2, 5] and bad["course"]["better"] == 1
+    assert bad["annotation"]["needed"] == [1, 2, 5] and bad["annotation"]["alternative"] == 1
     fork_step = good["fork"]["step"]
     assert good["steps"][:fork_step] == bad["steps"][:fork_step] and not any(p["broken"] for p in good["properties"])
     assert good["properties"][2]["met"]

@@ -241,7 +241,7 @@ def test_mutated_requests_do_not_crash_handlers(assert_unaffected):
         for key in rng.sample(keys, rng.randrange(4)):
             request[key] = rng.choice(values)
         if rng.random() < 0.3:
-            part = rng.choice(["system", "events", "seed", "format", "by_reader"])
+            part = rng.choice(["system", "events", "seed", "format", "manual_steps"])
             request["run"] = run | {part: rng.choice(values)}
         reply = handle_request(request)
         assert isinstance(reply, dict) and reply and "internal" not in reply, (request, reply)

@@ -18,7 +18,7 @@ from tests.model.test_run_json import damage
 from tests.widgets.schedules import Coin, runs
 
 RUN = simulate(System(MajorityVote, 3, {0: "red", 2: "blue"}, crashes=1), seed=1, faults=[(1.0, Crash(1))])
-DATA = json.loads(json.dumps(encode_run(RUN) | {"by_reader": [4]}))
+DATA = json.loads(json.dumps(encode_run(RUN) | {"manual_steps": [4]}))
 
 
 def open_run(run, protocol=None):

@@ -17,10 +17,10 @@ const deliver = (msg) => ({ kind: "deliver", node: 1, msg, text: "a delivery" })
 const timeout = (node, name) => ({ kind: "timeout", node, name, text: "a timer" });
 const BRANCHES = [
     { steps: [propose(0, "red"), deliver(1), deliver(2), deliver(3)] },
-    { fork: { road: 0, step: 2 }, steps: [propose(0, "red"), deliver(1), deliver(5)] },
-    { fork: { road: 1, step: 1 }, steps: [propose(0, "red"), timeout(2, "tie")] },
+    { fork: { branch: 0, step: 2 }, steps: [propose(0, "red"), deliver(1), deliver(5)] },
+    { fork: { branch: 1, step: 1 }, steps: [propose(0, "red"), timeout(2, "tie")] },
     {
-        fork: { road: 0, step: 3 },
+        fork: { branch: 0, step: 3 },
         steps: [
             propose(0, "red"),
             deliver(1),
@@ -40,10 +40,10 @@ test("lastCommonStep finds the earliest fork", () => {
 
 test("lastCommonStep tolerates cyclic and missing parents", () => {
     assert.equal(
-        lastCommonStep([{ fork: { road: 1, step: 3 } }, { fork: { road: 0, step: 2 } }], 0, 1),
+        lastCommonStep([{ fork: { branch: 1, step: 3 } }, { fork: { branch: 0, step: 2 } }], 0, 1),
         2,
     );
-    assert.equal(lastCommonStep([{ fork: { road: 9, step: 3 } }, {}], 0, 1), 0);
+    assert.equal(lastCommonStep([{ fork: { branch: 9, step: 3 } }, {}], 0, 1), 0);
 });
 
 test("matchesEvent compares fields and ignores text", () => {
@@ -83,7 +83,7 @@ test("describeBranch names the fork point", () => {
         "Branch 2: forks from branch 1 at step 2, a delivery",
     );
     assert.equal(
-        describeBranch({ fork: { road: 0, step: 7 }, steps: [] }, 2),
+        describeBranch({ fork: { branch: 0, step: 7 }, steps: [] }, 2),
         "Branch 3: forks from branch 1 at step 7",
     );
 });

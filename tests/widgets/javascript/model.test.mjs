@@ -13,7 +13,7 @@ import {
 const view = (state, value = null, extra = {}) => ({
     state,
     value,
-    words: state,
+    status: state,
     fields: [["vote", value ?? "none"]],
     ...extra,
 });
@@ -53,7 +53,7 @@ const scene = {
         { name: "Agreement", broken: 4, between: [0, 1] },
         { name: "Validity", broken: null, between: [] },
     ],
-    can: [
+    valency: [
         [0, ["red", "blue"]],
         [3, ["red"]],
         [4, null],
@@ -76,7 +76,7 @@ test("indexScene carries unchanged fields forward", () => {
 });
 
 test("possible outcomes carry forward until they change", () => {
-    assert.deepEqual(run.can, [
+    assert.deepEqual(run.valency, [
         ["red", "blue"],
         ["red", "blue"],
         ["red", "blue"],

@@ -7,14 +7,14 @@
  * @param {Scene} scene
  */
 export function applyExplanation(stage, branches, branch, scene) {
-  const { branch: alternative, ...course } = scene.course ?? { say: "", lines: 1 };
-  const better =
-    alternative &&
+  const { branch: other, ...annotation } = scene.annotation ?? { caption: "", lines: 1 };
+  const alternative =
+    other &&
     branches.push({
-      ...alternative,
-      fork: { ...alternative.fork, road: branch, step: alternative.fork?.step ?? 0 },
+      ...other,
+      fork: { ...other.fork, branch, step: other.fork?.step ?? 0 },
     }) - 1;
   const { title, fork, next } = branches[branch];
-  branches[branch] = { ...scene, title, fork, next, course: { ...course, better } };
+  branches[branch] = { ...scene, title, fork, next, annotation: { ...annotation, alternative } };
   if (branches === stage.branches()) stage.requests.switchBranch(branch, stage.player.targetStep());
 }

@@ -34,14 +34,14 @@ function createExporters(stage) {
     const { run } = stage.run;
     if (stage.linkTo) return stage.linkTo(run, k);
     const isUserBranch = position.branch >= recordedCount;
-    const indexes = { seed: getSeedId(branches, position.seed), road: `${position.branch + 1}` };
+    const indexes = { seed: getSeedId(branches, position.seed), branch: `${position.branch + 1}` };
     const query = new URLSearchParams({
       run: id,
       ...(nth > 1 && { nth: `${nth}` }),
       ...(!isUserBranch && indexes),
       step: `${k}`,
     });
-    if (isUserBranch) query.set("made", await (await loadModule("share")).encode(run));
+    if (isUserBranch) query.set("data", await (await loadModule("share")).encode(run));
     return `#${query}`;
   }
   async function link() {

@@ -44,7 +44,7 @@ function nodeContent(run, i, k) {
   return {
     glyph: nodeIcon(view.state, run.slot(view.value), 18),
     title: `Node ${run.names[i]}`,
-    subtitle: view.words,
+    subtitle: view.status,
     rows: [
       ...view.fields.map(
         ([name, value]) => /** @type {Row} */ ([name, value, previous.get(name) !== value]),

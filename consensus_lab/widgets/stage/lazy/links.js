@@ -15,7 +15,7 @@ export function createLinks(stage) {
   /* Open the run in the URL fragment if it belongs to this stage. */
   async function follow() {
     const query = new URLSearchParams(location.hash.slice(1));
-    const encodedRun = query.get("made");
+    const encodedRun = query.get("data");
     /** @param {string} name */
     const getInteger = (name) => Math.trunc(Number(query.get(name))) || 0;
     const k = getInteger("step");
@@ -28,7 +28,7 @@ export function createLinks(stage) {
       0,
       seeds.findIndex(({ branches }, i) => getSeedId(branches, i) === query.get("seed")),
     );
-    const branch = clamp(getInteger("road") - 1, 0, seeds[seed].branches.length - 1);
+    const branch = clamp(getInteger("branch") - 1, 0, seeds[seed].branches.length - 1);
     player.pause();
     stage.load({ entry, seed, branch }, { k: encodedRun === null ? k : 0 });
     stage.element.scrollIntoView({ block: "start" });

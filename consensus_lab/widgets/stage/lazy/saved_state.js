@@ -12,8 +12,8 @@ import { indexScene } from "../model.js";
 export function persistBranches(stage, signal) {
   const { library, position } = stage;
   const name = `branches ${location.pathname} ${library.map(({ id, nth }) => `${id} ${nth}`)}`;
-  const store = createStore("sessionStorage", name, ({ size = 0, made: userScenes = [] }) => {
-    return /** @type {{ size: number, made: Scene[][][] }} */ ({ size, made: userScenes });
+  const store = createStore("sessionStorage", name, ({ size = 0, scenes: userScenes = [] }) => {
+    return /** @type {{ size: number, scenes: Scene[][][] }} */ ({ size, scenes: userScenes });
   });
   /** @type {(select: (seed: Seed) => Scene[]) => Scene[][][]} by entry and seed */
   const collectScenes = (select) => library.map(({ seeds }) => seeds.map(select));
@@ -23,8 +23,8 @@ export function persistBranches(stage, signal) {
   ).length;
 
   const saved = store.read();
-  if (saved.size === size && isRenderable(saved.made)) {
-    saved.made.forEach((seeds, entry) =>
+  if (saved.size === size && isRenderable(saved.scenes)) {
+    saved.scenes.forEach((seeds, entry) =>
       seeds.forEach((branches, seed) => {
         const target = (library[entry].seeds[seed] ??= { branches: [], recordedCount: 0 });
         if (target.branches.length === target.recordedCount) target.branches.push(...branches);
@@ -38,7 +38,7 @@ export function persistBranches(stage, signal) {
       const userScenes = collectScenes(({ branches, recordedCount }) =>
         branches.slice(recordedCount),
       );
-      if (userScenes.flat(2).length) store.write({ size, made: userScenes });
+      if (userScenes.flat(2).length) store.write({ size, scenes: userScenes });
     },
     { signal },
   );

@@ -184,7 +184,7 @@ export function importRun(run, seeds, k, load, replay) {
     seeds.map(({ branches }) => branches),
     run,
   );
-  const fork = match && { road: match.branch, step: match.step };
+  const fork = match && { branch: match.branch, step: match.step };
   if (match)
     load(
       { seed: match.seed, branch: match.branch },

@@ -50,9 +50,20 @@ RUNS = {  # name -> a function that makes the run
 }
 
 
+def format_scene(scene):
+    """Format a scene as JSON with one line for each key, step and message."""
+    lines = []
+    for key, value in scene.items():
+        text = json.dumps(value)
+        if key in ("steps", "messages"):
+            text = "[\n" + ",\n".join(f"  {json.dumps(item)}" for item in value) + "\n ]"
+        lines.append(f' "{key}": {text}')
+    return "{\n" + ",\n".join(lines) + "\n}"
+
+
 def render_snapshot(run):
-    """Concatenate a run's scene, JSON, transcript and ShiViz log."""
-    parts = json.dumps(build_scene(run), indent=1), json.dumps(json.loads(run.to_json())), str(run), run.to_shiviz()
+    """Concatenate a run's scene, JSON and transcript."""
+    parts = format_scene(build_scene(run)), json.dumps(json.loads(run.to_json())), str(run)
     return "\n----\n".join(parts) + "\n"
 
 

@@ -169,5 +169,5 @@ def _build_stage(outcome: Outcome) -> JsonObject | None:
         for title, (_, finding_entry) in findings.items()
         if PROPERTY_BY_TITLE.get(title) not in shown_properties
     ]
-    position = {"entry": 0, "seed": 0, "road": 0, "step": outcome.step or 0}
+    position = {"entry": 0, "seed": 0, "branch": 0, "step": outcome.step or 0}
     return {"version": 1, "open": position, "entries": entries} if entries else None

@@ -103,7 +103,7 @@ def _encode_opponent(name: str, index: int, system: System) -> dict[str, Any]:
     about = (system.classes[0].__doc__ or "").strip().split("\n\n")[0]
     start = build_scene(run, name) | {"next": tabulate_enabled_events(run)}
     entry = {"id": f"network-{index}", "title": name, "about": "", "seeds": [[start]]}
-    stage = {"version": 1, "open": {"entry": 0, "seed": 0, "road": 0, "step": 0}, "entries": [entry]}
+    stage = {"version": 1, "open": {"entry": 0, "seed": 0, "branch": 0, "step": 0}, "entries": [entry]}
     return {"name": name, "about": " ".join(about.split()), "stage": stage, "prospects": compute_status(run)}
 
 

@@ -64,4 +64,4 @@ export function describeEvent(run, { kind, msg, node, name, value }) {
  * @param {number} k
  */
 export const getSettledValue = (run, k) =>
-  run.states[k].find(({ state }) => state === "decided")?.value ?? run.can[k]?.[0] ?? null;
+  run.states[k].find(({ state }) => state === "decided")?.value ?? run.valency[k]?.[0] ?? null;

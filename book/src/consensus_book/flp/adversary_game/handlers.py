@@ -74,7 +74,7 @@ def compute_status(run: Run) -> JsonObject:
     return {
         "at": len(run),
         "state": game.analyze(len(run))[0],
-        "say": game.describe(),
+        "caption": game.describe(),
         "kept": bivalent_steps,
         "rounds": rounds,
         "round": [len(due) - remaining, len(due)],

@@ -39,7 +39,7 @@ export function drawStatus(
   k,
   prospects,
 ) {
-  const { state, say: text } = prospects;
+  const { state, caption: text } = prospects;
   const [done, total] = prospects.round;
   const hasEnded = isOver(state);
   rounds.el.title = hasEnded

@@ -30,7 +30,7 @@ export function mount(element, payload, { request = null, load }) {
   const draftsByName = new Map(drafts.map((draft) => [draft.name, draft]));
   /** @type {(name: string) => Draft} */
   const getDraft = (name) => draftsByName.get(name) ?? drafts[0];
-  const createInitialState = () => ({ at: 0, reached: 0, said: {}, tried: {} });
+  const createInitialState = () => ({ at: 0, reached: 0, answers: {}, tried: {} });
   /* Persists the current draft, the furthest one reached, predictions and attempted fixes. */
   const store = createStore("localStorage", "derive", createSanitizer(draftsByName, steps));
   let state = store.read();
@@ -67,7 +67,7 @@ export function mount(element, payload, { request = null, load }) {
         "aria-label": label,
         "aria-current": i === state.at && "step",
       };
-      const mark = state.said[name] && !isLocked ? renderVerdictIcon(found.kind) : i + 1;
+      const mark = state.answers[name] && !isLocked ? renderVerdictIcon(found.kind) : i + 1;
       return h("li", createButton("", attributes, mark));
     }
     /** Render the verdict on the current draft, or on an attempted fix. @param {Draft} draft */
@@ -77,7 +77,8 @@ export function mount(element, payload, { request = null, load }) {
         title,
         found: { kind },
       } = draft;
-      const comparison = state.said[name] === kind ? "as you predicted" : "not what you predicted";
+      const comparison =
+        state.answers[name] === kind ? "as you predicted" : "not what you predicted";
       return h(
         "div.cl-verdict",
         { "data-kind": kind, tabindex: -1 },
@@ -145,7 +146,7 @@ export function mount(element, payload, { request = null, load }) {
     function draw(autoplay = false) {
       const draft = getCurrentDraft();
       const shown = getDraft(selectedFix ?? draft.name);
-      const hasGuessed = !!state.said[draft.name];
+      const hasGuessed = !!state.answers[draft.name];
       const isFixed = selectedFix === steps[state.at + 1];
       const isRevealed = hasGuessed && !isFixed;
       const { excerpt, scene } = details[shown.name];
@@ -171,12 +172,12 @@ export function mount(element, payload, { request = null, load }) {
           load,
         });
       }
-      resetButton.hidden = !state.reached && !Object.keys(state.said).length;
+      resetButton.hidden = !state.reached && !Object.keys(state.answers).length;
       store.write(state);
     }
     /** @param {VerdictKind} kind */
     function predict(kind) {
-      state.said[steps[state.at]] = kind;
+      state.answers[steps[state.at]] = kind;
       draw(true);
       announce(".cl-verdict");
     }

@@ -7,7 +7,7 @@ import { VERDICTS } from "./components.js";
  * @param {string[]} steps
  */
 export function createSanitizer(draftsByName, steps) {
-  return function sanitize(/** @type {any} */ { at, reached, said, tried }) {
+  return function sanitize(/** @type {any} */ { at, reached, answers, tried }) {
     /** @type {(x: any, max: number) => number} */
     const toIndex = (x, max) => (Number.isInteger(x) && x >= 0 && x <= max ? x : 0);
     const furthest = toIndex(reached, steps.length - 1);
@@ -24,7 +24,7 @@ export function createSanitizer(draftsByName, steps) {
     return {
       at: toIndex(at, furthest),
       reached: furthest,
-      said: filterEntries(said, (value) => Object.hasOwn(VERDICTS, value)),
+      answers: filterEntries(answers, (value) => Object.hasOwn(VERDICTS, value)),
       tried: filterEntries(tried, isDraftList),
     };
   };

@@ -195,7 +195,7 @@ export function mount(element, payload, { request = null, load }) {
       scene.replaceChildren();
       player = mountStage(
         scene,
-        { version: 1, open: { entry: 0, seed: 0, road: 0, step: 0 }, entries },
+        { version: 1, open: { entry: 0, seed: 0, branch: 0, step: 0 }, entries },
         { request: request && withDuelRules(request), load, game, maxViewHeight: RING_HEIGHT },
       );
     }

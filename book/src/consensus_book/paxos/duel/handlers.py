@@ -31,7 +31,7 @@ def handle_duel(request: JsonObject, context: Context) -> JsonObject:
 
 
 def _advance(
-    prefix: Run, event: Event | None, clock: bool, seed: int, reader_steps: Collection[int] = ()
+    prefix: Run, event: Event | None, clock: bool, seed: int, manual_steps: Collection[int] = ()
 ) -> JsonObject:
     """Apply `event` and return the new scene.
 
@@ -44,15 +44,15 @@ def _advance(
         raise ProtocolError(f"the duel has reached its limit of {MAX_EVENTS} events")
     if event is None:
         run = advance_to_next(prefix, seed)
-        return build_duel_scene(run, clock, reader_steps)
+        return build_duel_scene(run, clock, manual_steps)
     run = expedite(prefix, event, seed) if clock else apply_with_random_choices(prefix, event)
     event_index = next((k for k in range(start, len(run)) if without_choices(run.events[k]) == event), None)
-    return build_duel_scene(run, clock, reader_steps if event_index is None else {*reader_steps, event_index + 1})
+    return build_duel_scene(run, clock, manual_steps if event_index is None else {*manual_steps, event_index + 1})
 
 
-def build_duel_scene(run: Run, clock: bool, reader_steps: Collection[int] = ()) -> JsonObject:
+def build_duel_scene(run: Run, clock: bool, manual_steps: Collection[int] = ()) -> JsonObject:
     """Build a scene with the enabled events and the score. If `clock` is true, the player cannot fire timers."""
-    scene, scores = build_scene(run, "The duel", reader_steps=reader_steps, valencies=False), compute_standings(run)
+    scene, scores = build_scene(run, "The duel", manual_steps=manual_steps, valencies=False), compute_standings(run)
     enabled = tabulate_enabled_events(run)
     if clock and enabled:
         enabled.pop("timeout", None)
@@ -60,7 +60,7 @@ def build_duel_scene(run: Run, clock: bool, reader_steps: Collection[int] = ()) 
     step = next((k for k, standing in enumerate(scores) if standing.chosen is not None), None)
     duel = {"standings": rows, "chosen": None, "ends": _list_deciding_deliveries(run) if step is None else []}
     if step is not None:
-        duel["chosen"] = {"step": step, "say": _describe_choice(run, step, scores[step].chosen)}
+        duel["chosen"] = {"step": step, "caption": _describe_choice(run, step, scores[step].chosen)}
     return scene | {"next": enabled, "duel": duel}
 
 

@@ -40,7 +40,7 @@ export function drawScore(page, { duel, T }, k, { clock, ended }) {
   page.box.dataset.state = ended ? "decided" : "open";
   statusIcon.replaceChildren(ended ? signIcon("cross") : swatch(0), ...(ended ? [] : [swatch(1)]));
   statusText.textContent = ended
-    ? `${duel.chosen?.say} The duel is over.`
+    ? `${duel.chosen?.caption} The duel is over.`
     : "Nothing is chosen yet.";
 }
 

@@ -219,7 +219,7 @@ def _build_compact_scene(run: Run) -> JsonObject:
     return scene | {
         "run": None,
         "values": [],
-        "steps": [{key: step[key] for key in step if key not in ("say", "text")} for step in scene["steps"]],
+        "steps": [{key: step[key] for key in step if key not in ("caption", "text")} for step in scene["steps"]],
         "messages": [[*row[:3], None, *row[4:]] for row in scene["messages"]],
         "symbols": [_get_symbol(record.envelope.message) for record in run.message_records],
         "properties": [prop | {"name": humanize_class_name(prop["name"])} for prop in scene["properties"]],

@@ -17,7 +17,7 @@ const listFields = (fields) =>
 
 /** @type {(snapshot: Snapshot, node: number) => HTMLElement[]} */
 export function serverMenu({ run, k, network }, node) {
-  const { state, words, fields } = run.states[k][node];
+  const { state, status, fields } = run.states[k][node];
   const disabled = state === "crashed";
   const links = run.names.map((name, to) => {
     const isBlocked = network.blocked.some(([a, b]) => a === node && b === to);
@@ -31,7 +31,7 @@ export function serverMenu({ run, k, network }, node) {
     );
   });
   return [
-    h("b", `${run.names[node]}: ${words}`),
+    h("b", `${run.names[node]}: ${status}`),
     h(
       "div.cl-actions",
       disabled

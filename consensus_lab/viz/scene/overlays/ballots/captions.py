@@ -64,7 +64,7 @@ class BallotsOverlay(Overlay):
             "grants": grants,
             "quorums": [[step, get_row(ballot), kind, nodes, v] for step, ballot, kind, nodes, v in ballots.quorums],
             "acceptors": [i for i, cls in enumerate(self.view_model.system.classes) if has_ballots(cls)],
-            "says": self._list_status_changes(),
+            "statuses": self._list_status_changes(),
             "lines": min(len(ballots.rows), MAX_VISIBLE_BALLOTS) + 1,
         }
 

@@ -204,7 +204,7 @@ export function createOverlay(stage) {
     cells.forEach((cell, j) =>
       showCell(cell, row, data.acceptors[j], k, run.states[k][data.acceptors[j]].floor),
     );
-    const [, , label, value] = data.says
+    const [, , label, value] = data.statuses
       .filter(([step, ballot]) => ballot === row && step <= k)
       .at(-1) ?? [0, 0, "", null];
     const chosen = data.quorums.some(

@@ -14,5 +14,5 @@ interface BallotsPart extends OverlayPart {
     /** Step, row, kind, nodes, value. */
     quorums: [number, number, "prepared" | "chosen" | "known", number[], string | null][];
     /** Status changes: step, row, status text and proposed value. */
-    says: [number, number, string, string | null][];
+    statuses: [number, number, string, string | null][];
 }

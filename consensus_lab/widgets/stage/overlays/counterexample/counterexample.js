@@ -32,14 +32,14 @@ export function createOverlay(stage) {
   let last = 0;
 
   function layout() {
-    if (!stage.run.course) return;
-    if (data !== stage.run.course) count = 1;
-    data = stage.run.course;
-    text.replaceChildren(...(data.rounds ? [round, " "] : []), data.say);
+    if (!stage.run.annotation) return;
+    if (data !== stage.run.annotation) count = 1;
+    data = stage.run.annotation;
+    text.replaceChildren(...(data.rounds ? [round, " "] : []), data.caption);
     box.replaceChildren(
       text,
       ...(data.cycle ? [replayButton] : []),
-      ...(stage.branches()[data.better ?? -1] ? [alternativeButton] : []),
+      ...(stage.branches()[data.alternative ?? -1] ? [alternativeButton] : []),
     );
   }
   /** @param {number} k */
@@ -64,7 +64,7 @@ export function createOverlay(stage) {
   }
   replayButton.addEventListener("click", () => playFrom(data.rounds?.[0] ?? 0));
   alternativeButton.addEventListener("click", () => {
-    const branch = data.better ?? 0;
+    const branch = data.alternative ?? 0;
     requests.switchBranch(branch, lastCommonStep(stage.branches(), stage.position.branch, branch));
     player.play();
   });
@@ -77,8 +77,8 @@ export function createOverlay(stage) {
    */
   function items({ toX, toY }) {
     const { run } = stage;
-    if (!run.course) return [];
-    const { rounds = [], cycle, marks = [] } = run.course;
+    if (!run.annotation) return [];
+    const { rounds = [], cycle, marks = [] } = run.annotation;
     const y = toY(run.n - 1) + 24;
     /** @type {DiagramItem[]} */
     const brackets = rounds.slice(1).map((b, i) => ({

@@ -1,10 +1,10 @@
 interface OverlayParts {
-    course?: CounterexamplePart;
+    annotation?: CounterexamplePart;
 }
 
 /** Annotations for a run that never terminates or violates a property. */
 interface CounterexamplePart extends OverlayPart {
-    say: string;
+    caption: string;
     /** The steps that delimit the rounds. A cycle has a single, repeating round. */
     rounds?: number[];
     cycle?: boolean;
@@ -13,7 +13,7 @@ interface CounterexamplePart extends OverlayPart {
     /** Decisive steps and their labels. */
     marks?: [number, string][];
     /** The index of the branch that avoids the violation. */
-    better?: number;
+    alternative?: number;
     /** The scene of that branch, if it hasn't been added to the stage yet. */
     branch?: Scene;
 }

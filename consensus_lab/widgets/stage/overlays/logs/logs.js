@@ -140,7 +140,7 @@ export function createOverlay(stage) {
     const { i, head, machine, cells } = row;
     const current = view(k, i);
     const isCrashed = current.state === "crashed";
-    const key = JSON.stringify([current.term, current.words, current.machine]);
+    const key = JSON.stringify([current.term, current.status, current.machine]);
     const { machine: state = "" } = current;
     cells.forEach((cell, j) => showCell(cell, i, start + j, k, isCrashed));
     if (row.renderedKey === key) return;
@@ -152,7 +152,7 @@ export function createOverlay(stage) {
       { "data-owner": owner(current.term) },
       tag(current.term) || "–",
     );
-    const role = h("span.role", { title: current.words }, current.words);
+    const role = h("span.role", { title: current.status }, current.status);
     head.replaceChildren(
       h("b", { title: run.names[i] }, run.names[i]),
       badge,
