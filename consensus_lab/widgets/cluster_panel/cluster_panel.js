@@ -3,7 +3,7 @@
  * their status, forwards commands and plays the recorded run on a stage.
  */
 
-import { h } from "../shared/dom.js";
+import { attrs, h } from "../shared/dom.js";
 import { icon } from "../shared/glyphs.js";
 import { getErrorMessage } from "../shared/values.js";
 import { attachWidget, mountWhenLoaded, isMotionAllowed } from "../shared/widget.js";
@@ -47,7 +47,12 @@ export function mount(element, payload, { request = null, load }) {
      * @param {object} [attributes]
      */
     const createButton = (name, text, onClick, attributes) => {
-      const button = h("button", { type: "button", ...attributes }, icon(name), h("span", text));
+      const button = h(
+        "button",
+        attrs({ type: "button", ...attributes }),
+        icon(name),
+        h("span", text),
+      );
       button.addEventListener("click", onClick);
       return button;
     };
@@ -60,7 +65,7 @@ export function mount(element, payload, { request = null, load }) {
       button.firstChild.replaceWith(icon(name));
       button.lastChild.textContent = text;
     };
-    const note = h("span.cl-note", { role: "status" });
+    const note = h("span.cl-note", attrs({ role: "status" }));
     const startButton = createButton("play", "Start the processes", () =>
       sendCommand({ act: nodes.length ? "end" : "start" }),
     );
@@ -74,8 +79,8 @@ export function mount(element, payload, { request = null, load }) {
     const createSelect = (text, options) =>
       h(
         "select",
-        { "aria-label": text },
-        options.map(([value, text]) => h("option", { value }, text)),
+        attrs({ "aria-label": text }),
+        options.map(([value, text]) => h("option", attrs({ value }), text)),
       );
     const valueSelect = createSelect(
       "Value",
@@ -90,7 +95,7 @@ export function mount(element, payload, { request = null, load }) {
     );
     const proposeForm = h(
       "div.cl-proposal-form",
-      { role: "group", "aria-label": "Propose" },
+      attrs({ role: "group", "aria-label": "Propose" }),
       valueSelect,
       h("span", "at"),
       nodeSelect,
@@ -118,7 +123,7 @@ export function mount(element, payload, { request = null, load }) {
         partitionButton,
         el: h(
           "li.cl-process",
-          { "aria-label": name },
+          attrs({ "aria-label": name }),
           h("div.cl-process-header", h("b", name), state, pid),
           summary,
           h("div.cl-acts", killButton, pauseButton, partitionButton),
@@ -132,7 +137,7 @@ export function mount(element, payload, { request = null, load }) {
     const scene = h("div");
     const box = h(
       "section.cl-panel",
-      { "aria-label": title },
+      attrs({ "aria-label": title }),
       h("header.cl-head", h("h3.cl-title", title)),
       h("p.cl-goal", hasKernel ? INTRO : NO_KERNEL),
       isInteractive

@@ -3,7 +3,7 @@
  * the same delayed event. Python computes the valency and caption of each rung.
  */
 
-import { h, SUPPRESS_SHORTCUTS, s } from "../shared/dom.js";
+import { attrs, h, SUPPRESS_SHORTCUTS, s } from "../shared/dom.js";
 import { nodeIcon, signDisc } from "../shared/glyphs.js";
 import { attachWidget } from "../shared/widget.js";
 
@@ -12,7 +12,7 @@ const renderDot = ({ shape, slot }) =>
   shape === "ne"
     ? s(
         "svg",
-        { width: 22, height: 22, viewBox: "-11 -11 22 22", "aria-hidden": true },
+        attrs({ width: 22, height: 22, viewBox: "-11 -11 22 22", "aria-hidden": true }),
         signDisc("ne", 9),
       )
     : nodeIcon(shape, slot, 22);
@@ -27,18 +27,23 @@ export function mount(element, payload) {
   const fallback = [...element.childNodes];
   const classes = ["cl-stage", "cl-detour"];
   const { title, cases } = payload;
-  const tabs = cases.map(({ name }, i) => h("button", { type: "button", "data-case": i }, name));
+  const tabs = cases.map(({ name }, i) =>
+    h("button", attrs({ type: "button", "data-case": i }), name),
+  );
   const about = h("p.cl-about");
-  const ladder = h("div.ladder", {
-    role: "radiogroup",
-    "aria-label": "Number of events before the delayed event",
-  });
-  const caption = h("p.cl-caption", { role: "status" });
+  const ladder = h(
+    "div.ladder",
+    attrs({
+      role: "radiogroup",
+      "aria-label": "Number of events before the delayed event",
+    }),
+  );
+  const caption = h("p.cl-caption", attrs({ role: "status" }));
   const box = h(
     "section.cl-chart",
-    { "aria-label": title },
+    attrs({ "aria-label": title }),
     h("header.cl-head", h("span.cl-title", title)),
-    h("div.tabs", { role: "group", "aria-label": "Cases" }, tabs),
+    h("div.tabs", attrs({ role: "group", "aria-label": "Cases" }), tabs),
     about,
     ladder,
     caption,
@@ -71,8 +76,8 @@ export function mount(element, payload) {
         .flatMap(({ here, then }, i) => [
           h(
             "label.rung",
-            { "data-at": i },
-            h("input", { type: "radio", name, value: i, ...SUPPRESS_SHORTCUTS }),
+            attrs({ "data-at": i }),
+            h("input", attrs({ type: "radio", name, value: i, ...SUPPRESS_SHORTCUTS })),
             renderDot(here),
             h("span.delayed-event", h("span", event)),
             renderDot(then),
@@ -81,7 +86,7 @@ export function mount(element, payload) {
           steps[i] &&
             h(
               "div.between",
-              { "data-at": i, "data-same": steps[i].same },
+              attrs({ "data-at": i, "data-same": steps[i].same }),
               h("span.other", steps[i].text),
               h("span.across", steps[i].same ? "does not commute" : "commutes"),
             ),

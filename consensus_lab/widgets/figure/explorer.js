@@ -1,6 +1,6 @@
 /* Explore: moves a pane's stage into a dialog that fills the window, with all of its controls. */
 
-import { h, NO_SCROLL, SUPPRESS_SHORTCUTS } from "../shared/dom.js";
+import { attrs, h, NO_SCROLL, SUPPRESS_SHORTCUTS } from "../shared/dom.js";
 import { icon } from "../shared/glyphs.js";
 
 /** @typedef {import("./pane.js").Pane} Pane */
@@ -20,7 +20,7 @@ export function createExplorer(panes, { onopen, onclose }) {
   const close = h("button.cl-leave", icon("back"), "Back to the text", h("kbd", "Esc"));
   const el = h(
     "dialog.cl-explorer",
-    { "aria-label": "Explore this run", ...SUPPRESS_SHORTCUTS },
+    attrs({ "aria-label": "Explore this run", ...SUPPRESS_SHORTCUTS }),
     h("div.cl-explorer-bar", close, panes.length > 1 && tabs),
   );
   /** @type {Pane | null} */

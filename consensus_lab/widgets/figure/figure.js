@@ -3,7 +3,7 @@
  * The stages do all the drawing and forking. This module only chooses the time that they show.
  */
 
-import { h, NO_SCROLL, SUPPRESS_SHORTCUTS, updateAttribute } from "../shared/dom.js";
+import { attrs, h, NO_SCROLL, SUPPRESS_SHORTCUTS, updateAttribute } from "../shared/dom.js";
 import { icon } from "../shared/glyphs.js";
 import { attachWidget, isMotionAllowed, mountWhenLoaded } from "../shared/widget.js";
 import { createExplorer } from "./explorer.js";
@@ -40,14 +40,15 @@ export function mount(element, payload, options) {
 /** @param {FigurePayload} payload */
 function createTemplate({ entries }) {
   /** @type {(name: string, label: string) => any} */
-  const button = (name, label) => h("button", { "aria-label": label, title: label }, icon(name));
+  const button = (name, label) =>
+    h("button", attrs({ "aria-label": label, title: label }), icon(name));
   const back = button("back", "Previous moment");
   const play = h("button.cl-toggle");
   const next = button("fwd", "Next moment");
   const reset = button("undo", "Back to the original run");
   const explore = h("button.cl-explore", icon("full"), "Explore");
   const dots = h("div.cl-stops");
-  const slider = h("input", { type: "range", step: "any", "aria-label": "Timeline" });
+  const slider = h("input", attrs({ type: "range", step: "any", "aria-label": "Timeline" }));
   const caption = h("div");
   const captions = h("div.cl-narration.cl-stack");
   const track = h("div.cl-track", dots, slider);
@@ -55,7 +56,7 @@ function createTemplate({ entries }) {
   const views = h("div.cl-panes");
   const label = entries.map(({ title }) => title).join(" and ");
   const attributes = { role: "group", "aria-label": label, tabindex: -1, ...SUPPRESS_SHORTCUTS };
-  const box = h("section.cl-fig", attributes, views, footer);
+  const box = h("section.cl-fig", attrs(attributes), views, footer);
   return { box, views, footer, captions, caption, back, play, next, dots, slider, reset, explore };
 }
 

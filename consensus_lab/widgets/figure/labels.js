@@ -1,6 +1,6 @@
 /* Names the messages in a space-time diagram, because a figure has no event list to do so. */
 
-import { s } from "../shared/dom.js";
+import { attrs, s } from "../shared/dom.js";
 import { clamp } from "../shared/values.js";
 
 const MAX_STEPS = 50;
@@ -28,7 +28,7 @@ export function createLabels({ run, ruler, isCompact }, { toX, toY }) {
       .find((y) => x > (rightEdges.get(y) ?? -Infinity));
     if (y === undefined) continue;
     rightEdges.set(y, x + width + 6);
-    labels.set(sent, s("text.sent-label", { x, y }, label));
+    labels.set(sent, s("text.sent-label", attrs({ x, y }), label));
   }
   return labels;
 }

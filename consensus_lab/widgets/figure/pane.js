@@ -1,6 +1,6 @@
 /* One run of a figure: a status line above a stage that shows a single view. */
 
-import { h } from "../shared/dom.js";
+import { attrs, h } from "../shared/dom.js";
 import { icon, signIcon } from "../shared/glyphs.js";
 import { splitCamelCase } from "../shared/text.js";
 import { describeOutcome, getDecided, getStatus } from "../stage/verdicts.js";
@@ -22,7 +22,7 @@ export function createPane(payload, side, { mount }, options) {
   const narrations = payload.moments?.[side] ?? [];
   const status = h("div");
   const header = h("div.cl-pane-head.cl-stack");
-  const host = h("div.cl-compact", { "data-view": view });
+  const host = h("div.cl-compact", attrs({ "data-view": view }));
   const legend = h("div.cl-legend");
   const el = h("div.cl-pane", header, host, legend);
   header.hidden = entries.length < 2 && !show.length && !outcomes;

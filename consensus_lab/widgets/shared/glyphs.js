@@ -1,6 +1,6 @@
 /* SVG glyphs and icons shared by the widgets. */
 
-import { circle, g, path, s } from "./dom.js";
+import { attrs, circle, g, path, s } from "./dom.js";
 import { round } from "./values.js";
 
 /**
@@ -75,8 +75,8 @@ export function hatchPath(slot, gap, length, outer = 0.72 * length) {
 export const swatch = (slot) =>
   s(
     "svg.sw",
-    { viewBox: "0 0 16 16", "aria-hidden": true, "data-slot": slot },
-    s("rect", { width: 16, height: 16 }),
+    attrs({ viewBox: "0 0 16 16", "aria-hidden": true, "data-slot": slot }),
+    s("rect", attrs({ width: 16, height: 16 })),
     path(`hatching${getDotsClass(slot)}`, hatchPath(slot, 4, 8, 8), {
       transform: "translate(8 8)",
     }),
@@ -129,7 +129,7 @@ export const ICONS = {
 export const icon = (name) =>
   s(
     "svg.cl-i",
-    { viewBox: "0 0 18 18", "aria-hidden": true },
+    attrs({ viewBox: "0 0 18 18", "aria-hidden": true }),
     ICONS[name].map((part) => {
       const [d, stroke] = typeof part === "string" ? [part] : part;
       return path(stroke === "f" ? "f" : "", d, {
@@ -155,15 +155,15 @@ export const SIGNS = {
 export const signPath = (sign, attributes) => path("", SIGNS[sign] ?? SIGNS.bang, attributes);
 /** @param {string} sign */
 export const signIcon = (sign) =>
-  s("svg.cl-i", { viewBox: "-6 -6 12 12", "aria-hidden": true }, signPath(sign));
+  s("svg.cl-i", attrs({ viewBox: "-6 -6 12 12", "aria-hidden": true }), signPath(sign));
 /**
  * @param {string} sign
  * @param {number} r
  */
 export const signDisc = (sign, r) =>
   g(
-    { class: "sign" },
-    s("circle", { r, "stroke-width": r > 12 ? 3 : 0 }),
+    attrs({ class: "sign" }),
+    s("circle", attrs({ r, "stroke-width": r > 12 ? 3 : 0 })),
     signPath(sign, { transform: `scale(${round(r / 9)})` }),
   );
 
@@ -194,7 +194,7 @@ export function nodeGlyph(shape, slot, r = 5) {
     alarm: () => [circle("empty", 6), path("soft", "M0-3V.4L2.2 1.6")],
     up: () => path("ink", "M4.6-1.6A4.8 4.8 0 1 0 4.8 1M5-4.8v3.3H1.7"),
   };
-  return g({ class: "mini", "data-slot": slot }, shapes[shape]?.() ?? circle("empty", r));
+  return g(attrs({ class: "mini", "data-slot": slot }), shapes[shape]?.() ?? circle("empty", r));
 }
 /**
  * @param {string} shape
@@ -204,7 +204,7 @@ export function nodeGlyph(shape, slot, r = 5) {
 export const nodeIcon = (shape, slot, size = 16) =>
   s(
     "svg",
-    { width: size, height: size, viewBox: "-8 -8 16 16", "aria-hidden": true },
+    attrs({ width: size, height: size, viewBox: "-8 -8 16 16", "aria-hidden": true }),
     nodeGlyph(shape, slot),
   );
 /** @type {Record<string, string>} */
@@ -226,8 +226,8 @@ export const MAJOR_MARKS = ["decide", "crash", "restart"];
  */
 export function createBadge({ ruler }, tag, owner) {
   const w = Math.ceil(ruler.width(tag, 10.5, 700)) + 8;
-  const box = s("rect.ballot-badge", { x: -w / 2, y: -7, width: w, height: 14, rx: 3.5 });
-  return { w, el: g({ "data-owner": owner }, box, s("text.tag", { y: 3.8 }, tag)) };
+  const box = s("rect.ballot-badge", attrs({ x: -w / 2, y: -7, width: w, height: 14, rx: 3.5 }));
+  return { w, el: g(attrs({ "data-owner": owner }), box, s("text.tag", attrs({ y: 3.8 }), tag)) };
 }
 
 /**
@@ -240,13 +240,16 @@ export function pip(slot, x) {
   if (slot === 2) return circle("pip", 3.6, { "data-slot": slot, cx: x });
   const [width, height] = slot === 1 ? [9, 3.5] : slot === 4 ? [6, 6] : [3.5, 11];
   const transform = slot === 3 && `rotate(40 ${x} 0)`;
-  return s("rect.pip", {
-    "data-slot": slot,
-    x: x - width / 2,
-    y: -height / 2,
-    width,
-    height,
-    rx: 1,
-    transform,
-  });
+  return s(
+    "rect.pip",
+    attrs({
+      "data-slot": slot,
+      x: x - width / 2,
+      y: -height / 2,
+      width,
+      height,
+      rx: 1,
+      transform,
+    }),
+  );
 }

@@ -1,6 +1,6 @@
 /* Finds and draws the links that are down. */
 
-import { g, path, s, translate } from "../shared/dom.js";
+import { attrs, g, path, s, translate } from "../shared/dom.js";
 import { crossPath } from "../shared/glyphs.js";
 
 /**
@@ -38,8 +38,8 @@ export function drawCut([from, to], { nodes }) {
   const [a, b] = [nodes[from], nodes[to]];
   const [x, y] = [(a.x + b.x) / 2, (a.y + b.y) / 2];
   return g(
-    { class: "cut", "data-link": `${from} ${to}` },
-    s("line", { x1: a.x, y1: a.y, x2: x, y2: y }),
+    attrs({ class: "cut", "data-link": `${from} ${to}` }),
+    s("line", attrs({ x1: a.x, y1: a.y, x2: x, y2: y })),
     path("", crossPath(5), { transform: translate(x, y) }),
   );
 }

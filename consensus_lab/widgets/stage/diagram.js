@@ -1,6 +1,7 @@
 /* The space-time diagram: one lifeline per node, a cursor at the current time, and the scrubber. */
 
 import {
+  attrs,
   circle,
   setColors,
   g,
@@ -115,16 +116,16 @@ export function createDiagram(stage) {
     const pane = (...groups) =>
       s(
         "svg",
-        {
+        attrs({
           x: left - bleed,
           y: y0,
           width: (isWindowed ? right + 10 : totalWidth) - left + bleed,
           height: totalHeight - y0,
-        },
-        g({ transform: translate(bleed, -y0) }, groups),
+        }),
+        g(attrs({ transform: translate(bleed, -y0) }), groups),
       );
     const gutterIcons = names.map((_, i) =>
-      g({ transform: translate(edge + labelWidth + 15, toY(i)), "data-at": i }),
+      g(attrs({ transform: translate(edge + labelWidth + 15, toY(i)), "data-at": i })),
     );
     const range = { "aria-valuemin": 0, "aria-valuemax": run.N, "aria-valuenow": 0 };
     parts = {
@@ -138,14 +139,17 @@ export function createDiagram(stage) {
       link: path(isWindowed ? "link.far" : "link"),
       played: path("track0"),
       lens: path("lens"),
-      frame: s("rect.frame", { y: 27, height: 14, rx: 4 }),
-      veil: s("rect.veil", {
-        width: totalWidth,
-        height: totalHeight - y0,
-        y: y0,
-      }),
+      frame: s("rect.frame", attrs({ y: 27, height: 14, rx: 4 })),
+      veil: s(
+        "rect.veil",
+        attrs({
+          width: totalWidth,
+          height: totalHeight - y0,
+          y: y0,
+        }),
+      ),
       grip: g(
-        { class: "grip", role: "slider", tabindex: 0, "aria-label": "Step", ...range },
+        attrs({ class: "grip", role: "slider", tabindex: 0, "aria-label": "Step", ...range }),
         circle("touch", 20, { cy: 34 }),
         circle("fr", 13, { cy: 34 }),
         circle("handle", 8.5, { cy: 34 }),
@@ -158,15 +162,15 @@ export function createDiagram(stage) {
     const label = "Space-time diagram: one line per node, with time running left to right";
     parts.svg = s(
       "svg",
-      {
+      attrs({
         viewBox: `0 0 ${totalWidth} ${totalHeight}`,
         height: totalHeight,
         role: "group",
         "aria-label": label,
-      },
+      }),
       isWindowed && !isCompact && parts.lens,
       names.map((name, i) =>
-        s("text.node-label", { x: edge, y: toY(i) + 4.6, "data-at": i }, name),
+        s("text.node-label", attrs({ x: edge, y: toY(i) + 4.6, "data-at": i }), name),
       ),
       gutterIcons,
       pane(parts.under),
@@ -195,12 +199,12 @@ export function createDiagram(stage) {
      * @param {number} offset
      * @param {number} opacity
      */
-    const stop = (offset, opacity) => s("stop", { offset, "stop-opacity": opacity });
+    const stop = (offset, opacity) => s("stop", attrs({ offset, "stop-opacity": opacity }));
     /** @param {string} transform */
     const side = (transform) =>
-      s("rect", { fill: `url(#${id})`, width: 16, height: totalHeight - y0, transform });
+      s("rect", attrs({ fill: `url(#${id})`, width: 16, height: totalHeight - y0, transform }));
     return [
-      s("linearGradient", { id }, stop(0, 1), stop(1, 0)),
+      s("linearGradient", attrs({ id }), stop(0, 1), stop(1, 0)),
       side(translate(left - 3, y0)),
       side(`${translate(right + 10, y0)}scale(-1 1)`),
     ];

@@ -1,6 +1,6 @@
 /* The elements of the space-time diagram, created lazily as they scroll into view. */
 
-import { circle, g, path, s, translate } from "../shared/dom.js";
+import { attrs, circle, g, path, s, translate } from "../shared/dom.js";
 import { crossPath, MARK_SHAPES, nodeGlyph, getArrowTip } from "../shared/glyphs.js";
 import { isPresent, round } from "../shared/values.js";
 import { toDegrees } from "./geometry.js";
@@ -116,7 +116,7 @@ export function createDiagramItems(stage, { toX, toY, top, isDense }) {
     const selectedClass = m.id === stage.selected?.msg ? ".sel" : "";
     return s(
       `g.arr${dimClass}${hoverClass}${selectedClass}`,
-      { "data-m": m.id, ...colorAttributes(m) },
+      attrs({ "data-m": m.id, ...colorAttributes(m) }),
       path(line, d),
       tip,
       path("grab", d),
@@ -139,7 +139,7 @@ export function createDiagramItems(stage, { toX, toY, top, isDense }) {
     if (!shape) return circle(`mark.dot${classes}`, 2.25, { transform });
     return s(
       `g.mark${classes}`,
-      { transform },
+      attrs({ transform }),
       shape !== "down" && circle("disc", shape === "decided" ? 10.5 : 7.5),
       nodeGlyph(shape, run.slot(run.states[k][node]?.value), 6),
     );

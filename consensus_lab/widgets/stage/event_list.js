@@ -1,6 +1,6 @@
 /* The list of a run's events, virtualized for long runs. */
 
-import { h } from "../shared/dom.js";
+import { attrs, h } from "../shared/dom.js";
 import { clamp } from "../shared/values.js";
 import { icon, MARK_SHAPES, nodeIcon } from "../shared/glyphs.js";
 
@@ -13,22 +13,27 @@ export const TEXT_UPDATE_INTERVAL_MS = 80; // throttles text changes during play
 export function createEventList(stage) {
   /** @type {Map<number, any>} */
   const mountedRows = new Map();
-  const rows = h("div.rows", { role: "presentation" });
+  const rows = h("div.rows", attrs({ role: "presentation" }));
   const count = h("span.num");
   const list = h(
     "div.cl-list",
-    { id: `${stage.id}list`, role: "listbox", tabindex: 0, "aria-label": "Events of the run" },
+    attrs({
+      id: `${stage.id}list`,
+      role: "listbox",
+      tabindex: 0,
+      "aria-label": "Events of the run",
+    }),
     rows,
   );
   const title = h("b", "Events");
   const fold = h(
     "button.cl-fold",
-    { "aria-expanded": true, "aria-controls": list.id },
+    attrs({ "aria-expanded": true, "aria-controls": list.id }),
     title,
     count,
     icon("right"),
   );
-  const el = h("div.cl-events", { role: "group", "aria-label": "Events" }, fold, list);
+  const el = h("div.cl-events", attrs({ role: "group", "aria-label": "Events" }), fold, list);
   /** @type {Run} */
   let run;
   let rowHeight = ROW_HEIGHT;
@@ -58,7 +63,7 @@ export function createEventList(stage) {
     const glyph = MARK_SHAPES[mark];
     const row = h(
       "div",
-      {
+      attrs({
         role: "option",
         id: `${stage.id}e${k}`,
         "data-k": k,
@@ -66,7 +71,7 @@ export function createEventList(stage) {
         "aria-setsize": run.N,
         "aria-posinset": k,
         title: text,
-      },
+      }),
       h("span.n", k),
       h("span.tx", text),
       h(

@@ -1,6 +1,6 @@
 /* The stage header: title, description, and the run, seed and branch selectors. */
 
-import { h } from "../shared/dom.js";
+import { attrs, h } from "../shared/dom.js";
 import { isPresent } from "../shared/values.js";
 import { describeBranch, describeSeed } from "./branches.js";
 
@@ -39,7 +39,7 @@ export function renderHeader(stage) {
   about.hidden = !text;
   seedPicker.hidden = seeds.length < 2;
   picker.replaceChildren(
-    ...seeds.map(({ branches }, i) => h("option", { value: i }, describeSeed(branches, i))),
+    ...seeds.map(({ branches }, i) => h("option", attrs({ value: i }), describeSeed(branches, i))),
   );
   picker.value = position.seed;
   const seed = seeds.length < 2 && isPresent(run.seed) && `seed ${run.seed}`;
@@ -54,12 +54,12 @@ export function renderHeader(stage) {
       const label = describeBranch(branch, i);
       return h(
         "button",
-        {
+        attrs({
           "data-branch": i,
           "aria-pressed": i === position.branch,
           "aria-label": label,
           title: label,
-        },
+        }),
         i + 1,
       );
     }),

@@ -1,6 +1,6 @@
 /* Message shapes at three levels of detail: a labeled pill, a coin, or a dart (an arrowhead). */
 
-import { circle, g, path, s } from "../shared/dom.js";
+import { attrs, circle, g, path, s } from "../shared/dom.js";
 import { crossPath, getDotsClass, isStriped, hatchPath, getArrowTip } from "../shared/glyphs.js";
 import { isPresent } from "../shared/values.js";
 
@@ -37,18 +37,21 @@ export function createShapes(stage) {
     const abbreviation = m.tag && !striped ? m.tag : [...(m.value ?? m.label)].slice(0, 2).join("");
     /** @type {(classes: string, padding: number) => any} */
     const pill = (classes, padding) =>
-      s(`rect.${classes}.large`, {
-        x: x - padding,
-        y: -11 - padding,
-        width: w + 2 * padding,
-        height: 22 + 2 * padding,
-        rx: 11 + padding,
-      });
+      s(
+        `rect.${classes}.large`,
+        attrs({
+          x: x - padding,
+          y: -11 - padding,
+          width: w + 2 * padding,
+          height: 22 + 2 * padding,
+          rx: 11 + padding,
+        }),
+      );
     const label = g(
-      attributes,
+      attrs(attributes),
       pill("back", 1.5),
       circle("back.small", 12),
-      g({ class: "dir" }, path("shaft", "M-14 0H-2"), path("tip", tip)),
+      g(attrs({ class: "dir" }), path("shaft", "M-14 0H-2"), path("tip", tip)),
       pill("pill", 0),
       striped && m.tag && path("full.large", `M${-x - 15} -11V11H${-x - 11}a11 11 0 0 0 0-22Z`),
       striped &&
@@ -58,13 +61,13 @@ export function createShapes(stage) {
         }),
       m.tag && [
         path("ballot-badge.large", `M${x + tab} -11V11H${x + 11}a11 11 0 0 1 0-22Z`),
-        s("text.tag.large", { x: x + tab / 2 + 1, y: 4 }, m.tag),
+        s("text.tag.large", attrs({ x: x + tab / 2 + 1, y: 4 }), m.tag),
       ],
-      s("text.large", { x: m.tag ? (tab - cap) / 2 : striped ? 5 : 0, y: 4.2 }, text),
+      s("text.large", attrs({ x: m.tag ? (tab - cap) / 2 : striped ? 5 : 0, y: 4.2 }), text),
       circle("coin.small", 9.5),
       striped
         ? path(`bars.small${getDotsClass(m.slot)}`, hatchPath(m.slot, 3.3, 4.8))
-        : s("text.letter.small", { y: 3.6 }, m.symbol ?? abbreviation),
+        : s("text.letter.small", attrs({ y: 3.6 }), m.symbol ?? abbreviation),
       path("cross", crossPath(4)),
       pill("halo", 3.5),
       circle("halo.small", 13),

@@ -3,7 +3,7 @@
  * during a request is marked busy at once, and its action is queued.
  */
 
-import { h } from "../shared/dom.js";
+import { attrs, h } from "../shared/dom.js";
 import { getErrorMessage } from "../shared/values.js";
 import { setBusy } from "../shared/widget.js";
 import { indexScene } from "./model.js";
@@ -69,7 +69,7 @@ export function createRequestQueue(stage) {
     placeNotice(anchor);
     note.replaceChildren(h("span", text));
     if (onRetry) {
-      const button = h("button", { type: "button" }, "Try again");
+      const button = h("button", attrs({ type: "button" }), "Try again");
       button.addEventListener("click", onRetry);
       note.append(button);
     } else if (anchor !== dom.header.about)
@@ -137,7 +137,7 @@ export function createRequestQueue(stage) {
     note.replaceChildren(
       h("i.bar", h("i")),
       status,
-      h("button", { "data-do": "cancel" }, "Cancel"),
+      h("button", attrs({ "data-do": "cancel" }), "Cancel"),
     );
     setBusy(button, true);
     const reply = await fetchScene(request, message, { signal, progress });

@@ -1,6 +1,7 @@
 /* The ring view: nodes, messages in flight, the latest event and property violations. */
 
 import {
+  attrs,
   circle,
   setColors,
   g,
@@ -69,10 +70,10 @@ export function createRing(stage) {
     deliveryLine = path("delivery");
     deliveryTip = path("tip");
     [under, over, delivery, conflictLayer] = [
-      g({ class: "overlay" }),
-      g({ class: "overlay" }),
+      g(attrs({ class: "overlay" })),
+      g(attrs({ class: "overlay" })),
       g(deliveryLine, deliveryTip),
-      g({ class: "conflict" }),
+      g(attrs({ class: "conflict" })),
     ];
     showCuts([]);
     route = path("route");
@@ -85,10 +86,13 @@ export function createRing(stage) {
     };
     svg = s(
       "svg",
-      attributes,
+      attrs(attributes),
       s("defs", PALETTE.slice(0, 4).map(createPattern)),
       n > 2 &&
-        s("ellipse.orbit", { cx: geometry.cx, cy: geometry.cy, rx: geometry.rx, ry: geometry.ry }),
+        s(
+          "ellipse.orbit",
+          attrs({ cx: geometry.cx, cy: geometry.cy, rx: geometry.rx, ry: geometry.ry }),
+        ),
       under,
       cutLayer,
       route,
@@ -97,7 +101,7 @@ export function createRing(stage) {
       pulse,
       layer,
       conflictLayer,
-      g({ class: geometry.isCrowded ? "nodes crowded" : "nodes" }, nodeElements),
+      g(attrs({ class: geometry.isCrowded ? "nodes crowded" : "nodes" }), nodeElements),
       over,
     );
     for (const hidden of [route, delivery, pulse]) setVisible(hidden, false);
@@ -140,7 +144,7 @@ export function createRing(stage) {
       patternUnits: "userSpaceOnUse",
       "data-slot": slot,
     };
-    return s("pattern", attributes, path(`hatching${getDotsClass(slot)}`, hatch));
+    return s("pattern", attrs(attributes), path(`hatching${getDotsClass(slot)}`, hatch));
   }
 
   /* -- per-step updates -- */
@@ -184,7 +188,7 @@ export function createRing(stage) {
     const [a, b] = between.map((i) => geometry.nodes[i]);
     if (!b)
       return g(
-        { transform: translate(a.x + geometry.r * 0.8, a.y + geometry.r * 0.8) },
+        attrs({ transform: translate(a.x + geometry.r * 0.8, a.y + geometry.r * 0.8) }),
         signDisc(sign, 11),
       );
     const dx = b.x - a.x;
@@ -204,7 +208,7 @@ export function createRing(stage) {
     const ends = [...pointAt(q, 0), ...pointAt(0.5, 2 * bend), ...pointAt(1 - q, 0)];
     return g(
       path("line", curveToPath(ends)),
-      g({ transform: translate(...spot) }, signDisc(sign, 15)),
+      g(attrs({ transform: translate(...spot) }), signDisc(sign, 15)),
     );
   }
 

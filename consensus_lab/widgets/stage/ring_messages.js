@@ -1,6 +1,6 @@
 /* Animates messages along their curves on the ring. */
 
-import { g, path, updateAttribute, NO_SCROLL } from "../shared/dom.js";
+import { attrs, g, path, updateAttribute, NO_SCROLL } from "../shared/dom.js";
 import { round } from "../shared/values.js";
 import { messageCurve, toDegrees, curveToPath, pillRadius, pillsOverlap } from "./geometry.js";
 import { createShapes } from "./message_shapes.js";
@@ -47,7 +47,7 @@ export function createMessages(stage) {
     shapes.clear();
     dartPool = {};
     trails = g();
-    layer = g({ class: "msgs" });
+    layer = g(attrs({ class: "msgs" }));
     return { trails, layer };
   }
 

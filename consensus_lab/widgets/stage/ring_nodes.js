@@ -1,6 +1,6 @@
 /* The nodes on the ring, with their value, status label, timer and vote tally. */
 
-import { circle, g, path, updateAttribute, s, translate } from "../shared/dom.js";
+import { attrs, circle, g, path, updateAttribute, s, translate } from "../shared/dom.js";
 import { crossPath, isStriped, pip } from "../shared/glyphs.js";
 import { clamp, isPresent, round } from "../shared/values.js";
 
@@ -45,32 +45,36 @@ export function createNodes(stage) {
     const [dial, corner] = run.logs?.servers.includes(i) ? [r, 0] : [7.5, r * 0.8];
     const timer = circle("timer", dial / 2, { ...arc, "stroke-width": dial });
     const plate = size && circle("plate", Math.round(r * 0.54));
-    const status = s("text.st.node-status", { y: base + offsets.status });
-    const pips = g({ transform: translate(0, base + offsets.pips) });
+    const status = s("text.st.node-status", attrs({ y: base + offsets.status }));
+    const pips = g(attrs({ transform: translate(0, base + offsets.pips) }));
     const label = size
-      ? s("text.name", { "font-size": size, y: size === 18 ? 6.3 : 4.4 }, name)
+      ? s("text.name", attrs({ "font-size": size, y: size === 18 ? 6.3 : 4.4 }), name)
       : s(
           "text.st.long",
-          { x: offsetIntoView(x, stage.ruler.width(name, 14, 650)), y: base + offsets.name },
+          attrs({ x: offsetIntoView(x, stage.ruler.width(name, 14, 650)), y: base + offsets.name }),
           name,
         );
     const node = g(
-      {
+      attrs({
         class: "node",
         "data-node": i,
         role: "button",
         tabindex: 0,
         "aria-pressed": false,
         transform: translate(x, y),
-      },
+      }),
       circle("hit", r + 14),
       circle("sel", r + 10),
       circle("outer", r + 4.5),
       circle("body", r),
       hatch,
       plate,
-      g({ transform: translate(-corner, corner) }, circle("timer0", dial), timer),
-      g({ transform: translate(r * 0.74, -r * 0.74) }, circle("xb", 9), path("x", crossPath(4.5))),
+      g(attrs({ transform: translate(-corner, corner) }), circle("timer0", dial), timer),
+      g(
+        attrs({ transform: translate(r * 0.74, -r * 0.74) }),
+        circle("xb", 9),
+        path("x", crossPath(4.5)),
+      ),
       status,
       label,
       pips,

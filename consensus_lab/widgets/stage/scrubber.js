@@ -1,6 +1,6 @@
 /* The scrubber's marks for decisions, crashes, violations and forks. */
 
-import { circle, g, path, s, translate } from "../shared/dom.js";
+import { attrs, circle, g, path, s, translate } from "../shared/dom.js";
 import { MAJOR_MARKS, MARK_SHAPES, nodeGlyph, signDisc } from "../shared/glyphs.js";
 import { lastCommonStep } from "./branches.js";
 
@@ -22,7 +22,7 @@ export function drawScrubberMarks(run, x) {
    * @param {any} glyph
    */
   const tick = (k, x, y, glyph) =>
-    g({ class: "tk", "data-k": k, transform: translate(x, y) }, circle("touch", 12), glyph);
+    g(attrs({ class: "tk", "data-k": k, transform: translate(x, y) }), circle("touch", 12), glyph);
   const marks = [
     path(
       "tick",
@@ -43,7 +43,7 @@ export function drawScrubberMarks(run, x) {
         (last = markX),
         15,
         g(
-          { transform: "scale(.86)" },
+          attrs({ transform: "scale(.86)" }),
           nodeGlyph(MARK_SHAPES[mark], run.slot(run.states[j + 1][node]?.value)),
         ),
       ),
@@ -106,9 +106,9 @@ export function drawForks(stage, x, shape) {
     const drawLabel = (branch, i) => {
       const x = i ? labelX + labelWidth + 10 + 20 * (i - 1) : labelX - 20;
       return g(
-        { class: "forkhit", "data-branch": branch },
-        s("rect", { x, y: 43, width: i ? 20 : 26 + labelWidth, height: 24 }),
-        s("text", { x: i ? x + 4 : labelX + 6, y: 58 }, i ? branch + 1 : text),
+        attrs({ class: "forkhit", "data-branch": branch }),
+        s("rect", attrs({ x, y: 43, width: i ? 20 : 26 + labelWidth, height: 24 })),
+        s("text", attrs({ x: i ? x + 4 : labelX + 6, y: 58 }), i ? branch + 1 : text),
       );
     };
     const bend = `C${position + 10} 34 ${labelX - 36} 54 ${labelX - 24} 54H${labelX}M${labelX - 4} 50.5 ${labelX} 54 ${labelX - 4} 57.5`;

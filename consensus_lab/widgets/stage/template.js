@@ -1,6 +1,6 @@
 /* The stage's initial DOM. */
 
-import { h, SUPPRESS_SHORTCUTS } from "../shared/dom.js";
+import { attrs, h, SUPPRESS_SHORTCUTS } from "../shared/dom.js";
 import { icon } from "../shared/glyphs.js";
 import { clamp } from "../shared/values.js";
 
@@ -11,7 +11,7 @@ import { clamp } from "../shared/values.js";
  * @param {string} [title]
  */
 const toolButton = (action, name, text, title) =>
-  h("button", { "data-do": action, title }, icon(name), text);
+  h("button", attrs({ "data-do": action, title }), icon(name), text);
 /**
  * @param {string} action
  * @param {string} label
@@ -20,7 +20,7 @@ const toolButton = (action, name, text, title) =>
 const stepButton = (action, label, key) =>
   h(
     "button.b",
-    { "data-do": action, "aria-label": label, title: `${label} (${key})` },
+    attrs({ "data-do": action, "aria-label": label, title: `${label} (${key})` }),
     icon(action),
   );
 
@@ -64,7 +64,7 @@ export function createTemplate(stage) {
   const side = h("div.cl-panels", stage.inspector.el, stage.events.el);
   const box = h(
     "section.cl-box",
-    { tabindex: -1, ...SUPPRESS_SHORTCUTS },
+    attrs({ tabindex: -1, ...SUPPRESS_SHORTCUTS }),
     header.el,
     stage.verdicts.el,
     h("div.cl-ring", stage.ring.el, stage.verdicts.outcomes),
@@ -83,11 +83,11 @@ export function createTemplate(stage) {
 function createHeader({ id, library }) {
   const select = h(
     "select",
-    { id: `${id}run` },
-    library.map((entry, i) => h("option", { value: i }, entry.title)),
+    attrs({ id: `${id}run` }),
+    library.map((entry, i) => h("option", attrs({ value: i }), entry.title)),
   );
   const picker = createPicker(select, "Run");
-  const seeds = h("select", { id: `${id}seed` });
+  const seeds = h("select", attrs({ id: `${id}seed` }));
   const title = h("span.cl-title");
   const meta = h("span.cl-meta");
   const about = h("p.cl-about");
@@ -95,7 +95,7 @@ function createHeader({ id, library }) {
   const undo = toolButton("undo", "undo", "Undo", "Undo your last change (Backspace or Ctrl+Z)");
   const branches = h(
     "span.cl-branches",
-    { role: "group", "aria-label": "Branches of this run" },
+    attrs({ role: "group", "aria-label": "Branches of this run" }),
     icon("branch"),
     "Branch",
     strip,
@@ -111,19 +111,19 @@ function createHeader({ id, library }) {
  * @param {string} name
  */
 const createPicker = (select, name) =>
-  h("span.cl-pick", h("label.vh", { for: select.id }, name), select, icon("down"));
+  h("span.cl-pick", h("label.vh", attrs({ for: select.id }), name), select, icon("down"));
 
 function createCaption() {
   const step = h("span.k.num");
   const text = h("span.s");
-  return { step, text, el: h("p.cl-caption", { "aria-live": "polite" }, step, text) };
+  return { step, text, el: h("p.cl-caption", attrs({ "aria-live": "polite" }), step, text) };
 }
 
 /** @param {Pick<Stage, "request">} stage */
 function createPlayback({ request }) {
   const play = h(
     "button.pp",
-    { "data-do": "play", "aria-label": "Play", title: "Play or pause (space)" },
+    attrs({ "data-do": "play", "aria-label": "Play", title: "Play or pause (space)" }),
     icon("play"),
   );
   const backward = [
@@ -138,19 +138,22 @@ function createPlayback({ request }) {
   const total = h("span");
   const time = h("span.t");
   const rate = h("output.num");
-  const speed = h("input", {
-    type: "range",
-    "aria-label": "Speed",
-    min: -3,
-    max: 3,
-    step: 0.5,
-    value: 0,
-    ...SUPPRESS_SHORTCUTS,
-  });
+  const speed = h(
+    "input",
+    attrs({
+      type: "range",
+      "aria-label": "Speed",
+      min: -3,
+      max: 3,
+      step: 0.5,
+      value: 0,
+      ...SUPPRESS_SHORTCUTS,
+    }),
+  );
   const newSeed = toolButton("seed", "seed", "New seed");
   const el = h(
     "div.cl-play",
-    { role: "group", "aria-label": "Playback" },
+    attrs({ role: "group", "aria-label": "Playback" }),
     backward,
     play,
     forward,
@@ -173,18 +176,21 @@ function createPlayback({ request }) {
 
 /** @param {Pick<Stage, "id" | "isLinkable" | "request" | "loadModule" | "linkTo">} stage */
 function createTools({ id, isLinkable, request, loadModule, linkTo }) {
-  const note = h("span.cl-note", { role: "status" });
-  const legend = h("div.cl-legend", { id: `${id}key`, hidden: true });
+  const note = h("span.cl-note", attrs({ role: "status" }));
+  const legend = h("div.cl-legend", attrs({ id: `${id}key`, hidden: true }));
   const legendButton = toolButton("key", "key", "Legend", "What the shapes and colors mean");
   legendButton.setAttribute("aria-expanded", false);
   legendButton.setAttribute("aria-controls", legend.id);
   legendButton.hidden = !loadModule;
-  const share = h("div.cl-share", { id: `${id}share`, role: "group", "aria-label": "Share" });
+  const share = h(
+    "div.cl-share",
+    attrs({ id: `${id}share`, role: "group", "aria-label": "Share" }),
+  );
   const shareButton = toolButton("share", "link", "Share", "Link to, embed or download this run");
   shareButton.setAttribute("aria-expanded", false);
   shareButton.setAttribute("aria-controls", share.id);
   share.hidden = true;
-  const file = h("input", { type: "file", accept: ".json,application/json", hidden: true });
+  const file = h("input", attrs({ type: "file", accept: ".json,application/json", hidden: true }));
   const el = h(
     "div.cl-tools",
     legendButton,

@@ -1,6 +1,6 @@
 /* Property status chips and the panel of values that can still be decided. */
 
-import { h } from "../shared/dom.js";
+import { attrs, h } from "../shared/dom.js";
 import { isPresent } from "../shared/values.js";
 import { splitCamelCase } from "../shared/text.js";
 import { icon, signIcon, swatch } from "../shared/glyphs.js";
@@ -34,7 +34,7 @@ export function createChip(p, state) {
     );
   return h(
     "button.cl-chip.violated",
-    { "data-k": step, title: `${p.why ? `${p.why}. ` : ""}Go to step ${step}` },
+    attrs({ "data-k": step, title: `${p.why ? `${p.why}. ` : ""}Go to step ${step}` }),
     signIcon(p.sign),
     name,
     " ",
@@ -90,7 +90,7 @@ function createSummaryChip(states) {
   const status = states.includes("holds so far") ? "hold so far" : "hold";
   return h(
     "button.cl-chip.all",
-    { "data-do": "chips", "aria-expanded": false, title: "Show all properties" },
+    attrs({ "data-do": "chips", "aria-expanded": false, title: "Show all properties" }),
     icon("check"),
     h("b", `${states.length} properties`),
     h("span", status),
@@ -98,11 +98,14 @@ function createSummaryChip(states) {
 }
 /** @param {Stage} stage */
 export function createVerdicts(stage) {
-  const el = h("div.cl-props", { role: "group", "aria-label": "Properties" });
-  const outcomes = h("div.cl-outcomes", {
-    role: "group",
-    "aria-label": "What can still be decided",
-  });
+  const el = h("div.cl-props", attrs({ role: "group", "aria-label": "Properties" }));
+  const outcomes = h(
+    "div.cl-outcomes",
+    attrs({
+      role: "group",
+      "aria-label": "What can still be decided",
+    }),
+  );
   let renderedKey = "";
   let isExpanded = false;
   function update() {
@@ -123,7 +126,7 @@ export function createVerdicts(stage) {
         folded && satisfied.includes(states[j]) ? [] : [createChip(p, states[j])],
       ),
       ...(folded ? [createSummaryChip(satisfied)] : []),
-      ...(canExplain ? [h("button.cl-explain", { "data-do": "why" }, "Why?")] : []),
+      ...(canExplain ? [h("button.cl-explain", attrs({ "data-do": "why" }), "Why?")] : []),
     );
     if (focus) (el.querySelector(`[data-k="${focus}"]`) ?? stage.box).focus();
     outcomes.hidden = !values;

@@ -1,6 +1,6 @@
 /* Dots are zero-length strokes with round caps, so a few paths can draw thousands of them. */
 
-import { s } from "../shared/dom.js";
+import { attrs, s } from "../shared/dom.js";
 import { round } from "../shared/values.js";
 
 /**
@@ -63,7 +63,8 @@ export function renderDots(kind, slots, points, r) {
    * @param {string} name
    * @param {number} width
    */
-  const createDiscs = (name, width) => s(`path.${name}`, { d, "stroke-width": round(width) });
+  const createDiscs = (name, width) =>
+    s(`path.${name}`, attrs({ d, "stroke-width": round(width) }));
   /**
    * @param {string} name
    * @param {Draw} draw
@@ -71,11 +72,14 @@ export function renderDots(kind, slots, points, r) {
    * @param {number} [size]
    */
   const createMarks = (name, draw, width, size = r) =>
-    s(`path.${name}`, {
-      d: points.map(([x, y]) => draw(x, y, size)).join(""),
-      "stroke-width": width,
-    });
-  const group = s("g", { "data-slot": slot });
+    s(
+      `path.${name}`,
+      attrs({
+        d: points.map(([x, y]) => draw(x, y, size)).join(""),
+        "stroke-width": width,
+      }),
+    );
+  const group = s("g", attrs({ "data-slot": slot }));
   if (kind.sign)
     group.append(
       createDiscs("ink", 2 * r + 2),
@@ -113,6 +117,6 @@ export function renderPivots(points, r) {
       ["ink", 2 * r + 0.8],
       ["paper", 2 * r - 2],
       ["ink", r * 0.8],
-    ]).map(([name, width]) => s(`path.${name}`, { d, "stroke-width": round(width) })),
+    ]).map(([name, width]) => s(`path.${name}`, attrs({ d, "stroke-width": round(width) }))),
   );
 }

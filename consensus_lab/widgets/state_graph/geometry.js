@@ -1,6 +1,6 @@
 /* Edge paths, highlight rings and hit testing for a state graph. */
 
-import { s } from "../shared/dom.js";
+import { attrs, s } from "../shared/dom.js";
 import { round } from "../shared/values.js";
 
 /** @typedef {ReturnType<typeof import("./layout.js").computeLayout>} Layout */
@@ -25,7 +25,10 @@ export function getEdgePath({ x, y }, a, b, isSameLayer) {
  * @param {string} name
  */
 export function renderRing({ x, y, radius }, point, name) {
-  return s(`circle.${name}`, { cx: x[point], cy: y[point], r: radius(point) + 4.5, fill: "none" });
+  return s(
+    `circle.${name}`,
+    attrs({ cx: x[point], cy: y[point], r: radius(point) + 4.5, fill: "none" }),
+  );
 }
 
 /**

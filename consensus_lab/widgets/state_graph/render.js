@@ -1,6 +1,6 @@
 /* Renders the edges, dots and labels of a state graph. */
 
-import { s } from "../shared/dom.js";
+import { attrs, s } from "../shared/dom.js";
 import { renderDots, renderPivots } from "./dots.js";
 import { formatNumber } from "./graph.js";
 
@@ -44,10 +44,10 @@ export function renderGraph(
     add(groups, `${kind[a]} ${positions.radius(a)}`, getPosition(a));
   }
   return [
-    ...positions.labels.map((y, k) => s("text.layer.num", { x: 22, y: y + 4 }, `${k}`)),
+    ...positions.labels.map((y, k) => s("text.layer.num", attrs({ x: 22, y: y + 4 }), `${k}`)),
     ...[...lines].sort().map(([key, d]) => {
       const [slot, settles] = key.split(" ");
-      return s(`path.edges${settles && ".settles"}`, { "data-slot": slot, d: d.join("") });
+      return s(`path.edges${settles && ".settles"}`, attrs({ "data-slot": slot, d: d.join("") }));
     }),
     ...[...groups].map(([key, points]) => {
       const [kindIndex, r] = key.split(" ");
@@ -57,7 +57,7 @@ export function renderGraph(
     ...(count ?? []).map((n, i) =>
       s(
         "text.count",
-        { x: positions.x[i] + positions.radius(i) + 6, y: positions.y[i] + 4 },
+        attrs({ x: positions.x[i] + positions.radius(i) + 6, y: positions.y[i] + 4 }),
         formatNumber(n),
       ),
     ),

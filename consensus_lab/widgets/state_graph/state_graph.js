@@ -3,7 +3,7 @@
  * run that reaches it; Python replays runs that were not recorded.
  */
 
-import { h, s } from "../shared/dom.js";
+import { attrs, h, s } from "../shared/dom.js";
 import { getErrorMessage } from "../shared/values.js";
 import { setBusy, attachWidget } from "../shared/widget.js";
 import { createFigurePayload } from "../figure/embedded.js";
@@ -104,13 +104,16 @@ export function mount(element, payload, { request = null, load = null } = {}) {
     const highlighted = [...new Set([target, selected, current, ...outgoing])].filter(isVisible);
     highlights.replaceChildren(
       ...[
-        s("path.trail", {
-          d: trail
-            .slice(1)
-            .map((b, i) => (b === trail[i] || !isVisible(b) ? "" : curve(trail[i], b)))
-            .join(""),
-        }),
-        s("path.outgoing", { d: outgoing.map((b) => curve(target, b)).join("") }),
+        s(
+          "path.trail",
+          attrs({
+            d: trail
+              .slice(1)
+              .map((b, i) => (b === trail[i] || !isVisible(b) ? "" : curve(trail[i], b)))
+              .join(""),
+          }),
+        ),
+        s("path.outgoing", attrs({ d: outgoing.map((b) => curve(target, b)).join("") })),
         highlighted.map((point) =>
           twoWay.has(point)
             ? renderPivots([getPosition(point)], positions.radius(point))
@@ -134,12 +137,12 @@ export function mount(element, payload, { request = null, load = null } = {}) {
     const createButton = ([to, text], i) =>
       h(
         "button",
-        {
+        attrs({
           type: "button",
           "data-to": to,
           "aria-current": i === choice && outgoing.length > 1 ? "true" : null,
           title: kinds[kind[to]].caption,
-        },
+        }),
         renderSwatch(to),
         labels[text],
         h("span.vh", `: ${kinds[kind[to]].label}`),

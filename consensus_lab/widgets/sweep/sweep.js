@@ -3,7 +3,7 @@
  * occurs as the results arrive.
  */
 
-import { h, SUPPRESS_SHORTCUTS, s } from "../shared/dom.js";
+import { attrs, h, SUPPRESS_SHORTCUTS, s } from "../shared/dom.js";
 import { pluralize } from "../shared/text.js";
 import { icon } from "../shared/glyphs.js";
 import { getErrorMessage } from "../shared/values.js";
@@ -33,9 +33,15 @@ const ICONS = {
 const renderIcon = (kind) =>
   s(
     `svg.sign-${ICONS[kind]?.[1] ?? "open"}`,
-    { viewBox: "0 0 16 16", width: 16, height: 16, "aria-hidden": "true", "data-slot": kind },
-    s("circle", { cx: 8, cy: 8, r: 7 }),
-    s("path", { d: ICONS[kind]?.[0] ?? "" }),
+    attrs({
+      viewBox: "0 0 16 16",
+      width: 16,
+      height: 16,
+      "aria-hidden": "true",
+      "data-slot": kind,
+    }),
+    s("circle", attrs({ cx: 8, cy: 8, r: 7 })),
+    s("path", attrs({ d: ICONS[kind]?.[0] ?? "" })),
   );
 
 /**
@@ -60,25 +66,34 @@ export function mount(element, payload, { request = null } = {}) {
 
   /* -- DOM -- */
   const sliders = settings.map((setting) => {
-    const input = h("input", {
-      type: "range",
-      min: 0,
-      max: setting.values.length - 1,
-      step: 1,
-      value: setting.at,
-      "aria-label": setting.label,
-      ...SUPPRESS_SHORTCUTS,
-    });
-    const output = h("b.num", { "aria-hidden": "true" });
+    const input = h(
+      "input",
+      attrs({
+        type: "range",
+        min: 0,
+        max: setting.values.length - 1,
+        step: 1,
+        value: setting.at,
+        "aria-label": setting.label,
+        ...SUPPRESS_SHORTCUTS,
+      }),
+    );
+    const output = h("b.num", attrs({ "aria-hidden": "true" }));
     return { ...setting, input, output, el: h("label", h("span", setting.label), output, input) };
   });
   const rows = result.rows.map(({ label, kind }) => {
-    const bar = h("i.bar-fill", { "data-slot": kind });
+    const bar = h("i.bar-fill", attrs({ "data-slot": kind }));
     const interval = h("i.interval");
     const previousMarker = h("i.previous");
     const share = h("b.num");
     const between = h("small.num");
-    const track = h("div.bar-track", { "aria-hidden": "true" }, bar, previousMarker, interval);
+    const track = h(
+      "div.bar-track",
+      attrs({ "aria-hidden": "true" }),
+      bar,
+      previousMarker,
+      interval,
+    );
     return {
       bar,
       interval,
@@ -96,27 +111,27 @@ export function mount(element, payload, { request = null } = {}) {
   });
   const scale = h(
     "div.scale.num",
-    { "aria-hidden": "true" },
+    attrs({ "aria-hidden": "true" }),
     ["0%", "25%", "50%", "75%", "100%"].map((text) => h("span", text)),
   );
   const count = h("span.cl-meta.num");
   const caption = h("p.cl-caption");
   const note = h("span.cl-note");
-  const announcer = h("span.vh", { role: "status" });
+  const announcer = h("span.vh", attrs({ role: "status" }));
   const previousMarker = h("span.key", h("i.previous"), h("span"));
-  const runButton = h("button.go", { type: "button" });
+  const runButton = h("button.go", attrs({ type: "button" }));
   const box = h(
     "section.cl-chart",
-    { "aria-label": payload.title },
+    attrs({ "aria-label": payload.title }),
     h("header.cl-head", h("span.cl-title", payload.title), count),
     h(
       "div.settings",
-      { role: "group", "aria-label": "Settings" },
+      attrs({ role: "group", "aria-label": "Settings" }),
       sliders.map((slider) => slider.el),
     ),
     h(
       "ul.bars",
-      { "aria-label": "Outcomes" },
+      attrs({ "aria-label": "Outcomes" }),
       rows.map((row) => row.el),
     ),
     scale,

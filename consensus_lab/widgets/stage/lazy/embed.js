@@ -1,7 +1,7 @@
 /* Embed mode (`?embed=1`): shows only the stage named in the URL fragment, for use in an iframe. */
 
 import { indexWidgets } from "../../hosts/link_target.js";
-import { h } from "../../shared/dom.js";
+import { attrs, h } from "../../shared/dom.js";
 
 const COMPACT_HEIGHT = 800; // in shorter frames, the ring and diagram sit side by side
 const fit = () =>
@@ -22,7 +22,11 @@ export async function showEmbedded(getPayload, mountWidget) {
   const isStage = (/** @type {HTMLElement} */ element) =>
     element.matches("[data-widget=stage], [data-widget=figure]");
   const element = (await findTarget()) ?? elements.find(isStage);
-  const bookLink = h("a", { target: "_blank", rel: "noopener" }, "Open this run in Consensus Lab");
+  const bookLink = h(
+    "a",
+    attrs({ target: "_blank", rel: "noopener" }),
+    "Open this run in Consensus Lab",
+  );
   const updateLink = () => (bookLink.href = location.pathname + location.hash);
   const frame = h("main.cl-embed", element ?? "There is no run on this page.", h("p", bookLink));
   document.body.append(frame);

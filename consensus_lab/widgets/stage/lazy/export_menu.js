@@ -1,6 +1,6 @@
 /* Exports the current run as a link, an embed snippet, an SVG image or JSON. */
 
-import { h } from "../../shared/dom.js";
+import { attrs, h } from "../../shared/dom.js";
 import { getErrorMessage } from "../../shared/values.js";
 import { getSeedId } from "../branches.js";
 
@@ -89,6 +89,6 @@ function createExporters(stage) {
  */
 function download(name, type, text) {
   const href = URL.createObjectURL(new Blob([text], { type }));
-  h("a", { href, download: name }).click();
+  h("a", attrs({ href, download: name })).click();
   setTimeout(() => URL.revokeObjectURL(href), 1000);
 }

@@ -1,6 +1,6 @@
 /* The inspector: the fields of the selected node or message, and the actions available for it. */
 
-import { h } from "../../shared/dom.js";
+import { attrs, h } from "../../shared/dom.js";
 import { isPresent } from "../../shared/values.js";
 import { icon, nodeIcon, swatch } from "../../shared/glyphs.js";
 import { isInFlight, remainingBudget } from "../model.js";
@@ -101,24 +101,30 @@ const createProposalForm = (run) =>
     run.values.map(([value, slot]) =>
       h(
         "button",
-        { type: "button", "data-act": "propose", "data-value": value },
+        attrs({ type: "button", "data-act": "propose", "data-value": value }),
         swatch(slot),
         value,
       ),
     ),
-    h("input", {
-      name: "value",
-      maxlength: 60,
-      placeholder: "another value",
-      "aria-label": "Another value",
-      autocomplete: "off",
-    }),
+    h(
+      "input",
+      attrs({
+        name: "value",
+        maxlength: 60,
+        placeholder: "another value",
+        "aria-label": "Another value",
+        autocomplete: "off",
+      }),
+    ),
     h("button", "Propose"),
   );
 
 /** @param {Stage} stage */
 export function createInspector(stage) {
-  const el = h("div.cl-inspector", { role: "group", "aria-label": "Inspector", hidden: true });
+  const el = h(
+    "div.cl-inspector",
+    attrs({ role: "group", "aria-label": "Inspector", hidden: true }),
+  );
   let renderedKey = "";
   let isProposing = false;
 
@@ -150,9 +156,13 @@ export function createInspector(stage) {
       h(
         "header",
         glyph,
-        h("b.t", { title }, title),
-        h("span", { title: subtitle }, subtitle),
-        h("button", { "data-do": "close", "aria-label": "Close the inspector" }, icon("close")),
+        h("b.t", attrs({ title }), title),
+        h("span", attrs({ title: subtitle }), subtitle),
+        h(
+          "button",
+          attrs({ "data-do": "close", "aria-label": "Close the inspector" }),
+          icon("close"),
+        ),
       ),
       h(
         "dl",
@@ -166,7 +176,7 @@ export function createInspector(stage) {
           const expansion = act === "propose" && { "aria-expanded": isProposing };
           return h(
             "button",
-            { "data-act": act, "data-name": name, disabled, title, ...expansion },
+            attrs({ "data-act": act, "data-name": name, disabled, title, ...expansion }),
             text,
           );
         }),

@@ -1,6 +1,6 @@
 /* The legend for a run's shapes and colors. */
 
-import { h, s } from "../../shared/dom.js";
+import { attrs, h, s } from "../../shared/dom.js";
 import { isStriped, nodeIcon, PALETTE, pip, swatch } from "../../shared/glyphs.js";
 
 /**
@@ -32,7 +32,7 @@ export function createLegend(run, overlays) {
       item(
         s(
           "svg",
-          { width: 40, height: 14, viewBox: "0 -7 40 14", "aria-hidden": true },
+          attrs({ width: 40, height: 14, viewBox: "0 -7 40 14", "aria-hidden": true }),
           /** @type {Slot[]} */ ([0, 1, "none"]).map((slot, j) => pip(slot, 6 + 14 * j)),
         ),
         "votes received, one mark per node",

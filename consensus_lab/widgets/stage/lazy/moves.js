@@ -3,7 +3,7 @@
  * groups. Recorded scenes include these events; for other runs they are requested from Python.
  */
 
-import { h } from "../../shared/dom.js";
+import { attrs, h } from "../../shared/dom.js";
 import { icon, nodeIcon, swatch } from "../../shared/glyphs.js";
 import { remainingBudget, formatMessage } from "../model.js";
 import { getEnabledEvents } from "../enabled_events.js";
@@ -26,15 +26,20 @@ export function createMoves(stage) {
   const { play } = stage.player;
   const count = h("span.num");
   const id = `${stage.id}next`;
-  const list = h("ul.cl-moves", { id, "aria-label": "What can happen next", hidden: true });
+  const list = h("ul.cl-moves", attrs({ id, "aria-label": "What can happen next", hidden: true }));
   const fold = h(
     "button.cl-fold",
-    { "aria-expanded": false, "aria-controls": id },
+    attrs({ "aria-expanded": false, "aria-controls": id }),
     h("b", "Can happen next"),
     count,
     icon("right"),
   );
-  const el = h("div.cl-events", { role: "group", "aria-label": "Can happen next" }, fold, list);
+  const el = h(
+    "div.cl-events",
+    attrs({ role: "group", "aria-label": "Can happen next" }),
+    fold,
+    list,
+  );
   /** @type {Set<string>} */
   const openGroups = new Set();
   /** @type {WeakMap<RunJson, Map<number, Moves | null | undefined>>} */
@@ -83,7 +88,7 @@ export function createMoves(stage) {
       "li",
       h(
         "button.ev",
-        {
+        attrs({
           ...annotation?.attributes,
           tabindex: -1,
           title: label,
@@ -91,7 +96,7 @@ export function createMoves(stage) {
           ...(MESSAGE_EVENTS.includes(event.kind)
             ? { "data-m": event.msg }
             : { "data-at": event.node }),
-        },
+        }),
         glyph,
         h("span.tx", label),
         target && h("span.ef", target),
@@ -130,12 +135,12 @@ export function createMoves(stage) {
       "li",
       h(
         "button.ev.group",
-        {
+        attrs({
           tabindex: -1,
           "aria-expanded": isOpen,
           "aria-controls": isOpen ? id : null,
           "data-group": kind,
-        },
+        }),
         icon("right"),
         h("span.tx", title),
         h("span.ef.num", budget ? `${moves.length}, ${budget}` : moves.length),
@@ -143,7 +148,7 @@ export function createMoves(stage) {
       isOpen &&
         h(
           "ul",
-          { id, "aria-label": title },
+          attrs({ id, "aria-label": title }),
           moves.map((move) => createButton(move, true)),
         ),
     );

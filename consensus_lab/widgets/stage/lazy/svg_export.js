@@ -1,6 +1,6 @@
 /* Exports the stage as a standalone SVG by inlining computed styles. */
 
-import { s } from "../../shared/dom.js";
+import { attrs, s } from "../../shared/dom.js";
 import { isPresent } from "../../shared/values.js";
 
 /* Node names may contain control characters and lone surrogates, which XML forbids. */
@@ -70,9 +70,9 @@ export function serializeSvg({ title, fill }, ...pictures) {
   });
   const page = s(
     "svg",
-    { width, height, viewBox: `0 0 ${width} ${height}` },
+    attrs({ width, height, viewBox: `0 0 ${width} ${height}` }),
     s("title", title),
-    s("rect", { width, height, fill }),
+    s("rect", attrs({ width, height, fill })),
     copies,
   );
   return new XMLSerializer().serializeToString(page).replace(INVALID_XML_CHARS, "\ufffd");

@@ -3,7 +3,7 @@
  * counterexample. Grading happens in Python.
  */
 
-import { getActiveElement, h } from "#widgets/shared/dom.js";
+import { attrs, getActiveElement, h } from "#widgets/shared/dom.js";
 import { icon } from "#widgets/shared/glyphs.js";
 import { createStore } from "#widgets/shared/store.js";
 import { getErrorMessage } from "#widgets/shared/values.js";
@@ -46,23 +46,23 @@ export function mount(element, payload, { request = null, load = null, createEdi
   let isDestroyed = false;
 
   /* -- DOM -- */
-  const hint = h("p.cl-hint", { id: `${id}-hint`, hidden: !!createEditor }, HINT);
+  const hint = h("p.cl-hint", attrs({ id: `${id}-hint`, hidden: !!createEditor }), HINT);
   const editorHost = h("div.cl-editor");
-  const note = h("span.cl-note", { role: "status" });
-  const announcer = h("span.vh", { role: "status" });
-  const checkButton = h("button.cl-go", { type: "button" });
-  const resetButton = h("button", { type: "button" }, icon("reset"), "Reset");
-  const restoreButton = h("button", { type: "button" }, "Restore my code");
+  const note = h("span.cl-note", attrs({ role: "status" }));
+  const announcer = h("span.vh", attrs({ role: "status" }));
+  const checkButton = h("button.cl-go", attrs({ type: "button" }));
+  const resetButton = h("button", attrs({ type: "button" }), icon("reset"), "Reset");
+  const restoreButton = h("button", attrs({ type: "button" }), "Restore my code");
   const linkButton = h(
     "button",
-    { type: "button", title: LINK_TOOLTIP },
+    attrs({ type: "button", title: LINK_TOOLTIP }),
     icon("link"),
     "Share code",
   );
   linkButton.hidden = !budgets.length || !element.matches("[data-widget]");
   const sharedNotice = h(
     "p.cl-shared-notice",
-    { role: "status", hidden: true },
+    attrs({ role: "status", hidden: true }),
     SHARED_CODE_NOTICE,
   );
   const result = createResult(!!budgets.length);
@@ -78,7 +78,7 @@ export function mount(element, payload, { request = null, load = null, createEdi
   property.value = state.property ?? "";
   const box = h(
     "section.cl-task",
-    { "aria-label": title },
+    attrs({ "aria-label": title }),
     h("header.cl-head", h("h3.cl-title", title)),
     h("div.cl-prose", renderProse(payload.task), bounds),
     settings,

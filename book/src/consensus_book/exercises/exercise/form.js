@@ -1,6 +1,6 @@
 /* Exercise settings: the template, the system to check and an optional custom property. */
 
-import { h } from "#widgets/shared/dom.js";
+import { attrs, h } from "#widgets/shared/dom.js";
 
 const TIME_LIMITS = [5, 10, 20, 30]; // In seconds.
 const DEFAULT_TIME_LIMIT = { playground: 10, exercise: 30 }; // A correct solution must pass on slow machines too.
@@ -32,13 +32,16 @@ export function createForm(payload) {
       budget.choices.indexOf(budget.first),
     ),
   }));
-  const property = h("input", {
-    type: "text",
-    spellcheck: "false",
-    autocapitalize: "off",
-    autocomplete: "off",
-    placeholder: example,
-  });
+  const property = h(
+    "input",
+    attrs({
+      type: "text",
+      spellcheck: "false",
+      autocapitalize: "off",
+      autocomplete: "off",
+      placeholder: example,
+    }),
+  );
   const templateSelect = createSelect([
     ["", "Choose one…"],
     ...templates.map(
@@ -73,7 +76,7 @@ export function createForm(payload) {
     budgets.length
       ? h(
           "div.cl-settings",
-          { role: "group", "aria-label": "The system" },
+          attrs({ role: "group", "aria-label": "The system" }),
           systemFields.map(({ label, input }) => createField(label, input)),
           createField("Time limit", timeSelect),
         )

@@ -1,4 +1,4 @@
-import { h } from "#widgets/shared/dom.js";
+import { attrs, h } from "#widgets/shared/dom.js";
 
 /**
  * Create the textarea that is used while CodeMirror is loading or unavailable.
@@ -6,13 +6,16 @@ import { h } from "#widgets/shared/dom.js";
  * @param {EditorOptions} options
  */
 export function createPlainEditor(parent, { text, label, onchange, onsubmit }) {
-  const textarea = h("textarea", {
-    "aria-label": label,
-    spellcheck: "false",
-    autocapitalize: "off",
-    wrap: "off",
-    rows: 12,
-  });
+  const textarea = h(
+    "textarea",
+    attrs({
+      "aria-label": label,
+      spellcheck: "false",
+      autocapitalize: "off",
+      wrap: "off",
+      rows: 12,
+    }),
+  );
   const resize = () => {
     textarea.rows = Math.min(Math.max(textarea.value.split("\n").length + 1, 8), 40);
   };

@@ -1,6 +1,6 @@
 /* Result panel: the verdict, per-case results, scores and a container for the counterexample. */
 
-import { h } from "#widgets/shared/dom.js";
+import { attrs, h } from "#widgets/shared/dom.js";
 import { icon } from "#widgets/shared/glyphs.js";
 import { UNITS } from "./pass_record.js";
 
@@ -16,24 +16,29 @@ const ICONS = { holds: "check", broken: "cross", open: "question" };
 
 /** @param {boolean} isPlayground */
 export function createResult(isPlayground) {
-  const headline = h("h4", { "aria-level": isPlayground ? 2 : null }); // The playground shows no title.
+  const headline = h("h4", attrs({ "aria-level": isPlayground ? 2 : null })); // The playground shows no title.
   const explanation = h("p.cl-why");
   const extras = h("div");
   const lines = h("ul.cl-lines");
-  const resumeButton = h("button.cl-resume", { type: "button" }, icon("play"), "Search further");
+  const resumeButton = h(
+    "button.cl-resume",
+    attrs({ type: "button" }),
+    icon("play"),
+    "Search further",
+  );
   const fuzzButton = h(
     "button.cl-resume",
-    { type: "button", title: FUZZ_TOOLTIP },
+    attrs({ type: "button", title: FUZZ_TOOLTIP }),
     icon("seed"),
     "Fuzz",
   );
   const scene = h("div");
-  const runPicker = h("select", { "aria-label": "Run", hidden: true });
+  const runPicker = h("select", attrs({ "aria-label": "Run", hidden: true }));
   const sceneFrame = h("div.cl-scene", runPicker, scene);
   const staleNotice = h("p.cl-stale", "Your code has changed since this check.");
   const element = h(
     "div.cl-result",
-    { tabindex: -1, "aria-label": "Check result", role: "region", hidden: true },
+    attrs({ tabindex: -1, "aria-label": "Check result", role: "region", hidden: true }),
     h("header", headline),
     explanation,
     extras,
@@ -99,7 +104,7 @@ const renderScores = (scores) =>
     scores.map(({ name, yours, best, why: explanation }) =>
       h(
         "li",
-        { "data-best": yours <= best },
+        attrs({ "data-best": yours <= best }),
         h("b.num", yours),
         h("span", UNITS[name](yours)),
         h("span.cl-best", yours <= best ? [icon("check"), "best known"] : `best known: ${best}`),

@@ -3,7 +3,7 @@
  * attempted in any order.
  */
 
-import { h, NO_SCROLL } from "#widgets/shared/dom.js";
+import { attrs, h, NO_SCROLL } from "#widgets/shared/dom.js";
 import { icon } from "#widgets/shared/glyphs.js";
 import { createStore } from "#widgets/shared/store.js";
 import { attachWidget, mountWhenLoaded } from "#widgets/shared/widget.js";
@@ -46,13 +46,18 @@ export function mount(element, { challenges }, { request = null, load }) {
       const costs = h("span.cl-costs");
       const button = h(
         "button.cl-rung",
-        { type: "button", "aria-expanded": false, "data-rung": name },
+        attrs({ type: "button", "aria-expanded": false, "data-rung": name }),
         mark,
         h("span.cl-rung-title", h("b", title), h("small", teaches)),
         costs,
         icon("down"),
       );
-      return { item: h("li", isInBook && { id: name }, h("h3", button)), button, mark, costs };
+      return {
+        item: h("li", attrs({ id: isInBook && name }), h("h3", button)),
+        button,
+        mark,
+        costs,
+      };
     });
     const list = h(
       "ol.cl-rungs",
@@ -97,7 +102,7 @@ export function mount(element, { challenges }, { request = null, load }) {
         ? ""
         : h(
             "button.cl-next-challenge",
-            { type: "button", "data-next-challenge": names[next] },
+            attrs({ type: "button", "data-next-challenge": names[next] }),
             `${label} with ${next + 1}: ${challenges[next].title}`,
           );
 
@@ -135,11 +140,11 @@ export function mount(element, { challenges }, { request = null, load }) {
       const answerMode = modeStore.read().typed.includes(name) ? "text" : "puzzle";
       const above = h(
         "div.cl-answer-modes",
-        { role: "group", "aria-label": "Answer mode" },
+        attrs({ role: "group", "aria-label": "Answer mode" }),
         Object.entries(MODE_LABELS).map(([key, label]) =>
           h(
             "button",
-            { type: "button", "data-answer-mode": key, "aria-pressed": key === answerMode },
+            attrs({ type: "button", "data-answer-mode": key, "aria-pressed": key === answerMode }),
             label,
           ),
         ),
@@ -198,7 +203,7 @@ export function mount(element, { challenges }, { request = null, load }) {
       const name = location.hash.slice(1);
       if (isInBook && names.includes(name) && active?.name !== name) goTo(name);
     }
-    const box = h("section", { "aria-label": "The ladder" }, header, list);
+    const box = h("section", attrs({ "aria-label": "The ladder" }), header, list);
     box.addEventListener("click", (/** @type {TargetedEvent<MouseEvent>} */ { target }) => {
       /** @type {HTMLElement | null} */
       const control = target.closest("[data-rung], [data-next-challenge], [data-answer-mode]");
@@ -231,7 +236,7 @@ const renderCosts = ({ best }, lowest) =>
     .map(([name, unit]) =>
       h(
         "span",
-        { "data-best": lowest[name] <= best[name] },
+        attrs({ "data-best": lowest[name] <= best[name] }),
         lowest[name] <= best[name] && [icon("check"), h("span.vh", "the best known: ")],
         h("b.num", lowest[name]),
         ` ${unit(lowest[name])}`,

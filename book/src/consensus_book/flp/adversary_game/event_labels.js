@@ -1,6 +1,6 @@
 /* Labels and icons that show an event's outcome and how long it has been pending. */
 
-import { h } from "#widgets/shared/dom.js";
+import { attrs, h } from "#widgets/shared/dom.js";
 import { nodeIcon, signIcon, swatch } from "#widgets/shared/glyphs.js";
 
 const MAX_AGE = 12; // Age, in events, at which urgency reaches 1.
@@ -20,7 +20,7 @@ export const getUrgency = ({ waits }) => (Math.min(waits, MAX_AGE) / MAX_AGE).to
  */
 export const renderAge = (oldest, event) =>
   oldest?.waits && getMoveKey(oldest.event) === getMoveKey(event)
-    ? h("b.cl-age", { style: `--urgency: ${getUrgency(oldest)}` }, `age ${oldest.waits}`)
+    ? h("b.cl-age", attrs({ style: `--urgency: ${getUrgency(oldest)}` }), `age ${oldest.waits}`)
     : null;
 /**
  * Return a short label for an outcome.

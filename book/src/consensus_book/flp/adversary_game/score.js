@@ -1,6 +1,6 @@
 /* Scoreboard and status line of the adversary game. */
 
-import { h } from "#widgets/shared/dom.js";
+import { attrs, h } from "#widgets/shared/dom.js";
 import { swatch } from "#widgets/shared/glyphs.js";
 import { pluralize } from "#widgets/shared/text.js";
 import { formatScore } from "./high_scores.js";
@@ -71,7 +71,7 @@ function drawOldest(element, run, waiting) {
   if (!waiting?.waits) return;
   element.style.setProperty("--urgency", getUrgency(waiting));
   element.replaceChildren(
-    h("span.cl-bar", { "aria-hidden": true }, h("i")),
+    h("span.cl-bar", attrs({ "aria-hidden": true }), h("i")),
     h(
       "span",
       `${describeEvent(run, waiting.event)} has waited for `,

@@ -1,6 +1,6 @@
 /* Initial DOM of the adversary game. */
 
-import { h } from "#widgets/shared/dom.js";
+import { attrs, h } from "#widgets/shared/dom.js";
 import { icon } from "#widgets/shared/glyphs.js";
 
 const GOAL = "Pick events that keep both outcomes possible. Play fair: no event may wait forever.";
@@ -13,14 +13,14 @@ export function createTemplate({ title, opponents }) {
    * @param {object} [attributes]
    */
   const createButton = (name, text, attributes) =>
-    h("button", { type: "button", ...attributes }, icon(name), h("span", text));
+    h("button", attrs({ type: "button", ...attributes }), icon(name), h("span", text));
   const opponentButtons = opponents.map(({ name }, i) =>
-    h("button", { type: "button", "data-opponent": i }, name),
+    h("button", attrs({ type: "button", "data-opponent": i }), name),
   );
   const about = h("p.cl-about");
   const statusIcon = h("span.cl-sign");
   const statusText = h("span");
-  const explanation = h("p.cl-why", { role: "status" });
+  const explanation = h("p.cl-why", attrs({ role: "status" }));
   /** @param {string} className */
   const createCounter = (className) => {
     const value = h("b.num");
@@ -31,30 +31,30 @@ export function createTemplate({ title, opponents }) {
   const rounds = createCounter("rounds");
   const highScore = h("div.cl-number.best");
   const oldest = h("div.cl-oldest");
-  const roundProgress = h("span.cl-round-progress", { "aria-hidden": true });
+  const roundProgress = h("span.cl-round-progress", attrs({ "aria-hidden": true }));
   rounds.el.append(roundProgress);
   const hintButton = createButton("bulb", "Hint", { title: "What would the adversary do?" });
-  const note = h("span.cl-note", { role: "status" });
+  const note = h("span.cl-note", attrs({ role: "status" }));
   const autoplayButton = createButton("faster", "Autoplay");
   const undoButton = createButton("undo", "Undo");
   const restartButton = createButton("reset", "Start over");
   const scene = h("div");
-  const status = h("p.cl-game-status", { role: "status" }, statusIcon, statusText);
+  const status = h("p.cl-game-status", attrs({ role: "status" }), statusIcon, statusText);
   const box = h(
     "section.cl-game",
-    { "aria-label": title },
+    attrs({ "aria-label": title }),
     h("header.cl-head", h("h3.cl-title", title)),
     h("p.cl-goal", GOAL),
     h(
       "div.cl-opponents",
-      { role: "group", "aria-label": "Against" },
-      h("span", { "aria-hidden": true }, "Against"),
+      attrs({ role: "group", "aria-label": "Against" }),
+      h("span", attrs({ "aria-hidden": true }), "Against"),
       opponentButtons,
       about,
     ),
     h(
       "div.cl-score",
-      { role: "group", "aria-label": "Score" },
+      attrs({ role: "group", "aria-label": "Score" }),
       events.el,
       rounds.el,
       highScore,

@@ -1,6 +1,6 @@
 /* Stateless components that render a draft's code, prediction and search result. */
 
-import { h } from "#widgets/shared/dom.js";
+import { attrs, h } from "#widgets/shared/dom.js";
 import { icon, signIcon } from "#widgets/shared/glyphs.js";
 import { pluralize } from "#widgets/shared/text.js";
 
@@ -38,7 +38,7 @@ export const renderVerdictIcon = (kind) =>
  * @param {...any} children
  */
 export const createButton = (selector, attributes, ...children) =>
-  h(`button${selector}`, { type: "button", ...attributes }, ...children);
+  h(`button${selector}`, attrs({ type: "button", ...attributes }), ...children);
 
 /** Highlight one line of Python. @param {string} line */
 const highlight = (line) =>
@@ -56,11 +56,11 @@ export function renderCode(code, label) {
   /** @param {string} text */
   const renderLine = (text) =>
     text.startsWith("@@")
-      ? h("span.gap", { "aria-hidden": true }, "⋯")
+      ? h("span.gap", attrs({ "aria-hidden": true }), "⋯")
       : h(`span${DIFF_CLASSES[text[0]] ?? ""}`, highlight(text || " "));
   return h(
     "pre.cl-code",
-    { tabindex: 0, role: "region", "aria-label": label },
+    attrs({ tabindex: 0, role: "region", "aria-label": label }),
     h("code", lines.map(renderLine)),
   );
 }
@@ -97,6 +97,6 @@ export function renderPrediction(draft) {
     "div",
     h("h5", "The checker will try every schedule. What will it find?"),
     h("p.cl-checked", `Setup: ${draft.checked}.`),
-    h("div.cl-guesses", { role: "group", "aria-label": "Your prediction" }, choices),
+    h("div.cl-guesses", attrs({ role: "group", "aria-label": "Your prediction" }), choices),
   );
 }

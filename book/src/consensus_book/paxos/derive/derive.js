@@ -4,7 +4,7 @@
  * rerun a search.
  */
 
-import { h } from "#widgets/shared/dom.js";
+import { attrs, h } from "#widgets/shared/dom.js";
 import { icon } from "#widgets/shared/glyphs.js";
 import { createStore } from "#widgets/shared/store.js";
 import { attachWidget, mountWhenLoaded, isMotionAllowed } from "#widgets/shared/widget.js";
@@ -39,13 +39,18 @@ export function mount(element, payload, { request = null, load }) {
   function build(lifecycle, { mount: mountFigure }, details) {
     /** @type {FigureWidget | null} */
     let figure = null;
-    const announcer = h("span.vh", { role: "status" });
-    const list = h("ol.cl-steps", { "aria-label": "Drafts" });
-    const resetButton = h("button.cl-start-over", { type: "button" }, icon("reset"), "Start over");
+    const announcer = h("span.vh", attrs({ role: "status" }));
+    const list = h("ol.cl-steps", attrs({ "aria-label": "Drafts" }));
+    const resetButton = h(
+      "button.cl-start-over",
+      attrs({ type: "button" }),
+      icon("reset"),
+      "Start over",
+    );
     const body = h("div.cl-draft");
     const box = h(
       "section.cl-derive-box",
-      { "aria-label": title },
+      attrs({ "aria-label": title }),
       h("header.cl-head", h("h3.cl-title", title), list, resetButton),
       body,
       announcer,
@@ -81,7 +86,7 @@ export function mount(element, payload, { request = null, load }) {
         state.answers[name] === kind ? "as you predicted" : "not what you predicted";
       return h(
         "div.cl-verdict",
-        { "data-kind": kind, tabindex: -1 },
+        attrs({ "data-kind": kind, tabindex: -1 }),
         h(
           "h5",
           renderVerdictIcon(kind),
@@ -94,7 +99,7 @@ export function mount(element, payload, { request = null, load }) {
     const renderSuccess = () =>
       h(
         "div.cl-verdict",
-        { "data-kind": "holds", tabindex: -1 },
+        attrs({ "data-kind": "holds", tabindex: -1 }),
         h("h5", icon("check"), "That fixes this bug"),
         h("p", "There may be others."),
         createButton(
@@ -127,7 +132,7 @@ export function mount(element, payload, { request = null, load }) {
     }
     /** @param {Draft} draft @param {boolean} isRevealed whether to include the search result */
     function renderDetails(draft, isRevealed) {
-      const note = h("span.cl-note", { role: "status" });
+      const note = h("span.cl-note", attrs({ role: "status" }));
       const searchButton = createButton(".cl-search", {}, icon("seed"), "Rerun the search");
       searchButton.addEventListener("click", () => rerunSearch(draft, request, searchButton, note));
       return h(
@@ -156,7 +161,7 @@ export function mount(element, payload, { request = null, load }) {
       figure = null;
       list.replaceChildren(...steps.map(renderStep));
       body.replaceChildren(
-        h("h4", { tabindex: -1 }, `Draft ${state.at + 1}: ${draft.title}`),
+        h("h4", attrs({ tabindex: -1 }), `Draft ${state.at + 1}: ${draft.title}`),
         ...(hasGuessed
           ? [isFixed ? renderSuccess() : renderVerdict(shown), view, renderFixes(draft)]
           : [h("p", draft.idea), view, renderPrediction(draft)]),

@@ -1,6 +1,6 @@
 /* Scoreboard of the duel. */
 
-import { h } from "#widgets/shared/dom.js";
+import { attrs, h } from "#widgets/shared/dom.js";
 import { signIcon, swatch } from "#widgets/shared/glyphs.js";
 import { createStore } from "#widgets/shared/store.js";
 import { pluralize } from "#widgets/shared/text.js";
@@ -34,7 +34,7 @@ export function drawScore(page, { duel, T }, k, { clock, ended }) {
   oldest.hidden = clock || !age || ended;
   oldest.style.setProperty("--urgency", (Math.min(age, MAX_AGE) / MAX_AGE).toFixed(2));
   oldest.replaceChildren(
-    h("span.cl-bar", { "aria-hidden": true }, h("i")),
+    h("span.cl-bar", attrs({ "aria-hidden": true }), h("i")),
     h("span", "Oldest message: ", h("b", pluralize(age, "event")), " old"),
   );
   page.box.dataset.state = ended ? "decided" : "open";

@@ -1,6 +1,6 @@
 /* Initial DOM of the duel. */
 
-import { h } from "#widgets/shared/dom.js";
+import { attrs, h } from "#widgets/shared/dom.js";
 import { icon } from "#widgets/shared/glyphs.js";
 
 const GOAL = "Order the events so that every ballot is outbid before it can choose a value.";
@@ -11,14 +11,15 @@ export function createTemplate({ title, modes }) {
    * @param {string} name
    * @param {string} text
    */
-  const createButton = (name, text) => h("button", { type: "button" }, icon(name), h("span", text));
+  const createButton = (name, text) =>
+    h("button", attrs({ type: "button" }), icon(name), h("span", text));
   const createCounter = () => {
     const value = h("b.num");
     const label = h("span");
     return { value, label, el: h("div.cl-number", value, label) };
   };
   const modeButtons = modes.map(({ name }, i) =>
-    h("button", { type: "button", "data-bid": i }, name),
+    h("button", attrs({ type: "button", "data-bid": i }), name),
   );
   const about = h("p.cl-about");
   const outbid = createCounter();
@@ -28,8 +29,8 @@ export function createTemplate({ title, modes }) {
   const oldest = h("div.cl-oldest");
   const statusIcon = h("span.cl-sign");
   const statusText = h("span");
-  const demoCaption = h("p.cl-why", { role: "status" });
-  const note = h("span.cl-note", { role: "status" });
+  const demoCaption = h("p.cl-why", attrs({ role: "status" }));
+  const note = h("span.cl-note", attrs({ role: "status" }));
   const demoButton = createButton("bulb", "Show me how");
   const waitButton = createButton("clock", "Let time pass");
   const undoButton = createButton("undo", "Undo");
@@ -37,24 +38,28 @@ export function createTemplate({ title, modes }) {
   const scene = h("div");
   const box = h(
     "section.cl-game",
-    { "aria-label": title },
+    attrs({ "aria-label": title }),
     h("header.cl-head", h("h3.cl-title", title)),
     h("p.cl-goal", GOAL),
     h(
       "div.cl-opponents",
-      { role: "group", "aria-label": "Retry strategy" },
-      h("span", { "aria-hidden": true }, "Strategy"),
+      attrs({ role: "group", "aria-label": "Retry strategy" }),
+      h("span", attrs({ "aria-hidden": true }), "Strategy"),
       modeButtons,
       about,
     ),
     h(
       "div.cl-score",
-      { role: "group", "aria-label": "Score" },
+      attrs({ role: "group", "aria-label": "Score" }),
       outbid.el,
       delivered.el,
       time.el,
       highScore,
-      h("div.cl-now", h("p.cl-game-status", { role: "status" }, statusIcon, statusText), oldest),
+      h(
+        "div.cl-now",
+        h("p.cl-game-status", attrs({ role: "status" }), statusIcon, statusText),
+        oldest,
+      ),
     ),
     h("div.cl-tools", waitButton, demoButton, undoButton, restartButton, note),
     demoCaption,

@@ -1,6 +1,6 @@
 /* Components shared by questions: answer inputs, the confidence picker and feedback. */
 
-import { h, SUPPRESS_SHORTCUTS } from "#widgets/shared/dom.js";
+import { attrs, h, SUPPRESS_SHORTCUTS } from "#widgets/shared/dom.js";
 import { icon, signIcon } from "#widgets/shared/glyphs.js";
 
 export const CONFIDENCE_LABELS = ["A guess", "Fairly sure", "Certain"];
@@ -21,7 +21,7 @@ export const getFeedback = ({ right, sure: confidence }) =>
  * @param {...any} children
  */
 export const createButton = (selector, attributes, ...children) =>
-  h(`button${selector}`, { type: "button", ...attributes }, ...children);
+  h(`button${selector}`, attrs({ type: "button", ...attributes }), ...children);
 
 /**
  * Render the choices. After answering, each wrong choice expands to show its refutation.
@@ -62,15 +62,18 @@ export const renderChoices = (choices, guess, isAnswered, expanded) =>
  */
 export function renderSlider({ most: max, unit }, guess) {
   const value = guess ?? Math.round(max / 5);
-  const input = h("input", {
-    ...SUPPRESS_SHORTCUTS,
-    type: "range",
-    min: 0,
-    max,
-    value,
-    "aria-label": "Your prediction",
-    "aria-valuetext": `${value} ${unit}`,
-  });
+  const input = h(
+    "input",
+    attrs({
+      ...SUPPRESS_SHORTCUTS,
+      type: "range",
+      min: 0,
+      max,
+      value,
+      "aria-label": "Your prediction",
+      "aria-valuetext": `${value} ${unit}`,
+    }),
+  );
   return h("div.cl-amount", input, h("output.num", guess === null ? "?" : value), h("span", unit));
 }
 
@@ -82,7 +85,7 @@ export function renderSlider({ most: max, unit }, guess) {
 export function renderScale({ exact, most: max, unit }, guess) {
   /** @param {string} kind @param {number} value @param {string} text */
   const mark = (kind, value, text) =>
-    h(`span.${kind}`, { style: `--at: ${value / max}` }, h("b.num", value), text);
+    h(`span.${kind}`, attrs({ style: `--at: ${value / max}` }), h("b.num", value), text);
   return h(
     "div.cl-scale",
     mark("guess", guess, guess === exact ? "" : "you"),
@@ -94,7 +97,7 @@ export function renderScale({ exact, most: max, unit }, guess) {
 export const renderConfidence = (confidence) =>
   h(
     "div.cl-confidence",
-    { role: "group", "aria-label": "How sure are you?" },
+    attrs({ role: "group", "aria-label": "How sure are you?" }),
     h("span", "How sure are you?"),
     CONFIDENCE_LABELS.map((text, i) =>
       createButton(".cl-pill-button", { "data-sure": i, "aria-pressed": confidence === i }, text),

@@ -3,7 +3,7 @@
  * Each wrong answer maps to a misconception, with a recorded run that refutes it.
  */
 
-import { h, NO_SCROLL } from "#widgets/shared/dom.js";
+import { attrs, h, NO_SCROLL } from "#widgets/shared/dom.js";
 import { icon } from "#widgets/shared/glyphs.js";
 import { attachWidget, mountWhenLoaded } from "#widgets/shared/widget.js";
 import { createFigurePayload, stopAtEveryStep } from "#widgets/figure/embedded.js";
@@ -49,14 +49,18 @@ export function mount(element, payload, { request = null, load }) {
     let expanded = guess;
     const spoiler = payload.opens && !answer ? hideNextOutput(element) : null;
 
-    const announcer = h("span.vh", { role: "status" });
+    const announcer = h("span.vh", attrs({ role: "status" }));
     const field = h("div.cl-field");
-    const confidencePicker = h("div.cl-confidence-step", { hidden: true }, renderConfidence(null));
-    const result = h("div.cl-result", { tabindex: -1, hidden: true });
+    const confidencePicker = h(
+      "div.cl-confidence-step",
+      attrs({ hidden: true }),
+      renderConfidence(null),
+    );
+    const result = h("div.cl-result", attrs({ tabindex: -1, hidden: true }));
     const stageHost = h("div.cl-question-stage", place && h("p.cl-selection", HINTS[place.kind]));
     const box = h(
       "section.cl-question",
-      { "aria-label": "Predict" },
+      attrs({ "aria-label": "Predict" }),
       h("p.cl-name", icon("question"), "Predict"),
       prompt.split("\n\n").map((text) => h("p.cl-prompt", text)),
       place && stageHost,
@@ -121,7 +125,7 @@ export function mount(element, payload, { request = null, load }) {
       const graded = expanded === null ? null : grade(expanded);
       const misconception = graded && !graded.right && graded.wrong ? beliefs[graded.wrong] : null;
       return [
-        h("p.cl-feedback", { "data-right": submitted.right }, getFeedback(submitted)),
+        h("p.cl-feedback", attrs({ "data-right": submitted.right }), getFeedback(submitted)),
         h("p", place && !submitted.right && h("b", `${place.answer} `), why),
         misconception &&
           renderRefutation(/** @type {string} */ (graded?.wrong), graded?.why || misconception.why),
@@ -139,7 +143,7 @@ export function mount(element, payload, { request = null, load }) {
       refutationPlayer = createRunPlayer({ id: `not-${wrong}`, run, step }, { request, load });
       const catalogLink = element.closest(".bd-article") && [
         " ",
-        h("a", { href: `misconceptions.html#${wrong}` }, "All misconceptions"),
+        h("a", attrs({ href: `misconceptions.html#${wrong}` }), "All misconceptions"),
       ];
       return h(
         "div.cl-refutation",

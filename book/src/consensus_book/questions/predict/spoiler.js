@@ -1,6 +1,6 @@
 /* Hides output that would give away the answer to a question. */
 
-import { h } from "#widgets/shared/dom.js";
+import { attrs, h } from "#widgets/shared/dom.js";
 
 /**
  * Hide the next cell output until `reveal()` is called or the reader asks to see it. Nothing is
@@ -13,7 +13,7 @@ export function hideNextOutput(element, message = "Make your prediction to revea
   const outputs = [...(article?.querySelectorAll(".cell_output") ?? [])];
   const next = outputs[outputs.findIndex((output) => output.contains(element)) + 1];
   if (!next || location.hash.includes("=")) return { reveal() {} };
-  const button = h("button.cl-open", { type: "button" }, "Show it anyway");
+  const button = h("button.cl-open", attrs({ type: "button" }), "Show it anyway");
   const note = h("p.cl-spoiler-notice", message, button);
   const reveal = () => {
     note.remove();

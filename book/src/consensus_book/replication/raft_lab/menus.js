@@ -1,12 +1,12 @@
 /* The contents of the menus that open when a server or a message is clicked. */
 
-import { h } from "#widgets/shared/dom.js";
+import { attrs, h } from "#widgets/shared/dom.js";
 
 /** @typedef {import("./cluster.js").Snapshot} Snapshot */
 
 /** @type {(text: string, action: RaftAction, attributes?: object) => HTMLElement} */
 const actionButton = (text, action, attributes) =>
-  h("button", { "data-action": JSON.stringify(action), ...attributes }, text);
+  h("button", attrs({ "data-action": JSON.stringify(action), ...attributes }), text);
 
 /** @param {string[][]} fields */
 const listFields = (fields) =>

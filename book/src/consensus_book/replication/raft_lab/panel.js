@@ -1,6 +1,6 @@
 /* The playground's controls, narration and missions. `update` derives them all from the run. */
 
-import { h, SUPPRESS_SHORTCUTS } from "#widgets/shared/dom.js";
+import { attrs, h, SUPPRESS_SHORTCUTS } from "#widgets/shared/dom.js";
 import { icon } from "#widgets/shared/glyphs.js";
 import { joinWords } from "#widgets/shared/text.js";
 
@@ -11,8 +11,8 @@ const SYMBOLS = { "?": "vote request", "•": "heartbeat", "+": "entries", "✓"
 const createSelect = (name, options) =>
   h(
     "select",
-    { "aria-label": name },
-    options.map(([value, text]) => h("option", { value: JSON.stringify(value) }, text)),
+    attrs({ "aria-label": name }),
+    options.map(([value, text]) => h("option", attrs({ value: JSON.stringify(value) }), text)),
   );
 
 /**
@@ -37,7 +37,7 @@ export function createPanel({ servers, rules, missions }, ring, logs) {
   };
   const controls = {
     play: h("button.cl-toggle"),
-    slider: h("input", { type: "range", "aria-label": "Time", step: "any" }),
+    slider: h("input", attrs({ type: "range", "aria-label": "Time", step: "any" })),
     speed: createSelect("Speed", [
       [0.1, "0.1×"],
       [0.3, "0.3×"],
@@ -52,17 +52,17 @@ export function createPanel({ servers, rules, missions }, ring, logs) {
   };
   controls.speed.value = "1";
   const missionButtons = missions.map(({ id, title }, i) =>
-    h("button", { "data-mission": id, title: "Show a hint" }, h("i", i + 1), title),
+    h("button", attrs({ "data-mission": id, title: "Show a hint" }), h("i", i + 1), title),
   );
   const notes = h("div.cl-notes");
-  const status = h("p.cl-network", { role: "status" });
-  const violation = h("p.cl-violation", { role: "status" });
+  const status = h("p.cl-network", attrs({ role: "status" }));
+  const violation = h("p.cl-violation", attrs({ role: "status" }));
   const el = h(
     "section.cl-playground",
-    { "aria-label": "Raft playground", ...SUPPRESS_SHORTCUTS },
+    attrs({ "aria-label": "Raft playground", ...SUPPRESS_SHORTCUTS }),
     h(
       "div.cl-missions",
-      { role: "group", "aria-label": "Missions", "aria-live": "polite" },
+      attrs({ role: "group", "aria-label": "Missions", "aria-live": "polite" }),
       missionButtons,
     ),
     h(

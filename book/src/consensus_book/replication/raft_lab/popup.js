@@ -1,6 +1,6 @@
 /* A small panel that shows a menu, a hint or an error next to whatever was clicked. */
 
-import { getActiveElement, h, NO_SCROLL } from "#widgets/shared/dom.js";
+import { attrs, getActiveElement, h, NO_SCROLL } from "#widgets/shared/dom.js";
 import { clamp } from "#widgets/shared/values.js";
 
 const GAP = 6; // pixels
@@ -8,8 +8,8 @@ const GAP = 6; // pixels
 /** @param {HTMLElement} box the positioned ancestor */
 export function createPopup(box) {
   const content = h("div");
-  const status = h("p", { role: "status" });
-  const el = h("div.cl-popup", { hidden: true, tabindex: -1 }, content, status);
+  const status = h("p", attrs({ role: "status" }));
+  const el = h("div.cl-popup", attrs({ hidden: true, tabindex: -1 }), content, status);
   /** @type {() => any} */
   let getAnchor = () => null; // a function, because the ring's elements get replaced
   /** @type {() => HTMLElement[]} */

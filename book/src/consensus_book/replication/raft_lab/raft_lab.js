@@ -1,6 +1,6 @@
 /* The Raft playground: a cluster that keeps running while the reader interferes with it. */
 
-import { h } from "#widgets/shared/dom.js";
+import { attrs, h } from "#widgets/shared/dom.js";
 import { icon } from "#widgets/shared/glyphs.js";
 import { clamp, getErrorMessage } from "#widgets/shared/values.js";
 import { attachWidget, isMotionAllowed, noPythonMessage } from "#widgets/shared/widget.js";
@@ -130,7 +130,13 @@ export function mount(element, payload, { request = null, load }) {
     const [host, back] = [h("div"), h("button.cl-back", "Back to the playground")];
     const [{ about, seeds }] = reply.stage.entries;
     const show = seeds[0][0].properties.filter(({ broken }) => broken).map(({ name }) => name);
-    const dialog = h("dialog", { "aria-label": "Counterexample" }, back, h("p", about), host);
+    const dialog = h(
+      "dialog",
+      attrs({ "aria-label": "Counterexample" }),
+      back,
+      h("p", about),
+      host,
+    );
     element.appendChild(dialog).showModal();
     const figure = figureModule.mount(
       host,

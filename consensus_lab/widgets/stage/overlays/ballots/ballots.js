@@ -4,7 +4,7 @@
  * latest vote.
  */
 
-import { g, h, path, updateAttribute, s } from "../../../shared/dom.js";
+import { attrs, g, h, path, updateAttribute, s } from "../../../shared/dom.js";
 import { swatch, createBadge } from "../../../shared/glyphs.js";
 import styles from "./ballots.css";
 import { drawPromise, drawVote } from "./promises_and_votes.js";
@@ -19,10 +19,13 @@ const MAX_ROWS = 6; // only the latest ballots are shown
 
 /** @param {Stage} stage */
 export function createOverlay(stage) {
-  const chart = h("div.cl-ballots", {
-    role: "table",
-    "aria-label": "Promises and votes by ballot and acceptor, latest ballot first",
-  });
+  const chart = h(
+    "div.cl-ballots",
+    attrs({
+      role: "table",
+      "aria-label": "Promises and votes by ballot and acceptor, latest ballot first",
+    }),
+  );
   const el = h("div", h("style", styles), chart);
   /** @type {Run} */
   let run;
@@ -55,10 +58,11 @@ export function createOverlay(stage) {
       const indent = vote === undefined ? 0 : 17;
       elements.push(
         g(
-          { transform: `translate(${x} 0)`, "data-owner": owner(row) },
-          s("rect.back", { x: -2, y: -8, width: w + indent + 4, height: 17, rx: 4 }),
-          vote !== undefined && g({ transform: "translate(1.5 1)" }, drawVote(run.slot(vote))),
-          g({ transform: `translate(${indent + w / 2} -.5)` }, el),
+          attrs({ transform: `translate(${x} 0)`, "data-owner": owner(row) }),
+          s("rect.back", attrs({ x: -2, y: -8, width: w + indent + 4, height: 17, rx: 4 })),
+          vote !== undefined &&
+            g(attrs({ transform: "translate(1.5 1)" }), drawVote(run.slot(vote))),
+          g(attrs({ transform: `translate(${indent + w / 2} -.5)` }), el),
           isPromised && path("promise-line", `M-2 9H${indent + w + 2}`),
         ),
       );
@@ -92,8 +96,12 @@ export function createOverlay(stage) {
     const glyphs = g();
     const box = h(
       "div.cell",
-      { role: "cell" },
-      s("svg", { width: 44, height: 22, viewBox: "-22 -11 44 22", "aria-hidden": true }, glyphs),
+      attrs({ role: "cell" }),
+      s(
+        "svg",
+        attrs({ width: 44, height: 22, viewBox: "-22 -11 44 22", "aria-hidden": true }),
+        glyphs,
+      ),
       h("span.vh"),
     );
     return { box, glyphs, label: box.lastChild, renderedKey: "" };
@@ -132,7 +140,7 @@ export function createOverlay(stage) {
         const value = grant[4];
         if (value === null) return drawPromise(-17, sent);
         return g(
-          { transform: `translate(${4 + 14 * votes.indexOf(grant)} 1)` },
+          attrs({ transform: `translate(${4 + 14 * votes.indexOf(grant)} 1)` }),
           drawVote(run.slot(value), sent),
         );
       }),
@@ -152,13 +160,13 @@ export function createOverlay(stage) {
     const count = Math.min(data.opened.length, MAX_ROWS);
     chart.style.setProperty("--n", acceptors.length);
     rows = Array.from({ length: count }, () => {
-      const head = h("div", { role: "rowheader" });
-      const status = h("div.ballot-status", { role: "cell" });
+      const head = h("div", attrs({ role: "rowheader" }));
+      const status = h("div.ballot-status", attrs({ role: "cell" }));
       const cells = names.map(() => createCell());
       return {
         el: h(
           "div",
-          { role: "row" },
+          attrs({ role: "row" }),
           head,
           cells.map((cell) => cell.box),
           status,
@@ -170,16 +178,16 @@ export function createOverlay(stage) {
       };
     });
     heads = names.map((name, j) =>
-      h("div", { role: "columnheader", title: name, "data-at": acceptors[j] }, name),
+      h("div", attrs({ role: "columnheader", title: name, "data-at": acceptors[j] }), name),
     );
     chart.replaceChildren(
       ...rows.map((row) => row.el),
       h(
         "div",
-        { role: "row" },
-        h("div.corner", { role: "columnheader" }, "Ballots"),
+        attrs({ role: "row" }),
+        h("div.corner", attrs({ role: "columnheader" }), "Ballots"),
         heads,
-        h("div.end", { role: "cell" }),
+        h("div.end", attrs({ role: "cell" })),
       ),
     );
   }
@@ -213,7 +221,7 @@ export function createOverlay(stage) {
     const key = `${row} ${label} ${value}`;
     if (slot.renderedKey === key) return;
     slot.renderedKey = key;
-    head.replaceChildren(h("span.cl-badge", { "data-owner": owner(row) }, run.tag(row)));
+    head.replaceChildren(h("span.cl-badge", attrs({ "data-owner": owner(row) }), run.tag(row)));
     status.replaceChildren(
       ...[value !== null && swatch(run.slot(value)), h("span", label)].filter(Boolean),
     );
@@ -264,7 +272,7 @@ export function createOverlay(stage) {
   function legendItems(item) {
     const [, proposer] = run.tags?.rows[0] ?? ["", null];
     const slot = run.values[0]?.[1] ?? 0;
-    const tag = h("span.cl-badge", { "data-owner": owner(0) }, run.tag(0));
+    const tag = h("span.cl-badge", attrs({ "data-owner": owner(0) }), run.tag(0));
     const box = {
       width: 22,
       height: 20,
@@ -273,9 +281,9 @@ export function createOverlay(stage) {
       "data-owner": owner(0),
     };
     /** @param {any} glyph */
-    const toIcon = (glyph) => s("svg", box, glyph);
+    const toIcon = (glyph) => s("svg", attrs(box), glyph);
     /** @param {any} glyph */
-    const pole = (glyph) => g({ transform: "translate(-6 1)" }, glyph);
+    const pole = (glyph) => g(attrs({ transform: "translate(-6 1)" }), glyph);
     return [
       item(tag, proposer === null ? "a ballot" : `a ballot, started by ${run.names[proposer]}`),
       item(
@@ -291,7 +299,9 @@ export function createOverlay(stage) {
         "not yet received",
       ),
       item(
-        toIcon(s("rect.band", { x: -10, y: -6, width: 20, height: 12, rx: 6, "data-slot": slot })),
+        toIcon(
+          s("rect.band", attrs({ x: -10, y: -6, width: 20, height: 12, rx: 6, "data-slot": slot })),
+        ),
         "a quorum; outlined once a node knows about it",
       ),
     ];

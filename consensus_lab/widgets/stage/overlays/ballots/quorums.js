@@ -1,6 +1,6 @@
 /* Highlights the most recent quorum on the ring, with an outline once a node has observed it. */
 
-import { g, path } from "../../../shared/dom.js";
+import { attrs, g, path } from "../../../shared/dom.js";
 
 /**
  * Return a function that highlights the latest quorum as of a step.
@@ -43,7 +43,7 @@ export function createQuorums(run, quorums, ring) {
     };
     ring.under.replaceChildren(
       g(
-        attributes,
+        attrs(attributes),
         kind !== "chosen" && [
           path("rim", d, {
             "stroke-width": width + (isNew ? 5 : 2.5),

@@ -3,7 +3,7 @@
  * which a violation became unavoidable.
  */
 
-import { g, h, path, s, translate } from "../../../shared/dom.js";
+import { attrs, g, h, path, s, translate } from "../../../shared/dom.js";
 import { icon } from "../../../shared/glyphs.js";
 import { lastCommonStep } from "../../branches.js";
 import styles from "./counterexample.css";
@@ -13,16 +13,16 @@ export function createOverlay(stage) {
   const { player, requests } = stage;
   const round = h("b.num");
   const text = h("p");
-  const replayButton = h("button", { type: "button" }, icon("seed"), "Replay the cycle");
+  const replayButton = h("button", attrs({ type: "button" }), icon("seed"), "Replay the cycle");
   const alternativeButton = h(
     "button",
-    { type: "button" },
+    attrs({ type: "button" }),
     icon("branch"),
     "Show the closest correct run",
   );
   const box = h(
     "div.cl-counterexample",
-    { role: "group", "aria-label": "Explanation of the outcome" },
+    attrs({ role: "group", "aria-label": "Explanation of the outcome" }),
     text,
   );
   const el = h("div", h("style", styles), box);
@@ -106,12 +106,12 @@ export function createOverlay(stage) {
   function drawBracket(k, x0, x1, y, number, cycle) {
     const label = cycle ? "repeats forever" : x1 - x0 > 64 ? `round ${number}` : number;
     const tip = cycle ? `M${x0 - 3.5} ${y + 1}L${x0} ${y - 5}L${x0 + 3.5} ${y + 1}` : "";
-    const box = s("rect", { x: x0, y: y - 8, width: x1 - x0, height: 34 });
+    const box = s("rect", attrs({ x: x0, y: y - 8, width: x1 - x0, height: 34 }));
     const el = g(
-      { class: "spanhit" },
+      attrs({ class: "spanhit" }),
       box,
       path("span", `M${x0 + 1} ${y - 4}V${y + 6}H${x1 - 1}V${y - 4}${tip}`),
-      s("text", { x: (x0 + x1) / 2, y: y + 21 }, label),
+      s("text", attrs({ x: (x0 + x1) / 2, y: y + 21 }), label),
     );
     el.addEventListener("pointerdown", (/** @type {PointerEvent} */ event) => {
       event.stopPropagation(); // don't start a drag in the diagram
@@ -128,10 +128,10 @@ export function createOverlay(stage) {
    */
   const drawMarker = (k, label, x, top, y) =>
     g(
-      { class: "tk spanhit since", "data-k": k },
-      s("rect", { x: x - 4, y: y - 6, width: 64, height: 24 }),
+      attrs({ class: "tk spanhit since", "data-k": k }),
+      s("rect", attrs({ x: x - 4, y: y - 6, width: 64, height: 24 })),
       path("line", `M${x} ${top}V${y + 6}`),
-      s("text", { transform: translate(x + 6, y + 10) }, label),
+      s("text", attrs({ transform: translate(x + 6, y + 10) }), label),
     );
 
   return { el, layout, step, items, legendItems: () => [] };

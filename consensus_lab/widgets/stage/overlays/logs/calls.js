@@ -1,6 +1,6 @@
 /* Client calls in the space-time diagram. */
 
-import { g, s } from "../../../shared/dom.js";
+import { attrs, g, s } from "../../../shared/dom.js";
 
 /**
  * Return a span for each client call, from invocation to response.
@@ -25,9 +25,9 @@ export function callItems({ run, ruler }, { calls }, { toX, toY }) {
         11.5,
       );
       return g(
-        { class: `call${b === null ? " open" : ""}`, "data-slot": run.slot(value) },
-        s("rect.span", { x, y: toY(i) - 9, width, height: 18, rx: 4 }),
-        label.length > 2 && s("text", { x: x + 5, y: toY(i) + 4 }, label),
+        attrs({ class: `call${b === null ? " open" : ""}`, "data-slot": run.slot(value) }),
+        s("rect.span", attrs({ x, y: toY(i) - 9, width, height: 18, rx: 4 })),
+        label.length > 2 && s("text", attrs({ x: x + 5, y: toY(i) + 4 }), label),
       );
     },
   }));

@@ -3,7 +3,7 @@
  * badges on the ring and client calls in the diagram.
  */
 
-import { h, path, updateAttribute, s } from "../../../shared/dom.js";
+import { attrs, h, path, updateAttribute, s } from "../../../shared/dom.js";
 import { crossPath, isStriped, swatch } from "../../../shared/glyphs.js";
 import { clamp } from "../../../shared/values.js";
 import { callItems } from "./calls.js";
@@ -27,7 +27,7 @@ import { entryAt, expandVersions } from "./versions.js";
 
 /** @param {Stage} stage */
 export function createOverlay(stage) {
-  const chart = h("div.cl-logs", { role: "table", "aria-label": "Server logs" });
+  const chart = h("div.cl-logs", attrs({ role: "table", "aria-label": "Server logs" }));
   const el = h("div", h("style", styles), chart);
   /** @type {Run} */
   let run;
@@ -114,17 +114,17 @@ export function createOverlay(stage) {
     const label = `${tag(term)} ${text}: ${statusLabels[status]}${overwritten ? `; overwrote ${tag(overwritten[0])} ${overwritten[1]}` : ""}`;
     updateAttribute(cell.el, "data-owner", owner(term));
     cell.el.title = label;
-    const chip = tag(term) ? [h("span.t", { "aria-hidden": true }, tag(term))] : [];
+    const chip = tag(term) ? [h("span.t", attrs({ "aria-hidden": true }), tag(term))] : [];
     cell.el.replaceChildren(
       ...chip,
       ...(isHatched(value) ? [swatch(run.slot(value))] : []),
-      h("span.tx", { "aria-hidden": true }, text),
+      h("span.tx", attrs({ "aria-hidden": true }), text),
       h("span.vh", label),
       ...(overwritten
         ? [
             s(
               "svg.overwritten",
-              { viewBox: "-4 -4 8 8", "aria-hidden": true },
+              attrs({ viewBox: "-4 -4 8 8", "aria-hidden": true }),
               path("", crossPath(3)),
             ),
           ]
@@ -149,12 +149,12 @@ export function createOverlay(stage) {
     machine.className = `machine${isCrashed ? " crashed" : ""}`;
     const badge = h(
       "span.cl-badge",
-      { "data-owner": owner(current.term) },
+      attrs({ "data-owner": owner(current.term) }),
       tag(current.term) || "–",
     );
-    const role = h("span.role", { title: current.status }, current.status);
+    const role = h("span.role", attrs({ title: current.status }), current.status);
     head.replaceChildren(
-      h("b", { title: run.names[i] }, run.names[i]),
+      h("b", attrs({ title: run.names[i] }), run.names[i]),
       badge,
       role,
       h("span.inline", state),
@@ -195,11 +195,11 @@ export function createOverlay(stage) {
     chart.classList.toggle("tall", isNarrow && !termsOnly && fullWidth > cell); // two-line cells
     chart.style.setProperty("--m", columns);
     chart.style.setProperty("--w", `${cell}px`);
-    heads = Array.from({ length: columns }, () => h("div.index", { role: "columnheader" }));
+    heads = Array.from({ length: columns }, () => h("div.index", attrs({ role: "columnheader" })));
     rows = data.servers.map((i) => {
-      const head = h("div.server", { role: "rowheader", "data-at": i });
-      const machine = h("div.machine", { role: "cell" });
-      const cells = heads.map(() => ({ el: h("div", { role: "cell" }), renderedKey: null }));
+      const head = h("div.server", attrs({ role: "rowheader", "data-at": i }));
+      const machine = h("div.machine", attrs({ role: "cell" }));
+      const cells = heads.map(() => ({ el: h("div", attrs({ role: "cell" })), renderedKey: null }));
       return {
         i,
         head,
@@ -208,7 +208,7 @@ export function createOverlay(stage) {
         renderedKey: null,
         el: h(
           "div",
-          { role: "row" },
+          attrs({ role: "row" }),
           head,
           cells.map((cell) => cell.el),
           machine,
@@ -219,12 +219,12 @@ export function createOverlay(stage) {
     chart.replaceChildren(
       h(
         "div",
-        { role: "row" },
-        h("div.corner", { role: "columnheader" }, "Logs"),
+        attrs({ role: "row" }),
+        h("div.corner", attrs({ role: "columnheader" }), "Logs"),
         heads,
         h(
           "div.index.machine",
-          hasMachineState ? { role: "columnheader" } : {},
+          attrs({ role: hasMachineState && "columnheader" }),
           hasMachineState ? "state machine" : "",
         ),
       ),
@@ -266,19 +266,25 @@ export function createOverlay(stage) {
      */
     const cell = (status, text, brief) =>
       item(
-        h(`span.e.${status}`, { "data-owner": 0 }, h("span.t", tag(0)), h("span.tx", "x")),
+        h(`span.e.${status}`, attrs({ "data-owner": 0 }), h("span.t", tag(0)), h("span.tx", "x")),
         text,
         brief,
       );
     return [
       item(
-        h("span.cl-badge", { "data-owner": 0 }, tag(0)),
+        h("span.cl-badge", attrs({ "data-owner": 0 }), tag(0)),
         "a term, on servers, messages and entries",
       ),
       item(
         s(
           "svg",
-          { width: 18, height: 16, viewBox: "-9 -8 18 16", "aria-hidden": true, "data-owner": 0 },
+          attrs({
+            width: 18,
+            height: 16,
+            viewBox: "-9 -8 18 16",
+            "aria-hidden": true,
+            "data-owner": 0,
+          }),
           path("crown", CROWN),
         ),
         "leader",

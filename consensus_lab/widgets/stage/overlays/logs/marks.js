@@ -1,6 +1,6 @@
 /* Server state on the ring: a term badge, a crown for the leader, and a square per recent entry. */
 
-import { g, path, updateAttribute, s } from "../../../shared/dom.js";
+import { attrs, g, path, updateAttribute, s } from "../../../shared/dom.js";
 import { createBadge } from "../../../shared/glyphs.js";
 
 /** @typedef {import("./versions.js").Log} Log */
@@ -23,14 +23,14 @@ export function createMarks(stage, data, logs, ring) {
     const { x, y } = geometry.nodes[i];
     const d = geometry.r * 0.84;
     /** @param {number} dx */
-    const placeAt = (dx) => ({ transform: `translate(${x + dx} ${y - d})` });
+    const placeAt = (dx) => attrs({ transform: `translate(${x + dx} ${y - d})` });
     const badge = g(placeAt(-d));
     const crown = g(placeAt(d));
     const up = geometry.nodes[i].isUpper;
     const offset = up
       ? -geometry.r + (geometry.fontSizes[i] ? -18 : -54)
       : geometry.r + (geometry.fontSizes[i] ? 19 : 60);
-    const squares = g({ transform: `translate(${x} ${y + offset})` });
+    const squares = g(attrs({ transform: `translate(${x} ${y + offset})` }));
     over.append(badge, crown, squares);
     return { i, node: node(i), badge, crown, squares, renderedKey: null };
   });
@@ -52,16 +52,19 @@ export function createMarks(stage, data, logs, ring) {
      */
     const square = (id, j) =>
       id !== null &&
-      s(`rect.sq${start + j > commit && !known.includes(start + j) ? ".open" : ""}`, {
-        "data-owner": run.owner(data.entries[id][0]),
-        x: x(j) - 4,
-        y: -4,
-        width: 8,
-        height: 8,
-        rx: 1.5,
-      });
+      s(
+        `rect.sq${start + j > commit && !known.includes(start + j) ? ".open" : ""}`,
+        attrs({
+          "data-owner": run.owner(data.entries[id][0]),
+          x: x(j) - 4,
+          y: -4,
+          width: 8,
+          height: 8,
+          rx: 1.5,
+        }),
+      );
     return [
-      hasEarlier && s("circle.more", { cx: x(-1) + 2, r: 1.5 }),
+      hasEarlier && s("circle.more", attrs({ cx: x(-1) + 2, r: 1.5 })),
       ...visible.map(square),
     ].filter(Boolean);
   }

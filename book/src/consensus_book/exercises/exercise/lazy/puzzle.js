@@ -3,7 +3,7 @@
  * It implements the Editor interface, so the exercise only sees source text.
  */
 
-import { getActiveElement, h, SUPPRESS_SHORTCUTS, NO_SCROLL } from "#widgets/shared/dom.js";
+import { attrs, getActiveElement, h, SUPPRESS_SHORTCUTS, NO_SCROLL } from "#widgets/shared/dom.js";
 import { icon } from "#widgets/shared/glyphs.js";
 import { clamp } from "#widgets/shared/values.js";
 import { createDrag } from "../drag.js";
@@ -50,26 +50,26 @@ export function createPuzzle(parent, { text, label, onchange, onsubmit }, puzzle
   const rows = pieces.map((piece, i) =>
     h(
       "li.cl-piece",
-      { "data-piece": i },
-      h("span.cl-grip", { "aria-hidden": "true" }),
-      h("button.cl-line", { type: "button" }, piece),
+      attrs({ "data-piece": i }),
+      h("span.cl-grip", attrs({ "aria-hidden": "true" })),
+      h("button.cl-line", attrs({ type: "button" }), piece),
     ),
   );
   /** @param {number} piece */
   const getLineButton = (piece) => /** @type {HTMLElement} */ (rows[piece].lastElementChild);
-  const announcer = h("span.vh", { role: "status" });
-  const program = h("ol.cl-program", { "aria-label": label });
-  const pool = h("ul.cl-pool", { "aria-label": "Lines to choose from" });
+  const announcer = h("span.vh", attrs({ role: "status" }));
+  const program = h("ol.cl-program", attrs({ "aria-label": label }));
+  const pool = h("ul.cl-pool", attrs({ "aria-label": "Lines to choose from" }));
   /** @type {(name: string, text: string, arrow: string) => any} */
   const createButton = (name, text, arrow) =>
     h(
       "button",
-      { type: "button", "data-arrow": arrow, title: text, "aria-label": text },
+      attrs({ type: "button", "data-arrow": arrow, title: text, "aria-label": text }),
       icon(name),
     );
   const tools = h(
     "div.cl-line-tools",
-    { role: "group", "aria-label": "Move the line" },
+    attrs({ role: "group", "aria-label": "Move the line" }),
     createButton("back", "Decrease indent", "ArrowLeft"),
     createButton("fwd", "Increase indent", "ArrowRight"),
     createButton("down", "Up", "ArrowUp"),
@@ -79,7 +79,7 @@ export function createPuzzle(parent, { text, label, onchange, onsubmit }, puzzle
   const poolLabel = h("p.cl-pool-label");
   const root = h(
     "div.cl-puzzle",
-    SUPPRESS_SHORTCUTS,
+    attrs(SUPPRESS_SHORTCUTS),
     h("pre.cl-given", compact(prefix)),
     program,
     tools,

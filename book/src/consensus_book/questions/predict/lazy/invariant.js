@@ -4,7 +4,7 @@
  * statements hold before its step and at least one fails after it.
  */
 
-import { h, NO_SCROLL } from "#widgets/shared/dom.js";
+import { attrs, h, NO_SCROLL } from "#widgets/shared/dom.js";
 import { icon, signIcon } from "#widgets/shared/glyphs.js";
 import { createStore } from "#widgets/shared/store.js";
 import { pluralize, joinWords } from "#widgets/shared/text.js";
@@ -44,25 +44,29 @@ export function mount(element, { pieces, untrue, answers, packed }, { load }) {
           "li",
           h(
             "button.cl-piece",
-            {
+            attrs({
               type: "button",
               "data-piece": i,
               "aria-pressed": !i || selected.has(i),
               disabled: !i,
-            },
+            }),
             h("i", icon("check")),
             h("span", name),
           ),
         ),
       ),
     );
-    const checkButton = h("button.cl-check", { type: "button" }, "Can one step break these?");
+    const checkButton = h(
+      "button.cl-check",
+      attrs({ type: "button" }),
+      "Can one step break these?",
+    );
     const attemptLabel = h("span.cl-note");
-    const result = h("div.cl-result", { tabindex: -1 });
-    const announcer = h("span.vh", { role: "status" });
+    const result = h("div.cl-result", attrs({ tabindex: -1 }));
+    const announcer = h("span.vh", attrs({ role: "status" }));
     const box = h(
       "section.cl-invariant-box",
-      { "aria-label": "Why is it safe?" },
+      attrs({ "aria-label": "Why is it safe?" }),
       h("p.cl-name", "Why is it safe?"),
       h("p", GOAL),
       list,
@@ -94,7 +98,7 @@ export function mount(element, { pieces, untrue, answers, packed }, { load }) {
     function showSuccess() {
       const message = "No step breaks them.";
       result.append(
-        h("p.cl-verdict", { "data-kind": "holds" }, icon("check"), message),
+        h("p.cl-verdict", attrs({ "data-kind": "holds" }), icon("check"), message),
         h(
           "p",
           "All of this is true at the start, and whatever happens next keeps it true. So it is true forever, and so is Agreement. You have just put together the proof that Paxos is safe.",
@@ -112,7 +116,7 @@ export function mount(element, { pieces, untrue, answers, packed }, { load }) {
       stage = createRunPlayer({ id: `out-${index}`, run: runs[index], step: 0 }, { load });
       const hint = h(
         "button.cl-hint",
-        { type: "button" },
+        attrs({ type: "button" }),
         icon("bulb"),
         "What’s wrong with this configuration?",
       );
@@ -121,7 +125,7 @@ export function mount(element, { pieces, untrue, answers, packed }, { load }) {
         hint.replaceWith(h("p", `It does not satisfy ${joinWords(unsatisfied)}.`));
       });
       result.append(
-        h("p.cl-verdict", { "data-kind": "broken" }, signIcon("cross"), message),
+        h("p.cl-verdict", attrs({ "data-kind": "broken" }), signIcon("cross"), message),
         h(
           "p",
           hasFalseStatement

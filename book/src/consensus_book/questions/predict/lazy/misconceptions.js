@@ -1,6 +1,6 @@
 /* A chapter's misconceptions. Each expands to show the run that refutes it. */
 
-import { h } from "#widgets/shared/dom.js";
+import { attrs, h } from "#widgets/shared/dom.js";
 import { icon } from "#widgets/shared/glyphs.js";
 import { attachWidget, mountWhenLoaded } from "#widgets/shared/widget.js";
 import { getHeldMisconceptions } from "../progress.js";
@@ -23,10 +23,10 @@ export function mount(element, { beliefs, packed }, options) {
       beliefs.map(({ name, belief }) =>
         h(
           "li",
-          { id: name },
+          attrs({ id: name }),
           h(
             "button.cl-belief",
-            { type: "button", "data-belief": name, "aria-expanded": false },
+            attrs({ type: "button", "data-belief": name, "aria-expanded": false }),
             icon("right"),
             h("q", belief),
             held.has(name) && h("span.cl-held-badge", "you picked this"),
@@ -61,9 +61,9 @@ export function mount(element, { beliefs, packed }, options) {
         h(
           "p.cl-read-more",
           "Read more: ",
-          isInBook ? h("a", { href: `${page}.html#${anchor}` }, title) : title,
+          isInBook ? h("a", attrs({ href: `${page}.html#${anchor}` }), title) : title,
           ".",
-          source && [" ", h("a", { href: source.address }, source.text), "."],
+          source && [" ", h("a", attrs({ href: source.address }), source.text), "."],
         ),
       );
     }

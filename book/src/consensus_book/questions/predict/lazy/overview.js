@@ -1,6 +1,6 @@
 /* Progress overview, with buttons to export, import and delete the stored progress. */
 
-import { h } from "#widgets/shared/dom.js";
+import { attrs, h } from "#widgets/shared/dom.js";
 import { icon } from "#widgets/shared/glyphs.js";
 import { isRecord, notifyStorageChange } from "#widgets/shared/store.js";
 import { attachWidget, mountWhenLoaded } from "#widgets/shared/widget.js";
@@ -15,21 +15,24 @@ export function mount(element, { chapters }) {
 
   function build() {
     const table = h("ul.cl-chapters");
-    const note = h("span.cl-note", { role: "status" });
+    const note = h("span.cl-note", attrs({ role: "status" }));
     /** @type {(label: string, title: string) => any} */
-    const createButton = (label, title) => h("button", { type: "button", title }, label);
+    const createButton = (label, title) => h("button", attrs({ type: "button", title }), label);
     const exportButton = createButton("Export my progress", "Save your progress to a file");
     const importButton = createButton("Import", "Load progress from an exported file");
     const deleteButton = createButton(
       "Delete my progress",
       "Delete all answers, exercises and games from this browser",
     );
-    const fileInput = h("input", {
-      type: "file",
-      accept: ".json",
-      hidden: true,
-      "aria-label": "Progress file",
-    });
+    const fileInput = h(
+      "input",
+      attrs({
+        type: "file",
+        accept: ".json",
+        hidden: true,
+        "aria-label": "Progress file",
+      }),
+    );
     const tools = h("div.cl-tools", exportButton, importButton, deleteButton, fileInput, note);
 
     function draw() {
@@ -38,8 +41,12 @@ export function mount(element, { chapters }) {
           const { fraction, summary } = getCompletion(chapter);
           return h(
             "li",
-            h("i.cl-done", { style: `--done: ${fraction}` }, fraction === 1 && icon("check")),
-            h("a", { href: `${chapter.page}.html` }, chapter.title),
+            h(
+              "i.cl-done",
+              attrs({ style: `--done: ${fraction}` }),
+              fraction === 1 && icon("check"),
+            ),
+            h("a", attrs({ href: `${chapter.page}.html` }), chapter.title),
             h("span", summary),
           );
         }),
@@ -48,7 +55,7 @@ export function mount(element, { chapters }) {
     function exportProgress() {
       const text = JSON.stringify(readRecords(), null, 1);
       const url = URL.createObjectURL(new Blob([text], { type: "application/json" }));
-      h("a", { href: url, download: "consensus-lab-progress.json" }).click();
+      h("a", attrs({ href: url, download: "consensus-lab-progress.json" })).click();
       setTimeout(() => URL.revokeObjectURL(url), 10_000);
     }
     async function importProgress() {
@@ -86,7 +93,11 @@ export function mount(element, { chapters }) {
     fileInput.addEventListener("change", importProgress);
     deleteButton.addEventListener("click", deleteProgress);
 
-    attachWidget(element, classes, h("section", { "aria-label": "Your progress" }, table, tools));
+    attachWidget(
+      element,
+      classes,
+      h("section", attrs({ "aria-label": "Your progress" }), table, tools),
+    );
     return { destroy: watchProgress(draw) };
   }
   return mountWhenLoaded(element, { name: "overview", classes, modules: [] }, build);

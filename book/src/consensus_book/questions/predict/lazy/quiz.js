@@ -1,6 +1,6 @@
 /* A quiz that asks one question at a time and reveals the answers at the end. */
 
-import { h, NO_SCROLL } from "#widgets/shared/dom.js";
+import { attrs, h, NO_SCROLL } from "#widgets/shared/dom.js";
 import { icon, signIcon } from "#widgets/shared/glyphs.js";
 import { attachWidget, mountWhenLoaded } from "#widgets/shared/widget.js";
 import { createButton, renderChoices } from "../components.js";
@@ -23,9 +23,9 @@ export function mount(element, { name, title, questions }) {
   function build() {
     let index = 0;
     const isInBook = !!element.closest(".bd-article");
-    const body = h("div", { tabindex: -1 });
-    const announcer = h("span.vh", { role: "status" });
-    const box = h("section.cl-question", { "aria-label": title }, body, announcer);
+    const body = h("div", attrs({ tabindex: -1 }));
+    const announcer = h("span.vh", attrs({ role: "status" }));
+    const box = h("section.cl-question", attrs({ "aria-label": title }), body, announcer);
 
     /** @param {any[]} parts */
     const show = (...parts) =>
@@ -76,7 +76,11 @@ export function mount(element, { name, title, questions }) {
             "p",
             "The answers appear once you’ve taken both tests. They cover the same ideas, so seeing these answers would spoil the other test.",
             !isPosttest &&
-              isInBook && [" Next, read ", h("a", { href: "consensus.html" }, "the book"), "."],
+              isInBook && [
+                " Next, read ",
+                h("a", attrs({ href: "consensus.html" }), "the book"),
+                ".",
+              ],
           ),
         reveal &&
           canCompare &&
@@ -99,11 +103,11 @@ export function mount(element, { name, title, questions }) {
     const renderMark = (right, suffix) =>
       h(
         "i",
-        {
+        attrs({
           "data-right": right,
           role: "img",
           "aria-label": `${right ? "correct" : "incorrect"}${suffix}`,
-        },
+        }),
         right ? icon("check") : signIcon("cross"),
       );
     /**
@@ -132,12 +136,12 @@ export function mount(element, { name, title, questions }) {
           isInBook &&
             h(
               "p",
-              h("a", { href: where }, "Read about it"),
+              h("a", attrs({ href: where }), "Read about it"),
               chosen.wrong && [
                 ", or ",
                 h(
                   "a",
-                  { href: `misconceptions.html#${chosen.wrong}` },
+                  attrs({ href: `misconceptions.html#${chosen.wrong}` }),
                   "see a run that refutes your answer",
                 ),
               ],

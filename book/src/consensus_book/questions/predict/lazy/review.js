@@ -1,6 +1,6 @@
 /* Spaced review of earlier questions, starting with those answered incorrectly. */
 
-import { h, NO_SCROLL } from "#widgets/shared/dom.js";
+import { attrs, h, NO_SCROLL } from "#widgets/shared/dom.js";
 import { pluralize } from "#widgets/shared/text.js";
 import { icon } from "#widgets/shared/glyphs.js";
 import { attachWidget, mountWhenLoaded } from "#widgets/shared/widget.js";
@@ -21,9 +21,9 @@ export function mount(element, { title, chapter, many: limit, closing, questions
     /** @type {Answer | null} */
     let answer = null;
     const isInBook = !!element.closest(".bd-article");
-    const body = h("div", { tabindex: -1 });
-    const announcer = h("span.vh", { role: "status" });
-    const box = h("section.cl-question", { "aria-label": title }, body, announcer);
+    const body = h("div", attrs({ tabindex: -1 }));
+    const announcer = h("span.vh", attrs({ role: "status" }));
+    const box = h("section.cl-question", attrs({ "aria-label": title }), body, announcer);
 
     function showIntro() {
       const text = closing ? "from this chapter and earlier ones" : "from earlier chapters";
@@ -63,7 +63,7 @@ export function mount(element, { title, chapter, many: limit, closing, questions
     }
     /** @param {string} wrong */
     const renderRefutationLink = (wrong) =>
-      h("a", { href: `misconceptions.html#${wrong}` }, "See the run that refutes it");
+      h("a", attrs({ href: `misconceptions.html#${wrong}` }), "See the run that refutes it");
     function showResults() {
       const missedCount = selected.length - correctCount;
       const text = missedCount
