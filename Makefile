@@ -78,7 +78,7 @@ bench: setup
 	@$(BIN)/python -m benchmarks.fuzz
 
 soak: setup
-	SOAK=$(COMMANDS) $(BIN)/pytest tests/runtime/cluster/test_raft.py -k acknowledged -s --timeout=0
+	SOAK=$(COMMANDS) $(BIN)/pytest tests/runtime/test_raft.py -k acknowledged -s --timeout=0
 
 clean:
 	rm -rf .venv _build node_modules $(BUNDLES) book/src/*/bundles $(ENGINE).wasm .hypothesis .*_cache

@@ -40,9 +40,6 @@ parts:
       - file: book/how_to/check_my_protocol
       - file: book/how_to/find_a_rare_bug
       - file: book/how_to/check_linearizability
-      - file: book/how_to/check_a_history
-      - file: book/how_to/check_real_logs
-      - file: book/how_to/run_on_processes
       - file: book/how_to/share_a_run
       - file: book/how_to/check_larger_systems
       - file: book/how_to/teach_a_class

@@ -1,26 +1,73 @@
-"""Measure the CPU time to read, check and explain a folder of recorded histories.
+"""Check the histories from Porcupine's tests, compare with the expected results, and measure the CPU time.
 
-The folder is searched recursively. It can be ``test_data`` from https://github.com/anishathalye/porcupine, or
-``data/cas-register`` from https://github.com/jepsen-io/knossos.
+The folder holds ``test_data`` from https://github.com/anishathalye/porcupine, and a file ``expected.json`` of the form
+``{"files": {"jepsen/etcd_000.log": {"linearizable": false}, ...}}``, transcribed from its ``porcupine_test.go``.
 
 Usage: ``python -m benchmarks.histories FOLDER``
 """
 
 import argparse
+import json
+import re
+import sys
 from collections import Counter
 from pathlib import Path
 from time import process_time
 
-from consensus_lab.checker.linearizability import RegisterObject, TextObject, linearize, read_history
+from consensus_lab.checker import Operation, linearize
+
+# INFO  jepsen.util - 2  :invoke  :cas  [3 0]
+# {:process 9, :type :invoke, :f :append, :key "0", :value "x 9 0 y"}
+EVENT = re.compile(r'(\d+)(?:, :type)?\s+:(\w+)(?:, :f)?\s+:(\w+)(?:, :key "(\w+)", :value)?\s+([^}]*)')
+READS = ("read", "get")
+
+
+class Store:
+    """Registers or strings, by key. A command is (function, key, argument), and a value is the text in the file."""
+
+    def __init__(self, initial):
+        self.initial = initial
+
+    def key(self, command):
+        return command[1]
+
+    def is_read_only(self, command):
+        return command[0] in READS
+
+    def apply(self, state, command):
+        function, _, argument = command
+        if function in READS:
+            return state, state
+        if function == "cas":
+            expected, new = argument.strip("[]").split()
+            return (new, True) if state == expected else (state, False)
+        return state + argument if function == "append" else argument, True
+
+
+def read_history(path):
+    """Return the operations in a file, timed by line number. Those with an unknown outcome stay pending."""
+    operations, open_calls = {}, {}
+    for time, line in enumerate(path.read_text().splitlines()):
+        client, kind, function, key, value = EVENT.search(line).groups()
+        value = value.strip('"')
+        if kind == "invoke":
+            open_calls[client] = time
+            operations[time] = Operation(client, (function, key, value), None, time)
+        elif kind == "fail":  # it had no effect
+            del operations[open_calls[client]]
+        elif kind == "ok":
+            call = operations[open_calls[client]]
+            answer = value if function in READS else True
+            operations[call.invoked] = Operation(client, call.command, answer, call.invoked, time)
+    return list(operations.values())
 
 
 def main():
-    parser = argparse.ArgumentParser(description="Time the linearizability checker on recorded histories.")
+    parser = argparse.ArgumentParser(description="Check and time the linearizability checker on Porcupine's histories.")
     parser.add_argument("folder", type=Path)
-    paths = sorted(path for path in parser.parse_args().folder.rglob("*") if path.suffix in (".edn", ".log", ".txt"))
-    if not paths:
-        parser.error("the folder has no .edn, .log or .txt files")
-    seconds, outcomes = Counter(), Counter()
+    folder = parser.parse_args().folder
+    files = json.loads((folder / "expected.json").read_text())["files"]
+    seconds, correct = Counter(), 0
 
     def timed(phase, function, *arguments):
         start = process_time()
@@ -28,15 +75,19 @@ def main():
         seconds[phase] += process_time() - start
         return value
 
-    for path in paths:
-        history = timed("read", read_history, path)
-        is_text = any(op.command.function in ("get", "put", "append") for op in history)
-        result = timed("check", linearize, history, TextObject() if is_text else RegisterObject())
-        outcomes[timed("explain", str, result).partition(":")[0]] += 1
-    print(", ".join(f"{count} {outcome}" for outcome, count in outcomes.items()))
+    for name, expected in files.items():
+        history = timed("read", read_history, folder / name)
+        result = timed("check", linearize, history, Store("" if name.startswith("kv/") else "nil"))
+        explanation = timed("explain", str, result)
+        if result.status == ("holds" if expected["linearizable"] else "violated"):
+            correct += 1
+        else:
+            print(f"{name}: expected {expected}, got {explanation}")
+    print(f"{correct} of {len(files)} results match")
     for phase, time in [*seconds.items(), ("total", seconds.total())]:
         print(f"{phase:8} {time:6.2f} s {time / seconds.total():5.0%}")
+    return int(correct < len(files))
 
 
 if __name__ == "__main__":
-    main()
+    sys.exit(main())

@@ -1,4 +1,4 @@
-"""Detection and reporting of a missing browser or etcd."""
+"""Detection and reporting of a missing browser."""
 
 import subprocess
 import sys
@@ -10,13 +10,14 @@ from tests import prerequisites
 
 
 @pytest.mark.parametrize(("ci", "status"), [("", 0), ("true", 1)])
-def test_missing_etcd_is_reported_and_fails_only_in_ci(ci, status, tmp_path, pytestconfig):
-    (tmp_path / "test_example.py").write_text("import pytest\n@pytest.mark.etcd\ndef test_example(): pass\n")
+def test_missing_browser_is_reported_and_fails_only_in_ci(ci, status, tmp_path, pytestconfig):
+    source = "from tests.prerequisites import *\ndef test_example(): skip_or_fail(NO_BROWSER)\n"
+    (tmp_path / "test_example.py").write_text(source)
     environment = {"CI": ci, "PATH": "", "PYTHONPATH": pytestconfig.rootpath, "PYTEST_DISABLE_PLUGIN_AUTOLOAD": "1"}
     command = [sys.executable, "-m", "pytest", "-p", "tests.prerequisites"]
     result = subprocess.run(command, cwd=tmp_path, env=environment, capture_output=True, text=True)
     assert result.returncode == status
-    assert prerequisites.NO_ETCD in result.stdout
+    assert prerequisites.NO_BROWSER in result.stdout
 
 
 @pytest.mark.parametrize("location", ["Applications/Google Chrome.app/Contents/MacOS/Google Chrome", "playwright"])

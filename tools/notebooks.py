@@ -1,6 +1,5 @@
 """Run notebooks and store their outputs in a reproducible form: ``notebooks.py [NOTEBOOK ...]``."""
 
-import os
 import sys
 from pathlib import Path
 
@@ -74,7 +73,6 @@ def find_problems(path):
 
 
 def main():
-    os.environ["CONSENSUS_LAB_RECORD"] = "1"  # Record etcd's output for machines that don't have it.
     for path in [Path(argument) for argument in sys.argv[1:]] or NOTEBOOKS:
         print(f"Running {path.name}", flush=True)
         store(path)

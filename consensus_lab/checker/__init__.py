@@ -15,19 +15,12 @@ from consensus_lab.checker.exploration.explore import explore
 from consensus_lab.checker.exploration.state_graph import StateGraph
 from consensus_lab.checker.fuzzing.fuzz import FuzzResult, fuzz
 from consensus_lab.checker.linearizability import (
-    Call,
     HistorySearchResult,
     Linearizable,
-    LockObject,
     Operation,
-    QueueObject,
-    RegisterObject,
-    SetObject,
-    TextObject,
     explore_histories,
     extract_history,
     linearize,
-    read_history,
 )
 from consensus_lab.checker.mutation.mutants import Mutant, mutants
 from consensus_lab.checker.mutation.score import MutationScore, mutation_score
@@ -37,8 +30,8 @@ from consensus_lab.checker.verdicts.result import Verdict
 from consensus_lab.checker.verdicts.verdict import verdict
 
 __all__ = [
-    "Call", "FuzzResult", "HistorySearchResult", "Induction", "Linearizable", "LockObject", "Mutant", "MutationScore",
-    "Operation", "QueueObject", "RegisterObject", "SetObject", "StateGraph", "TextObject", "TwoWayStep", "Verdict",
+    "FuzzResult", "HistorySearchResult", "Induction", "Linearizable", "Mutant", "MutationScore",
+    "Operation", "StateGraph", "TwoWayStep", "Verdict",
     "analyze_crash", "compute_valencies", "explore", "explore_histories", "extract_history", "fuzz", "is_inductive",
-    "linearize", "mutants", "mutation_score", "play_adversary", "read_history", "verdict",
+    "linearize", "mutants", "mutation_score", "play_adversary", "verdict",
 ]  # fmt: skip

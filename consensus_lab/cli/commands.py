@@ -10,7 +10,6 @@ from typing import TYPE_CHECKING, Any
 
 from consensus_lab.checker.exploration.explore import explore
 from consensus_lab.checker.fuzzing.fuzz import fuzz
-from consensus_lab.checker.linearizability import OBJECTS, linearize, read_history
 from consensus_lab.checker.results import Report
 from consensus_lab.checker.verdicts.result import Verdict
 from consensus_lab.checker.verdicts.verdict import verdict
@@ -21,7 +20,6 @@ from consensus_lab.model.properties import CONSENSUS, Validity
 from consensus_lab.model.run import Run
 from consensus_lab.model.serialization.run import encode_run
 from consensus_lab.model.system import System
-from consensus_lab.runtime.raft_trace import check_raft_log
 from consensus_lab.simulation.simulation import simulate
 
 if TYPE_CHECKING:
@@ -109,21 +107,6 @@ def run_play(target: Target, options: argparse.Namespace) -> int:
     print(page, file=options.output)
     webbrowser.open(page.as_uri())
     return EXIT_OK
-
-
-def run_check_history(options: argparse.Namespace) -> int:
-    """Check whether a recorded history is linearizable."""
-    machine = OBJECTS[options.object]()
-    result = linearize(read_history(options.history, options.keys, machine), machine)
-    print(result, file=options.output)
-    return EXIT_STATUS[result.status]
-
-
-def run_check_raft_log(options: argparse.Namespace) -> int:
-    """Check whether server logs describe a valid run of Raft."""
-    result = check_raft_log(*options.logs)
-    print(result, file=options.output)
-    return EXIT_STATUS[result.status]
 
 
 def load_stage() -> "type[Stage]":

@@ -7,7 +7,6 @@ from contextlib import redirect_stdout
 from functools import partial
 
 from consensus_lab.checker.exploration.engine.selection import ENGINES
-from consensus_lab.checker.linearizability import OBJECTS
 from consensus_lab.cli import commands
 from consensus_lab.cli.arg_types import parse_limit, parse_proposal, parse_value
 from consensus_lab.cli.target import format_with_location, load_target
@@ -59,7 +58,6 @@ def build_parser() -> argparse.ArgumentParser:
     )
     subparsers = parser.add_subparsers(title="commands", metavar="COMMAND", required=True)
     _add_protocol_commands(subparsers)
-    _add_log_commands(subparsers)
     return parser
 
 
@@ -116,16 +114,3 @@ def _add_protocol_commands(subparsers: argparse._SubParsersAction) -> None:
     simulate.add_argument("--loss", type=float, metavar="P", help="probability that a lossy network drops a message")
     simulate.add_argument("--until", type=float, metavar="T", help="virtual time at which to stop")
     play.add_argument("--page", default="run.html", metavar="FILE", help="output file (default: run.html)")
-
-
-def _add_log_commands(subparsers: argparse._SubParsersAction) -> None:
-    add = partial(_add_command, subparsers)
-    history = add("check-history", commands.run_check_history, "check whether a recorded history is linearizable")
-    history.add_argument("history", metavar="FILE", help="a Jepsen or Maelstrom history, in EDN or JSON")
-    history.add_argument("--object", choices=sorted(OBJECTS), default="register", help="data type (default: register)")
-    history.add_argument(
-        "--keys", action=argparse.BooleanOptionalAction, help="whether values are [key value] pairs (default: detect)"
-    )
-
-    raft_log = add("check-raft-log", commands.run_check_raft_log, "check real server logs against the Raft model")
-    raft_log.add_argument("logs", nargs="+", metavar="FILE", help="the logs of all etcd servers, or a state trace")

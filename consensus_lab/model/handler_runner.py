@@ -155,6 +155,12 @@ class HandlerRunner:
             self._store(key, (((), reaction),))
         return choices, reaction
 
+    def run_uncached(
+        self, node: int, local: LocalState, call: HandlerCall, pick: Callable[[Choices], Value]
+    ) -> Reaction:
+        """Call a handler once without hashing or keeping the state, for a node that never returns to a state."""
+        return self._call(node, _prepare_call(node, local, call)[0], call, pick).reaction
+
     def default_state(self, node_id: int) -> LocalState:
         """Return the local state of node `node_id` after ``__init__`` and before `start`."""
         if node_id not in self._defaults:

@@ -8,7 +8,6 @@ from importlib import import_module
 from typing import TYPE_CHECKING, Any
 
 if TYPE_CHECKING:
-    from consensus_lab.widgets.cluster_panel.cluster_panel import ClusterPanel as ClusterPanel
     from consensus_lab.widgets.detour.detour import Detour as Detour
     from consensus_lab.widgets.experiment import Experiment as Experiment
     from consensus_lab.widgets.figure.figure import Figure as Figure
@@ -17,7 +16,6 @@ if TYPE_CHECKING:
     from consensus_lab.widgets.sweep.sweep import Sweep as Sweep
 
 _MODULES = {
-    "ClusterPanel": "cluster_panel.cluster_panel",
     "Detour": "detour.detour",
     "Experiment": "experiment",
     "Figure": "figure.figure",

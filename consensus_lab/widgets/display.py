@@ -6,7 +6,6 @@ from consensus_lab.checker.exploration.state_graph import StateGraph
 from consensus_lab.checker.verdicts.result import Finding
 from consensus_lab.model.run import Run
 from consensus_lab.model.system import System
-from consensus_lab.runtime.raft_trace.result import RaftTrace
 from consensus_lab.widgets.base import BaseWidget
 from consensus_lab.widgets.stage.stage import Stage
 from consensus_lab.widgets.state_graph.state_graph import GraphView
@@ -33,6 +32,4 @@ def _create_widget(value: object) -> BaseWidget | None:
             return Stage(value)
         case Run() if len(value) <= MAX_EVENTS:
             return Stage(value)
-        case RaftTrace(run=Run() as run) if len(run) <= MAX_EVENTS:
-            return Stage(run, title="What the servers logged", about=str(value).partition("\n")[0])
     return None

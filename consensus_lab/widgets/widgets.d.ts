@@ -105,14 +105,6 @@ interface SweepResult {
     rows: SweepRow[];
 }
 
-/** The status of a cluster process. */
-interface Process {
-    state: "up" | "paused" | "down";
-    status: string;
-    cut: boolean;
-    pid?: number | null;
-}
-
 /** A DOM event with a typed target. */
 type TargetedEvent<Kind extends Event, Target extends Element = HTMLElement> = Kind & {
     target: Target;

@@ -8,7 +8,8 @@ import pytest
 from consensus_lab import Agreement, System, explore, simulate
 from consensus_lab.protocols import Synod
 from consensus_lab.protocols.paxos import within
-from consensus_lab.runtime import Order, SimulatedCluster
+from consensus_lab.runtime import SimulatedCluster
+from tests.runtime.examples import Order
 
 CHAPTER = Path(__file__).resolve().parents[2] / "book" / "paxos.ipynb"
 PROPOSALS = {0: "red", 1: "blue"}

@@ -14,12 +14,10 @@ from consensus_book.replication import (
     simulate_disruptive_server,
     simulate_isolated_leader,
 )
-from consensus_lab import Crash, Restart, Run
 from consensus_lab.checker import extract_history, linearize
 from consensus_lab.protocols import (
     Cancel,
     CheckQuorum,
-    Client,
     MultiPaxos,
     PreVote,
     Put,
@@ -132,9 +130,3 @@ def test_caspaxos_page():
     page = run_page("deeper/caspaxos")
     assert list_answers(page.run, 3) == [1, 6]
     assert list(page.latency(1).values()) == [2, 4, 4, 6] and page.latency(3)["CASPaxos"] > 6
-
-
-def test_recorded_run_loads():
-    run = Run.from_json((BOOK / "recorded/order.json").read_text(encoding="utf-8"), [Raft, Client])
-    assert list_answers(run, 3)[-1] == list_answers(run, 4)[-1] == "shipped"
-    assert {Crash, Restart} <= set(map(type, run.events)) and not run.check(raft.FIGURE_3)

@@ -7,7 +7,7 @@ from consensus_lab.protocols import state_machines
 from consensus_lab.protocols.replication.clients import Answer, Client, Request
 from consensus_lab.protocols.state_machines import Add, Counter, Entry, ExactlyOnce, Get, KeyValue, Put
 from consensus_lab.runtime.write_once import SimulatedCluster
-from consensus_lab.runtime.write_once.examples import Order, user_of_the_day
+from tests.runtime.examples import Order, user_of_the_day
 
 
 class Server(Node):

@@ -22,8 +22,8 @@ from consensus_lab.protocols.raft.properties import FIGURE_3, with_history
 from consensus_lab.protocols.raft.raft import within
 from consensus_lab.protocols.state_machines import Entry, Put
 from consensus_lab.runtime.write_once import SimulatedCluster
-from consensus_lab.runtime.write_once.examples import Order, OrderState
 from tests.model.small import weekly
+from tests.runtime.examples import Order, OrderState
 
 ALL = (Agreement(), Validity(), *FIGURE_3)
 SAFETY = {prop.name for prop in ALL}

@@ -33,9 +33,9 @@ from consensus_lab.protocols.replication.replicas import NoOp
 from consensus_lab.protocols.replication.replicated_log import ReplicatedLog
 from consensus_lab.protocols.state_machines import Entry, Get, Put
 from consensus_lab.runtime.write_once import SimulatedCluster
-from consensus_lab.runtime.write_once.examples import Order, user_of_the_day
 from tests.model.small import examples, weekly
 from tests.protocols.soak import is_sequential, outstanding, run_soak, with_counter
+from tests.runtime.examples import Order, user_of_the_day
 
 SAFETY = [Agreement(), Validity(), *REPLICATION]
 TWO = {0: "red", 1: "blue"}

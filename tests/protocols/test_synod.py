@@ -27,8 +27,8 @@ from consensus_lab.protocols import BackoffSynod, BroadcastSynod, Coordinator, E
 from consensus_lab.protocols.paxos.properties import OneValuePerBallot, P2c, ValueSafeAtBallot, with_history
 from consensus_lab.protocols.paxos.synod import Accept, Accepted, Decided, Prepare, Promise, within
 from consensus_lab.runtime.write_once import SimulatedCluster
-from consensus_lab.runtime.write_once.examples import Order, OrderState, user_of_the_day
 from tests.model.small import weekly
+from tests.runtime.examples import Order, OrderState, user_of_the_day
 
 TWO = {0: "red", 1: "blue"}
 THREE = {0: "red", 1: "blue", 2: "green"}

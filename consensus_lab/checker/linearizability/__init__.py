@@ -1,34 +1,6 @@
-"""Check client histories for linearizability, whether they come from a model run or from a Jepsen log."""
+"""Check that a system's clients observe a linearizable history, in one run or in all of them."""
 
-from consensus_lab.checker.linearizability.history_parser import Call, read_history
 from consensus_lab.checker.linearizability.history_search import HistorySearchResult, Linearizable, explore_histories
-from consensus_lab.checker.linearizability.linearization import (
-    Operation,
-    extract_history,
-    linearize,
-)
-from consensus_lab.checker.linearizability.specs import (
-    OBJECTS,
-    LockObject,
-    QueueObject,
-    RegisterObject,
-    SetObject,
-    TextObject,
-)
+from consensus_lab.checker.linearizability.linearization import Operation, extract_history, linearize
 
-__all__ = [
-    "OBJECTS",
-    "Call",
-    "HistorySearchResult",
-    "Linearizable",
-    "LockObject",
-    "Operation",
-    "QueueObject",
-    "RegisterObject",
-    "SetObject",
-    "TextObject",
-    "explore_histories",
-    "extract_history",
-    "linearize",
-    "read_history",
-]
+__all__ = ["HistorySearchResult", "Linearizable", "Operation", "explore_histories", "extract_history", "linearize"]

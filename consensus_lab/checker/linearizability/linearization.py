@@ -306,7 +306,7 @@ class FrozenSpecification:
     def apply(self, state: Any, command: Any) -> tuple[Any, Any]:
         """Return the next state and the response, both frozen."""
         state, answer = self._machine.apply(thaw(state), thaw(command))
-        return freeze(state), answer if isinstance(answer, frozenset) else freeze(answer)  # see specs.Elements
+        return freeze(state), freeze(answer)
 
     def key(self, command: Any) -> Hashable:
         """Return the object that `command` affects, or None for all objects."""

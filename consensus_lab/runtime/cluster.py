@@ -1,0 +1,421 @@
+"""Run a protocol on real processes that can be killed and restarted.
+
+`Cluster` starts one `consensus_lab.runtime.host` process per node, and controls it through a `NodeProcess`.
+"""
+
+import json
+import os
+import secrets
+import socket
+import subprocess
+import sys
+import tempfile
+import threading
+from collections.abc import Callable, Iterable, Sequence
+from concurrent.futures import Future
+from concurrent.futures import wait as wait_for
+from contextlib import ExitStack, suppress
+from functools import partial
+from itertools import count
+from math import inf
+from pathlib import Path
+from typing import Any, Self
+
+from consensus_lab.model.errors import ProtocolError
+from consensus_lab.model.freezing import freeze
+from consensus_lab.model.node import Node, split_arguments
+from consensus_lab.model.serialization.values import decode_value, encode_arguments, encode_value, find_named_classes
+from consensus_lab.model.system import System
+from consensus_lab.model.values import Value
+from consensus_lab.runtime.registry import ClassRegistry, get_import_path
+from consensus_lab.runtime.write_once import WriteOnceProvider
+
+START_TIMEOUT = 60.0  # minimum seconds allowed for a process to start; generous, for busy machines
+
+
+class Cluster(WriteOnceProvider):
+    """A context manager that runs each node of a protocol in its own local process.
+
+    The nodes communicate over authenticated TCP connections on the loopback interface. As in the model, only the
+    durable fields and the decision survive a ``kill -9``; they are written to disk before any message is sent.
+    A message to a dead node is either lost or delivered after it restarts.
+
+    Parameters
+    ----------
+    protocol, n
+        As for `System`. The classes must be defined at the top level of an importable module.
+    tick : float
+        Seconds per unit of model time. A timer with ``after=6`` fires after six ticks.
+    result_timeout : float
+        Seconds that ``final_value()`` waits for a value before returning a pending future.
+    reply_timeout : float
+        Seconds that a process may take to respond before `ProtocolError` is raised.
+    directory : str or Path, optional
+        Where to store the nodes' databases and logs. The default is a temporary directory that is removed on close.
+
+    Raises
+    ------
+    ProtocolError
+        If a class is defined in a notebook, script or function, where another process can't import it.
+
+    Examples
+    --------
+    >>> from consensus_lab.protocols import Synod
+    >>> with Cluster(Synod, n=3) as cluster:
+    ...     cluster.kill(2)
+    ...     cluster.propose(0, "red")
+    ...     value = cluster.write_once(1).final_value().result(timeout=10)
+    >>> value
+    'red'
+    """
+
+    def __init__(
+        self,
+        protocol: type[Node] | Sequence[type[Node]],
+        n: int | None = None,
+        *,
+        tick: float = 0.05,
+        result_timeout: float = 2.0,
+        reply_timeout: float = 10.0,
+        directory: str | Path | None = None,
+    ) -> None:
+        for name, seconds in ("tick", tick), ("reply_timeout", reply_timeout):
+            if not (isinstance(seconds, (int, float)) and 0 < seconds < inf):
+                raise ProtocolError(f"{name} must be a positive number of seconds, got {seconds!r}")
+        self.system = System(protocol, n)
+        self._configuration: dict[str, Any] = {  # what every process is told
+            "classes": [get_import_path(split_arguments(cls)[0]) for cls in self.system.classes],
+            "arguments": [encode_arguments(cls) for cls in self.system.classes],
+            "imports": [],  # the classes of the values proposed so far
+            "token": secrets.token_hex(16),
+            "tick": tick,
+        }
+        self._result_timeout, self._reply_timeout, self._directory = result_timeout, reply_timeout, directory
+        self._registry, self._name = ClassRegistry(self.system.classes), secrets.token_hex(8)
+        self._resources, self._is_closed = ExitStack(), False
+        self._lock = threading.Lock()  # held while launching a process or changing the imports
+        self._sockets: list[socket.socket] = []
+        self._processes: dict[int, NodeProcess] = {}
+        self._saves = [0 for _ in self.system.nodes]  # per node: how many saves its database must contain
+        self._futures = [Future() for _ in self.system.nodes]
+        self._answers = [{} for _ in self.system.nodes]  # per client: serial -> future
+
+    def __repr__(self) -> str:
+        return f"<cluster: {self.system}, {len(self.alive)} alive>"
+
+    def __enter__(self) -> Self:
+        if self._is_closed or self._processes:
+            raise ProtocolError("a cluster can only be started once; create a new one")
+        keep = self._resources.enter_context
+        try:
+            self._folder = Path(self._directory or keep(tempfile.TemporaryDirectory(prefix="consensus-lab-")))
+            if any(self._folder.glob("node-*.sqlite")):
+                raise ProtocolError(f"{self._folder} contains files from an earlier cluster; use an empty directory")
+            self._folder.mkdir(parents=True, exist_ok=True)
+            self._sockets = [keep(socket.create_server(("127.0.0.1", 0))) for _ in self.system.nodes]
+            self._start(self.system.nodes)
+        except BaseException:
+            self.close()
+            raise
+        return self
+
+    def __exit__(self, *_: object) -> None:
+        self.close()
+
+    def close(self) -> None:
+        """Kill every process, and remove the files unless a directory was given."""
+        self._is_closed = True
+        for process in self._processes.values():
+            process.kill()
+        self._resources.close()
+
+    # Client operations
+
+    def propose(self, node: int, value: Value) -> None:
+        """Propose a value, and wait for the node to handle it.
+
+        Parameters
+        ----------
+        node : int
+            The node's ID.
+        value : hashable
+            The value to propose. Any class in it must be importable or known to the protocol's module.
+        """
+        self._propose(node, value)
+
+    def ask(self, node: int, command: Value) -> Future[Value]:
+        """Submit a command through a `Client` node.
+
+        Parameters
+        ----------
+        node : int
+            The client's ID.
+        command : hashable or tuple of hashable
+            One command, or several to run in sequence.
+
+        Returns
+        -------
+        Future
+            The response to the last command.
+        """
+        if not self.system.classes[self.system.validate_node_id(node)].client:
+            raise ProtocolError(f"node {node} is not a Client; list clients last, e.g. [Raft, Raft, Raft, Client]")
+        return self._answers[node].setdefault(self._propose(node, command), Future())
+
+    @property
+    def decisions(self) -> dict[int, Value]:
+        """The decisions reported so far, by node ID."""
+        return {
+            i: future.result() for i, future in enumerate(self._futures) if future.done() and not future.exception()
+        }
+
+    def state(self, node: int, *names: str) -> dict[str, Value]:
+        """Read the current state of a live node.
+
+        Parameters
+        ----------
+        node : int
+            The node's ID.
+        *names : str
+            The fields to read. By default all of them, including ``decided``.
+
+        Returns
+        -------
+        dict
+            The field values by name.
+        """
+        fields = self._get_process(node).request("state", names)
+        return {name: decode_value(data, self._registry) for name, data in fields.items()}
+
+    # Fault injection
+
+    def kill(self, node: int) -> None:
+        """Kill a node's process with SIGKILL.
+
+        Parameters
+        ----------
+        node : int
+            The node's ID.
+        """
+        process = self._get_process(node)
+        process.require_alive()
+        process.kill()
+
+    def restart(self, node: int) -> None:
+        """Restart a dead node from its durable state.
+
+        Parameters
+        ----------
+        node : int
+            The node's ID.
+
+        Raises
+        ------
+        ProtocolError
+            If the node is up, or its database is missing, corrupt or out of date.
+        """
+        if self._get_process(node).is_alive:
+            raise ProtocolError(f"node {node} is up; kill it before restarting it")
+        if self._futures[node].done() and self._futures[node].exception():
+            self._futures[node] = Future()
+        self._start([node])
+
+    @property
+    def alive(self) -> tuple[int, ...]:
+        """The IDs of the live nodes."""
+        return tuple(self.processes)
+
+    @property
+    def processes(self) -> dict[int, int]:
+        """The process ID of each live node."""
+        return {i: process.pid for i, process in self._processes.items() if process.is_alive}
+
+    @property
+    def addresses(self) -> dict[int, tuple[str, int]]:
+        """The host and port of each node. They stay reserved while the node is down."""
+        return {i: listener.getsockname() for i, listener in enumerate(self._sockets)}
+
+    # Processes
+
+    def _start(self, nodes: Iterable[int]) -> None:
+        """Launch the nodes' processes in parallel, and wait until they handle requests."""
+        with self._lock:
+            processes = [self._launch(node) for node in nodes]
+        for process in processes:
+            process.request("ping", timeout=max(START_TIMEOUT, self._reply_timeout))
+
+    def _launch(self, node: int) -> "NodeProcess":
+        configuration = self._configuration | {
+            "node_id": node,
+            "sockets": [listener.fileno() for listener in self._sockets],
+            "path": str(self._folder / f"node-{node}.sqlite"),
+            "owner": f"{self._name}, node {node}",
+            "min_saves": self._saves[node],
+        }
+        log, on_report = self._folder / f"node-{node}.log", partial(self._handle_report, node)
+        self._processes[node] = NodeProcess(self.system.names[node], configuration, log, on_report, self._reply_timeout)
+        return self._processes[node]
+
+    def _get_process(self, node: int) -> "NodeProcess":
+        if self._is_closed:
+            raise ProtocolError("the cluster is closed; create a new one")
+        if not self._processes:
+            raise ProtocolError(
+                "the cluster has not started; use it as a context manager: with Cluster(...) as cluster"
+            )
+        return self._processes[self.system.validate_node_id(node)]
+
+    def _share_class(self, cls: type) -> None:
+        """Make every current and future process import the class of a proposed value."""
+        path = get_import_path(cls)
+        with self._lock:
+            for process in self._processes.values():
+                try:
+                    process.request("import", path)
+                except ProtocolError:
+                    if process.is_alive:
+                        raise
+            self._configuration["imports"].append(path)
+            self._registry.register(cls)
+
+    def _handle_report(self, node: int, kind: str, data: Any, serial: int | None = None) -> None:
+        """Handle a "saved", "decided", "answered" or "failed" report, in the reader thread of the node's process."""
+        if kind == "saved":
+            self._saves[node] = data
+            return
+        future = self._futures[node] if serial is None else self._answers[node].setdefault(serial, Future())
+        if future.done():
+            return
+        if kind == "failed":
+            future.set_exception(ProtocolError(data))
+        else:
+            future.set_result(decode_value(data, self._registry))
+
+    # WriteOnceProvider implementation
+
+    def _propose(self, node: int, value: Value) -> int | None:
+        process = self._get_process(node)
+        self.system.validate_proposal(node, value)
+        for cls in find_named_classes(freeze(value)):
+            if not self._registry.is_registered(cls):
+                self._share_class(cls)
+        return process.request("propose", encode_value(value))
+
+    def _await_decision(self, node: int) -> Future[Value]:
+        wait_for([self._futures[node]], self._result_timeout)
+        return self._futures[node]
+
+    def _execute(self, node: int, command: Value) -> Sequence[tuple[int | None, Value, Value]]:
+        answer = self.ask(node, command)
+        wait_for([answer], self._result_timeout)
+        return [(None, command, answer.result())] if answer.done() else []
+
+
+class NodeProcess:
+    """Starts a node's process, sends it requests, and reads its output in a background thread.
+
+    That thread passes everything but the replies to `on_report`. The process writes its errors, and whatever its
+    handlers print, to the file `log`. The configuration holds the token, so it goes through a pipe.
+
+    Attributes
+    ----------
+    pid : int
+        The process ID.
+    """
+
+    def __init__(
+        self, name: str, configuration: dict[str, Any], log: Path, on_report: Callable[..., None], timeout: float
+    ) -> None:
+        self._name, self._on_report, self._timeout = name, on_report, timeout
+        self._request_ids, self._exited, self._failure = count(), threading.Event(), ""
+        self._lock = threading.Lock()  # held while writing a request or closing the pipe
+        self._replies: dict[int, Future[Any]] = {}
+        with open(log, "ab") as errors:
+            self._process: Any = subprocess.Popen(
+                [sys.executable, "-P", "-m", "consensus_lab.runtime.host"],
+                stdin=subprocess.PIPE,
+                stdout=subprocess.PIPE,
+                stderr=errors,
+                pass_fds=configuration["sockets"],
+                env=os.environ | {"PYTHONPATH": os.pathsep.join(path or os.getcwd() for path in sys.path)},
+                process_group=0,  # so that Ctrl-C in the parent does not reach the nodes
+            )
+        self.pid: int = self._process.pid
+        self._write(configuration)
+        threading.Thread(target=self._read_output, daemon=True, name=f"output of node {name}").start()
+
+    @property
+    def is_alive(self) -> bool:
+        """True until the process has exited and all its output has been read."""
+        return not self._exited.is_set()
+
+    def require_alive(self) -> None:
+        """Raise `ProtocolError` if the process has exited."""
+        if not self.is_alive:
+            raise self._make_down_error()
+
+    def request(self, action: str, argument: object = None, timeout: float | None = None) -> Any:
+        """Return the reply to a request; raise `ProtocolError` if the process fails, dies or takes too long."""
+        timeout = timeout or self._timeout
+        with self._lock:
+            self.require_alive()
+            request_id = next(self._request_ids)
+            reply = self._replies[request_id] = Future()
+            self._write([request_id, action, argument])
+        try:
+            return reply.result(timeout)
+        except TimeoutError:
+            raise ProtocolError(
+                f"node {self._name} did not respond within {timeout:g} s (process {self.pid}). "
+                "A handler may be stuck or the machine overloaded; kill the node or increase reply_timeout"
+            ) from None
+
+    def kill(self) -> None:
+        """Send SIGKILL and wait until the process has exited."""
+        self._process.kill()
+        self._exited.wait()
+
+    def _write(self, data: object) -> None:
+        with suppress(BrokenPipeError):  # the process has died; the reader thread handles that
+            self._process.stdin.write(json.dumps(data).encode() + b"\n")
+            self._process.stdin.flush()
+
+    def _read_output(self) -> None:
+        try:
+            for line in self._process.stdout:
+                if line.endswith(b"\n"):  # a process that is killed can leave half a line
+                    self._handle_output(*json.loads(line))
+        except ProtocolError as error:
+            self._failure = f"node {self._name} reported a value that cannot be decoded: {error}"
+        finally:
+            self._clean_up()
+
+    def _handle_output(self, kind: str, *details: Any) -> None:
+        if kind == "reply":
+            request_id, result, error = details
+            reply = self._replies.pop(request_id)
+            if error:
+                reply.set_exception(ProtocolError(error))
+            else:
+                reply.set_result(result)
+        elif kind == "failed":
+            (self._failure,) = details
+        else:
+            self._on_report(kind, *details)
+
+    def _clean_up(self) -> None:
+        """Reap the process, close its pipes, and fail the requests that it did not answer."""
+        self._process.kill()
+        self._process.wait()
+        self._process.stdout.close()
+        with self._lock:
+            with suppress(BrokenPipeError):
+                self._process.stdin.close()
+            self._exited.set()
+        if self._failure:
+            self._on_report("failed", self._failure)
+        for reply in self._replies.values():
+            reply.set_exception(self._make_down_error())
+
+    def _make_down_error(self) -> ProtocolError:
+        return ProtocolError(self._failure or f"node {self._name} is down; restart it first")

@@ -1,0 +1,195 @@
+"""The process that runs one node of a `Cluster`.
+
+Each event goes through the model's `HandlerRunner`, so handlers behave exactly as they do in the model. Their messages
+are held back until the durable fields are on disk. A burst of events shares one disk sync (group commit).
+
+The parent writes JSON lines to standard input: a configuration, and then requests. The process writes replies and
+reports to standard output. It exits when its input closes, which means that the parent is gone.
+"""
+
+import asyncio
+import json
+import os
+import random
+import socket
+import sys
+import threading
+import traceback
+from collections.abc import Callable
+from functools import partial
+from typing import Any, NoReturn
+
+from consensus_lab.model.errors import ProtocolError
+from consensus_lab.model.local_state import LocalState, Reaction
+from consensus_lab.model.serialization.values import bind_arguments, decode_value, encode_value
+from consensus_lab.model.system import System
+from consensus_lab.model.values import Value
+from consensus_lab.runtime.registry import ClassRegistry, import_class
+from consensus_lab.runtime.storage import Storage
+from consensus_lab.runtime.transport import MAX_BUFFER_BYTES, Link, Listener
+
+
+class Host:
+    """Connects one node to its storage, its timers and the network.
+
+    It calls ``send(to, line)`` for each message, and ``report(kind, *details)`` for the parent. It
+    calls neither until the events that led to the call are saved.
+    """
+
+    def __init__(
+        self,
+        system: System,
+        node_id: int,
+        registry: ClassRegistry,
+        storage: Storage,
+        tick: float,
+        loop: asyncio.AbstractEventLoop,
+        send: Callable[[int, bytes], object],
+        report: Callable[..., object],
+    ) -> None:
+        self._runner, self._node_id, self._class = system.runner, node_id, system.classes[node_id]
+        self._registry, self._storage, self._tick = registry, storage, tick
+        self._loop, self._send, self._report = loop, send, report
+        self._local = self._runner.default_state(node_id)
+        self._timers: dict[Value, asyncio.TimerHandle] = {}
+        self._effects: list[Callable[[], object]] = []  # what to do after the next save
+        self._is_flush_scheduled = self._is_decision_reported = False
+        self._answers_reported = 0
+
+    def start(self) -> None:
+        """Start the node, or restart it from its saved fields."""
+        runner, node_id, saved = self._runner, self._node_id, self._storage.fields
+        if saved:
+            fields = tuple(map(saved.get, self._class.state_defaults, runner.get_reset_values(node_id)))
+            self._local = LocalState.create(fields, saved["decided"], ())
+            self._handle("restart")
+        else:
+            self._apply(runner.start(node_id))
+
+    def receive(self, sender: int, line: bytes) -> None:
+        """Handle a message from an authenticated peer."""
+        self._handle("receive", sender, decode_value(json.loads(line), self._registry))
+
+    def answer(self, request_id: int, action: str, argument: Any) -> None:
+        """Carry out a request from the parent, and reply after the next save."""
+        result = error = None
+        if action == "propose":
+            self._handle("propose", decode_value(argument, self._registry))
+            if self._class.client:  # reply with the serial number of the last command
+                result = len(self._fields["answers"]) + len(self._fields["queue"])
+        elif action == "state":
+            state = self._fields | {"decided": next(iter(self._local.decisions), None)}
+            result = {name: encode_value(value) for name, value in state.items() if name in argument or not argument}
+        elif action == "import":
+            try:
+                self._registry.register(import_class(*argument))
+            except ProtocolError as failure:
+                error = str(failure)
+        self._effects.append(partial(self._report, "reply", request_id, result, error))
+        self._schedule_flush()
+
+    @property
+    def _fields(self) -> dict[str, Value]:
+        return dict(zip(self._class.state_defaults, self._local.fields))
+
+    def _handle(self, *call: Any) -> None:
+        self._apply(self._runner.run_uncached(self._node_id, self._local, call, random.choice))
+
+    def _apply(self, reaction: Reaction) -> None:
+        self._local = reaction.local
+        print(reaction.output, end="", file=sys.stderr)
+        for name, after in reaction.timer_updates:
+            if name in self._timers:
+                self._timers.pop(name).cancel()
+            if after is not None:
+                self._timers[name] = self._loop.call_later(after * self._tick, self._expire, name)
+        for to, message in reaction.sent:
+            if to == self._node_id:  # the StartSignal of a `start` handler that makes choices
+                self._handle("receive", to, message)
+            else:
+                self._effects.append(partial(self._send, to, json.dumps(encode_value(message)).encode() + b"\n"))
+        self._schedule_flush()
+
+    def _expire(self, name: Value) -> None:
+        del self._timers[name]
+        self._handle("timeout", name)
+
+    def _schedule_flush(self) -> None:
+        if not self._is_flush_scheduled:
+            self._is_flush_scheduled = True
+            self._loop.call_soon(self.flush)  # runs after the events that are already queued
+
+    def flush(self) -> None:
+        """Save the durable fields, and only then let the outside world learn of them."""
+        fields, decisions = self._fields, self._local.decisions
+        if self._storage.save({name: fields[name] for name in self._class.durable} | {"decided": decisions}):
+            self._report("saved", self._storage.saves)
+        if decisions and not self._is_decision_reported:
+            self._is_decision_reported = True
+            self._report("decided", encode_value(decisions[0]))
+        if self._class.client:
+            for serial, _, answer in fields["answers"][self._answers_reported :]:
+                self._report("answered", encode_value(answer), serial)
+            self._answers_reported = len(fields["answers"])
+        for effect in self._effects:
+            effect()
+        self._effects, self._is_flush_scheduled = [], False
+
+
+async def serve(configuration: dict[str, Any], report: Callable[..., None]) -> None:
+    """Run the node that the parent's configuration describes."""
+    node_id, token = configuration["node_id"], configuration["token"]
+    classes = [import_class(*path) for path in configuration["classes"]]
+    registry = ClassRegistry(classes)
+    for path in configuration["imports"]:
+        registry.register(import_class(*path))
+    system = System([bind_arguments(cls, data, registry) for cls, data in zip(classes, configuration["arguments"])])
+    storage = Storage(configuration["path"], configuration["owner"], configuration["min_saves"], registry)
+    sockets = [socket.socket(fileno=descriptor) for descriptor in configuration["sockets"]]
+    links = {to: Link(token, node_id, to, sockets[to].getsockname()) for to in system.nodes if to != node_id}
+
+    loop, tick = asyncio.get_running_loop(), configuration["tick"]
+    loop.set_exception_handler(lambda _, context: _fail(context.get("exception") or context["message"], report))
+    host = Host(system, node_id, registry, storage, tick, loop, lambda to, line: links[to].send(line), report)
+    host.start()
+    threading.Thread(target=_read_requests, args=(loop, host), daemon=True).start()
+    listener = Listener(token, node_id, partial(loop.call_soon, host.receive))
+    server = await asyncio.start_server(listener.serve, sock=sockets[node_id], limit=MAX_BUFFER_BYTES)
+    await asyncio.gather(server.serve_forever(), *(link.maintain() for link in links.values()))
+
+
+def _read_requests(loop: asyncio.AbstractEventLoop, host: Host) -> NoReturn:
+    """Pass requests to the event loop. This runs in a thread, so that it can end a process whose handler is stuck."""
+    try:
+        for line in sys.stdin:
+            loop.call_soon_threadsafe(host.answer, *json.loads(line))
+    finally:
+        os._exit(0)
+
+
+def _fail(error: object, report: Callable[..., None]) -> NoReturn:
+    """Log an error, report it to the parent, and exit without sending anything else."""
+    try:
+        report("failed", str(error) if isinstance(error, ProtocolError) else repr(error))
+        if isinstance(error, BaseException):
+            traceback.print_exception(error)
+    finally:
+        os._exit(1)
+
+
+def main() -> None:
+    """Run until standard input closes or something fails."""
+    reports = open(os.dup(1), "w", buffering=1)
+    os.dup2(2, 1)  # keep anything that an imported module prints out of the reports
+
+    def report(*fields: object) -> None:
+        reports.write(json.dumps(fields) + "\n")
+
+    try:
+        asyncio.run(serve(json.loads(sys.stdin.readline()), report))
+    except Exception as error:
+        _fail(error, report)
+
+
+if __name__ == "__main__":
+    main()

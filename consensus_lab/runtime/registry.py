@@ -1,0 +1,91 @@
+"""Name the classes that a cluster's processes exchange.
+
+A process imports only the classes that its parent names: the node classes and those in proposed values. Data from a
+peer or a file can refer to these, and to the messages and records in the protocol's modules. It never causes an import.
+"""
+
+import importlib
+import sys
+from collections.abc import Sequence
+from functools import reduce
+from operator import attrgetter
+from typing import Any
+
+from consensus_lab.model.errors import ProtocolError
+from consensus_lab.model.message import Message, StartSignal
+from consensus_lab.model.node import Node
+from consensus_lab.model.serialization.values import collect_value_classes, short_repr
+from consensus_lab.model.values import Value
+
+IMPORT_HINT = "define it at the top level of a module, such as my_protocol.py, and import it from there"
+
+
+def get_import_path(cls: type) -> tuple[str, str]:
+    """Return the module and qualified name of a class; raise `ProtocolError` if another process can't import it."""
+    module, qualname = cls.__module__, cls.__qualname__
+    found = reduce(lambda owner, name: getattr(owner, name, None), qualname.split("."), sys.modules.get(module))
+    if module == "__main__" or found is not cls:
+        raise ProtocolError(
+            f"the nodes cannot import {qualname}, which is defined in a notebook, script or function; {IMPORT_HINT}"
+        )
+    return module, qualname
+
+
+def import_class(module: str, qualname: str) -> Any:
+    """Import the class that `get_import_path` named; raise `ProtocolError` if that fails."""
+    try:
+        return attrgetter(qualname)(importlib.import_module(module))
+    except Exception as error:  # importing a module can raise anything
+        raise ProtocolError(f"the nodes cannot import {qualname} ({error!r}); {IMPORT_HINT}") from error
+
+
+class ClassRegistry:
+    """The allowlist of message and value classes that may be decoded, by name."""
+
+    def __init__(self, protocols: Sequence[type[Node]]) -> None:
+        self._messages: dict[str, type[Message]] = {}
+        self._value_classes = collect_value_classes(protocols)
+        for protocol in dict.fromkeys(protocols):
+            for cls in _find_message_classes(protocol).values():
+                if not self.is_registered(cls):
+                    self.register(cls)
+
+    def is_registered(self, cls: type) -> bool:
+        """Return whether a class is allowed; raise `ProtocolError` if another class has its name."""
+        other = self._get_table(cls).get(cls.__name__)
+        if other is not None and (other.__module__, other.__qualname__) != (cls.__module__, cls.__qualname__):
+            raise ProtocolError(f"{other.__module__} and {cls.__module__} both define {cls.__name__}; rename one")
+        return other is not None
+
+    def register(self, cls: type) -> None:
+        """Allow a class."""
+        self._get_table(cls)[cls.__name__] = cls
+
+    def _get_table(self, cls: type) -> dict[str, Any]:
+        return self._messages if issubclass(cls, Message) else self._value_classes
+
+    def find_value_class(self, name: str) -> type | None:
+        """Return the named class if the protocol can use it."""
+        return self._value_classes.get(name)
+
+    def message(self, name: object, fields: Sequence[Value]) -> Message:
+        """Construct a message, or raise `ProtocolError` if the name or field count is unknown."""
+        cls = self._messages.get(name) if isinstance(name, str) else None
+        if cls is None or len(cls._fields) != len(fields):
+            raise ProtocolError(
+                f"{short_repr(name)} with {len(fields)} fields is not a message of this protocol; "
+                "define or import its class in the protocol's module"
+            )
+        return cls(*fields)
+
+
+def _find_message_classes(cls: type[Node]) -> dict[str, type[Message]]:
+    """Collect the message classes in the modules of `cls` and its bases. Subclasses take precedence."""
+    by_name = {}
+    for base in reversed(cls.__mro__):
+        for module in dict.fromkeys([*(type(value).__module__ for value in vars(base).values()), base.__module__]):
+            names = vars(sys.modules[module]) if module in sys.modules else {}
+            for value in list(names.values()):
+                if isinstance(value, type) and issubclass(value, Message) and value not in (Message, StartSignal):
+                    by_name[value.__name__] = value
+    return by_name

@@ -1,0 +1,123 @@
+"""Stable storage for a node's durable fields: one SQLite database, synced to disk by every save.
+
+A node that forgets its promises is worse than one that is down. Each database therefore records its owner and counts
+its saves, and a node refuses to restart from one that is missing, corrupt, out of date or another node's.
+"""
+
+import json
+import sqlite3
+from collections.abc import Sequence
+from operator import is_
+from pathlib import Path
+
+from consensus_lab.model.errors import ProtocolError
+from consensus_lab.model.freezing import FrozenList, freeze
+from consensus_lab.model.serialization.values import MessageClasses, decode_value, encode_value
+from consensus_lab.model.values import Value, strict_equal
+
+SCHEMA = """
+CREATE TABLE marker (owner TEXT, saves INTEGER);
+CREATE TABLE durable (field TEXT, position INTEGER, value TEXT, PRIMARY KEY (field, position)) WITHOUT ROWID;
+"""
+HEAD = -1  # the position of a field's first row. For a list or tuple it holds an empty one, and the items follow.
+RESTORE_HINT = (
+    "starting from it would make the node forget its promises. Restore the latest copy with its -wal file, or "
+    "leave the node down and start a new cluster in an empty directory"
+)
+
+
+class Storage:
+    """An exclusive handle on one node's database.
+
+    If `min_saves` is 0, the database is created. Otherwise it must belong to `owner` and contain at least that many
+    saves, or `ProtocolError` is raised.
+
+    Attributes
+    ----------
+    fields : dict
+        The saved values by name, frozen.
+    saves : int
+        The number of saves since the database was created.
+    """
+
+    def __init__(self, path: str | Path, owner: str, min_saves: int, classes: MessageClasses) -> None:
+        self._path = Path(path).absolute()
+        if min_saves and not self._path.exists():
+            raise ProtocolError(f"{path} is missing; {RESTORE_HINT}")
+        self._db = db = sqlite3.connect(path, isolation_level=None)
+        try:
+            db.executescript("PRAGMA locking_mode = EXCLUSIVE; PRAGMA journal_mode = WAL; PRAGMA synchronous = FULL")
+            if not min_saves:
+                db.executescript(SCHEMA)
+                db.execute("INSERT INTO marker VALUES (?, 0)", (owner,))
+            stored_owner, self.saves = db.execute("SELECT owner, saves FROM marker").fetchone()
+            if stored_owner != owner:
+                raise ProtocolError(f"{path} belongs to another node or cluster; {RESTORE_HINT}")
+            if self.saves < min_saves:
+                raise ProtocolError(f"{path} is stale: it has {self.saves} of {min_saves} saves; {RESTORE_HINT}")
+            self.fields = self._load(classes)
+        except sqlite3.Error as error:
+            raise ProtocolError(f"{path} is unusable ({error}); {RESTORE_HINT}") from error
+
+    def close(self) -> None:
+        """Close the database."""
+        self._db.close()
+
+    def save(self, fields: dict[str, Value]) -> bool:
+        """Write the changed fields in one transaction, and return whether there were any.
+
+        If the write fails, for example on a full disk, nothing changes and `ProtocolError` is raised.
+        """
+        saved = self.fields
+        changed = {name: new for name, new in fields.items() if name not in saved or not strict_equal(new, saved[name])}
+        if not changed:
+            return False
+        try:
+            with self._db:
+                self._db.execute("BEGIN")
+                for name, value in changed.items():
+                    self._write(name, value)
+                self._db.execute("UPDATE marker SET saves = saves + 1")
+        except sqlite3.Error as error:
+            raise ProtocolError(
+                f"{self._path} cannot be written ({error}); free some disk space and restart the node"
+            ) from error
+        self.fields |= changed
+        self.saves += 1
+        return True
+
+    def _write(self, name: str, value: Value) -> None:
+        """Write one field. Appending to a log writes only the new entries."""
+        head, items = _split(value)
+        shared = _count_common_prefix(_split(self.fields.get(name))[1], items)
+        rows = [(HEAD, head), *enumerate(items[shared:], shared)]
+        self._db.execute("DELETE FROM durable WHERE field = ? AND position >= ?", (name, shared))
+        self._db.executemany(
+            "REPLACE INTO durable VALUES (?, ?, ?)",
+            [(name, position, json.dumps(encode_value(item))) for position, item in rows],
+        )
+
+    def _load(self, classes: MessageClasses) -> dict[str, Value]:
+        rows: dict[str, list[Value]] = {}
+        for name, text in self._db.execute("SELECT field, value FROM durable ORDER BY field, position"):
+            rows.setdefault(name, []).append(decode_value(json.loads(text), classes))
+        return {
+            name: freeze(tuple(items) if head == () else items) if items else head
+            for name, (head, *items) in rows.items()
+        }
+
+
+def _split(value: Value) -> tuple[Value, Sequence[Value]]:
+    """Return the value for a field's `HEAD` row, and the items for its other rows."""
+    if type(value) is tuple:
+        return (), value
+    if type(value) is FrozenList and value.origin is list:
+        return [], value
+    return value, ()
+
+
+def _count_common_prefix(old: Sequence[Value], new: Sequence[Value]) -> int:
+    shortest = min(len(old), len(new))
+    if all(map(is_, old, new)):
+        return shortest
+    return next((k for k, pair in enumerate(zip(old, new)) if not strict_equal(*pair)), shortest)

@@ -1,1 +1,0 @@
-"""Control panel for a cluster of real processes."""
