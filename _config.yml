@@ -54,6 +54,7 @@ sphinx:
     html_theme_options:
       logo: { text: Consensus Lab, alt_text: "" }
       navbar_persistent: []
+      show_navbar_depth: 0  # Parts collapse; see book_theme.py.
       footer_content_items: [copyright.html, extra-footer.html]
     html_show_sourcelink: false
     language: en

@@ -16,6 +16,7 @@ ROOT = Path(__file__).resolve().parents[2]
 # Thebe contacts other hosts, and <details> replaces the toggle button.
 UNUSED_EXTENSIONS = ("sphinx_thebe", "sphinx_togglebutton")
 UNUSED_SHEETS = ("sphinx-thebe.css", "togglebutton.css")
+EXPANDED_PARTS = ("Chapters", "Playgrounds")
 WIDGET_STATE = "application/vnd.jupyter.widget-state+json"
 # These are combined into theme.css, in this order.
 THEME_SHEETS = (
@@ -57,6 +58,20 @@ def make_lazy(image):
         for name, size, unit in re.findall(r'\s(width|height)="([\d.]+)(px|pt)?"', root):
             added += f' {name}="{round(float(size) * (96 / 72 if unit == "pt" else 1))}"'
     return image[0].replace("<img", f"<img {added}", 1)
+
+
+def expand_sidebar_parts(app, pagename, templatename, context, doctree):
+    """Expand the main parts of the sidebar. The theme expands only the part that holds the current page."""
+    generate = context["generate_toctree_html"]
+
+    def generate_expanded(*args, **options):
+        soup = generate(*args, **options)
+        for caption in soup.select("li.toctree-l0 .caption-text"):
+            if caption.get_text() in EXPANDED_PARTS:
+                caption.find_parent("li").find("details")["open"] = "open"
+        return soup
+
+    context["generate_toctree_html"] = generate_expanded
 
 
 def select_assets(app, pagename, templatename, context, doctree):
@@ -132,6 +147,7 @@ def setup(app):
     app.add_node(Summary, html=(open_tag, close_tag))
     app.add_post_transform(DropdownsToDetails)
     app.connect("html-page-context", rewrite_body, priority=900)
+    app.connect("html-page-context", expand_sidebar_parts, priority=900)
     app.connect("html-page-context", select_assets, priority=950)
     app.connect("build-finished", write_theme_sheet, priority=900)
     return {"parallel_read_safe": True, "parallel_write_safe": True}

@@ -3,6 +3,7 @@
 import re
 
 import pytest
+from bs4 import BeautifulSoup
 
 from tests.browser import load_page, scroll_to_widget
 from tests.e2e.test_pages import WIDGET_PAGES
@@ -149,3 +150,10 @@ def test_layout_below_first_widget_is_deferred_except_on_reload(site, page):
     assert page.evaluate("[window.layoutDeferred, document.documentElement.dataset.starting ?? null]") == [True, None]
     page.reload()
     assert page.evaluate("window.layoutDeferred") is False
+
+
+@pytest.mark.parametrize(("name", "current"), [("intro", []), ("paxos", []), ("glossary", ["Reference"])])
+def test_sidebar_expands_chapters_playgrounds_and_current_part(name, current, book):
+    soup = BeautifulSoup((book / "book" / f"{name}.html").read_text(encoding="utf-8"), "html.parser")
+    expanded = soup.select("li.toctree-l0 > details[open] > summary")
+    assert [summary.get_text(strip=True) for summary in expanded] == ["Chapters", "Playgrounds", *current]
