@@ -22,7 +22,7 @@ BOOK_SOURCES := $(shell find book tools -type f -not -path '*/.*' -not -path 'bo
 
 MAKEFLAGS += --no-builtin-rules
 .DELETE_ON_ERROR:
-.PHONY: book html setup system-packages test test-fast test-wheel lint format notebooks bench soak clean
+.PHONY: book html setup browser test test-fast test-wheel lint format notebooks bench soak clean
 
 book: html
 	@$(BIN)/python tools/serve.py _build/html $(PORT)
@@ -31,11 +31,11 @@ html: _build/html.stamp
 
 setup: .venv/dev.stamp $(ASSETS)
 
-system-packages:
-	@tools/system-packages
+browser: .venv/dev.stamp
+	@$(BIN)/python tools/install_browser.py
 
 # Notebooks run one at a time: a kernel's ports are chosen before it starts, and a parallel test could take them.
-test: setup system-packages lint test-wheel html
+test: setup browser lint test-wheel html
 	$(BIN)/npm test
 	$(BIN)/pytest --nbval book
 	$(PYTEST) --durations=10

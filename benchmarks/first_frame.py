@@ -19,7 +19,8 @@ from statistics import median
 
 from playwright.sync_api import sync_playwright
 
-from tests.browser import CHROMIUM_FLAGS, find_chromium, serve_directory
+from tests.browser import CHROMIUM_FLAGS, serve_directory
+from tools.install_browser import find_chromium
 from tools.serve import Handler
 
 ROUNDS = 7

@@ -9,7 +9,8 @@ from pathlib import Path
 
 from playwright.sync_api import sync_playwright
 
-from tests.browser import CHROMIUM_FLAGS, PYODIDE, find_chromium, serve_directory
+from tests.browser import CHROMIUM_FLAGS, PYODIDE, serve_directory
+from tools.install_browser import find_chromium
 from tools.serve import Handler
 
 ROOT = Path(__file__).resolve().parent.parent

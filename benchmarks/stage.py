@@ -21,7 +21,7 @@ from tests.browser import CHROMIUM_FLAGS, serve_directory
 from tests.e2e.harness import WidgetHarness, render_page
 from tests.e2e.stage_payloads import entry, gossip_scene, payload
 from tests.e2e.test_pyodide import connect_pyodide
-from tests.prerequisites import find_chromium
+from tools.install_browser import find_chromium
 from tools.serve import Handler
 
 TIME_STEPS = """from => {

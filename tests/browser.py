@@ -13,7 +13,8 @@ from urllib.parse import urlsplit
 import pytest
 from playwright.sync_api import sync_playwright
 
-from tests.prerequisites import NO_BROWSER, find_chromium, skip_or_fail
+from tests.prerequisites import NO_BROWSER, skip_or_fail
+from tools.install_browser import find_chromium
 from tools.serve import Handler
 
 ROOT = Path(__file__).resolve().parents[1]

@@ -1,4 +1,4 @@
-"""Detection and reporting of a missing browser."""
+"""Finding, installing and doing without a browser."""
 
 import subprocess
 import sys
@@ -7,12 +7,33 @@ from types import SimpleNamespace
 import pytest
 
 from tests import prerequisites
+from tools import install_browser
+
+NEEDS_BROWSER = """
+from tests.prerequisites import NO_BROWSER, skip_or_fail
+
+def test_example():
+    skip_or_fail(NO_BROWSER)
+"""
+
+
+@pytest.fixture
+def playwright(tmp_path, monkeypatch):
+    """Hide the machine's browsers, and return a stand-in for Playwright that has none yet."""
+    monkeypatch.setenv("HOME", str(tmp_path))
+    monkeypatch.setattr(install_browser, "BROWSERS", [name for name in install_browser.BROWSERS if name[0] == "~"])
+    return SimpleNamespace(chromium=SimpleNamespace(executable_path=tmp_path / "playwright"))
+
+
+def write_program(path, status=0):
+    path.parent.mkdir(parents=True, exist_ok=True)
+    path.write_text(f"#!/bin/sh\nexit {status}\n")
+    path.chmod(0o755)
 
 
 @pytest.mark.parametrize(("ci", "status"), [("", 0), ("true", 1)])
 def test_missing_browser_is_reported_and_fails_only_in_ci(ci, status, tmp_path, pytestconfig):
-    source = "from tests.prerequisites import *\ndef test_example(): skip_or_fail(NO_BROWSER)\n"
-    (tmp_path / "test_example.py").write_text(source)
+    (tmp_path / "test_example.py").write_text(NEEDS_BROWSER)
     environment = {"CI": ci, "PATH": "", "PYTHONPATH": pytestconfig.rootpath, "PYTEST_DISABLE_PLUGIN_AUTOLOAD": "1"}
     command = [sys.executable, "-m", "pytest", "-p", "tests.prerequisites"]
     result = subprocess.run(command, cwd=tmp_path, env=environment, capture_output=True, text=True)
@@ -21,12 +42,35 @@ def test_missing_browser_is_reported_and_fails_only_in_ci(ci, status, tmp_path, 
 
 
 @pytest.mark.parametrize("location", ["Applications/Google Chrome.app/Contents/MacOS/Google Chrome", "playwright"])
-def test_finds_browser_outside_path(location, tmp_path, monkeypatch):
-    monkeypatch.setenv("HOME", str(tmp_path))
-    monkeypatch.setattr(prerequisites, "BROWSERS", [name for name in prerequisites.BROWSERS if name.startswith("~")])
-    playwright = SimpleNamespace(chromium=SimpleNamespace(executable_path=tmp_path / "playwright"))
-    assert prerequisites.find_chromium(playwright) is None
-    browser = tmp_path / location
-    browser.parent.mkdir(parents=True, exist_ok=True)
-    browser.touch(mode=0o755)
-    assert str(prerequisites.find_chromium(playwright)) == str(browser)
+def test_finds_browser_outside_path(location, tmp_path, playwright):
+    assert install_browser.find_chromium(playwright) is None
+    write_program(tmp_path / location)
+    assert str(install_browser.find_chromium(playwright)) == str(tmp_path / location)
+
+
+def test_ignores_browser_that_does_not_start(playwright):
+    write_program(playwright.chromium.executable_path, status=127)
+    assert install_browser.find_chromium(playwright) is None
+
+
+@pytest.mark.parametrize(("user", "programs"), [(1000, {sys.executable}), (0, {sys.executable, "apt-get"})])
+def test_uses_apt_only_as_root(user, programs, tmp_path, monkeypatch):
+    write_program(tmp_path / "apt-get")
+    monkeypatch.setenv("PATH", str(tmp_path))
+    monkeypatch.setattr("os.geteuid", lambda: user)
+    commands = [command for _, command in install_browser.list_installers()]
+    assert "playwright" in commands[0]
+    assert {command[0] for command in commands} == programs
+
+
+def test_stops_installing_once_there_is_a_browser(playwright, tmp_path, monkeypatch):
+    write_program(tmp_path / "download")
+    installers = [
+        ("Failing", ["false"]),
+        ("Working", ["cp", "-p", str(tmp_path / "download"), str(playwright.chromium.executable_path)]),
+        ("Unnecessary", ["touch", str(tmp_path / "unnecessary")]),
+    ]
+    monkeypatch.setattr(install_browser, "list_installers", lambda: installers)
+    install_browser.install_browser(playwright)
+    assert install_browser.find_chromium(playwright)
+    assert not (tmp_path / "unnecessary").exists()

@@ -7,6 +7,7 @@ import tomllib
 from pathlib import Path
 
 import pytest
+import yaml
 
 import consensus_lab
 
@@ -53,6 +54,20 @@ def test_actions_are_pinned():
     workflows = (ROOT / ".github" / "workflows").glob("*.yml")
     actions = re.findall(r"uses: (.*)", "\n".join(path.read_text(encoding="utf-8") for path in workflows))
     assert actions and [action for action in actions if not re.fullmatch(r"\S+@[0-9a-f]{40}  # v\S+", action)] == []
+
+
+def test_only_the_deploy_job_can_write():
+    for path in (ROOT / ".github" / "workflows").glob("*.yml"):
+        workflow = yaml.safe_load(path.read_text(encoding="utf-8"))
+        assert workflow["permissions"] == {"contents": "read"}
+        for job in workflow["jobs"].values():
+            if "write" in job.get("permissions", {}).values():
+                assert [step.get("uses", "").partition("@")[0] for step in job["steps"]] == ["actions/deploy-pages"]
+
+
+def test_nothing_says_to_install_from_pypi():
+    command = re.compile(rb"pip install[ \\'\"]+consensus[-_]lab")
+    assert [str(path.relative_to(ROOT)) for path in list_tracked_files() if command.search(path.read_bytes())] == []
 
 
 def test_binder_uses_supported_python():

@@ -146,6 +146,7 @@ class Block:
             raise ModuleNotFoundError(f"No module named {name!r}", name=name)
 sys.meta_path.insert(0, Block())
 import consensus_lab
+import consensus_book.handlers
 from consensus_lab.protocols import MajorityVote
 from consensus_lab.widgets.dispatch import handle_request
 from consensus_lab.viz import Picture, draw_run
@@ -161,4 +162,4 @@ except ImportError as error:
 
 def test_only_widgets_require_anywidget():
     result = subprocess.run([sys.executable, "-c", WITHOUT_OPTIONAL_DEPENDENCIES], capture_output=True, text=True)
-    assert result.stdout == 'Stage requires anywidget; run: pip install "consensus-lab[widgets]"\n', result.stderr
+    assert result.stdout == "Stage requires anywidget; run: pip install anywidget\n", result.stderr

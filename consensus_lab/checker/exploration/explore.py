@@ -57,7 +57,7 @@ def explore(
         Start from the end of this run of `system`. It becomes a prefix of every run that the graph returns.
     engine : "auto", "python" or "compiled"
         The search implementation; both give the same answers. The compiled engine is faster, and needs a browser or
-        ``pip install 'consensus-lab[fast]'``. "auto" switches to it once the search is large.
+        ``pip install wasmtime``. "auto" switches to it once the search is large.
 
     Returns
     -------

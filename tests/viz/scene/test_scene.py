@@ -5,7 +5,7 @@ import json
 import pytest
 from hypothesis import given
 
-from consensus_lab import Crash, Drop, Propose, Restart, Run, System, simulate
+from consensus_lab import Crash, Drop, Message, Node, Propose, Restart, Run, System, simulate
 from consensus_lab.model.events import without_choices
 from consensus_lab.model.properties import CONSENSUS, Property
 from consensus_lab.protocols import CheckThenAct, Coordinator, LockThenAct, MajorityVote, Memory, TieBreakVote
@@ -243,3 +243,20 @@ def test_right_to_left_names_are_isolated():
     step = next(step["text"] for step in data["steps"] if "→" in step["text"])
     assert data["names"] == ["\u2068אלה\u2069", "B", "\u2068ג\u2069"]
     assert step.startswith("\u2068אלה\u2069 → ")
+
+
+def test_message_fields_named_like_templates_are_plain_data():
+    class Tagged(Message):
+        label: str
+        caption: str
+        number: int
+
+    class Tagger(Node):
+        def propose(self, value):
+            self.send(1, Tagged("{number}", value, 7))
+
+        def receive(self, sender, message):
+            self.decide(message.caption)
+
+    run = simulate(System(Tagger, 2, {0: "red"}))
+    assert "Tagged {number} red 7" in json.dumps(build_scene(run))

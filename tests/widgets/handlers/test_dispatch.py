@@ -198,7 +198,7 @@ def test_unhashable_code_is_a_submission_error():
 
 
 def test_handler_crash_is_marked_internal(monkeypatch):
-    monkeypatch.setattr("consensus_lab.widgets.stage.handlers.handle_seed", lambda *_: 1 / 0)
+    monkeypatch.setitem(HANDLERS, "seed", lambda *_: 1 / 0)
     assert handle_request({"type": "seed"}) == {"error": "ZeroDivisionError: division by zero", "internal": True}
 
 

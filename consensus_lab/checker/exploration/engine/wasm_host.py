@@ -37,7 +37,7 @@ def _compile_with_wasmtime() -> "tuple[wasmtime.Engine, wasmtime.Module]":
     try:
         import wasmtime
     except (ImportError, OSError):  # not installed, or an unsupported platform
-        raise EngineUnavailable("wasmtime is missing; run: pip install 'consensus-lab[fast]'") from None
+        raise EngineUnavailable("wasmtime is missing; run: pip install wasmtime") from None
     config = wasmtime.Config()
     with suppress(wasmtime.WasmtimeError):  # the cache needs a home directory
         config.cache = True  # share the compiled code between processes

@@ -1,0 +1,63 @@
+"""Find a browser for the tests, installing one if necessary.
+
+An installed Chrome or Chromium comes first, then Playwright's own Chromium, which is downloaded to the user's cache,
+and then Debian's package if the user is already root. This script never uses sudo. Ending up without a browser isn't
+an error here: pytest reports what it had to skip, and fails if ``CI=true``.
+"""
+
+import os
+import shutil
+import subprocess
+import sys
+from pathlib import Path
+
+from playwright.sync_api import sync_playwright
+
+BROWSERS = (
+    "chromium-headless-shell",
+    "chromium",
+    "chromium-browser",
+    "google-chrome",
+    "google-chrome-stable",
+    "/Applications/Google Chrome.app/Contents/MacOS/Google Chrome",
+    "~/Applications/Google Chrome.app/Contents/MacOS/Google Chrome",
+    "/Applications/Chromium.app/Contents/MacOS/Chromium",
+)
+APT_INSTALL = ["apt-get", "-qq", "-y", "install", "--no-install-recommends", "fonts-dejavu-core"]
+
+
+def find_chromium(playwright):
+    """Return the path of a system browser or of Playwright's own, or None if none of them starts."""
+    for name in (*BROWSERS, playwright.chromium.executable_path):
+        path = shutil.which(Path(name).expanduser())
+        if path and succeeds([path, "--version"]):
+            return path
+    return None
+
+
+def succeeds(command):
+    environment = os.environ | {"DEBIAN_FRONTEND": "noninteractive"}
+    return subprocess.run(command, env=environment, stdin=subprocess.DEVNULL, capture_output=True).returncode == 0
+
+
+def list_installers():
+    """Yield a description and a command for each way to get a browser, in order of preference."""
+    yield "Downloading Playwright's Chromium", [sys.executable, "-m", "playwright", "install", "--no-shell", "chromium"]
+    if shutil.which("apt-get") and os.geteuid() == 0:
+        yield "Updating apt's package lists", ["apt-get", "-qq", "update"]
+        for package in "chromium-headless-shell", "chromium":
+            yield f"Installing {package} with apt", [*APT_INSTALL, package]
+
+
+def install_browser(playwright):
+    """Run the installers in turn until there is a browser."""
+    for description, command in list_installers():
+        if find_chromium(playwright):
+            return
+        print(f"{description}...", end=" ", flush=True)
+        print("done" if succeeds(command) else f"failed; to see why, run: {' '.join(command)}")
+
+
+if __name__ == "__main__":
+    with sync_playwright() as playwright:
+        install_browser(playwright)
