@@ -2,11 +2,8 @@
 
 from importlib import import_module
 
-from consensus_lab.checker.exploration.analyses.inductive import Induction, is_inductive
 from consensus_lab.checker.exploration.explore import StateGraph, explore
 from consensus_lab.checker.fuzzing.fuzz import FuzzResult, fuzz
-from consensus_lab.checker.mutation.mutants import Mutant, mutants
-from consensus_lab.checker.mutation.score import MutationScore, mutation_score
 from consensus_lab.checker.results import Report, Result
 from consensus_lab.checker.verdicts.result import Verdict
 from consensus_lab.checker.verdicts.verdict import verdict
@@ -31,10 +28,10 @@ __version__ = "0.1.0"
 
 __all__ = [
     "Agreement", "Assertion", "Configuration", "Crash", "Cut", "Deliver", "Drop", "Duplicate", "Envelope", "FuzzResult",
-    "HandlerError", "Induction", "Message", "Mutant", "MutationScore", "Node", "Partition", "Property", "Propose",
+    "HandlerError", "Message", "Node", "Partition", "Property", "Propose",
     "ProtocolError", "RecordingNode", "Report", "Restart", "Result", "Run", "Simulation", "Sometimes", "StateGraph",
     "System", "Termination", "Timeout", "Validity", "Verdict", "Violation", "always", "at_most_one", "constant",
-    "every_message", "explore", "exponential", "fuzz", "is_inductive", "leads_to", "mutants", "mutation_score", "never",
+    "every_message", "explore", "exponential", "fuzz", "leads_to", "never",
     "simulate", "sometimes", "sweep", "uniform", "verdict",
 ]  # fmt: skip
 

@@ -8,7 +8,6 @@ from importlib import import_module
 from typing import TYPE_CHECKING, Any
 
 if TYPE_CHECKING:
-    from consensus_lab.widgets.detour.detour import Detour as Detour
     from consensus_lab.widgets.experiment import Experiment as Experiment
     from consensus_lab.widgets.figure.figure import Figure as Figure
     from consensus_lab.widgets.stage.stage import Stage as Stage
@@ -16,7 +15,6 @@ if TYPE_CHECKING:
     from consensus_lab.widgets.sweep.sweep import Sweep as Sweep
 
 _MODULES = {
-    "Detour": "detour.detour",
     "Experiment": "experiment",
     "Figure": "figure.figure",
     "Stage": "stage.stage",

@@ -347,13 +347,6 @@ interface PredictPayload {
     beliefs: Record<string, { belief: string; why: string; step: number }>;
     packed: string;
 }
-/** Numbers index `pieces`. `missing` are false before a step, and `breaks` become false after it. */
-interface InvariantPayload {
-    pieces: string[];
-    untrue: number[];
-    answers: { missing: number[]; breaks: number[] }[];
-    packed: string;
-}
 interface Draft {
     name: string;
     title: string;
@@ -373,23 +366,6 @@ interface DraftDetails {
     excerpt: string;
     code: string;
     scene: Scene | null;
-}
-/** A configuration in the delayed-event diagram. */
-interface DetourDot {
-    label: string;
-    shape: "open" | "voted" | "decided" | "ne";
-    slot: Slot;
-}
-interface DetourPayload {
-    title: string;
-    cases: {
-        name: string;
-        about: string;
-        event: string;
-        node: string;
-        steps: { text: string; node: string; same: boolean }[];
-        stops: { here: DetourDot; then: DetourDot; caption: string }[];
-    }[];
 }
 interface DuelPayload {
     title: string;

@@ -98,7 +98,10 @@ def test_lemma_examples():
     red, blue = page["without_b"].values()
     assert red.events == blue.events and red.decisions == blue.decisions != {}
     graph = explore(page["last_call"])
-    assert graph.valency(page["heard_blue"].last) == {"red", "blue"}
+    detour = page["heard_blue"]
+    assert graph.valency(detour.last) == {"red", "blue"}
+    stops = [detour.rewind(step) for step in range(len(page["heard_red"]), len(detour) + 1)]
+    assert [graph.valency(stop.then(page["e"]).last) for stop in stops] == [{"red"}, {"red"}, {"red"}, {"blue"}]
     assert not analyze_crash(graph.two_way_steps()[0]).valency
 
 

@@ -1,8 +1,8 @@
-"""Browser tests for the Predict, Misconceptions, Invariant, Review and Overview widgets."""
+"""Browser tests for the Predict, Misconceptions, Review and Overview widgets."""
 
 import pytest
 
-from consensus_book.widgets import Invariant, Misconceptions, Overview, Predict, Review
+from consensus_book.widgets import Misconceptions, Overview, Predict, Review
 from tests.e2e.harness import open_widget
 
 PHONE = {"width": 320, "color_scheme": "dark"}
@@ -171,55 +171,6 @@ def test_catalog_is_accessible_and_fits_viewport(open_catalog, axe, options):
     page = open_catalog(**options)
     page.locator("[data-belief=wait-longer]").click()
     page.locator(".cl-refuted .cl-fig").wait_for()
-    assert axe(page) == []
-    assert page.evaluate("document.documentElement.scrollWidth <= innerWidth")
-
-
-@pytest.fixture(scope="module")
-def invariant():
-    return Invariant()
-
-
-@pytest.fixture
-def game(show, invariant):
-    """Return a function that opens the invariant puzzle."""
-
-    def game(**options):
-        page = show(invariant, request="null", **{"width": 800, "reduced_motion": "reduce", **options})
-        page.locator(".cl-check").wait_for()
-        return page
-
-    return game
-
-
-def test_invariant_refutes_wrong_selection_and_accepts_correct_one(game, invariant):
-    page = game()
-    check = page.get_by_role("button", name="Can one step break these?")
-    check.click()
-    assert "One step breaks “Agreement”" in page.locator(".cl-result").inner_text()
-    page.locator(".cl-result").get_by_label("Timeline").press("End")
-    page.locator(".cl-result .cl-chip.violated:visible", has_text="Agreement").wait_for()
-    page.get_by_role("button", name="What’s wrong with this configuration?").click()
-    assert "It does not satisfy “every counted vote was cast”" in page.locator(".cl-result").inner_text()
-    payload = invariant.payload
-    for number in range(1, len(payload["pieces"])):
-        page.locator(f"[data-piece='{number}']").click()
-    check.click()
-    assert "The statement is just not true of Paxos" in page.locator(".cl-result").inner_text()
-    for number in payload["untrue"]:
-        page.locator(f"[data-piece='{number}']").click()
-    check.click()
-    assert "No step breaks them" in page.locator(".cl-result").inner_text()
-    page.reload()  # the selection is saved
-    check.wait_for()
-    assert page.locator("[data-piece][aria-pressed=true]").count() == len(payload["pieces"]) - len(payload["untrue"])
-
-
-@pytest.mark.parametrize("options", [{}, PHONE], ids=["wide", "phone"])
-def test_invariant_is_accessible_and_fits_viewport(game, axe, options):
-    page = game(**options)
-    page.locator(".cl-check").click()
-    page.locator(".cl-result .cl-fig").wait_for()
     assert axe(page) == []
     assert page.evaluate("document.documentElement.scrollWidth <= innerWidth")
 

@@ -7,8 +7,7 @@ import pytest
 from consensus_book.widgets import AdversaryGame, Derive, Duel, Exercise, Predict
 from consensus_lab import System, explore
 from consensus_lab.protocols import BenOr, Coordinator, MajorityVote, TieBreakVote
-from consensus_lab.widgets import Detour, GraphView
-from tests.widgets.test_detour import hook  # noqa: F401
+from consensus_lab.widgets import GraphView
 
 HEADER_HEIGHT = 50  # the book's sticky header
 SCREENS = {"laptop": {"width": 790, "height": 800}, "phone": {"width": 390, "height": 844}}  # without the sidebars
@@ -63,10 +62,6 @@ def test_duel(screen):
         page.locator(".cl-why").wait_for()
         page.evaluate("widget.game.stage.goTo(30, 0)")
         assert_fits(page)
-
-
-def test_detour(screen, hook):  # noqa: F811
-    assert_fits(screen(Detour({"A hook": hook})))
 
 
 def test_exercise_result(screen):

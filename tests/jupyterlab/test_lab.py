@@ -84,10 +84,6 @@ def test_course_widgets_work_in_jupyterlab(page):
     review.get_by_role("button", name="Certain").click()
     review.locator("[data-do=next]").wait_for()
 
-    game = widget("invariant")
-    game.get_by_role("button", name="Can one step break these?").click()
-    game.locator(".cl-result", has_text="One step breaks “Agreement”").wait_for()
-
     for exercise, violated_property in [(widget("exercise"), "Agreement"), (widget("ladder"), "Termination")]:
         if violated_property == "Termination":
             exercise.get_by_role("button", name="Begin with 1").click()

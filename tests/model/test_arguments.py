@@ -15,7 +15,6 @@ from consensus_lab import (
     explore,
     exponential,
     fuzz,
-    is_inductive,
     simulate,
     uniform,
     verdict,
@@ -78,7 +77,6 @@ CALLS = {  # functions with valid arguments, which are replaced one at a time
     "StateGraph.run_to": (GRAPH.run_to, {"configuration": START}),
     "StateGraph.orbit": (GRAPH.orbit, {"configuration": START}),
     "fuzz": (fuzz, {"system": SYSTEM, "schedules": 2, "seconds": 0.1}),
-    "is_inductive": (is_inductive, {"system": SMALL, "invariant": ()}),
     "verdict": (verdict, {"protocol": MajorityVote, "n": 2, "max_states": 50}),
 }  # fmt: skip
 ARGUMENTS = [

@@ -5,7 +5,7 @@ import pytest
 from consensus_book.paxos import AdoptAny, AdoptEarliest, AdoptMostCommon
 from consensus_book.replication import OneByOne, figure_8
 from consensus_book.replication.scenario_builder import ScenarioBuilder
-from consensus_lab import Agreement, Crash, Deliver, Node, System, explore, mutation_score
+from consensus_lab import Agreement, Crash, Deliver, Node, System, explore
 from consensus_lab.protocols import BackoffSynod, Client, Get, Put, Synod, TieBreakVote, paxos, raft
 from consensus_lab.protocols.paxos import Accept, Prepare, Promise
 from consensus_lab.protocols.paxos.properties import chosen_proposals
@@ -42,9 +42,9 @@ def test_catching_all_paxos_bugs_takes_both_searches():
         )
         return explore(system, properties=[Agreement()], stop_on_violation=True)
 
-    score = mutation_score(lambda protocol: search(protocol, 1, crashes=1, restarts=1), KNOWN_BUGS[Synod])
-    assert len(score.caught) == 4 and score.missed == (AdoptAny, AdoptEarliest, AdoptMostCommon)
-    assert not mutation_score(lambda protocol: search(protocol, 2, crashes=1), score.missed).missed
+    missed = [bug for bug in KNOWN_BUGS[Synod] if not search(bug, 1, crashes=1, restarts=1).violations]
+    assert missed == [AdoptAny, AdoptEarliest, AdoptMostCommon]
+    assert all("Agreement" in search(bug, 2, crashes=1).violations for bug in missed)
 
 
 def test_entry_on_majority_can_be_overwritten():

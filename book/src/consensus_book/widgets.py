@@ -8,7 +8,6 @@ from consensus_book.exercises.ladder.ladder import Ladder
 from consensus_book.flp.adversary_game.adversary_game import AdversaryGame
 from consensus_book.paxos.derive.derive import Derive
 from consensus_book.paxos.duel.duel import Duel
-from consensus_book.questions.predict.invariant import Invariant
 from consensus_book.questions.predict.misconceptions import Misconceptions
 from consensus_book.questions.predict.predict import Predict
 from consensus_book.questions.predict.quiz import Quiz
@@ -21,7 +20,6 @@ __all__ = [
     "Derive",
     "Duel",
     "Exercise",
-    "Invariant",
     "Ladder",
     "Misconceptions",
     "Overview",

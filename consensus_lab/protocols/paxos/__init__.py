@@ -1,6 +1,5 @@
 """Single-decree Paxos (the synod), with its variants and invariants."""
 
-from consensus_lab.protocols.paxos.invariant import INVARIANT, with_proposal_history
 from consensus_lab.protocols.paxos.properties import OneValuePerBallot, P2c, ValueSafeAtBallot, with_history
 from consensus_lab.protocols.paxos.synod import NO_BALLOT, Accept, Accepted, Decided, Prepare, Promise, within
 from consensus_lab.protocols.paxos.synod_learners import Vote
@@ -9,7 +8,6 @@ __all__ = [
     "Accept",
     "Accepted",
     "Decided",
-    "INVARIANT",
     "NO_BALLOT",
     "OneValuePerBallot",
     "P2c",
@@ -18,6 +16,5 @@ __all__ = [
     "ValueSafeAtBallot",
     "Vote",
     "with_history",
-    "with_proposal_history",
     "within",
 ]

@@ -6,9 +6,9 @@ import pytest
 
 from consensus_book.exercises import CATALOG
 from consensus_book.exercises.submission import find_last_protocol, load_submission
-from consensus_lab import mutants
 from tests.book_package.exercises.test_solutions import grade_protocol, read_book_solutions
 from tests.model.small import FULL_SUITE
+from tests.mutation.mutants import mutants
 
 HARMLESS = {  # exercise -> mutant -> reason
     "tie_break": {

@@ -1,9 +1,10 @@
 """With default arguments, `verdict` finds the safety violations that a short `explore` or `fuzz` finds."""
 
-from consensus_lab import Agreement, ProtocolError, System, Validity, explore, fuzz, mutants, verdict
+from consensus_lab import Agreement, ProtocolError, System, Validity, explore, fuzz, verdict
 from tests.catalog import PROTOCOLS
 from tests.checker.verdicts.chandra_toueg import AdoptsOldest
 from tests.model.small import FULL_SUITE
+from tests.mutation.mutants import mutants
 
 SAFETY = Agreement(), Validity()
 PROPOSALS = {0: "red", 1: "blue", 2: "blue"}

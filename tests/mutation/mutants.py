@@ -1,7 +1,8 @@
 """Generate mutants: subclasses of a protocol with one change to a method or to its durable fields.
 
-The operators mimic common bugs in consensus protocols: a missing condition, an off-by-one comparison, a missing
-assignment or message, a quorum that is too small, min instead of max, and a field that is not stored on disk.
+The tests use them to check that graders and checkers notice bugs. The operators mimic common bugs in consensus
+protocols: a missing condition, an off-by-one comparison, a missing assignment or message, a quorum that is too small,
+min instead of max, and a field that is not stored on disk.
 
 Mutation testing goes back to DeMillo, Lipton and Sayward, "Hints on test data selection: help for the practicing
 programmer", IEEE Computer 11 (1978), https://doi.org/10.1109/C-M.1978.218136.
@@ -15,11 +16,8 @@ from dataclasses import dataclass
 from types import FunctionType
 from typing import cast
 
-from consensus_lab.checker.mutation.operators import mutate_function
-from consensus_lab.model.configuration import Configuration
-from consensus_lab.model.errors import ProtocolError
-from consensus_lab.model.node import Node
-from consensus_lab.model.system import System
+from consensus_lab import Node, ProtocolError, System, explore
+from tests.mutation.operators import mutate_function
 
 DEFAULT_MAX_STATES = 3_000  # configurations in which a mutant is compared with the original
 REMOVED = "(left out)"
@@ -33,8 +31,6 @@ class Mutant:
     ----------
     protocol : type
         The changed class, a subclass of the original.
-    original : type
-        The unmodified class.
     location : str
         The name of the changed method, or ``"durable"``.
     before, after : str
@@ -42,7 +38,6 @@ class Mutant:
     """
 
     protocol: type
-    original: type
     location: str
     before: str
     after: str
@@ -98,13 +93,13 @@ def _mutate_methods(protocol: type[Node]) -> Iterator[Mutant]:
         tree = _parse_method(protocol, method)
         for before, after, mutated_tree in mutate_function(tree):
             function = _compile_method(mutated_tree, method, owner)
-            yield Mutant(_make_subclass(protocol, {name: function}), protocol, name, before, after or REMOVED)
+            yield Mutant(_make_subclass(protocol, {name: function}), name, before, after or REMOVED)
 
 
 def _mutate_durable_fields(protocol: type[Node]) -> Iterator[Mutant]:
     for field in protocol.durable:
         durable = tuple(name for name in protocol.durable if name != field)
-        yield Mutant(_make_subclass(protocol, {"durable": durable}), protocol, "durable", field, REMOVED)
+        yield Mutant(_make_subclass(protocol, {"durable": durable}), "durable", field, REMOVED)
 
 
 def _collect_methods(protocol: type[Node]) -> dict[str, tuple[type, FunctionType]]:
@@ -167,21 +162,9 @@ class _EquivalenceChecker:
         if protocol not in system.classes:
             raise ProtocolError(f"{system} has no node of class {protocol.__name__}; pass a system= that has one")
         self.system, self.protocol = system, protocol
-        start = system.initial()
-        self.steps: dict[Configuration, list] = {}
-        self.complete = False
-        queue, seen = [start], {start}
-        for configuration in queue:
-            if len(queue) > max_states:
-                break
-            steps = list(system.successors(configuration))
-            self.steps[configuration] = steps
-            for _, successor in steps:
-                if successor not in seen:
-                    seen.add(successor)
-                    queue.append(successor)
-        else:
-            self.complete = True
+        graph = explore(system, reduce=False, max_states=max_states, properties=[])
+        self.complete = graph.complete
+        self.steps = {config: list(system.successors(config)) for config in graph} if graph.complete else {}
 
     def is_equivalent(self, mutant: type[Node]) -> bool:
         """Return whether the mutant is known to have the same transitions. Raising an error counts as a difference."""

@@ -2,9 +2,10 @@
 
 import pytest
 
-from consensus_lab import Message, Node, ProtocolError, System, explore, mutants
+from consensus_lab import Message, Node, ProtocolError, System, explore
 from consensus_lab.protocols import MajorityVote, Raft, Synod
 from consensus_lab.protocols.paxos.synod import within
+from tests.mutation.mutants import mutants
 
 
 class Say(Message):

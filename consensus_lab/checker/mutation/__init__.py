@@ -1,1 +1,0 @@
-"""Mutation testing: measure how many injected bugs a check can detect."""

@@ -1,1 +1,0 @@
-"""Interactive diagram for Lemma 3 of the FLP proof."""
