@@ -5,8 +5,7 @@ from importlib import import_module
 from consensus_lab.checker.exploration.explore import StateGraph, explore
 from consensus_lab.checker.fuzzing.fuzz import FuzzResult, fuzz
 from consensus_lab.checker.results import Report, Result
-from consensus_lab.checker.verdicts.result import Verdict
-from consensus_lab.checker.verdicts.verdict import verdict
+from consensus_lab.checker.verdict import verdict
 from consensus_lab.model._display import set_renderer
 from consensus_lab.model.assertions import Assertion
 from consensus_lab.model.configuration import Configuration
@@ -30,7 +29,7 @@ __all__ = [
     "Agreement", "Assertion", "Configuration", "Crash", "Cut", "Deliver", "Drop", "Duplicate", "Envelope", "FuzzResult",
     "HandlerError", "Message", "Node", "Partition", "Property", "Propose",
     "ProtocolError", "RecordingNode", "Report", "Restart", "Result", "Run", "Simulation", "Sometimes", "StateGraph",
-    "System", "Termination", "Timeout", "Validity", "Verdict", "Violation", "always", "at_most_one", "constant",
+    "System", "Termination", "Timeout", "Validity", "Violation", "always", "at_most_one", "constant",
     "every_message", "explore", "exponential", "fuzz", "leads_to", "never",
     "simulate", "sometimes", "sweep", "uniform", "verdict",
 ]  # fmt: skip

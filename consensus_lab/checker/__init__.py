@@ -1,7 +1,8 @@
 """Model checking and related ways to find bugs in a protocol.
 
 - `exploration`: exhaustive search of one system (`explore`).
-- `verdicts`: whether a protocol solves consensus and, if not, why (`verdict`).
+- `verdict`: the same search for every assignment of proposals.
+- `root_cause`: why a counterexample violates its property.
 - `fuzzing`: randomized search for systems that are too large to explore (`fuzz`).
 - `results`: the `Report` in which those three state what they established.
 - `valency`: which decisions are still possible, and the FLP adversary.
@@ -22,11 +23,10 @@ from consensus_lab.checker.linearizability import (
 )
 from consensus_lab.checker.valency.adversary import play_adversary
 from consensus_lab.checker.valency.run_valency import compute_valencies
-from consensus_lab.checker.verdicts.result import Verdict
-from consensus_lab.checker.verdicts.verdict import verdict
+from consensus_lab.checker.verdict import verdict
 
 __all__ = [
-    "FuzzResult", "HistorySearchResult", "Linearizable", "Operation", "StateGraph", "TwoWayStep", "Verdict",
+    "FuzzResult", "HistorySearchResult", "Linearizable", "Operation", "StateGraph", "TwoWayStep",
     "analyze_crash", "compute_valencies", "explore", "explore_histories", "extract_history", "fuzz", "linearize",
     "play_adversary", "verdict",
 ]  # fmt: skip

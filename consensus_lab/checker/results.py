@@ -1,7 +1,7 @@
 """The outcome of a check: one `Result` per property, collected in a `Report`.
 
-`explore`, `verdict` and `fuzz` each have a report in their ``results`` attribute. Notebooks, the page, the graders, the
-command line and the pytest plugin display that report instead of drawing their own conclusions.
+`explore`, `verdict` and `fuzz` each return something with a report in its ``results`` attribute. Notebooks, the command
+line and the pytest plugin display that report instead of drawing their own conclusions.
 """
 
 from __future__ import annotations
@@ -78,8 +78,18 @@ class Result:
         return f"{self.name}   {self.summary}\n{self.scope}"
 
 
+class ReportDisplayMixin(RichDisplayMixin):
+    """Mixin for objects that a notebook displays as their report, followed by their widget if they have one."""
+
+    def _ipython_display_(self: Any) -> None:
+        display = import_module("IPython.display").display  # only IPython calls this method
+        display({"text/plain": str(self.results)}, raw=True)
+        if bundle := self._repr_mimebundle_():
+            display(bundle[0], metadata=bundle[1], raw=True)
+
+
 @dataclass(frozen=True)
-class Report:
+class Report(ReportDisplayMixin):
     """The results of one check. Index it by property name or iterate over it.
 
     A report is truthy only if there is at least one property and all of them hold, so a test can be as short as
@@ -87,7 +97,7 @@ class Report:
 
     Attributes
     ----------
-    results : tuple of Result
+    rows : tuple of Result
         One result per property.
     system : System
         The system that was checked.
@@ -105,23 +115,28 @@ class Report:
     ('Termination is violated', 'holds')
     """
 
-    results: tuple[Result, ...]
+    rows: tuple[Result, ...]
     system: System
     coverage: str
     notes: tuple[str, ...] = ()
 
     def __post_init__(self) -> None:
-        if self.system.halt_on_error and Assertion.name in self.counterexamples:
-            object.__setattr__(self, "results", tuple(map(_mark_inconclusive_after_failure, self)))
+        if Assertion.name in self.counterexamples:
+            object.__setattr__(self, "rows", tuple(map(_mark_inconclusive_after_failure, self)))
         notes = dict.fromkeys([*self.notes, *self.system.runner.order_warnings.values()])
         object.__setattr__(self, "notes", tuple(notes))
+
+    @property
+    def results(self) -> Report:
+        """The report itself, so that ``.results`` works on whatever a check returns."""
+        return self
 
     @property
     def status(self) -> Status:
         """The worst status of any result, or "inconclusive" if there are none."""
         if any(result.status == "violated" for result in self):
             return "violated"
-        return "holds" if self.results and all(self) else "inconclusive"
+        return "holds" if self.rows and all(self) else "inconclusive"
 
     @property
     def headline(self) -> str:
@@ -150,7 +165,7 @@ class Report:
         for other in others:
             if other.status == "violated" and other.name not in self.counterexamples:
                 results[other.name] = other
-        return replace(self, results=tuple(results.values()))
+        return replace(self, rows=tuple(results.values()))
 
     def transcript(self) -> str:
         """Format the report, followed by each counterexample."""
@@ -163,7 +178,7 @@ class Report:
         return any(result.name == name for result in self)
 
     def __iter__(self) -> Iterator[Result]:
-        return iter(self.results)
+        return iter(self.rows)
 
     def __bool__(self) -> bool:
         return self.status == "holds"
@@ -172,16 +187,6 @@ class Report:
         width = max((len(result.name) for result in self if len(result.name) <= MAX_NAME_WIDTH), default=0)
         rows = [f"{result.name:{width}}   {result.summary}" for result in self] or [NO_PROPERTIES]
         return "\n".join([*rows, self.scope, *self.notes])
-
-
-class ReportDisplayMixin(RichDisplayMixin):
-    """Mixin for objects that a notebook displays as their report, followed by their widget if they have one."""
-
-    def _ipython_display_(self: Any) -> None:
-        display = import_module("IPython.display").display  # only IPython calls this method
-        display(self.results)
-        if bundle := self._repr_mimebundle_():
-            display(bundle[0], metadata=bundle[1], raw=True)
 
 
 def _mark_inconclusive_after_failure(result: Result) -> Result:

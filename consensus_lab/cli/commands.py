@@ -11,12 +11,10 @@ from typing import TYPE_CHECKING, Any
 from consensus_lab.checker.exploration.explore import explore
 from consensus_lab.checker.fuzzing.fuzz import fuzz
 from consensus_lab.checker.results import Report
-from consensus_lab.checker.verdicts.result import Verdict
-from consensus_lab.checker.verdicts.verdict import verdict
+from consensus_lab.checker.verdict import verdict
 from consensus_lab.cli.target import Target
 from consensus_lab.cli.worker_pool import WorkerPool
 from consensus_lab.model.errors import HandlerError, ProtocolError
-from consensus_lab.model.properties import CONSENSUS, Validity
 from consensus_lab.model.run import Run
 from consensus_lab.model.serialization.run import encode_run
 from consensus_lab.model.system import System
@@ -32,21 +30,10 @@ SYSTEM_OPTIONS = ("network", "crashes", "restarts", "timeouts", "losses")
 
 
 def run_verdict(target: Target, options: argparse.Namespace) -> int:
-    """Classify how a protocol fails."""
+    """Check a protocol under every assignment of proposals."""
     if not target.properties:
         return _print_unchecked(target, options)
-    result = _compute_verdict(target, options)
-    return _print_report(
-        result.results,
-        options,
-        text=str(result),
-        kind=result.kind,
-        complete=result.complete,
-        covered=result.coverage,
-        explanation=result.explanation,
-        run=result.run,
-        findings=[finding.kind for finding in result.findings],
-    )
+    return _print_report(_compute_verdict(target, options), options)
 
 
 def run_explore(target: Target, options: argparse.Namespace) -> int:
@@ -100,7 +87,7 @@ def run_play(target: Target, options: argparse.Namespace) -> int:
     """Write an HTML replay of a counterexample, or of a sample run, and open it in the browser."""
     stage = load_stage()
     content = _compute_verdict(target, options) if target.properties else None
-    if content is None or content.run is None:
+    if content is None or not content.counterexamples:
         content = _simulate_until_failure(_build_system(target, options), **_select_options(options, "seed"))
     page = Path(options.page).resolve()
     stage(content).to_html(page)
@@ -133,15 +120,13 @@ def _build_system(target: Target, options: argparse.Namespace) -> System:
     return System(classes, **kwargs)
 
 
-def _compute_verdict(target: Target, options: argparse.Namespace) -> Verdict:
-    """Compute the target's verdict. Only extra properties are passed; `verdict` adds the consensus ones."""
+def _compute_verdict(target: Target, options: argparse.Namespace) -> Report:
+    """Call `verdict` on the target. A `System` brings its own options, including any proposals."""
     kwargs = _select_options(options, "n", *SYSTEM_OPTIONS, "values", "max_states", "seconds")
     kwargs |= (
         _build_system(target, options).arguments if isinstance(target.subject, System) else {"protocol": target.subject}
     )
-    kwargs["validity"] = next((prop.also for prop in target.properties if type(prop) is Validity), True)
-    properties = [prop for prop in target.properties if type(prop) not in map(type, CONSENSUS)]
-    return verdict(properties=properties, progress=sys.stderr.isatty(), **kwargs)
+    return verdict(properties=target.properties, **kwargs)
 
 
 def _select_options(options: argparse.Namespace, *names: str) -> dict[str, Any]:
@@ -149,13 +134,14 @@ def _select_options(options: argparse.Namespace, *names: str) -> dict[str, Any]:
     return {name: value for name, value in vars(options).items() if name in names}
 
 
-def _print_report(report: Report, options: argparse.Namespace, text: str = "", **fields: Any) -> int:
-    """Print a report, or its longer `text`, and return the exit status. `fields` are added to JSON output."""
+def _print_report(report: Report, options: argparse.Namespace, **fields: Any) -> int:
+    """Print a report and return the exit status. `fields` are added to JSON output."""
     if options.json:
         results = [{key: getattr(result, key) for key in ("name", "status", "reason", "run")} for result in report]
         fields = {"status": report.status, "results": results, "scope": report.scope, "notes": report.notes} | fields
-        text = json.dumps(fields, ensure_ascii=False, default=encode_run)
-    print(text or report.transcript(), file=options.output)
+        print(json.dumps(fields, ensure_ascii=False, default=encode_run), file=options.output)
+    else:
+        print(report.transcript(), file=options.output)
     return EXIT_STATUS[report.status]
 
 

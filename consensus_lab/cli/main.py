@@ -84,7 +84,7 @@ def _add_json_option(command: argparse.ArgumentParser) -> None:
 
 def _add_protocol_commands(subparsers: argparse._SubParsersAction) -> None:
     add = partial(_add_command, subparsers)
-    verdict = add("verdict", commands.run_verdict, "classify how a protocol fails, with a counterexample")
+    verdict = add("verdict", commands.run_verdict, "check a protocol under every assignment of proposals")
     explore = add("explore", commands.run_explore, "check every schedule of a system")
     fuzz = add("fuzz", commands.run_fuzz, "check random schedules of a system that is too large to explore")
     simulate = add("simulate", commands.run_simulate, "simulate one schedule and print its events")

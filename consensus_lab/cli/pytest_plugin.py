@@ -1,4 +1,4 @@
-"""A pytest plugin that adds verdicts, runs, state graphs and fuzzing results to the reports of failed tests.
+"""A pytest plugin that adds reports, runs, state graphs and fuzzing results to the output of failed tests.
 
 It is installed with the package. ``pytest --pages FOLDER`` also writes an HTML replay of each such failure.
 """
@@ -15,7 +15,6 @@ TITLE = "Consensus Lab"
 MAX_EVENTS = 10_000  # replaying a longer run could delay the failure report indefinitely
 # Module -> class name. These are strings so that the plugin doesn't import the checker into every pytest session.
 REPORTED_CLASSES = {
-    "consensus_lab.checker.verdicts.result": "Verdict",
     "consensus_lab.model.run": "Run",
     "consensus_lab.checker.exploration.state_graph": "StateGraph",
     "consensus_lab.checker.fuzzing.fuzz": "FuzzResult",
@@ -40,7 +39,7 @@ def pytest_runtest_makereport(item: pytest.Item, call: pytest.CallInfo[None]) ->
             if type(result).__name__ == "Run" and len(result) > MAX_EVENTS:
                 report.sections.append((TITLE, f"{result!r} is too long to show; call its transcript() method."))
                 continue
-            report.sections.append((TITLE, _format_result(result)))
+            report.sections.append((TITLE, getattr(result, "results", result).transcript()))
             if item.config.option.pages:
                 report.sections.append((TITLE, _write_replay(result, Path(item.config.option.pages), item.nodeid)))
         except Exception as error:  # an exception in this hook would abort the whole session
@@ -58,24 +57,14 @@ def _find_results(excinfo: pytest.ExceptionInfo[BaseException]) -> list[Any]:
     return list({id(result): result for result in results if id(result) not in attached}.values())
 
 
-def _get_report(result: Any) -> Any:
-    """Return the report of a search. A report or a run is returned unchanged."""
-    return result if type(result).__name__ == "Report" else getattr(result, "results", result)
-
-
-def _format_result(result: Any) -> str:
-    """Format a result with its counterexamples."""
-    return str(result) if type(result).__name__ == "Verdict" else _get_report(result).transcript()
-
-
 def _write_replay(result: Any, folder: Path, test_id: str) -> str:
     """Write an HTML replay if the result has a run, and return a note for the report."""
     from consensus_lab.widgets import Stage
 
-    runs = getattr(_get_report(result), "counterexamples", result)
-    if not runs:
+    content = getattr(result, "results", result)  # a report or a run
+    if not getattr(content, "counterexamples", True):
         return "There is no run to replay."
     folder.mkdir(parents=True, exist_ok=True)
     page = folder / (re.sub(r"\W+", "-", test_id) + ".html")
-    Stage(result if type(result).__name__ == "Verdict" else runs).to_html(page)
+    Stage(content).to_html(page)
     return f"Replay: {page}"

@@ -1,9 +1,9 @@
-"""Rich display of systems, runs, verdicts and state graphs in notebooks."""
+"""Rich display of systems, runs, reports and state graphs in notebooks."""
 
 from typing import Any
 
 from consensus_lab.checker.exploration.state_graph import StateGraph
-from consensus_lab.checker.verdicts.result import Finding
+from consensus_lab.checker.results import Report
 from consensus_lab.model.run import Run
 from consensus_lab.model.system import System
 from consensus_lab.widgets.base import BaseWidget
@@ -28,7 +28,7 @@ def _create_widget(value: object) -> BaseWidget | None:
             return GraphView(value)
         case System():
             return Stage(Run(value), about="Nothing has happened yet. Choose the first event.")
-        case Finding(run=None) | Finding(run=Run()):
+        case Report() if 0 < sum(map(len, value.counterexamples.values())) <= MAX_EVENTS:
             return Stage(value)
         case Run() if len(value) <= MAX_EVENTS:
             return Stage(value)

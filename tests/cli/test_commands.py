@@ -58,7 +58,7 @@ def run_command(capsys, *arguments):
 
 def test_verdict_reports_disagreement(capsys, protocol_file):
     status, output, _ = run_command(capsys, "verdict", f"{protocol_file}:Greedy", "-n", "2")
-    assert status == 1 and "can decide different values" in output and "A proposes red" in output
+    assert status == 1 and "Agreement     VIOLATED" in output and "A proposes red" in output
 
 
 def test_explore_exit_status_reflects_completeness(capsys, protocol_file):
@@ -87,7 +87,7 @@ def test_json_output(capsys, protocol_file):
     status, output, _ = run_command(capsys, "explore", f"{protocol_file}:Greedy", "--json")
     result = json.loads(output)
     assert status == 1 and result["complete"] and result["violations"]["Agreement"]["format"] == "consensus-lab run"
-    assert json.loads(run_command(capsys, "verdict", f"{protocol_file}:Greedy", "--json")[1])["kind"] == "disagrees"
+    assert json.loads(run_command(capsys, "verdict", f"{protocol_file}:Greedy", "--json")[1])["status"] == "violated"
     assert json.loads(run_command(capsys, "fuzz", f"{protocol_file}:Greedy", "--json")[1])["property"] == "Agreement"
     assert (
         json.loads(run_command(capsys, "simulate", f"{protocol_file}:Greedy", "--json", "--seed", "3")[1])["seed"] == 3

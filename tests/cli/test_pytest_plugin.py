@@ -15,7 +15,7 @@ from consensus_lab.protocols import Coordinator, TieBreakVote
 
 
 def test_verdict():
-    assert verdict(TieBreakVote, 2).kind == "decides"
+    assert verdict(TieBreakVote, 2)
 
 
 def test_graph():
@@ -63,7 +63,7 @@ def test_failure_report_includes_run_and_replay(tmp_path):
     output = run_pytest(tmp_path, "test_user.py")
     assert "4 failed, 1 passed" in output and "cannot be shown: AttributeError" in output
     assert (
-        "can decide different values" in output
+        "8 of 8 proposal assignments" in output
         and "A proposes red" in output
         and "Agreement     VIOLATED in 6 steps" in output
     )

@@ -22,7 +22,7 @@ def show_verdict(show):
 
 
 def test_cycle_repeats_and_counts_rounds(show_verdict):
-    page = show_verdict(verdict(Relay))
+    page = show_verdict(verdict(Relay, crashes=0))
     line = page.locator(".cl-counterexample")
     page.locator(".cl-speed input").fill("3")
     line.get_by_role("button", name="Replay the cycle").click()
@@ -35,7 +35,7 @@ def test_cycle_repeats_and_counts_rounds(show_verdict):
 
 
 def test_causal_steps_are_highlighted_and_correct_run_is_offered(show_verdict):
-    page = show_verdict(verdict(MajorityVote))
+    page = show_verdict(verdict(MajorityVote, proposals={0: "red", 1: "blue"}))
     highlighted = page.locator(".ev.causal .tx").all_text_contents()
     assert highlighted == ["A proposes red", "B proposes blue", "C crashes"]
     assert page.locator(".cl-time .arr.dimmed").count() and page.locator(".since").text_content() == "too late"

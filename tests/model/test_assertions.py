@@ -36,7 +36,6 @@ SEARCHES = {
     "resume": lambda cls: explore(System(cls, 3), max_states=1).resume(),
     "fuzz": lambda cls: fuzz(System(cls, 3), properties=[], schedules=25),
     "verdict": verdict,
-    "timely": lambda cls: verdict(cls, timely=True),
 }
 
 
@@ -66,7 +65,7 @@ def test_other_exception_in_start(search):
 def test_asserts_alone_can_hold():
     protocol = load(PASSIVE)
     assert explore(System(protocol, 2), properties=[]).results["Assertion"]
-    assert (verdict(protocol, 2).kind, verdict(protocol, 3).kind) == ("holds", "violates")
+    assert (verdict(protocol, 2).status, verdict(protocol, 3).status) == ("holds", "violated")
 
 
 def test_simulation_error_has_the_run():

@@ -128,7 +128,7 @@ def test_undeclared_message_read_is_detected(reduce):
     assert len(result[0].violations["Crowded"]) == len(result[1].violations["Crowded"])
     assert undeclared.reads == "nodes", "a search must not modify the property"
     result = verdict(MajorityVote, proposals={0: "red"}, crashes=0, properties=[undeclared])
-    assert result.findings[0].violated_property.name == "Crowded"
+    assert list(result.counterexamples) == ["Crowded"]
     assert fuzz(system, properties=[undeclared], schedules=100)
 
 
@@ -154,12 +154,10 @@ def test_leads_to_reports_only_fair_cycles():
 
 def test_verdict_checks_all_proposal_assignments():
     blue, green = (sometimes(lambda c, value=value: c[0].decided == value, name=value) for value in ("blue", "green"))
-    assert [finding.kind for finding in verdict(Coordinator, properties=[blue]).findings] == ["blocks"]
-    result = verdict(Coordinator, properties=[green])
-    assert result.kind == "violates" and "unreachable" in result.explanation
     answered = leads_to(lambda c: c.proposed, lambda c: c.decisions, name="answered")
-    result = verdict(Coordinator, properties=[answered])
-    assert result.kind == "violates" and result.run.violations.keys() == {"answered"}
+    report = verdict(Coordinator, properties=[blue, green, answered])
+    assert report["blue"] and report["green"].summary == "VIOLATED: never happens in any schedule"
+    assert report["answered"].run.violations.keys() == {"answered"}
 
 
 def test_undeclared_message_read_is_detected_after_resume():

@@ -44,11 +44,11 @@ def test_searches_agree_with_losses(network):
 
 
 def test_majority_vote_survives_exactly_one_loss():
-    for losses, kind in ((0, "decides"), (1, "decides"), (2, "blocks")):
+    for losses, status in ((0, "holds"), (1, "holds"), (2, "violated")):
         result = verdict(MajorityVote, 3, proposals={0: "red"}, crashes=0, losses=losses)
-        assert result.kind == kind and result.complete
-    assert any(isinstance(event, Drop) for event in result.run.events)
-    assert result.run.violations.keys() == {"Termination"}
+        assert result.status == status
+    assert any(isinstance(event, Drop) for event in result["Termination"].run.events)
+    assert result.counterexamples.keys() == {"Termination"}
 
 
 def test_fuzz_drops_messages():

@@ -149,7 +149,7 @@ def test_verdict_covers_choices_in_start():
         def receive(self, sender, message):
             self.decide(message.items[0])
 
-    assert verdict(Stubborn, 2).kind == "disagrees"
+    assert "Agreement" in verdict(Stubborn, 2).counterexamples
 
 
 def test_simulator_sorts_containers_created_by_earlier_handlers():

@@ -2,8 +2,8 @@
 
 import pytest
 
-from consensus_lab import Crash, Drop, ProtocolError, Run, System, explore, verdict
-from consensus_lab.protocols import MajorityVote, TieBreakVote
+from consensus_lab import Crash, Drop, ProtocolError, Run, System, explore
+from consensus_lab.protocols import MajorityVote
 from tests.model.small import explore_naively
 
 PROPOSALS = {0: "red", 1: "blue"}
@@ -34,15 +34,6 @@ def test_searches_agree_with_torn_broadcasts(network):
         {name: len(run) for name, run in explore(system, reduce=reduce).violations.items()} for reduce in (False, True)
     ]
     assert result[0] == result[1]
-
-
-def test_torn_broadcast_defeats_tie_break_on_timely_network():
-    """C's vote reaches only one peer before C crashes, so the peers decide differently."""
-    result = verdict(TieBreakVote, 3, timely=True, atomic_broadcast=False)
-    assert result.kind == "disagrees"
-    (crashed,) = result.run.last.crashed
-    assert {event.envelope.sender for event in result.run.events if isinstance(event, Drop)} == {crashed}
-    assert len(result.run.decisions) == 2
 
 
 def test_atomic_broadcast_must_be_bool():

@@ -55,7 +55,7 @@ def test_one_twin_among_three_violates_agreement():
 def test_twins_are_exempt_from_properties():
     result = verdict(MajorityVote, 3, values=["red"], crashes=0, twins={2})
     assert result.kind == "decides"
-    assert verdict(MajorityVote, 3, proposals=PROPOSALS, crashes=0, twins={2}).kind == "disagrees"
+    assert verdict(MajorityVote, 3, proposals=PROPOSALS, crashes=0, twins={2})["Agreement"].run
 
 
 @pytest.mark.parametrize(

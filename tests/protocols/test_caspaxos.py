@@ -4,8 +4,9 @@ from collections import Counter
 
 import pytest
 
-from consensus_lab import Agreement, Crash, Restart, System, Validity, explore, simulate, verdict
+from consensus_lab import Agreement, Crash, Restart, System, Validity, explore, simulate
 from consensus_lab.checker.linearizability.history_search import explore_histories
+from consensus_lab.checker.valency.adversary import find_round_boundaries, play_adversary
 from consensus_lab.protocols.paxos.synod import within
 from consensus_lab.protocols.replication.caspaxos import Register
 from consensus_lab.protocols.replication.clients import Client
@@ -79,7 +80,8 @@ def test_all_nodes_decide_first_command(n):
 
 
 def test_termination_is_not_guaranteed():
-    assert verdict(Register, proposals={0: "red", 1: "blue"}, rounds=2, max_states=500).kind == "runs forever"
+    run = play_adversary(System(Register, 3, {0: "red", 1: "blue"}, timeouts=None), rounds=2)
+    assert len(find_round_boundaries(run)) > 2 and not run.decisions
 
 
 def test_read_returns_last_write():

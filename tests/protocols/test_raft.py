@@ -15,8 +15,8 @@ from consensus_lab import (
     Validity,
     explore,
     simulate,
-    verdict,
 )
+from consensus_lab.checker.valency.adversary import find_round_boundaries, play_adversary
 from consensus_lab.protocols import Raft
 from consensus_lab.protocols.raft.properties import FIGURE_3, with_history
 from consensus_lab.protocols.raft.raft import within
@@ -152,7 +152,8 @@ def test_follower_forwards_command():
 
 
 def test_termination_is_not_guaranteed():
-    assert verdict(Raft, proposals={0: "red", 1: "blue"}, rounds=2, max_states=300).kind == "runs forever"
+    run = play_adversary(System(Raft, 3, {0: "red", 1: "blue"}, timeouts=None), rounds=2)
+    assert len(find_round_boundaries(run)) > 2 and not run.decisions
 
 
 # -- the problems of the first chapter, unchanged -------------------------------------------------------------

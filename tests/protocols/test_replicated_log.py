@@ -15,8 +15,8 @@ from consensus_lab import (
     Validity,
     explore,
     simulate,
-    verdict,
 )
+from consensus_lab.checker.valency.adversary import find_round_boundaries, play_adversary
 from consensus_lab.protocols.paxos.synod import within
 from consensus_lab.protocols.replication.clients import Client
 from consensus_lab.protocols.replication.multi_paxos import (
@@ -78,7 +78,8 @@ def test_log_preserves_client_order(protocol, configurations):
 
 @each_protocol
 def test_termination_is_not_guaranteed(protocol):
-    assert verdict(protocol, proposals=TWO, rounds=2, max_states=500).kind == "runs forever"
+    run = play_adversary(System(protocol, 3, TWO, timeouts=None), rounds=2)
+    assert len(find_round_boundaries(run)) > 2 and not run.decisions
 
 
 # -- soak tests -----------------------------------------------------------------------------------------------

@@ -12,7 +12,6 @@ CASES = {
     "a run": (simulate(SYSTEM, seed=1), "stage"),
     "a state graph": (explore(SYSTEM), "state_graph"),
     "a verdict": (verdict(Coordinator), "stage"),
-    "a verdict without a finding": (verdict(Coordinator, crashes=0), "stage"),
 }
 
 
@@ -31,9 +30,16 @@ def test_value_displays_as_widget(display, name, monkeypatch):
     data = display(value)
     if hasattr(value, "results"):
         report, data = shown
-        assert display(report) == {"text/plain": str(value.results)}
+        assert report == {"text/plain": str(value.results)}
     assert f'data-widget="{kind}"' in data["text/html"] and "<svg" in data["image/svg+xml"]
     assert data["text/plain"] == repr(value) and "application/vnd.jupyter.widget-view+json" in data
+
+
+def test_report_without_counterexample_displays_as_text(display, monkeypatch):
+    report, shown = verdict(Coordinator, crashes=0), []
+    monkeypatch.setattr("IPython.display.display", lambda output, **_: shown.append(output))
+    display(report)
+    assert shown == [{"text/plain": str(report)}]
 
 
 def test_falls_back_to_text_without_widgets(display, monkeypatch):

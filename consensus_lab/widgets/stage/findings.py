@@ -1,82 +1,42 @@
-"""Present checker findings on a stage, with their root cause and an alternative run that succeeds."""
+"""Present counterexamples on a stage, with their root cause and an alternative run that succeeds."""
 
 from collections.abc import Collection, Iterable
 from typing import Any
 
-from consensus_lab.checker.valency.adversary import find_cycle_start, find_round_boundaries
-from consensus_lab.checker.verdicts.explanations import format_nodes, is_exact
-from consensus_lab.checker.verdicts.result import Finding, Verdict
-from consensus_lab.checker.verdicts.root_cause import RootCause, explain_violation, find_terminating_branch
+from consensus_lab.checker.results import Report
+from consensus_lab.checker.root_cause import RootCause, explain_violation, find_terminating_branch
 from consensus_lab.model.errors import ProtocolError
 from consensus_lab.model.events import Deliver
+from consensus_lab.model.fairness import describe_fair_cycle, is_repeat
 from consensus_lab.model.properties import CONSENSUS, Property, Termination
 from consensus_lab.model.run import Run
-from consensus_lab.model.text import capitalize, format_count
+from consensus_lab.model.text import capitalize, format_count, join_words
 from consensus_lab.simulation.simulation import simulate
 from consensus_lab.viz._types import JsonObject
 from consensus_lab.viz.scene.scene import build_scene, default_properties
 from consensus_lab.widgets.dispatch import Context, handler
 from consensus_lab.widgets.parsing import read_manual_steps, read_run
 
-TITLES = {
-    "disagrees": "Two nodes disagree",
-    "invalid": "A decision that nobody proposed",
-    "blocks": "A node waits forever",
-    "runs forever": "It runs forever",
-}
-PROPERTY_BY_TITLE = {TITLES["disagrees"]: "Agreement", TITLES["invalid"]: "Validity", TITLES["blocks"]: "Termination"}
-
 MAX_EXPLAINED_EVENTS, MAX_EXPLAINED_ON_REQUEST = 150, 400  # root-cause analysis is slow on long runs
 
 
-def build_finding_entries(result: Finding) -> dict[str, tuple[Run, dict[str, Any]]]:
-    """Map the title of each finding to its run and stage entry, falling back to a sample run."""
-    findings = [finding for finding in getattr(result, "findings", (result,)) if finding.run is not None]
-    if not findings:
-        run = simulate(result.system, seed=1, max_events=MAX_EXPLAINED_EVENTS)
-        return {"One run of many": (run, build_entry("run", "One run of many", [build_scene(run)], result.explanation))}
-    is_certain = not isinstance(result, Verdict) or is_exact(result)
-    caveat = "" if is_certain else " No safety violation found (search incomplete)."
-    return {
-        get_title(finding): (
-            finding.run,
-            build_entry(f"finding-{number}", get_title(finding), build_branches(finding), finding.explanation + caveat),
-        )
-        for number, finding in enumerate(findings, 1)
-        if finding.run is not None
-    }
+def build_report_entries(report: Report) -> dict[str, tuple[Run, dict[str, Any]]]:
+    """Map a title for each of a report's counterexamples to its run and stage entry, falling back to a sample run."""
+    entries = {}
+    for number, (name, run) in enumerate(report.counterexamples.items(), 1):
+        title = f"{name} is violated"
+        properties = {prop.name: prop for prop in (*default_properties(run.system), *run.properties)}
+        scenes = explain_run(run, title, tuple(properties.values()))
+        entries[title] = run, build_entry(f"finding-{number}", title, scenes, f"{capitalize(report[name].reason)}.")
+    if entries:
+        return entries
+    run, title = simulate(report.system, seed=1, max_events=MAX_EXPLAINED_EVENTS), "One run of many"
+    return {title: (run, build_entry("run", title, [build_scene(run)], f"{report.headline}."))}
 
 
 def build_entry(name: str, title: str, scenes: list[dict[str, Any]], about: str = "") -> dict[str, Any]:
     """Build a stage entry from the scenes of a run and its branches."""
     return {"id": name, "title": title, "about": about, "seeds": [scenes]}
-
-
-def get_title(finding: Finding) -> str:
-    """Return the title of a finding in the run selector."""
-    return (
-        f"{finding.violated_property.name} is violated"
-        if finding.kind == "violates" and finding.violated_property
-        else TITLES[finding.kind]
-    )
-
-
-def build_branches(finding: Finding) -> list[dict[str, Any]]:
-    """Build the scene of a finding's run and, if there is one, of a similar run that succeeds."""
-    run = finding.run
-    assert run is not None, f"{finding.kind} has no run"
-    if finding.kind == "runs forever":
-        return add_branch(
-            build_scene(run, get_title(finding)) | {"annotation": _annotate_infinite_run(finding, run)},
-            run,
-            find_terminating_branch(run),
-        )
-    custom = (
-        (finding.violated_property,)
-        if finding.violated_property and finding.violated_property.name not in {prop.name for prop in CONSENSUS}
-        else ()
-    )
-    return explain_run(run, get_title(finding), (*CONSENSUS, *custom))
 
 
 @handler("why")
@@ -108,8 +68,12 @@ def explain_run(
         if (prop.check(run.last) if isinstance(prop, Termination) else type(prop).violation is Property.violation)
     }
     earliest = min(run.check(explainable.values()).items(), key=lambda item: item[1].step, default=None)
-    if earliest is None or len(run) > max_events:
+    if len(run) > max_events:
         return [data]
+    if earliest is None:
+        if Termination.name not in run.check(properties):  # with no stuck state to blame, it ends in a cycle
+            return [data]
+        return add_branch(data | {"annotation": _annotate_cycle(run)}, run, find_terminating_branch(run), properties)
     prop = explainable[earliest[0]]
     cause = explain_violation(run, prop)
     settled = _find_deciding_step(data["valency"])
@@ -160,17 +124,11 @@ def _describe_cause(cause: RootCause, prop: Property) -> str:
     return text.strip() or f"{prop.name} is violated; the cause is unknown."
 
 
-def _annotate_infinite_run(finding: Finding, run: Run) -> JsonObject:
-    """Mark the rounds of a nonterminating run, which either ends in a cycle or was built by the adversary."""
-    begin = len(finding.prefix) if finding.cycle and finding.prefix is not None else find_cycle_start(run)
-    if begin is not None:
-        return {"lines": 1, "caption": _describe_fairness(run, begin), "rounds": [begin, len(run)], "cycle": True}
-    rounds = find_round_boundaries(run)
-    text = (
-        "This run was constructed by the adversary and never repeats a configuration. In each of its "
-        f"{len(rounds) - 1} rounds, every event pending at the start happens. It can be extended forever."
-    )
-    return {"lines": 2, "caption": text, "rounds": rounds, "cycle": False}
+def _annotate_cycle(run: Run) -> JsonObject:
+    """Mark the shortest fair cycle at the end of a run."""
+    repeats = (k for k in reversed(range(len(run))) if is_repeat(run.configurations[k], run.last))
+    begin = next(k for k in repeats if describe_fair_cycle(run, k))
+    return {"lines": 1, "caption": _describe_fairness(run, begin), "rounds": [begin, len(run)], "cycle": True}
 
 
 def _describe_fairness(run: Run, begin: int) -> str:
@@ -185,5 +143,5 @@ def _describe_fairness(run: Run, begin: int) -> str:
     idle = [i for i in run.system.nodes if i not in last.crashed | {event.node for event in events}]
     steps = "every live node took a step"
     if idle:
-        steps = f"every live node took a step except {format_nodes(idle, names)}, which had nothing to do"
+        steps = f"every live node took a step except {join_words(names[i] for i in idle)}, which had nothing to do"
     return f"{capitalize(messages)} and {steps}, so the schedule is fair."

@@ -9,7 +9,7 @@ from typing import Any
 import traitlets
 
 import consensus_lab.widgets.stage.handlers  # noqa: F401  registers the widget's requests
-from consensus_lab.checker.verdicts.result import Finding
+from consensus_lab.checker.results import Report
 from consensus_lab.model.class_source import collect_source
 from consensus_lab.model.properties import Property
 from consensus_lab.model.run import Run
@@ -19,7 +19,7 @@ from consensus_lab.viz.figures.spacetime import draw_scene
 from consensus_lab.viz.scene.enabled_events import tabulate_enabled_events
 from consensus_lab.viz.scene.scene import build_scene
 from consensus_lab.widgets.base import BaseWidget
-from consensus_lab.widgets.stage.findings import build_finding_entries
+from consensus_lab.widgets.stage.findings import build_report_entries
 from consensus_lab.widgets.stage.standalone_html import render_standalone_html
 
 Entries = list[tuple[str, Sequence[Run]]]  # runs by title
@@ -30,10 +30,10 @@ class Stage(BaseWidget):
 
     Parameters
     ----------
-    runs : Run, list of Run, mapping of str to either, or Verdict
+    runs : Run, list of Run, mapping of str to either, or Report
         The runs to show. A mapping adds a picker with one entry per title. A list provides alternative seeds,
-        except that a run sharing a prefix with an earlier one becomes a branch of it. A verdict gives one entry
-        per finding, with an explanation and the closest correct run.
+        except that a run sharing a prefix with an earlier one becomes a branch of it. A report gives one entry
+        per counterexample, with an explanation and the closest correct run.
     title : str, optional
         The title of a single entry. Defaults to the protocol's name.
     about : str or mapping of str to str, optional
@@ -70,14 +70,14 @@ class Stage(BaseWidget):
 
     def __init__(
         self,
-        runs: Run | Sequence[Run] | Mapping[str, Run | Sequence[Run]] | Finding,
+        runs: Run | Sequence[Run] | Mapping[str, Run | Sequence[Run]] | Report,
         title: str = "",
         about: str | Mapping[str, str] = "",
         *,
         open: str | None = None,
         step: int = 0,
     ) -> None:
-        findings = build_finding_entries(runs) if isinstance(runs, Finding) else {}
+        findings = build_report_entries(runs) if isinstance(runs, Report) else {}
         entries = _normalize_entries({name: run for name, (run, _) in findings.items()} or runs, title)
         titles = [name for name, _ in entries]
         if open is not None and open not in titles:

@@ -65,9 +65,10 @@ def test_counterexample_round_trips_through_json(draft):
         assert Run.from_json(draft.counterexample.to_json()) == draft.counterexample
 
 
-@pytest.mark.parametrize("protocol, kind", [(OneBallot, "blocks"), (Synod, "runs forever")])
-def test_draft_verdict(protocol, kind):
-    assert verdict(protocol, max_states=1_000).kind == kind
+@pytest.mark.parametrize("protocol, status", [(OneBallot, "violated"), (Synod, "inconclusive")])
+def test_draft_termination(protocol, status):
+    report = verdict(protocol, proposals={0: "red", 1: "blue"}, crashes=0, max_states=1_000, schedules=50)
+    assert report["Termination"].status == report.status == status
 
 
 def test_drafts_form_chain_to_synod():

@@ -67,9 +67,9 @@ def test_time_limit_covers_property_checks(kind, search, monkeypatch):
         found = verdict(MajorityVote, proposals=PROPOSALS, crashes=0, properties=properties, seconds=20)
     else:
         found = explore(System(MajorityVote, 3, PROPOSALS), properties=properties, seconds=20, engine=search)
-    assert found.results["P"].summary == "inconclusive: search incomplete; raise seconds" and not found.complete
+    assert found.results["P"].summary == "inconclusive: search incomplete; raise seconds"
     assert len(calls) <= 30
-    assert search == "verdict" or found.resume().results
+    assert search == "verdict" or not found.complete and found.resume().results
 
 
 @pytest.mark.parametrize("engine", ENGINES)

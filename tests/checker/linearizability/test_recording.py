@@ -27,7 +27,7 @@ def test_every_search_finds_missing_write_back():
     assert len(run) == 15 and [op.answer for op in extract_history(run) if op.returned] == ["red", None]
     assert explore(system, properties=PROPERTIES, after=run.rewind(13)).violations, "the prefix is part of the history"
     assert len(fuzz(system, properties=PROPERTIES, schedules=1_000, seconds=600).run) == 15
-    assert verdict(system.classes, proposals=system.proposals, properties=PROPERTIES).kind == "violates"
+    assert verdict(system.classes, proposals=system.proposals, properties=PROPERTIES).status == "violated"
 
 
 @pytest.mark.parametrize("search", [explore, fuzz])

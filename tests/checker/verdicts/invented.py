@@ -1,4 +1,4 @@
-"""Flawed protocols that do not appear in the book. `kind` is the expected verdict."""
+"""Flawed protocols that do not appear in the book. `violates` names the most serious violation."""
 
 from consensus_lab import Message, Node
 
@@ -27,7 +27,7 @@ class Ballot(Message):
 class GossipMin(Node):
     """Wait for every node's value and decide the minimum."""
 
-    kind = "blocks"
+    violates = "Termination"
     known: frozenset = frozenset()
     max_missing = 0
 
@@ -43,14 +43,14 @@ class GossipMin(Node):
 class QuorumMin(GossipMin):
     """Wait for all values but one and decide the minimum."""
 
-    kind = "disagrees"
+    violates = "Agreement"
     max_missing = 1
 
 
 class TwoPhaseCommit(Node):
     """Node 0 asks everyone to agree to the first value it hears, and waits for all."""
 
-    kind = "blocks"
+    violates = "Termination"
     first: object = None
     agreed: frozenset = frozenset()
 
@@ -75,7 +75,7 @@ class TwoPhaseCommit(Node):
 class Lease(Node):
     """Node 0 leads, and node 1 takes over when its lease timer expires."""
 
-    kind = "disagrees"
+    violates = "Agreement"
     proposal: object = None
 
     def propose(self, value):
@@ -98,7 +98,7 @@ class Lease(Node):
 class Token(Node):
     """Pass a token along the nodes. The first writes its value on it, and the last broadcasts that value."""
 
-    kind = "blocks"
+    violates = "Termination"
     proposal: object = None
     token: tuple = ()
 
@@ -131,7 +131,7 @@ class Token(Node):
 class LastWriter(Node):
     """Wait for every node's value and decide the last one received."""
 
-    kind = "disagrees"
+    violates = "Agreement"
     heard: int = 0
 
     def propose(self, value):
@@ -146,7 +146,7 @@ class LastWriter(Node):
 class VoteAgain(Node):
     """Vote in rounds. On a split majority, start a new round with the smallest value received."""
 
-    kind = "disagrees"
+    violates = "Agreement"
     round: int = 0
     vote: object = None
     heard: frozenset = frozenset()
@@ -172,7 +172,7 @@ class VoteAgain(Node):
 class Failover(Node):
     """Ask node 2, and on a timeout fail over to node 1, which shares no state with it."""
 
-    kind = "disagrees"
+    violates = "Agreement"
     proposal: object = None
 
     def propose(self, value):
@@ -194,7 +194,7 @@ class Failover(Node):
 class Unanimous(Node):
     """Decide only if all proposals are equal."""
 
-    kind = "blocks"
+    violates = "Termination"
     known: frozenset = frozenset()
 
     def propose(self, value):
@@ -209,7 +209,7 @@ class Unanimous(Node):
 class AskAgain(Node):
     """Retransmit to node 2 until it responds."""
 
-    kind = "blocks"
+    violates = "Termination"
     proposal: object = None
     value: object = None
 
@@ -234,7 +234,7 @@ class AskAgain(Node):
 class Mute(Node):
     """Never decide."""
 
-    kind = "blocks"
+    violates = "Termination"
 
     def propose(self, value):
         self.broadcast(Value(value))
@@ -246,7 +246,7 @@ class Mute(Node):
 class DecidesSender(Node):
     """Decide the first sender's name instead of its value."""
 
-    kind = "disagrees"
+    violates = "Agreement"
 
     def propose(self, value):
         self.broadcast(Value(value))
@@ -259,7 +259,7 @@ class DecidesSender(Node):
 class Greeter(Node):
     """Always decide "hello"."""
 
-    kind = "invalid"
+    violates = "Validity"
 
     def propose(self, value):
         self.broadcast(Value(value))

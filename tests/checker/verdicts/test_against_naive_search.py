@@ -8,7 +8,10 @@ from consensus_lab import Agreement, Crash, Node, System, Validity, verdict
 from consensus_lab.model.network import NETWORK_NAMES
 from tests.model.small import RULES, TooManyStates, examples, explore_naively, make_automaton
 
-ASSIGNMENTS = [{0: "red"}, {1: "blue"}, *({0: a, 1: b} for a in ("red", "blue") for b in ("red", "blue"))]
+ASSIGNMENTS = [
+    *({i: value} for i in (0, 1) for value in ("red", "blue")),
+    *({0: a, 1: b} for a in ("red", "blue") for b in ("red", "blue")),
+]
 
 
 class NaiveSearch:
@@ -63,19 +66,16 @@ def test_verdict_matches_naive_search(rules, network, crashes):
         searches = [NaiveSearch(System(protocol, 2, proposals, **options)) for proposals in ASSIGNMENTS]
     except TooManyStates:
         assume(False)
-    result = verdict(protocol, 2, **options)
-    findings = {finding.kind: finding for finding in result.findings}
-    assert result.complete
-    for kind, prop in (("disagrees", Agreement()), ("invalid", Validity())):
+    report = verdict(protocol, 2, **options)
+    assert "8 of 8 proposal assignments explored completely" in report.scope
+    for prop in (Agreement(), Validity()):
         lengths = [length for search in searches if (length := search.shortest(prop)) is not None]
-        assert (kind in findings) == bool(lengths)
-        assert not lengths or len(findings[kind].run) == min(lengths)
-    waits = "blocks" in findings or "runs forever" in findings
-    if any(search.can_block() for search in searches[2:]):  # with one proposer, waiting can be legitimate
-        assert waits
-    elif not any(search.can_block() or search.has_undecided_cycle() for search in searches):
-        assert not waits
-    assert (result.kind == "decides") == (len(findings) == 1 and "decides" in findings)
+        assert (prop.name in report.counterexamples) == bool(lengths)
+        assert not lengths or len(report[prop.name].run) == min(lengths)
+    if any(search.can_block() for search in searches):
+        assert report["Termination"].status == "violated"
+    elif not any(search.has_undecided_cycle() for search in searches):
+        assert report["Termination"].status != "violated"
 
 
 @pytest.mark.parametrize("usual, rare", [(0, False), (1, 1.0), ((1,), (True,))])
@@ -90,5 +90,5 @@ def test_verdict_distinguishes_equal_decisions_of_different_types(usual, rare):
         def receive(self, sender, message):
             pass
 
-    result = verdict(RarelyDiffers, 2, proposals={0: "red", 1: "red"}, crashes=0, validity=False)
-    assert result.kind == "disagrees"
+    result = verdict(RarelyDiffers, 2, proposals={0: "red", 1: "red"}, crashes=0)
+    assert "Agreement" in result.counterexamples

@@ -1,8 +1,11 @@
 """With default arguments, `verdict` finds the safety violations that a short `explore` or `fuzz` finds."""
 
+import pytest
+
 from consensus_lab import Agreement, ProtocolError, System, Validity, explore, fuzz, verdict
 from tests.catalog import PROTOCOLS
 from tests.checker.verdicts.chandra_toueg import AdoptsOldest
+from tests.checker.verdicts.published import FastPaxosMajorities, LowestStamp
 from tests.model.small import FULL_SUITE
 from tests.mutation.mutants import mutants
 
@@ -15,9 +18,13 @@ NAMES = """
 """.split()
 
 
-def test_verdict_finds_chandra_toueg_bug_deterministically():
-    first, second = verdict(AdoptsOldest), verdict(AdoptsOldest)
-    assert first.kind == "disagrees" and len(first.run) <= 12 and first.run == second.run
+@pytest.mark.parametrize("protocol, options, max_steps", [
+    (AdoptsOldest, {}, 12), (FastPaxosMajorities, {}, 12), (LowestStamp, {}, 12), (PROTOCOLS["AdoptAny"], {}, 16),
+    (PROTOCOLS["ForgetsPromise"], {"restarts": 1}, 16),
+])  # fmt: skip
+def test_disagreement_is_found_beyond_state_limit(protocol, options, max_steps):
+    run = verdict(protocol, max_states=3_000, **options).counterexamples["Agreement"]
+    assert len(run) <= max_steps and "Agreement" in run.violations
 
 
 def has_shallow_violation(protocol, n):
@@ -30,6 +37,10 @@ def has_shallow_violation(protocol, n):
     except ProtocolError:  # the mutant breaks a rule of the model
         return False
     return any(prop.name in graph.violations for prop in SAFETY)
+
+
+def is_reported_unsafe(protocol, n):
+    return bool(verdict(protocol, n).counterexamples.keys() & {prop.name for prop in SAFETY})
 
 
 def list_mutants(names):
@@ -45,5 +56,5 @@ def list_mutants(names):
 def test_verdict_finds_shallow_violations_in_mutants():
     cases = list_mutants(NAMES if FULL_SUITE else NAMES[:2])
     unsafe = [(mutant, n) for mutant, n in cases if has_shallow_violation(mutant.protocol, n)]
-    missed = [str(mutant) for mutant, n in unsafe if verdict(mutant.protocol, n).kind not in ("disagrees", "invalid")]
+    missed = [str(mutant) for mutant, n in unsafe if not is_reported_unsafe(mutant.protocol, n)]
     assert unsafe and not missed

@@ -1,20 +1,22 @@
 """Tests for the verdicts of the book's protocols and of other flawed ones."""
 
-from functools import cache, partial
+import signal
 
 import pytest
 
 from consensus_book.voting import AlwaysRed, FirstHeard, ImpatientCoordinator
 from consensus_lab import (
-    Agreement,
     Crash,
     Deliver,
+    Message,
+    Node,
+    Property,
     ProtocolError,
     System,
-    Termination,
     Timeout,
     Validity,
     explore,
+    never,
     verdict,
 )
 from consensus_lab.protocols import (
@@ -27,121 +29,113 @@ from consensus_lab.protocols import (
     RotatingCoordinator,
     TieBreakVote,
 )
-from tests.checker.verdicts.invented import INVENTED, AskAgain, Mute, Waverer
+from tests.checker.verdicts.invented import INVENTED, Commit, Waverer
+from tests.checker.verdicts.published import AtomicCommit
+from tests.model.small import Spy
 
-get_verdict = cache(partial(verdict, max_states=3_000))
 PROPOSALS = {0: "red", 1: "blue"}
+CLIENTS = {1: "red", 2: "blue"}
+QUICK = {"max_states": 3_000, "schedules": 25}
 
 BOOK = {
-    "coordinator": (Coordinator, 3, {}, "blocks"),
-    "coordinator, no crash": (Coordinator, 3, {"crashes": 0}, "decides"),
-    "majority": (MajorityVote, 3, {}, "blocks"),
-    "majority, no crash": (MajorityVote, 3, {"crashes": 0}, "decides"),
-    "majority, even, no crash": (MajorityVote, 2, {"crashes": 0}, "blocks"),
-    "majority of 4, no crash": (MajorityVote, 4, {"crashes": 0, "proposals": PROPOSALS, "max_states": 1_000}, "blocks"),
-    "tie-break": (TieBreakVote, 3, {}, "disagrees"),
-    "tie-break of 4": (TieBreakVote, 4, {"proposals": PROPOSALS, "max_states": 1_000}, "disagrees"),
-    "first heard": (FirstHeard, 3, {}, "disagrees"),
-    "constant": (AlwaysRed, 3, {}, "invalid"),
-    "rotating, naive": (ImpatientCoordinator, 3, {"max_states": 2_000}, "disagrees"),
-    "rotating": (RotatingCoordinator, 3, {"max_states": 2_000}, "runs forever"),
-    "Ben-Or": (BenOr, 3, {"max_states": 1_000}, "runs forever"),
-    "check then act": ([Memory, CheckThenAct, CheckThenAct], 3, {"crashes": 0}, "disagrees"),
-    "lock then act": ([Memory, LockThenAct, LockThenAct], 3, {"crashes": 0}, "decides"),
-    "lock then act, a crash": ([Memory, LockThenAct, LockThenAct], 3, {}, "blocks"),
+    "coordinator": (Coordinator, 3, {}, "Termination"),
+    "coordinator, no crash": (Coordinator, 3, {"crashes": 0}, None),
+    "majority": (MajorityVote, 3, {}, "Termination"),
+    "majority, no crash": (MajorityVote, 3, {"crashes": 0}, None),
+    "majority, even, no crash": (MajorityVote, 2, {"crashes": 0}, "Termination"),
+    "majority of 4, no crash": (MajorityVote, 4, {"crashes": 0, "proposals": PROPOSALS} | QUICK, "Termination"),
+    "tie-break": (TieBreakVote, 3, QUICK, "Agreement"),
+    "tie-break of 4": (TieBreakVote, 4, {"proposals": PROPOSALS, "max_states": 1_000}, "Agreement"),
+    "first heard": (FirstHeard, 3, {}, "Agreement"),
+    "constant": (AlwaysRed, 3, {}, "Validity"),
+    "rotating, naive": (ImpatientCoordinator, 3, QUICK, "Agreement"),
+    "check then act": ([Memory, CheckThenAct, CheckThenAct], 3, {"crashes": 0}, "Agreement"),
+    "lock then act": ([Memory, LockThenAct, LockThenAct], 3, {"crashes": 0, "proposals": CLIENTS}, None),
+    "lock then act, a crash": ([Memory, LockThenAct, LockThenAct], 3, {"proposals": CLIENTS}, "Termination"),
+    "lock then act, an idle client": ([Memory, LockThenAct, LockThenAct], 3, {"crashes": 0}, "Termination"),
 }
 
 
-@cache
-def get_book_verdict(name):
-    protocol, n, options, _ = BOOK[name]
-    return verdict(protocol, n, **options)
-
-
-def assert_valid_counterexample(finding, crashes):
-    """Assert that a finding's run demonstrates its kind within the crash budget."""
-    run = finding.run
-    assert run.system is finding.system
-    assert sum(isinstance(event, Crash) for event in run.events) <= crashes
-    last = run.last
-    match finding.kind:
-        case "disagrees":
-            assert Agreement().check(last)
-        case "invalid":
-            assert Validity().check(last)
-        case "blocks":
-            assert Termination().undecided(last) and last.proposed
-        case "runs forever":
-            assert Termination().undecided(last) and last.proposed
+def assert_first_violation(report, name, crashes):
+    """Assert which property is the first to be violated, and that every counterexample replays within the budget."""
+    assert next(iter(report.counterexamples), None) == name and bool(report) == (name is None)
+    for violated, run in report.counterexamples.items():
+        assert violated in run.rewind(0).then(*run.events).violations
+        assert sum(isinstance(event, Crash) for event in run.events) <= crashes
 
 
 @pytest.mark.parametrize("name", BOOK)
 def test_verdicts_of_book_protocols(name):
-    _, _, options, kind = BOOK[name]
-    result = get_book_verdict(name)
-    assert result.kind == kind
-    assert [finding.kind for finding in result.findings][0] == kind
-    if kind == "decides":
-        assert result.run is None
-    else:
-        for finding in result.findings:
-            assert_valid_counterexample(finding, options.get("crashes", 1))
+    protocol, n, options, violated = BOOK[name]
+    assert_first_violation(verdict(protocol, n, **options), violated, options.get("crashes", 1))
 
 
 @pytest.mark.parametrize("protocol", INVENTED, ids=lambda protocol: protocol.__name__)
 def test_verdicts_of_flawed_protocols(protocol):
-    result = get_verdict(protocol)
-    assert result.kind == protocol.kind
-    for finding in result.findings:
-        assert_valid_counterexample(finding, 1)
+    assert_first_violation(verdict(protocol, **QUICK), protocol.violates, 1)
 
 
-def test_blocking_run_is_shortest():
-    result = get_book_verdict("majority")
-    graph = explore(System(MajorityVote, 3, result.system.proposals, crashes=1))
-    assert len(result.run) == len(graph.stuck[0])
-    assert "Termination" in result.run.violations
+def test_only_proposer_may_crash():
+    class Leader(Node):
+        value: str | None = None
+
+        def propose(self, value):
+            self.value = value
+            self.send(1, Ball())
+            self.send(2, Ball())
+
+        def receive(self, sender, message):
+            if isinstance(message, Ball) and self.decided is None:
+                self.decide(self.value)
+                self.broadcast(Commit(self.value))
+
+    class Follower(Node):
+        def receive(self, sender, message):
+            if isinstance(message, Ball):
+                self.send(sender, message)
+            else:
+                self.decide(message.value)
+
+    assert verdict([Leader, Follower, Follower], crashes=0)
+    assert verdict([Leader, Follower, Follower])["Termination"].run.last.crashed == {0}
 
 
-def test_disagreement_run_is_shortest():
-    result = get_book_verdict("tie-break")
-    graph = explore(System(TieBreakVote, 3, result.system.proposals, timeouts=None))
-    assert len(result.run) == len(graph.violations["Agreement"])
+@pytest.mark.parametrize("protocol, name", [(MajorityVote, "Termination"), (TieBreakVote, "Agreement")])
+def test_counterexample_is_shortest(protocol, name):
+    result = verdict(protocol, proposals=PROPOSALS)[name]
+    assert len(result.run) == len(explore(System(protocol, 3, PROPOSALS, crashes=1, timeouts=None)).violations[name])
 
 
-def test_tied_vote_blocks_without_crash():
-    result = verdict(MajorityVote, 2, crashes=1)
-    assert result.kind == "blocks" and not result.run.last.crashed
-    assert "No crash is needed" in result.explanation
+def test_every_assignment_is_checked():
+    only_blue = never(lambda c: not c.pending and c.system.proposals == {0: "blue", 2: "blue"}, "P")
+    report = verdict(Coordinator, crashes=0, properties=[only_blue])
+    assert report["P"].system.proposals == {0: "blue", 2: "blue"} and list(report.counterexamples) == ["P"]
+    assert "no crashes; 26 of 26 proposal assignments explored completely" in report.scope
 
 
-def test_explanation_names_crashed_node_and_racing_messages():
-    text = get_book_verdict("majority").explanation
-    assert "C crashes" in text and "“A → C VoteFor red”" in text and "“B → C VoteFor blue”" in text
+def test_sampled_assignments_prove_nothing():
+    report = verdict(Coordinator, 2, values=range(9), crashes=0)
+    assert {result.summary.partition(";")[0] for result in report} == {
+        "inconclusive: some proposal assignments were skipped"
+    }
+    assert not report and "of 99 proposal assignments" in report.scope
+    assert verdict(Coordinator, 2, values=range(8), crashes=0)
 
 
-def test_blocking_is_found_despite_retransmission():
-    result = get_verdict(AskAgain)
-    assert result.kind == "blocks" and result.run.last.crashed == {2}
-
-
-def test_protocol_that_never_decides_blocks():
-    result = get_verdict(Mute)
-    assert result.kind == "blocks" and not result.run.last.crashed
+@pytest.mark.parametrize("protocol, n", [(MajorityVote, 3), (RotatingCoordinator, 3), (BenOr, 3), (MajorityVote, 20)])
+def test_incomplete_search_is_inconclusive(protocol, n):
+    report = verdict(protocol, n, crashes=0, max_states=100, schedules=1)
+    assert report["Agreement"].summary.startswith("inconclusive") and not report and not report.results
+    assert "; 0 of" in report.scope and "random schedules" in report.scope
 
 
 def test_reported_cycle_is_closed_and_fair():
-    result = verdict(Waverer, 2, crashes=0)
-    assert result.kind == "runs forever" and result.cycle
-    prefix, run = result.prefix, result.run
-    assert run.events == prefix.events + result.cycle
-    assert run.last == prefix.last
-    assert run.rewind(len(prefix)).last == prefix.last
-    cycle_states = run.configurations[len(prefix) :]
-    always = set(cycle_states[0].in_flight).intersection(*(c.in_flight for c in cycle_states))
-    assert always <= {event.envelope for event in result.cycle if isinstance(event, Deliver)}
-    assert any(isinstance(event, Timeout) for event in result.cycle)
-    assert not run.decisions
+    run = verdict(Waverer, 2, proposals={0: "red"}, crashes=0)["Termination"].run
+    begin = run.configurations.index(run.last)
+    cycle, states = run.events[begin:], run.configurations[begin:]
+    always = set(states[0].in_flight).intersection(*(c.in_flight for c in states))
+    assert always <= {event.envelope for event in cycle if isinstance(event, Deliver)}
+    assert any(isinstance(event, Timeout) for event in cycle) and not run.decisions
 
 
 def test_cycle_that_starves_a_message_is_ignored():
@@ -152,52 +146,122 @@ def test_cycle_that_starves_a_message_is_ignored():
             self.willing = True
             super().receive(sender, message)
 
-    assert verdict(Patient, 2, crashes=0).kind == "decides"
+    assert verdict(Patient, 2, proposals={0: "red"}, crashes=0)
 
 
-def test_rounds_controls_length_of_infinite_run():
-    short, long = verdict(BenOr, rounds=2, max_states=1_000), get_book_verdict("Ben-Or")
-    assert len(long.run) > len(short.run)
-    assert not long.run.decisions and not short.run.decisions
-    assert "almost_sure" in long.explanation and "100 of 100" in long.explanation
+def test_verdict_is_deterministic():
+    first, second = (verdict(ImpatientCoordinator, max_states=50) for _ in range(2))
+    assert first.transcript() == second.transcript() and "random schedules" in first.scope
 
 
-def test_incomplete_search_is_reported():
-    result = get_book_verdict("rotating")
-    assert "Search incomplete" in result.coverage and not result.complete
-    assert result.headline.endswith("no safety violation found; can livelock, as FLP predicts")
-    assert result.kind == "runs forever" and not result.cycle
-    assert result.results["Termination"].status == result.results.status == "inconclusive"
-    assert result.results["Agreement"].status == "inconclusive"
-    assert "never forces a decision" not in str(result)
-    limited = verdict(MajorityVote, 3, crashes=0, max_states=500)
-    assert limited.kind == "unknown" and limited.run is None and "max_states" in limited.explanation
-    assert "every schedule" in get_book_verdict("coordinator").coverage
+class Enter(Message):
+    pass
 
 
-def test_verdict_text_is_deterministic():
-    first, second = get_book_verdict("coordinator"), verdict(Coordinator)
-    assert str(first) == str(second) and first.run == second.run
-    assert repr(first) == "<verdict: Coordinator: safe; can block, leaving a live node waiting forever>"
-    assert "can block" in str(first) and "C crashes" in str(first)
-    assert max(map(len, str(first).splitlines())) <= 120
+class Ball(Message):
+    pass
+
+
+class Resource(Node):
+    decides = False
+    inside: frozenset = frozenset()
+
+    def receive(self, sender, message):
+        self.inside |= {sender}
+
+
+class User(Node):
+    decides = False
+
+    def start(self):
+        self.send(0, Enter())
+
+    def receive(self, sender, message):
+        pass
+
+
+class AtMost(Property):
+    def __init__(self, limit):
+        self.limit = limit
+
+    def check(self, configuration):
+        inside = tuple(sorted(configuration.state(0)["inside"]))
+        return (inside, f"{len(inside)} are inside") if len(inside) > self.limit else None
+
+
+class Pingpong(Node):
+    """Two nodes pass a ball forever without deciding."""
+
+    def propose(self, value):
+        self.send(1 - self.id, Ball())
+
+    def receive(self, sender, message):
+        self.send(sender, Ball())
+
+
+NO_DECIDERS = [Resource, User, User]
+
+
+def test_verdict_requires_deciders_or_properties():
+    with pytest.raises(
+        ProtocolError, match=r"needs a node class that decides.* verdict\(\.\.\., properties=\[\.\.\.\]\)"
+    ):
+        verdict(NO_DECIDERS)
+
+
+def test_verdict_checks_custom_properties_without_deciders():
+    failing, passing = (verdict(NO_DECIDERS, properties=[AtMost(limit)]) for limit in (1, 2))
+    assert list(failing.counterexamples) == ["AtMost"] and "2 are inside" in str(failing)
+    assert passing.headline == "AtMost holds"
+
+
+def test_property_replaces_the_one_with_its_name():
+    options = {"values": ("commit", "abort"), "schedules": 25}
+    assert "Validity" in verdict(AtomicCommit, **options).counterexamples
+    report = verdict(AtomicCommit, properties=[Validity(also=["abort"])], **options)
+    assert list(report.counterexamples) == ["Termination"] and report["Validity"]
+
+
+def test_livelock_violates_termination():
+    result = verdict(Pingpong, 2, crashes=0)["Termination"]
+    assert result.status == "violated" and "can repeat forever" in result.reason
+
+
+def test_verdict_accepts_single_value():
+    assert verdict(MajorityVote, 2, values=("go",), crashes=0)
 
 
 @pytest.mark.parametrize("options, message", [
-    ({"values": ()}, "values"), ({"values": ("red", "red")}, "values"), ({"max_states": 0}, "max_states"),
-    ({"rounds": 0}, "rounds"), ({"n": 0}, "at least one"), ({"crashes": -1}, "crashes"),
+    ({"values": ()}, "values"), ({"values": ("red", "red")}, "values"), ({"values": ([1], [1])}, "values"),
+    ({"values": "red"}, "values"), ({"values": 7}, "values"), ({"max_states": 0}, "max_states"),
+    ({"max_states": 1.5}, "max_states"), ({"schedules": 0}, "schedules"), ({"n": 0}, "at least one"),
+    ({"crashes": -1}, "crashes"), ({"crashes": "x"}, "crashes"), ({"proposals": {7: "red"}}, "no node 7"),
+    ({"properties": AtMost(1)}, "properties"), ({"network": 3}, "network"),
 ])  # fmt: skip
-def test_verdict_rejects_out_of_range_arguments(options, message):
+def test_verdict_rejects_invalid_arguments(options, message):
     with pytest.raises(ProtocolError, match=message):
         verdict(MajorityVote, **options)
 
 
-def test_verdict_reports_progress(capsys):
-    messages = []
-    silent, verbose = verdict(MajorityVote, 2), verdict(MajorityVote, 2, progress=messages.append)
-    assert str(silent) == str(verbose) and capsys.readouterr().err == ""
-    assert messages[0].endswith("configurations visited") and "checking for blocked nodes" in messages
-    verdict(MajorityVote, 2, progress=True)
-    assert capsys.readouterr().err.splitlines() == messages
-    with pytest.raises(ProtocolError, match="progress must be a bool or a function .* got 3"):
-        verdict(MajorityVote, 2, progress=3)
+@pytest.mark.parametrize("stop", [5, 100])
+def test_interrupt_in_handler_stops_search(stop):
+    calls = Spy()
+
+    class Stops(MajorityVote):
+        def receive(self, sender, message):
+            calls.append(sender)
+            if len(calls) == stop:
+                signal.raise_signal(signal.SIGINT)
+            super().receive(sender, message)
+
+    report = verdict(Stops, 3, crashes=0)
+    assert len(calls) < stop + 100 and {result.summary for result in report} == {"inconclusive: search interrupted"}
+
+
+def test_interrupted_verdict_keeps_partial_results(monkeypatch):
+    def interrupt(*arguments):
+        signal.raise_signal(signal.SIGINT)
+
+    monkeypatch.setattr("consensus_lab.checker.fuzzing.fuzz.check_schedules", interrupt)
+    report = verdict(Coordinator, max_states=500)
+    assert report["Termination"].status == "violated" and report["Agreement"].reason == "search interrupted"

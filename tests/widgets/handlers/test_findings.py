@@ -1,10 +1,10 @@
-"""Stage entries for the findings of a verdict."""
+"""Stage entries for the counterexamples of a report."""
 
 import pytest
 
 from consensus_lab import Deliver, Message, Node, verdict
-from consensus_lab.protocols import BenOr, Coordinator, MajorityVote
-from consensus_lab.widgets.stage.findings import build_finding_entries
+from consensus_lab.protocols import Coordinator, MajorityVote
+from consensus_lab.widgets.stage.findings import build_report_entries
 from tests.checker.verdicts.invented import Waverer
 
 
@@ -23,13 +23,13 @@ class Relay(Node):
 
 
 def find_annotation(cls, **options):
-    ((run, entry),) = build_finding_entries(verdict(cls, **options)).values()
+    ((run, entry),) = build_report_entries(verdict(cls, **options)).values()
     return run, entry["seeds"][0][0]["annotation"]
 
 
 @pytest.mark.parametrize("cls", [Relay, Waverer])
 def test_cycle_is_described_as_fair(cls):
-    run, annotation = find_annotation(cls, crashes=0)
+    run, annotation = find_annotation(cls, proposals={0: "red"}, crashes=0)
     begin, end = annotation["rounds"]
     assert annotation["cycle"] and end == len(run) and run.configurations[begin] == run.last
     delivered = {event.envelope for event in run.events[begin:] if isinstance(event, Deliver)}
@@ -41,15 +41,8 @@ def test_cycle_is_described_as_fair(cls):
     assert idle <= {2} and annotation["caption"] == f"Every message of this round was delivered and {ending}"
 
 
-def test_acyclic_run_is_described_as_constructed():
-    run, annotation = find_annotation(BenOr, max_states=3_000)
-    assert not annotation["cycle"] and "constructed" in annotation["caption"]
-    assert annotation["rounds"][0] == 0 and annotation["rounds"][-1] == len(run) and len(annotation["rounds"]) == 6
-    assert len(set(run.configurations)) == len(run) + 1
-
-
 def test_violation_has_cause_and_successful_branch():
-    ((run, entry),) = build_finding_entries(verdict(MajorityVote)).values()
+    ((run, entry),) = build_report_entries(verdict(MajorityVote, proposals={0: "red", 1: "blue"})).values()
     bad, good = entry["seeds"][0]
     assert bad["annotation"]["needed"] == [1, 2, 5] and bad["annotation"]["alternative"] == 1
     fork_step = good["fork"]["step"]
@@ -58,5 +51,5 @@ def test_violation_has_cause_and_successful_branch():
 
 
 def test_correct_protocol_shows_sample_run():
-    ((run, entry),) = build_finding_entries(verdict(Coordinator, crashes=0)).values()
+    ((run, entry),) = build_report_entries(verdict(Coordinator, crashes=0)).values()
     assert entry["title"] == "One run of many" and run.decisions

@@ -5,7 +5,6 @@ from dataclasses import dataclass, field
 
 from consensus_lab.checker.exploration.state_graph import StateGraph
 from consensus_lab.checker.results import Report
-from consensus_lab.checker.verdicts.result import Verdict
 from consensus_lab.model.assertions import add_assertion
 from consensus_lab.model.properties import CONSENSUS, Property
 from consensus_lab.model.run import Run
@@ -36,7 +35,7 @@ class Outcome:
         Counterexamples by title, or a sample run if there are none.
     properties : tuple of Property
         The properties that were checked.
-    verdict : Verdict or None
+    verdict : Report or None
         The verdict over all proposal assignments, if one was computed.
     step : int or None
         The step of the first run that shows the problem, if it isn't the last.
@@ -50,7 +49,7 @@ class Outcome:
     lines: list[tuple[str, str]] = field(default_factory=list)
     runs: Mapping[str, Run] = field(default_factory=dict)
     properties: tuple[Property, ...] = CONSENSUS
-    verdict: Verdict | None = None
+    verdict: Report | None = None
     step: int | None = None
     can_resume: bool = False
 

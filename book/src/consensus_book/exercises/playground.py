@@ -18,9 +18,8 @@ from consensus_book.exercises.outcome import (
 )
 from consensus_lab.checker.exploration.engine.bounds import Deadline
 from consensus_lab.checker.exploration.state_graph import StateGraph
-from consensus_lab.checker.results import Result
-from consensus_lab.checker.verdicts.result import Verdict
-from consensus_lab.checker.verdicts.verdict import verdict
+from consensus_lab.checker.results import Report, Result
+from consensus_lab.checker.verdict import verdict
 from consensus_lab.model.errors import ProtocolError
 from consensus_lab.model.network import NETWORKS
 from consensus_lab.model.node import Node
@@ -100,7 +99,7 @@ class PlaygroundGrader:
 
     def __init__(self, protocol: type[Node], case: Case, user_properties: Sequence[Property] = ()) -> None:
         self._protocol, self._case = protocol, case if protocol.handles_proposals else replace(case, proposals=())
-        self._verdict: Verdict | None = None
+        self._verdict: Report | None = None
         self._user_names = names = {prop.name for prop in user_properties}
         properties = (*(prop for prop in CONSENSUS if protocol.decides and prop.name not in names), *user_properties)
 

@@ -14,7 +14,7 @@ from consensus_book.exercises.definition import Case, Exercise
 from consensus_book.exercises.exercise.user_property import parse_properties
 from consensus_book.exercises.grader import Grader
 from consensus_book.exercises.interpreter_state import InterpreterSnapshot
-from consensus_book.exercises.outcome import VIOLATED, Outcome
+from consensus_book.exercises.outcome import Outcome
 from consensus_book.exercises.playground import PlaygroundGrader, case_from_settings
 from consensus_book.exercises.submission import (
     SUBMISSION_FILE,
@@ -30,7 +30,7 @@ from consensus_lab.model.validation import require_properties
 from consensus_lab.viz._types import JsonObject
 from consensus_lab.widgets.dispatch import Context, dispatch, handler
 from consensus_lab.widgets.parsing import read_code
-from consensus_lab.widgets.stage.findings import PROPERTY_BY_TITLE, build_entry, build_finding_entries, explain_run
+from consensus_lab.widgets.stage.findings import build_entry, build_report_entries, explain_run
 
 PLAYGROUND = "own"  # exercise ID for checking any protocol in a user-configured system
 MAX_SECONDS = 30  # the page times out after a minute
@@ -157,17 +157,12 @@ def _error_to_json(error: SubmissionError) -> JsonObject:
 
 def _build_stage(outcome: Outcome) -> JsonObject | None:
     """Build a stage payload from the outcome's runs and any other findings, or return None if it has none."""
-    findings = build_finding_entries(outcome.verdict) if outcome.verdict is not None and outcome.verdict.run else {}
+    findings = build_report_entries(outcome.verdict) if getattr(outcome.verdict, "counterexamples", None) else {}
     entries = [
         build_entry(f"yours-{number}", title, explain_run(run, title, outcome.properties))
         for number, (title, run) in enumerate(outcome.runs.items(), 1)
         if outcome.kind == "broken" or not findings
     ]
-    shown_properties = {title.removesuffix(VIOLATED) for title in outcome.runs}
-    entries += [
-        finding_entry
-        for title, (_, finding_entry) in findings.items()
-        if PROPERTY_BY_TITLE.get(title) not in shown_properties
-    ]
+    entries += [finding_entry for title, (_, finding_entry) in findings.items() if title not in outcome.runs]
     position = {"entry": 0, "seed": 0, "branch": 0, "step": outcome.step or 0}
     return {"version": 1, "open": position, "entries": entries} if entries else None

@@ -9,14 +9,15 @@ The analysis answers three questions:
 - *What could have happened instead?* A successful run that diverges from this one as late as possible.
 """
 
+import random
 from collections import deque
-from collections.abc import Callable, Iterable
+from collections.abc import Callable, Iterable, Iterator
 from dataclasses import dataclass
 from typing import Any
 
 from consensus_lab.checker.exploration.analyses.labeled_graph import LabeledGraph, messages_to_live_nodes
+from consensus_lab.checker.exploration.analyses.random_walk import RandomWalk
 from consensus_lab.checker.exploration.explore import explore
-from consensus_lab.checker.verdicts.random_schedules import sample_continuations
 from consensus_lab.model.configuration import Configuration
 from consensus_lab.model.errors import ProtocolError
 from consensus_lab.model.events import Event, Timeout
@@ -25,6 +26,7 @@ from consensus_lab.model.properties import CONSENSUS, Property, check_property
 from consensus_lab.model.run import Run
 
 SAMPLE_SIZE = 6  # random continuations to try before an exhaustive search
+MAX_SAMPLE_EVENTS = 150
 MAX_STATES = 4_000  # limit on the graph of continuations
 MAX_PROOF_STATES = 60_000  # limit on the search that proves a configuration doomed
 
@@ -137,6 +139,22 @@ def _replay_steps(run: Run, steps: Iterable[int], find_violation: Callable[[Run]
     return None if step is None else applied[:step]
 
 
+def _sample_endings(start: Configuration) -> Iterator[tuple[list[Event], Configuration]]:
+    """Try a few random schedules from `start`, and yield the events and the end of each that becomes quiescent."""
+    rng = random.Random(0)
+    for _ in range(SAMPLE_SIZE):
+        walk, events = RandomWalk(start, rng), []
+        while len(events) < MAX_SAMPLE_EVENTS:
+            enabled = walk.list_enabled_calls(start.crashed)
+            if not enabled or rng.random() < 0.1:
+                enabled += walk.timeouts(start.crashed)
+            if not enabled:
+                break
+            events.append(walk.take(rng.choice(enabled)))
+        if len(events) < MAX_SAMPLE_EVENTS and start.system.is_quiescent(walk.last):
+            yield events, walk.last
+
+
 class _SearchLimitError(Exception):
     """The question cannot be answered within the search limits."""
 
@@ -219,10 +237,7 @@ class _Continuations:
     def is_doomed(self, run: Run) -> bool:
         """Return whether every continuation of `run` violates the liveness property, or raise `_SearchLimitError`."""
         prop = self.prop
-        if any(
-            is_quiescent and not check_property(prop, last)
-            for _, last, is_quiescent in sample_continuations(run.last, SAMPLE_SIZE)
-        ):
+        if any(not check_property(prop, last) for _, last in _sample_endings(run.last)):
             return False
         if type(prop).is_satisfied is Property.is_satisfied:  # the property cannot report success
             raise _SearchLimitError
@@ -240,8 +255,8 @@ class _Continuations:
             if events is not None:
                 return k, events
         for k in range(self.first_step - 1, -1, -1):
-            for events, last, is_quiescent in sample_continuations(self.run.configurations[k], SAMPLE_SIZE):
-                if is_quiescent and self._is_successful(last):
+            for events, last in _sample_endings(self.run.configurations[k]):
+                if self._is_successful(last):
                     return k, events
         return None
 

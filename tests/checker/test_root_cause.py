@@ -15,7 +15,7 @@ from consensus_lab import (
     simulate,
     verdict,
 )
-from consensus_lab.checker.verdicts.root_cause import explain_violation, find_terminating_branch
+from consensus_lab.checker.root_cause import explain_violation, find_terminating_branch
 from consensus_lab.protocols import Coordinator, MajorityVote, TieBreakVote
 
 PROPOSALS = {0: "red", 1: "blue"}
@@ -93,6 +93,6 @@ def test_explain_violation_rejects_correct_run():
 
 
 def test_undecided_run_has_terminating_branch():
-    run = verdict(MajorityVote, 2, crashes=0).run
+    run = verdict(MajorityVote, 2, crashes=0)["Termination"].run
     better = find_terminating_branch(run)
     assert not better.violations and set(better.decisions) == {0, 1}
