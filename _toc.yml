@@ -30,17 +30,14 @@ parts:
       - file: book/deeper/checking
   - caption: Practice
     chapters:
-      - file: book/pretest
       - file: book/exercises
       - file: book/ladder
-      - file: book/misconceptions
       - file: book/posttest
   - caption: How-to guides
     chapters:
       - file: book/how_to/check_my_protocol
       - file: book/how_to/find_a_rare_bug
       - file: book/how_to/check_linearizability
-      - file: book/how_to/share_a_run
       - file: book/how_to/check_larger_systems
       - file: book/how_to/teach_a_class
   - caption: Reference

@@ -21,7 +21,6 @@ from sphinx.errors import ExtensionError
 from sphinx.util import logging
 
 import consensus_book.widgets  # noqa: F401  adds the book's bundles
-from consensus_book.questions.predict.progress_index import build_progress_index
 from consensus_lab.widgets.base import find_bundles, read_bundle, stylesheet_names
 
 ROOT = Path(__file__).resolve().parent.parent.parent
@@ -35,7 +34,7 @@ logger = logging.getLogger(__name__)
 def find_modules():
     """Return the paths of the modules that a page can load, by name."""
     files = (path for path in find_bundles().values() if path.suffix == ".js")
-    return {path.stem: path for path in files if path.stem not in ("kernel", "mount", "sidebar")}
+    return {path.stem: path for path in files if path.stem not in ("kernel", "mount")}
 
 
 def write_assets(app):
@@ -61,8 +60,6 @@ def write_assets(app):
     script = read_bundle("mount.js")
     script = script.replace("SETTINGS", json.dumps(settings))
     (folder / "mount.js").write_text(script, encoding="utf-8")
-    script = read_bundle("sidebar.js")
-    (folder / "sidebar.js").write_text(script.replace("PAGES", json.dumps(build_progress_index())), encoding="utf-8")
     for path in find_bundles().values():
         if path.suffix == ".css":
             shutil.copy(path, folder)
@@ -125,6 +122,5 @@ def setup(app):
     app.add_config_value("widget_modules", None, "", dict)  # Script file by module name.
     app.add_config_value("widget_assets", None, "", str)  # The folder that `write_assets` fills.
     app.connect("builder-inited", write_assets)
-    app.add_js_file("sidebar.js")
     app.connect("html-page-context", add_to_page)
     return {"parallel_read_safe": True, "parallel_write_safe": True}

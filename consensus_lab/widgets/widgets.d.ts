@@ -1,9 +1,6 @@
 /** Substituted by base.py and book_widgets.py. */
 declare const SETTINGS: any;
 
-/** The tasks on each page. Substituted by book_widgets.py. */
-declare const PAGES: Chapter[];
-
 /** The directory names in stage/overlays. Substituted by the bundler. */
 declare const OVERLAYS: OverlayName[];
 
@@ -238,114 +235,6 @@ interface Challenge {
 }
 interface LadderPayload {
     challenges: Challenge[];
-}
-/** A stored answer: the guess (`said`), confidence (`sure`) and date in days since 1970. */
-interface Answer {
-    said: number;
-    sure: number;
-    right: boolean;
-    /** The misconception behind a wrong answer. */
-    wrong: string | null;
-    day: number;
-    /** The number of consecutive correct answers. */
-    times: number;
-}
-interface Progress {
-    answers: Record<string, Answer>;
-    /** The day on which each page was finished. */
-    read: Record<string, number>;
-}
-interface ReviewPayload {
-    title: string;
-    chapter: string;
-    many: number;
-    closing: boolean;
-    questions: {
-        name: string;
-        ask: string;
-        why: string;
-        choices: Choice[];
-        beliefs: Record<string, string>;
-    }[];
-}
-/** The tasks on a page. */
-interface Chapter {
-    page: string;
-    title: string;
-    questions: string[];
-    exercises: string[];
-    challenges: string[];
-    /** Quiz questions, whose answers are stored separately. */
-    test: string[];
-    /** Whether the page ends with a review, which marks it as read. */
-    ends: boolean;
-}
-interface QuizPayload {
-    name: string;
-    title: string;
-    questions: {
-        name: string;
-        idea: string;
-        /** The URL of the relevant chapter. */
-        where: string;
-        ask: string;
-        why: string;
-        choices: (Choice & { correct: boolean })[];
-    }[];
-}
-/** A stored quiz answer. An index past the last choice means "I don't know". */
-interface QuizAnswer {
-    said: number;
-    right: boolean;
-}
-interface OverviewPayload {
-    chapters: Chapter[];
-}
-interface Choice {
-    text: string;
-    why: string;
-    /** The misconception behind this choice, or null if it is correct. */
-    wrong: string | null;
-}
-interface Amount {
-    exact: number;
-    most: number;
-    near: number;
-    unit: string;
-    wrong: string;
-}
-interface Misconception {
-    name: string;
-    belief: string;
-    why: string;
-    step: number;
-    /** The section that covers it. */
-    where: { page: string; title: string; anchor: string };
-    source: { text: string; address: string } | null;
-}
-interface MisconceptionsPayload {
-    beliefs: Misconception[];
-    packed: string;
-}
-/** A question answered by selecting a node, message or step on a stage. */
-interface SelectionQuestion {
-    kind: "node" | "msg" | "step";
-    right: number[];
-    answer: string;
-    step: number;
-    wrong: [number | null, Choice][];
-}
-interface PredictPayload {
-    name: string;
-    ask: string;
-    why: string;
-    /** Whether the next output is hidden until the question is answered. */
-    opens: boolean;
-    choices?: Choice[];
-    amount?: Amount;
-    place?: SelectionQuestion;
-    beliefs: Record<string, { belief: string; why: string; step: number }>;
-    packed: string;
 }
 interface Draft {
     name: string;

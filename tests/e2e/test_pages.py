@@ -97,7 +97,6 @@ EXTRA_SCRIPT_BUDGETS = {
     "logs": 4_500,
     "exercise": 5_000,
     "ladder": 4_000,
-    "misconceptions": 1_500,
 }
 
 

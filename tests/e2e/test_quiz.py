@@ -1,27 +1,29 @@
 """Browser test for the Quiz widget."""
 
-from consensus_book.questions.pretest import PRETEST
+from consensus_book.questions.posttest import POSTTEST
+from consensus_book.widgets import Quiz
 
 
-def test_complete_quiz_by_keyboard_across_reload(site, new_page, axe):
-    page = new_page(width=390, color_scheme="dark")
-    page.goto(f"{site}/book/pretest.html")
+def test_complete_quiz_by_keyboard_across_reload(show, axe):
+    page = show(Quiz(), request="null", width=390, color_scheme="dark")
     page.locator(".cl-quiz").get_by_role("button", name="Begin").focus()
     press(page, "Begin")
-    for number, question in enumerate(PRETEST):
+    for number, question in enumerate(POSTTEST):
         if number == 5:
             page.reload()
             page.locator(".cl-quiz").get_by_role("button", name="Continue").focus()
             press(page, "Continue")
         press(page, question.answer if number % 2 else "I don’t know.")
         press(page, "Next" if number < 9 else "Done")
-    assert page.locator(".bd-sidebar-primary a[href='#'] .cl-done").get_attribute("title") == "5 of 10 right"
-    assert "5 of 10 right." in page.locator(".cl-feedback").inner_text() and not page.locator(".cl-ideas").count()
-    press(page, "Show them anyway")
-    assert page.locator(".cl-ideas [data-right]").count() == 5
-    page.locator(".cl-ideas summary").first.press("Enter")
-    assert "You said: I don’t know." in page.locator(".cl-ideas li").first.inner_text()
+    assert "5 of 10 right." in page.locator(".cl-feedback").inner_text()
+    assert page.locator(".cl-topics [data-correct]").count() == 5
+    page.locator(".cl-topics summary").first.press("Enter")
+    assert "You said: I don’t know." in page.locator(".cl-topics li").first.inner_text()
     assert axe(page) == [] and page.evaluate("document.documentElement.scrollWidth <= innerWidth")
+    press(page, "Delete my answers")
+    press(page, "Really delete them?")
+    page.reload()
+    page.get_by_role("button", name="Begin").wait_for()
 
 
 def press(page, text):

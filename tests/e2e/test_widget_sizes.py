@@ -76,6 +76,5 @@ def test_refutation(screen):
     page = screen(widget)
     wrong = next(i for i, choice in enumerate(widget.payload["choices"]) if choice["wrong"])
     page.locator(f"[data-choice='{wrong}']").click()
-    page.get_by_role("button", name="Certain").click()
     page.locator(".cl-fig").wait_for()
     assert_fits(page, ".cl-result")

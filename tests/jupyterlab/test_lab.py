@@ -75,13 +75,11 @@ def test_course_widgets_work_in_jupyterlab(page):
 
     question = widget("question")
     question.locator("[data-choice='0']").click()
-    question.get_by_role("button", name="Certain").click()
     question.locator(".cl-refutation .cl-fig").wait_for()
 
     review = widget("review")
     review.locator("[data-do=ask]").click()
     review.locator("[data-choice='0']").click()
-    review.get_by_role("button", name="Certain").click()
     review.locator("[data-do=next]").wait_for()
 
     for exercise, violated_property in [(widget("exercise"), "Agreement"), (widget("ladder"), "Termination")]:

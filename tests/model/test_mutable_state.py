@@ -34,7 +34,6 @@ from consensus_lab import (
 )
 from consensus_lab.model.freezing import freeze, thaw
 from consensus_lab.model.values import canonical_key, show, strict_equal
-from consensus_lab.viz.export.itf import to_itf
 from consensus_lab.viz.scene.scene import build_scene
 from tests.model.mutable import VALUES, Box, CoinCourier, Courier, Parcel
 from tests.model.small import explore_naively
@@ -51,7 +50,7 @@ def test_value_survives_every_tool(value):
     assert strict_equal(freeze({name: run.last.state(1)[name] for name in expected}), freeze(expected))
     assert run.last.state(0)["log"] == [] and run.last.state(1)["counts"] == {}
     assert Run.from_json(run.to_json()) == run
-    assert show(frozen) in json.dumps(build_scene(run)) and "unserializable" not in str(to_itf(run))
+    assert show(frozen) in json.dumps(build_scene(run))
     for engine in "python", "compiled":
         graph = explore(system, engine=engine, reduce=False)
         assert len(graph) == 4 and list(graph.violations) == ["Termination"]

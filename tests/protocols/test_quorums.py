@@ -6,13 +6,13 @@ import pytest
 from hypothesis import given
 from hypothesis import strategies as st
 
+from consensus_book.deeper import draw_quorums
 from consensus_book.paxos import HalvesSynod, TwoThenOneSynod
 from consensus_lab import Crash, ProtocolError, System, explore, simulate
 from consensus_lab.protocols import AllThenOneSynod, FlexibleSynod, GridSynod, QuorumSynod, Synod, WeightedSynod
 from consensus_lab.protocols.paxos.properties import ValueSafeAtBallot, with_history
 from consensus_lab.protocols.paxos.synod import within
 from consensus_lab.protocols.quorums import at_least, find_disjoint, grid, has_quorum, majorities, weighted
-from consensus_lab.viz import draw_quorums
 from tests.model.small import weekly
 
 TWO = {0: "red", 1: "blue"}

@@ -5,9 +5,8 @@ import re
 
 import pytest
 
-from consensus_book.exercises import CATALOG
-from consensus_book.questions.catalog import MISCONCEPTIONS_BY_CHAPTER, QUESTIONS
-from consensus_book.widgets import Misconceptions, Overview, Predict, Review
+from consensus_book.questions.catalog import QUESTIONS
+from consensus_book.widgets import Predict, Quiz, Review
 from consensus_lab import Run
 from consensus_lab.viz.scene.compression import unpack
 
@@ -42,31 +41,18 @@ def test_rejects_unknown_question():
         Predict("why")
 
 
-@pytest.mark.parametrize("chapter", MISCONCEPTIONS_BY_CHAPTER)
-def test_catalog_includes_run_for_each_misconception(chapter):
-    widget = Misconceptions(chapter)
-    assert len(json.dumps(widget.payload)) < 40_000
-    assert set(unpack(widget.payload["packed"])) == {belief["name"] for belief in widget.payload["beliefs"]}
-    page = render_html(widget)
-    assert page.count("<li>") == len(MISCONCEPTIONS_BY_CHAPTER[chapter]) and page.endswith("</details></div>")
+def test_review_asks_the_latest_multiple_choice_questions():
+    names = "after-the-slowdown", "which-vote", "what-to-forget", "five-proposers", "keep-them-apart"
+    prompts = [question["prompt"] for question in Review("paxos").payload["questions"]]
+    assert prompts == [QUESTIONS[name].prompt for name in names]
 
 
-def test_rejects_chapter_without_misconceptions():
+def test_review_rejects_unknown_chapter():
     with pytest.raises(ValueError, match="unknown chapter 'museum'"):
-        Misconceptions("museum")
+        Review("museum")
 
 
-def test_only_closing_review_includes_current_chapter():
-    def names(review):
-        return {question["name"] for question in review.payload["questions"]}
-
-    opening, closing = Review("paxos"), Review("paxos", closing=True)
-    assert opening.payload["many"] == 3 and closing.payload["many"] == 5
-    assert names(closing) - names(opening) == {"which-vote", "what-to-forget", "five-proposers", "keep-them-apart"}
-    assert "<li>" in render_html(opening) and len(json.dumps(Review("model").payload)) < 20_000
-
-
-def test_overview_lists_all_questions_and_exercises():
-    chapters = Overview().payload["chapters"]
-    assert [name for chapter in chapters for name in chapter["questions"]] == list(QUESTIONS)
-    assert {name for chapter in chapters for name in chapter["exercises"]} == set(CATALOG)
+@pytest.mark.parametrize("widget, count", [(Review("consensus"), 4), (Quiz(), 10)], ids=repr)
+def test_static_questions_collapse_answers(widget, count):
+    questions, _, answers = render_html(widget).partition("<details>")
+    assert questions.count("<ul>") == answers.count("<li>") == count

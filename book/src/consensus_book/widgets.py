@@ -8,10 +8,7 @@ from consensus_book.exercises.ladder.ladder import Ladder
 from consensus_book.flp.adversary_game.adversary_game import AdversaryGame
 from consensus_book.paxos.derive.derive import Derive
 from consensus_book.paxos.duel.duel import Duel
-from consensus_book.questions.predict.misconceptions import Misconceptions
-from consensus_book.questions.predict.predict import Predict
-from consensus_book.questions.predict.quiz import Quiz
-from consensus_book.questions.predict.review import Overview, Review
+from consensus_book.questions.predict.predict import Predict, Quiz, Review
 from consensus_book.replication.raft_lab.raft_lab import RaftLab
 from consensus_lab.widgets.base import BUNDLE_FOLDERS
 
@@ -21,8 +18,6 @@ __all__ = [
     "Duel",
     "Exercise",
     "Ladder",
-    "Misconceptions",
-    "Overview",
     "Predict",
     "Quiz",
     "RaftLab",

@@ -27,21 +27,12 @@ export function createStore(storage, name, sanitize) {
     write(value) {
       try {
         window[storage].setItem(key, JSON.stringify(value));
-        notifyStorageChange(key);
       } catch {
         // Storage is disabled or full.
       }
     },
   };
 }
-
-/**
- * Fire a storage event on this page; browsers only notify other tabs. A null key means all keys.
- *
- * @param {string | null} [key]
- */
-export const notifyStorageChange = (key = null) =>
-  window.dispatchEvent(new StorageEvent("storage", { key }));
 
 /** @returns {x is Record<string, any>} */
 export const isRecord = (/** @type {unknown} */ x) =>

@@ -2,7 +2,6 @@
 
 import re
 from base64 import b64decode
-from collections.abc import Iterable
 from html import escape
 from urllib.parse import quote
 
@@ -18,18 +17,10 @@ PAGE = """<!doctype html>
 @media (prefers-color-scheme: dark) {{ body {{ background: #14181e; color: #e9edf1 }} }}
 {style}</style>
 <main>{stage}</main>
-{player}
+<script>window.consensusLab = {sources}</script>
+<script>{mount}</script>
 </html>
 """
-SCRIPTS = "<script>window.consensusLab = {texts}</script>\n<script>{mount}</script>"
-
-
-def render_scripts(modules: Iterable[str]) -> str:
-    """Return the ``<script>`` elements that inline the given modules and mount a page's widgets."""
-    sources = ",".join(f"{name}:{_quote_js(read_bundle(f'{name}.js'))}" for name in (*modules, "lazy_mount"))
-    return SCRIPTS.format(
-        texts=_escape_script(f"{{{sources}}}"), mount=read_bundle("mount.js").replace("SETTINGS", '{"modules":{}}')
-    )
 
 
 def _percent_encode_svg(match: re.Match[str]) -> str:
@@ -46,11 +37,14 @@ def render_standalone_html(stage: BaseWidget) -> str:
     html = SVG_DATA_URL.sub(_percent_encode_svg, stage._repr_mimebundle_()[0]["text/html"])
     scenes = [scene for entry in stage.payload["entries"] for branches in entry["seeds"] for scene in branches]
     extra_modules = [module for key, module in OVERLAYS.items() if any(key in scene for scene in scenes)]
+    modules = dict.fromkeys((*MODULES, stage.kind, *extra_modules, "lazy_mount"))
+    sources = ",".join(f"{name}:{_quote_js(read_bundle(f'{name}.js'))}" for name in modules)
     return PAGE.format(
         title=escape(repr(stage)),
         style="".join(read_bundle(f"{name}.css") for name in stylesheet_names(stage.kind)),
         stage=html,
-        player=render_scripts(dict.fromkeys((*MODULES, stage.kind, *extra_modules))),
+        sources=_escape_script(f"{{{sources}}}"),
+        mount=read_bundle("mount.js").replace("SETTINGS", '{"modules":{}}'),
     )
 
 

@@ -8,7 +8,7 @@ from consensus_book.runs import RED_AND_BLUE
 from consensus_lab.model.events import Crash, Deliver, Propose
 from consensus_lab.model.run import Run
 from consensus_lab.model.system import System
-from consensus_lab.protocols import MajorityVote, RotatingCoordinator, Synod
+from consensus_lab.protocols import MajorityVote, RotatingCoordinator
 from consensus_lab.protocols.voting.majority import VoteFor
 from consensus_lab.simulation.delays import constant
 from consensus_lab.simulation.simulation import simulate
@@ -49,39 +49,28 @@ def simulate_recovery() -> Run:
 any_but_one = Misconception(
     "any-but-one", "As long as most nodes are up, it doesn't matter which one crashes.",
     "Six of the seven nodes are healthy, but they'll never decide. Only G could have broken the tie.",
-    lambda: _crash_after_tie(G), "flp#a-hidden-single-point-of-failure", step=6,
+    lambda: _crash_after_tie(G), step=6,
 )  # fmt: skip
 proposers_matter_most = Misconception(
     "proposers-matter-most", "A vote can't finish without the node that started it.",
     "A crashes, but it has already sent its requests and its vote. The others decide without it.",
-    lambda: _crash_after_tie(A), "flp#a-hidden-single-point-of-failure", step=6,
+    lambda: _crash_after_tie(A), step=6,
 )  # fmt: skip
 delivered_means_decided = Misconception(
     "delivered-means-decided", "If every message arrives and nobody crashes, the nodes decide sooner or later.",
     "Nothing is lost and nobody crashes, but each proposer starts a new round just before the other can finish. "
     "This can go on forever.",
-    lambda: build_duel(5), "flp#play-the-adversary",
+    lambda: build_duel(5),
 )  # fmt: skip
 settled_when_decided = Misconception(
     "settled-when-decided", "The outcome stays open until the first node decides.",
     "Once C votes at step 5, blue has two of the three votes and red can't win. Nobody decides until step 9.",
-    simulate_vote, "flp#bivalent-and-univalent-configurations", step=5,
-)  # fmt: skip
-impossible_in_practice = Misconception(
-    "impossible-in-practice", "FLP says that nodes can't reach consensus after a crash.",
-    "Here C crashes, and A and B still agree. FLP only says that a protocol can't guarantee to finish in every run.",
-    lambda: simulate(System(Synod, 3, RED_AND_BLUE, crashes=1), 1, faults=[(0.0, Crash(C))]),
-    "flp#getting-around-flp-partial-synchrony-and-randomness",
+    simulate_vote, step=5,
 )  # fmt: skip
 early_timeouts_do_damage = Misconception(
     "early-timeouts-do-damage", "Mistaking a slow node for a crashed one always does lasting damage.",
     "The nodes give up on two healthy coordinators in a row. Then the network speeds up, and all three decide red.",
-    simulate_recovery, "flp#getting-around-flp-partial-synchrony-and-randomness",
-)  # fmt: skip
-
-MISCONCEPTIONS = (
-    any_but_one, proposers_matter_most, settled_when_decided, delivered_means_decided, impossible_in_practice,
-    early_timeouts_do_damage,
+    simulate_recovery,
 )  # fmt: skip
 
 QUESTIONS = (

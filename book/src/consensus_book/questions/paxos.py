@@ -4,38 +4,26 @@ from collections.abc import Callable
 from typing import Any
 
 from consensus_book.paxos import (
-    AcceptAlways,
     AdoptEarliest,
     AdoptMostCommon,
-    AskEverybody,
     ForgetsPromise,
     ForgetsVote,
-    HalvesSynod,
     PromiseOnly,
-    SharedBallots,
-    VoteAsBefore,
 )
 from consensus_book.paxos.derivation import find_draft
 from consensus_book.paxos.proposer_duel import round_trip
 from consensus_book.questions.flp import delivered_means_decided
 from consensus_book.questions.question import Choice, Misconception, PointAndClickQuestion, Question
 from consensus_book.runs import RED_AND_BLUE, deliver
-from consensus_lab.model.events import Crash, Propose, Timeout
+from consensus_lab.model.events import Propose, Timeout
 from consensus_lab.model.node import Node
 from consensus_lab.model.run import Run
 from consensus_lab.model.system import System
-from consensus_lab.protocols import GridSynod, Synod
+from consensus_lab.protocols import Synod
 from consensus_lab.protocols.paxos.synod import Accept, Accepted, Prepare, Promise
 from consensus_lab.simulation.simulation import simulate
 
 A, B, C, D, E = range(5)
-
-
-def _build_unannounced_choice() -> Run:
-    """Build a run in which red is chosen, its proposer crashes before finding out, and B proposes blue."""
-    run = Run(System(Synod, 3, RED_AND_BLUE, crashes=1)).then(Propose(A, "red"))
-    run = deliver(run, (Prepare, A, C), (Promise, C, A), (Accept, A, C)).then(Crash(A), Propose(B, "blue"))
-    return deliver(run, (Prepare, B, C), (Promise, C, B), (Accept, B, C), (Accepted, C, B))
 
 
 def _build_preempted_ballot() -> Run:
@@ -64,22 +52,12 @@ def _defer_counterexample(protocol: type[Node]) -> Callable[[], Any]:
     return lambda: find_draft(protocol).counterexample
 
 
-chosen_when_known = Misconception(
-    "chosen-when-known",
-    "A value isn’t chosen until some node finds out.",
-    "A and C vote for red in the same ballot, so red is chosen. A crashes before it can count the votes. B wants "
-    "blue, but it hears about C’s vote and has to propose red.",
-    _build_unannounced_choice,
-    "paxos#when-is-a-value-chosen",
-    step=4,
-)
 promised_is_chosen = Misconception(
     "promised-is-chosen",
     "Once a majority has promised, the proposer’s value is chosen.",
     "A gets its promises and proposes red. But C promises a higher ballot before the request arrives, so it ignores "
     "A. Blue is chosen instead.",
     _build_preempted_ballot,
-    "paxos#when-is-a-value-chosen",
     step=3,
 )
 my_ballot_my_value = Misconception(
@@ -88,37 +66,12 @@ my_ballot_my_value = Misconception(
     "Here each proposer ignores the reported votes. The lower ballot chooses one value, and the higher ballot "
     "chooses another.",
     _defer_counterexample(PromiseOnly),
-    "paxos#promises",
 )
 one_leader = Misconception(
     "one-leader",
     "Without a single leader, nodes can disagree.",
     "All three nodes run ballots at once, each for a different value. They still reach the same decision.",
     lambda: simulate(System(Synod, 3, {A: "red", B: "blue", C: "amber"}), 1),
-    "paxos#why-paxos-is-safe",
-)
-half_is_enough = Misconception(
-    "half-is-enough",
-    "Half of the nodes is enough for a quorum.",
-    "Two halves don’t have to overlap. Here two of the four nodes choose red, and a later ballot gets its promises "
-    "from the other two and chooses blue.",
-    _defer_counterexample(HalvesSynod),
-    "paxos#why-paxos-is-safe",
-)
-always_a_majority = Misconception(
-    "always-a-majority",
-    "Every quorum has to be a majority.",
-    "These four nodes form a grid, in which a row promises and a column votes. Two votes are enough, because every "
-    "row overlaps every column.",
-    lambda: simulate(System(GridSynod, 4, {A: "red"}), 1),
-    "paxos#why-paxos-is-safe",
-)
-ask_all_and_know = Misconception(
-    "ask-all-and-know",
-    "If I ask every node how it voted, I don’t need promises.",
-    "The answers go stale. Nodes vote in a lower ballot after they’ve replied, and two values are chosen.",
-    _defer_counterexample(AskEverybody),
-    "paxos#asking-about-earlier-votes",
 )
 most_votes_win = Misconception(
     "most-votes-win",
@@ -126,7 +79,6 @@ most_votes_win = Misconception(
     "A hears of two votes for red and one for blue, and picks red. But the two nodes it didn’t hear from also voted "
     "for blue, so blue was already chosen.",
     lambda: _build_conflicting_votes(AdoptMostCommon),
-    "paxos#which-vote-to-adopt",
 )
 first_vote_wins = Misconception(
     "first-vote-wins",
@@ -134,14 +86,12 @@ first_vote_wins = Misconception(
     "Ballot 1A fails but leaves votes for red behind. Ballot 1B chooses blue. When A retries with the earliest vote, "
     "red is chosen too.",
     lambda: _build_conflicting_votes(AdoptEarliest),
-    "paxos#which-vote-to-adopt",
 )
 promise_in_memory = Misconception(
     "promise-in-memory",
     "Votes have to be on disk, but promises can stay in memory.",
     "A node promises to ignore lower ballots, restarts, and then votes in one. Two values are chosen.",
     _defer_counterexample(ForgetsPromise),
-    "paxos#what-has-to-be-on-disk",
 )
 vote_in_memory = Misconception(
     "vote-in-memory",
@@ -149,36 +99,7 @@ vote_in_memory = Misconception(
     "Two majorities may share only one node. When that node forgets its vote, the next proposer is told that nobody "
     "has voted.",
     _defer_counterexample(ForgetsVote),
-    "paxos#what-has-to-be-on-disk",
 )
-same_number_twice = Misconception(
-    "same-number-twice",
-    "It’s harmless for two proposers to win the same ballot number.",
-    "Both get promises from a majority, and they propose different values. One ballot chooses both.",
-    _defer_counterexample(SharedBallots),
-    "paxos#ballots-voting-on-one-value-at-a-time",
-)
-promise_is_polite = Misconception(
-    "promise-is-polite",
-    "Acceptors only need to check ballot numbers in phase 1.",
-    "A delayed Accept from a lower ballot arrives. The acceptor votes despite its promise, and two values are chosen.",
-    _defer_counterexample(AcceptAlways),
-    "paxos#promises",
-)
-never_change = Misconception(
-    "never-change",
-    "A node should never change its vote.",
-    "That’s safe, but it can get stuck. With one vote for red, one for blue and one node down, no ballot can reach a "
-    "majority.",
-    _defer_counterexample(VoteAsBefore),
-    "paxos#retrying-with-a-higher-ballot",
-)
-
-MISCONCEPTIONS = (
-    chosen_when_known, promised_is_chosen, my_ballot_my_value, one_leader, half_is_enough, always_a_majority,
-    ask_all_and_know, most_votes_win, first_vote_wins, promise_in_memory, vote_in_memory, same_number_twice,
-    promise_is_polite, never_change,
-)  # fmt: skip
 
 QUESTIONS = (
     Question(

@@ -1,11 +1,12 @@
-"""The posttest: one question per learning goal, applying it to a new situation."""
+"""The final quiz, which applies ten ideas from the chapters to new situations."""
 
-from consensus_book.questions import consensus, flp, paxos, replication, voting
 from consensus_book.questions.question import QuizChoice, QuizQuestion
 
 POSTTEST = (
     QuizQuestion(
         "check-then-act",
+        "A check and the action that depends on it must be atomic",
+        "consensus",
         "A sign-up form checks whether a username is free and shows a green check mark. On submit, it asks the "
         "database to insert the name only if it’s absent, as one atomic operation. Two people see the check mark for "
         "the same name, and both submit. Nothing crashes. What happens?",
@@ -19,53 +20,59 @@ POSTTEST = (
     ),
     QuizQuestion(
         "timeouts",
+        "A slow node looks the same as a crashed one",
+        "consensus",
         "A worker holds a lock that expires after 30 seconds. Once, it froze for 40 seconds, woke up, and overwrote a "
         "file that the next lock holder had written. Which change rules that out for a freeze of any length?",
         (
             QuizChoice("Number the lock holders, so that storage can reject writes from older ones.", correct=True),
-            QuizChoice("Have the worker confirm that it still holds the lock before writing.", consensus.checked_first),
-            QuizChoice("Ping the worker, and reassign the lock if it doesn’t respond.", consensus.timeout_proves_death),
+            QuizChoice("Have the worker confirm that it still holds the lock before writing."),
+            QuizChoice("Ping the worker, and reassign the lock if it doesn’t respond."),
         ),
         "The worker can freeze right after confirming, and a frozen worker doesn’t answer pings. The check has to "
         "happen where the write does. The number is called a fencing token.",
     ),
     QuizQuestion(
         "partitions",
+        "A majority counts all nodes, not just those that reply",
+        "voting",
         "You run four servers, two in each of two data centers, and a write needs a majority of the servers. You want "
         "writes to continue safely and automatically if either data center becomes unreachable. What should you "
         "change?",
         (
-            QuizChoice(
-                "Add a server to each data center, so that each can form a group of three.", paxos.half_is_enough
-            ),
+            QuizChoice("Add a server to each data center, so that each can form a group of three."),
             QuizChoice(
                 "Add one server at a third location, so that either side can reach three of five.", correct=True
             ),
-            QuizChoice("Count a majority of the servers that can be reached.", voting.living_majority),
+            QuizChoice("Count a majority of the servers that can be reached."),
         ),
         "Either data center plus the third location makes three of five. Three of six isn’t a majority, and counting "
         "only reachable servers lets both sides write when the link between them fails.",
     ),
     QuizQuestion(
         "split-vote",
+        "A vote can end without a winner",
+        "voting",
         "Nine servers pick a region for a backup. Each votes once, for the first proposal it receives, and five votes "
         "win. This has worked well with two regions, and now you’re adding a third. If no server or message is ever "
         "lost, what new risk is there?",
         (
             QuizChoice("The servers can end up waiting forever.", correct=True),
-            QuizChoice("Two regions can both win.", voting.order_is_power),
-            QuizChoice("None, since an odd number of votes can always settle it.", consensus.odd_has_a_winner),
+            QuizChoice("Two regions can both win."),
+            QuizChoice("None, since an odd number of votes can always settle it."),
         ),
         "With three options, the votes can split 3–3–3 or 4–4–1, and no region reaches five. Two winners would take "
         "ten votes.",
     ),
     QuizQuestion(
         "durability",
+        "Majorities only work if nodes remember their votes",
+        "paxos",
         "Three servers acknowledge a write once two of them have it on disk. A read asks any two servers and takes "
         "the newer value. An operator replaces one server’s disk with a blank one and puts the server straight back "
         "into service. Can a read now miss an acknowledged write?",
         (
-            QuizChoice("No, because three servers can tolerate one failure.", paxos.vote_in_memory),
+            QuizChoice("No, because three servers can tolerate one failure."),
             QuizChoice("Yes, it can, even if all the other hardware keeps working.", correct=True),
             QuizChoice("Yes, but only if some other disk fails too."),
         ),
@@ -74,11 +81,13 @@ POSTTEST = (
     ),
     QuizQuestion(
         "flp",
+        "Safety can be guaranteed, but progress depends on timing",
+        "flp",
         "Your cluster runs a correct implementation of Paxos or Raft. A bad configuration change makes its timeouts "
         "much shorter than the network’s delay. What’s the worst that can happen to its writes?",
         (
-            QuizChoice("Competing leaders can commit conflicting writes.", paxos.one_leader),
-            QuizChoice("Writes can slow down, but each will finish.", flp.delivered_means_decided),
+            QuizChoice("Competing leaders can commit conflicting writes."),
+            QuizChoice("Writes can slow down, but each will finish."),
             QuizChoice("New writes can stall, but old ones are intact.", correct=True),
         ),
         "These protocols depend on timing only for progress. Servers may keep interrupting each other’s elections "
@@ -86,12 +95,14 @@ POSTTEST = (
     ),
     QuizQuestion(
         "chosen",
+        "A value can be chosen before anyone knows it",
+        "paxos",
         "In a correct majority-based cluster, the current leader copies a new write to three of five servers, "
         "counting itself. It crashes before any acknowledgment reaches it, and the client times out. The other "
         "servers elect a new leader and resume work. What happens to the write?",
         (
             QuizChoice("It takes effect despite the timeout.", correct=True),
-            QuizChoice("It may be rolled back, since nobody knew it had succeeded.", paxos.chosen_when_known),
+            QuizChoice("It may be rolled back, since nobody knew it had succeeded."),
             QuizChoice("It stays pending until the old leader can confirm it."),
         ),
         "Every majority that could elect a new leader includes a server with the write, so the write survives. A "
@@ -99,6 +110,8 @@ POSTTEST = (
     ),
     QuizQuestion(
         "latest-vote",
+        "A majority’s latest votes show what may have been chosen",
+        "paxos",
         "Five servers store a setting. Each attempt to set it has a number, and succeeds if three servers accept it. "
         "You begin attempt 8. Three servers reply that they’ve never accepted anything and will reject lower attempts "
         "from now on. You send out “on”. Then a fourth replies that it accepted “off” in attempt 7. What should you "
@@ -113,11 +126,13 @@ POSTTEST = (
     ),
     QuizQuestion(
         "stale-reads",
+        "A leader may have been replaced without knowing it",
+        "replication",
         "After an admin revokes an API key, every later check must reject it. The keys are stored in a five-server "
         "cluster with an elected leader, and the network sometimes partitions. Which way of checking a key meets the "
         "requirement?",
         (
-            QuizChoice("Read the leader’s memory, since followers may lag behind.", replication.leader_knows),
+            QuizChoice("Read the leader’s memory, since followers may lag behind."),
             QuizChoice("Read two servers, and retry if they differ."),
             QuizChoice("Have a majority process the check, just like a write.", correct=True),
         ),
@@ -126,11 +141,13 @@ POSTTEST = (
     ),
     QuizQuestion(
         "retries",
+        "A retried request may run twice unless it’s deduplicated",
+        "replication",
         "A replicated store applies every request it receives, in one agreed order. Your client sends “set the limit "
         "to 5”, times out, resends it and gets a confirmation. Then it sets the limit to 8, and that’s confirmed too. "
         "Nobody else is writing. Where does the limit end up?",
         (
-            QuizChoice("At 8, because setting a value can safely be repeated.", replication.ask_again_is_free),
+            QuizChoice("At 8, because setting a value can safely be repeated."),
             QuizChoice("At either 5 or 8, but the same on every replica.", correct=True),
             QuizChoice("At 5 on some of the replicas, and at 8 on the rest of them."),
         ),

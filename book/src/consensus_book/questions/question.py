@@ -9,14 +9,6 @@ from consensus_lab.model.run import Run
 
 
 @dataclass(frozen=True)
-class Source:
-    """A citation that documents a misconception."""
-
-    text: str
-    url: str
-
-
-@dataclass(frozen=True)
 class Misconception:
     """A false belief about consensus, with a run that refutes it.
 
@@ -30,24 +22,18 @@ class Misconception:
         A short explanation of what the run shows.
     make_run : callable
         Builds the run.
-    section : str
-        The section that covers it, such as "voting#quorums".
     step : int
         The step to show first; -1 is the last.
     properties : tuple of Property
         The properties to display. Defaults to those of the protocol.
-    source : Source or None
-        Where the misconception has been reported.
     """
 
     name: str
     belief: str
     why: str
     make_run: Callable[[], Run]
-    section: str
     step: int = 0
     properties: tuple[Property, ...] = ()
-    source: Source | None = None
 
     @cached_property
     def run(self) -> Run:
@@ -152,7 +138,7 @@ class PointAndClickQuestion:
         The type of item to select.
     make_run : callable
         Builds the run to display.
-    right : tuple of int
+    correct : tuple of int
         Indexes of the correct items.
     answer : str
         The correct answer as text.
@@ -166,7 +152,7 @@ class PointAndClickQuestion:
     prompt: str
     kind: str
     make_run: Callable[[], Run]
-    right: tuple[int, ...]
+    correct: tuple[int, ...]
     answer: str
     why: str
     wrong: dict[int | None, Choice] = field(hash=False)
@@ -181,18 +167,29 @@ class PointAndClickQuestion:
 
 @dataclass(frozen=True)
 class QuizChoice:
-    """A possible answer in a quiz. A wrong one may name the `misconception` behind it."""
+    """A possible answer in a quiz."""
 
     text: str
-    misconception: Misconception | None = None
     correct: bool = False
 
 
 @dataclass(frozen=True)
 class QuizQuestion:
-    """A pretest or posttest question, named after its learning goal. `why` explains the one correct choice."""
+    """A question in the final quiz.
+
+    Attributes
+    ----------
+    name, prompt, choices, why
+        See `Question`.
+    topic : str
+        A short statement of the idea that the question tests.
+    page : str
+        The chapter that teaches it, such as "voting".
+    """
 
     name: str
+    topic: str
+    page: str
     prompt: str
     choices: tuple[QuizChoice, ...]
     why: str

@@ -3,38 +3,28 @@
 from collections.abc import Callable
 from functools import partial
 
-from consensus_book.questions.question import Choice, Misconception, Question, Source
+from consensus_book.questions.question import Choice, Misconception, Question
 from consensus_book.replication import (
-    AlwaysTruncates,
     AppliesPastGaps,
     CommitsOldTerms,
-    ForgetsItsVote,
-    LongestLogLeads,
     PicksWhenApplied,
-    RenumbersRetries,
     VotesBlindly,
 )
 from consensus_book.replication.log_bugs import Pick
-from consensus_book.replication.partial_networks import simulate_disruptive_server
 from consensus_book.replication.raft_scenarios import SCENARIOS
-from consensus_book.replication.scenario_builder import ScenarioBuilder
 from consensus_book.runs import find_counterexample
 from consensus_lab.checker.exploration.explore import explore
 from consensus_lab.model.events import Propose
 from consensus_lab.model.run import Run
 from consensus_lab.model.system import System
-from consensus_lab.protocols import Client, LocalReads, Raft, ReplicatedLog, Synod
+from consensus_lab.protocols import Client, LocalReads, Raft
 from consensus_lab.protocols.paxos.synod import within
 from consensus_lab.protocols.raft.properties import FIGURE_3, with_history
-from consensus_lab.protocols.replication.properties import NothingTwice, SameStates
-from consensus_lab.protocols.state_machines import Add, Get, Put
+from consensus_lab.protocols.replication.properties import SameStates
+from consensus_lab.protocols.state_machines import Get, Put
 from consensus_lab.simulation.faults import Partition
 from consensus_lab.simulation.simulation import simulate
 
-GUIDE = Source(
-    "A common bug in MIT’s distributed systems labs (J. Gjengset, Students’ Guide to Raft, 2016)",
-    "https://thesquareplanet.com/blog/students-guide-to-raft/",
-)
 raft_misconception = partial(Misconception, properties=FIGURE_3)
 
 
@@ -52,36 +42,13 @@ def _simulate_stale_read() -> Run:
     return simulate(System([LocalReads] * 3 + [Client] * 2, network="lossy"), 0, faults=faults, until=56)
 
 
-def _build_longest_log_election() -> Run:
-    """Build a run in which C elects A for its longer log, although A is missing a committed entry."""
-    a, b, c = range(3)
-    script = ScenarioBuilder(with_history(LongestLogLeads), "ABC")
-    script.elect(a, b)
-    script.propose(a, "x")
-    script.propose(a, "y")
-    script.crash(a)
-    script.restart(a)
-    script.elect(b, c)
-    script.propose(b, "z")
-    script.replicate(b, c)
-    script.elect(a, c)
-    return script.run
-
-
-decide_again = Misconception(
-    "decide-again", "To change a value, the nodes just decide again.",
-    "Red is decided. B then proposes blue and every message arrives, but the value stays red. A change needs a new "
-    "slot in the log.",
-    lambda: simulate(System(Synod, 3), 1, faults=[(0.0, Propose(0, "red")), (8.0, Propose(1, "blue"))]),
-    "replication#the-replicated-log",
-)  # fmt: skip
 same_log_same_state = Misconception(
     "same-log-same-state", "Replicas with the same log are always in the same state.",
     "Both replicas apply the same command, but each makes its own random choice, and they pick different users.",
     lambda: explore(
         System(within(PicksWhenApplied, 1), 2, {0: Pick("today", ("Ada", "Grace"))}), properties=[SameStates()]
     ).violations["SameStates"],
-    "replication#determinism", properties=(SameStates(),),
+    properties=(SameStates(),),
 )  # fmt: skip
 skip_the_gap = Misconception(
     "skip-the-gap", "A replica can apply a command as soon as it’s chosen.",
@@ -90,60 +57,25 @@ skip_the_gap = Misconception(
     lambda: find_counterexample(
         System([within(AppliesPastGaps, 1)] * 3 + [Client], proposals={3: (Put("x", 1), Put("x", 2))}), SameStates()
     ),
-    "replication#gaps-in-the-log", properties=(SameStates(),),
-)  # fmt: skip
-ask_again_is_free = Misconception(
-    "ask-again-is-free", "If there’s no reply, the client can simply send the request again.",
-    "The first request wasn’t lost, only slow. The servers treat the retry as a new command and run both.",
-    lambda: find_counterexample(
-        System([within(ReplicatedLog, 1)] * 2 + [RenumbersRetries], proposals={2: Add(1)}, timeouts=1), NothingTwice()
-    ),
-    "replication#retries-and-deduplication", properties=(NothingTwice(),), source=GUIDE,
+    properties=(SameStates(),),
 )  # fmt: skip
 leader_knows = Misconception(
     "leader-knows", "The leader always has the latest data, so it can answer reads from memory.",
     "A is cut off by a partition. The others pick a new leader and change the value, but A doesn’t know that and "
     "returns the old one.",
-    _simulate_stale_read, "replication#linearizability", step=31,
+    _simulate_stale_read, step=31,
 )  # fmt: skip
 anybody_may_lead = raft_misconception(
     "anybody-may-lead", "Any Raft server can become the leader and catch up afterward.",
     "A Raft leader never fetches entries from its followers. In this run, voters don’t compare logs, so B is elected "
     "without a committed entry.",
-    _defer_scenario(VotesBlindly), "replication#the-election-restriction", source=GUIDE,
-)  # fmt: skip
-longest_log = raft_misconception(
-    "longest-log", "The longest log is the most up to date.",
-    "A has two uncommitted entries, and C has one committed entry from a later term. If C compares only lengths, it "
-    "elects A, which lacks the committed entry.",
-    _build_longest_log_election, "replication#the-election-restriction",
+    _defer_scenario(VotesBlindly),
 )  # fmt: skip
 copies_are_enough = raft_misconception(
     "copies-are-enough", "An entry is committed as soon as a majority has it.",
     "An old entry reaches three of five servers. A server with an entry from a later term still wins the next "
     "election and overwrites it.",
-    _defer_scenario(CommitsOldTerms), "replication#committing-entries-from-earlier-terms", step=55, source=GUIDE,
-)  # fmt: skip
-cut_what_follows = raft_misconception(
-    "cut-what-follows", "A follower should delete any entries beyond those in the leader’s message.",
-    "A delayed heartbeat reaches C after a newer entry has been committed, and C deletes that entry.",
-    _defer_scenario(AlwaysTruncates), "replication#log-repair", source=GUIDE,
-)  # fmt: skip
-forget_the_vote = raft_misconception(
-    "forget-the-vote", "A vote only lasts one term, so it doesn’t need to be on disk.",
-    "C votes for A, restarts, and votes for B in the same term. Now that term has two leaders.",
-    _defer_scenario(ForgetsItsVote), "replication#leader-election-with-requestvote",
-)  # fmt: skip
-connected_majority = Misconception(
-    "connected-majority", "Raft keeps its leader as long as a majority can communicate.",
-    "A, B and C are connected, but D can only reach B. D gets no heartbeats, so it keeps starting elections, and its "
-    "higher term forces the leader to step down.",
-    lambda: simulate_disruptive_server(Raft, until=45.0), "replication#snapshots-and-other-extensions",
-)  # fmt: skip
-
-MISCONCEPTIONS = (
-    decide_again, same_log_same_state, skip_the_gap, ask_again_is_free, leader_knows, anybody_may_lead,
-    longest_log, copies_are_enough, cut_what_follows, forget_the_vote, connected_majority,
+    _defer_scenario(CommitsOldTerms), step=55,
 )  # fmt: skip
 
 QUESTIONS = (

@@ -3,7 +3,6 @@
 from consensus_book.questions.consensus import all_are_needed, timeout_proves_death
 from consensus_book.questions.question import Choice, Misconception, NumericQuestion, Question
 from consensus_book.runs import RED_AND_BLUE, find_counterexample, find_run, is_undecided
-from consensus_book.voting import CountsMessages
 from consensus_lab.model.events import Deliver, Propose
 from consensus_lab.model.properties import Agreement, Termination
 from consensus_lab.model.run import Run
@@ -31,72 +30,48 @@ order_is_power = Misconception(
     "order-is-power", "Delivering messages in the wrong order can make a majority vote disagree.",
     "In this four-node run, C hears red first and D hears blue first. They vote differently, but voting isn’t "
     "deciding. Each node votes once, so the colors can’t both get a majority.",
-    _build_even_split, "voting#quorums",
+    _build_even_split,
 )  # fmt: skip
 loss_is_a_lie = Misconception(
     "loss-is-a-lie", "Lost messages can make a majority vote disagree.",
     "Several messages are lost here, and nobody decides. Losing a vote can hide a majority, but it can’t create a "
     "second one.",
     lambda: find_run(System(MajorityVote, 5, A_AND_D_PROPOSE, network="lossy"), is_undecided, loss=0.3),
-    "voting#quorums",
-)  # fmt: skip
-one_message_one_vote = Misconception(
-    "one-message-one-vote", "Counting messages is as good as counting voters.",
-    "The network delivers a vote twice, as it might when a sender retries. One voter gets counted as two.",
-    lambda: find_counterexample(System(CountsMessages, 3, RED_AND_BLUE, network="lossy"), Agreement()),
-    "voting#model-checking",
 )  # fmt: skip
 splits_are_rare = Misconception(
     "splits-are-rare", "A split vote takes very bad luck.",
     "All four nodes are healthy and every message arrives, but it’s two against two. With two simultaneous proposals,"
     " that happens half the time.",
-    lambda: find_run(System(MajorityVote, 4, A_AND_D_PROPOSE), is_undecided), "voting#split-votes",
+    lambda: find_run(System(MajorityVote, 4, A_AND_D_PROPOSE), is_undecided),
 )  # fmt: skip
 enough_are_left = Misconception(
     "enough-are-left", "As long as a majority of the nodes are up, a vote has a winner.",
     "Two of the three nodes are up, but they voted for different colors. The vote that would settle it never comes.",
     lambda: find_counterexample(System(MajorityVote, 3, RED_AND_BLUE, crashes=1), Termination()),
-    "voting#does-an-odd-number-of-nodes-help",
 )  # fmt: skip
 living_majority = Misconception(
     "living-majority", "It’s enough to count the nodes that answer.",
     "A sees one vote for each color, gives up on C, and decides blue. But C is still running. It counts two red votes"
     " out of three and decides red.",
     lambda: find_counterexample(System(TieBreakVote, 3, RED_AND_BLUE, timeouts=1), Agreement()),
-    "voting#c-was-only-asleep",
 )  # fmt: skip
 better_rule = Misconception(
     "better-rule", "A clever enough tie-break rule would be safe.",
     "Imagine any rule in place of this one. It sees one red vote and one blue vote, and has to pick a winner. The "
     "missing vote can give the other color a majority.",
     lambda: find_counterexample(System(TieBreakVote, 3, RED_AND_BLUE, timeouts=1), Agreement()),
-    "voting#is-there-a-better-tie-break-rule",
 )  # fmt: skip
 wait_longer = Misconception(
     "wait-longer", "A long enough timeout makes a tie-break safe.",
     "These nodes wait six times as long as an average message takes, and a vote still arrives too late. A longer "
     "timeout makes that less likely, but can’t rule it out.",
     lambda: find_run(System(TieBreakVote, 3, RED_AND_BLUE), _has_disagreement, delay=exponential(1 / 3)),
-    "voting#experiment-a-longer-timeout",
-)  # fmt: skip
-restart_ends_a_crash = Misconception(
-    "restart-ends-a-crash", "A node that restarts picks up where it left off.",
-    "This node comes back with its memory wiped. It has forgotten that it voted, so it votes again, for the other "
-    "color.",
-    lambda: find_counterexample(System(MajorityVote, 3, RED_AND_BLUE, crashes=1, restarts=1), Agreement()),
-    "model#nodes-fail-only-if-you-allow-it",
 )  # fmt: skip
 broken_link = Misconception(
     "broken-link", "Nodes that can’t reach each other end up with different answers.",
     "A and C can’t reach each other, though both can reach B. A node that’s missing votes keeps waiting, but it never"
     " decides the wrong value.",
     lambda: find_counterexample(System(MajorityVote, 3, RED_AND_BLUE, links=[{A, B}, {B, C}]), Termination()),
-    "model#the-network-is-asynchronous",
-)  # fmt: skip
-
-MISCONCEPTIONS = (
-    order_is_power, loss_is_a_lie, one_message_one_vote, splits_are_rare, enough_are_left, living_majority,
-    better_rule, wait_longer, restart_ends_a_crash, broken_link,
 )  # fmt: skip
 
 QUESTIONS = (

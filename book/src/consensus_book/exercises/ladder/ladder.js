@@ -8,7 +8,6 @@ import { icon } from "#widgets/shared/glyphs.js";
 import { createStore } from "#widgets/shared/store.js";
 import { attachWidget, mountWhenLoaded } from "#widgets/shared/widget.js";
 import { readPassRecord, UNITS } from "../exercise/pass_record.js";
-import { watchProgress } from "../../questions/predict/completion.js";
 
 const MODE_LABELS = { puzzle: "Put lines in order", text: "Write it yourself" };
 
@@ -214,13 +213,12 @@ export function mount(element, { challenges }, { request = null, load }) {
     });
 
     attachWidget(element, classes, box);
-    const unsubscribe = watchProgress(draw);
+    draw();
     openFromUrl();
     window.addEventListener("hashchange", openFromUrl);
     return {
       destroy() {
         close();
-        unsubscribe();
         window.removeEventListener("hashchange", openFromUrl);
       },
     };

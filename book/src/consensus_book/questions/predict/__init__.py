@@ -1,1 +1,1 @@
-"""Widgets for predictions, quizzes, reviews and progress tracking."""
+"""Widgets for predictions, chapter reviews and the final quiz."""

@@ -1,105 +1,91 @@
-/* Components shared by questions: answer inputs, the confidence picker and feedback. */
+/* Components shared by predictions, reviews and the quiz. */
 
-import { attrs, h, SUPPRESS_SHORTCUTS } from "#widgets/shared/dom.js";
+import { attrs, h, NO_SCROLL } from "#widgets/shared/dom.js";
 import { icon, signIcon } from "#widgets/shared/glyphs.js";
+import { createStore, isRecord } from "#widgets/shared/store.js";
+import { isPresent } from "#widgets/shared/values.js";
 
-export const CONFIDENCE_LABELS = ["A guess", "Fairly sure", "Certain"];
-const CORRECT_FEEDBACK = ["Right. Good guess.", "Right.", "Right, and you knew it."];
-const INCORRECT_FEEDBACK = [
-  "No, and you had your doubts.",
-  "No, but it’s a reasonable thing to think.",
-  "No. Surprises like this one teach you the most.",
-];
-
-/** @param {Answer} answer */
-export const getFeedback = ({ right, sure: confidence }) =>
-  (right ? CORRECT_FEEDBACK : INCORRECT_FEEDBACK)[confidence];
+/** @type {(x: unknown) => boolean} */
+const isAnswer = (x) => isRecord(x) && Number.isInteger(x.answer) && typeof x.correct === "boolean";
+/** @type {(stored: Record<string, any>) => Record<string, Answer>} */
+const keepAnswers = (stored) =>
+  Object.fromEntries(Object.entries(stored).filter(([, x]) => isAnswer(x)));
 
 /**
- * @param {string} selector
- * @param {object} attributes
- * @param {...any} children
+ * Open a store of the reader's answers, by question name.
+ * @param {string} name
  */
-export const createButton = (selector, attributes, ...children) =>
-  h(`button${selector}`, attrs({ type: "button", ...attributes }), ...children);
+export const openAnswerStore = (name) => createStore("localStorage", name, keepAnswers);
+
+/** @param {boolean} correct */
+export const getFeedback = (correct) =>
+  correct ? "Right." : "No, but it’s a reasonable thing to think.";
+
+/** @type {(action: string, text: string) => any} */
+export const createActionButton = (action, text) =>
+  h("button.cl-pill-button", attrs({ type: "button", "data-do": action }), text);
 
 /**
  * Render the choices. After answering, each wrong choice expands to show its refutation.
- * @param {Choice[]} choices
+ * @param {{ text: string, correct: boolean }[]} choices
  * @param {number | null} guess
  * @param {boolean} isAnswered
- * @param {number | null} expanded
+ * @param {number | null} [expanded]
  */
 export const renderChoices = (choices, guess, isAnswered, expanded) =>
   h(
     "ul.cl-choices",
-    choices.map(({ text, wrong }, i) => {
-      const status = isAnswered && (wrong ? "wrong" : "right");
-      const mark = status === "right" ? icon("check") : status && signIcon("cross");
-      return h(
-        "li",
-        createButton(
-          ".cl-choice",
-          {
-            "data-choice": i,
-            "data-status": status,
-            "aria-pressed": isAnswered ? null : guess === i,
-            "aria-expanded": status === "wrong" ? expanded === i : null,
-            disabled: status === "right",
-          },
-          h("i", mark),
-          h("span", text),
-          isAnswered && guess === i && h("b.cl-yours", "your answer"),
-        ),
-      );
+    choices.map(({ text, correct }, i) => {
+      const status = isAnswered && (correct ? "correct" : "wrong");
+      const attributes = attrs({
+        type: "button",
+        "data-choice": i,
+        "data-status": status,
+        "aria-pressed": isAnswered ? null : guess === i,
+        "aria-expanded": status === "wrong" ? expanded === i : null,
+        disabled: status === "correct",
+      });
+      const mark = h("i", isAnswered && (correct ? icon("check") : signIcon("cross")));
+      const note = isAnswered && guess === i && h("b.cl-yours", "your answer");
+      return h("li", h("button.cl-choice", attributes, mark, h("span", text), note));
     }),
   );
 
 /**
- * Render a slider for a numeric answer.
- * @param {Amount} amount
- * @param {number | null} guess
+ * Create a box that shows a series of questions, one at a time.
+ * @param {string} title
+ * @param {(control: DOMStringMap) => void} onclick receives the `choice` or `do` of a button
  */
-export function renderSlider({ most: max, unit }, guess) {
-  const value = guess ?? Math.round(max / 5);
-  const input = h(
-    "input",
-    attrs({
-      ...SUPPRESS_SHORTCUTS,
-      type: "range",
-      min: 0,
-      max,
-      value,
-      "aria-label": "Your prediction",
-      "aria-valuetext": `${value} ${unit}`,
-    }),
-  );
-  return h("div.cl-amount", input, h("output.num", guess === null ? "?" : value), h("span", unit));
+export function createQuestionBox(title, onclick) {
+  const body = h("div", attrs({ tabindex: -1 }));
+  const announcer = h("span.vh", attrs({ role: "status" }));
+  body.addEventListener("click", (/** @type {TargetedEvent<MouseEvent>} */ { target }) => {
+    /** @type {HTMLElement | null} */
+    const control = target.closest("[data-choice], [data-do]");
+    if (!control) return;
+    onclick(control.dataset);
+    const choice = body.querySelector(`[data-choice="${control.dataset.choice}"]:enabled`);
+    (choice ?? body).focus(NO_SCROLL);
+  });
+  /** @param {any[]} parts */
+  const show = (...parts) => body.replaceChildren(...parts.filter(isPresent));
+  return {
+    element: h("section.cl-question", attrs({ "aria-label": title }), body, announcer),
+    show,
+    /** @type {(text: string, action: string) => void} */
+    showIntro: (text, action) =>
+      show(
+        h("div.cl-begin", h("p", h("b", `${title}: `), text), createActionButton("ask", action)),
+      ),
+    /** @type {(index: number, count: number, prompt: string, choices: Element, ...rest: any[]) => void} */
+    showQuestion: (index, count, prompt, choices, ...rest) =>
+      show(
+        h("p.cl-name", icon("question"), `${index + 1} of ${count}`),
+        h("p.cl-prompt", prompt),
+        h("div.cl-field", choices),
+        ...rest,
+      ),
+    /** @param {string} text */
+    announce: (text) => (announcer.textContent = text),
+  };
 }
-
-/**
- * Render the reader's guess and the exact answer on a number line.
- * @param {Amount} amount
- * @param {number} guess
- */
-export function renderScale({ exact, most: max, unit }, guess) {
-  /** @param {string} kind @param {number} value @param {string} text */
-  const mark = (kind, value, text) =>
-    h(`span.${kind}`, attrs({ style: `--at: ${value / max}` }), h("b.num", value), text);
-  return h(
-    "div.cl-scale",
-    mark("guess", guess, guess === exact ? "" : "you"),
-    guess !== exact && mark("exact", exact, unit),
-  );
-}
-
-/** @param {number | null} confidence */
-export const renderConfidence = (confidence) =>
-  h(
-    "div.cl-confidence",
-    attrs({ role: "group", "aria-label": "How sure are you?" }),
-    h("span", "How sure are you?"),
-    CONFIDENCE_LABELS.map((text, i) =>
-      createButton(".cl-pill-button", { "data-sure": i, "aria-pressed": confidence === i }, text),
-    ),
-  );

@@ -1,33 +1,24 @@
 /*
- * Prediction question. The answer is revealed after the reader guesses and rates their confidence.
- * Each wrong answer maps to a misconception, with a recorded run that refutes it.
+ * Prediction question. The answer is revealed after the reader guesses. Each wrong answer maps to
+ * a misconception, with a recorded run that refutes it.
  */
 
-import { attrs, h, NO_SCROLL } from "#widgets/shared/dom.js";
+import { createFigurePayload, stopAtEveryStep } from "#widgets/figure/embedded.js";
+import { attrs, h, NO_SCROLL, SUPPRESS_SHORTCUTS } from "#widgets/shared/dom.js";
 import { icon } from "#widgets/shared/glyphs.js";
 import { attachWidget, mountWhenLoaded } from "#widgets/shared/widget.js";
-import { createFigurePayload, stopAtEveryStep } from "#widgets/figure/embedded.js";
-import { hideNextOutput } from "./spoiler.js";
-import {
-  createButton,
-  renderChoices,
-  getFeedback,
-  renderScale,
-  renderSlider,
-  renderConfidence,
-} from "./components.js";
-import { readAnswer, deleteAnswer, saveAnswer } from "./progress.js";
-import { createRunPlayer } from "./refutation.js";
+import { createActionButton, getFeedback, openAnswerStore, renderChoices } from "./components.js";
 
 const HINTS = {
   node: "Click a node in the figure.",
   msg: "Click a message in the figure.",
   step: "Go to the step with the arrows or the slider.",
 };
+const store = openAnswerStore("predictions");
 
 /** @param {HTMLElement} element @param {PredictPayload} payload @param {WidgetOptions} options */
 export function mount(element, payload, { request = null, load }) {
-  const { name, ask: prompt, why, choices, amount, place, beliefs, packed } = payload;
+  const { name, prompt, why, choices, numeric, selection, beliefs, packed } = payload;
   const classes = ["cl-stage", "cl-predict"];
   /** @type {Promise<Record<string, Scene>> | null} */
   let runsPromise = null; // Decompressed lazily, so that the question renders first.
@@ -39,201 +30,237 @@ export function mount(element, payload, { request = null, load }) {
    * @param {Scene} [scene]
    */
   function build(lifecycle, scene) {
-    /** @type {ReturnType<typeof createRunPlayer> | null} */
-    let refutationPlayer = null;
+    /** @type {FigureWidget | null} */
+    let refutationFigure = null;
     /** @type {FigureWidget | null} */
     let questionFigure = null;
-    let answer = readAnswer(name);
-    let guess = answer?.said ?? null;
+    /** @type {number | null} */
+    let guess = store.read()[name]?.answer ?? null;
+    let isAnswered = guess !== null;
     /** @type {number | null} */
     let expanded = guess;
-    const spoiler = payload.opens && !answer ? hideNextOutput(element) : null;
+    const reveal = payload.spoiler && !isAnswered ? hideNextOutput(element) : null;
 
     const announcer = h("span.vh", attrs({ role: "status" }));
     const field = h("div.cl-field");
-    const confidencePicker = h(
-      "div.cl-confidence-step",
-      attrs({ hidden: true }),
-      renderConfidence(null),
+    const submitRow = h("div.cl-steps", createActionButton("submit", "Check my prediction"));
+    const result = h("div.cl-result", attrs({ tabindex: -1 }));
+    const stageHost = h(
+      "div.cl-question-stage",
+      selection && h("p.cl-selection", HINTS[selection.kind]),
     );
-    const result = h("div.cl-result", attrs({ tabindex: -1, hidden: true }));
-    const stageHost = h("div.cl-question-stage", place && h("p.cl-selection", HINTS[place.kind]));
     const box = h(
       "section.cl-question",
       attrs({ "aria-label": "Predict" }),
       h("p.cl-name", icon("question"), "Predict"),
       prompt.split("\n\n").map((text) => h("p.cl-prompt", text)),
-      place && stageHost,
+      selection && stageHost,
       field,
-      confidencePicker,
+      submitRow,
       result,
       announcer,
     );
 
     /* -- Grading -- */
-    /** @param {number} value @returns {{ right: boolean, wrong: string | null, why: string }} */
+    /** @param {number} value @returns {{ correct: boolean, wrong?: string | null, why?: string }} */
     function grade(value) {
-      if (choices) return { right: !choices[value].wrong, ...choices[value] };
-      if (amount) {
-        const right = Math.abs(value - amount.exact) <= amount.near;
-        return { right, wrong: right ? null : amount.wrong, why: "" };
+      if (choices) return choices[value];
+      if (numeric) {
+        const correct = Math.abs(value - numeric.exact) <= numeric.tolerance;
+        return correct ? { correct } : { correct, wrong: numeric.wrong };
       }
-      const { right, wrong } = /** @type {SelectionQuestion} */ (place);
-      if (right.includes(value)) return { right: true, wrong: null, why: "" };
+      const { correct, wrong } = /** @type {SelectionQuestion} */ (selection);
+      if (correct.includes(value)) return { correct: true };
       const match = wrong.find(([number]) => number === value) ?? wrong.find(([n]) => n === null);
-      return { right: false, wrong: match?.[1].wrong ?? null, why: match?.[1].why ?? "" };
+      return match?.[1] ?? { correct: false };
     }
     /** @param {number} value */
     function describeSelection(value) {
-      const { kind } = /** @type {SelectionQuestion} */ (place);
       const { names, messages } = /** @type {Scene} */ (scene);
-      if (kind === "node") return names[value];
-      if (kind === "step") return `step ${value}`;
+      if (selection?.kind === "node") return names[value];
+      if (selection?.kind === "step") return `step ${value}`;
       const [from, to, label] = messages[value];
       return `${label}, from ${names[from]} to ${names[to]}`;
     }
 
     /* -- Rendering -- */
-    function drawField() {
-      if (choices) field.replaceChildren(renderChoices(choices, guess, !!answer, expanded));
-      else if (amount)
-        field.replaceChildren(
-          answer ? renderScale(amount, answer.said) : renderSlider(amount, guess),
-        );
-      else drawSelection();
-    }
-    function drawSelection() {
-      const canPickStep = place?.kind === "step" && !answer;
-      field.replaceChildren(
-        ...[
-          guess !== null && h("p.cl-selection", `You picked ${describeSelection(guess)}.`),
-          canPickStep && createButton(".cl-pick-step", {}, "Pick the current step"),
-        ].filter((part) => part !== false),
-      );
+    function renderField() {
+      if (choices) return renderChoices(choices, guess, isAnswered, expanded);
+      if (numeric) return guess === null ? renderSlider(numeric) : renderScale(numeric, guess);
+      if (guess !== null) return h("p.cl-selection", `You picked ${describeSelection(guess)}.`);
+      return selection?.kind === "step"
+        ? createActionButton("pick-step", "Pick the current step")
+        : "";
     }
     function draw() {
-      drawField();
-      confidencePicker.hidden = guess === null || !!answer;
-      result.hidden = !answer;
-      stageHost.hidden = !!answer && !!grade(answer.said).wrong; // The refutation takes its place.
-      refutationPlayer?.destroy();
-      refutationPlayer = null;
-      if (answer) result.replaceChildren(...renderFeedback(answer));
+      const graded = isAnswered && guess !== null ? grade(guess) : null;
+      field.replaceChildren(renderField());
+      submitRow.hidden = guess === null || isAnswered;
+      result.hidden = !graded;
+      stageHost.hidden = !!graded?.wrong; // The refutation takes its place.
+      refutationFigure?.destroy();
+      refutationFigure = null;
+      result.replaceChildren(...(graded ? renderFeedback(graded.correct) : []));
     }
-    /** @param {Answer} submitted */
-    function renderFeedback(submitted) {
+    /** @param {boolean} correct */
+    function renderFeedback(correct) {
       const graded = expanded === null ? null : grade(expanded);
-      const misconception = graded && !graded.right && graded.wrong ? beliefs[graded.wrong] : null;
       return [
-        h("p.cl-feedback", attrs({ "data-right": submitted.right }), getFeedback(submitted)),
-        h("p", place && !submitted.right && h("b", `${place.answer} `), why),
-        misconception &&
-          renderRefutation(/** @type {string} */ (graded?.wrong), graded?.why || misconception.why),
+        h("p.cl-feedback", getFeedback(correct)),
+        h("p", selection && !correct && h("b", `${selection.answer} `), why),
+        graded?.wrong && renderRefutation(graded.wrong, graded.why),
         h(
           "div.cl-tools",
           choices && h("span.cl-note", "Click a wrong answer to see a run that refutes it."),
-          createButton(".cl-start-over", {}, icon("reset"), "Ask me again"),
+          h("button.cl-start-over", attrs({ type: "button" }), icon("reset"), "Ask me again"),
         ),
       ].filter(Boolean);
     }
-    /** @param {string} wrong @param {string} text */
+    /** @param {string} wrong @param {string} [text] */
     function renderRefutation(wrong, text) {
-      const { belief, step } = beliefs[wrong];
-      const run = loadRuns().then((runs) => runs[wrong]);
-      refutationPlayer = createRunPlayer({ id: `not-${wrong}`, run, step }, { request, load });
-      const catalogLink = element.closest(".bd-article") && [
-        " ",
-        h("a", attrs({ href: `misconceptions.html#${wrong}` }), "All misconceptions"),
-      ];
-      return h(
-        "div.cl-refutation",
-        h("p", h("q", belief), ` ${text}`, catalogLink),
-        refutationPlayer.element,
-      );
+      const { belief, why, step } = beliefs[wrong];
+      const host = h("div");
+      Promise.all([load("figure"), loadRuns()]).then(([figure, { [wrong]: run }]) => {
+        if (lifecycle.destroyed || !box.contains(host)) return;
+        const show = run.properties.filter(({ broken }) => broken).map(({ name }) => name);
+        const payload = createFigurePayload(`not-${wrong}`, run, { open: { step }, show });
+        refutationFigure = figure.mount(host, payload, { request, load });
+      });
+      return h("div.cl-refutation", h("p", h("q", belief), ` ${text || why}`), host);
     }
 
     /* -- Actions -- */
-    /** @param {number} value */
-    function setGuess(value) {
-      guess = value;
-      drawField();
-      confidencePicker.hidden = false;
-      if (place) confidencePicker.scrollIntoView({ block: "nearest" });
-    }
-    /** @param {number} confidence */
-    function submit(confidence) {
-      if (guess === null) return;
-      const { right, wrong } = grade(guess);
-      answer = saveAnswer(name, { said: guess, sure: confidence, right, wrong });
-      expanded = guess;
+    /** @param {number} answer */
+    function submit(answer) {
+      const { correct } = grade(answer);
+      store.write({ ...store.read(), [name]: { answer, correct } }); // other questions write too
+      guess = expanded = answer;
+      isAnswered = true;
       draw();
-      spoiler?.reveal();
-      announcer.textContent = getFeedback(answer);
+      reveal?.();
+      announcer.textContent = getFeedback(correct);
       result.focus(NO_SCROLL);
       result.scrollIntoView({ block: "nearest" });
     }
     function reset() {
-      deleteAnswer(name);
-      answer = guess = expanded = null;
+      const answers = store.read();
+      delete answers[name];
+      store.write(answers);
+      guess = expanded = null;
+      isAnswered = false;
       draw();
       box.querySelector("button, input")?.focus(NO_SCROLL);
     }
     /** @param {number} value */
-    function choose(value) {
-      if (answer) {
-        expanded = expanded === value ? null : value;
-        draw();
-      } else setGuess(value);
+    function toggleRefutation(value) {
+      expanded = expanded === value ? null : value;
+      draw();
       field.querySelector(`[data-choice="${value}"]`)?.focus(NO_SCROLL);
     }
+    /** @param {Selected | null} selected */
+    function onselect(selected) {
+      const value = selection && selection.kind !== "step" ? selected?.[selection.kind] : undefined;
+      if (isAnswered || value === undefined) return;
+      guess = Number(value);
+      draw();
+      submitRow.scrollIntoView({ block: "nearest" });
+    }
     box.addEventListener("click", (/** @type {TargetedEvent<MouseEvent>} */ { target }) => {
-      /** @type {HTMLElement | null} */
-      const control = target.closest("[data-choice], [data-sure], .cl-start-over, .cl-pick-step");
-      if (!control || stageHost.contains(control)) return;
-      const { choice, sure: confidence } = control.dataset;
-      if (choice) choose(Number(choice));
-      else if (confidence) submit(Number(confidence));
-      else if (control.matches(".cl-start-over")) reset();
-      else setGuess(questionFigure?.widget?.stage.step ?? 0);
+      const { choice, do: action } = target.closest("button")?.dataset ?? {};
+      if (choice && isAnswered) toggleRefutation(Number(choice));
+      else if (choice) submit(Number(choice));
+      else if (action === "submit" && guess !== null) submit(guess);
+      else if (action === "pick-step") submit(questionFigure?.widget?.stage.step ?? 0);
+      else if (target.closest(".cl-start-over")) reset();
     });
     field.addEventListener(
       "input",
       (/** @type {TargetedEvent<InputEvent, HTMLInputElement>} */ { target }) => {
         guess = Number(target.value);
-        confidencePicker.hidden = false;
+        submitRow.hidden = false;
         target.nextElementSibling?.replaceChildren(target.value);
-        target.setAttribute("aria-valuetext", `${guess} ${amount?.unit}`);
+        target.setAttribute("aria-valuetext", `${guess} ${numeric?.unit}`);
       },
     );
 
     attachWidget(element, classes, box);
     draw();
-    if (place && scene)
-      load("figure").then(({ mount: mountFigure }) => {
+    if (selection && scene)
+      load("figure").then((figure) => {
         if (lifecycle.destroyed) return;
-        /** @param {Selected | null} selected */
-        const onselect = (selected) => {
-          const value = place.kind === "step" ? undefined : selected?.[place.kind];
-          if (!answer && value !== undefined) setGuess(Number(value));
-        };
         const stage = h("div");
         stageHost.append(stage);
         // Stop at every step, so that the timeline doesn't give the answer away.
         const questionPayload = createFigurePayload(`predict-${name}`, scene, {
           moments: stopAtEveryStep(scene),
-          still: place.step,
+          still: selection.step,
           autoplay: false,
         });
-        questionFigure = mountFigure(stage, questionPayload, { request, load, onselect });
+        questionFigure = figure.mount(stage, questionPayload, { request, load, onselect });
       });
     return {
       destroy() {
-        spoiler?.reveal();
-        refutationPlayer?.destroy();
+        reveal?.();
+        refutationFigure?.destroy();
         questionFigure?.destroy();
       },
     };
   }
-  const modules = place ? [loadRuns().then((runs) => runs[""])] : [];
+  const modules = selection ? [loadRuns().then((runs) => runs[""])] : [];
   return mountWhenLoaded(element, { name: "question", classes, modules }, build);
+}
+
+/**
+ * Render a slider for a numeric answer.
+ * @param {NumericQuestion} question
+ */
+function renderSlider({ maximum, unit }) {
+  const value = Math.round(maximum / 5);
+  const attributes = attrs({
+    ...SUPPRESS_SHORTCUTS,
+    type: "range",
+    min: 0,
+    max: maximum,
+    value,
+    "aria-label": "Your prediction",
+    "aria-valuetext": `${value} ${unit}`,
+  });
+  return h("div.cl-amount", h("input", attributes), h("output.num", "?"), h("span", unit));
+}
+
+/**
+ * Render the reader's guess and the exact answer on a number line.
+ * @param {NumericQuestion} question
+ * @param {number} guess
+ */
+function renderScale({ exact, maximum, unit }, guess) {
+  /** @param {string} kind @param {number} value @param {string} text */
+  const mark = (kind, value, text) =>
+    h(`span.${kind}`, attrs({ style: `--at: ${value / maximum}` }), h("b.num", value), text);
+  return h(
+    "div.cl-scale",
+    mark("guess", guess, guess === exact ? "" : "you"),
+    guess !== exact && mark("exact", exact, unit),
+  );
+}
+
+/**
+ * Hide the next cell output, which would give away the answer, and return a function that reveals
+ * it. Nothing is hidden in a notebook, or when the URL links to a run.
+ * @param {HTMLElement} element
+ */
+function hideNextOutput(element) {
+  const outputs = [...(element.closest(".bd-article")?.querySelectorAll(".cell_output") ?? [])];
+  const next = outputs[outputs.findIndex((output) => output.contains(element)) + 1];
+  if (!next || location.hash.includes("=")) return null;
+  const button = h("button.cl-open", attrs({ type: "button" }), "Show it anyway");
+  const note = h("p.cl-spoiler-notice", "Make your prediction to reveal this. ", button);
+  const reveal = () => {
+    note.remove();
+    next.classList.remove("cl-spoiler");
+  };
+  button.addEventListener("click", reveal);
+  next.classList.add("cl-spoiler");
+  next.before(note);
+  return reveal;
 }

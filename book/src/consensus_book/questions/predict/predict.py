@@ -1,25 +1,39 @@
-"""A widget that asks for a prediction and refutes each wrong answer with a run."""
+"""Widgets that ask questions: predictions, the review that closes each chapter, and the final quiz."""
 
+from collections.abc import Sequence
+from dataclasses import asdict
 from html import escape
 from typing import Any
 
-from consensus_book.questions.catalog import QUESTIONS
+from consensus_book.questions.catalog import CHAPTERS, QUESTIONS
+from consensus_book.questions.posttest import POSTTEST
 from consensus_book.questions.question import (
     Choice,
     Misconception,
     NumericQuestion,
     PointAndClickQuestion,
     Question,
+    QuizQuestion,
 )
-from consensus_lab.model.run import Run
 from consensus_lab.viz.scene.compression import pack
 from consensus_lab.viz.scene.enabled_events import tabulate_enabled_events
 from consensus_lab.viz.scene.scene import build_scene
 from consensus_lab.widgets.base import BaseWidget
 
+REVIEW_TITLE, REVIEW_LENGTH = "Before you go on", 5
 
-class Predict(BaseWidget):
-    """A question whose answer is revealed after the reader guesses and rates their confidence.
+
+class _TextWidget(BaseWidget):
+    """A widget whose static fallback has no image."""
+
+    @property
+    def extra_mime_data(self) -> dict[str, str]:
+        """An empty mapping."""
+        return {}
+
+
+class Predict(_TextWidget):
+    """A question whose answer is revealed after the reader guesses. A run refutes each wrong answer.
 
     Parameters
     ----------
@@ -39,7 +53,7 @@ class Predict(BaseWidget):
         if name not in QUESTIONS:
             raise ValueError(f"unknown question {name!r}; choose from {', '.join(QUESTIONS)}")
         self._question = QUESTIONS[name]
-        super().__init__(payload=_encode_question(self._question))
+        super().__init__(payload=_encode_prediction(self._question))
 
     def __repr__(self) -> str:
         return f"Predict({self._question.name!r})"
@@ -48,66 +62,130 @@ class Predict(BaseWidget):
     def fallback_html(self) -> str:
         """The question as HTML, with its answer in a collapsed section."""
         question = self._question
-        choices = question.choices if isinstance(question, Question) else ()
-        items = "".join(f"<li>{escape(choice.text)}</li>" for choice in choices)
-        answer = f"<b>{escape(question.answer)}</b> {escape(question.why)}"
+        choices = _format_choices(question) if isinstance(question, Question) else ""
         return (
             f'<div class="admonition tip"><p class="admonition-title">Predict</p><p>{escape(question.prompt)}</p>'
-            f"{items and f'<ul>{items}</ul>'}</div>"
-            f"<details><summary>Answer</summary><p>{answer}</p></details>"
+            f"{choices}</div><details><summary>Answer</summary>"
+            f"<p><b>{escape(question.answer)}</b> {escape(question.why)}</p></details>"
         )
 
+
+class Review(_TextWidget):
+    """The questions that close a chapter: the book's last five multiple-choice predictions up to that point.
+
+    Parameters
+    ----------
+    chapter : str
+        The name of the page that shows the review.
+
+    Examples
+    --------
+    >>> Review("paxos")
+    Review('paxos': 5 questions)
+    """
+
+    kind = "review"
+    needs = ("predict",)  # for its stylesheet
+
+    def __init__(self, chapter: str) -> None:
+        pages = list(CHAPTERS)
+        if chapter not in pages:
+            raise ValueError(f"unknown chapter {chapter!r}; choose from {', '.join(pages)}")
+        asked = [question for page in pages[: pages.index(chapter) + 1] for question in CHAPTERS[page]]
+        self._chapter = chapter
+        self._questions = [question for question in asked if isinstance(question, Question)][-REVIEW_LENGTH:]
+        questions = [
+            {"prompt": question.prompt, "choices": list(map(_encode_choice, question.choices)), "why": question.why}
+            for question in self._questions
+        ]
+        super().__init__(payload={"version": 1, "title": REVIEW_TITLE, "questions": questions})
+
+    def __repr__(self) -> str:
+        return f"Review({self._chapter!r}: {len(self._questions)} questions)"
+
     @property
-    def extra_mime_data(self) -> dict[str, str]:
-        """An empty mapping, because this text-only widget has no image."""
-        return {}
+    def fallback_html(self) -> str:
+        """The questions as HTML, with the answers in a collapsed section."""
+        title = f'<p class="admonition-title">{REVIEW_TITLE}</p>'
+        questions = _format_questions(self._questions)
+        return f'<div class="admonition tip">{title}{questions}</div>{_format_answers(self._questions)}'
 
 
-def _encode_question(question: Question | NumericQuestion | PointAndClickQuestion) -> dict[str, Any]:
-    """Return the JSON payload for a question."""
-    beliefs = {belief.name: belief for belief in question.misconceptions}
-    runs = {name: build_refutation_scene(belief.run, belief) for name, belief in beliefs.items()}
-    data = {
+class Quiz(_TextWidget):
+    """The final quiz, which is graded at the end. Answers are stored only in the reader's browser.
+
+    Examples
+    --------
+    >>> Quiz()
+    Quiz(10 questions)
+    """
+
+    kind = "quiz"
+    needs = ("predict",)  # for its stylesheet
+
+    def __init__(self) -> None:
+        super().__init__(payload={"version": 1, "questions": list(map(asdict, POSTTEST))})
+
+    def __repr__(self) -> str:
+        return f"Quiz({len(POSTTEST)} questions)"
+
+    @property
+    def fallback_html(self) -> str:
+        """The questions as HTML, with the answers in a collapsed section."""
+        return _format_questions(POSTTEST) + _format_answers(POSTTEST)
+
+
+def _format_choices(question: Question | QuizQuestion) -> str:
+    return f"<ul>{''.join(f'<li>{escape(choice.text)}</li>' for choice in question.choices)}</ul>"
+
+
+def _format_questions(questions: Sequence[Question | QuizQuestion]) -> str:
+    items = "".join(f"<li>{escape(question.prompt)}{_format_choices(question)}</li>" for question in questions)
+    return f"<ol>{items}</ol>"
+
+
+def _format_answers(questions: Sequence[Question | QuizQuestion]) -> str:
+    items = "".join(f"<li><b>{escape(question.answer)}</b> {escape(question.why)}</li>" for question in questions)
+    return f"<details><summary>Answers</summary><ol>{items}</ol></details>"
+
+
+def _encode_prediction(question: Question | NumericQuestion | PointAndClickQuestion) -> dict[str, Any]:
+    runs = {belief.name: _build_refutation_scene(belief) for belief in question.misconceptions}
+    data: dict[str, Any] = {
         "version": 1,
         "name": question.name,
-        "ask": question.prompt,
+        "prompt": question.prompt,
         "why": question.why,
-        "opens": question.has_spoiler,
+        "spoiler": question.has_spoiler,
     }
     match question:
         case Question():
-            data["choices"] = [encode_choice(choice) for choice in question.choices]
+            data["choices"] = [_encode_choice(choice) for choice in question.choices]
         case NumericQuestion():
-            data["amount"] = {
-                "exact": question.exact, "most": question.maximum, "near": question.tolerance, "unit": question.unit,
-                "wrong": question.wrong.name,
+            data["numeric"] = {
+                "exact": question.exact, "maximum": question.maximum, "tolerance": question.tolerance,
+                "unit": question.unit, "wrong": question.wrong.name,
             }  # fmt: skip
         case PointAndClickQuestion():
             run = question.make_run()
             runs[""] = build_scene(run, "Where is it?", valencies=False) | {"next": tabulate_enabled_events(run)}
-            data["place"] = {
-                "kind": question.kind, "right": question.right, "answer": question.answer,
+            data["selection"] = {
+                "kind": question.kind, "correct": question.correct, "answer": question.answer,
                 "step": question.step % (len(run) + 1),
-                "wrong": [[number, encode_choice(choice)] for number, choice in question.wrong.items()],
+                "wrong": [[number, _encode_choice(choice)] for number, choice in question.wrong.items()],
             }  # fmt: skip
     data["beliefs"] = {
-        name: {"belief": b.belief, "why": b.why, "step": get_initial_step(b)} for name, b in beliefs.items()
+        belief.name: {"belief": belief.belief, "why": belief.why, "step": belief.step % (len(belief.run) + 1)}
+        for belief in question.misconceptions
     }
     return data | {"packed": pack(runs)}
 
 
-def build_refutation_scene(run: Run, misconception: Misconception) -> dict[str, Any]:
-    """Build the scene for a run that refutes a misconception."""
-    return build_scene(run, "A counterexample", properties=misconception.properties or None) | {
-        "next": tabulate_enabled_events(run)
-    }
+def _build_refutation_scene(misconception: Misconception) -> dict[str, Any]:
+    scene = build_scene(misconception.run, "A counterexample", properties=misconception.properties or None)
+    return scene | {"next": tabulate_enabled_events(misconception.run)}
 
 
-def get_initial_step(misconception: Misconception) -> int:
-    """Return the step at which a misconception's run opens, resolving negative indices."""
-    return misconception.step % (len(misconception.run) + 1)
-
-
-def encode_choice(choice: Choice) -> dict[str, str | None]:
-    """Convert an answer choice to JSON."""
-    return {"text": choice.text, "why": choice.why, "wrong": choice.wrong.name if choice.wrong else None}
+def _encode_choice(choice: Choice) -> dict[str, Any]:
+    wrong = choice.wrong.name if choice.wrong else None
+    return {"text": choice.text, "correct": wrong is None, "wrong": wrong, "why": choice.why}

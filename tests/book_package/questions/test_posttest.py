@@ -1,0 +1,113 @@
+"""The final quiz can't be passed by guessing, and its answer key agrees with the model."""
+
+import re
+from types import SimpleNamespace
+
+import pytest
+
+from consensus_book.questions.catalog import CHAPTERS
+from consensus_book.questions.posttest import POSTTEST
+from consensus_book.replication.scenario_builder import ScenarioBuilder
+from consensus_lab import Drop, Partition, System, constant, simulate
+from consensus_lab.protocols import MajorityVote, Raft, Synod
+from consensus_lab.protocols.raft import AppendEntries
+
+
+def test_each_question_has_a_chapter_and_one_correct_choice():
+    assert len({question.name for question in POSTTEST}) == len(POSTTEST) == 10
+    for question in POSTTEST:
+        assert question.page in CHAPTERS
+        assert sorted(choice.correct for choice in question.choices) == [False, False, True]
+
+
+# -- Guessing strategies --
+
+
+def split_words(text):
+    return re.findall(r"[\w’]+", text.lower())
+
+
+def is_hedged(text, _):
+    return not {"may", "valency", "some"}.isdisjoint(split_words(text))
+
+
+def has_no_absolutes(text, _):
+    return {"always", "never", "all", "every", "only", "none", "nobody", "nothing"}.isdisjoint(split_words(text))
+
+
+def is_odd_one_out(text, texts):
+    return [split_words(other)[0] for other in texts].count(split_words(text)[0]) == 1
+
+
+STRATEGIES = {  # Each ranks one choice, given all three.
+    "first": lambda text, texts: text == texts[0],
+    "second": lambda text, texts: text == texts[1],
+    "third": lambda text, texts: text == texts[2],
+    "longest": lambda text, _: len(text),
+    "shortest": lambda text, _: -len(text),
+    "middle length": lambda text, texts: len(text) == sorted(map(len, texts))[1],
+    "odd one out": is_odd_one_out,
+    "hedged": is_hedged,
+    "unhedged": lambda *args: not is_hedged(*args),
+    "combined": lambda *args: (is_hedged(*args), has_no_absolutes(*args), is_odd_one_out(*args)),
+}
+MAX_SCORE = 4.5  # out of 10; chance is 3.3
+
+
+def score_guess(question, rank):
+    """Return the probability that the top-ranked choice is correct, with ties broken at random."""
+    texts = [choice.text for choice in question.choices]
+    best = max(rank(text, texts) for text in texts)
+    guesses = [text for text in texts if rank(text, texts) == best]
+    return guesses.count(question.answer) / len(guesses)
+
+
+@pytest.mark.parametrize("strategy", STRATEGIES)
+def test_guessing_scores_near_chance(strategy):
+    assert sum(score_guess(question, STRATEGIES[strategy]) for question in POSTTEST) <= MAX_SCORE
+
+
+# -- Answer keys --
+
+
+def get_answer(name):
+    return next(question.answer for question in POSTTEST if question.name == name)
+
+
+def test_three_of_five_can_decide_but_three_of_six_cannot():
+    def find_deciders(n):
+        cut = Partition(0.0, 1000.0, [{0, 1, 2}, set(range(3, n))])
+        return set(simulate(System(Synod, n, {0: "red", n - 1: "blue"}), 1, faults=[cut], until=200.0).decisions)
+
+    assert find_deciders(5) == {0, 1, 2} and not find_deciders(6)
+    assert "five" in get_answer("partitions")
+
+
+def test_vote_can_split():
+    system = System(MajorityVote, 9, dict(enumerate("xyz")))
+    assert not all(simulate(system, seed).decisions for seed in range(100))
+    assert "forever" in get_answer("split-vote")
+
+
+def test_short_timeouts_stall_writes():
+    assert not simulate(System(Raft, 3, {0: "x"}), 0, delay=constant(50), until=500).decisions
+    assert "stall" in get_answer("flp")
+
+
+@pytest.mark.parametrize("seed", range(3))
+def test_unacknowledged_write_survives_its_leader(seed):
+    script = ScenarioBuilder(Raft, list("ABCDE"))
+    script.propose(0, "x")
+    script.elect(0, 1, 2)
+    for follower in (1, 2):
+        script.deliver(0, follower, AppendEntries)
+    script.apply(*map(Drop, script.run.last.in_flight))
+    script.crash(0)
+    assert not script.run.decisions
+    assert simulate(script.run.system, seed, after=script.run, until=150).decisions == dict.fromkeys(range(1, 5), "x")
+    assert "takes effect" in get_answer("chosen")
+
+
+def test_synod_keeps_its_value_if_a_majority_has_not_voted():
+    proposer = SimpleNamespace(promises=dict.fromkeys(range(3)), client_value="on")
+    assert Synod.select_value(proposer) == "on" and get_answer("latest-vote").startswith("Continue")
