@@ -204,5 +204,4 @@ def describe_scope(system: System) -> str:
         for name, count in system.budgets._asdict().items()
         if count != 0 and (name != "timeouts" or any(cls.timeout is not Node.timeout for cls in system.classes))
     ]
-    twins = [format_count(len(system.twins), "Byzantine node")] if system.twins else []
-    return ", ".join([str(system), *twins, *(["no crashes"] if system.budgets.crashes == 0 else []), *budgets])
+    return ", ".join([str(system), *(["no crashes"] if system.budgets.crashes == 0 else []), *budgets])

@@ -14,11 +14,10 @@ from consensus_lab.model.assertions import Assertion, add_assertion
 from consensus_lab.model.errors import ProtocolError
 from consensus_lab.model.freezing import freeze
 from consensus_lab.model.node import Node
-from consensus_lab.model.properties import CONSENSUS, Agreement, Property
+from consensus_lab.model.properties import CONSENSUS, Agreement, Property, require_properties
 from consensus_lab.model.serialization.values import short_repr
 from consensus_lab.model.system import System
 from consensus_lab.model.text import format_count
-from consensus_lab.model.validation import require_properties
 from consensus_lab.model.values import Value
 
 DEFAULT_MAX_STATES = 100_000

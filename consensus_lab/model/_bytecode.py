@@ -58,8 +58,6 @@ def find_assigned_attributes(classes: list[type], method: str) -> list[str]:
 @lru_cache(maxsize=256)
 def returns_value(code: CodeType) -> bool:
     """Return whether a function can return anything but the constant None."""
-    from dis import get_instructions
-
     for before, instruction in pairwise(get_instructions(code)):
         if instruction.opname == "RETURN_CONST" and instruction.argval is not None:
             return True
@@ -71,7 +69,4 @@ def returns_value(code: CodeType) -> bool:
 
 def has_assert(code: CodeType) -> bool:
     """Return whether a function contains an ``assert`` statement."""
-    from dis import get_instructions
-
-    instructions = (instruction for nested in walk_code(code) for instruction in get_instructions(nested))
-    return any(item.opname == "LOAD_ASSERTION_ERROR" or "AssertionError" in item.argrepr for item in instructions)
+    return any(item.opname == "LOAD_ASSERTION_ERROR" or "AssertionError" in item.argrepr for item in disassemble(code))

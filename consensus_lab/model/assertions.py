@@ -9,14 +9,12 @@ from __future__ import annotations
 
 from collections.abc import Iterable
 from types import FunctionType
-from typing import TYPE_CHECKING, Any
+from typing import Any
 
 from consensus_lab.model._bytecode import has_assert
+from consensus_lab.model.configuration import Configuration
 from consensus_lab.model.properties import CheckResult, Property
-
-if TYPE_CHECKING:
-    from consensus_lab.model.configuration import Configuration
-    from consensus_lab.model.system import System
+from consensus_lab.model.system import System
 
 
 class Assertion(Property):

@@ -6,10 +6,7 @@ import linecache
 import os
 import sys
 from opcode import opmap
-from typing import TYPE_CHECKING, NamedTuple
-
-if TYPE_CHECKING:
-    from consensus_lab.model.run import Run
+from typing import NamedTuple
 
 RAISE = opmap["RAISE_VARARGS"]
 ENGINE_MODULES = ("consensus_lab.model.", "consensus_lab.simulation.", "consensus_lab.runtime.")
@@ -26,14 +23,7 @@ class HandlerError(ProtocolError):
     """Raised when a handler fails an ``assert`` or raises another exception, which is the ``__cause__``.
 
     `explore`, `verdict` and `fuzz` report this as a violation of `Assertion` instead.
-
-    Attributes
-    ----------
-    run : Run or None
-        In a simulation, the run that ends with the failing step.
     """
-
-    run: Run | None = None
 
 
 class Failure(NamedTuple):

@@ -201,6 +201,11 @@ def get_choices(event: Event) -> tuple[Value, ...]:
     return getattr(event, "choices", ())
 
 
+def with_choices(event: Event, choices: Sequence[Value]) -> Event:
+    """Return a copy of an event that has no choices yet, with the results of its handler's `choose` calls."""
+    return replace(event, choices=tuple(choices)) if choices else event
+
+
 def without_choices(event: Event) -> Event:
     """Return the event with its choices removed.
 

@@ -3,16 +3,22 @@
 A `HandlerCall` is a tuple of a handler's name and arguments, such as ``("receive", sender, message)`` or
 ``("crash",)``. This module also does the bookkeeping before a call: it disarms a timer that fires and marks a
 restarting node as up.
+
+Memoization and reproducible seeds both require that a handler depend only on its node's fields and its arguments, so a
+sample of handler calls is repeated. Every new call that iterates over a dict or set from a field or a message is also
+repeated in reverse order. A difference there is a warning: the result holds for the canonical order only.
 """
 
 from __future__ import annotations
 
-from collections.abc import Callable, Iterator, Sequence
+from collections import Counter
+from collections.abc import Callable, Hashable, Iterable, Iterator, Sequence
 from functools import cached_property
-from itertools import islice
-from typing import TYPE_CHECKING, Any, NamedTuple
+from itertools import islice, zip_longest
+from operator import itemgetter
+from typing import Any, NamedTuple, NoReturn
 
-from consensus_lab.model import _class_reload, determinism
+from consensus_lab.model import _class_reload
 from consensus_lab.model._output import CapturedOutput
 from consensus_lab.model.environment import Environment
 from consensus_lab.model.errors import Failure, HandlerError, ProtocolError, TooManyChoices, is_user_interrupt
@@ -20,13 +26,11 @@ from consensus_lab.model.events import HandlerCall
 from consensus_lab.model.freezing import freeze, thaw
 from consensus_lab.model.local_state import LocalState, Reaction
 from consensus_lab.model.message import StartSignal
+from consensus_lab.model.network import Copy
 from consensus_lab.model.node import Node
 from consensus_lab.model.ordering import iteration
 from consensus_lab.model.topology import Links
-from consensus_lab.model.values import Value, strict_equal, type_signature
-
-if TYPE_CHECKING:
-    from consensus_lab.model.network import Copy
+from consensus_lab.model.values import Value, show, strict_equal, type_signature
 
 Choices = tuple[Value, ...]
 Outcomes = tuple[tuple[Choices, Reaction], ...]  # every possible handler result, with its choices
@@ -34,6 +38,20 @@ Outcomes = tuple[tuple[Choices, Reaction], ...]  # every possible handler result
 MAX_CHOICES = 100  # per step; more is treated as an infinite loop
 MAX_OUTPUT = 2_000  # characters of printed text kept per step
 MAX_CACHE_SIZE = 200_000  # entries; a larger cache costs more than it saves
+INITIAL_CHECKS = 100  # this many calls are always checked
+CHECK_INTERVAL = 16  # after that, one call in this many is checked
+DETERMINISM_HINT = (
+    "a handler must depend only on its fields and arguments: use self.choose(...) for randomness and "
+    "self.set_timer(...) for time"
+)
+ORDER_HINT = (
+    "Only sorted order was checked. Use sorted(...) to break ties explicitly, self.choose(...) to try every option, or "
+    "an OrderedDict to keep insertion order."
+)
+SET_TIE_WARNING = (
+    "picks the best item of a temporary set, so a tie may be broken differently each time Python starts. Wrap the set "
+    "in sorted(...)."
+)
 
 
 class HandlerResult(NamedTuple):
@@ -73,6 +91,10 @@ def _defer_choices(node: int, choices: Choices, start: Reaction) -> Reaction:
     return Reaction(LocalState.create(start.local.fields, (), ())._replace(started=False), ((node, StartSignal()),), ())
 
 
+def _reject_action(*_: object) -> NoReturn:
+    raise ProtocolError("it can only assign fields; send, choose, decide and set timers in start")
+
+
 class HandlerRunner:
     """A memoized function from a node, its local state and a handler call to the possible handler results."""
 
@@ -81,11 +103,11 @@ class HandlerRunner:
     ) -> None:
         self.halt_on_error = halt_on_error
         self.classes, self.names, self.servers, self.links = classes, names, servers, links
-        identities = frozenset(links.identities)
-        self._others = {identity: identities - {identity} for identity in identities}
         self._cache: dict[tuple[Any, ...], Outcomes] = {}
         self._ignored: dict[tuple[int, LocalState], set[Copy]] = {}
-        self._call_count = 0
+        # For each sampled call, what follows each sequence of choices: the next options, or the result.
+        self._samples: dict[tuple[Any, ...], dict[Hashable, Choices | Reaction]] = {}
+        self._call_count = self._cache_size = 0
         self._defaults: dict[int, LocalState] = {}
         self.order_warnings: dict[str, str] = {}  # by handler, such as "Raft.receive"
         for cls in classes:
@@ -109,7 +131,8 @@ class HandlerRunner:
             cached = tuple(outcomes if max_outcomes is None else islice(outcomes, max_outcomes + 1))
             if max_outcomes is not None and len(cached) > max_outcomes:
                 raise TooManyChoices
-            self._store(key, cached)
+            self._cache[key] = cached
+            self._limit_cache()
         return cached
 
     @cached_property
@@ -117,7 +140,7 @@ class HandlerRunner:
         """The objects outside the nodes that handlers can reach but must not change."""
         environment = Environment(self.classes)
         for place in environment.set_ties:
-            self.order_warnings[place] = f"{place} {determinism.SET_TIE_WARNING}"
+            self.order_warnings[place] = f"{place} {SET_TIE_WARNING}"
         return environment
 
     def reuse(self, other: HandlerRunner) -> HandlerRunner:
@@ -132,11 +155,12 @@ class HandlerRunner:
         """
         return self._ignored.setdefault((node, local), set())
 
-    def _store(self, key: tuple[Any, ...], outcomes: Outcomes) -> None:
-        if len(self._cache) >= MAX_CACHE_SIZE:
-            self._cache.clear()
-            self._ignored.clear()
-        self._cache[key] = outcomes
+    def _limit_cache(self) -> None:
+        self._cache_size += 1
+        if self._cache_size >= MAX_CACHE_SIZE:
+            self._cache_size = 0
+            for cache in self._cache, self._samples, self._ignored:
+                cache.clear()
 
     def sample(
         self, node: int, local: LocalState, call: HandlerCall, pick: Callable[[Choices], Value]
@@ -145,15 +169,19 @@ class HandlerRunner:
         if call[0] in ("crash", "drop", "duplicate"):
             return self(node, local, call)[0]
         local, key = _prepare_call(node, local, call)
-        cached = self._cache.get(key)
-        if cached is not None and len(cached) == 1:
-            return cached[0]
-        choices, _, reaction, _ = result = self._call(node, local, call, pick)
-        if iteration.observed:
-            self._check_order(node, local, call, result)
-        if not choices:
-            self._store(key, (((), reaction),))
-        return choices, reaction
+        tree, choices = self._samples.setdefault(key, {}), ()
+        while known := tree.get((choices, type_signature(choices))):
+            if isinstance(known, Reaction):
+                return choices, known
+            choices += (pick(known),)
+        made = [*reversed(choices)]
+        result = self._call(node, local, call, lambda options: made.pop() if made else pick(options))
+        self._check(node, local, call, result)
+        for position, known in enumerate((*result.options, result.reaction)):
+            prefix = result.choices[:position]
+            tree[prefix, type_signature(prefix)] = known
+        self._limit_cache()
+        return result.choices, result.reaction
 
     def run_uncached(
         self, node: int, local: LocalState, call: HandlerCall, pick: Callable[[Choices], Value]
@@ -167,14 +195,14 @@ class HandlerRunner:
             cls = self.classes[node_id]
             local = LocalState.create(freeze(tuple(cls.state_defaults.values())), (), ())
             if cls.__init__ is not object.__init__:
-                node = self.instantiate(node_id, local, lambda options: options[0])
+                node = self.instantiate(node_id, local, _reject_action)
                 arguments, keywords = thaw(cls.init_arguments)
                 self.environment.refresh()
                 try:
                     node.__init__(*arguments, **keywords)
                     self.environment.require_unchanged()
-                    if node._outbox or node._slow_path or node._decisions:
-                        raise ProtocolError("it can only assign fields; send, choose, decide and set timers in start")
+                    if node._outbox or node._to_self or node._timer_updates or node._decisions:
+                        _reject_action()
                     local = node._snapshot()
                 except BaseException as error:
                     raise self.wrap_error(node_id, ("__init__", *arguments), error) from error
@@ -202,8 +230,7 @@ class HandlerRunner:
 
     def instantiate(self, node: int, local: LocalState, choose: Callable[[Choices], Value]) -> Any:
         """Create an instance of `node` in state `local`, ready for a handler call."""
-        identity = self.links.identities[node]
-        return self.classes[node]._instantiate(identity, self.servers, self._others[identity], local, choose)  # pyright: ignore[reportPrivateUsage]
+        return self.classes[node]._instantiate(node, self.servers, range(len(self.classes)), local, choose)  # pyright: ignore[reportPrivateUsage]
 
     def wrap_error(self, node: int, call: HandlerCall, error: BaseException) -> ProtocolError:
         """Wrap a handler's exception in a ProtocolError that names the class, node and call; re-raise Ctrl-C."""
@@ -224,11 +251,7 @@ class HandlerRunner:
         while stack:
             prefix = stack.pop()
             choices, options, reaction, _ = result = self._replay(node, local, call, prefix)
-            if iteration.observed:
-                self._check_order(node, local, call, result)
-            self._call_count += 1
-            if determinism.is_check_due(self._call_count):
-                self._check_determinism(node, local, call, result)
+            self._check(node, local, call, result)
             yield choices, reaction
             for position in range(len(prefix), len(choices)):  # queue the untried options
                 _, *others = dict.fromkeys((option, type_signature(option)) for option in options[position])
@@ -257,8 +280,6 @@ class HandlerRunner:
         self.environment.refresh()
         node = self.instantiate(node_id, local if local.started else self.default_state(node_id), choose)
         handler, *arguments = call
-        if handler == "receive":
-            arguments[0] = self.links.identities[arguments[0]]
         output = CapturedOutput()
         try:
             with output:
@@ -271,17 +292,27 @@ class HandlerRunner:
             reaction = Reaction(local._replace(timers=(), failure=Failure.from_exception(error)), (), ())
         if output:
             reaction = reaction._replace(output="".join(output)[:MAX_OUTPUT])
-        if self.links.needs_routing:
-            reaction = reaction._replace(sent=tuple(self.links.route(node_id, reaction.sent)))
+        if self.links.pairs is not None:
+            reaction = reaction._replace(
+                sent=tuple(pair for pair in reaction.sent if (node_id, pair[0]) in self.links.all)
+            )
         return HandlerResult(tuple(choices), tuple(offered), reaction, node)
+
+    def _check(self, node: int, local: LocalState, call: HandlerCall, result: HandlerResult) -> None:
+        """Repeat a new handler call if it iterated over a dict or set, or if a determinism check is due."""
+        if iteration.observed:
+            self._check_order(node, local, call, result)
+        self._call_count += 1
+        if self._call_count <= INITIAL_CHECKS or self._call_count % CHECK_INTERVAL == 0:
+            self._check_determinism(node, local, call, result)
 
     def _check_determinism(self, node: int, local: LocalState, call: HandlerCall, result: HandlerResult) -> None:
         """Repeat a handler call and raise ProtocolError if the result differs."""
         repeat = self._replay(node, local, call, result.choices)
-        difference = determinism.describe_difference(self.classes[node].state_defaults, result, repeat)
+        difference = _describe_difference(self.classes[node].state_defaults, result, repeat)
         if difference:
             raise self.wrap_error(
-                node, call, ProtocolError(f"when called twice in the same state, {difference}; {determinism.HINT}")
+                node, call, ProtocolError(f"when called twice in the same state, {difference}; {DETERMINISM_HINT}")
             )
 
     def _check_order(self, node: int, local: LocalState, call: HandlerCall, result: HandlerResult) -> None:
@@ -292,7 +323,7 @@ class HandlerRunner:
         iteration.reverse = True
         try:
             repeat = self._replay(node, local, call, result.choices)
-            difference = determinism.describe_difference(self.classes[node].state_defaults, result, repeat)
+            difference = _describe_difference(self.classes[node].state_defaults, result, repeat)
         except ProtocolError:
             difference = "it succeeds, and then fails"
         finally:
@@ -301,7 +332,7 @@ class HandlerRunner:
             self._check_determinism(node, local, call, result)
             self.order_warnings[handler] = (
                 f"{handler} depends on the iteration order of a dict or set: when run in sorted and then in reverse "
-                f"order, {difference}. {determinism.ORDER_HINT}"
+                f"order, {difference}. {ORDER_HINT}"
             )
 
     def _crash(self, node: int, local: LocalState) -> Reaction:
@@ -314,3 +345,24 @@ class HandlerRunner:
             for name, default, value in zip(cls.state_defaults, self.get_reset_values(node), local.fields)
         )
         return Reaction(LocalState.create(fields, local.decisions, (), up=False), (), ())
+
+
+def _describe_difference(field_names: Iterable[str], result: HandlerResult, repeat: HandlerResult) -> str | None:
+    """Describe how two calls of a handler differ, or return None if they have the same effect."""
+    first, second = result.reaction, repeat.reaction
+    if first == second and result.options == repeat.options:
+        return None
+    if [*map(Counter, result.options)] != [*map(Counter, repeat.options)]:
+        return "it passes different options to self.choose"
+    for name, expected, actual in zip(field_names, first.local.fields, second.local.fields):
+        if not strict_equal(expected, actual):
+            return f"it sets self.{name} to {show(expected)}, and then to {show(actual)}"
+    for expected, actual in zip_longest(*(sorted(reaction.sent, key=itemgetter(0)) for reaction in (first, second))):
+        if expected != actual:
+            sent, resent = (f"{show(pair[1])} to {pair[0]}" if pair else "nothing" for pair in (expected, actual))
+            return f"it sends {sent}, and then {resent}"
+    if not strict_equal(first.local.decisions, second.local.decisions):
+        return f"it decides {show(first.local.decisions)}, and then {show(second.local.decisions)}"
+    if dict(first.timer_updates) != dict(second.timer_updates):
+        return f"it sets its timers to {first.timer_updates}, and then to {second.timer_updates}"
+    return None

@@ -7,18 +7,18 @@ node classes, select a role explicitly: ``always(lambda c: all(store.size < 3 fo
 
 from __future__ import annotations
 
+import ast
+import linecache
 from collections.abc import Awaitable, Callable, Iterator
-from types import FunctionType
+from types import CodeType, FunctionType
 from typing import Any
 
 from consensus_lab.model._bytecode import returns_value
-from consensus_lab.model._lambda_source import describe_function
-from consensus_lab.model.configuration import Configuration
+from consensus_lab.model.configuration import Configuration, NodeView
 from consensus_lab.model.errors import ProtocolError
 from consensus_lab.model.events import Envelope
 from consensus_lab.model.freezing import thaw
 from consensus_lab.model.node import Node
-from consensus_lab.model.node_view import NodeView
 from consensus_lab.model.properties import Property, Reads, evaluate
 from consensus_lab.model.text import join_words
 
@@ -100,6 +100,11 @@ class Sometimes(Property):
     def check(self, configuration: Configuration) -> None:
         """Return None, since no single `configuration` violates a reachability property."""
         return None
+
+
+def has_happened(prop: Sometimes, configuration: Configuration) -> bool:
+    """Return whether a configuration satisfies a reachability property."""
+    return evaluate(prop, prop.happens, configuration)
 
 
 class AtMostOne(Property):
@@ -278,3 +283,41 @@ def _require_function(name: str, condition: object) -> None:
     if not callable(condition):
         example = "node: node.leading" if name == "at_most_one" else "c: len(c.decisions) < 2"
         raise ProtocolError(f"{name}() requires a function, got {condition!r:.80}; try {name}(lambda {example})")
+
+
+def describe_function(function: Callable[..., Any]) -> str:
+    """Return a function's name with spaces for underscores, or the source of a lambda's body.
+
+    Examples
+    --------
+    >>> describe_function(lambda c: len(c.decisions) > 1)
+    'len(c.decisions) > 1'
+    """
+    name = getattr(function, "__name__", type(function).__name__)
+    if name != "<lambda>":
+        return name.strip("_").replace("_", " ")
+    return _find_lambda_body(function.__code__, function.__globals__) or "the condition"
+
+
+def _find_lambda_body(code: CodeType, namespace: dict[str, Any]) -> str | None:
+    """Return the body of the smallest lambda that spans the code's instructions, as one line."""
+    source = "".join(linecache.getlines(code.co_filename, namespace))
+    try:
+        tree = ast.parse(source)
+    except SyntaxError:
+        return None
+    positions = [(line, column) for line, _, column, _ in code.co_positions() if line and column]
+    candidates = [
+        ast.get_source_segment(source, node.body) or "" for node in ast.walk(tree)
+        if isinstance(node, ast.Lambda) and node.lineno == code.co_firstlineno
+        and all(_get_start(node) <= position <= _get_end(node) for position in positions)
+    ]  # fmt: skip
+    return " ".join(min(candidates, key=len, default="").split())
+
+
+def _get_start(node: ast.expr) -> tuple[int, int]:
+    return node.lineno, node.col_offset
+
+
+def _get_end(node: ast.expr) -> tuple[int, int]:
+    return node.end_lineno or node.lineno, node.end_col_offset or node.col_offset

@@ -8,17 +8,12 @@ https://doi.org/10.1145/177492.177726. A counterexample either ends too early or
 from __future__ import annotations
 
 from functools import partial
-from typing import TYPE_CHECKING
 
-from consensus_lab.model._lambda_source import describe_function
 from consensus_lab.model.configuration import Configuration
 from consensus_lab.model.errors import ProtocolError
-from consensus_lab.model.fairness import describe_fair_cycle
-from consensus_lab.model.invariants import Condition, evaluate_condition
-from consensus_lab.model.properties import Property, Violation, evaluate
-
-if TYPE_CHECKING:
-    from consensus_lab.model.run import Run
+from consensus_lab.model.invariants import Condition, describe_function, evaluate_condition
+from consensus_lab.model.properties import Property, Violation, describe_fair_cycle, evaluate
+from consensus_lab.model.run import Run
 
 
 class LeadsTo(Property):

@@ -3,13 +3,11 @@
 from __future__ import annotations
 
 from collections.abc import Hashable
-from typing import TYPE_CHECKING, NamedTuple
+from typing import NamedTuple
 
+from consensus_lab.model.errors import Failure
+from consensus_lab.model.message import Message
 from consensus_lab.model.values import UNAMBIGUOUS_TYPES, Value, type_signature
-
-if TYPE_CHECKING:
-    from consensus_lab.model.errors import Failure
-    from consensus_lab.model.message import Message
 
 
 class LocalState(NamedTuple):

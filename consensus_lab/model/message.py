@@ -3,11 +3,60 @@
 from __future__ import annotations
 
 from collections.abc import Callable
-from dataclasses import FrozenInstanceError
-from typing import Any, ClassVar
+from copy import deepcopy
+from dataclasses import FrozenInstanceError, dataclass, field, fields
+from functools import partial
+from operator import is_
+from typing import Any, ClassVar, dataclass_transform
 
-from consensus_lab.model._message_meta import MessageMeta
-from consensus_lab.model.values import Value, show, stable_repr
+from consensus_lab.model import _class_reload
+from consensus_lab.model.freezing import freeze, make_tuple_getter
+from consensus_lab.model.values import Value, show, stable_repr, strict_equal
+
+
+@dataclass_transform(frozen_default=True)
+class MessageMeta(type):
+    """Metaclass that makes each message class a dataclass with slots.
+
+    `Message` enforces immutability itself, because compiling ``frozen=True`` per class would dominate import time.
+    """
+
+    def __new__(mcs, name: str, bases: tuple[type, ...], namespace: dict[str, Any], **options: Any) -> Any:
+        class_cell = namespace.get("__classcell__")  # used by zero-argument super()
+        cls: Any = super().__new__(mcs, name, bases, namespace, **options)
+        # dataclass(slots=True) recreates the class, which calls this method again with __slots__ set.
+        if "__slots__" not in namespace:
+            for key in cls.__annotations__.keys() & namespace.keys():
+                if type(namespace[key]).__hash__ is None and "ClassVar" not in str(cls.__annotations__[key]):
+                    setattr(cls, key, field(default_factory=partial(deepcopy, namespace[key])))
+            cls = dataclass(slots=True, repr=False, eq=False)(cls)
+            if class_cell is not None:
+                class_cell.cell_contents = cls
+            cls._fields = tuple(item.name for item in fields(cls))
+            cls._values_of = staticmethod(make_tuple_getter(cls._fields))
+            # Equality identifies configurations, so it must cover every field, whatever the class defines.
+            cls.__eq__, cls.__hash__ = _are_equal, _compute_hash
+            _class_reload.record_definition(cls)
+        return cls
+
+
+def _are_equal(message: Any, other: Any) -> bool:
+    """Compare the classes of two messages, their field values and the types of those values."""
+    if message.__class__ is not other.__class__:
+        return NotImplemented
+    own, theirs = message._values_of(message), message._values_of(other)
+    return (
+        all(map(is_, own, theirs))
+        or own == theirs
+        and (strict_equal(own, theirs) or strict_equal(freeze(own), freeze(theirs)))
+    )
+
+
+def _compute_hash(message: Any) -> int:
+    try:
+        return hash(message._values_of(message))
+    except TypeError:  # a field is mutable
+        return hash(freeze(message))
 
 
 class Message(metaclass=MessageMeta):
@@ -35,7 +84,6 @@ class Message(metaclass=MessageMeta):
     __slots__ = ()
 
     _fields: ClassVar[tuple[str, ...]] = ()
-    _is_atomic: ClassVar[Callable[..., bool]]  # a fast test that there is nothing to freeze or thaw
     _values_of: ClassVar[Callable[[Any], tuple[Value, ...]]]
 
     def __setattr__(self, name: str, value: Value) -> None:

@@ -8,17 +8,19 @@ reacts to one event at a time, and in one atomic step it changes its state and s
 from __future__ import annotations
 
 from collections.abc import Callable, Iterable, Sequence
+from dataclasses import MISSING, Field
+from functools import cached_property
 from inspect import signature
 from operator import is_
+from types import CodeType
 from typing import Any, ClassVar, Self, TypeVar
 
-from consensus_lab.model import _class_reload, node_validation
-from consensus_lab.model._message_meta import MessageMeta
+from consensus_lab.model import _class_reload
+from consensus_lab.model._bytecode import find_assigned_attributes
 from consensus_lab.model.errors import ProtocolError
 from consensus_lab.model.freezing import Owners, freeze, make_tuple_getter, thaw
 from consensus_lab.model.local_state import LocalState, Reaction
 from consensus_lab.model.message import Message, StartSignal
-from consensus_lab.model.normalizer import make_normalizer
 from consensus_lab.model.values import (
     ATOMIC_TYPES,
     Value,
@@ -29,6 +31,10 @@ from consensus_lab.model.values import (
 )
 
 MAX_SELF_MESSAGES = 10_000  # per step; more is treated as an infinite loop
+HANDLERS = ("start", "propose", "receive", "timeout", "restart")
+IDENTITY = ("id", "nodes", "majority")
+GENERATOR_OR_ASYNC_FLAGS = 0x20 | 0x80 | 0x200  # CO_GENERATOR, CO_COROUTINE, CO_ASYNC_GENERATOR
+MAX_TIMER_DELAY = 1e15  # larger floats are too coarse to order events
 
 Choice = TypeVar("Choice")
 
@@ -61,7 +67,7 @@ class Node:
     majority: int
 
     durable: ClassVar[tuple[str, ...]] = ()
-    decides: ClassVar[bool] = True  # False exempts a passive node, such as shared memory, from Termination
+    decides: ClassVar[bool] = True  # False exempts a passive node, such as a storage server, from Termination
     client: ClassVar[bool] = False  # True excludes the node from `nodes` and `majority`
 
     # Set by `__init_subclass__`.
@@ -80,28 +86,27 @@ class Node:
     _decisions: tuple[Value, ...]
     _timers: tuple[Value, ...]
     _frozen: tuple[Value, ...]  # the fields before they were thawed
-    _others: frozenset[int]
+    _addresses: range
     _outbox: list[tuple[int, Message]]
     _to_self: list[Message]
     _timer_updates: list[tuple[Value, float | None]]
     _choose: Callable[[tuple[Value, ...]], Value]
-    _slow_path: list[bool]  # non-empty if the simulator has timers, choices or self-messages to process
 
     def __init_subclass__(cls, **options: Any) -> None:
         super().__init_subclass__(**options)
-        node_validation.validate_methods(cls, _PRIVATE_NAMES)
-        cls._declared, declared = node_validation.collect_fields(cls)
-        in_init = node_validation.find_created_fields(cls, "__init__", "__post_init__")
-        in_start = node_validation.find_created_fields(cls, "start")
-        created = [name for name in in_init + in_start if name not in (*declared, *node_validation.IDENTITY)]
-        cls.state_defaults = declared | {name: node_validation.freeze_default(cls, name) for name in created}
+        _validate_methods(cls)
+        cls._declared, declared = _collect_fields(cls)
+        in_init = _find_created_fields(cls, "__init__", "__post_init__")
+        in_start = _find_created_fields(cls, "start")
+        created = [name for name in in_init + in_start if name not in (*declared, *IDENTITY)]
+        cls.state_defaults = declared | {name: _freeze_default(cls, name) for name in created}
         cls._field_labels = tuple(f"self.{name}" for name in cls.state_defaults)
         cls.created_in_start = frozenset(created).difference(in_init)
         cls._get_fields, cls._variants = staticmethod(make_tuple_getter(list(cls.state_defaults))), {}
         cls._attribute_names = _ATTRIBUTES.union(cls.state_defaults)
         if "durable" not in cls.__dict__:
             cls.durable = tuple(dict.fromkeys(name for base in cls.__bases__ for name in getattr(base, "durable", ())))
-        node_validation.validate_fields(cls, lambda name: hasattr(Node, name) or name in _ATTRIBUTES)
+        _validate_fields(cls)
         cls.handles_proposals = cls.propose is not Node.propose
         _class_reload.record_definition(cls)
 
@@ -163,10 +168,15 @@ class Node:
 
     def send(self, to: int, message: Message) -> None:
         """Send a snapshot of `message` to node `to`; a node handles its own messages after the handler returns."""
-        if to in self._others and type(type(message)) is MessageMeta and message._is_atomic():  # pyright: ignore[reportPrivateUsage]
-            self._outbox.append((to, message))
+        if to not in self._addresses:
+            raise ProtocolError(f"there is no node {to!r}; node IDs are 0 to {self._addresses[-1]}")
+        if not isinstance(message, Message):  # pyright: ignore[reportUnnecessaryIsInstance]
+            raise ProtocolError(f"expected a Message instance, got {message!r}; declare one: class Hello(Message): ...")
+        frozen = freeze(message, type(message).__name__)
+        if to == self.id:
+            self._to_self.append(message if frozen is message else thaw(frozen))
         else:
-            self._send_checked(to, message)
+            self._outbox.append((int(to), frozen))
 
     def broadcast(self, message: Message) -> None:
         """Send `message` to every node, including this one."""
@@ -189,12 +199,11 @@ class Node:
 
         Only simulations have a clock. In the asynchronous model, an armed timer can fire at any time.
         """
-        node_validation.validate_timer(name, after, has_handler=self.__class__.timeout is not Node.timeout)
+        _validate_timer(name, after, has_handler=self.__class__.timeout is not Node.timeout)
         name = freeze(name, "the timer name")
         if name not in self._timers:
             self._timers = tuple(sort_canonically((*self._timers, name)))
         self._timer_updates.append((name, after))
-        self._slow_path.append(True)
 
     def clear_timer(self, name: Value) -> None:
         """Disarm the timer `name`; nothing happens if it is not armed."""
@@ -202,7 +211,6 @@ class Node:
         if name in self._timers:
             self._timers = tuple(t for t in self._timers if t != name)
             self._timer_updates.append((name, None))
-            self._slow_path.append(True)
 
     def choose(self, options: Iterable[Choice]) -> Choice:
         """Return one of `options`; the simulator picks at random, and the model checker tries each."""
@@ -210,7 +218,6 @@ class Node:
         if not items:
             raise ProtocolError("choose() got no options; pass at least one")
         frozen = freeze(items, "an option of choose()")
-        self._slow_path.append(True)
         choice = self._choose(frozen)
         if frozen is items or thaw(choice) is choice:
             return choice
@@ -219,45 +226,36 @@ class Node:
             raise ProtocolError(f"choose() got two mutable options equal to {choice!r}; choose an index or key instead")
         return matches.popitem()[1]  # the original, so that the handler can change it in place
 
-    # -- Internal: used by the handler runner and the simulator --
+    # -- Internal: used by the handler runner --
 
     @classmethod
     def _instantiate(
-        cls, node_id: int, nodes: range, others: frozenset[int], local: LocalState,
+        cls, node_id: int, nodes: range, addresses: range, local: LocalState,
         choose: Callable[[tuple[Value, ...]], Value],
     ) -> Self:  # fmt: skip
-        """Create a node in state `local`; `others` holds the IDs of all other nodes, including clients."""
+        """Create a node in state `local`; `addresses` holds the IDs of all nodes, including clients."""
         node = object.__new__(cls)
-        values = node._frozen = local.fields
-        if local.signature:
-            values = [thaw(value) if part else value for value, part in zip(local.fields, local.signature)]
-        for name, value in zip(cls.state_defaults, values):  # setattr keeps reads faster than __dict__.update
-            setattr(node, name, value)
+        node._load(local)
         node.id, node.nodes, node.majority = node._identity = node_id, nodes, len(nodes) // 2 + 1
-        node._decisions, node._timers = local.decisions, local.timers
-        node._outbox, node._to_self, node._timer_updates, node._slow_path = [], [], [], []
-        node._others, node._choose = others, choose
+        node._outbox, node._to_self, node._timer_updates = [], [], []
+        node._addresses, node._choose = addresses, choose
         return node
 
-    def _send_checked(self, to: object, message: object) -> None:
-        """Validate and send a message; the slow path of `send`."""
-        if type(to) is not int or to not in self._others and to != self.id:
-            raise ProtocolError(f"there is no node {to!r}; node IDs are 0 to {len(self._others)}")
-        if not isinstance(message, Message):
-            raise ProtocolError(f"expected a Message instance, got {message!r}; declare one: class Hello(Message): ...")
-        frozen = freeze(message, type(message).__name__)
-        if to == self.id:
-            self._to_self.append(message if frozen is message else thaw(frozen))
-            self._slow_path.append(True)
-        else:
-            self._outbox.append((to, frozen))
+    def _load(self, local: LocalState) -> None:
+        """Replace the node's state with a mutable copy of `local`."""
+        values = self._frozen = local.fields
+        if local.signature:
+            values = [thaw(value) if part else value for value, part in zip(local.fields, local.signature)]
+        for name, value in zip(self.state_defaults, values):  # setattr keeps reads faster than __dict__.update
+            setattr(self, name, value)
+        self._decisions, self._timers = local.decisions, local.timers
 
     def _react(self, handler: str, arguments: Sequence[Value], before: LocalState) -> Reaction:
         """Call a handler, deliver the node's messages to itself, and return the effects."""
         if not before.started:
             self.start()
             self._drain_self_messages()
-            make_normalizer(self)()
+            self._load(self._snapshot())  # the next handler must see dicts and sets in canonical order
         is_signal = handler == "receive" and type(arguments[1]) is StartSignal
         if not is_signal and (before.started or handler != "restart"):
             getattr(self, handler)(*map(thaw, arguments))
@@ -277,7 +275,7 @@ class Node:
         """Return the node's current state; raise ProtocolError if a field can't be frozen or is undeclared."""
         attributes = self.__dict__
         if attributes.keys() != self._attribute_names or (self.id, self.nodes, self.majority) != self._identity:
-            node_validation.validate_attributes(self, self._attribute_names, self._identity)
+            _validate_attributes(self, self._attribute_names, self._identity)
         owners: Owners = {}
         fields = tuple([
             value if value is old or type(value) in ATOMIC_TYPES else freeze(value, label, owners, old)
@@ -292,6 +290,95 @@ class Node:
 def split_arguments(cls: type[Node]) -> tuple[type[Node], Value]:
     """Split a protocol such as ``Store(fencing=True)`` into its class and its arguments, which may be None."""
     return (cls.__bases__[0], cls.init_arguments) if "init_arguments" in vars(cls) else (cls, None)
+
+
+# -- Validation --
+
+
+def _validate_methods(cls: type[Node]) -> None:
+    """Reject methods that would never run, or that would replace one of the internals of `Node`."""
+    if shadowed := _PRIVATE_NAMES.intersection(vars(cls)):
+        raise ProtocolError(f"{cls.__name__}.{min(shadowed)} shadows an attribute of Node; choose another name")
+    if "__new__" in cls.__dict__:
+        raise ProtocolError(f"{cls.__name__}.__new__ would never be called; move the setup to __init__ or start")
+    if "__slots__" in cls.__dict__:
+        raise ProtocolError(f"{cls.__name__} must not define __slots__; declare fields instead: name: ... = None")
+    for name in HANDLERS:
+        code: CodeType | None = getattr(cls.__dict__.get(name), "__code__", None)
+        if code and code.co_flags & GENERATOR_OR_ASYNC_FLAGS:
+            raise ProtocolError(
+                f"{cls.__name__}.{name} is async or a generator, so its body would never run; use a plain def "
+                "without await or yield"
+            )
+
+
+def _collect_fields(cls: type[Node]) -> tuple[dict[str, Value], dict[str, Value]]:
+    """Return the frozen defaults of the class's own fields, and those of all its fields including inherited ones."""
+    inherited: dict[str, Value] = {}
+    for base in reversed(cls.__mro__[1:]):  # same inheritance rules as dataclass fields
+        inherited |= base.__dict__.get("_declared", {})
+    names = [
+        name for name, kind in cls.__annotations__.items() if not str(kind).startswith(("ClassVar", "typing.ClassVar"))
+    ]
+    for name in names:
+        if name not in cls.__dict__ and name not in _find_created_fields(cls, "__init__", "__post_init__", "start"):
+            raise ProtocolError(f"{cls.__name__}.{name} has no default; add one: {name}: ... = None")
+    declared = {name: _freeze_default(cls, name) for name in (*names, *inherited) if name in cls.__dict__}
+    return declared, inherited | declared
+
+
+def _freeze_default(cls: type[Node], name: str) -> Value:
+    """Return the frozen value of a class attribute, which may be a `dataclasses.field`, or None if there is none."""
+    value: Any = getattr(cls, name, None)
+    if value.__class__ is Field:
+        value = value.default if value.default_factory is MISSING else value.default_factory()
+    return freeze(value, f"{cls.__name__}.{name}", {})
+
+
+def _find_created_fields(cls: type[Node], *methods: str) -> list[str]:
+    """Return the attributes that the given methods assign, other than properties."""
+    classes = [base for base in reversed(cls.__mro__) if base is not Node]
+    names = (name for method in methods for name in find_assigned_attributes(classes, method))
+    return [name for name in names if not isinstance(getattr(cls, name, None), property)]
+
+
+def _validate_fields(cls: type[Node]) -> None:
+    """Reject reserved field names and an invalid `durable`."""
+    for name in cls.state_defaults:
+        if hasattr(Node, name) or name in _ATTRIBUTES:
+            raise ProtocolError(f"{cls.__name__}.{name} shadows an attribute of Node; choose another name")
+
+    if isinstance(cls.durable, str):
+        raise ProtocolError(f'{cls.__name__}.durable must be a tuple, got a string; write durable = ("{cls.durable}",)')
+    for name in cls.durable:
+        if name not in cls.state_defaults:
+            raise ProtocolError(f"{cls.__name__}.durable must list declared fields, got {name!r}")
+
+
+def _validate_attributes(node: Node, allowed: frozenset[str], identity: tuple[int, range, int]) -> None:
+    """Check that a handler added no attribute, deleted no field and changed no read-only attribute."""
+    if undeclared := vars(node).keys() - allowed:
+        name = min(undeclared)
+        if isinstance(getattr(type(node), name, None), cached_property):
+            raise ProtocolError(f"self.{name} is cached outside the node's fields; use @property instead")
+        raise ProtocolError(
+            f"self.{name} is not a field; assign it in __init__ or start, or declare it: {name}: ... = None"
+        )
+    if deleted := node.state_defaults.keys() - vars(node).keys():
+        raise ProtocolError(f"self.{min(deleted)} cannot be deleted; assign None instead")
+    for name, value in zip(IDENTITY, identity):
+        if getattr(node, name) != value:
+            raise ProtocolError(f"self.{name} is read-only; declare a field with another name")
+
+
+def _validate_timer(name: object, after: object, has_handler: bool) -> None:
+    """Check the arguments of `Node.set_timer`."""
+    if not (isinstance(after, (int, float)) and 0 < after <= MAX_TIMER_DELAY):
+        raise ProtocolError(
+            f"set_timer({name!r}): 'after' must be above 0 and at most {MAX_TIMER_DELAY:g}, got {after!r}"
+        )
+    if not has_handler:
+        raise ProtocolError(f"set_timer({name!r}) requires a timeout handler; define timeout(self, name)")
 
 
 _ATTRIBUTES = frozenset(name for name, kind in Node.__annotations__.items() if not kind.startswith("ClassVar"))

@@ -10,15 +10,14 @@ from collections.abc import Callable, Iterable
 from dataclasses import dataclass
 from typing import TYPE_CHECKING, Any, Literal, cast, get_args
 
+from consensus_lab.model.configuration import Configuration, explain_missing_field
 from consensus_lab.model.errors import ProtocolError
-from consensus_lab.model.fairness import describe_fair_cycle
-from consensus_lab.model.node_view import explain_missing_field
+from consensus_lab.model.events import FAULTS, Event, Timeout, without_choices
 from consensus_lab.model.text import join_words
+from consensus_lab.model.validation import as_tuple
 from consensus_lab.model.values import Value, is_among, show, strict_equal
 
 if TYPE_CHECKING:
-    from consensus_lab.model.configuration import Configuration
-    from consensus_lab.model.invariants import Sometimes
     from consensus_lab.model.run import Run
 
 CheckResult = tuple[tuple[int, ...], str] | None  # the nodes responsible and a reason, or None if the property holds
@@ -118,6 +117,28 @@ class Property:
         return not self.is_satisfied(configuration)
 
 
+def require_properties(properties: Any) -> tuple[Property, ...]:
+    """Validate the `properties` argument and return a tuple of uniquely named properties."""
+    cls = properties if issubclass(type(properties), type) else properties.__class__
+    if issubclass(cls, Property):
+        raise ProtocolError(f"properties must be a sequence, got {properties!r}; use properties=({cls.__name__}(),)")
+    items = as_tuple(properties, "properties must be a sequence such as (Agreement(), Validity())")
+    for prop in items:
+        if isinstance(prop, type) and issubclass(prop, Property):
+            raise ProtocolError(f"properties: {prop.__name__} is a class; pass an instance, {prop.__name__}()")
+        if not isinstance(prop, Property):
+            raise ProtocolError(f"properties must be Property instances, got {prop!r}")
+        if not isinstance(prop.name, str) or not prop.name:  # pyright: ignore[reportUnnecessaryIsInstance]
+            raise ProtocolError(f"{type(prop).__name__}.name must be a non-empty string, got {prop.name!r}")
+        if prop.reads not in READS:
+            raise ProtocolError(f"{prop.name}.reads must be one of {', '.join(map(repr, READS))}, got {prop.reads!r}")
+    names = [prop.name for prop in items]
+    for name in names:
+        if names.count(name) > 1:
+            raise ProtocolError(f"properties must have unique names, got {name} more than once")
+    return items
+
+
 def check_property(prop: Property, configuration: Configuration) -> CheckResult:
     """Call `prop.check`; raise ProtocolError if it fails or returns a malformed result."""
     result = evaluate(prop, prop.check, configuration)
@@ -130,11 +151,6 @@ def check_property(prop: Property, configuration: Configuration) -> CheckResult:
             return tuple(nodes), reason
         case _:
             raise ProtocolError(f"{prop.name}: check(configuration) returned {result!r:.80}; {CHECK_HINT}")
-
-
-def has_happened(prop: Sometimes, configuration: Configuration) -> bool:
-    """Return whether a configuration satisfies a reachability property."""
-    return evaluate(prop, prop.happens, configuration)
 
 
 def evaluate(prop: Property, function: Callable[[Configuration], Any], configuration: Configuration) -> Any:
@@ -241,3 +257,42 @@ class Termination(Property):
 
 
 CONSENSUS = (Agreement(), Validity(), Termination())
+
+
+# -- Fair cycles: a run that ends in a weakly fair cycle stands for an infinite run --
+
+
+def describe_fair_cycle(run: Run, first: int = 0) -> str | None:
+    """Describe the fair cycle that ends `run` and starts at step `first` or later, or return None if there is none."""
+    first = max([first, *(step for step, event in enumerate(run.events, 1) if isinstance(event, FAULTS))])
+    # If the longest cycle starves an event, so does every shorter one.
+    start = next((step for step in range(first, len(run)) if is_repeat(run.configurations[step], run.last)), None)
+    if start is None or not _is_fair(run, start):
+        return None
+    count = len(run) - start
+    return f"the last {f'{count} steps' if count > 1 else 'step'} can repeat forever"
+
+
+def is_repeat(earlier: Configuration, later: Configuration) -> bool:
+    """Return whether two configurations are equal, apart from messages to crashed nodes."""
+    if earlier.with_network(later.network) != later:
+        return False
+    return later.crashed.issuperset(receiver for _, receiver, _, _ in earlier.network ^ later.network)
+
+
+def _is_fair(run: Run, start: int) -> bool:
+    """Return whether every event that stays enabled from step `start` on also happens."""
+    starved = _find_obligations(run.last)
+    for step, event in enumerate(run.events[start:], start + 1):
+        starved &= _find_obligations(run.configurations[step])
+        starved.discard(without_choices(event))
+        starved -= {Timeout(event.node, name) for name, after in run.reaction(step).timer_updates if after is not None}
+        if not starved:
+            return True
+    return False
+
+
+def _find_obligations(config: Configuration) -> set[Event]:
+    """Return the enabled non-fault events, counting armed timers regardless of the timeout budget."""
+    timeouts = (Timeout(i, name) for i, local in enumerate(config.local_states) for name in local.timers)
+    return {*config.system.non_fault_events(config), *timeouts}

@@ -5,31 +5,43 @@ from __future__ import annotations
 from collections.abc import Callable, Iterable
 from functools import cached_property
 from itertools import accumulate
-from typing import TYPE_CHECKING
+from typing import Literal, NamedTuple
 
 from consensus_lab.model import validation
 from consensus_lab.model._display import RichDisplayMixin
 from consensus_lab.model.assertions import add_assertion
+from consensus_lab.model.configuration import Configuration, Trace
 from consensus_lab.model.errors import ProtocolError
-from consensus_lab.model.events import Event, describe, get_choices
-from consensus_lab.model.properties import CONSENSUS, Property, Violation
-from consensus_lab.model.records import MessageRecord, TimerRecord, track_messages, track_timers
-from consensus_lab.model.serialization import shiviz
+from consensus_lab.model.events import Deliver, Drop, Duplicate, Envelope, Event, Timeout, describe, get_choices
+from consensus_lab.model.local_state import Reaction
+from consensus_lab.model.properties import CONSENSUS, Property, Violation, require_properties
 from consensus_lab.model.serialization.run import DecodedRun, decode_run, dump_run, load_run
 from consensus_lab.model.serialization.values import Json, Protocols
 from consensus_lab.model.system import System
 from consensus_lab.model.topology import Outage
-from consensus_lab.model.validation import require_properties
 from consensus_lab.model.values import Value, show, strict_equal
-
-if TYPE_CHECKING:
-    from consensus_lab.model.configuration import Configuration
-    from consensus_lab.model.local_state import Reaction
 
 DEFAULT_TIME_STEP = 0.5  # virtual time between events that have no timestamps
 OUTPUT_PREFIX = " " * 15 + "| "  # aligns printed text with the events of a transcript
 
-Trace = list[tuple["Reaction | None", "Configuration"]]
+
+class MessageRecord(NamedTuple):
+    """A message's lifetime: the steps at which it was sent and delivered or dropped. `end` is None while in flight."""
+
+    envelope: Envelope
+    sent: int
+    end: int | None
+    outcome: Literal["deliver", "drop"] | None
+
+
+class TimerRecord(NamedTuple):
+    """A timer's lifetime. `set_at` and `ended_at` are steps, `due` is a time, and `ended_at` is None while armed."""
+
+    node: int
+    name: str
+    set_at: int
+    due: float
+    ended_at: int | None
 
 
 class Run(RichDisplayMixin):
@@ -53,8 +65,6 @@ class Run(RichDisplayMixin):
         The simulation's partitions and cuts. Figures draw them, and they still apply if the simulation is resumed.
     """
 
-    properties: tuple[Property, ...] = CONSENSUS
-
     def __init__(
         self,
         system: System,
@@ -66,14 +76,8 @@ class Run(RichDisplayMixin):
         outages: tuple[Outage, ...] = (),
     ) -> None:
         validation.require_type(system, System, "pass the system as the first argument")
-        self.system, self.events, self.seed = (
-            system,
-            validation.as_tuple(events, "events must be a list of events"),
-            seed,
-        )
-        self.outages = outages
-        if properties is not CONSENSUS:
-            self.properties = properties
+        self.system, self.events = system, validation.as_tuple(events, "events must be a list of events")
+        self.seed, self.properties, self.outages = seed, properties, outages
         if times is None:
             times = accumulate([DEFAULT_TIME_STEP] * len(self.events))
         self.times = validation.as_tuple(times, "times must be a list with one time per event")
@@ -112,12 +116,8 @@ class Run(RichDisplayMixin):
     @cached_property
     def trace(self) -> Trace:
         """The (handler result, configuration) pair at each step; the handler result at step 0 is None."""
-        return self._extend_trace([(None, self.system.initial())])
-
-    def _extend_trace(self, trace: Trace) -> Trace:
-        """Complete a partial trace by replaying the remaining events."""
-        trace = [*trace]
-        for event in self.events[len(trace) - 1 :]:
+        trace: Trace = [(None, self.system.initial())]
+        for event in self.events:
             trace.append(self.system.react(trace[-1][1], event, within_budget=False))
         return trace
 
@@ -157,7 +157,7 @@ class Run(RichDisplayMixin):
             longer = Run(
                 self.system, (*run.events, event), (*run.times, time), properties=self.properties, outages=self.outages
             )
-            longer.__dict__["trace"] = [*run.trace, reaction_and_next]
+            longer.trace = [*run.trace, reaction_and_next]
             run = longer
         return run
 
@@ -174,18 +174,18 @@ class Run(RichDisplayMixin):
             outages=self.outages,
         )
         if "trace" in self.__dict__:
-            shorter.__dict__["trace"] = self.trace[: k + 1]
+            shorter.trace = self.trace[: k + 1]
         return shorter
 
     @cached_property
     def message_records(self) -> tuple[MessageRecord, ...]:
         """The lifetime of every message, in the order sent."""
-        return track_messages(self)
+        return _track_messages(self)
 
     @cached_property
     def timer_records(self) -> tuple[TimerRecord, ...]:
         """The lifetime of every timer, in the order set."""
-        return track_timers(self)
+        return _track_timers(self)
 
     def transcript(self) -> str:
         """Format the run with one line per event: its number, time, description and effects."""
@@ -247,9 +247,70 @@ class Run(RichDisplayMixin):
     def _from_parts(parts: DecodedRun) -> Run:
         system, events, times, seed, trace, outages = parts
         run = Run(system, events, times, seed=seed, outages=outages)
-        run.__dict__["trace"] = trace
+        run.trace = trace
         return run
 
-    def to_shiviz(self) -> str:
-        """Export the run as a ShiViz (https://bestchai.bitbucket.io/shiviz/) log with vector clocks."""
-        return shiviz.format_log(self)
+
+def _track_messages(run: Run) -> tuple[MessageRecord, ...]:
+    """Return a record for every message, in the order sent.
+
+    A delivery closes the message's oldest open record. A repeated delivery on a lossy network adds a record that starts
+    at the original send.
+    """
+    records: list[MessageRecord] = []
+    history: dict[Envelope, tuple[int, list[int]]] = {}  # step of the first send, indexes of open records
+
+    def open_record(envelope: Envelope, step: int) -> None:
+        history.setdefault(envelope, (step, []))[1].append(len(records))
+        records.append(MessageRecord(envelope, step, None, None))
+
+    for envelope in run.configurations[0].in_flight:
+        open_record(envelope, 0)
+    for step, event in enumerate(run.events, 1):
+        if isinstance(event, (Deliver, Drop, Duplicate)):
+            envelope = event.envelope
+            if isinstance(event, Duplicate):
+                open_record(envelope, step)
+            else:
+                outcome = "deliver" if isinstance(event, Deliver) else "drop"
+                sent, open_indexes = history[envelope]
+                if not open_indexes:
+                    open_record(envelope, sent)
+                ends_all = outcome == "drop" and run.system.network.retains_messages
+                ended = open_indexes[:] if ends_all else open_indexes[:1]
+                del open_indexes[: len(ended)]
+                for index in ended:
+                    records[index] = MessageRecord(envelope, records[index].sent, step, outcome)
+        for to, message in run.reaction(step).sent:
+            open_record(Envelope(event.node, to, message), step)
+    return tuple(records)
+
+
+def _track_timers(run: Run) -> tuple[TimerRecord, ...]:
+    """Return a record for each time a timer was set, in order."""
+    records: list[TimerRecord] = []
+    armed: dict[tuple[int, str], int] = {}
+
+    def disarm(node: int, names: Iterable[str], step: int) -> None:
+        for name in names:
+            if (node, name) in armed:
+                index = armed.pop((node, name))
+                records[index] = records[index]._replace(ended_at=step)
+
+    def arm(node: int, updates: Iterable[tuple[str, float | None]], step: int, time: float) -> None:
+        for name, after in updates:
+            disarm(node, [name], step)
+            if after is not None:
+                armed[node, name] = len(records)
+                records.append(TimerRecord(node, name, step, time + after, None))
+
+    for node in run.system.nodes:
+        arm(node, run.system.runner.start(node).timer_updates, 0, 0.0)
+    for step, (event, time) in enumerate(zip(run.events, run.times), 1):
+        node = event.node
+        cleared = {name for owner, name in armed if owner == node} - {*run.configurations[step].timers(node)}
+        disarm(node, cleared, step)
+        if isinstance(event, Timeout):
+            disarm(node, [event.name], step)
+        arm(node, run.reaction(step).timer_updates, step, time)
+    return tuple(records)

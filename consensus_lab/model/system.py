@@ -7,10 +7,9 @@ configuration is the state of every node plus every message in flight, and an ev
 
 from __future__ import annotations
 
-from collections.abc import Collection, Iterator, Mapping, Sequence
-from dataclasses import replace
+from collections.abc import Callable, Iterator, Mapping, Sequence
 from types import EllipsisType
-from typing import TYPE_CHECKING, Any, NoReturn
+from typing import Any, NoReturn
 
 from consensus_lab.model import validation
 from consensus_lab.model._display import RichDisplayMixin
@@ -32,22 +31,18 @@ from consensus_lab.model.events import (
     freeze_event,
     get_choices,
     to_handler_call,
+    with_choices,
 )
 from consensus_lab.model.freezing import freeze
 from consensus_lab.model.handler_runner import HandlerRunner
 from consensus_lab.model.local_state import LocalState, Reaction
-from consensus_lab.model.message import StartSignal
-from consensus_lab.model.network import Network, get_network
+from consensus_lab.model.message import Message, StartSignal
+from consensus_lab.model.network import Copy, InFlight, Network, get_network
 from consensus_lab.model.node import Node
 from consensus_lab.model.topology import Links
-from consensus_lab.model.twins import make_twin_class, parse_twins
 from consensus_lab.model.values import Value, show, strict_equal
 
-if TYPE_CHECKING:
-    from consensus_lab.model.message import Message
-    from consensus_lab.model.network import Copy, InFlight
-
-OPTIONS = ("network", "links", "atomic_broadcast", "twins", "halt_on_error")  # arguments stored as attributes
+OPTIONS = ("network", "links", "atomic_broadcast", "halt_on_error")  # arguments stored as attributes
 
 
 class System(RichDisplayMixin):
@@ -75,9 +70,6 @@ class System(RichDisplayMixin):
     atomic_broadcast : bool
         If False, a crashed node's undelivered messages can be lost, so a broadcast may reach only some nodes. See
         `consensus_lab.model.budgets`.
-    twins : set of int
-        Byzantine nodes, each modeled as two copies with one identity; see `consensus_lab.model.twins`. The second
-        copies are numbered after all other nodes and can have their own proposals.
     names : sequence of str, optional
         One name per node. Defaults to A, B, C and so on.
     halt_on_error : bool
@@ -87,9 +79,7 @@ class System(RichDisplayMixin):
     Attributes
     ----------
     classes : tuple of type
-        The class of each node, including twins.
-    declared_classes : tuple of type
-        The class of each node, as passed in `protocol`.
+        The class of each node.
     nodes, servers : range
         The IDs of all nodes, and of the nodes that are not clients.
     network : Network
@@ -122,17 +112,10 @@ class System(RichDisplayMixin):
         timeouts: int | None | EllipsisType = ...,
         losses: int = 0,
         atomic_broadcast: bool = True,
-        twins: Collection[int] = (),
         names: Sequence[str] | None = None,
         halt_on_error: bool = False,
     ) -> None:
-        self.declared_classes: tuple[type[Node], ...] = validation.parse_classes(protocol, n)
-        self.twins = parse_twins(twins, len(self.declared_classes))
-        classes = (make_twin_class(cls) if i in self.twins else cls for i, cls in enumerate(self.declared_classes))
-        self.classes: tuple[type[Node], ...] = (
-            *classes,
-            *(make_twin_class(self.declared_classes[i]) for i in self.twins),
-        )
+        self.classes: tuple[type[Node], ...] = validation.parse_classes(protocol, n)
         self.network = get_network(network)
         validation.require_losses(losses, self.network)
         self.has_default_timeouts = timeouts is ...
@@ -141,10 +124,9 @@ class System(RichDisplayMixin):
         self.atomic_broadcast = validation.require_bool(atomic_broadcast=atomic_broadcast)
         self.n = len(self.classes)
         self.nodes = range(self.n)
-        self.links = Links(len(self.declared_classes), links, self.twins)
-        self.servers = validation.find_servers(self.declared_classes)
-        self.names = validation.parse_names(names, len(self.declared_classes))
-        self.names += tuple(f"{self.names[i]}′" for i in self.twins)
+        self.links = Links(self.n, links)
+        self.servers = validation.find_servers(self.classes)
+        self.names = validation.parse_names(names, self.n)
         planned = validation.parse_proposals(proposals)
         self.proposals = dict(
             sorted((self.validate_node_id(i), freeze(value, f"the proposal of node {i}")) for i, value in planned)
@@ -161,9 +143,9 @@ class System(RichDisplayMixin):
         return f"<system: {self}>"
 
     def __str__(self) -> str:
-        class_names, n = [cls.__name__ for cls in dict.fromkeys(self.declared_classes)], len(self.declared_classes)
+        class_names = [cls.__name__ for cls in dict.fromkeys(self.classes)]
         parts = [
-            f"{' and '.join(class_names)}, {n} node{'s' * (n > 1)}, {self.network} network",
+            f"{' and '.join(class_names)}, {self.n} node{'s' * (self.n > 1)}, {self.network} network",
             self.links.describe(self.names),
         ]
         parts += [] if self.atomic_broadcast else ["non-atomic broadcasts"]
@@ -194,7 +176,7 @@ class System(RichDisplayMixin):
         """Yield (event, next configuration) for each event enabled in `config`, in a stable order."""
         for event in self._iter_enabled(config):
             for choices, reaction in self.runner(event.node, config.local_states[event.node], to_handler_call(event)):
-                variant = replace(event, choices=choices) if choices else event
+                variant = with_choices(event, choices)
                 yield variant, self.apply(config, variant, reaction)
 
     def step(self, configuration: Configuration, event: Event) -> Configuration:
@@ -240,10 +222,19 @@ class System(RichDisplayMixin):
         valid = ", ".join(repr(chosen) for chosen, _ in outcomes)
         self._reject(event, f"the handler cannot choose {choices!r}; pass choices=... with one of {valid}")
 
+    def sample(
+        self, config: Configuration, event: Event, pick: Callable[[tuple[Value, ...]], Value]
+    ) -> tuple[Reaction, Configuration]:
+        """Like `react`, but ignore the budgets, and let `pick(options)` make each of the handler's choices."""
+        if reason := self._explain_disabled(config, event, within_budget=False):
+            self._reject(event, reason)
+        _, reaction = self.runner.sample(event.node, config.local_states[event.node], to_handler_call(event), pick)
+        return reaction, self.apply(config, event, reaction)
+
     def expand_choices(self, config: Configuration, event: Event) -> list[Event]:
         """Return one variant of `event` for each sequence of choices its handler can make in `config`."""
         reactions = self.runner(event.node, config.local_states[event.node], to_handler_call(event))
-        return [replace(event, choices=choices) if choices else event for choices, _ in reactions]
+        return [with_choices(event, choices) for choices, _ in reactions]
 
     def is_quiescent(self, config: Configuration) -> bool:
         """Return whether only faults can happen in `config`: no proposal, delivery or timer is pending."""
@@ -260,7 +251,7 @@ class System(RichDisplayMixin):
     @property
     def arguments(self) -> dict[str, Any]:
         """The constructor arguments that create an equivalent system."""
-        options: dict[str, Any] = {"protocol": self.declared_classes, "names": self.names[: len(self.declared_classes)]}
+        options: dict[str, Any] = {"protocol": self.classes, "names": self.names}
         options |= {name: getattr(self, name) for name in ("proposals", *OPTIONS)} | self.budgets._asdict()
         if self.has_default_timeouts:
             del options["timeouts"]

@@ -6,14 +6,9 @@ Links are directed. A message sent over a missing link is discarded immediately 
 from __future__ import annotations
 
 from collections.abc import Iterable, Sequence
-from typing import TYPE_CHECKING, Any, NamedTuple
+from typing import Any, NamedTuple
 
 from consensus_lab.model.errors import ProtocolError
-
-if TYPE_CHECKING:
-    from consensus_lab.model.message import Message
-
-    Outbox = Iterable[tuple[int, Message]]
 
 Pairs = frozenset[tuple[int, int]]
 LINKS_HINT = "pass groups of connected nodes, e.g. [{0, 1}, {1, 2}], or (sender, receiver) pairs, e.g. {(0, 1)}"
@@ -28,7 +23,7 @@ class Outage(NamedTuple):
 
 
 class Links:
-    """The directed links between `n` nodes, built from the `links` and `twins` arguments of `System`.
+    """The directed links between `n` nodes, built from the `links` argument of `System`.
 
     Attributes
     ----------
@@ -36,10 +31,6 @@ class Links:
         The (sender, receiver) pairs, or None for a full mesh.
     all : frozenset of (int, int)
         The pairs, listed even for a full mesh.
-    identities : tuple of int
-        The ID that other nodes use to address each node. Twins have the same ID.
-    needs_routing : bool
-        Whether missing links or twins can change who receives a message.
 
     Examples
     --------
@@ -49,42 +40,27 @@ class Links:
     no link A–C
     """
 
-    def __init__(self, n: int, links: Any = None, twins: Sequence[int] = ()) -> None:
+    def __init__(self, n: int, links: Any = None) -> None:
         if isinstance(links, Links):
             links = links.pairs
         self._full_mesh = frozenset((i, j) for i in range(n) for j in range(n) if i != j)
         self.all: Pairs = self._full_mesh if links is None else parse_links(n, links)
         self.pairs: Pairs | None = None if self.all == self._full_mesh else self.all
-        self.identities = (*range(n), *twins)
-        self.needs_routing = self.pairs is not None or bool(twins)
-        self._copies = [[index for index, identity in enumerate(self.identities) if identity == i] for i in range(n)]
 
     def __eq__(self, other: object) -> bool:
-        return isinstance(other, Links) and (self.all, self.identities) == (other.all, other.identities)
+        return isinstance(other, Links) and self._full_mesh == other._full_mesh and self.all == other.all
 
     def __hash__(self) -> int:
         return hash(self.all)
 
-    def route(self, sender: int, sent: Outbox) -> Outbox:
-        """Discard the (receiver, message) pairs that have no link, and copy those addressed to twins."""
-        if not self.needs_routing:
-            return sent
-        identity = self.identities[sender]
-        return [(copy, message) for to, message in sent if (identity, to) in self.all for copy in self._copies[to]]
-
     def describe(self, names: Sequence[str]) -> str:
-        """Summarize the twins and either the existing or the missing links, whichever are fewer."""
-        n, missing = len(self._copies), self._full_mesh - self.all
-        parts = [f"{names[i]} has a twin" for i in self.identities[n:]]
-        if missing:
-            is_dense = len(missing) <= len(self.all)
-            text = (
-                f"no link {_format_links(missing, names)}"
-                if is_dense
-                else f"links {_format_links(self.all, names)} only"
-            )
-            parts.insert(0, text if self.all else "no links")
-        return ", ".join(parts)
+        """List either the existing or the missing links, whichever are fewer; a full mesh needs no description."""
+        missing = self._full_mesh - self.all
+        if not missing:
+            return ""
+        if len(missing) <= len(self.all):
+            return f"no link {_format_links(missing, names)}"
+        return f"links {_format_links(self.all, names)} only" if self.all else "no links"
 
 
 def parse_links(n: int, links: Any) -> Pairs:

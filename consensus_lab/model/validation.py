@@ -1,4 +1,4 @@
-"""Argument validation for systems, runs and properties. Invalid arguments raise `ProtocolError`."""
+"""Argument validation for systems and runs. Invalid arguments raise `ProtocolError`."""
 
 from __future__ import annotations
 
@@ -10,7 +10,6 @@ from consensus_lab.model.budgets import Budgets
 from consensus_lab.model.errors import ProtocolError
 from consensus_lab.model.network import Network
 from consensus_lab.model.node import Node
-from consensus_lab.model.properties import READS, Property
 from consensus_lab.model.values import strict_equal
 
 MAX_NODES = 100_000
@@ -142,25 +141,3 @@ def require_distinct(value: object, others: Iterable[object]) -> None:
             raise ProtocolError(
                 f"{value!r} and {other!r} are both proposed, but Python treats them as equal; change one of them"
             )
-
-
-def require_properties(properties: Any) -> tuple[Property, ...]:
-    """Validate the `properties` argument and return a tuple of uniquely named properties."""
-    cls = properties if issubclass(type(properties), type) else properties.__class__
-    if issubclass(cls, Property):
-        raise ProtocolError(f"properties must be a sequence, got {properties!r}; use properties=({cls.__name__}(),)")
-    items = as_tuple(properties, "properties must be a sequence such as (Agreement(), Validity())")
-    for prop in items:
-        if isinstance(prop, type) and issubclass(prop, Property):
-            raise ProtocolError(f"properties: {prop.__name__} is a class; pass an instance, {prop.__name__}()")
-        if not isinstance(prop, Property):
-            raise ProtocolError(f"properties must be Property instances, got {prop!r}")
-        if not isinstance(prop.name, str) or not prop.name:  # pyright: ignore[reportUnnecessaryIsInstance]
-            raise ProtocolError(f"{type(prop).__name__}.name must be a non-empty string, got {prop.name!r}")
-        if prop.reads not in READS:
-            raise ProtocolError(f"{prop.name}.reads must be one of {', '.join(map(repr, READS))}, got {prop.reads!r}")
-    names = [prop.name for prop in items]
-    for name in names:
-        if names.count(name) > 1:
-            raise ProtocolError(f"properties must have unique names, got {name} more than once")
-    return items

@@ -1,7 +1,6 @@
 """Message delay distributions. Each is a function from a `random.Random` to a delay in units of virtual time."""
 
 from collections.abc import Callable
-from dataclasses import dataclass
 from math import inf, log
 from random import Random
 
@@ -41,7 +40,7 @@ def uniform(low: float, high: float) -> Delay:
         A sampler to pass as ``simulate(delay=...)``.
     """
     _require_delay((low, high), lambda: 0 <= low <= high < inf, "uniform() requires finite delays 0 <= low <= high")
-    return Uniform(low, high - low)
+    return lambda rng: low + (high - low) * rng.random()
 
 
 def exponential(mean: float) -> Delay:
@@ -61,17 +60,6 @@ def exponential(mean: float) -> Delay:
     """
     _require_delay((mean,), lambda: 0 < mean < inf, "exponential() requires a finite mean delay > 0")
     return lambda rng: round(-mean * log(1.0 - rng.random()), 9)
-
-
-@dataclass(frozen=True)
-class Uniform:
-    """A uniform delay from `low` to `low + width`, which the simulator recognizes and inlines."""
-
-    low: float
-    width: float
-
-    def __call__(self, rng: Random) -> float:
-        return self.low + self.width * rng.random()
 
 
 def _require_delay(numbers: tuple[object, ...], is_in_range: Callable[[], bool], requirement: str) -> None:

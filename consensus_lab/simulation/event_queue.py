@@ -2,39 +2,28 @@
 
 from __future__ import annotations
 
+from collections import Counter
 from collections.abc import Iterable
-from heapq import heapify, heappush
+from heapq import heapify, heappop, heappush
 from itertools import count
 from math import inf
 from random import Random
-from typing import TYPE_CHECKING, Any
 
-from consensus_lab.model.events import Drop, Duplicate, Envelope, Event, Timeout
+from consensus_lab.model.configuration import Configuration
+from consensus_lab.model.events import Crash, Deliver, Drop, Duplicate, Envelope, Event, Propose, Timeout
+from consensus_lab.model.message import Message, StartSignal
+from consensus_lab.model.system import System
 from consensus_lab.simulation.delays import Delay
 from consensus_lab.simulation.faults import Cut, Partition
-
-if TYPE_CHECKING:
-    from consensus_lab.model.message import Message
-    from consensus_lab.model.system import System
-
-Entry = tuple[float, int, int, Any, Any]
-NO_RECEIVER = -1  # marks an entry that is not a delivery
 
 
 class EventQueue:
     """A heap of future events, ordered by time and then by insertion.
 
-    For speed, entries are plain tuples: (time, ID, receiver, sender, message) for a delivery, and
-    (time, ID, `NO_RECEIVER`, event, None) for any other event.
-
     Attributes
     ----------
     rng : random.Random
         The source of all delays and losses.
-    armed : dict
-        The entry ID of each armed (node, timer). Timeout entries with any other ID are stale.
-    in_transit : dict
-        The number of outstanding copies of each envelope, tracked only on lossy networks.
     """
 
     def __init__(
@@ -46,18 +35,50 @@ class EventQueue:
         duplication: float,
         partitions: list[Partition | Cut],
     ) -> None:
-        self.network, self.nodes, self.rng, self.delay = system.network, system.nodes, rng, delay
+        self.network, self.rng, self.delay = system.network, rng, delay
         self.loss, self.duplication, self.partitions = loss, duplication, partitions
-        self.heap: list[Entry] = []
-        self.next_id = count().__next__
-        self.armed: dict[tuple[int, str], int] = {}
-        self.in_transit: dict[Envelope, int] = {}
-        self._held: dict[int, list[tuple[int, Message]]] = {}  # messages waiting for each crashed node
+        self._heap: list[tuple[float, int, Event]] = []  # (time, entry ID, event)
+        self._ids = count()
+        self._armed: dict[tuple[int, str], int] = {}  # the entry ID of each timer; any other timeout is stale
+        self._in_transit = Counter[Envelope]()  # the outstanding copies of each message on a lossy network
+        self._held: dict[int, list[Envelope]] = {}  # messages waiting for each crashed node
         self._latest: dict[tuple[int, int], float] = {}  # the latest arrival time on each FIFO channel
 
     def schedule(self, time: float, event: Event) -> int:
         """Schedule an event and return its entry ID."""
-        return self._push(time, NO_RECEIVER, event, None)
+        entry_id = next(self._ids)
+        heappush(self._heap, (time, entry_id, event))
+        return entry_id
+
+    def pop(self, until: float, config: Configuration) -> tuple[float, Event] | None:
+        """Remove and return the next event that takes place in `config`, or None if none is due by time `until`."""
+        while self._heap and self._heap[0][0] <= until:
+            time, entry_id, event = heappop(self._heap)
+            match event:
+                case Deliver(envelope) if not config.local_states[envelope.receiver].up:
+                    if not isinstance(envelope.message, StartSignal):  # the restart will run `start`
+                        self._held.setdefault(envelope.receiver, []).append(envelope)
+                    continue
+                case Deliver(envelope):
+                    self._count_copies(envelope, -1)
+                case Drop(envelope):
+                    self._count_copies(envelope, -1)
+                    if self._in_transit[envelope]:  # the model drops a message only with its last copy
+                        continue
+                case Duplicate(envelope):
+                    self._schedule_arrival(time, envelope)
+                case Timeout(node, name):
+                    if self._armed.get((node, name)) != entry_id:
+                        continue
+                    del self._armed[node, name]
+                case Propose(node) if not config.local_states[node].up:
+                    continue
+                case Crash(node):
+                    self._armed = {timer: entry for timer, entry in self._armed.items() if timer[0] != node}
+                case _:
+                    pass
+            return time, event
+        return None
 
     def send(self, time: float, node: int, sent: Iterable[tuple[int, Message]]) -> None:
         """Schedule the delivery, loss or duplication of the (receiver, message) pairs that `node` sends."""
@@ -66,11 +87,11 @@ class EventQueue:
             departure = self._find_departure(time, node, to) if self.partitions else time
             if not self.network.faulty:
                 if departure < inf:  # otherwise the partition never heals
-                    self.schedule_arrival(departure, envelope)
+                    self._schedule_arrival(departure, envelope)
             elif departure > time or (self.loss and self.rng.random() < self.loss):
                 self._schedule_loss(time, envelope)
             else:
-                self.schedule_arrival(time, envelope)
+                self._schedule_arrival(time, envelope)
                 if self.duplication and self.rng.random() < self.duplication:
                     self.schedule(time, Duplicate(envelope))
 
@@ -80,10 +101,10 @@ class EventQueue:
         if self.network.faulty and departure > sent_at:
             self._schedule_loss(time, envelope)
         elif departure < inf:
-            self.schedule_arrival(max(time, departure), envelope)
+            self._schedule_arrival(max(time, departure), envelope)
 
     def _schedule_loss(self, time: float, envelope: Envelope) -> None:
-        self._track_copy(envelope)
+        self._count_copies(envelope, 1)
         self.schedule(time + self.delay(self.rng), Drop(envelope))
 
     def _find_departure(self, time: float, node: int, to: int) -> float:
@@ -92,63 +113,51 @@ class EventQueue:
             time = max(end_times)
         return time
 
-    def schedule_arrival(self, time: float, envelope: Envelope) -> None:
+    def _schedule_arrival(self, time: float, envelope: Envelope) -> None:
         """Schedule the arrival of a message that departs at `time`."""
-        self._track_copy(envelope)
-        self._push_delivery(time + self.delay(self.rng), envelope.receiver, envelope.sender, envelope.message)
+        self._count_copies(envelope, 1)
+        self._schedule_delivery(time + self.delay(self.rng), envelope)
 
     def drop(self, time: float, sender: int, receiver: int) -> None:
         """Replace the pending deliveries on a link with losses at `time`."""
-        for position, (_, entry_id, to, source, message) in enumerate(self.heap):
-            if to == receiver and source == sender:
-                self.heap[position] = time, entry_id, NO_RECEIVER, Drop(Envelope(sender, to, message)), None
-        heapify(self.heap)
-
-    def hold(self, node: int, sender: int, message: Message) -> None:
-        """Hold a message until the crashed `node` restarts."""
-        self._held.setdefault(node, []).append((sender, message))
+        for position, (_, entry_id, event) in enumerate(self._heap):
+            if isinstance(event, Deliver) and (event.envelope.sender, event.node) == (sender, receiver):
+                self._heap[position] = time, entry_id, Drop(event.envelope)
+        heapify(self._heap)
 
     def redeliver(self, time: float, node: int) -> None:
         """Reschedule the messages held for `node`, ahead of later messages on FIFO channels."""
-        later: list[Entry] = []
+        later: list[tuple[float, Envelope]] = []
         if self.network.ordered:
-            later = sorted(entry for entry in self.heap if entry[2] == node)
-            self.heap[:] = [entry for entry in self.heap if entry[2] != node]
-            heapify(self.heap)
-            for sender in self.nodes:
-                self._latest.pop((sender, node), None)
-        for sender, message in self._held.pop(node, ()):
-            self._push_delivery(time + self.delay(self.rng), node, sender, message)
-        for due, _, _, sender, message in later:
-            self._push_delivery(due, node, sender, message)
+            entries, self._heap = sorted(self._heap), []
+            for due, entry_id, event in entries:
+                if isinstance(event, Deliver) and event.node == node:
+                    later.append((due, event.envelope))
+                else:
+                    self._heap.append((due, entry_id, event))  # a sorted list is a heap
+            self._latest = {channel: due for channel, due in self._latest.items() if channel[1] != node}
+        held = [(time + self.delay(self.rng), envelope) for envelope in self._held.pop(node, ())]
+        for due, envelope in held + later:
+            self._schedule_delivery(due, envelope)
 
     def update_timers(self, time: float, node: int, updates: Iterable[tuple[str, float | None]]) -> None:
         """Apply the (name, delay) timer updates of `node`."""
         for name, after in updates:
-            self.armed.pop((node, name), None)
+            self._armed.pop((node, name), None)
             if after is not None:
                 self.arm_at(time + after, node, name)
 
     def arm_at(self, time: float, node: int, name: str) -> None:
         """Arm a timer of `node` to fire at `time`."""
-        self.armed[node, name] = self.schedule(time, Timeout(node, name))
+        self._armed[node, name] = self.schedule(time, Timeout(node, name))
 
-    def disarm_all(self, node: int) -> None:
-        """Disarm the timers of `node`."""
-        for timer in [timer for timer in self.armed if timer[0] == node]:
-            del self.armed[timer]
-
-    def _push(self, time: float, node: int, sender_or_event: int | Event, message: Message | None) -> int:
-        entry_id = self.next_id()
-        heappush(self.heap, (time, entry_id, node, sender_or_event, message))
-        return entry_id
-
-    def _push_delivery(self, time: float, node: int, sender: int, message: Message) -> None:
+    def _schedule_delivery(self, time: float, envelope: Envelope) -> None:
         """Schedule a delivery, delaying it if needed to preserve FIFO order."""
         if self.network.ordered:
-            time = self._latest[sender, node] = max(time, self._latest.get((sender, node), 0.0))
-        self._push(time, node, sender, message)
+            channel = envelope.sender, envelope.receiver
+            time = self._latest[channel] = max(time, self._latest.get(channel, 0.0))
+        self.schedule(time, Deliver(envelope))
 
-    def _track_copy(self, envelope: Envelope) -> None:
+    def _count_copies(self, envelope: Envelope, change: int) -> None:
         if self.network.faulty:
-            self.in_transit[envelope] = self.in_transit.get(envelope, 0) + 1
+            self._in_transit[envelope] += change

@@ -12,7 +12,7 @@ from consensus_lab.model.events import Crash, Propose, Restart
 from consensus_lab.model.run import Run
 from consensus_lab.model.system import System
 from consensus_lab.model.validation import as_tuple, require_seed
-from consensus_lab.simulation.delays import Delay, Uniform
+from consensus_lab.simulation.delays import Delay
 from consensus_lab.simulation.faults import Cut, Partition
 
 TimedEvent = tuple[float, Propose | Crash | Restart]
@@ -56,8 +56,6 @@ def require_bounds(until: object, max_events: object) -> None:
 
 def wrap_delay(delay: Delay) -> Delay:
     """Wrap a delay function so that every sample is validated."""
-    if isinstance(delay, Uniform):
-        return delay
 
     def sample(rng: Random) -> float:
         time: Any = delay(rng)

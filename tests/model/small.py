@@ -144,7 +144,6 @@ def systems(draw, budgets=BUDGETS, networks=NETWORKS):
     links, network = draw(st.none() | st.sets(st.sampled_from(pairs))), draw(networks)
     losses = 0 if network == "lossy" else draw(st.sampled_from((0, 0, 1, 2)))
     options = {"network": network, "links": links, "losses": losses, "atomic_broadcast": draw(st.booleans())}
-    options["twins"] = draw(st.sampled_from(((), (), (), (1,))))
     return System(make_automaton(draw(RULES)), n, proposals, **options, **draw(budgets))
 
 

@@ -51,7 +51,7 @@ for seed in range(3):
         faults = [(1.0, Crash(2)), (2.0, Restart(2)), Partition(0.5, 3.0, [{0}, {1, 2}]), (1.5, Propose(2, "green"))]
         run = simulate(System(protocol, 3, three, network="lossy"), seed, delay=exponential(1.0), loss=0.2,
                        duplication=0.3, faults=faults, max_events=60)
-        print(run, run.to_json(), run.to_shiviz(), run.message_records, run.timer_records, sep="\\n")
+        print(run, run.to_json(), run.message_records, run.timer_records, sep="\\n")
         print(simulate(System(protocol, 3, three), seed, delay=constant(1.0)))
 systems = [System(Gossip, 2, {0: "red"}), System(Gossip, 2, {1: "red"}, timeouts=1),
            System(MajorityVote, 2, {0: "red", 1: "blue"}, **lossy),

@@ -1,8 +1,5 @@
 """Tests for Run: rewinding, branching, message and timer records, and export formats."""
 
-import json
-import re
-
 import pytest
 from hypothesis import given
 from hypothesis import strategies as st
@@ -11,8 +8,6 @@ from consensus_lab import (
     Crash,
     Deliver,
     Drop,
-    Duplicate,
-    Envelope,
     Message,
     Node,
     Propose,
@@ -125,86 +120,6 @@ def test_violations_report_first_step(run):
             assert violation.step == 0 or name not in run.rewind(violation.step - 1).violations
         else:
             assert violation.step == len(run)
-
-
-# -- ShiViz ---------------------------------------------------------------------------------------------------
-
-LINE = re.compile(r"(?P<host>\S*) (?P<clock>{.*})\n(?P<event>.*)\n")
-
-
-def compute_causal_past(run):
-    """Compute each step's causal past from the message records alone.
-
-    Steps are numbered as in the log: (node, 1) is its start, and then its events in order.
-    """
-    past, count, step_of = {}, dict.fromkeys(run.system.nodes, 1), {}
-    sent_at = dict.fromkeys(run.configurations[0].in_flight, 0)  # sent by start()
-    for i in run.system.nodes:
-        past[i, 1] = {(i, 1)}
-    origins = {}  # (0, node) -> that node's start step
-    for i in run.system.nodes:
-        origins[0, i] = (i, 1)
-    duplicated = {}
-    arrivals = {record.end: record for record in run.message_records if record.outcome == "deliver"}
-    for number, event in enumerate(run.events, 1):
-        if isinstance(event, Duplicate):
-            duplicated[number] = event.envelope
-        if isinstance(event, (Drop, Duplicate)):
-            continue
-        i = event.node
-        current = (i, count[i] + 1)
-        past[current] = past[i, count[i]] | {current}
-        count[i] += 1
-        step_of[number] = current
-        if number in arrivals:
-            record = arrivals[number]
-            sent = record.sent
-            if sent in duplicated:  # a duplicate is caused by the original send
-                sent = sent_at[record.envelope]
-            sender = origins[0, record.envelope.sender] if sent == 0 else step_of[sent]
-            past[current] |= past[sender]
-        for to, message in run.trace[number][0].sent:
-            sent_at.setdefault(Envelope(i, to, message), number)
-    return past
-
-
-@given(RUNS)
-def test_shiviz_clocks_match_happened_before(run):
-    text = run.to_shiviz()
-    entries = LINE.findall(text)
-    assert "".join(f"{host} {clock}\n{event}\n" for host, clock, event in entries) == text
-    clocks = {}
-    for host, clock, _ in entries:
-        clock = json.loads(clock)
-        clocks[run.system.names.index(host), clock[host]] = clock
-    past = compute_causal_past(run)
-    assert clocks.keys() == past.keys()
-    for current, clock in clocks.items():
-        counted = {name: number for name, number in clock.items() if number}
-        expected = {}
-        for node, number in past[current]:
-            name = run.system.names[node]
-            expected[name] = max(number, expected.get(name, 0))
-        assert counted == expected
-
-
-def test_shiviz_distinguishes_equal_messages():
-    class Ping(Message):
-        pass
-
-    class Pinger(Node):
-        def propose(self, value):
-            self.send(1, Ping())
-
-        def receive(self, sender, message):
-            pass
-
-    envelope = Envelope(0, 1, Ping())
-    run = Run(System(Pinger, 2, names=["Ann B", "Bob"])).then(
-        Propose(0, "x"), Propose(0, "y"), Deliver(envelope), Deliver(envelope)
-    )
-    clocks = [json.loads(clock) for host, clock, _ in LINE.findall(run.to_shiviz()) if host == "Bob"]
-    assert clocks == [{"Bob": 1}, {"Bob": 2, "Ann_B": 2}, {"Bob": 3, "Ann_B": 3}]
 
 
 # -- text output --

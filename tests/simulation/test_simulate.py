@@ -1,6 +1,5 @@
 """The simulator follows the model and honors its delay, loss, partition and crash options."""
 
-import gc
 import random
 import weakref
 from collections import Counter
@@ -394,18 +393,6 @@ def test_until_limits_time():
 def test_max_events_limits_length():
     system = System(Sender, 2, {0: 50})
     assert simulate(system, max_events=17) == simulate(system).rewind(17)
-
-
-def test_garbage_collector_state_is_restored():
-    assert gc.isenabled()
-    simulate(System(Sender, 2, {0: 50}))
-    assert gc.isenabled()
-    gc.disable()
-    try:
-        simulate(System(Sender, 2, {0: 50}))
-        assert not gc.isenabled()
-    finally:
-        gc.enable()
 
 
 def test_repeated_simulations_free_memory():

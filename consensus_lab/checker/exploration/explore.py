@@ -8,10 +8,9 @@ from consensus_lab.checker.exploration.engine.selection import ENGINES
 from consensus_lab.checker.exploration.state_graph import StateGraph
 from consensus_lab.model.errors import HandlerError, ProtocolError
 from consensus_lab.model.node import Node
-from consensus_lab.model.properties import CONSENSUS, Property
+from consensus_lab.model.properties import CONSENSUS, Property, require_properties
 from consensus_lab.model.run import Run
 from consensus_lab.model.system import System
-from consensus_lab.model.validation import require_properties
 
 DEFAULT_MAX_STATES = 1_000_000
 

@@ -55,7 +55,7 @@ def describe_unused_handlers(spaces: Sequence[StateSpace]) -> tuple[str, ...]:
     ran = {getattr(system.classes[i], name) for space in spaces for i, name in space.iter_called_handlers()}
     unused = [
         f"{cls.__name__}.{name}"
-        for cls in dict.fromkeys(system.declared_classes)
+        for cls in dict.fromkeys(system.classes)
         for name in HANDLERS
         if getattr(cls, name) not in {getattr(Node, name), *ran}
     ]

@@ -1,1 +1,1 @@
-"""Conversion of runs to and from JSON, and to ShiViz logs."""
+"""Conversion of runs to and from JSON."""

@@ -11,8 +11,7 @@
                 "links": [[0, 1], [1, 0]],              # [sender, receiver]; omitted for a full mesh
                 "atomic_broadcast": false,              # omitted if true
                 "arguments": [null, {"tuple": [...]}],  # each node's (args, kwargs); omitted if none has any
-                "halt_on_error": true,                  # omitted if false
-                "twins": [2]},                          # omitted if empty
+                "halt_on_error": true},                 # omitted if false
      "seed": 7,                                       # or null
      "outages": [[3.0, null, [[0, 1]]]],              # start, end (null is never), links; omitted if empty
      "events": [["propose", 0.0, 0, "red"],           # kind, virtual time, node, value
@@ -39,10 +38,10 @@ from __future__ import annotations
 import json
 from collections.abc import Callable, Iterable
 from math import inf, isfinite
-from typing import TYPE_CHECKING, Any, NamedTuple
+from typing import Any, NamedTuple, Protocol
 
 from consensus_lab.model.budgets import Budgets
-from consensus_lab.model.configuration import Configuration
+from consensus_lab.model.configuration import Configuration, Trace
 from consensus_lab.model.errors import ProtocolError
 from consensus_lab.model.events import (
     Crash,
@@ -76,11 +75,18 @@ from consensus_lab.model.system import System
 from consensus_lab.model.topology import Outage, parse_links
 from consensus_lab.model.values import Value
 
-if TYPE_CHECKING:
-    from consensus_lab.model.run import Run, Trace
-
 FORMAT, VERSION = "consensus-lab run", 1
 MAX_TEXT_LENGTH, MAX_EVENTS, MAX_NODES, MAX_NAME_LENGTH = 100_000_000, 1_000_000, 1_000, 200
+
+
+class RunData(Protocol):
+    """The attributes of a `Run` that are saved."""
+
+    system: System
+    events: tuple[Event, ...]
+    times: tuple[float, ...]
+    seed: int | str | None
+    outages: tuple[Outage, ...]
 
 
 class DecodedRun(NamedTuple):
@@ -94,7 +100,7 @@ class DecodedRun(NamedTuple):
     outages: tuple[Outage, ...]
 
 
-def dump_run(run: Run) -> str:
+def dump_run(run: RunData) -> str:
     """Serialize a run to JSON text."""
     return json.dumps(encode_run(run), ensure_ascii=False, separators=(",", ":"))
 
@@ -112,26 +118,25 @@ def load_run(text: object, protocol: Protocols | None = None) -> DecodedRun:
     return decode_run(data, protocol)
 
 
-def encode_run(run: Run) -> dict[str, Any]:
+def encode_run(run: RunData) -> dict[str, Any]:
     """Convert a run to JSON data."""
     system = run.system
-    names = [cls.__name__ for cls in system.declared_classes]
-    arguments = [encode_arguments(cls) for cls in system.declared_classes]
+    names = [cls.__name__ for cls in system.classes]
+    arguments = [encode_arguments(cls) for cls in system.classes]
     return {
         "format": FORMAT,
         "version": VERSION,
         "system": {
-            "protocol": names[0] if len(set(system.declared_classes)) == 1 else names,
+            "protocol": names[0] if len(set(system.classes)) == 1 else names,
             "n": len(names),
             **({"arguments": arguments} if any(arguments) else {}),
             "proposals": [[node, encode_value(value)] for node, value in system.proposals.items()],
             "network": system.network.name,
             **{name: count for name, count in system.budgets._asdict().items() if count or name != "losses"},
-            "names": list(system.names[: len(names)]),
+            "names": list(system.names),
             **({} if system.links.pairs is None else {"links": sorted(map(list, system.links.pairs))}),
             **({} if system.atomic_broadcast else {"atomic_broadcast": False}),
             **({"halt_on_error": True} if system.halt_on_error else {}),
-            **({"twins": list(system.twins)} if system.twins else {}),
         },
         "seed": encode_value(run.seed),
         **({"outages": [_encode_outage(outage) for outage in run.outages]} if run.outages else {}),
@@ -227,7 +232,7 @@ def _decode_system(data: dict[str, Json], classes: ClassResolver) -> System:
     options: dict[str, Any] = {name: data.get(name, 0) for name in Budgets._fields}
     network, links = _get_field(data, "network", str), _decode_links(data.get("links"))
     options["halt_on_error"] = data.get("halt_on_error", False)
-    options |= {"atomic_broadcast": data.get("atomic_broadcast", True), "twins": data.get("twins", [])}
+    options["atomic_broadcast"] = data.get("atomic_broadcast", True)
     return System(protocol, proposals=proposals, network=network, links=links, names=names, **options)
 
 

@@ -126,7 +126,7 @@ class Narrator:
     def __init__(self, view_model: RunViewModel, verdicts: list[JsonObject]) -> None:
         self.view_model, self.run, self.names, self.verdicts = view_model, view_model.run, view_model.names, verdicts
         self.messages, self.overlays = self.run.message_records, list(view_model.overlays.values())
-        self.voter_count = len(self.run.system.declared_classes)  # Byzantine twins count as one voter
+        self.voter_count = self.run.system.n
         self._message_ended_at, self._message_sent_at = {}, {}
         for number, record in enumerate(self.messages):
             if record.end is not None:

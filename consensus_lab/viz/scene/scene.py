@@ -41,7 +41,7 @@ def build_scene(
     verdicts = [check_property(prop, run) for prop in add_assertion(system, properties or default_properties(system))]
     narrator = Narrator(view_model, verdicts)
     views = _NodeViewBuilder(view_model)
-    protocol = " and ".join(cls.__name__ for cls in dict.fromkeys(system.declared_classes))
+    protocol = " and ".join(cls.__name__ for cls in dict.fromkeys(system.classes))
     data = {
         "title": title or protocol,
         "protocol": protocol,

@@ -7,8 +7,7 @@ from consensus_lab.checker.results import Report
 from consensus_lab.checker.root_cause import RootCause, explain_violation, find_terminating_branch
 from consensus_lab.model.errors import ProtocolError
 from consensus_lab.model.events import Deliver
-from consensus_lab.model.fairness import describe_fair_cycle, is_repeat
-from consensus_lab.model.properties import CONSENSUS, Property, Termination
+from consensus_lab.model.properties import CONSENSUS, Property, Termination, describe_fair_cycle, is_repeat
 from consensus_lab.model.run import Run
 from consensus_lab.model.text import capitalize, format_count, join_words
 from consensus_lab.simulation.simulation import simulate

@@ -14,11 +14,10 @@ from consensus_lab.checker.exploration.state_graph import StateGraph
 from consensus_lab.checker.fuzzing.fuzz import FuzzResult, fuzz
 from consensus_lab.checker.results import Report
 from consensus_lab.model.events import Deliver, Timeout
-from consensus_lab.model.fairness import describe_fair_cycle
-from consensus_lab.model.invariants import Sometimes
+from consensus_lab.model.invariants import Sometimes, has_happened
 from consensus_lab.model.liveness import LeadsTo
 from consensus_lab.model.node import Node
-from consensus_lab.model.properties import Property, has_happened
+from consensus_lab.model.properties import Property, describe_fair_cycle
 from consensus_lab.model.run import Run
 from consensus_lab.model.system import System
 from consensus_lab.model.text import format_count, join_words

@@ -17,9 +17,8 @@ from consensus_lab.checker.exploration.engine.successors import StateSpace
 from consensus_lab.checker.exploration.reductions.drain import drain
 from consensus_lab.checker.exploration.reductions.property_reads import restrict_view
 from consensus_lab.model.events import FAULTS, Event
-from consensus_lab.model.fairness import is_repeat
 from consensus_lab.model.liveness import LeadsTo
-from consensus_lab.model.properties import Property, evaluate
+from consensus_lab.model.properties import Property, evaluate, is_repeat
 from consensus_lab.model.run import Run
 from consensus_lab.model.system import System
 

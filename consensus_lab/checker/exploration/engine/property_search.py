@@ -15,9 +15,9 @@ from consensus_lab.checker.exploration.engine.successors import Memo, StateSpace
 from consensus_lab.checker.exploration.reductions.property_reads import restrict_view
 from consensus_lab.model.configuration import Configuration
 from consensus_lab.model.errors import ProtocolError
-from consensus_lab.model.invariants import Sometimes
+from consensus_lab.model.invariants import Sometimes, has_happened
 from consensus_lab.model.local_state import LocalState
-from consensus_lab.model.properties import Property, check_property, has_happened
+from consensus_lab.model.properties import Property, check_property
 
 DECODE_CACHE_SIZE = 128  # decoded configurations, shared between properties
 

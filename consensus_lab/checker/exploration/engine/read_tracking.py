@@ -9,10 +9,9 @@ from types import FunctionType, MethodType, ModuleType
 from typing import TYPE_CHECKING, Any
 
 from consensus_lab.model._bytecode import walk_code
-from consensus_lab.model.configuration import Configuration
+from consensus_lab.model.configuration import STATE_ATTRIBUTES, Configuration, NodeView, create_view
 from consensus_lab.model.freezing import thaw
 from consensus_lab.model.local_state import LocalState
-from consensus_lab.model.node_view import STATE_ATTRIBUTES, NodeView, create_view
 from consensus_lab.model.properties import Property
 from consensus_lab.model.system import System
 from consensus_lab.model.values import Value, type_signature

@@ -9,8 +9,7 @@ from types import FunctionType
 from typing import TYPE_CHECKING
 
 from consensus_lab.model.class_source import get_bound_names
-from consensus_lab.model.node import Node
-from consensus_lab.model.node_validation import HANDLERS
+from consensus_lab.model.node import HANDLERS, Node
 
 if TYPE_CHECKING:
     from consensus_book.exercises.challenges.challenge import Challenge

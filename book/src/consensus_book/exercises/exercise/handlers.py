@@ -25,8 +25,8 @@ from consensus_book.exercises.submission import (
 )
 from consensus_lab.model.errors import ProtocolError
 from consensus_lab.model.node import Node
+from consensus_lab.model.properties import require_properties
 from consensus_lab.model.user_code import find_protocols
-from consensus_lab.model.validation import require_properties
 from consensus_lab.viz._types import JsonObject
 from consensus_lab.widgets.dispatch import Context, dispatch, handler
 from consensus_lab.widgets.parsing import read_code

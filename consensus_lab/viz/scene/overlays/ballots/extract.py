@@ -16,8 +16,7 @@ from typing import NamedTuple
 from consensus_lab.model.events import Deliver, Event, Propose, Timeout
 from consensus_lab.model.message import Message
 from consensus_lab.model.node import Node
-from consensus_lab.model.records import MessageRecord
-from consensus_lab.model.run import Run
+from consensus_lab.model.run import MessageRecord, Run
 from consensus_lab.model.values import Value, canonical_key, show
 from consensus_lab.protocols.quorums import has_quorum, majorities
 from consensus_lab.viz._types import JsonObject
@@ -263,7 +262,7 @@ class Ballots:
     def get_quorum_system(self, phase: int) -> tuple[frozenset[int], ...]:
         """Return the quorum system for phase 1 or 2."""
         cls = self.run.system.classes[0]
-        return getattr(cls, f"phase_{phase}", ()) or majorities(sum(map(has_ballots, self.run.system.declared_classes)))
+        return getattr(cls, f"phase_{phase}", ()) or majorities(sum(map(has_ballots, self.run.system.classes)))
 
     @cached_property
     def quorums(self) -> list[tuple[int, Value, str, list[int], Value]]:
@@ -302,10 +301,9 @@ class Ballots:
 
     def _find_first_quorum(self, steps: dict[int, int], phase: int) -> tuple[int, list[int]] | None:
         """Return the step and members of the earliest quorum, given the step at which each node joins."""
-        identities = self.run.system.links.identities  # Byzantine twins count as one node
         for step in sorted(set(steps.values())):
             members = {node for node, since in steps.items() if since <= step}
-            if has_quorum(self.get_quorum_system(phase), {identities[node] for node in members}):
+            if has_quorum(self.get_quorum_system(phase), members):
                 return step, sorted(members)
         return None
 
