@@ -38,7 +38,6 @@ parts:
       - file: book/how_to/check_my_protocol
       - file: book/how_to/find_a_rare_bug
       - file: book/how_to/check_linearizability
-      - file: book/how_to/check_larger_systems
       - file: book/how_to/teach_a_class
   - caption: Reference
     chapters:

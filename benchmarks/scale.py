@@ -1,20 +1,17 @@
-"""Measure how model checking scales with system size, and the overhead of parallel sweeps.
+"""Measure how model checking scales with system size.
 
-``python -m benchmarks.scale book/recorded/scale.json`` writes the data for the book's page on scaling. Times are CPU
-seconds summed over all processes, which limits the effect of other load on the machine.
+``python -m benchmarks.scale book/recorded/scale.json`` writes the data for the book's guide to rare bugs. Times are CPU
+seconds, which limits the effect of other load on the machine.
 """
 
 import json
-import os
 import subprocess
 import sys
 import time
-from concurrent.futures import ProcessPoolExecutor
 from pathlib import Path
 from resource import RUSAGE_SELF, getrusage
 
-from consensus_book.deeper.sweeps import split_vote
-from consensus_lab import System, explore, sweep
+from consensus_lab import System, explore
 from consensus_lab.protocols import MajorityVote, Synod
 
 SEARCHES = {
@@ -24,8 +21,6 @@ SEARCHES = {
     "Synod, 3 nodes": (Synod, 3, 0),
     "Synod, 3 nodes, a crash": (Synod, 3, 1),
 }
-WORKERS = 1, 2, 4, 8
-SEEDS = 2_000
 
 
 def search(name, engine):
@@ -46,22 +41,12 @@ def search_in_subprocess(*arguments):
     return int(state_count), round(float(seconds), 2), round(float(megabytes))
 
 
-def time_sweep(workers):
-    """Return the CPU seconds of a sweep on `workers` processes, including their startup."""
-    start = sum(os.times()[:4])
-    with ProcessPoolExecutor(workers) as executor:
-        sweep(split_vote, {"n": [5], "spread": [0.5]}, seeds=SEEDS, executor=executor)
-    return sum(os.times()[:4]) - start
-
-
 def main(path):
     """Run all measurements and write them to `path` as JSON."""
     searches = [
         [name, engine, *search_in_subprocess(name, engine)] for name in SEARCHES for engine in ("python", "compiled")
     ]
-    rounds = [[time_sweep(workers) for workers in WORKERS] for _ in range(3)]
-    shares = [[workers, round(min(times), 2)] for workers, times in zip(WORKERS, zip(*rounds))]
-    Path(path).write_text(json.dumps({"searches": searches, "shares": shares}, indent=1) + "\n", encoding="utf-8")
+    Path(path).write_text(json.dumps({"searches": searches}, indent=1) + "\n", encoding="utf-8")
 
 
 if __name__ == "__main__":

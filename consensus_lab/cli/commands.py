@@ -85,7 +85,7 @@ def _simulate_until_failure(system: System, **options: Any) -> Run:
 
 def run_play(target: Target, options: argparse.Namespace) -> int:
     """Write an HTML replay of a counterexample, or of a sample run, and open it in the browser."""
-    stage = load_stage()
+    stage = _load_stage()
     content = _compute_verdict(target, options) if target.properties else None
     if content is None or not content.counterexamples:
         content = _simulate_until_failure(_build_system(target, options), **_select_options(options, "seed"))
@@ -96,7 +96,7 @@ def run_play(target: Target, options: argparse.Namespace) -> int:
     return EXIT_OK
 
 
-def load_stage() -> "type[Stage]":
+def _load_stage() -> "type[Stage]":
     """Import the Stage widget, raising ProtocolError if its optional dependencies are missing."""
     try:
         from consensus_lab.widgets import Stage

@@ -33,10 +33,9 @@ def main(arguments: Sequence[str] | None = None) -> int:
     options.output = sys.stdout
     try:
         with redirect_stdout(sys.stderr):  # keep the protocol's own output separate from the result
-            protocol = [load_target(options.protocol)] if "protocol" in options else []
-            return options.run(*protocol, options)
+            return options.run(load_target(options.protocol), options)
     except ProtocolError as error:
-        print(f"consensus-lab: {_format_error(error, getattr(options, 'protocol', ''))}", file=sys.stderr)
+        print(f"consensus-lab: {_format_error(error, options.protocol)}", file=sys.stderr)
         return 2
     except KeyboardInterrupt:
         return 130  # 128 + SIGINT

@@ -1,5 +1,5 @@
 /*
- * The counterexample overlay. It marks the rounds or cycle of a nonterminating run, or the step at
+ * The counterexample overlay. It marks the cycle of a nonterminating run, or the step at
  * which a violation became unavoidable.
  */
 
@@ -35,7 +35,7 @@ export function createOverlay(stage) {
     if (!stage.run.annotation) return;
     if (data !== stage.run.annotation) count = 1;
     data = stage.run.annotation;
-    text.replaceChildren(...(data.rounds ? [round, " "] : []), data.caption);
+    text.replaceChildren(...(data.cycle ? [round, " "] : []), data.caption);
     box.replaceChildren(
       text,
       ...(data.cycle ? [replayButton] : []),
@@ -44,17 +44,12 @@ export function createOverlay(stage) {
   }
   /** @param {number} k */
   function step(k) {
-    const { rounds = [], cycle } = data;
-    if (cycle) {
-      const [begin, end] = rounds;
-      if (k === begin && last === end) count++;
-      if (k < begin) count = 1;
-      last = k;
-      round.textContent = k < begin ? "Before the cycle." : `Round ${count}.`;
-    } else {
-      const current = rounds.findIndex((end, i) => i > 0 && k <= end);
-      round.textContent = `Round ${current < 0 ? rounds.length - 1 : current} of ${rounds.length - 1}.`;
-    }
+    if (!data.cycle) return;
+    const [begin, end] = data.cycle;
+    if (k === begin && last === end) count++;
+    if (k < begin) count = 1;
+    last = k;
+    round.textContent = k < begin ? "Before the cycle." : `Round ${count}.`;
   }
 
   /** @param {number} k */
@@ -62,7 +57,7 @@ export function createOverlay(stage) {
     player.seek(stage.run.U[k]);
     player.play();
   }
-  replayButton.addEventListener("click", () => playFrom(data.rounds?.[0] ?? 0));
+  replayButton.addEventListener("click", () => playFrom(data.cycle?.[0] ?? 0));
   alternativeButton.addEventListener("click", () => {
     const branch = data.alternative ?? 0;
     requests.switchBranch(branch, lastCommonStep(stage.branches(), stage.position.branch, branch));
@@ -70,7 +65,7 @@ export function createOverlay(stage) {
   });
 
   /**
-   * Return the annotations below the lifelines: round brackets and markers for decisive steps.
+   * Return the annotations below the lifelines: a bracket for the cycle and markers for decisive steps.
    *
    * @param {DiagramScales} places
    * @returns {DiagramItem[]}
@@ -78,14 +73,14 @@ export function createOverlay(stage) {
   function items({ toX, toY }) {
     const { run } = stage;
     if (!run.annotation) return [];
-    const { rounds = [], cycle, marks = [] } = run.annotation;
+    const { cycle, marks = [] } = run.annotation;
     const y = toY(run.n - 1) + 24;
     /** @type {DiagramItem[]} */
-    const brackets = rounds.slice(1).map((b, i) => ({
-      a: rounds[i],
+    const brackets = (cycle ? [cycle] : []).map(([a, b]) => ({
+      a,
       b,
       layer: "marks",
-      create: () => drawBracket(rounds[i], toX(run.U[rounds[i]]), toX(run.U[b]), y, i + 1, !!cycle),
+      create: () => drawBracket(a, toX(run.U[a]), toX(run.U[b]), y),
     }));
     const lines = marks.map(([k, label], i) => ({
       a: k,
@@ -100,12 +95,9 @@ export function createOverlay(stage) {
    * @param {number} x0
    * @param {number} x1
    * @param {number} y
-   * @param {number} number
-   * @param {boolean} cycle
    */
-  function drawBracket(k, x0, x1, y, number, cycle) {
-    const label = cycle ? "repeats forever" : x1 - x0 > 64 ? `round ${number}` : number;
-    const tip = cycle ? `M${x0 - 3.5} ${y + 1}L${x0} ${y - 5}L${x0 + 3.5} ${y + 1}` : "";
+  function drawBracket(k, x0, x1, y) {
+    const tip = `M${x0 - 3.5} ${y + 1}L${x0} ${y - 5}L${x0 + 3.5} ${y + 1}`;
     const box = s("rect", attrs({ x: x0, y: y - 8, width: x1 - x0, height: 34 }));
     const el = g(
       attrs({ class: "spanhit" }),

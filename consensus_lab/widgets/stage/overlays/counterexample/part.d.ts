@@ -5,9 +5,8 @@ interface OverlayParts {
 /** Annotations for a run that never terminates or violates a property. */
 interface CounterexamplePart extends OverlayPart {
     caption: string;
-    /** The steps that delimit the rounds. A cycle has a single, repeating round. */
-    rounds?: number[];
-    cycle?: boolean;
+    /** The steps at which the cycle begins and ends, if the run can repeat forever. */
+    cycle?: [number, number];
     /** The steps that cause the violation: removing any one of them avoids it. */
     needed?: number[] | null;
     /** Decisive steps and their labels. */
