@@ -127,7 +127,7 @@ def _annotate_cycle(run: Run) -> JsonObject:
     """Mark the shortest fair cycle at the end of a run."""
     repeats = (k for k in reversed(range(len(run))) if is_repeat(run.configurations[k], run.last))
     begin = next(k for k in repeats if describe_fair_cycle(run, k))
-    return {"lines": 1, "caption": _describe_fairness(run, begin), "rounds": [begin, len(run)], "cycle": True}
+    return {"lines": 1, "caption": _describe_fairness(run, begin), "cycle": [begin, len(run)]}
 
 
 def _describe_fairness(run: Run, begin: int) -> str:

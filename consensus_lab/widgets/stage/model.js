@@ -102,7 +102,7 @@ export function indexScene(scene, { T, U } = buildTimeline(scene.steps)) {
     U,
     uStart: U[0],
     uEnd: U[N] + TAIL,
-    cycleStart: scene.annotation?.cycle ? U[scene.annotation.rounds?.[0] ?? 0] : null,
+    cycleStart: scene.annotation?.cycle ? U[scene.annotation.cycle[0]] : null,
     isCausal: createCausalFilter(scene.annotation?.needed),
     stepAt,
     toDisplayTime,

@@ -30,8 +30,8 @@ def find_annotation(cls, **options):
 @pytest.mark.parametrize("cls", [Relay, Waverer])
 def test_cycle_is_described_as_fair(cls):
     run, annotation = find_annotation(cls, proposals={0: "red"}, crashes=0)
-    begin, end = annotation["rounds"]
-    assert annotation["cycle"] and end == len(run) and run.configurations[begin] == run.last
+    begin, end = annotation["cycle"]
+    assert end == len(run) and run.configurations[begin] == run.last
     delivered = {event.envelope for event in run.events[begin:] if isinstance(event, Deliver)}
     alive = set(run.system.nodes) - run.last.crashed
     assert delivered >= {envelope for envelope in run.last.in_flight if envelope.receiver in alive}

@@ -103,7 +103,7 @@ export function createOverlay(stage) {
       attrs({ class: "spanhit" }),
       box,
       path("span", `M${x0 + 1} ${y - 4}V${y + 6}H${x1 - 1}V${y - 4}${tip}`),
-      s("text", attrs({ x: (x0 + x1) / 2, y: y + 21 }), label),
+      s("text", attrs({ x: (x0 + x1) / 2, y: y + 21 }), "repeats forever"),
     );
     el.addEventListener("pointerdown", (/** @type {PointerEvent} */ event) => {
       event.stopPropagation(); // don't start a drag in the diagram
