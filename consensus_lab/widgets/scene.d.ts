@@ -62,16 +62,16 @@ type MessageRow = [
 interface Property {
     name: string;
     sign: string;
-    broken: number | null;
+    violated: number | null;
     met?: number | null;
     between: number[];
     why?: string;
     eventual?: boolean;
 }
 
-/** A violated property. `broken` is the step of the violation. */
+/** A violated property. `violated` is the step of the violation. */
 interface Violation extends Property {
-    broken: number;
+    violated: number;
 }
 
 interface Fork {

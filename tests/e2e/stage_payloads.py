@@ -49,8 +49,15 @@ class SceneBuilder:
         )
 
 
-def make_property(name, sign, broken=None, between=(), eventual=False, met=None):
-    data = {"name": name, "sign": sign, "broken": broken, "met": met, "between": list(between), "why": "example reason"}
+def make_property(name, sign, violated=None, between=(), eventual=False, met=None):
+    data = {
+        "name": name,
+        "sign": sign,
+        "violated": violated,
+        "met": met,
+        "between": list(between),
+        "why": "example reason",
+    }
     return data | ({"eventual": True} if eventual else {})
 
 

@@ -143,7 +143,7 @@ def test_log_rows_show_server_state(stage, log_scene):  # noqa: F811
 
 def test_violation_sign_avoids_badges_and_crown(stage, log_scene):  # noqa: F811
     data = json.loads(json.dumps(log_scene))
-    data["properties"][0] |= {"broken": 40, "between": [1]}
+    data["properties"][0] |= {"violated": 40, "between": [1]}
     page = show(stage, data)
     go_to(page, 50)
     sign, leader = page.locator(".conflict .sign").bounding_box(), page.locator(".crown").bounding_box()

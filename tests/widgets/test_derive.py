@@ -55,7 +55,7 @@ def test_counterexample_replays_and_violates_property(payload, draft):
         run = Run.from_object(details["scene"]["run"])
         assert run.system.classes[0] is draft.protocol and draft.violates in run.check(draft.properties)
         (violated,) = [chip for chip in details["scene"]["properties"] if chip["name"] == draft.violates]
-        assert violated["broken"] == len(run)
+        assert violated["violated"] == len(run)
     else:
         assert details["scene"] is None and draft.protocol is Synod
 

@@ -48,7 +48,7 @@ def test_every_rule_runs_and_has_a_counterexample(rule):
     scene = build_excerpt(make_spec(rule=rule), 0, 15)["scene"]
     assert scene["protocol"].startswith(VARIANTS[rule][0].__name__) and len(scene["names"]) == 5
     ((example,),) = handle_request({"type": "raft_example", "rule": rule})["stage"]["entries"][0]["seeds"]
-    assert any(prop["broken"] for prop in example["properties"])
+    assert any(prop["violated"] for prop in example["properties"])
     assert example["budgets"] == {"crash": None, "restart": None, "timeout": None}
 
 

@@ -8,9 +8,9 @@ from consensus_lab.viz.scene.text import join_phrases
 
 def summarize_properties(scene: JsonObject) -> list[tuple[str, str, str]]:
     """Return (symbol, heading, detail) for each violated property, plus one entry for all other properties."""
-    violated = [p for p in scene["properties"] if p["broken"] is not None]
-    lines = [(p["sign"], f"{p['name']} violated at step {p['broken']}:", _add_period(p["why"])) for p in violated]
-    others = [p for p in scene["properties"] if p["broken"] is None]
+    violated = [p for p in scene["properties"] if p["violated"] is not None]
+    lines = [(p["sign"], f"{p['name']} violated at step {p['violated']}:", _add_period(p["why"])) for p in violated]
+    others = [p for p in scene["properties"] if p["violated"] is None]
     holding = [p["name"] for p in others if not p.get("eventual")]
     sentences = [f"{join_phrases(holding)} hold{'s' * (len(holding) == 1)}."] if holding else []
     sentences += [

@@ -72,7 +72,7 @@ class _Diagram:
         self.right = WIDTH - MARGIN - estimate_width(max(self.labels, key=estimate_width), 13) - 24
         has_title, has_violation = (
             data["title"] != data["protocol"],
-            any(p["broken"] is not None for p in data["properties"]),
+            any(p["violated"] is not None for p in data["properties"]),
         )
         self.top = 60 + 18 * has_title + 20 * has_violation
         self.bottom = self.top + ROW * (len(self.names) - 1)
@@ -80,7 +80,7 @@ class _Diagram:
 
     def _choose_window(self) -> tuple[int, int]:
         n = len(self.steps)
-        violation_steps = [p["broken"] for p in self.data["properties"] if p["broken"] is not None]
+        violation_steps = [p["violated"] for p in self.data["properties"] if p["violated"] is not None]
         last = n if n <= MAX_STEPS else min(n, max([MAX_STEPS, *(k + STEPS_AFTER_VIOLATION for k in violation_steps)]))
         return max(0, last - MAX_STEPS), last
 
@@ -217,7 +217,7 @@ class _Diagram:
 
     def _draw_violations(self) -> Iterator[str]:
         for verdict in self.data["properties"]:
-            k = verdict["broken"]
+            k = verdict["violated"]
             if k is not None and self._is_visible(k) and verdict["sign"] in SIGNS:
                 x, bottom = self.x(k), max([0, *map(self.y, verdict["between"])])
                 line = f'<path class="conflict" d="M{x} {self.top - 14}V{bottom - 12}"/>' if bottom else ""

@@ -380,7 +380,7 @@ class Narrator:
 
     def _describe_properties(self, step: int, diff: StepDiff) -> Iterator[str]:
         for verdict in self.verdicts:
-            if verdict["broken"] == step:
+            if verdict["violated"] == step:
                 yield self._describe_violation(verdict, step, diff)
             elif verdict["met"] == step:
                 yield self._describe_termination(step)

@@ -209,7 +209,7 @@ def _encode_message(view_model: RunViewModel, record: MessageRecord) -> list[Any
 def check_property(prop: Property, run: Run) -> JsonObject:
     """Return a property's entry in the scene of a run."""
     violation = run.check([prop]).get(prop.name)
-    verdict = {"name": prop.name, "sign": SIGNS.get(prop.name, "bang"), "broken": None, "met": None}
+    verdict = {"name": prop.name, "sign": SIGNS.get(prop.name, "bang"), "violated": None, "met": None}
     verdict |= {"between": [], "why": ""}
     if prop.eventual:
         verdict["eventual"] = True
@@ -217,7 +217,7 @@ def check_property(prop: Property, run: Run) -> JsonObject:
     if violation:
         nodes = sorted(set(violation.nodes))
         between = nodes if len(nodes) == 2 and not prop.eventual else []
-        verdict |= {"broken": violation.step, "between": between, "why": violation.reason}
+        verdict |= {"violated": violation.step, "between": between, "why": violation.reason}
     return verdict
 
 

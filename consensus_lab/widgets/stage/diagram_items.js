@@ -75,14 +75,14 @@ export function createDiagramItems(stage, { toX, toY, top, isDense }) {
     }));
   /** @type {() => DiagramItem[]} */
   const violationItems = () =>
-    run.conflicts.map(({ broken, between }) => ({
-      a: broken,
-      b: broken,
+    run.conflicts.map(({ violated, between }) => ({
+      a: violated,
+      b: violated,
       layer: "timers",
       create: () =>
         path(
           "violation-line",
-          `M${toX(run.U[broken])} ${top - 18}V${Math.max(...between.map(toY)) - 12}`,
+          `M${toX(run.U[violated])} ${top - 18}V${Math.max(...between.map(toY)) - 12}`,
         ),
     }));
 

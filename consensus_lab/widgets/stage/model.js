@@ -93,7 +93,7 @@ export function indexScene(scene, { T, U } = buildTimeline(scene.steps)) {
       };
     }),
   );
-  const violations = scene.properties.filter(isViolation).sort((p, q) => p.broken - q.broken);
+  const violations = scene.properties.filter(isViolation).sort((p, q) => p.violated - q.violated);
   return {
     ...scene,
     N,
@@ -133,7 +133,7 @@ function createCausalFilter(steps) {
  * @param {Property} p
  * @returns {p is Violation}
  */
-const isViolation = (p) => isPresent(p.broken);
+const isViolation = (p) => isPresent(p.violated);
 
 /**
  * Apply a step's changed fields to a node's fields.

@@ -115,7 +115,7 @@ export function createPlayer(stage, onframe) {
     const { run } = stage;
     /** @param {number} k */
     const isNotable = (k) =>
-      run.violations.some((p) => p.broken === k) || MAJOR_MARKS.includes(run.steps[k - 1].mark);
+      run.violations.some((p) => p.violated === k) || MAJOR_MARKS.includes(run.steps[k - 1].mark);
     let k = targetStep() + direction;
     while (k > 0 && k < run.N && !isNotable(k)) k += direction;
     goTo(k);

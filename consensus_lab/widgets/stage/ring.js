@@ -153,7 +153,7 @@ export function createRing(stage) {
    * @param {number} inFlightCount
    */
   function step(k, inFlightCount) {
-    const conflicts = run.conflicts.filter((p) => k >= p.broken);
+    const conflicts = run.conflicts.filter((p) => k >= p.violated);
     run.states[k].forEach(nodes.show);
     messages.step(inFlightCount);
     if (conflictLayer.childElementCount !== conflicts.length)

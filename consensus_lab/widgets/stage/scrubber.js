@@ -14,7 +14,7 @@ import { lastCommonStep } from "./branches.js";
 export function drawScrubberMarks(run, x) {
   /** @param {number} markX */
   const isNearViolation = (markX) =>
-    run.violations.some((p) => Math.abs(x(run.U[p.broken]) - markX) < 17);
+    run.violations.some((p) => Math.abs(x(run.U[p.violated]) - markX) < 17);
   /**
    * @param {number} k
    * @param {number} x
@@ -52,7 +52,7 @@ export function drawScrubberMarks(run, x) {
   last = -99;
   for (const p of run.violations)
     marks.push(
-      tick(p.broken, (last = Math.max(x(run.U[p.broken]), last + 19)), 14, signDisc(p.sign, 9)),
+      tick(p.violated, (last = Math.max(x(run.U[p.violated]), last + 19)), 14, signDisc(p.sign, 9)),
     );
   return marks;
 }

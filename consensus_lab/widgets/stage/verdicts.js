@@ -13,7 +13,7 @@ const MAX_CHIPS = 3; // if more properties hold, collapse them into one chip
  * @param {number} N
  */
 export function getStatus(p, k, N) {
-  if (isPresent(p.broken) && k >= p.broken) return "violated";
+  if (isPresent(p.violated) && k >= p.violated) return "violated";
   if (p.eventual) return isPresent(p.met) && k >= p.met ? "holds" : "still open";
   return k === N ? "holds" : "holds so far";
 }
@@ -24,7 +24,7 @@ export function getStatus(p, k, N) {
 export function createChip(p, state) {
   const isPending = state === "still open";
   const name = h("b", splitCamelCase(p.name));
-  const step = `${p.broken}`;
+  const step = `${p.violated}`;
   if (state !== "violated")
     return h(
       isPending ? "span.cl-chip.open" : "span.cl-chip",

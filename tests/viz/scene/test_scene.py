@@ -49,7 +49,7 @@ def check_scene(data):
         assert all(isinstance(name, str) and isinstance(text, str) for name, text in (fields or [[]])[0])
     for verdict in data["properties"]:
         assert verdict["sign"] in ("ne", "cross", "none", "bang") and len(verdict["between"]) in (0, 2)
-        assert verdict["broken"] is None or verdict["broken"] in range(len(steps) + 1) and verdict["why"]
+        assert verdict["violated"] is None or verdict["violated"] in range(len(steps) + 1) and verdict["why"]
     assert data["valency"] is None or data["valency"][0][0] == 0
     assert set(data["budgets"]) <= {"crash", "restart", "timeout"} and 0 not in data["budgets"].values()
 
@@ -127,7 +127,7 @@ def test_tie_break_captions():
     run = find_late_vote_run()
     captions, data = list_captions(run), build_scene(run)
     agreement = data["properties"][0]
-    assert agreement["sign"] == "ne" and "But A and D decided red." in captions[agreement["broken"] - 1]
+    assert agreement["sign"] == "ne" and "But A and D decided red." in captions[agreement["violated"] - 1]
     assert any("for red and 2 for blue, and starts waiting for" in caption for caption in captions)
     assert any(
         "gives up waiting for" in caption and "It has heard 2 for red and 2 for blue, and decides blue." in caption
@@ -206,7 +206,7 @@ def test_custom_property_appears_in_scene():
             return ((0,), "A has voted") if configuration.state(0)["vote"] else None
 
     data = build_scene(simulate(System(MajorityVote, 2, {0: "red"}), seed=1), properties=[*CONSENSUS, Hurry()])
-    assert data["properties"][-1] | {"sign": "bang", "broken": 1} == data["properties"][-1]
+    assert data["properties"][-1] | {"sign": "bang", "violated": 1} == data["properties"][-1]
     assert data["steps"][0]["caption"].endswith("Hurry is violated: A has voted.")
 
 

@@ -46,7 +46,7 @@ def test_violation_has_cause_and_successful_branch():
     bad, good = entry["seeds"][0]
     assert bad["annotation"]["needed"] == [1, 2, 5] and bad["annotation"]["alternative"] == 1
     fork_step = good["fork"]["step"]
-    assert good["steps"][:fork_step] == bad["steps"][:fork_step] and not any(p["broken"] for p in good["properties"])
+    assert good["steps"][:fork_step] == bad["steps"][:fork_step] and not any(p["violated"] for p in good["properties"])
     assert good["properties"][2]["met"]
 
 

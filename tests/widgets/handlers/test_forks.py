@@ -54,11 +54,11 @@ def test_built_in_property_is_checked_by_name():
     run = read_from_old_leader()
     request = build_request("continue", run, at=len(run), seed=1, limit=1, properties=["Linearizable", "Unknown"])
     result = handle_request(request, run.system.classes)["scene"]["properties"][-1]
-    assert result["name"] == "Linearizable" and result["broken"]
+    assert result["name"] == "Linearizable" and result["violated"]
 
 
 def test_kernel_checks_custom_property():
     run = isolate_proposer()
     figure = Figure(run, moments=[("end", "The end.")], show=[never(lambda c: c.crashed, "No crash")])
     result = figure.handle_request(build_request("extend", run, at=2, event=CRASH_B))["scene"]["properties"][-1]
-    assert (result["name"], result["broken"]) == ("No crash", 3)
+    assert (result["name"], result["violated"]) == ("No crash", 3)

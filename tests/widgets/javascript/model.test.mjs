@@ -50,8 +50,8 @@ const scene = {
         [1, 0, "Ack", null, 4, null, null],
     ],
     properties: [
-        { name: "Agreement", broken: 4, between: [0, 1] },
-        { name: "Validity", broken: null, between: [] },
+        { name: "Agreement", violated: 4, between: [0, 1] },
+        { name: "Validity", violated: null, between: [] },
     ],
     valency: [
         [0, ["red", "blue"]],

@@ -82,7 +82,7 @@ export const renderProperties = ({ found: { holds, breaks } }) =>
     holds.map((name) => h("li.holds", icon("check"), h("span", `${name} holds`))),
     breaks &&
       h(
-        "li.broken",
+        "li.violated",
         signIcon(breaks === "Agreement" ? "ne" : "none"),
         h("span", `${breaks} is violated`),
       ),
