@@ -31,7 +31,6 @@ parts:
   - caption: Practice
     chapters:
       - file: book/exercises
-      - file: book/ladder
       - file: book/posttest
   - caption: How-to guides
     chapters:

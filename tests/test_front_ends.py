@@ -144,7 +144,7 @@ TABLE = {
     "needs_crash": Row(leader_with("never(lambda c: not c[0].leads, 'P')"), "P", "violated", {"crashes": 1}),
 }
 EXIT_STATUSES = {"holds": 0, "violated": 1, "inconclusive": 3}
-OUTCOME_KINDS = {"holds": "passed", "violated": "broken", "inconclusive": "bound"}
+OUTCOME_KINDS = {"holds": "passed", "violated": "violated", "inconclusive": "inconclusive"}
 every_row = pytest.mark.parametrize("row", TABLE.values(), ids=TABLE)
 rows_with_properties = pytest.mark.parametrize("row", [pytest.param(r, id=key) for key, r in TABLE.items() if r.name])
 
@@ -196,7 +196,9 @@ def test_notebook_shows_report_first(graph, monkeypatch):
 
 @every_row
 def test_page(row, graph):
-    answer = handle_check({"exercise": "own", "code": row.source, "system": {"n": 2, **row.options}}, None)["check"]
+    answer = handle_check({"exercise": "playground", "code": row.source, "system": {"n": 2, **row.options}}, None)[
+        "check"
+    ]
     assert (answer["kind"], answer["headline"]) == (OUTCOME_KINDS[row.status], graph.results.headline)
     assert row.name is None or f"{row.name}: {graph.results[row.name].summary}" in [
         text.replace("<your code>", "subject.py") for _, text in answer["lines"]
@@ -209,7 +211,7 @@ def test_grader(row, graph):
     outcome = Exercise("subject", "", "", "Subject", (case,)).check(graph.system.classes[0])
     if "timeouts" in row.options and row.status == "inconclusive":  # a student can't raise the budget
         (run,) = outcome.runs.values()
-        assert outcome.kind == "never" and any(local.timers for local in run.last.local_states)
+        assert outcome.kind == "unreachable" and any(local.timers for local in run.last.local_states)
     else:
         assert outcome.kind == OUTCOME_KINDS[row.status]
 

@@ -64,7 +64,7 @@ async function bundlePackage(root, extra = []) {
     const overlays = find(/^stage\/overlays\/(\w+)\/\1\.js$/);
     const outputs = await Promise.all([
         bundle(find(/^shared\/shared\.js$/)),
-        bundle(find(/^hosts\/(?!(link_target|loader|mount|worker_lockdown)\.)\w+\.js$/)),
+        bundle(find(/^hosts\/(?!(link_target|loader|mount)\.)\w+\.js$/)),
         bundle(find(/^hosts\/mount\.js$/), { format: "iife" }),
         bundle(find(/^(?!shared)(?:\w+\/)*(\w+)\/(\1|lazy\/\w+)\.js$/), {
             define: { OVERLAYS: JSON.stringify(overlays.map((path) => basename(path, ".js"))) },

@@ -60,12 +60,6 @@ def read_event(data: Any, run: Run) -> Event:
     raise ProtocolError(f"no such event: {kind!r}; use deliver, drop, duplicate, crash, restart, timeout or propose")
 
 
-def read_code(request: JsonObject) -> str | None:
-    """Return the user's source code, or None (which the submission loader rejects) if it is not a string."""
-    code = request.get("code")
-    return code if isinstance(code, str) else None
-
-
 def read_int(data: JsonObject, name: str) -> int:
     """Return an integer field, raising `ProtocolError` if it is missing or has another type."""
     value = data.get(name)

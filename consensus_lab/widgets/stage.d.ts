@@ -72,8 +72,6 @@ interface RequestOptions {
     signal?: AbortSignal;
     progress?: (text: string) => void;
     source?: string;
-    /** Whether to run in the sandbox, without network access. Used for code from shared links. */
-    sandboxed?: boolean;
 }
 /** A reply from Python: a result or an error. */
 interface Reply {
@@ -199,8 +197,6 @@ interface Game {
     onChange(stage: Stage): void;
 }
 
-type LinkTo = (run: RunJson, step: number) => Promise<string>;
-
 /** Options for mounting a stage. */
 interface StageOptions {
     maxViewHeight?: number;
@@ -221,8 +217,6 @@ interface StageOptions {
     /** Called when the selected node or message changes. */
     onselect?: ((selected: Selected | null) => void) | null;
     game?: Game | null;
-    /** Overrides how the URL fragment for a run is built. */
-    linkTo?: LinkTo | null;
     /** Return this widget's 1-based index among those on the page that have an entry with this ID. */
     nth?: (id: string) => number;
 }
@@ -241,7 +235,6 @@ interface Stage {
     request: SendRequest | null;
     loadModule: Load | null;
     game: Game | null;
-    linkTo: LinkTo | null;
     isLinkable: boolean;
     onstep: StageOptions["onstep"];
     onlink: StageOptions["onlink"];

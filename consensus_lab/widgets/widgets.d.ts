@@ -60,27 +60,17 @@ interface DraftResult {
     breaks?: string | null;
 }
 
-/** The status of one case of an exercise. */
-type LineKind = "holds" | "broken" | "open";
+/** The status of one case or property. */
+type Status = "holds" | "violated" | "inconclusive";
 interface CheckResult {
-    kind: string;
+    kind: "passed" | "violated" | "unreachable" | "inconclusive" | "error";
     headline: string;
     why: string;
     line?: number | null;
-    lines?: [LineKind, string][];
-    more?: boolean;
+    lines?: [Status, string][];
+    can_resume?: boolean;
     stage?: StagePayload | null;
-    /** Challenges only: a hint on failure, or scores and the reference solution on success. */
     hint?: string;
-    scores?: Score[];
-    solution?: string | null;
-}
-/** A solution's cost, the best known cost and, if known, why that is optimal. */
-interface Score {
-    name: "messages" | "delays" | "disk";
-    yours: number;
-    best: number;
-    why: string;
 }
 
 /** The frequency of one outcome, with its confidence interval. */
@@ -205,36 +195,11 @@ interface ExercisePayload {
         name: string;
         label: string;
         choices: unknown[];
-        texts: string[];
-        first: unknown;
+        labels: string[];
+        default: unknown;
     }[];
     /** An example custom property. Omitted if the exercise has fixed properties. */
     example?: string;
-    /** The storage name for the reader's code. Defaults to `name`. */
-    record?: string;
-}
-/** A Parsons puzzle: shuffled, unindented lines to arrange below the `given` code. */
-interface Puzzle {
-    given: string;
-    pieces: string[];
-}
-/** A placed puzzle piece. */
-interface Line {
-    piece: number;
-    depth: number;
-}
-interface Challenge {
-    name: string;
-    title: string;
-    teaches: string;
-    task: string;
-    starter: string;
-    puzzle: Puzzle | null;
-    /** The best known cost for each score. */
-    best: Record<string, number>;
-}
-interface LadderPayload {
-    challenges: Challenge[];
 }
 interface Draft {
     name: string;

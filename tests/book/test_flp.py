@@ -8,7 +8,7 @@ from statistics import mean
 import nbformat
 import pytest
 
-from consensus_book.exercises import one_sided_round
+from consensus_book.exercises import CATALOG
 from consensus_book.flp.adversary_game.handlers import compute_status, play_round
 from consensus_book.questions.flp import build_tied_vote, simulate_recovery
 from consensus_lab import Crash, Deliver, Run, System, explore, simulate
@@ -64,7 +64,7 @@ def test_adversary_keeps_rotating_coordinator_bivalent():
     for _ in range(10):
         run = play_round(run)
     status = compute_status(run)
-    assert not run.last.crashed and status["state"] == "open" and status["rounds"] >= 10
+    assert not run.last.crashed and status["state"] == "inconclusive" and status["rounds"] >= 10
 
 
 def test_rounds_fail_until_network_recovers():
@@ -82,13 +82,13 @@ def test_timeout_affects_only_speed_of_rotating_coordinator():
 @pytest.mark.parametrize(
     ("answer", "kind"),
     [
-        ("None", "never"),
-        ("'red' if 'red' in votes else None", "never"),
-        ("next((v for v in votes if 2 * votes.count(v) > len(votes)), None)", "broken"),
+        ("None", "unreachable"),
+        ("'red' if 'red' in votes else None", "unreachable"),
+        ("next((v for v in votes if 2 * votes.count(v) > len(votes)), None)", "violated"),
     ],
 )
 def test_exercise_rejects_wrong_answers(answer, kind):
-    code = one_sided_round.starter.replace("max(votes, key=votes.count)", answer)
+    code = CATALOG["one_sided_round"].starter.replace("max(votes, key=votes.count)", answer)
     assert grade("one_sided_round", code).kind == kind
 
 

@@ -4,7 +4,7 @@ import re
 
 import pytest
 
-from consensus_book.exercises import keep_promise
+from consensus_book.exercises import CATALOG
 from consensus_book.widgets import Exercise, YourProtocol
 from tests.browser import page_factory, scroll_to_widget
 from tests.e2e.harness import open_widget
@@ -12,8 +12,8 @@ from tests.e2e.sharing import explore
 from tests.test_front_ends import TABLE
 
 FIELD = "    value: str | None = None\n"
-FIXED = keep_promise.starter.replace(FIELD, f'{FIELD}    durable = ("value",)\n')
-INFINITE_LOOP = keep_promise.starter.replace("self.value = value", "sum(iter(int, 1))")  # evades loop guards
+FIXED = CATALOG["keep_promise"].starter.replace(FIELD, f'{FIELD}    durable = ("value",)\n')
+INFINITE_LOOP = CATALOG["keep_promise"].starter.replace("self.value = value", "sum(iter(int, 1))")  # evades loop guards
 
 
 @pytest.fixture(scope="module")
@@ -50,10 +50,10 @@ def get_headline(exercise):
 
 
 def test_buggy_protocol_fails_and_fixed_one_passes(exercise):
-    enter_code(exercise, keep_promise.starter)
+    enter_code(exercise, CATALOG["keep_promise"].starter)
     check(exercise)
     assert get_headline(exercise) == "Agreement is violated"
-    assert exercise.locator(".cl-lines .broken").inner_text().endswith("at most one restart: 214 configurations")
+    assert exercise.locator(".cl-lines .violated").inner_text().endswith("at most one restart: 214 configurations")
     stage = explore(exercise)
     stage.get_by_role("button", name="Simulate from here").click()  # creates a branch using the reader's code
     stage.locator(".cl-branches [data-branch]").nth(1).wait_for()
@@ -78,7 +78,7 @@ def test_page_can_run_protocol_defined_in_chapter(chapter):
 
 
 def test_error_is_shown_at_its_line(exercise):
-    enter_code(exercise, keep_promise.starter.replace("self.decide(value)", "self.decid(value)"))
+    enter_code(exercise, CATALOG["keep_promise"].starter.replace("self.decide(value)", "self.decid(value)"))
     check(exercise)
     assert get_headline(exercise) == "Assertion is violated"
     assert exercise.locator(".cl-bad-line").inner_text().strip() == "self.decid(value)"
@@ -113,7 +113,7 @@ def test_livelock_is_shown_as_violation(page, harness_url):
     enter_code(page, TABLE["livelock"].source)
     page.get_by_label("Nodes").select_option(label="2")
     page.get_by_role("button", name="Check").click()
-    assert "can repeat forever" in page.locator(".cl-lines .broken").inner_text()
+    assert "can repeat forever" in page.locator(".cl-lines .violated").inner_text()
     assert get_headline(page) == "Termination is violated"
 
 
@@ -121,7 +121,7 @@ def test_failed_assert_is_marked_and_playable(page, harness_url):
     open_widget(page, Exercise("keep_promise"), harness_url)
     page.locator(".cm-content").wait_for()
     line = "print('got', value); assert value == 'shipped'"
-    enter_code(page, keep_promise.starter.replace("self.decide(value)", line))
+    enter_code(page, CATALOG["keep_promise"].starter.replace("self.decide(value)", line))
     page.get_by_role("button", name="Check").click()
     assert page.locator(".cl-bad-line").inner_text().strip() == line
     assert get_headline(page) == "Assertion is violated"
@@ -138,7 +138,7 @@ def test_code_survives_reload_and_reset_is_undoable(page, harness_url):
     page.reload()
     assert code.inner_text() == "# mine"
     page.get_by_role("button", name="Reset").click()
-    assert page.evaluate("widget.text") == keep_promise.starter
+    assert page.evaluate("widget.text") == CATALOG["keep_promise"].starter
     page.reload()  # the backup also survives a reload
     page.get_by_role("button", name="Restore my code").click()
     assert code.inner_text() == "# mine"
@@ -165,7 +165,7 @@ def test_textarea_fallback_cancel_and_timeout(site, new_page):
     exercise = page.locator("[data-widget=exercise]").first
     scroll_to_widget(exercise)
     code = exercise.locator("textarea")
-    assert code.input_value() == keep_promise.starter
+    assert code.input_value() == CATALOG["keep_promise"].starter
     code.fill(INFINITE_LOOP)
     exercise.get_by_role("button", name="Check").click()
     exercise.get_by_role("button", name="Cancel").click()

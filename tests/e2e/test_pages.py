@@ -96,7 +96,6 @@ EXTRA_SCRIPT_BUDGETS = {
     "ballots": 4_500,
     "logs": 4_500,
     "exercise": 5_000,
-    "ladder": 4_000,
 }
 
 

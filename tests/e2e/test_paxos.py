@@ -4,7 +4,7 @@ import re
 
 import pytest
 
-from consensus_book.exercises import pick_a_value
+from consensus_book.exercises import CATALOG
 from tests.browser import page_factory, scroll_to_widget
 from tests.e2e.sharing import explore
 from tests.e2e.test_exercise import check, enter_code, get_headline
@@ -22,9 +22,9 @@ def page(chromium, site):
 def test_wrong_answer_shows_counterexample(page):
     exercise = page.locator("[data-widget=exercise]").last
     scroll_to_widget(exercise)
-    exercise.get_by_role("heading", name=pick_a_value.title).wait_for()
+    exercise.get_by_role("heading", name=CATALOG["pick_a_value"].title).wait_for()
     exercise.locator(".cm-editor").wait_for()
-    enter_code(exercise, pick_a_value.starter)
+    enter_code(exercise, CATALOG["pick_a_value"].starter)
     check(exercise)
     assert get_headline(exercise) == "Agreement is violated"
     stage = explore(exercise)

@@ -82,15 +82,13 @@ def test_course_widgets_work_in_jupyterlab(page):
     review.locator("[data-choice='0']").click()
     review.locator("[data-do=next]").wait_for()
 
-    for exercise, violated_property in [(widget("exercise"), "Agreement"), (widget("ladder"), "Termination")]:
-        if violated_property == "Termination":
-            exercise.get_by_role("button", name="Begin with 1").click()
-        exercise.get_by_role("button", name="Check").click()
-        exercise.locator(".cl-result h4", has_text=f"{violated_property} is violated").wait_for()
-        stage = explore(exercise)
-        stage.get_by_role("button", name="Simulate from here").click()  # The kernel runs the reader's protocol.
-        stage.locator(".cl-branches [data-branch]").nth(1).wait_for()
-        exercise.get_by_role("button", name="Back to the text").click()
+    exercise = widget("exercise")
+    exercise.get_by_role("button", name="Check").click()
+    exercise.locator(".cl-result h4", has_text="Agreement is violated").wait_for()
+    stage = explore(exercise)
+    stage.get_by_role("button", name="Simulate from here").click()  # The kernel runs the reader's protocol.
+    stage.locator(".cl-branches [data-branch]").nth(1).wait_for()
+    exercise.get_by_role("button", name="Back to the text").click()
 
 
 def test_widgets_share_a_row_and_link_their_traits(page):

@@ -84,11 +84,11 @@ def test_command_line_prints_the_run(command, tmp_path, capsys):
     assert "ordered.py, line 14" in output and output.count("| from 1 after 2") == 1
 
 
-@pytest.mark.parametrize("exercise", ["own", "off_by_one"])
+@pytest.mark.parametrize("exercise", ["playground", "off_by_one"])
 def test_page_marks_the_line_and_plays_the_run(exercise):
     code = SOURCE.replace("Ordered", "TidyVote")
     reply = handle_check({"exercise": exercise, "code": code, "system": {}}, None)["check"]
-    assert (reply["kind"], reply["line"]) == ("broken", 14), reply
+    assert (reply["kind"], reply["line"]) == ("violated", 14), reply
     assert "Assertion" in reply["headline"] and reply["stage"]["entries"]
 
 

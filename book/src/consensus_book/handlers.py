@@ -10,7 +10,6 @@ from functools import cache
 from typing import Any
 
 import consensus_book.exercises.exercise.handlers
-import consensus_book.exercises.ladder.handlers
 import consensus_book.flp.adversary_game.handlers
 import consensus_book.paxos.derive.handlers
 import consensus_book.paxos.duel.handlers

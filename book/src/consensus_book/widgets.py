@@ -4,7 +4,6 @@ from pathlib import Path
 
 import consensus_book.handlers  # noqa: F401  registers the requests that the widgets send
 from consensus_book.exercises.exercise.exercise import Exercise, YourProtocol
-from consensus_book.exercises.ladder.ladder import Ladder
 from consensus_book.flp.adversary_game.adversary_game import AdversaryGame
 from consensus_book.paxos.derive.derive import Derive
 from consensus_book.paxos.duel.duel import Duel
@@ -17,7 +16,6 @@ __all__ = [
     "Derive",
     "Duel",
     "Exercise",
-    "Ladder",
     "Predict",
     "Quiz",
     "RaftLab",

@@ -23,28 +23,24 @@ async function getSource(name) {
 }
 const load = createLoader(getSource);
 
-/* Pyodide clients are created on first use. */
-/** @type {Record<string, any>} */
-const clients = {}; // one for the page, and a sandboxed one for code from shared links
+/** @type {any} */
+let client; // created on first use
 /**
  * @param {Message} message
  * @param {RequestOptions} options
  */
 async function request(message, options) {
-  const host = options.sandboxed ? "sandbox" : "pyodide_client";
-  const [{ createPyodideClient }, { createSandboxedWorker }, worker] = await Promise.all([
+  const [{ createPyodideClient }, worker] = await Promise.all([
     load("pyodide_client"),
-    load(host),
     getSource("worker"),
   ]);
-  clients[host] ??= createPyodideClient({
+  client ??= createPyodideClient({
     pyodide: new URL(settings.pyodide, scriptUrl).href,
     wheel: new URL(settings.wheel, scriptUrl).href,
     memory: new URL(settings.memory, scriptUrl).href,
     worker,
-    createWorker: createSandboxedWorker,
   });
-  return clients[host](message, options);
+  return client(message, options);
 }
 
 /** @type {WeakMap<HTMLElement, Promise<any>>} */

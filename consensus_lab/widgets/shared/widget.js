@@ -1,5 +1,7 @@
 /* Mounting and teardown helpers for the widgets other than the stage. */
 
+import { attrs, h } from "./dom.js";
+
 /**
  * Call `build(lifecycle, ...modules)` once the modules have loaded. It must return an object with
  * a `destroy` method. Async code should check `lifecycle.destroyed` after each await.
@@ -65,3 +67,16 @@ export const isMotionAllowed = () => !matchMedia("(prefers-reduced-motion: reduc
  */
 export const noPythonMessage = (purpose, advice = "Open the chapter in a notebook.") =>
   `Python isn't available here to ${purpose}. ${advice}`;
+
+/**
+ * Save text as a file on the reader's device.
+ *
+ * @param {string} name
+ * @param {string} type a MIME type
+ * @param {string} text
+ */
+export function download(name, type, text) {
+  const href = URL.createObjectURL(new Blob([text], { type }));
+  h("a", attrs({ href, download: name })).click();
+  setTimeout(() => URL.revokeObjectURL(href), 1000);
+}

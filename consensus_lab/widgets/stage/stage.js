@@ -64,7 +64,6 @@ export function mount(element, payload, options = {}) {
     request,
     loadModule,
     game,
-    linkTo: options.linkTo ?? null,
     isLinkable: options.isLinkable ?? element.matches("[data-widget]"),
     onstep: options.onstep,
     onlink: options.onlink,

@@ -174,8 +174,8 @@ function createPlayback({ request }) {
   return { el, play, backward, forward, step, total, time, speed, rate, newSeed };
 }
 
-/** @param {Pick<Stage, "id" | "isLinkable" | "request" | "loadModule" | "linkTo">} stage */
-function createTools({ id, isLinkable, request, loadModule, linkTo }) {
+/** @param {Pick<Stage, "id" | "isLinkable" | "request" | "loadModule">} stage */
+function createTools({ id, isLinkable, request, loadModule }) {
   const note = h("span.cl-note", attrs({ role: "status" }));
   const legend = h("div.cl-legend", attrs({ id: `${id}key`, hidden: true }));
   const legendButton = toolButton("key", "key", "Legend", "What the shapes and colors mean");
@@ -202,8 +202,7 @@ function createTools({ id, isLinkable, request, loadModule, linkTo }) {
   );
   share.append(
     ...[
-      (isLinkable || linkTo) &&
-        toolButton("link", "link", "Copy link", "Copy a link to this run at this step"),
+      isLinkable && toolButton("link", "link", "Copy link", "Copy a link to this run at this step"),
       isLinkable &&
         toolButton("embed", "frame", "Embed", "Copy HTML that embeds this run in your own page"),
       loadModule && toolButton("svg", "save", "SVG", "Download the picture"),

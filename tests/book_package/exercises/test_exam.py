@@ -2,7 +2,7 @@
 
 import pytest
 
-from consensus_book.exercises import synod_exam
+from consensus_book.exercises import CATALOG
 from tests.book_package.exercises.test_solutions import grade, read_book_solutions
 
 PREPARE, ACCEPT = "Prepare(ballot) if ballot > self.promised:", "Accept(ballot, value) if ballot >= self.promised:"
@@ -14,7 +14,7 @@ def grade_variant(old, new, case):
     """Grade a modified solution against a single case."""
     solution = read_book_solutions()["synod_exam"]
     assert solution.count(old) == 1
-    return grade("synod_exam", f"{synod_exam.starter}\n\n{solution.replace(old, new)}", case)
+    return grade("synod_exam", f"{CATALOG['synod_exam'].starter}\n\n{solution.replace(old, new)}", case)
 
 
 @pytest.mark.parametrize(
@@ -43,7 +43,7 @@ def test_omitted_rule_violates_agreement(old, new, case):
 )
 def test_overly_strict_comparison_prevents_decision(right, wrong):
     outcome = grade_variant(right, wrong, 0)
-    assert outcome.kind == "never" and outcome.runs
+    assert outcome.kind == "unreachable" and outcome.runs
 
 
 def test_stall_report_points_to_step():

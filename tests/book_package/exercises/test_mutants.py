@@ -14,7 +14,7 @@ HARMLESS = {  # exercise -> mutant -> reason
     "tie_break": {
         "pick: return min(votes.values())  →  return max(votes.values())": "any rule shared by all nodes works",
     },
-    "something_to_show": {
+    "read_before_decision": {
         "receive: case Ask() if self.value is None:  →  case Ask():": "the broadcast delivers the value anyway",
     },
     "synod_exam": {
@@ -32,8 +32,8 @@ HARMLESS = {  # exercise -> mutant -> reason
         ),
     },
 }
-WITHOUT_MUTANTS = {"give_in", "two_votes"}
-FAST_EXERCISES = ("keep_promise", "something_to_show", "pay_once")  # the others run weekly
+WITHOUT_MUTANTS = {"change_a_vote", "flexible_quorums"}
+FAST_EXERCISES = ("keep_promise", "read_before_decision", "pay_once")  # the others run weekly
 
 
 def generate_solution_mutants(name):
@@ -58,5 +58,5 @@ def test_exercise_rejects_all_harmful_mutants(name):
         (str(mutant), grade_protocol(name, mutant.protocol, names)) for mutant, names in generate_solution_mutants(name)
     ]
     assert bool(outcomes) == (name not in WITHOUT_MUTANTS)
-    assert [(line, outcome.why) for line, outcome in outcomes if outcome.kind == "bound"] == []
+    assert [(line, outcome.why) for line, outcome in outcomes if outcome.kind == "inconclusive"] == []
     assert sorted(line for line, outcome in outcomes if outcome.passed) == sorted(HARMLESS.get(name, ()))

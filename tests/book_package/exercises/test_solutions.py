@@ -9,6 +9,7 @@ import pytest
 
 from consensus_book.exercises import CATALOG
 from consensus_book.exercises.submission import find_last_protocol, load_submission
+from tests.cli.test_pytest_plugin import run_pytest
 from tools.notebooks import NOTEBOOKS
 
 SOLUTION = re.compile(r"^(:{3,})\{admonition\} Solution\b.*?^\1$", re.MULTILINE | re.DOTALL)
@@ -36,9 +37,7 @@ def grade_protocol(name, protocol, names, case=None):
     exercise = CATALOG[name]
     if case is not None:
         exercise = replace(exercise, cases=(exercise.cases[case],))
-    grader = exercise.create_grader(protocol, names)
-    grader.explore_options = {"stop_on_violation": True, "engine": "compiled"}
-    return grader.resume()
+    return exercise.create_grader(protocol, names, stop_on_violation=True, engine="compiled").grade()
 
 
 def grade(name, code, case=None):
@@ -53,10 +52,34 @@ def test_every_exercise_is_in_a_chapter_and_has_a_solution():
 
 @pytest.mark.parametrize("name", CATALOG)
 def test_starter_fails(name):
-    assert grade(name, CATALOG[name].starter).kind == "broken"
+    assert grade(name, CATALOG[name].starter).kind == "violated"
 
 
 @pytest.mark.parametrize("name", CATALOG)
 def test_book_solution_passes(name):
     outcome = grade(name, f"{CATALOG[name].starter}\n\n{read_book_solutions()[name]}")
     assert outcome.passed, outcome
+
+
+@pytest.mark.parametrize("name", CATALOG)
+def test_doing_nothing_fails(name):
+    names = load_submission(CATALOG[name].starter)
+
+    class Idle(names[CATALOG[name].class_name]):
+        def propose(self, value):
+            pass
+
+        def receive(self, sender, message):
+            pass
+
+    assert grade_protocol(name, Idle, names).kind in ("violated", "unreachable")
+
+
+def test_homework_example_grades_a_downloaded_file(tmp_path):
+    (page,) = (path for path in NOTEBOOKS if path.stem == "teach_a_class")
+    test = CODE.search(nbformat.read(page, as_version=4).cells[0].source)[1]
+    (tmp_path / "test_homework.py").write_text(test, encoding="utf-8")
+    starter = CATALOG["off_by_one"].starter
+    for code, expected in (starter, "Agreement is violated"), (starter.replace(">=", ">"), "1 passed"):
+        (tmp_path / "off_by_one.py").write_text(code, encoding="utf-8")
+        assert expected in run_pytest(tmp_path, "test_homework.py")

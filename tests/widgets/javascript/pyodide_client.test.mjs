@@ -138,10 +138,3 @@ test("an already canceled request starts no worker", async () => {
     );
     assert.equal(workers.length, 0);
 });
-
-test("createWorker replaces the default worker, which the sandbox relies on", () => {
-    const createWorker = mock.fn(() => ({ postMessage() {} }));
-    createPyodideClient({ worker: "source", createWorker })({ type: 1 });
-    assert.deepEqual(createWorker.mock.calls[0].arguments, ["source"]);
-    assert.equal(workers.length, 0);
-});

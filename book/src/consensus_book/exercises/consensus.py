@@ -65,9 +65,9 @@ def _has_ask_in_flight(configuration: Configuration) -> bool:
     return any(type(envelope.message).__name__ == "Ask" for envelope in configuration.in_flight)
 
 
-something_to_show = Exercise(
-    "something_to_show",
-    "Something to show",
+read_before_decision = Exercise(
+    "read_before_decision",
+    "Reading too early",
     "The product manager wants the order page to show something right away, so each server asks the coordinator when "
     "it starts. Which property does that violate, and after how many events? Try to find the run in your head, then "
     "press Check.\n\n"
@@ -79,4 +79,26 @@ something_to_show = Exercise(
             sometimes=(Sometimes("a server asks", _has_ask_in_flight), *BOTH_POSSIBLE),
         ),
     ),
+)
+
+single_coordinator = Exercise(
+    "single_coordinator",
+    "Which came first?",
+    "Two nodes get different proposals at the same moment. Each node decides the first value it hears, and they don't "
+    "all hear the same one first.\n\n"
+    "Nothing crashes here, and no messages are lost. You need a single place that determines which value came "
+    "*first*.\n\n"
+    "`self.send(1, Ask(value))` sends a message to node 1, and `self.broadcast(Final(value))` sends one to every node, "
+    "including the sender. When a message arrives, that node's `receive` method runs.",
+    "FirstValue",
+    (
+        Case(),
+        Case(proposals=((1, "tea"),), sometimes=can_decide("tea")),
+        Case(n=4, proposals=((1, "tea"), (2, "soup"), (3, "cake")), sometimes=can_decide("tea", "soup", "cake")),
+    ),
+    hints={
+        "Agreement": "The nodes saw the proposals in different orders. Who could settle which came first?",
+        "Termination": "Whose answer is missing?",
+        "unreachable": "Every proposal must have a chance to win.",
+    },
 )

@@ -1,12 +1,12 @@
 """Exercises and the cases they are graded on."""
 
 from collections.abc import Collection, Hashable, Mapping
-from dataclasses import dataclass
+from dataclasses import dataclass, field
 from importlib.resources import files
 from pathlib import Path
 from typing import Any
 
-from consensus_book.exercises.grader import Grader
+from consensus_book.exercises.grader import CaseSearch, Grader
 from consensus_book.exercises.outcome import Outcome
 from consensus_lab.model.invariants import Sometimes
 from consensus_lab.model.node import Node
@@ -123,7 +123,7 @@ class Exercise:
     Attributes
     ----------
     name : str
-        Unique ID, also used as the name of the solution file.
+        Unique ID. The reader's code is saved under it.
     title, task : str
         The text shown to the student. The task may contain paragraphs and code in backticks.
     class_name : str
@@ -132,6 +132,8 @@ class Exercise:
         The cases, in grading order.
     starter : str or Path
         The starter code or its path. Defaults to the bundled starter for `name`.
+    hints : mapping of str to str
+        A guiding question for each property that can be violated, or for the outcome "unreachable".
     """
 
     name: str
@@ -140,6 +142,7 @@ class Exercise:
     class_name: str
     cases: tuple[Case, ...]
     starter: str | Path = ""
+    hints: Mapping[str, str] = field(default_factory=dict)
 
     def __post_init__(self) -> None:
         bundled = files("consensus_book.exercises").joinpath("starters", f"{self.name}.py")
@@ -147,7 +150,7 @@ class Exercise:
         text = starter if isinstance(starter, str) else starter.read_text(encoding="utf-8")
         object.__setattr__(self, "starter", text)
 
-    def create_grader(self, protocol: type[Node], namespace: Mapping[str, Any] | None = None) -> Grader:
+    def create_grader(self, protocol: type[Node], namespace: Mapping[str, Any] | None = None, **options: Any) -> Grader:
         """Create a resumable grader for a submission.
 
         Parameters
@@ -156,13 +159,18 @@ class Exercise:
             The submitted protocol.
         namespace : mapping, optional
             Other node classes that the cases need, by name.
+        **options
+            Passed to `explore`.
 
         Returns
         -------
         Grader
-            Call its `resume` method to start grading.
+            Call its `grade` method to start grading.
         """
-        return Grader(self.cases, protocol, {**(namespace or {}), self.class_name: protocol})
+        systems = [case.system(protocol, {**(namespace or {}), self.class_name: protocol}) for case in self.cases]
+        for system in systems:
+            system.runner = system.runner.reuse(systems[0].runner)  # share the handler cache between cases
+        return Grader([CaseSearch(case, system, **options) for case, system in zip(self.cases, systems)], self.hints)
 
     def check(self, protocol: type[Node], namespace: Mapping[str, Any] | None = None) -> Outcome:
         """Grade a submission against every case, without a time limit.
@@ -179,4 +187,4 @@ class Exercise:
         Outcome
             The first failure, or a summary if every case passes.
         """
-        return self.create_grader(protocol, namespace).resume()
+        return self.create_grader(protocol, namespace).grade()

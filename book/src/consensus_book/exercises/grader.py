@@ -2,25 +2,24 @@
 
 from __future__ import annotations
 
-from collections.abc import Iterable, Mapping
-from dataclasses import replace
+from collections.abc import Mapping, Sequence
 from typing import TYPE_CHECKING, Any
 
-from consensus_book.exercises.outcome import INCOMPLETE, SAMPLE_RUN, Outcome, describe_size, simulate_sample
-from consensus_lab.checker.exploration.engine.bounds import Deadline
+from consensus_book.exercises.outcome import Outcome
+from consensus_lab.checker.exploration.engine.bounds import MAX_SECONDS, Deadline
 from consensus_lab.checker.exploration.explore import explore
 from consensus_lab.checker.exploration.report import find_blocked_run
 from consensus_lab.checker.exploration.state_graph import StateGraph
-from consensus_lab.checker.fuzzing.fuzz import FuzzResult, fuzz
-from consensus_lab.checker.results import Report
+from consensus_lab.checker.fuzzing.fuzz import fuzz
+from consensus_lab.checker.results import Report, Result
+from consensus_lab.model.assertions import add_assertion
 from consensus_lab.model.events import Deliver, Timeout
 from consensus_lab.model.invariants import Sometimes, has_happened
 from consensus_lab.model.liveness import LeadsTo
-from consensus_lab.model.node import Node
-from consensus_lab.model.properties import Property, describe_fair_cycle
+from consensus_lab.model.properties import describe_fair_cycle
 from consensus_lab.model.run import Run
 from consensus_lab.model.system import System
-from consensus_lab.model.text import format_count, join_words
+from consensus_lab.model.text import capitalize, format_count, join_words
 from consensus_lab.simulation.delays import constant
 from consensus_lab.simulation.simulation import simulate
 from consensus_lab.viz.scene.view_model import RunViewModel
@@ -29,40 +28,55 @@ if TYPE_CHECKING:
     from consensus_book.exercises.definition import Case
 
 
-MAX_STATES = 200_000  # for searches without a time limit
+MAX_STATES, MAX_SCHEDULES = 200_000, 300  # for searches without a time limit
 MAX_STATES_TIMED = 5_000_000  # caps memory for searches with a time limit
-MAX_EVENTS = 500  # when looking for a stall
+MAX_EVENTS = 500  # in a simulated run
 SEARCH_TIME_FRACTION = 0.6  # the rest is for building counterexamples and fuzzing
+MIN_FUZZ_FRACTION = 0.2
 NO_PROGRESS = "Safe, but it doesn't make enough progress"
 
 
 class CaseSearch:
-    """A resumable search of one system: breadth-first exploration, then fuzzing.
+    """A resumable search of one case's system: breadth-first exploration, then fuzzing if that didn't finish.
 
-    Each property in `properties` must hold in every schedule, and each condition in `sometimes` must be reachable.
     `options` are passed to `explore`.
     """
 
-    def __init__(
-        self, system: System, properties: tuple[Property, ...], sometimes: tuple[Property, ...] = (), **options: Any
-    ) -> None:
-        self.system, self.properties, self.sometimes, self._options = system, properties, sometimes, options
+    def __init__(self, case: Case, system: System, **options: Any) -> None:
+        self.case, self.system, self._options = case, system, options
         self._graph: StateGraph | None = None
-        self.fuzz_failure: FuzzResult | None = None
-        self.fuzzed_schedules, self.seconds, self._seed = 0, 0, 0
+        self.fuzz_violations: list[Result] = []
+        self.fuzzed_schedules, self.seconds, self._seed = 0, 0.0, 0
 
     @property
     def graph(self) -> StateGraph:
         """The state graph explored so far."""
-        assert self._graph is not None, "call explore() first"
+        assert self._graph is not None, "call resume() first"
         return self._graph
 
-    def explore(self, seconds: float | None = None) -> None:
-        """Start or resume the breadth-first search, using a fraction of the time limit."""
+    @property
+    def has_started(self) -> bool:
+        """Whether `resume` has been called."""
+        return self._graph is not None
+
+    @property
+    def results(self) -> Report:
+        """The results of the exploration, plus any violation that fuzzing found."""
+        return self.graph.results.with_violations(self.fuzz_violations)
+
+    def resume(self, seconds: float | None, fuzz_only: bool = False) -> None:
+        """Start or continue the search for about `seconds`. With `fuzz_only`, don't extend an existing graph."""
+        deadline = Deadline(seconds)
+        if not (fuzz_only and self.has_started):
+            self._explore(seconds)
+        if not (self.graph.complete or self.graph.interrupted or self.results.counterexamples):
+            self._fuzz(None if seconds is None else max(deadline.remaining or 0, MIN_FUZZ_FRACTION * seconds))
+
+    def _explore(self, seconds: float | None) -> None:
         time_limit = None if seconds is None else SEARCH_TIME_FRACTION * seconds
         max_states = MAX_STATES if seconds is None else MAX_STATES_TIMED
         if self._graph is None:
-            properties = *self.properties, *self.sometimes
+            properties = *self.case.properties, *self.case.sometimes
             self._graph = explore(
                 self.system, properties=properties, seconds=time_limit, max_states=max_states, **self._options
             )
@@ -70,27 +84,18 @@ class CaseSearch:
             self.graph.resume(seconds=time_limit, max_states=max_states)
         self.seconds += seconds or 0
 
-    def fuzz(self, seconds: float) -> None:
-        """Fuzz with a new seed if the search is incomplete and has found no violation."""
-        properties = [prop for prop in self.properties if not (prop.sometimes or isinstance(prop, LeadsTo))]
-        if self.graph.complete or self.graph.interrupted or self.counterexamples or not properties:
+    def _fuzz(self, seconds: float | None) -> None:
+        """Fuzz with a new seed, for `seconds` or else for a fixed number of schedules."""
+        properties = [prop for prop in self.case.properties if not (prop.sometimes or isinstance(prop, LeadsTo))]
+        if not properties:
             return
-        result = fuzz(self.system, seconds=seconds, seed=self._seed, properties=properties)
-        if result.interrupted:
+        seconds, schedules = (MAX_SECONDS, MAX_SCHEDULES) if seconds is None else (seconds, None)
+        found = fuzz(self.system, seconds=seconds, schedules=schedules, seed=self._seed, properties=properties)
+        if found.interrupted:
             raise KeyboardInterrupt  # abort the remaining cases too
         self._seed += 1
-        self.fuzzed_schedules += result.schedules
-        self.fuzz_failure = result if result else None
-
-    @property
-    def results(self) -> Report:
-        """The results of the exploration, plus any violation that fuzzing found."""
-        return self.graph.results.with_violations(self.fuzz_failure.results if self.fuzz_failure else ())
-
-    @property
-    def counterexamples(self) -> dict[str, Run]:
-        """Counterexamples by property name, shortest first."""
-        return dict(sorted(self.results.counterexamples.items(), key=lambda item: len(item[1])))
+        self.fuzzed_schedules += found.schedules
+        self.fuzz_violations = [result for result in found.results if result.status == "violated"]
 
     def describe_coverage(self) -> str:
         """Describe how much an incomplete search has covered."""
@@ -101,120 +106,109 @@ class CaseSearch:
             text += f", covering all schedules of up to {format_count(self.graph.explored_depth, 'event')}"
         return text + (f", plus {self.fuzzed_schedules:,} random schedules." if self.fuzzed_schedules else ".")
 
-
-class Grader:
-    """A resumable grader that checks an exercise's cases in order and stops at the first failure."""
-
-    explore_options: dict[str, Any] = {}
-
-    def __init__(self, cases: Iterable[Case], protocol: type[Node], namespace: Mapping[str, Any]) -> None:
-        self._protocol, self._namespace = protocol, namespace
-        self._systems = [(case, case.system(protocol, namespace)) for case in cases]
-        for _, system in self._systems:
-            system.runner = system.runner.reuse(self._systems[0][1].runner)  # share the handler cache between cases
-        self._passed_lines, self._state_count, self._search = [], 0, None
-
-    def resume(self, seconds: float | None = None) -> Outcome:
-        """Start or continue grading for about `seconds`. Without a time limit, the outcome is deterministic."""
-        deadline = Deadline(seconds)
-        for case, system in self._systems[len(self._passed_lines) :]:
-            if self._search is None:
-                self._search = CaseSearch(system, case.properties, case.sometimes, **self.explore_options)
-            search = self._search
-            search.explore(deadline.remaining)
-            case, search = self._retry_without_crashes(case, search, deadline)
-            if seconds is not None:
-                search.fuzz(deadline.remaining or 0)
-            checks = _check_violations, _check_completeness, _check_reachability, _check_timeouts, _check_conclusiveness
-            failures = (check(search, case) for check in checks)
-            failure = next((outcome for outcome in failures if outcome is not None), None)
-            line = f"{case}: {describe_size(search.graph)}"
-            if failure is not None:
-                failure.lines = [*self._passed_lines, ("open" if failure.kind == "bound" else "broken", line)]
-                return failure
-            self._passed_lines.append(("holds", line))
-            self._state_count, self._search = self._state_count + len(search.graph), None
-        return self._build_success()
-
-    def _retry_without_crashes(self, case: Case, search: CaseSearch, deadline: Deadline) -> tuple[Case, CaseSearch]:
-        """Retry an inconclusive search without crashes to explore deeper. Use the retry only if it finds a bug."""
-        crash_free = replace(case, crashes=0, restarts=0)
-        if crash_free == case or search.graph.complete or search.counterexamples:
-            return case, search
-        retry = CaseSearch(crash_free.system(self._protocol, self._namespace), case.properties, stop_on_violation=True)
-        retry.explore(deadline.remaining)
-        return (crash_free, retry) if retry.counterexamples else (case, search)
-
-    def _build_success(self) -> Outcome:
-        case, system = self._systems[-1]
-        names = join_words([prop.name for prop in case.properties])
-        why = f"{names} {'holds' if len(case.properties) == 1 else 'hold'} in every schedule."
-        if len({case.properties for case, _ in self._systems}) > 1:
-            why = "The required properties hold in every schedule of every case."
-        why += f" Checked {self._state_count:,} configurations."
-        why = " ".join([why, *system.runner.order_warnings.values()])
-        return Outcome(
-            "passed", "Passed", why, self._passed_lines, {SAMPLE_RUN: simulate_sample(system)}, case.properties
+    def describe_discovery(self) -> str:
+        """Describe how the shortest known counterexample was found, and whether a shorter one may exist."""
+        run = min(self.results.counterexamples.values(), key=len)
+        size = format_count(len(run), "event")
+        if not self.fuzz_violations:
+            return f"The {'' if describe_fair_cycle(run) else 'shortest '}counterexample has {size}."
+        return (
+            f"Fuzzing found this counterexample with {size}. A shorter one may exist, because the exhaustive search "
+            f"only covered schedules of up to {self.graph.explored_depth} events."
         )
 
-
-def _check_violations(search: CaseSearch, case: Case) -> Outcome | None:
-    """Return a failure if a property is violated."""
-    if not search.counterexamples:
-        return None
-    return Outcome.from_violations(search.counterexamples, case.properties, describe_discovery(search))
+    def __str__(self) -> str:
+        size = format_count(len(self.graph), "configuration")
+        return f"{self.case}: {size}{'' if self.graph.complete else ' (search incomplete)'}"
 
 
-def describe_discovery(search: CaseSearch) -> str:
-    """Describe how the first counterexample was found and whether it is the shortest."""
-    run = next(iter(search.counterexamples.values()))
-    size = f"{len(run)} event{'s' * (len(run) != 1)}"
-    if not search.fuzz_failure:
-        return f"The {'' if describe_fair_cycle(run) else 'shortest '}counterexample has {size}."
-    return (
-        f"Fuzzing found this counterexample with {size}. A shorter one may exist, because the exhaustive search "
-        f"only covered schedules of up to {search.graph.explored_depth} events."
-    )
+class Grader:
+    """A resumable grader that searches cases in order, and stops at the first whose properties don't all hold.
+
+    `hints` maps a property's name or an outcome's kind to a guiding question.
+    """
+
+    def __init__(self, searches: Sequence[CaseSearch], hints: Mapping[str, str] | None = None) -> None:
+        self.searches, self._hints, self._passed = searches, hints or {}, 0
+
+    def search(self, seconds: float | None = None, fuzz_only: bool = False) -> CaseSearch:
+        """Start or continue searching for about `seconds`, and return the search of the last case that was reached."""
+        deadline, first = Deadline(seconds), self._passed
+        for search in self.searches[first:]:
+            search.resume(seconds if self._passed == first else deadline.remaining, fuzz_only)
+            if not (search.graph.complete and search.results):
+                return search
+            self._passed += 1
+        return self.searches[-1]
+
+    def grade(self, seconds: float | None = None, fuzz_only: bool = False) -> Outcome:
+        """Search, and explain the first failure if there is one. Without a time limit, the outcome is deterministic."""
+        search = self.search(seconds, fuzz_only)
+        is_done = self._passed == len(self.searches)
+        outcome = self._explain_success() if is_done else _explain_failure(search)
+        outcome.lines = [("holds", str(passed)) for passed in self.searches[: self._passed]]
+        if not is_done:
+            outcome.lines.append(("inconclusive" if outcome.kind == "inconclusive" else "violated", str(search)))
+            outcome.hint = self._hints.get(next(iter(sort_counterexamples(outcome.results)), outcome.kind), "")
+        return outcome
+
+    def _explain_success(self) -> Outcome:
+        search = self.searches[-1]
+        properties = search.case.properties
+        names = join_words([prop.name for prop in properties])
+        why = f"{names} {'holds' if len(properties) == 1 else 'hold'} in every schedule."
+        if any(other.case.properties != properties for other in self.searches):
+            why = "The required properties hold in every schedule of every case."
+        why += f" Checked {sum(len(other.graph) for other in self.searches):,} configurations."
+        why = " ".join([why, *search.system.runner.order_warnings.values()])
+        return Outcome("passed", "Passed", why, search.results, properties, select_runs(search.results))
 
 
-def _check_completeness(search: CaseSearch, case: Case) -> Outcome | None:
-    """Return an inconclusive outcome if the search hit its limit."""
-    if search.graph.complete:
-        return None
-    why = f"No violation found so far, but the search hit its limit. {search.describe_coverage()}"
-    why += " Does one of your fields, such as a counter or a set, grow without bound?"
-    return Outcome("bound", INCOMPLETE, why, properties=case.properties, can_resume=True)
+def sort_counterexamples(report: Report) -> dict[str, Run]:
+    """Return a report's counterexamples by property name, shortest first."""
+    return dict(sorted(report.counterexamples.items(), key=lambda item: len(item[1])))
 
 
-def _check_timeouts(search: CaseSearch, case: Case) -> Outcome | None:
-    """Return a failure if the protocol needs more timeouts than the case allows."""
-    for prop in case.properties:
-        if not search.results[prop.name] and (run := find_blocked_run(search.graph, prop)) is not None:
-            budget = f"at most {format_count(case.timeouts, 'timeout')}" if case.timeouts else "no timeouts"
-            why = f"This case requires {prop.name} with {budget}, but the run shown ends up waiting for a timer."
-            return Outcome("never", NO_PROGRESS, why, runs={"A run that stalls": run}, properties=case.properties)
-    return None
+def select_runs(report: Report) -> dict[str, Run]:
+    """Return the runs to show for a report, by title: its counterexamples, or else a sample run."""
+    runs = {f"{name} is violated": run for name, run in sort_counterexamples(report).items()}
+    return runs or {"A sample run": simulate(report.system, seed=1, max_events=MAX_EVENTS)}
 
 
-def _check_conclusiveness(search: CaseSearch, case: Case) -> Outcome | None:
-    """Return an inconclusive outcome unless every property holds."""
-    if report := search.results:
-        return None
-    why = " ".join(f"{result.name}: {result.summary}." for result in report if not result)
-    return Outcome("bound", report.headline, why, properties=case.properties)
-
-
-def _check_reachability(search: CaseSearch, case: Case) -> Outcome | None:
-    """Return a failure if a required state is unreachable."""
+def _explain_failure(search: CaseSearch) -> Outcome:
+    """Explain the most serious reason why a case didn't pass."""
+    report, case = search.results, search.case
+    for name, run in sort_counterexamples(report).items():
+        reason = run.check(add_assertion(run.system, case.properties))[name].reason
+        why = f"{capitalize(reason)}. {search.describe_discovery()}"
+        return Outcome("violated", f"{name} is violated", why, report, case.properties, select_runs(report))
+    if not search.graph.complete:
+        why = f"No violation found so far, but the search hit its limit. {search.describe_coverage()}"
+        why += " Does one of your fields, such as a counter or a set, grow without bound?"
+        headline = "Search incomplete: too many configurations"
+        return Outcome("inconclusive", headline, why, report, case.properties, can_resume=True)
     for goal in case.sometimes:
         if goal.name in search.graph.violations:
-            why = f"Nothing bad happens, but not enough happens either: there is no schedule in which {goal.name}."
-            title, run, step = SAMPLE_RUN, simulate_sample(search.system), None
-            if stall := _find_stall(search.system, goal):
-                title, (run, step, explanation) = "A run without faults", stall
-                why += f" In the run shown, only one node proposes and every message arrives. {explanation}"
-            return Outcome("never", NO_PROGRESS, why, runs={title: run}, properties=case.properties, step=step)
-    return None
+            return _explain_unreachable(search, goal)
+    for prop in case.properties:
+        if not report[prop.name] and (run := find_blocked_run(search.graph, prop)) is not None:
+            budget = f"at most {format_count(case.timeouts, 'timeout')}" if case.timeouts else "no timeouts"
+            why = f"This case requires {prop.name} with {budget}, but the run shown ends up waiting for a timer."
+            return Outcome("unreachable", NO_PROGRESS, why, report, case.properties, {"A run that stalls": run})
+    why = " ".join(f"{result.name}: {result.summary}." for result in report if not result)
+    return Outcome("inconclusive", report.headline, why, report, case.properties)
+
+
+def _explain_unreachable(search: CaseSearch, goal: Sometimes) -> Outcome:
+    """Explain that no schedule reaches `goal`, pointing at where a simple run stalls if possible."""
+    why = f"Nothing bad happens, but not enough happens either: there is no schedule in which {goal.name}."
+    if stall := _find_stall(search.system, goal):
+        run, step, explanation = stall
+        why += f" In the run shown, only one node proposes and no link drops a message. {explanation}"
+        runs = {"A run without faults": run}
+    else:
+        runs, step = select_runs(search.results), None
+    return Outcome("unreachable", NO_PROGRESS, why, search.results, search.case.properties, runs, step=step)
 
 
 def _find_stall(system: System, goal: Sometimes) -> tuple[Run, int, str] | None:

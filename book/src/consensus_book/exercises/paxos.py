@@ -20,8 +20,8 @@ pick_a_value = Exercise(
     (Case(timeouts=None, properties=SAFETY),),
 )
 
-two_votes = Exercise(
-    "two_votes",
+flexible_quorums = Exercise(
+    "flexible_quorums",
     "Two votes are enough",
     "There are four nodes, and we want any *two* votes to choose a value. Two isn't a majority, so in the code below, "
     "two pairs of nodes can choose different values.\n\n"
@@ -51,4 +51,62 @@ synod_exam = Exercise(
         Case(network="lossy", crashes=1, restarts=1, properties=SAFETY),
         Case(network="lossy", crashes=1, timeouts=None, properties=SAFETY),
     ),
+)
+
+PAXOS_CASES = (
+    Case(network="lossy", properties=SAFETY),
+    Case(proposals=((0, "red"),), sometimes=can_decide("red")),
+    *(  # any two nodes can decide without the third
+        Case(proposals=((i, "red"),), links=((i, j), (j, i)), properties=SAFETY, sometimes=can_decide("red"))
+        for i, j in ((0, 1), (1, 2), (2, 0))
+    ),
+    Case(network="lossy", timeouts=None, properties=SAFETY),
+)
+
+paxos_acceptor = Exercise(
+    "paxos_acceptor",
+    "What is a promise?",
+    "One node voted red, one voted blue, and the third is dead. Nobody can take a vote back, so they're stuck "
+    "forever. The way out is to vote *again*, in a new ballot with a higher number.\n\n"
+    "The proposer is provided. It sends everyone `Prepare`, waits for a `Promise` from a majority, adopts the value "
+    "of the latest vote they report, and asks everyone to `Accept` it. You write the acceptor. This one says yes to "
+    "everything. What should a promise mean?\n\n"
+    "Ballots are pairs, and `(2, 0) > (1, 1)`.",
+    "MyAcceptor",
+    PAXOS_CASES,
+    hints={
+        "Agreement": "After promising one ballot, what should an acceptor do about earlier ones?",
+        "Termination": "Is there any ballot your acceptor can say yes to?",
+        "unreachable": "Is there any ballot your acceptor can say yes to?",
+    },
+)
+
+paxos_proposer = Exercise(
+    "paxos_proposer",
+    "A proposer in a hurry",
+    "This time the acceptors are correct and the proposer isn't. It proposes its own client's value after a single "
+    "promise, and declares victory after a single vote.\n\n"
+    "Write `count`. `Promise(ballot, accepted)` carries the sender's last vote: a (ballot, value) pair, or None. "
+    "`Accepted(ballot)` is a vote for your proposal. Either can arrive late, from a ballot you abandoned long ago.",
+    "MyProposer",
+    PAXOS_CASES,
+    hints={
+        "Agreement": "What might have been decided already, and who could have told the proposer?",
+        "unreachable": "How many nodes have to say yes before the proposer continues?",
+    },
+)
+
+paxos_synod = Exercise(
+    "paxos_synod",
+    "The whole synod",
+    "Now you're on your own: only the code that starts a ballot is provided. Write the acceptor, the proposer and the "
+    "learner, and choose what to store on disk, because a node can now crash and restart.\n\n"
+    "The checker uses three nodes, two proposers and at most two ballots each. Some mistakes only show up in a larger "
+    "system, so compare your code with the solution even if it passes.",
+    "MyPaxos",
+    (*PAXOS_CASES, Case(network="lossy", crashes=1, restarts=1, properties=SAFETY)),
+    hints={
+        "Agreement": "Which of the acceptor's or the proposer's rules would have stopped this?",
+        "unreachable": "Who should have answered?",
+    },
 )

@@ -1,34 +1,28 @@
 """The playground: check any protocol in a system that the reader configures."""
 
 import ast
-from collections.abc import Mapping, Sequence
+from collections.abc import Iterable, Iterator, Mapping, Sequence
 from dataclasses import replace
 from importlib.resources import files
 from itertools import permutations
 from typing import Any
 
 from consensus_book.exercises.definition import SYSTEM_OPTIONS, Case
-from consensus_book.exercises.grader import CaseSearch, describe_discovery
-from consensus_book.exercises.outcome import (
-    SAMPLE_RUN,
-    Outcome,
-    format_results,
-    index_counterexamples_by_title,
-    simulate_sample,
-)
-from consensus_lab.checker.exploration.engine.bounds import Deadline
+from consensus_book.exercises.grader import CaseSearch, Grader, select_runs
+from consensus_book.exercises.outcome import Outcome
 from consensus_lab.checker.exploration.state_graph import StateGraph
-from consensus_lab.checker.results import Report, Result
+from consensus_lab.checker.results import Result
 from consensus_lab.checker.verdict import verdict
+from consensus_lab.model.configuration import Configuration
 from consensus_lab.model.errors import ProtocolError
 from consensus_lab.model.network import NETWORKS
 from consensus_lab.model.node import Node
-from consensus_lab.model.properties import CONSENSUS, Property
+from consensus_lab.model.properties import CONSENSUS, Property, Termination
 from consensus_lab.model.text import join_words
 from consensus_lab.model.values import show
 
 MAX_VERDICT_STATES = 20_000  # keeps the verdict from dominating the running time
-MIN_TIME_FRACTION = 0.2  # reserved for each of the verdict and the fuzzer
+VERDICT_TIME_FRACTION = 0.3  # of the time limit, on top of it
 TOPOLOGIES = {  # name -> (label, predicate for whether node i can send to node j)
     "all": ("fully connected", None),
     "apart": ("no link between A and B", lambda i, j: {i, j} != {0, 1}),
@@ -41,7 +35,13 @@ PROPOSALS = {"two": ("red", "blue"), "one": ("red",), "all": ("red", "blue", "re
 
 def _define_setting(name: str, label: str, choices: Mapping[Any, str], default: int | str) -> dict[str, Any]:
     """Build the JSON description of a setting; `choices` maps values to labels."""
-    return {"name": name, "label": label, "choices": list(choices), "texts": list(choices.values()), "first": default}
+    return {
+        "name": name,
+        "label": label,
+        "choices": list(choices),
+        "labels": list(choices.values()),
+        "default": default,
+    }
 
 
 def _make_integer_choices(maximum: int, minimum: int = 0) -> dict[int, str]:
@@ -77,7 +77,7 @@ def describe_template(name: str) -> str | None:
 
 def case_from_settings(overrides: object) -> Case:
     """Build a case from the reader's settings, raising ProtocolError if any is invalid."""
-    settings = {setting["name"]: setting["first"] for setting in SETTINGS}
+    settings = {setting["name"]: setting["default"] for setting in SETTINGS}
     settings |= overrides if isinstance(overrides, dict) else {}
     for setting in SETTINGS:
         name, choices = setting["name"], setting["choices"]
@@ -91,74 +91,71 @@ def case_from_settings(overrides: object) -> Case:
     return Case(proposals=tuple(enumerate(values)), sometimes=(), links=links, **settings)
 
 
-class PlaygroundGrader:
-    """A resumable check of the consensus properties, plus any user-defined ones, in a single system.
+def create_playground_grader(protocol: type[Node], case: Case, user_properties: Sequence[Property] = ()) -> Grader:
+    """Create a grader for the reader's properties in one system, plus the consensus properties if the nodes decide."""
+    names = {prop.name for prop in user_properties}
+    properties = (*(prop for prop in CONSENSUS if protocol.decides and prop.name not in names), *user_properties)
+    case = replace(
+        case,
+        proposals=case.proposals if protocol.handles_proposals else (),
+        properties=tuple(prop for prop in properties if not prop.sometimes),
+        sometimes=tuple(prop for prop in properties if prop.sometimes),
+    )
+    system = case.system(protocol).replace(timeouts=case.timeouts or ...)  # 0 is just the form's default
+    return Grader([CaseSearch(case, system)])
 
-    The consensus properties are also tried with other proposals, or skipped if the protocol doesn't decide.
+
+def check_playground(grader: Grader, seconds: float | None = None, fuzz_only: bool = False) -> Outcome:
+    """Start or continue the playground's search, and report on each property.
+
+    If the first search finds no counterexample, the consensus properties are also checked with other proposals.
     """
+    is_first = not grader.searches[0].has_started
+    search = grader.search(seconds, fuzz_only)
+    case, graph, report = search.case, search.graph, search.results
+    decides = search.system.classes[0].decides
+    why = f"{case}. {search.describe_coverage()}"
+    if graph.complete:
+        why = f"{case}; {report.coverage}.{_describe_decisions(graph) if decides else ''}"
+    why += f" {search.describe_discovery()}" if search.fuzz_violations else ""
+    if is_first and decides and case.proposals and not (report.counterexamples or graph.interrupted):
+        report = report.with_violations(_check_other_proposals(search, seconds and VERDICT_TIME_FRACTION * seconds))
+    if "Assertion" in report.counterexamples:  # The editor shows this next to the failing line.
+        why = f"{report['Assertion'].reason}."
 
-    def __init__(self, protocol: type[Node], case: Case, user_properties: Sequence[Property] = ()) -> None:
-        self._protocol, self._case = protocol, case if protocol.handles_proposals else replace(case, proposals=())
-        self._verdict: Report | None = None
-        self._user_names = names = {prop.name for prop in user_properties}
-        properties = (*(prop for prop in CONSENSUS if protocol.decides and prop.name not in names), *user_properties)
-
-        system = self._case.system(protocol).replace(timeouts=case.timeouts or ...)  # 0 is just the form's default
-        self._search = CaseSearch(
-            system,
-            tuple(prop for prop in properties if not prop.sometimes),
-            tuple(prop for prop in properties if prop.sometimes),
-        )
-
-    def resume(self, seconds: float | None = None, fuzz_only: bool = False) -> Outcome:
-        """Start or continue the search, compute the verdict, and fuzz if the search is incomplete.
-
-        If `fuzz_only` is true, every call after the first spends all its time fuzzing.
-        """
-        search, deadline = self._search, Deadline(seconds)
-        if not (fuzz_only and search.seconds):
-            search.explore(seconds)
-        if self._verdict is None and self._protocol.decides:
-            options = {name: getattr(self._case, name) for name in SYSTEM_OPTIONS if name != "names"}
-            time_limit = None if seconds is None else max((deadline.remaining or 0) / 2, MIN_TIME_FRACTION * seconds)
-            self._verdict = verdict(
-                self._protocol, self._case.n, seconds=time_limit, max_states=MAX_VERDICT_STATES, **options
-            )
-        if seconds is not None:
-            search.fuzz(max(deadline.remaining or 0, MIN_TIME_FRACTION * seconds))
-        return self._build_outcome()
-
-    def _build_outcome(self) -> Outcome:
-        search, graph, report = self._search, self._search.graph, self._search.results
-        if self._verdict is not None:
-            report = report.with_violations(
-                _mention_proposals(result) for result in self._verdict.results if result.name not in self._user_names
-            )
-        why = f"{self._case}. {search.describe_coverage()}"
-        if graph.complete:
-            why = f"{self._case}; {report.coverage}.{_describe_decisions(graph) if self._protocol.decides else ''}"
-        why += f" {describe_discovery(search)}" if search.fuzz_failure else ""
-        if "Assertion" in report.counterexamples:  # The editor shows this next to the failing line.
-            why = f"{report['Assertion'].reason}."
-        runs = index_counterexamples_by_title(search.counterexamples)  # the verdict brings its own runs
-        failure = "broken" if report.counterexamples else "never"
-        kind = {"holds": "passed", "inconclusive": "bound", "violated": failure}[report.status]
-        return Outcome(
-            kind,
-            report.headline,
-            why,
-            format_results(report),
-            runs if report.counterexamples else {SAMPLE_RUN: simulate_sample(search.system)},
-            tuple(prop for prop in graph.properties if not prop.sometimes),
-            self._verdict,
-            can_resume=kind == "bound" and not graph.complete,
-        )
+    kind = "passed" if report else "inconclusive"
+    if report.status == "violated":
+        kind = "violated" if report.counterexamples else "unreachable"
+    outcome = Outcome(kind, report.headline, why, report, case.properties, select_runs(report))
+    outcome.lines += [(result.status, f"{result.name}: {result.summary}") for result in report]
+    outcome.lines += [("inconclusive", note) for note in report.notes]
+    outcome.can_resume = kind == "inconclusive" and not graph.complete
+    return outcome
 
 
-def _mention_proposals(result: Result) -> Result:
-    """Mention the proposals in a result, because they may differ from those that the reader chose."""
-    proposals = [f"{result.system.names[i]} proposes {show(value)}" for i, value in result.system.proposals.items()]
-    return replace(result, reason=f"{result.reason} (if {join_words(proposals)})") if proposals else result
+class TerminationGivenProposers(Termination):
+    """Termination, provided that the given nodes propose. A protocol may wait for the proposers the reader chose."""
+
+    name = "Termination"
+
+    def __init__(self, proposers: Iterable[int]) -> None:
+        self.proposers = frozenset(proposers)
+
+    def is_waiting(self, configuration: Configuration) -> bool:
+        return self.proposers.issubset(configuration.system.proposals) and super().is_waiting(configuration)
+
+
+def _check_other_proposals(search: CaseSearch, seconds: float | None) -> Iterator[Result]:
+    """Yield the violations of the consensus properties with other proposals, saying which proposals those are."""
+    case, system = search.case, search.system
+    options = {name: getattr(case, name) for name in SYSTEM_OPTIONS}
+    options |= {"seconds": seconds, "max_states": MAX_VERDICT_STATES}
+    report = verdict(system.classes[0], case.n, properties=[TerminationGivenProposers(system.proposals)], **options)
+    redefined = {prop.name for prop in (*case.properties, *case.sometimes) if prop not in CONSENSUS}
+    for name, run in report.counterexamples.items():
+        if name not in redefined:
+            proposals = [f"{system.names[i]} proposes {show(value)}" for i, value in run.system.proposals.items()]
+            yield replace(report[name], reason=f"{report[name].reason} (if {join_words(proposals)})")
 
 
 def _describe_decisions(graph: StateGraph) -> str:

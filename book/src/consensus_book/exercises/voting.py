@@ -1,6 +1,6 @@
 """Exercises for the voting chapter."""
 
-from consensus_book.exercises.definition import SAFETY, Case, Exercise
+from consensus_book.exercises.definition import SAFETY, Case, Exercise, can_decide
 
 BLUE_FIRST = ((0, "blue"), (1, "red"))
 
@@ -37,20 +37,41 @@ tie_break = Exercise(
     ),
 )
 
-give_in = Exercise(
-    "give_in",
+change_a_vote = Exercise(
+    "change_a_vote",
     "A change of mind",
     "Maybe we can fix a split vote if some voters give in. This node does: if the votes it has seen are tied and it "
     "voted red, it switches to blue and tells everyone. Only a node's latest vote counts, so once it has said blue it "
     "stays blue, even if its older red vote arrives later. Is that safe? Try to find a bad run in your head, then "
     "press Check.\n\n"
-    "Then change `should_give_in` so that nobody disagrees, and two or four nodes never get stuck while all of them "
+    "Then change `should_switch` so that nobody disagrees, and two or four nodes never get stuck while all of them "
     "are up.",
-    "GiveIn",
+    "SwitchingVote",
     (
         Case(n=2),
         Case(n=3),
         Case(n=4),
         Case(n=3, crashes=1, properties=SAFETY),
     ),
+)
+
+split_vote = Exercise(
+    "split_vote",
+    "Two against two",
+    "Business is good, so you add a fourth node. On its first day, two nodes vote red, two vote blue, and all four "
+    "wait for a majority that never comes.\n\n"
+    "Nobody has crashed, and all the votes are in. Get them to decide, whether there are two, three or four nodes.\n\n"
+    "If one of the four crashes and only one value was proposed, the others must still decide. With a crash and two "
+    "values, they're allowed to get stuck.",
+    "SplitVote",
+    (
+        Case(n=4),
+        Case(n=4, proposals=((1, "tea"),), crashes=1, sometimes=can_decide("tea")),
+        Case(n=3),
+        Case(n=2, proposals=((0, "tea"), (1, "soup")), sometimes=()),
+    ),
+    hints={
+        "Termination": "What does each of them know by now, and what could all of them conclude from it?",
+        "Agreement": "Which votes had one node counted that the other hadn't?",
+    },
 )

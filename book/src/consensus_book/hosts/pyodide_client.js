@@ -36,13 +36,13 @@ function openWorker(script) {
 /**
  * Return a function that sends a request to Python. The first call starts the worker.
  *
- * @param {{ pyodide: string, wheel: string, memory: string, worker: string, createWorker?: (script: string) => any }} options
- *   the asset URLs, the source of worker.js, and a worker factory
+ * @param {{ pyodide: string, wheel: string, memory: string, worker: string }} options
+ *   the asset URLs and the source of worker.js
  */
-export function createPyodideClient({ worker: script, createWorker = openWorker, ...urls }) {
+export function createPyodideClient({ worker: script, ...urls }) {
   /** @type {Map<number, PendingRequest>} */
   const pending = new Map(); // by ID, oldest first
-  /** @type {ReturnType<typeof createWorker> | null} */
+  /** @type {Worker | null} */
   let worker = null;
   let lastId = 0;
   /** @type {number | undefined} */
@@ -50,7 +50,7 @@ export function createPyodideClient({ worker: script, createWorker = openWorker,
   let isReady = false;
 
   function start() {
-    const current = (worker = createWorker(script));
+    const current = (worker = openWorker(script));
     worker.onmessage = (/** @type {any} */ { data }) => current === worker && onMessage(data);
     worker.onerror = () => current === worker && rejectAll(ERRORS.load);
     worker.onmessageerror = () => current === worker && rejectAll(ERRORS.crashed);

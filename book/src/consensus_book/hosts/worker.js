@@ -8,9 +8,8 @@
  */
 
 import { getErrorMessage } from "#widgets/shared/values.js";
-import { lockDownWorker, serveFromMemory, importFrom } from "./worker_lockdown.js";
 
-/** @typedef {{ pyodide: string, wheel: string, memory: string, files?: Record<string, ArrayBuffer> }} WorkerConfig */
+/** @typedef {{ pyodide: string, wheel: string, memory: string }} WorkerConfig */
 /** @typedef {{ id: number, text: string, source: string }} PendingRequest */
 
 const BOOTSTRAP = `
@@ -26,31 +25,23 @@ const post = postMessage.bind(self);
 let handlerPromise = null;
 
 /** @param {WorkerConfig} options */
-async function load({ pyodide, wheel, memory, files }) {
+async function load({ pyodide, wheel, memory }) {
   /** @param {string} progress */
   const reportProgress = (progress) => post({ progress });
   reportProgress("Loading Python");
-  const importModule = files ? serveFromMemory(files) : importFrom;
   const wheelBytes = fetchBytes(wheel);
   wheelBytes.catch(() => {}); // awaited below
   const snapshot = fetchSnapshot(memory);
   snapshot.catch(() => {});
-  const { loadPyodide } = await importModule(`${pyodide}pyodide.mjs`);
-  const options = {
-    indexURL: pyodide,
-    ...(files && {
-      createPyodideModule: (await importModule(`${pyodide}pyodide.asm.mjs`)).default,
-    }),
-  };
+  const { loadPyodide } = await import(`${pyodide}pyodide.mjs`);
+  const options = { indexURL: pyodide };
   const { runPython, unpackArchive } = await loadPyodide({
     ...options,
     _loadSnapshot: snapshot,
   }).catch(() => loadPyodide(options));
   reportProgress("Starting Python");
   unpackArchive(await wheelBytes, "wheel"); // zipimport would compile each module twice
-  const handler = runPython(BOOTSTRAP);
-  lockDownWorker();
-  return handler;
+  return runPython(BOOTSTRAP);
 }
 /** @param {string} url */
 async function fetchSnapshot(url) {

@@ -1,7 +1,7 @@
 /* Exports the current run as a link, an embed snippet, an SVG image or JSON. */
 
-import { attrs, h } from "../../shared/dom.js";
 import { getErrorMessage } from "../../shared/values.js";
+import { download } from "../../shared/widget.js";
 import { getSeedId } from "../branches.js";
 
 /** @typedef {ReturnType<typeof createExporters>} Exporters */
@@ -32,7 +32,6 @@ function createExporters(stage) {
     const { recordedCount, branches } = stage.seed();
     const { id, nth } = stage.entry();
     const { run } = stage.run;
-    if (stage.linkTo) return stage.linkTo(run, k);
     const isUserBranch = position.branch >= recordedCount;
     const indexes = { seed: getSeedId(branches, position.seed), branch: `${position.branch + 1}` };
     const query = new URLSearchParams({
@@ -80,15 +79,4 @@ function createExporters(stage) {
     showToolNotice("Run saved.");
   }
   return { link, embed, svg, json };
-}
-
-/**
- * @param {string} name
- * @param {string} type
- * @param {string} text
- */
-function download(name, type, text) {
-  const href = URL.createObjectURL(new Blob([text], { type }));
-  h("a", attrs({ href, download: name })).click();
-  setTimeout(() => URL.revokeObjectURL(href), 1000);
 }

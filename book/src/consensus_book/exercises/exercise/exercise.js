@@ -5,38 +5,31 @@
 
 import { attrs, getActiveElement, h } from "#widgets/shared/dom.js";
 import { icon } from "#widgets/shared/glyphs.js";
-import { createStore } from "#widgets/shared/store.js";
 import { getErrorMessage } from "#widgets/shared/values.js";
-import { attachWidget, noPythonMessage } from "#widgets/shared/widget.js";
+import { attachWidget, download, noPythonMessage } from "#widgets/shared/widget.js";
 import { createFigurePayload } from "#widgets/figure/embedded.js";
 import { createForm } from "./form.js";
-import { sanitizeState } from "./saved_state.js";
-import { createShareLinks } from "./share_link.js";
-import { recordPass } from "./pass_record.js";
 import { createPlainEditor } from "./plain_editor.js";
 import { renderProse } from "./prose.js";
 import { createResult } from "./result.js";
+import { openSavedCode } from "./saved_code.js";
 
 const PRELOAD_MARGIN = "600px"; // Load CodeMirror this close to the viewport.
 const HINT =
   "Ctrl+Enter checks the last protocol you define. Press Escape, then Tab, to leave the editor.";
-const SHARED_CODE_NOTICE =
-  "This code came from a link. It runs only when you press Check, in a sandbox with no network access.";
-const LINK_TOOLTIP = "Copy a link to your code and settings";
+const NOT_SAVED = "This browser can't save your code. Download it before you leave the page.";
 
 let instances = 0;
 
 /**
- * Mount an exercise. `createEditor` overrides the editor, and `above` is inserted before it.
  * @param {HTMLElement} element
  * @param {ExercisePayload} payload
- * @param {Pick<StageOptions, "request" | "load"> & { createEditor?: CreateEditor, above?: Element }} [options]
+ * @param {Pick<StageOptions, "request" | "load">} [options]
  */
-export function mount(element, payload, { request = null, load = null, createEditor, above } = {}) {
+export function mount(element, payload, { request = null, load = null } = {}) {
   const { name, title, starter, templates = [], budgets = [], example } = payload;
-  const store = createStore("localStorage", `exercise ${payload.record ?? name}`, sanitizeState);
   const id = `cl-exercise-${++instances}`;
-  const state = { text: starter, ...store.read() };
+  const state = openSavedCode(name, [starter, ...templates.map(({ code }) => code)]);
   /** @type {AbortController | null} */
   let activeCheck = null;
   /** @type {FigureWidget | null} */
@@ -46,25 +39,15 @@ export function mount(element, payload, { request = null, load = null, createEdi
   let isDestroyed = false;
 
   /* -- DOM -- */
-  const hint = h("p.cl-hint", attrs({ id: `${id}-hint`, hidden: !!createEditor }), HINT);
+  const hint = h("p.cl-hint", attrs({ id: `${id}-hint` }), HINT);
   const editorHost = h("div.cl-editor");
   const note = h("span.cl-note", attrs({ role: "status" }));
   const announcer = h("span.vh", attrs({ role: "status" }));
   const checkButton = h("button.cl-go", attrs({ type: "button" }));
   const resetButton = h("button", attrs({ type: "button" }), icon("reset"), "Reset");
   const restoreButton = h("button", attrs({ type: "button" }), "Restore my code");
-  const linkButton = h(
-    "button",
-    attrs({ type: "button", title: LINK_TOOLTIP }),
-    icon("link"),
-    "Share code",
-  );
-  linkButton.hidden = !budgets.length || !element.matches("[data-widget]");
-  const sharedNotice = h(
-    "p.cl-shared-notice",
-    attrs({ role: "status", hidden: true }),
-    SHARED_CODE_NOTICE,
-  );
+  const downloadButton = h("button", attrs({ type: "button" }), icon("save"), "Download");
+  const saveWarning = h("p.cl-save-warning", attrs({ role: "status" }));
   const result = createResult(!!budgets.length);
   const {
     systemFields,
@@ -75,22 +58,21 @@ export function mount(element, payload, { request = null, load = null, createEdi
     settings,
     bounds,
   } = createForm(payload);
-  property.value = state.property ?? "";
+  property.value = state.property;
   const box = h(
     "section.cl-task",
     attrs({ "aria-label": title }),
     h("header.cl-head", h("h3.cl-title", title)),
     h("div.cl-prose", renderProse(payload.task), bounds),
     settings,
-    above,
     h(
       "div.cl-work",
       h(
         "div.cl-left",
-        sharedNotice,
         editorHost,
         hint,
-        h("div.cl-tools", checkButton, note, restoreButton, linkButton, resetButton, announcer),
+        saveWarning,
+        h("div.cl-tools", checkButton, note, restoreButton, downloadButton, resetButton, announcer),
       ),
       result.element,
       h("p.cl-placeholder", "Press Check to see the result here."),
@@ -109,30 +91,19 @@ export function mount(element, payload, { request = null, load = null, createEdi
       result.staleNotice.hidden = checkedCode === null || checkedCode === state.text;
     },
   };
-  let editor = (createEditor ?? createPlainEditor)(editorHost, options);
+  let editor = createPlainEditor(editorHost, options);
   function save() {
-    store.write({ ...state, text: state.text === starter ? undefined : state.text });
+    const warning = state.save() ? "" : NOT_SAVED;
+    if (saveWarning.textContent !== warning) saveWarning.textContent = warning;
     resetButton.disabled = state.text === starter;
-    sharedNotice.hidden = !state.came;
-    restoreButton.hidden = state.before === undefined || state.before === state.text;
-  }
-  /** @param {string} [text] */
-  function setProperty(text = "") {
-    property.value = text;
-    state.property = text || undefined;
+    restoreButton.hidden = state.backups.every((code) => code === state.text);
   }
   /**
-   * Replace the reader's code, keeping a backup. Pass `shared` if the code came from a link; its
-   * property is also untrusted code.
+   * Replace the reader's code, keeping a backup.
    * @param {string} text
-   * @param {{ property: string }} [shared]
    */
-  function replace(text, shared) {
-    state.before = state.text;
-    state.cameBefore = state.came;
-    state.propertyBefore = state.property;
-    if (shared || state.came) setProperty(shared?.property);
-    state.came = !!shared;
+  function replace(text) {
+    state.backUp(state.text);
     editor.text = text;
     note.textContent = "";
   }
@@ -177,8 +148,8 @@ export function mount(element, payload, { request = null, load = null, createEdi
       exercise: name,
       code,
       seconds: +timeSelect.value,
-      further: resume,
-      hunt: fuzz,
+      resume,
+      fuzz_only: fuzz,
     };
     if (budgets.length)
       message.system = Object.fromEntries(
@@ -197,7 +168,6 @@ export function mount(element, payload, { request = null, load = null, createEdi
     try {
       reply = await request(message, {
         signal: controller.signal,
-        sandboxed: state.came,
         /** @param {string} text */
         progress: (text) => {
           if (activeCheck === controller) note.textContent = `${text}…`;
@@ -227,15 +197,13 @@ export function mount(element, payload, { request = null, load = null, createEdi
    * @param {string} code
    */
   async function showResult(outcome, code) {
-    const status = result.show(outcome);
-    if (outcome.kind === "passed") recordPass(name, outcome.scores);
+    result.show(outcome);
     result.staleNotice.hidden = checkedCode === state.text;
     figure?.destroy();
     figure = null;
     editor.mark(outcome.line, outcome.why);
     announcer.textContent = `${outcome.headline}. ${outcome.why}`;
     if (!outcome.stage || !load || !request) return;
-    const sandboxed = state.came;
     const module = await load("figure").catch(() => null);
     if (isDestroyed || !module || checkedCode !== code) return;
     /**
@@ -243,13 +211,9 @@ export function mount(element, payload, { request = null, load = null, createEdi
      * @param {RequestOptions} [options]
      */
     const requestWithCode = (message, options) =>
-      request({ type: "with", exercise: name, code, request: message }, { ...options, sandboxed });
-    const stagePayload = links
-      ? await links.addSharedRun(outcome.stage, code, requestWithCode)
-      : outcome.stage;
-    if (isDestroyed || checkedCode !== code) return;
-    const { entries, open } = stagePayload;
-    const autoplay = stagePayload === outcome.stage && status === "broken";
+      request({ type: "with", exercise: name, code, request: message }, options);
+    const { entries, open } = outcome.stage;
+    const autoplay = result.element.dataset.kind === "violated";
     await result.showRuns(entries, (index) => {
       const entry = entries[index];
       figure?.destroy();
@@ -260,7 +224,7 @@ export function mount(element, payload, { request = null, load = null, createEdi
           open: index ? {} : open,
           autoplay,
         }),
-        { request: requestWithCode, load, linkTo: links ? links.linkTo : null },
+        { request: requestWithCode, load },
       );
       return figure.ready;
     });
@@ -273,16 +237,12 @@ export function mount(element, payload, { request = null, load = null, createEdi
   result.resumeButton.addEventListener("click", () => runCheck(true));
   result.fuzzButton.addEventListener("click", () => runCheck(true, true));
   resetButton.addEventListener("click", () => replace(starter));
-  restoreButton.addEventListener("click", () => {
-    const { before, cameBefore, propertyBefore } = state;
-    delete state.before;
-    if (state.came || cameBefore) setProperty(propertyBefore);
-    state.came = cameBefore;
-    editor.text = before;
-    save();
-  });
+  restoreButton.addEventListener("click", () => (editor.text = state.takeBackup()));
+  downloadButton.addEventListener("click", () =>
+    download(`${name}.py`, "text/x-python", state.text),
+  );
   property.addEventListener("input", () => {
-    state.property = property.value || undefined;
+    state.property = property.value;
     save();
   });
   property.addEventListener("keydown", (/** @type {KeyboardEvent} */ event) => {
@@ -298,7 +258,7 @@ export function mount(element, payload, { request = null, load = null, createEdi
   const fallback = [...element.childNodes];
   const observer = new IntersectionObserver(
     (entries) => {
-      if (entries.some((entry) => entry.isIntersecting) && load && !createEditor) {
+      if (entries.some((entry) => entry.isIntersecting) && load) {
         observer.disconnect();
         upgradeEditor();
       }
@@ -309,13 +269,8 @@ export function mount(element, payload, { request = null, load = null, createEdi
   draw();
   attachWidget(element, ["cl-stage", "cl-exercise"], box);
   observer.observe(element);
-  const links =
-    load &&
-    !linkButton.hidden &&
-    createShareLinks({ element, load, linkButton, systemFields, note, state, replace });
   function destroy() {
     isDestroyed = true;
-    if (links) links.destroy();
     activeCheck?.abort();
     observer.disconnect();
     figure?.destroy();

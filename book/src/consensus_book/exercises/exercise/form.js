@@ -28,8 +28,8 @@ export function createForm(payload) {
   const systemFields = budgets.map((budget) => ({
     ...budget,
     input: createSelect(
-      budget.texts.map((text, i) => /** @type {[number, string]} */ ([i, text])),
-      budget.choices.indexOf(budget.first),
+      budget.labels.map((text, i) => /** @type {[number, string]} */ ([i, text])),
+      budget.choices.indexOf(budget.default),
     ),
   }));
   const property = h(

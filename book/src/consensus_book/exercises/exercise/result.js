@@ -1,24 +1,24 @@
-/* Result panel: the verdict, per-case results, scores and a container for the counterexample. */
+/* Result panel: the verdict, per-case results and a container for the counterexample. */
 
 import { attrs, h } from "#widgets/shared/dom.js";
 import { icon } from "#widgets/shared/glyphs.js";
-import { UNITS } from "./pass_record.js";
 
 const FUZZ_TOOLTIP = "Try thousands of random schedules, biased toward common bugs";
 
 /**
  * Status for each outcome kind. Any other kind is a failure.
- * @type {Record<string, LineKind>}
+ * @type {Record<string, Status>}
  */
-const STATUSES = { passed: "holds", bound: "open" };
+const STATUSES = { passed: "holds", inconclusive: "inconclusive" };
 /** @type {Record<string, string>} */
-const ICONS = { holds: "check", broken: "cross", open: "question" };
+const ICONS = { holds: "check", violated: "cross", inconclusive: "question" };
 
 /** @param {boolean} isPlayground */
 export function createResult(isPlayground) {
   const headline = h("h4", attrs({ "aria-level": isPlayground ? 2 : null })); // The playground shows no title.
   const explanation = h("p.cl-why");
-  const extras = h("div");
+  const hintText = h("p");
+  const hint = h("details.cl-disclosure", h("summary", icon("right"), "Hint"), hintText);
   const lines = h("ul.cl-lines");
   const resumeButton = h(
     "button.cl-resume",
@@ -41,7 +41,7 @@ export function createResult(isPlayground) {
     attrs({ tabindex: -1, "aria-label": "Check result", role: "region", hidden: true }),
     h("header", headline),
     explanation,
-    extras,
+    hint,
     h("div.cl-result-actions", resumeButton, fuzzButton),
     staleNotice,
     sceneFrame,
@@ -49,32 +49,26 @@ export function createResult(isPlayground) {
   );
 
   /**
-   * Display an outcome and return its status.
    * @param {CheckResult} outcome
    */
   function show(outcome) {
-    const status = STATUSES[outcome.kind] ?? "broken";
+    const status = STATUSES[outcome.kind] ?? "violated";
     element.dataset.kind = status;
     element.hidden = false;
     headline.replaceChildren(icon(ICONS[status]), outcome.headline);
     explanation.textContent = outcome.why;
-    extras.replaceChildren(
-      ...[
-        outcome.hint && renderDetails("Hint", h("p", outcome.hint)),
-        outcome.scores?.length && renderScores(outcome.scores),
-        outcome.solution && renderDetails("Our solution", h("pre", outcome.solution)),
-      ].filter((part) => part instanceof Element),
-    );
+    hintText.textContent = outcome.hint ?? "";
+    hint.hidden = !outcome.hint;
+    hint.open = false;
     lines.replaceChildren(
       ...(outcome.lines ?? []).map(([status, text]) =>
         h(`li.${status}`, icon(ICONS[status]), h("span", text)),
       ),
     );
     lines.hidden = !outcome.lines?.length;
-    resumeButton.hidden = !outcome.more;
+    resumeButton.hidden = !outcome.can_resume;
     fuzzButton.hidden = resumeButton.hidden || !isPlayground;
     sceneFrame.hidden = !outcome.stage;
-    return status;
   }
   /**
    * Open the first run, and let the reader choose among the others.
@@ -83,7 +77,7 @@ export function createResult(isPlayground) {
    */
   function showRuns(entries, open) {
     runPicker.replaceChildren(...entries.map(({ title }) => h("option", title)));
-    runPicker.hidden = entries.length < 2 && element.dataset.kind === "broken";
+    runPicker.hidden = entries.length < 2 && element.dataset.kind === "violated";
     runPicker.onchange = () => open(runPicker.selectedIndex);
     return open(0);
   }
@@ -92,23 +86,3 @@ export function createResult(isPlayground) {
   }
   return { element, resumeButton, fuzzButton, scene, staleNotice, show, showRuns, hide };
 }
-
-/** @param {string} summary @param {Element} content */
-const renderDetails = (summary, content) =>
-  h("details.cl-disclosure", h("summary", icon("right"), summary), content);
-
-/** @param {Score[]} scores */
-const renderScores = (scores) =>
-  h(
-    "ul.cl-scores",
-    scores.map(({ name, yours, best, why: explanation }) =>
-      h(
-        "li",
-        attrs({ "data-best": yours <= best }),
-        h("b.num", yours),
-        h("span", UNITS[name](yours)),
-        h("span.cl-best", yours <= best ? [icon("check"), "best known"] : `best known: ${best}`),
-        explanation && h("small", explanation),
-      ),
-    ),
-  );

@@ -1,12 +1,12 @@
-from consensus_book.exercises.challenges.scaffolding import Ballots
+from consensus_book.exercises import Ballots
 from consensus_lab.protocols.paxos import Accept, Accepted, Decided, Prepare, Promise
 
 
-class TheSynod(Ballots):
-    """A node that knows how to begin a ballot, and nothing else.
+class MyPaxos(Ballots):
+    """A node that knows how to begin a ballot, and nothing else."""
 
-    Its fields are promised and accepted; client_value, ballot, promises, proposal and votes.
-    """
+    # The acceptor's fields are promised and accepted. The proposer's are
+    # client_value, ballot, promises, proposal and votes.
 
     durable = ()
 

@@ -1,13 +1,14 @@
-from consensus_book.exercises.challenges.scaffolding import Acceptor
+from consensus_book.exercises import Acceptor
 from consensus_lab.protocols.paxos import Accept, Accepted, Decided, Promise
 
 
-class WhoseValue(Acceptor):
-    """A proposer in a hurry.
+class MyProposer(Acceptor):
+    """A proposer in a hurry."""
 
-    It's running self.ballot, and its client wants self.client_value. Each ballot starts with
-    an empty dict self.promises, an empty set self.votes, and self.proposal as None.
-    """
+    # self.ballot        the ballot that this node is running
+    # self.client_value  what this node's own client wants
+    # Each ballot starts with an empty dict self.promises, an empty set
+    # self.votes, and self.proposal as None.
 
     def count(self, sender, message):
         match message:

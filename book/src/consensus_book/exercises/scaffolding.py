@@ -1,10 +1,9 @@
-"""Base classes and helper nodes that the challenges provide to the student."""
+"""The parts of Paxos that the exercises provide, as base classes."""
 
 from typing import Any
 
-from consensus_lab.model.node import Message, Node
+from consensus_lab.model.node import Node
 from consensus_lab.protocols.paxos.synod import NO_BALLOT, Accept, Accepted, Decided, Prepare, Promise
-from consensus_lab.protocols.paxos.synod_learners import Vote
 
 MAX_ROUNDS = 2  # keeps the state space finite
 
@@ -80,70 +79,12 @@ class Acceptor(Ballots):
                 self.send(sender, Promise(ballot, self.accepted))
             case Accept(ballot, value) if ballot >= self.promised:
                 self.promised, self.accepted = ballot, (ballot, value)
-                self.vote(sender, ballot, value)
+                self.send(sender, Accepted(ballot))
             case Decided(value):
                 self.finish(value)
             case Promise() | Accepted():
                 self.count(sender, message)
 
-    def vote(self, proposer: int, ballot: tuple[int, int], value: Any) -> None:
-        """Tell the proposer of a ballot that its value is accepted."""
-        self.send(proposer, Accepted(ballot))
-
     def count(self, sender: int, message: Any) -> None:
         """Handle a `Promise` or `Accepted` as a proposer."""
         raise NotImplementedError("your class must define count(self, sender, message)")
-
-
-class Voter(Acceptor):
-    """A Paxos node that sends its votes only to a separate learner, the reporter."""
-
-    decides = False
-
-    def vote(self, proposer: int, ballot: tuple[int, int], value: Any) -> None:
-        """Send the vote to the reporter instead of the proposer."""
-        self.send(len(self.nodes), Vote(ballot, value))
-
-    def count(self, sender: int, message: Any) -> None:
-        """Ask for votes once a majority has promised."""
-        if message.ballot == self.ballot and self.proposal is None:
-            self.promises[sender] = message.accepted
-            if len(self.promises) >= self.majority:
-                votes = [vote for vote in self.promises.values() if vote]
-                self.proposal = max(votes)[1] if votes else self.client_value
-                self.promises = {}
-                self.broadcast(Accept(self.ballot, self.proposal))
-
-
-class Put(Message):
-    """Asks the shelf to store a command in a slot."""
-
-    slot: int
-    command: Any
-
-    caption = "put {command} into slot {slot}, if it is free"
-
-
-class Holds(Message):
-    """Announces a slot's final command."""
-
-    slot: int
-    command: Any
-
-    caption = "slot {slot} has {command}"
-
-
-class Shelf(Node):
-    """An array of write-once slots, standing in for one synod per slot."""
-
-    slots: dict = {}  # slot -> command
-
-    decides = False
-
-    def receive(self, sender: int, message: Any) -> None:
-        if message.slot in self.slots:
-            self.send(sender, Holds(message.slot, self.slots[message.slot]))
-        else:
-            self.slots[message.slot] = message.command
-            for node in self.nodes[1:]:
-                self.send(node, Holds(message.slot, message.command))

@@ -1,9 +1,12 @@
-from consensus_book.exercises.challenges.scaffolding import Proposer
+from consensus_book.exercises import Proposer
 from consensus_lab.protocols.paxos import Accept, Accepted, Prepare, Promise
 
 
-class Promises(Proposer):
-    """An acceptor that says yes. self.promised is (0, 0) at first, and self.accepted is None."""
+class MyAcceptor(Proposer):
+    """An acceptor that says yes to everything."""
+
+    # self.promised  a ballot, (0, 0) at first
+    # self.accepted  its last vote, a pair (ballot, value), or None
 
     def answer(self, sender, message):
         match message:

@@ -6,7 +6,7 @@ from dataclasses import replace
 
 import pytest
 
-from consensus_book.exercises import CATALOG, grader, keep_promise
+from consensus_book.exercises import CATALOG, grader
 from consensus_book.exercises.playground import (
     SETTINGS,
     TEMPLATES,
@@ -22,7 +22,7 @@ from consensus_lab.widgets.dispatch import handle_request
 from tests.book_package.exercises.test_solutions import grade
 from tests.viz.scene.test_scene import check_scene
 
-PROMISE, FIELD = keep_promise.starter, "    value: str | None = None\n"
+PROMISE, FIELD = CATALOG["keep_promise"].starter, "    value: str | None = None\n"
 FIXED = PROMISE.replace(FIELD, f'{FIELD}    durable = ("value",)\n')
 
 
@@ -43,9 +43,9 @@ def check_code(code, exercise="keep_promise", **options):
 
 def test_failure_includes_shortest_playable_counterexample():
     result = check_code(PROMISE)
-    assert (result["kind"], result["headline"]) == ("broken", "Agreement is violated")
+    assert (result["kind"], result["headline"]) == ("violated", "Agreement is violated")
     assert result["why"] == "C decided shipped, then canceled. The shortest counterexample has 6 events."
-    assert [status for status, _ in result["lines"]] == ["holds", "broken"]
+    assert [status for status, _ in result["lines"]] == ["holds", "violated"]
     scene = result["stage"]["entries"][0]["seeds"][0][0]
     check_scene(scene)
     assert len(scene["steps"]) == 6 and [p["name"] for p in scene["properties"]] == ["Agreement", "Validity"]
@@ -80,10 +80,10 @@ EVEN = 'return votes.count("red") == votes.count("blue")'
         ("off_by_one", [(">=", ">"), ("self.decide(value)", "self.decide(self.vote)")], "Line 32"),
         ("off_by_one", [(">=", ">"), (VOTE, VOTE.replace("value))", '"red"))'))], "Validity"),
         ("off_by_one", [(">=", ">"), (FIRST, 'VoteFor("red" as value)')], "Safe, but it doesn't make"),
-        ("give_in", [(EVEN, "return False")], "Termination"),
-        ("give_in", [(EVEN, "return len(votes) >= self.majority")], "Agreement"),
-        ("something_to_show", [('self.value or "pending"', "self.value")], "Line"),
-        ("something_to_show", [("self.send(bully(self.nodes), Ask())", "pass")], "Safe, but it doesn't make"),
+        ("change_a_vote", [(EVEN, "return False")], "Termination"),
+        ("change_a_vote", [(EVEN, "return len(votes) >= self.majority")], "Agreement"),
+        ("read_before_decision", [('self.value or "pending"', "self.value")], "Line"),
+        ("read_before_decision", [("self.send(bully(self.nodes), Ask())", "pass")], "Safe, but it doesn't make"),
         ("compare_and_set", [("pass  # your code here", "self.decide(1)")], "Validity"),
     ],
 )
@@ -116,16 +116,16 @@ def test_unbounded_state_space_is_reported(monkeypatch):
     result = check_code(
         edit_starter("keep_promise", ("self.decide(value)", "self.send((self.id + 1) % 3, Final(value + '!'))"))
     )
-    assert result["kind"] == "bound" and "all schedules of up to" in result["why"]
+    assert result["kind"] == "inconclusive" and "all schedules of up to" in result["why"]
     assert "grow without bound?" in result["why"]
 
 
-def test_falls_back_to_fault_free_search(monkeypatch):
-    monkeypatch.setattr(grader, "MAX_STATES", 1_000)
+def test_falls_back_to_fuzzing(monkeypatch):
+    monkeypatch.setattr(grader, "MAX_STATES", 100)
     exercise = CATALOG["off_by_one"]
     case = replace(exercise.cases[1], crashes=1, restarts=1)
     outcome = replace(exercise, cases=(case,)).check(find_last_protocol(load_submission(exercise.starter)))
-    assert outcome.headline == "Agreement is violated" and "no faults" in outcome.lines[-1][1]
+    assert outcome.headline == "Agreement is violated" and "Fuzzing found" in outcome.why
 
 
 # -- code that cannot run -----------------------------------------------------------------------------------
@@ -141,7 +141,7 @@ DECIDE = "self.decide(value)"
 def test_exception_reports_line_and_run(line, expected):
     code = edit_starter("off_by_one", (DECIDE, line))
     result = check_code(code, "off_by_one")
-    assert result["kind"] == "broken" and expected in result["why"] and result["stage"]
+    assert result["kind"] == "violated" and expected in result["why"] and result["stage"]
     assert line in code.splitlines()[result["line"] - 1]
 
 
@@ -165,7 +165,7 @@ def test_exception_reports_line_and_run(line, expected):
 )
 def test_submission_error_reports_line(code, line, expected):
     result = check_code(code, "off_by_one")
-    assert result["kind"] == "flaw" and expected in result["why"] and "stage" not in result
+    assert result["kind"] == "error" and expected in result["why"] and "stage" not in result
     if isinstance(line, str):
         text = code.splitlines()[result["line"] - 1]
         assert line.split(":")[0] in text and not text.startswith("class")
@@ -177,7 +177,7 @@ def test_interrupt_stops_check():
     interrupt = "__import__('signal').raise_signal(2)"  # SIGINT, as sent by a kernel interrupt
     code = edit_starter("off_by_one", (DECIDE, interrupt))
     result = check_code(code, "off_by_one")  # returns a partial result
-    assert result["kind"] == "bound" and "1 configuration (search incomplete)" in result["lines"][0][1]
+    assert result["kind"] == "inconclusive" and "1 configuration (search incomplete)" in result["lines"][0][1]
     assert handle_request({"type": "check", "exercise": "off_by_one", "code": interrupt}) == {
         "error": "the check was interrupted"
     }
@@ -201,10 +201,13 @@ def test_submissions_do_not_share_classes():
         ({"type": "check", "exercise": "nothing", "code": ""}, "unknown exercise 'nothing'"),
         ({"type": "check", "exercise": [], "code": ""}, "unknown exercise []"),
         ({"type": "check", "code": ""}, "unknown exercise None"),
-        ({"type": "check", "exercise": "own", "code": PROMISE, "system": {"n": 99}}, "n must be one of 1, 2"),
-        ({"type": "check", "exercise": "own", "code": PROMISE, "system": {"crashes": True}}, "0, 1, 2, got True"),
-        ({"type": "check", "exercise": "own", "code": PROMISE, "system": {"nodes": 3}}, "unknown setting"),
-        ({"type": "check", "exercise": "own", "code": PROMISE, "system": {"network": []}}, "fifo, got []"),
+        ({"type": "check", "exercise": "playground", "code": PROMISE, "system": {"n": 99}}, "n must be one of 1, 2"),
+        (
+            {"type": "check", "exercise": "playground", "code": PROMISE, "system": {"crashes": True}},
+            "2, got True",
+        ),
+        ({"type": "check", "exercise": "playground", "code": PROMISE, "system": {"nodes": 3}}, "unknown setting"),
+        ({"type": "check", "exercise": "playground", "code": PROMISE, "system": {"network": []}}, "fifo, got []"),
         ({"type": "with", "code": "1 +", "request": {}}, "Syntax error"),
         ({"type": "with", "code": PROMISE, "request": None}, "a request must be an object"),
     ],
@@ -239,9 +242,9 @@ def test_template_verdicts(name):
 
 
 def test_playground_reports_each_property_with_run():
-    result = check_code(read_template("gossip_min"), "own", system={"n": 2, "crashes": 1})
+    result = check_code(read_template("gossip_min"), "playground", system={"n": 2, "crashes": 1})
     assert result["headline"] == "Agreement and Termination are violated"
-    assert [status for status, _ in result["lines"]] == ["broken", "holds", "broken"]
+    assert [status for status, _ in result["lines"]] == ["violated", "holds", "violated"]
     assert result["lines"][0][1].startswith("Agreement: VIOLATED in")
     assert len(result["stage"]["entries"]) == 2
     assert "It can decide red or blue." in result["why"]
@@ -267,7 +270,7 @@ def test_playground_reports_each_property_with_run():
     ],
 )
 def test_checks_custom_property(text, headline, line):
-    result = check_code(read_template("coordinator"), "own", property=text)
+    result = check_code(read_template("coordinator"), "playground", property=text)
     assert result["headline"].startswith(headline) and result["stage"]["entries"]
     assert line is None or line in result["lines"][3][1]
 
@@ -284,8 +287,8 @@ def test_checks_custom_property(text, headline, line):
     ],
 )
 def test_rejects_invalid_custom_property(text, expected):
-    result = check_code(read_template("coordinator"), "own", property=text)
-    assert result["kind"] == "flaw" and expected in result["why"]
+    result = check_code(read_template("coordinator"), "playground", property=text)
+    assert result["kind"] == "error" and expected in result["why"]
 
 
 # -- the widgets --------------------------------------------------------------------------------------------
@@ -315,7 +318,7 @@ def test_custom_exercise(tmp_path):
     """A custom exercise can load its starter code from a file."""
     (tmp_path / "mine.py").write_text(PROMISE, encoding="utf-8")
     fields = {"name": "mine", "title": "Mine", "task": "Do it.", "starter": tmp_path / "mine.py"}
-    custom = replace(keep_promise, **fields)
+    custom = replace(CATALOG["keep_promise"], **fields)
     widget = Exercise(custom)
     try:
         assert widget.payload["starter"] == PROMISE and repr(widget) == "Exercise('Mine')"
@@ -323,7 +326,7 @@ def test_custom_exercise(tmp_path):
     finally:
         del CATALOG["mine"]
     with pytest.raises(ValueError, match="another name"):
-        Exercise(replace(keep_promise, title="Mine"))
+        Exercise(replace(CATALOG["keep_promise"], title="Mine"))
 
 
 def test_css_includes_dependencies():
@@ -331,13 +334,13 @@ def test_css_includes_dependencies():
 
 
 def test_outcome_text_and_truthiness():
-    outcome = keep_promise.check(find_last_protocol(load_submission(FIXED)))
+    outcome = CATALOG["keep_promise"].check(find_last_protocol(load_submission(FIXED)))
     assert outcome.passed and str(outcome).startswith("Passed\n") and "✓ 3 nodes" in repr(outcome)
-    broken = keep_promise.check(find_last_protocol(load_submission(PROMISE)))
+    broken = CATALOG["keep_promise"].check(find_last_protocol(load_submission(PROMISE)))
     assert "Agreement is violated at step 6" in str(broken)
     assert outcome and not broken, "only a passing outcome is truthy"
     with pytest.raises(ProtocolError):
-        keep_promise.check(int)
+        CATALOG["keep_promise"].check(int)
 
 
 SOLUTION = """
@@ -352,6 +355,6 @@ def test_submission_can_extend_starter_classes():
     run = result["stage"]["entries"][0]["seeds"][0][0]["run"]
     request = {"type": "continue", "run": run, "at": 1, "seed": 3}
     assert "scene" in handle_request({"type": "with", "exercise": "keep_promise", "code": SOLUTION, "request": request})
-    assert "Promise" in check_code(SOLUTION, "own")["why"], "the playground has no starter classes"
+    assert "Promise" in check_code(SOLUTION, "playground")["why"], "the playground has no starter classes"
     assert "no protocol" in check_code("Promise", "keep_promise")["why"], "starter classes are not a submission"
     assert check_code("x = Promise\n1 / 0", "keep_promise")["line"] == 2

@@ -11,7 +11,7 @@ class Voted(Message):
     caption = "I vote {value}"
 
 
-class GiveIn(Node):
+class SwitchingVote(Node):
     """Majority voting. A red voter that sees a tie switches to blue."""
 
     vote: str | None = None
@@ -31,9 +31,9 @@ class GiveIn(Node):
                 votes = list(self.votes.values())
                 if votes.count(self.votes[sender]) >= self.majority:
                     self.decide(self.votes[sender])
-                elif self.vote == "red" and self.should_give_in(votes):
+                elif self.vote == "red" and self.should_switch(votes):
                     self.vote = "blue"
                     self.broadcast(Voted("blue"))
 
-    def should_give_in(self, votes):
+    def should_switch(self, votes):
         return votes.count("red") == votes.count("blue")

@@ -13,18 +13,18 @@ class Final(Message):
     caption = "it is {value}"
 
 
-class ShortMemory(Node):
-    """Node 0 announces the first value, but forgets it in a crash."""
+class FirstValue(Node):
+    """Two nodes get proposals. Every node must decide the same value."""
 
     value: str | None = None
 
     def propose(self, value):
-        self.send(0, Ask(value))
+        self.broadcast(Final(value))
 
     def receive(self, sender, message):
         match message:
-            case Ask(value) if self.value is None:
-                self.value = value
-                self.broadcast(Final(value))
+            case Ask(value):
+                pass
             case Final(value):
-                self.decide(value)
+                if self.decided is None:
+                    self.decide(value)

@@ -7,8 +7,8 @@ class Vote(Message):
     caption = "I vote {value}"
 
 
-class TwoAgainstTwo(Node):
-    """Majority voting. Once all the votes are in, break a tie alphabetically."""
+class SplitVote(Node):
+    """Vote for the first value you hear. A majority decides."""
 
     vote: str | None = None
     votes: dict = {}  # node -> value
@@ -24,7 +24,6 @@ class TwoAgainstTwo(Node):
     def receive(self, sender, message):
         self.cast(message.value)
         self.votes[sender] = message.value
-        values = list(self.votes.values())
-        winners = [value for value in values if values.count(value) >= self.majority]
-        if winners or len(values) == len(self.nodes):
-            self.decide(min(winners or values))
+        agreed = list(self.votes.values()).count(message.value)
+        if agreed >= self.majority:
+            self.decide(message.value)

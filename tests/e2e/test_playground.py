@@ -1,0 +1,117 @@
+"""Browser tests for the protocol playground."""
+
+from consensus_book.exercises import read_template
+from consensus_book.widgets import YourProtocol
+from tests.browser import resize
+from tests.e2e.harness import open_widget
+from tests.e2e.sharing import encode_link, explore
+from tests.e2e.test_exercise import check, enter_code, get_headline
+
+
+def test_custom_protocol_can_be_checked(site, new_page, axe):
+    page = new_page()
+    page.goto(f"{site}/book/your_protocol.html")
+    page.locator(".cm-editor").wait_for()
+    enter_code(page, "# mine")
+    page.get_by_label("Start from").select_option(label="Gossip")
+    page.get_by_label("Nodes").select_option(label="2")
+    page.get_by_label("Crashes").select_option(label="1")
+    page.get_by_label("Custom property").fill('never(lambda c: c[0].decided == "red")')
+    page.get_by_label("Custom property").press("Enter")
+    page.get_by_role("button", name="Replay").wait_for()  # autoplay has finished
+    assert get_headline(page) == 'Agreement, Termination and “never c[0].decided == "red"” are violated'
+    assert 'c[0].decided == "red" is true' in page.locator(".cl-lines").inner_text()
+    options = page.get_by_label("Run", exact=True).locator("option").all_inner_texts()
+    assert options == ["Termination is violated", "Agreement is violated", 'never c[0].decided == "red" is violated']
+    assert_accessible(page, axe, within=".cl-exercise")
+
+    page.get_by_role("button", name="Restore my code").click()
+    assert page.locator(".cm-content").inner_text() == "# mine"
+    enter_code(page, "class X(:\n")
+    check(page)
+    page.locator(".cl-line-error").wait_for()
+    assert_accessible(page, axe, within=".cl-work")
+
+
+def assert_accessible(page, axe, within):
+    """Check overflow and accessibility on a dark phone screen and a light desktop screen."""
+    for width, scheme in [(320, "dark"), (1280, "light")]:
+        page.emulate_media(color_scheme=scheme, reduced_motion="reduce")
+        page.locator(f"html[data-theme={scheme}]").wait_for()
+        resize(page, width)
+        assert page.evaluate("document.documentElement.scrollWidth <= innerWidth")
+        assert axe(page, within) == []
+
+
+def open_playground(page, url):
+    open_widget(page, YourProtocol(), url)
+    page.locator(".cm-editor").wait_for()
+    return page
+
+
+def restore(page):
+    page.get_by_role("button", name="Restore my code").click()
+    return page.evaluate("widget.text")
+
+
+def test_download_saves_the_code(page, harness_url):
+    enter_code(open_playground(page, harness_url), "# mine, déjà vu")
+    with page.expect_download() as download:
+        page.get_by_role("button", name="Download").click()
+    assert download.value.suggested_filename == "playground.py"
+    assert download.value.path().read_text(encoding="utf-8") == "# mine, déjà vu"
+
+
+def test_templates_never_erase_the_readers_code(page, harness_url):
+    open_playground(page, harness_url)
+    for code in "# first", "# second":
+        enter_code(page, code)
+        for label in "Gossip", "Echo":
+            page.get_by_label("Start from").select_option(label=label)
+    page.reload()
+    page.locator(".cm-editor").wait_for()
+    enter_code(page, "# third")
+    assert [restore(page) for _ in range(3)] == ["# second", "# first", "# third"]
+
+
+def test_older_tab_keeps_a_backup_of_newer_work(page, harness_url):
+    open_playground(page, harness_url)
+    newer = open_playground(page.context.new_page(), harness_url)
+    enter_code(newer, "# newer")
+    newer.close()
+    page.wait_for_function("JSON.stringify(localStorage).includes('# newer')")
+    enter_code(page, "# older")
+    assert restore(page) == "# newer"
+
+
+def test_failed_save_is_reported(page, harness_url):
+    warning = open_playground(page, harness_url).locator(".cl-save-warning")
+    enter_code(page, "# saved")
+    assert warning.inner_text() == ""
+    page.evaluate("() => { Storage.prototype.setItem = () => { throw new Error('full'); }; }")
+    enter_code(page, "# not saved")
+    assert "can't save your code" in warning.inner_text()
+
+
+def test_code_in_a_link_is_ignored(show):
+    data = encode_link({"own": {"code": "# from a stranger", "property": "exit()"}}).rpartition("=")[2]
+    page = show(YourProtocol(), fragment=f"#own={data}")
+    page.locator(".cm-editor").wait_for()
+    page.get_by_role("button", name="Check").click()
+    page.locator(".cl-result h4").wait_for()
+    request = page.evaluate("requests[0]")
+    assert (request["code"], request["property"]) == (read_template("empty"), "")
+
+
+def test_shared_run_does_not_contain_the_readers_code(show):
+    page = show(YourProtocol(), reduced_motion="reduce")
+    page.locator(".cm-editor").wait_for()
+    enter_code(page, read_template("first_heard") + "# private")
+    page.get_by_role("button", name="Check").click()
+    stage = explore(page)
+    stage.get_by_role("button", name="Share").click()
+    assert stage.get_by_role("button", name="Copy link").count() == 0
+    with page.expect_download() as download:
+        stage.get_by_role("button", name="JSON").click()
+    text = download.value.path().read_text(encoding="utf-8")
+    assert '"events"' in text and "private" not in text and "def " not in text
