@@ -7,7 +7,7 @@ from typing import NamedTuple
 
 from consensus_lab.model.errors import Failure
 from consensus_lab.model.message import Message
-from consensus_lab.model.values import UNAMBIGUOUS_TYPES, Value, type_signature
+from consensus_lab.model.values import UNAMBIGUOUS_TYPES, Value, type_signature, update_signature
 
 
 class LocalState(NamedTuple):
@@ -56,7 +56,7 @@ class LocalState(NamedTuple):
             cached = before.signature or (None,) * (len(fields) + 1)
             pairs = zip((*fields, decisions), (*before.fields, before.decisions), cached)
             parts = tuple([
-                part if new is old else None if new.__class__ in UNAMBIGUOUS_TYPES else type_signature(new)
+                part if new is old else None if new.__class__ in UNAMBIGUOUS_TYPES else update_signature(new, old, part)
                 for new, old, part in pairs
             ])  # fmt: skip
         return cls(fields, decisions, timers, up, None if parts.count(None) == len(parts) else parts)

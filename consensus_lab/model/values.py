@@ -14,6 +14,7 @@ from collections import OrderedDict, deque
 from collections.abc import Collection, Hashable, Iterable
 from enum import Enum
 from math import copysign
+from operator import is_
 from types import MemberDescriptorType
 from typing import Any
 
@@ -22,6 +23,7 @@ from consensus_lab.model.errors import ProtocolError
 Value = Any  # any immutable value in a field, message or proposal
 
 MAX_DEPTH = 100  # hashing a much more deeply nested value crashes the interpreter
+MIN_LOG_LENGTH = 16  # the signature of a shorter sequence is computed from scratch
 UNAMBIGUOUS_TYPES: frozenset[type] = frozenset({str, int, type(None)})  # never equal across these types
 ATOMIC_TYPES = UNAMBIGUOUS_TYPES | {bool}
 TOO_DEEP = f"is nested more than {MAX_DEPTH} levels deep; use a flatter structure"
@@ -100,6 +102,19 @@ def type_signature(value: Value, depth: int = 0) -> Hashable:
     if hasattr(cls, "__dataclass_fields__"):
         return _compute_signatures([getattr(value, name, None) for name in cls.__dataclass_fields__], depth)
     return cls
+
+
+def update_signature(new: Value, old: Value, signature: Any) -> Hashable:
+    """Return ``type_signature(new)``, given the `signature` of `old`. Of a log that has grown, visit only the end."""
+    cls = type(new)
+    is_list = cls is not tuple and issubclass(cls, Frozen) and new.origin is list
+    if not (is_list or cls is tuple) or type(old) is not cls or not MIN_LOG_LENGTH <= len(old) < len(new):
+        return type_signature(new)
+    if is_list and old.origin is not list or not all(map(is_, old, new)):
+        return type_signature(new)
+    known, added = signature[1] if is_list else signature, _compute_signatures(new[len(old) :], 0)
+    parts = (known or added) and (known or (None,) * len(old)) + (added or (None,) * (len(new) - len(old)))
+    return (list, parts, None, None) if is_list else parts
 
 
 def _compute_signatures(values: Collection[Value], depth: int) -> tuple[Hashable, ...] | None:

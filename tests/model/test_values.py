@@ -1,9 +1,21 @@
 """Strict equality compares types as well as values: `False` is not 0, and 1 is not 1.0."""
 
+from collections import deque
+from itertools import product
+
 import pytest
 
 from consensus_lab import Message, Node, Propose, ProtocolError, Run, Simulation, System, explore, simulate
-from consensus_lab.model.values import MAX_DEPTH, canonical_key, is_among, strict_equal, type_signature
+from consensus_lab.model.freezing import freeze
+from consensus_lab.model.values import (
+    MAX_DEPTH,
+    MIN_LOG_LENGTH,
+    canonical_key,
+    is_among,
+    strict_equal,
+    type_signature,
+    update_signature,
+)
 from tests.model.small import explore_naively
 
 PAIRS = [
@@ -190,3 +202,10 @@ def test_nan_and_deep_nesting_are_rejected():
     with pytest.raises(ProtocolError, match="deep"):
         System(Sender, 2, {0: deep})
     assert type_signature(((("x",),),)) is None and MAX_DEPTH > 20
+
+
+def test_updated_signature_equals_signature_from_scratch():
+    logs = [[first, *range(MIN_LOG_LENGTH), *end] for first in (1, True) for end in ([], [2], [2.0], [2, (False,)])]
+    values = [None, *(freeze(kind(log)) for kind in (tuple, list, deque, set) for log in logs)]
+    for old, new in product(values, repeat=2):
+        assert update_signature(new, old, type_signature(old)) == type_signature(new)
