@@ -13,20 +13,13 @@ from consensus_lab.checker.exploration.analyses.decision_steps import TwoWayStep
 from consensus_lab.checker.exploration.explore import explore
 from consensus_lab.checker.exploration.state_graph import StateGraph
 from consensus_lab.checker.fuzzing.fuzz import FuzzResult, fuzz
-from consensus_lab.checker.linearizability import (
-    HistorySearchResult,
-    Linearizable,
-    Operation,
-    explore_histories,
-    extract_history,
-    linearize,
-)
+from consensus_lab.checker.linearizability import Linearizable, Operation, extract_history, linearize
 from consensus_lab.checker.valency.adversary import play_adversary
 from consensus_lab.checker.valency.run_valency import compute_valencies
 from consensus_lab.checker.verdict import verdict
 
 __all__ = [
-    "FuzzResult", "HistorySearchResult", "Linearizable", "Operation", "StateGraph", "TwoWayStep",
-    "analyze_crash", "compute_valencies", "explore", "explore_histories", "extract_history", "fuzz", "linearize",
+    "FuzzResult", "Linearizable", "Operation", "StateGraph", "TwoWayStep",
+    "analyze_crash", "compute_valencies", "explore", "extract_history", "fuzz", "linearize",
     "play_adversary", "verdict",
 ]  # fmt: skip

@@ -5,7 +5,7 @@ from collections import Counter
 import pytest
 
 from consensus_lab import Agreement, Crash, Restart, System, Validity, explore, simulate
-from consensus_lab.checker.linearizability.history_search import explore_histories
+from consensus_lab.checker import Linearizable
 from consensus_lab.checker.valency.adversary import find_round_boundaries, play_adversary
 from consensus_lab.protocols.paxos.synod import within
 from consensus_lab.protocols.replication.caspaxos import Register
@@ -51,8 +51,8 @@ def test_concurrent_compare_and_set_has_one_winner():
 @pytest.mark.parametrize("commands", [(CompareAndSet(None, 1), CompareAndSet(None, 2)), (Write(1), Read())])
 def test_histories_are_linearizable(commands):
     system = System([within(Register, 1)] * 3 + [Client] * 2, proposals=dict(enumerate(commands, 3)), network="lossy")
-    result = explore_histories(system.replace(timeouts=0), Register.machine)
-    assert result and result.complete and result.histories == 9
+    report = explore(system.replace(timeouts=0), properties=[Linearizable(Register.machine)]).results
+    assert report and report.coverage == "all 9 histories checked"
 
 
 def test_changes_apply_once_under_faults():

@@ -39,8 +39,8 @@ def build_report(graph: StateGraph) -> Report:
         if graph.explored_depth:
             coverage += f", covering every run of up to {format_count(graph.explored_depth, 'step')}"
     searches = [
-        f"{'all ' * result.complete}{format_count(result.histories, 'history', 'histories')} checked"
-        for result in graph._search.histories.values()
+        f"{'all ' * search.complete}{format_count(search.histories, 'history', 'histories')} checked"
+        for search in graph._search.histories.values()
     ]
     coverage = "; ".join(searches if 0 < len(searches) == len(results) else [coverage, *searches])
     if len(graph._start):

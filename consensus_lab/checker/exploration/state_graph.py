@@ -76,7 +76,7 @@ class StateGraph(ReportDisplayMixin):
         self._parents, self._expanded = (parents := search.parents), (expanded := search.expanded)
         self.system, self.properties = space.system, properties
         self.complete, self.interrupted = expanded == len(parents), search.stop_reason == "interrupted"
-        self.complete &= all(result.complete or result.run for result in search.histories.values())
+        self.complete &= all(other.complete or other.result.run for other in search.histories.values())
         self._scanner = GraphScanner(space, parents, expanded) if isinstance(parents, dict) else parents
         self.engine = self._scanner.engine
         self._start = Run(self.system) if start is None else start
@@ -356,8 +356,8 @@ class StateGraph(ReportDisplayMixin):
 
     def _run_checks(self) -> Iterator[tuple[str, Check]]:
         """Check the properties, cheapest first."""
-        for name, result in self._search.histories.items():
-            yield name, Check(result.run, result.obstacle)
+        for name, search in self._search.histories.items():
+            yield name, Check(run) if (run := search.result.run) else Check(None, search.result.reason)
         invariants = [prop for prop in self.properties if not (prop.eventual or prop.needs_history)]
         for reads in READS:
             group = {prop.name: prop for prop in invariants if prop.reads == reads}

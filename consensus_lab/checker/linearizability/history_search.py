@@ -6,12 +6,11 @@ state that records the past without affecting behavior. See Abadi and Lamport, "
 """
 
 from collections import deque
-from dataclasses import dataclass
 from functools import cache
 from typing import Any
 
 from consensus_lab.checker.exploration.analyses.liveness import describe_blocked_timers
-from consensus_lab.checker.exploration.engine.bounds import NO_DEADLINE, Deadline, OutOfTime, validate_bounds
+from consensus_lab.checker.exploration.engine.bounds import NO_DEADLINE, Deadline, OutOfTime
 from consensus_lab.checker.exploration.engine.successors import StateSpace
 from consensus_lab.checker.exploration.reductions.stale_messages import StaleMessageFilter
 from consensus_lab.checker.exploration.report import STOP_REASONS
@@ -25,12 +24,12 @@ from consensus_lab.checker.linearizability.linearization import (
     list_records,
     pair_operations,
 )
+from consensus_lab.checker.results import Result
 from consensus_lab.model.configuration import Configuration
 from consensus_lab.model.errors import ProtocolError
 from consensus_lab.model.properties import Property, Violation
 from consensus_lab.model.recording import Record
 from consensus_lab.model.run import Run
-from consensus_lab.model.system import System
 
 NO_OPERATIONS = "no operation ever returned; check the proposals and the calls to record_return()"
 FIRST_REFINEMENT = 1_000  # states; the stale message filter is verified each time this number doubles
@@ -66,7 +65,7 @@ class Linearizable(Property):
 
     def create_search(self, start: Run, reduce: bool) -> "HistorySearch":
         """Return the search that `explore` uses for all extensions of `start`; `reduce` omits stale messages."""
-        return HistorySearch(start, self.machine, reduce)
+        return HistorySearch(start, self, reduce)
 
     def violation(self, run: Run) -> Violation | None:
         """Find the first response that no sequential order explains.
@@ -100,72 +99,21 @@ class Linearizable(Property):
         )
 
 
-@dataclass(frozen=True)
-class HistorySearchResult:
-    """The result of `explore_histories`. It is truthy if there are histories and all are linearizable.
+class HistorySearch:
+    """A resumable breadth-first search of the (configuration, history) pairs that can follow the run `start`.
 
     Attributes
     ----------
-    run : Run or None
-        A shortest run whose history is not linearizable.
-    histories : int
-        The number of distinct histories found that contain at least one response.
-    configurations : int
-        The number of (configuration, history) pairs visited.
+    result : Result
+        What the search has established so far. A counterexample is a shortest one.
     complete : bool
         Whether every reachable pair was visited.
-    obstacle : str
-        Why the search is inconclusive, or "" if it isn't.
     """
 
-    run: Run | None
-    histories: int
-    configurations: int
-    complete: bool
-    obstacle: str = ""
-
-    def __bool__(self) -> bool:
-        return not (self.run or self.obstacle)
-
-    def __str__(self) -> str:
-        summary = f"{self.histories:,} histories in {self.configurations:,} configurations"
-        if self.run:
-            return f"not linearizable: found after {summary}"
-        return f"inconclusive: {self.obstacle} ({summary})" if self.obstacle else f"linearizable: all {summary}"
-
-
-def explore_histories(system: System, machine: Specification, max_states: int = 100_000) -> HistorySearchResult:
-    """Search all schedules breadth-first for a history that is not linearizable.
-
-    `explore` runs this search for each `Linearizable` property.
-
-    Parameters
-    ----------
-    system : System
-        A system with at least one `RecordingNode` or `Client`.
-    machine : Specification
-        The sequential behavior that the clients expect; see `linearize`.
-    max_states : int
-        The maximum number of (configuration, history) pairs to visit.
-
-    Returns
-    -------
-    HistorySearchResult
-        A counterexample, if there is one, and the search statistics.
-
-    Raises
-    ------
-    ProtocolError
-        If no node records operations.
-    """
-    return HistorySearch(Run(system), machine).resume(validate_bounds(None, max_states, 100_000))
-
-
-class HistorySearch:
-    """A resumable breadth-first search of the (configuration, history) pairs that can follow the run `start`."""
-
-    def __init__(self, start: Run, machine: Specification, reduce: bool = True) -> None:
-        self._start, self._system, self._machine = start, start.system, FrozenSpecification(machine)
+    def __init__(self, start: Run, prop: Linearizable, reduce: bool = True) -> None:
+        self.result = Result(prop.name, "inconclusive", start.system, STOP_REASONS["interrupted"])
+        self.complete, self._property = False, prop
+        self._start, self._system, self._machine = start, start.system, FrozenSpecification(prop.machine)
         self._recorders = find_recorders(start.system)
         self._space = StateSpace(start.system)
         self._filter = StaleMessageFilter(self._space, self._recorders, reduce)
@@ -177,7 +125,17 @@ class HistorySearch:
         self._counterexample: Run | None = None
         self._queue = self._restart()
 
-    def resume(self, max_states: float, deadline: Deadline = NO_DEADLINE) -> HistorySearchResult:
+    @property
+    def histories(self) -> int:
+        """The number of distinct histories found that contain at least one response."""
+        return sum(len(groups) > 1 for groups in self._histories)
+
+    @property
+    def configurations(self) -> int:
+        """The number of (configuration, history) pairs visited."""
+        return len(self._parents)
+
+    def resume(self, max_states: float, deadline: Deadline = NO_DEADLINE) -> Result:
         """Search until there is a counterexample or a limit is reached."""
         self._space.deadline = deadline
         try:
@@ -189,20 +147,21 @@ class HistorySearch:
         except KeyboardInterrupt:
             self._queue = self._restart()  # it may be inconsistent
             raise
-        histories = sum(len(groups) > 1 for groups in self._histories)
+        self.complete = not (obstacle or self._counterexample)
         if self._counterexample:
-            return HistorySearchResult(self._counterexample, histories, len(self._parents), False)
-        return HistorySearchResult(
-            None, histories, len(self._parents), not obstacle, obstacle or self._explain_inconclusive(histories)
-        )
+            self.result = Result.from_counterexample(self._property, self._counterexample)
+        else:
+            reason = obstacle or self._explain_inconclusive()
+            self.result = Result(self._property.name, "inconclusive" if reason else "holds", self._system, reason)
+        return self.result
 
-    def _explain_inconclusive(self, histories: int) -> str:
+    def _explain_inconclusive(self) -> str:
         """Return the reason a complete search is inconclusive, or an empty string if it is conclusive."""
         if self._system.has_default_timeouts and self._space.has_timers:
             return describe_blocked_timers(self._system)
         if self._gave_up:
             return "a history is too long to check; use fewer operations"
-        return "" if histories else NO_OPERATIONS
+        return "" if self.histories else NO_OPERATIONS
 
     def _search_and_refine(self, max_states: float) -> None:
         while True:

@@ -17,13 +17,14 @@ from operator import itemgetter
 from typing import Any, Protocol
 
 from consensus_lab.checker.linearizability.wing_gong import LinearizationSearch, find_minimal_conflict
-from consensus_lab.checker.results import Status
+from consensus_lab.checker.results import Result
 from consensus_lab.model.errors import ProtocolError
 from consensus_lab.model.freezing import freeze, thaw
 from consensus_lab.model.local_state import LocalState
 from consensus_lab.model.recording import Record
 from consensus_lab.model.run import Run
 from consensus_lab.model.system import System
+from consensus_lab.model.text import format_count
 from consensus_lab.model.values import show
 
 MAX_STATES = 1_000_000  # per object, before the search gives up
@@ -86,9 +87,11 @@ class Operation:
         return f"{self.client}: {show(self.command)} → {show(self.answer)}, from {self.invoked} to {self.returned}"
 
 
-@dataclass(frozen=True)
-class Linearization:
-    """The result of `linearize`. It is truthy only if `status` is "holds".
+@dataclass(frozen=True, repr=False, kw_only=True)
+class Linearization(Result):
+    """The `Result` of `linearize`, with the evidence for it. It applies to one history, so it has no system or run.
+
+    The status is "inconclusive" if the search gave up or no operation completed.
 
     Attributes
     ----------
@@ -96,17 +99,23 @@ class Linearization:
         The history that was checked.
     order : tuple of Operation or None
         A valid sequential order. Pending operations appear only if they are needed.
-    gave_up : bool
-        Whether the search reached its limit without a result.
     """
 
+    name: str = "Linearizable"
+    system: Any = None
     history: tuple
-    order: tuple | None
-    gave_up: bool = False
-    _find_conflict: Callable[[], Iterable[Operation]] = field(default=tuple, repr=False, compare=False)
+    order: tuple | None = None
+    _find_conflict: Callable[[], Iterable[Operation]] = field(default=tuple, compare=False)
 
-    def __bool__(self) -> bool:
-        return self.status == "holds"
+    @property
+    def scope(self) -> str:
+        """The size of the history."""
+        return format_count(len(self.history), "operation")
+
+    @property
+    def gave_up(self) -> bool:
+        """Whether the search reached its limit without a result."""
+        return self.status == "inconclusive" and self.order is None
 
     @cached_property
     def conflict(self) -> tuple:
@@ -115,13 +124,6 @@ class Linearization:
         The set is computed on first use, and is as small as a bounded search can make it.
         """
         return tuple(self._find_conflict())
-
-    @property
-    def status(self) -> Status:
-        """One of "holds", "violated" or "inconclusive" (the search gave up, or no operation completed)."""
-        if self.gave_up or all(op.returned is None for op in self.history):
-            return "inconclusive"
-        return "violated" if self.order is None else "holds"
 
     @property
     def points(self) -> tuple[float, ...]:
@@ -140,16 +142,11 @@ class Linearization:
             points.append(point)
         return tuple(points)
 
-    def __str__(self) -> str:
-        count = f"{len(self.history):,} operation{'s' * (len(self.history) != 1)}"
-        if self.gave_up:
-            return f"inconclusive: gave up on {count} after {MAX_STATES:,} states; check a shorter history"
-        if self.status == "inconclusive":
-            return "inconclusive: no operation completed successfully, so there is nothing to check"
-        if self.order is not None:
-            return f"linearizable: {count}"
+    def __repr__(self) -> str:
+        if self.status != "violated":
+            return f"linearizable: {self.scope}" if self else self.summary
         summary = (
-            f"{len(self.conflict)} of {count} contradict each other"
+            f"{len(self.conflict)} of {self.scope} contradict each other"
             if len(self.conflict) > 1
             else "no order explains this response"
         )
@@ -193,13 +190,19 @@ def linearize(history: Iterable[Operation], machine: Specification) -> Lineariza
                 earliest = operations, search
         if earliest:
             operations, search = earliest
-            return Linearization(
-                history, None, _find_conflict=partial(find_minimal_conflict, operations, machine, search)
-            )
+            find_conflict = partial(find_minimal_conflict, operations, machine, search)
+            reason = f"no order explains {search.blocked}"
+            return Linearization(status="violated", reason=reason, history=history, _find_conflict=find_conflict)
         unchecked = unresolved
     if unchecked:
-        return Linearization(history, None, gave_up=True)
-    return Linearization(history, tuple(op for _, op in merge(*orders, key=itemgetter(0))))
+        count = format_count(len(history), "operation")
+        reason = f"gave up on {count} after {MAX_STATES:,} states; check a shorter history"
+        return Linearization(status="inconclusive", reason=reason, history=history)
+    order = tuple(op for _, op in merge(*orders, key=itemgetter(0)))
+    if all(op.returned is None for op in history):
+        reason = "no operation completed successfully, so there is nothing to check"
+        return Linearization(status="inconclusive", reason=reason, history=history, order=order)
+    return Linearization(status="holds", history=history, order=order)
 
 
 def _partition_by_key(history: Sequence[Operation], machine: Specification) -> list[Sequence[Operation]]:

@@ -164,7 +164,7 @@ class _Diagram:
         """Return the x coordinate of each visible operation's linearization point, in order."""
         scaled = {id(op): replace(op, invoked=self.x0(op), returned=self.x1(op)) for op in self.visible}
         order = [op for op in self.result.order or () if id(op) in scaled]
-        positions = Linearization(tuple(scaled.values()), tuple(scaled[id(op)] for op in order)).points
+        positions = replace(self.result, history=(*scaled.values(),), order=(*(scaled[id(op)] for op in order),)).points
         return [(op, round(x, 1)) for op, x in zip(order, positions)]
 
     def _draw_footer(self) -> tuple[str, int]:

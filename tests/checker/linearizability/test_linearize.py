@@ -10,7 +10,8 @@ from hypothesis import strategies as st
 
 from consensus_lab import Crash, Node, ProtocolError, Run, System, exponential, simulate
 from consensus_lab.checker.linearizability import Linearizable, Operation, extract_history, linearization, linearize
-from consensus_lab.checker.linearizability.history_search import explore_histories
+from consensus_lab.checker.linearizability.history_search import HistorySearch
+from consensus_lab.checker.results import Result
 from consensus_lab.protocols.replication.clients import Answer, Client, Request
 from consensus_lab.protocols.state_machines import (
     Add,
@@ -156,6 +157,18 @@ def test_known_history(name):
     assert bool(result) == (is_linearizable and any(op.returned is not None for op in history))
     if is_linearizable:
         assert_valid_order(result, machine)
+
+
+def test_every_status_is_a_result():
+    histories = [KNOWN[name][2] for name in ("a read sees a concurrent write", "a stale read", "empty")]
+    results = [linearize(history, RegisterMachine()) for history in histories]
+    assert all(isinstance(result, Result) for result in results)
+    assert [result.status for result in results] == ["holds", "violated", "inconclusive"]
+    assert [str(result).partition("\n")[0] for result in results] == [
+        "linearizable: 2 operations",
+        "not linearizable: 2 of 2 operations contradict each other",
+        "inconclusive: no operation completed successfully, so there is nothing to check",
+    ]
 
 
 def assert_valid_order(result, machine):
@@ -434,17 +447,21 @@ def make_small_system(servers, *commands):
     return System([*servers, *[Client] * len(commands)], proposals=dict(enumerate(commands, len(servers))), timeouts=0)
 
 
+def search_histories(system, max_states=100_000):
+    search = HistorySearch(Run(system), Linearizable(RegisterMachine()))
+    return search, search.resume(max_states)
+
+
 def test_every_history_of_one_server_is_linearizable():
-    result = explore_histories(make_small_system([OneServer], (Write(1), Read()), Write(2)), RegisterMachine())
-    assert result and result.complete and result.run is None
-    assert str(result) == f"linearizable: all {result.histories} histories in {result.configurations} configurations"
-    assert result.histories > 10
+    search, result = search_histories(make_small_system([OneServer], (Write(1), Read()), Write(2)))
+    assert result and search.complete and result.run is None
+    assert search.histories > 10
 
 
-def test_explore_histories_finds_shortest_counterexample():
+def test_history_search_finds_shortest_counterexample():
     system = make_small_system([AsyncReplica] * 2, Write(1), (Read(), Read()))
-    result = explore_histories(system, RegisterMachine())
-    assert not result and "not linearizable" in str(result)
+    search, result = search_histories(system)
+    assert result.status == "violated" and not search.complete
     assert result.run.check([Linearizable(RegisterMachine())])["Linearizable"].step == len(result.run)
     runs = (simulate(system, seed, delay=exponential(1.0)) for seed in range(300))
     violations = [result for run in runs for result in run.check([Linearizable(RegisterMachine())]).values()]
@@ -452,8 +469,8 @@ def test_explore_histories_finds_shortest_counterexample():
 
 
 def test_equivalent_histories_are_counted_once():
-    result = explore_histories(make_small_system([OneServer], Read(), Read()), RegisterMachine())
-    assert result.histories == len(
+    search, result = search_histories(make_small_system([OneServer], Read(), Read()))
+    assert search.histories == len(
         {
             h
             for run in enumerate_runs(make_small_system([OneServer], Read(), Read()))
@@ -481,12 +498,10 @@ def generate_precedence_orders(run):
             yield frozenset((op.client, op.returned is not None) for op in operations), frozenset(before)
 
 
-def test_explore_histories_reports_limit():
-    result = explore_histories(
-        make_small_system([OneServer], (Write(1), Read()), Write(2)), RegisterMachine(), max_states=20
-    )
-    assert not result and not result.complete and result.run is None
-    assert str(result).startswith("inconclusive: search incomplete") and result.configurations == 20
+def test_history_search_reports_limit():
+    search, result = search_histories(make_small_system([OneServer], (Write(1), Read()), Write(2)), max_states=20)
+    assert not result and not search.complete and result.run is None
+    assert result.summary.startswith("inconclusive: search incomplete") and search.configurations == 20
 
 
 class Cell:

@@ -6,7 +6,7 @@ from random import Random
 import pytest
 
 from consensus_lab import Crash, Node, Propose, ProtocolError, RecordingNode, Run, System, explore, fuzz, verdict
-from consensus_lab.checker import Linearizable, explore_histories, extract_history
+from consensus_lab.checker import Linearizable, extract_history
 from consensus_lab.checker.linearizability.history_search import HistorySearch
 from consensus_lab.protocols import Coordinator, Read, RegisterMachine, Write
 from tests.checker.linearizability.abd import AbdClient, QuorumClient, build_system
@@ -37,7 +37,7 @@ def test_system_must_record_operations(search):
 
 
 def test_empty_history_is_inconclusive():
-    result = explore_histories(build_system(AbdClient).with_proposals({}), RegisterMachine())
+    result = explore(build_system(AbdClient).with_proposals({}), properties=PROPERTIES).results
     assert not result and "no operation ever returned" in str(result)
 
 
@@ -61,7 +61,7 @@ def check_script(script, machine):
     system = System(Scripted, 1, {0: script})
     run = Run(system, [Propose(0, system.proposals[0]), Crash(0)])
     is_valid = not run.check([Linearizable(machine)])
-    assert is_valid == bool(explore_histories(system, machine))
+    assert is_valid == bool(explore(system, properties=[Linearizable(machine)]).results)
     assert len(run.last[0].recorded) == len(script), "records survive a crash"
     return is_valid
 
@@ -134,7 +134,9 @@ def test_discarding_stale_messages_preserves_histories():
     savings = 0
     for seed in range(examples(30)):
         start = Run(build_random_system(seed))
-        reduced, full = (HistorySearch(start, Echo(), reduce).resume(10**6) for reduce in (True, False))
+        reduced, full = (HistorySearch(start, Linearizable(Echo()), reduce) for reduce in (True, False))
+        for search in reduced, full:
+            search.resume(10**6)
         assert reduced.complete and reduced.histories == full.histories, seed
         savings += full.configurations - reduced.configurations
     assert savings > 0

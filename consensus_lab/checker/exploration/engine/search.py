@@ -43,8 +43,8 @@ class Search:
         The number of leading encoded states whose successors are all in `parents`.
     stop_reason : StopReason
         Why the search last stopped.
-    histories : dict of str to HistorySearchResult
-        The result for each property that needs a history, and therefore has a search of its own.
+    histories : dict of str to HistorySearch
+        The separate search for each property that needs a history.
     """
 
     def __init__(
@@ -60,7 +60,7 @@ class Search:
         self._start, self.properties = start.last, add_assertion(system, properties)
         self._stop_on_violation, self.monitor, self._prepared = stop_on_violation, None, False
         self._reset(StateSpace(system))
-        self._history_searches, self.histories = {}, {}
+        self.histories = {}
         self.stop_reason = None
 
     def with_properties(self, properties: tuple[Property, ...]) -> "Search":
@@ -104,11 +104,11 @@ class Search:
         """Check the properties that need a history, and return whether that leaves nothing else to check."""
         properties = [cast(Any, prop) for prop in self.properties if prop.needs_history]
         for prop in properties:
-            if prop.name not in self._history_searches:
-                self._history_searches[prop.name] = prop.create_search(self.prefix, self._reduce in (True, "messages"))
+            if prop.name not in self.histories:
+                self.histories[prop.name] = prop.create_search(self.prefix, self._reduce in (True, "messages"))
             deadline = Deadline(seconds and HISTORY_TIME_SHARE * seconds / len(properties))
-            self.histories[prop.name] = self._history_searches[prop.name].resume(max_states, deadline)
-        is_violated = any(result.run for result in self.histories.values())
+            self.histories[prop.name].resume(max_states, deadline)
+        is_violated = any(search.result.run for search in self.histories.values())
         return self._stop_on_violation and is_violated or 0 < len(properties) == len(self.properties)
 
     def _prepare(self, max_states: int, seconds: float | None) -> None:
