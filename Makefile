@@ -71,7 +71,6 @@ notebooks: setup
 
 bench: setup
 	@$(BIN)/python -m benchmarks.import_time
-	@$(BIN)/python -m benchmarks.simulate
 	@$(BIN)/python -m benchmarks.explore
 	@$(BIN)/python -m benchmarks.mutable_state
 	@$(BIN)/python -m benchmarks.time_limits

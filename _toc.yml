@@ -15,8 +15,6 @@ parts:
       - file: book/your_protocol
   - caption: Going deeper
     chapters:
-      - file: book/deeper/threads
-      - file: book/deeper/split_votes
       - file: book/deeper/flp_proof
       - file: book/deeper/timing
       - file: book/deeper/randomized

@@ -21,7 +21,6 @@ from consensus_lab.model.system import System
 from consensus_lab.simulation.delays import constant, exponential, uniform
 from consensus_lab.simulation.faults import Cut, Partition
 from consensus_lab.simulation.simulation import Simulation, simulate
-from consensus_lab.simulation.sweeps import sweep
 
 __version__ = "0.1.0"
 
@@ -31,7 +30,7 @@ __all__ = [
     "ProtocolError", "RecordingNode", "Report", "Restart", "Result", "Run", "Simulation", "Sometimes", "StateGraph",
     "System", "Termination", "Timeout", "Validity", "Violation", "always", "at_most_one", "constant",
     "every_message", "explore", "exponential", "fuzz", "leads_to", "never",
-    "simulate", "sometimes", "sweep", "uniform", "verdict",
+    "simulate", "sometimes", "uniform", "verdict",
 ]  # fmt: skip
 
 

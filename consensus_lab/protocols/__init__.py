@@ -50,14 +50,13 @@ from consensus_lab.protocols.voting.ben_or import BenOr
 from consensus_lab.protocols.voting.coordinator import Coordinator
 from consensus_lab.protocols.voting.majority import MajorityVote
 from consensus_lab.protocols.voting.rotating import RotatingCoordinator
-from consensus_lab.protocols.voting.shared_memory import CheckThenAct, LockThenAct, Memory
 from consensus_lab.protocols.voting.tie_break import TieBreakVote
 
 __all__ = [
-    "Add", "AllThenOneSynod", "BackoffSynod", "BenOr", "BroadcastSynod", "Cancel", "CheckQuorum", "CheckThenAct",
+    "Add", "AllThenOneSynod", "BackoffSynod", "BenOr", "BroadcastSynod", "Cancel", "CheckQuorum",
     "Client", "CompareAndSet", "CoordinatedMachine", "Coordinator", "Counter", "EagerSynod", "ExactlyOnce",
-    "FlexibleSynod", "Get", "GridSynod", "KeyValue", "LeaderSynod", "LocalReads", "LockThenAct", "Machine",
-    "MajorityVote", "MembershipRaft", "Memory", "MultiPaxos", "Orders", "PreVote", "Put", "PutIfAbsent", "QuorumReads",
+    "FlexibleSynod", "Get", "GridSynod", "KeyValue", "LeaderSynod", "LocalReads", "Machine",
+    "MajorityVote", "MembershipRaft", "MultiPaxos", "Orders", "PreVote", "Put", "PutIfAbsent", "QuorumReads",
     "QuorumSynod", "Raft", "Read", "Register", "RegisterMachine", "ReplicatedLog", "RotatingCoordinator", "Ship",
     "SnapshotRaft", "Status", "Synod", "TieBreakVote", "TransferRaft", "WeightedSynod", "Write", "at_least",
     "find_disjoint", "grid", "majorities", "weighted",

@@ -12,14 +12,12 @@ if TYPE_CHECKING:
     from consensus_lab.widgets.figure.figure import Figure as Figure
     from consensus_lab.widgets.stage.stage import Stage as Stage
     from consensus_lab.widgets.state_graph.state_graph import GraphView as GraphView
-    from consensus_lab.widgets.sweep.sweep import Sweep as Sweep
 
 _MODULES = {
     "Experiment": "experiment",
     "Figure": "figure.figure",
     "Stage": "stage.stage",
     "GraphView": "state_graph.state_graph",
-    "Sweep": "sweep.sweep",
 }
 __all__ = list(_MODULES)  # pyright: ignore[reportUnsupportedDunderAll]
 

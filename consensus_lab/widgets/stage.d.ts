@@ -84,7 +84,6 @@ interface Reply {
     hint?: { event: Move; why: string } | null;
     draft?: DraftResult;
     check?: CheckResult;
-    sweep?: SweepResult;
     excerpt?: RaftExcerpt;
     nodes?: Process[];
     stage?: StagePayload;

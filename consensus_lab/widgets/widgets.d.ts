@@ -73,25 +73,6 @@ interface CheckResult {
     hint?: string;
 }
 
-/** The frequency of one outcome, with its confidence interval. */
-interface SweepRow {
-    label: string;
-    kind: string;
-    share: number;
-    low: number;
-    high: number;
-    text: string;
-    between: string;
-}
-interface SweepResult {
-    point: Record<string, unknown>;
-    counts: Record<string, number>;
-    runs: number;
-    name: string;
-    caption: string;
-    rows: SweepRow[];
-}
-
 /** A DOM event with a typed target. */
 type TargetedEvent<Kind extends Event, Target extends Element = HTMLElement> = Kind & {
     target: Target;
@@ -177,12 +158,6 @@ interface RaftPayload {
     rules: string[];
     missions: { id: string; title: string; hint: string }[];
     excerpt: RaftExcerpt;
-}
-interface SweepPayload {
-    title: string;
-    experiment: string;
-    settings: { name: string; label: string; values: unknown[]; texts: string[]; at: number }[];
-    recorded: SweepResult[];
 }
 interface ExercisePayload {
     name: string;

@@ -1,7 +1,8 @@
-"""Check the claims in the Consensus chapter and the page on threads."""
+"""Check the claims in the Consensus chapter."""
 
-from consensus_lab import Crash, explore, simulate
+from consensus_lab import Crash, System, explore, simulate
 from tests.book.variables import evaluate
+from tests.model.shared_memory import LockThenAct, Memory
 
 A, B, C = range(3)
 
@@ -43,7 +44,9 @@ def test_downtime():
     assert minutes[1] > 3 * 24 * 60 and minutes[3] < 3 * 60 < minutes[4] and round(minutes[5]) == 5
 
 
-def test_lock_prevents_the_race_but_blocks_after_a_crash():
-    locked, abandoned = evaluate("deeper/threads", "two_threads(LockThenAct), abandoned")
-    assert explore(locked).results
+def test_lock_service_prevents_the_race_but_blocks_if_the_holder_crashes():
+    system = System([Memory, LockThenAct, LockThenAct], proposals={1: "Ada", 2: "Grace"})
+    assert explore(system).results
+    abandoned = simulate(system, seed=1, faults=[(2.0, Crash(1))])
+    assert abandoned.last[0].holder == 1
     assert not abandoned.decisions and set(abandoned.violations) == {"Termination"}

@@ -1,10 +1,7 @@
-"""Check the claims in the Voting chapter and the page on split votes."""
-
-from math import exp
+"""Check the claims in the Voting chapter."""
 
 import pytest
 
-from consensus_book.deeper.sweeps import split_vote
 from consensus_book.runs import deliver
 from consensus_lab import Crash, System, Timeout, explore, simulate
 from consensus_lab.protocols import MajorityVote
@@ -23,7 +20,6 @@ def test_captions_report_the_votes():
     assert sorted(list_votes(split)) == ["blue", "blue", "red", "red"]
     assert list_votes(stalled) == ["red", "red", None, "blue", "blue"]
     assert set(split.violations) == set(stalled.violations) == {"Termination"}
-    assert sorted(list_votes(evaluate("deeper/split_votes", "split"))) == ["blue"] * 3 + ["red"] * 3
 
 
 def test_majority_vote_is_safe_despite_crashes_losses_and_duplicates():
@@ -68,10 +64,3 @@ def test_longer_timeout_only_hides_the_bug():
     (short, short_wait), (long, long_wait) = try_timeout(1).values(), try_timeout(8).values()
     assert long == "0%" != short == try_timeout(8, mean_delay=8)["Votes that disagree"]
     assert long_wait - short_wait == pytest.approx(7)
-
-
-@pytest.mark.parametrize("nodes, crashed, spread", [(4, 0, 0.5), (5, 1, 100), (6, 1, 100)])
-def test_split_formula_matches_simulation(nodes, crashed, spread):
-    chance = evaluate("deeper/split_votes", "split_chance")(nodes, crashed, exp(-1 / spread) / 2)
-    splits = sum(split_vote(seed, nodes, spread, crash=crashed) == "splits" for seed in range(400))
-    assert splits / 400 == pytest.approx(chance, abs=0.06)

@@ -7,7 +7,8 @@ from hypothesis import strategies as st
 
 from consensus_lab import Deliver, Message, Node, Propose, System, Timeout
 from consensus_lab.model.network import NETWORK_NAMES
-from consensus_lab.protocols import CheckThenAct, Coordinator, LockThenAct, MajorityVote, Memory, TieBreakVote
+from consensus_lab.protocols import Coordinator, MajorityVote, TieBreakVote
+from tests.model.shared_memory import CheckThenAct, LockThenAct, Memory
 
 FULL_SUITE = "EXAMPLES" in os.environ  # set by the weekly CI run
 

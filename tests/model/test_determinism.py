@@ -15,7 +15,8 @@ SCRIPT = '''
 import sys
 from consensus_lab import (Crash, Message, Node, Partition, Propose, Restart, Run, System, constant, explore,
                            exponential, simulate)
-from consensus_lab.protocols import CheckThenAct, LockThenAct, MajorityVote, Memory, TieBreakVote
+from consensus_lab.protocols import MajorityVote, TieBreakVote
+from tests.model.shared_memory import CheckThenAct, LockThenAct, Memory
 from consensus_lab.viz.scene.graph_map import GraphMap
 
 class Heard(Message):

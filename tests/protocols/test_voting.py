@@ -15,9 +15,10 @@ from consensus_lab import (
     explore,
     simulate,
 )
-from consensus_lab.protocols import CheckThenAct, Coordinator, LockThenAct, MajorityVote, Memory, TieBreakVote
+from consensus_lab.protocols import Coordinator, MajorityVote, TieBreakVote
 from consensus_lab.protocols.voting.coordinator import bully
 from consensus_lab.protocols.voting.majority import Voted, VoteFor
+from tests.model.shared_memory import CheckThenAct, LockThenAct, Memory
 from tests.model.small import weekly
 
 TWO = {0: "red", 1: "blue"}

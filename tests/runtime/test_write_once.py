@@ -7,8 +7,9 @@ from unittest.mock import MagicMock
 import pytest
 
 from consensus_lab import Node, ProtocolError, System
-from consensus_lab.protocols import Coordinator, LockThenAct, MajorityVote, Memory, TieBreakVote
+from consensus_lab.protocols import Coordinator, MajorityVote, TieBreakVote
 from consensus_lab.runtime.write_once import BasicWriteOnce, LockedWriteOnce, SimulatedCluster, WriteOnce
+from tests.model.shared_memory import LockThenAct, Memory
 from tests.runtime.examples import Order, OrderState, user_of_the_day
 
 

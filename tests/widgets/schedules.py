@@ -3,7 +3,8 @@
 from hypothesis import strategies as st
 
 from consensus_lab import Deliver, Drop, Duplicate, Message, Node, Propose, Run, System
-from consensus_lab.protocols import CheckThenAct, Coordinator, LockThenAct, MajorityVote, Memory, TieBreakVote
+from consensus_lab.protocols import Coordinator, MajorityVote, TieBreakVote
+from tests.model.shared_memory import CheckThenAct, LockThenAct, Memory
 
 
 class Toss(Message):

@@ -9,8 +9,9 @@ from html.parser import HTMLParser
 import pytest
 
 from consensus_lab import Crash, Propose, Run, System, simulate
-from consensus_lab.protocols import CheckThenAct, MajorityVote, Memory
+from consensus_lab.protocols import MajorityVote
 from consensus_lab.widgets import Stage
+from tests.model.shared_memory import CheckThenAct, Memory
 from tests.viz.scene.test_scene import check_scene
 from tests.widgets.schedules import THREADS
 

@@ -18,7 +18,6 @@ import consensus_book.replication.raft_lab.variants
 import consensus_lab.widgets.stage.findings
 import consensus_lab.widgets.stage.handlers
 import consensus_lab.widgets.state_graph.handlers
-import consensus_lab.widgets.sweep.handlers
 from consensus_book import deeper, paxos, replication, voting
 from consensus_lab.model.node import Node
 from consensus_lab.model.serialization.safe_json import parse

@@ -2,6 +2,7 @@
 
 import pytest
 
+from consensus_book.paxos.bounded_delay import MAX_DELAY
 from consensus_book.paxos.proposer_duel import (
     Standing,
     build_duel,
@@ -11,7 +12,6 @@ from consensus_book.paxos.proposer_duel import (
 )
 from consensus_lab import Deliver, Run, System, Timeout
 from consensus_lab.protocols import BackoffSynod, EagerSynod, LeaderSynod, Synod
-from consensus_lab.simulation.bounded_delay import MAX_DELAY
 
 
 def test_every_ballot_but_last_is_outbid():

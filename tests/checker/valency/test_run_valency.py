@@ -7,7 +7,8 @@ from hypothesis import given, settings
 
 from consensus_lab import Crash, Run, System, explore, simulate
 from consensus_lab.checker.valency.run_valency import compute_valencies
-from consensus_lab.protocols import CheckThenAct, Coordinator, LockThenAct, MajorityVote, Memory, TieBreakVote
+from consensus_lab.protocols import Coordinator, MajorityVote, TieBreakVote
+from tests.model.shared_memory import CheckThenAct, LockThenAct, Memory
 from tests.widgets.schedules import THREADS, runs
 
 SMALL = [

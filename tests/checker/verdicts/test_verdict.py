@@ -19,18 +19,10 @@ from consensus_lab import (
     never,
     verdict,
 )
-from consensus_lab.protocols import (
-    BenOr,
-    CheckThenAct,
-    Coordinator,
-    LockThenAct,
-    MajorityVote,
-    Memory,
-    RotatingCoordinator,
-    TieBreakVote,
-)
+from consensus_lab.protocols import BenOr, Coordinator, MajorityVote, RotatingCoordinator, TieBreakVote
 from tests.checker.verdicts.invented import INVENTED, Commit, Waverer
 from tests.checker.verdicts.published import AtomicCommit
+from tests.model.shared_memory import CheckThenAct, LockThenAct, Memory
 from tests.model.small import Spy
 
 PROPOSALS = {0: "red", 1: "blue"}

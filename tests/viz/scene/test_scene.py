@@ -8,9 +8,10 @@ from hypothesis import given
 from consensus_lab import Crash, Drop, Message, Node, Propose, Restart, Run, System, simulate
 from consensus_lab.model.events import without_choices
 from consensus_lab.model.properties import CONSENSUS, Property
-from consensus_lab.protocols import CheckThenAct, Coordinator, LockThenAct, MajorityVote, Memory, TieBreakVote
+from consensus_lab.protocols import Coordinator, MajorityVote, TieBreakVote
 from consensus_lab.viz.scene.enabled_events import event_to_request
 from consensus_lab.viz.scene.scene import build_scene
+from tests.model.shared_memory import CheckThenAct, LockThenAct, Memory
 from tests.widgets.schedules import THREADS, Coin, runs, systems
 
 KINDS = {"deliver", "propose", "drop", "duplicate", "timeout", "crash", "restart"}

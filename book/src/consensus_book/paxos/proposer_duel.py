@@ -8,13 +8,13 @@ With bounded message delays and randomized backoff, the adversary can no longer 
 
 from typing import Any, NamedTuple
 
+from consensus_book.paxos.bounded_delay import advance_to_next, expedite
 from consensus_lab.model.events import Deliver, Event, Propose, Timeout
 from consensus_lab.model.node import Node
 from consensus_lab.model.run import Run
 from consensus_lab.model.system import System
 from consensus_lab.protocols.paxos.synod import Accept, Decided, Prepare, Promise, Synod
 from consensus_lab.protocols.paxos.synod_proposers import Request
-from consensus_lab.simulation.bounded_delay import advance_to_next, expedite
 
 
 def build_duel(ballots: int, protocol: type[Node] = Synod) -> Run:

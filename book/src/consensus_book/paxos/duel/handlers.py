@@ -2,6 +2,7 @@
 
 from collections.abc import Collection
 
+from consensus_book.paxos.bounded_delay import advance_to_next, expedite
 from consensus_book.paxos.proposer_duel import compute_standings
 from consensus_lab.model.errors import ProtocolError
 from consensus_lab.model.events import Deliver, Event, without_choices
@@ -9,7 +10,6 @@ from consensus_lab.model.run import Run
 from consensus_lab.model.text import capitalize
 from consensus_lab.model.values import Value, show
 from consensus_lab.protocols.paxos.synod import Synod
-from consensus_lab.simulation.bounded_delay import advance_to_next, expedite
 from consensus_lab.viz._types import JsonObject
 from consensus_lab.viz.scene.enabled_events import event_to_request, tabulate_enabled_events
 from consensus_lab.viz.scene.scene import build_scene
