@@ -5,21 +5,20 @@
 - `root_cause`: why a counterexample violates its property.
 - `fuzzing`: randomized search for systems that are too large to explore (`fuzz`).
 - `results`: the `Report` in which those three state what they established.
-- `valency`: which decisions are still possible, and the FLP adversary.
+- `valency`: which decisions are still possible.
 - `linearizability`: checks of client histories (`linearize`).
 """
 
-from consensus_lab.checker.exploration.analyses.decision_steps import TwoWayStep, analyze_crash
+from consensus_lab.checker.exploration.decision_steps import TwoWayStep, analyze_crash
 from consensus_lab.checker.exploration.explore import explore
 from consensus_lab.checker.exploration.state_graph import StateGraph
 from consensus_lab.checker.fuzzing.fuzz import FuzzResult, fuzz
 from consensus_lab.checker.linearizability import Linearizable, Operation, extract_history, linearize
-from consensus_lab.checker.valency.adversary import play_adversary
-from consensus_lab.checker.valency.run_valency import compute_valencies
+from consensus_lab.checker.valency import compute_valencies
 from consensus_lab.checker.verdict import verdict
 
 __all__ = [
     "FuzzResult", "Linearizable", "Operation", "StateGraph", "TwoWayStep",
     "analyze_crash", "compute_valencies", "explore", "extract_history", "fuzz", "linearize",
-    "play_adversary", "verdict",
+    "verdict",
 ]  # fmt: skip

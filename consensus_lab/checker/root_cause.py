@@ -10,14 +10,13 @@ The analysis answers three questions:
 """
 
 import random
-from collections import deque
 from collections.abc import Callable, Iterable, Iterator
 from dataclasses import dataclass
-from typing import Any
 
-from consensus_lab.checker.exploration.analyses.labeled_graph import LabeledGraph, messages_to_live_nodes
-from consensus_lab.checker.exploration.analyses.random_walk import RandomWalk
 from consensus_lab.checker.exploration.explore import explore
+from consensus_lab.checker.exploration.graph_algorithms import iter_shortest_paths
+from consensus_lab.checker.exploration.labeled_graph import LabeledGraph, messages_to_live_nodes
+from consensus_lab.checker.random_walk import RandomWalk
 from consensus_lab.model.configuration import Configuration
 from consensus_lab.model.errors import ProtocolError
 from consensus_lab.model.events import Event, Timeout
@@ -189,7 +188,7 @@ class _Continuations:
         graph = self.graph
         if self.prop.eventual:
             can_succeed = graph.propagate_backward(
-                [int(self._is_fulfilled(state_id)) for state_id in range(len(graph))], lambda event: 1
+                [int(self._is_fulfilled(state_id)) for state_id in range(len(graph))]
             )
             return {state_id for state_id, bit in enumerate(can_succeed) if not bit}
         doomed = {
@@ -262,21 +261,8 @@ class _Continuations:
 
     def _find_path_to_success(self, start: int) -> list[Event] | None:
         """Return a shortest schedule from `start` to a successful final state, or None."""
-        parents: dict[int, Any] = {start: None}
-        queue = deque([start])
-        while queue:
-            source = queue.popleft()
-            if self._is_successful_end(source):
-                events = []
-                while parents[source] is not None:
-                    source, event = parents[source]
-                    events.append(event)
-                return events[::-1]
-            for event, target in self.graph.edges[source]:
-                if target not in parents:
-                    parents[target] = source, event
-                    queue.append(target)
-        return None
+        paths = iter_shortest_paths(start, self.graph.edges.__getitem__)
+        return next((list(events) for end, events in paths if self._is_successful_end(end)), None)
 
     def _is_successful_end(self, state_id: int) -> bool:
         """Return whether the state is successful and only timeouts remain enabled."""

@@ -80,7 +80,7 @@ interface Reply {
     again?: boolean;
     scene?: Scene;
     next?: Moves;
-    prospects?: Prospects;
+    status?: GameStatus;
     hint?: { event: Move; why: string } | null;
     draft?: DraftResult;
     check?: CheckResult;

@@ -34,8 +34,8 @@ interface Editor {
 }
 
 /** The outcome of an event in the adversary game, as [kind, value]. */
-type EventOutcome = ["only" | "decided" | "open" | "stuck" | "unknown", string | null];
-interface Prospects {
+type EventOutcome = ["bivalent" | "univalent" | "decided" | "stuck" | "unknown", string | null];
+interface GameStatus {
     state: EventOutcome[0];
     caption: string;
     moves: [Move, EventOutcome[]][];
@@ -80,7 +80,7 @@ type TargetedEvent<Kind extends Event, Target extends Element = HTMLElement> = K
 
 interface AdversaryGamePayload {
     title: string;
-    opponents: { name: string; about: string; stage: StagePayload; prospects: Prospects }[];
+    opponents: { name: string; about: string; stage: StagePayload; status: GameStatus }[];
 }
 
 /** A class of configurations with the same valency, decisions and verdict. */

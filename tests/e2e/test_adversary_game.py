@@ -32,7 +32,7 @@ def wait_for_step(page, k, known=True):
     """Wait until the stage is at step `k` and, if `known` is true, the move outcomes have loaded."""
     page.wait_for_function("k => widget.game.stage.step === k && !widget.game.stage.playing", arg=k)
     if known:
-        page.wait_for_function("widget.game.prospects && !document.querySelector('.cl-game.thinking')")
+        page.wait_for_function("widget.game.status && !document.querySelector('.cl-game.thinking')")
 
 
 def play_move(page, moves, k, text):
@@ -59,7 +59,7 @@ def test_moves_show_outcome_label_and_icon(game):
 def test_move_score_undo_and_restart(game):
     page, moves = game(VOTE)
     play_move(page, moves, 1, "A proposes red")
-    assert get_state(page) == "open" and get_score(page) == ["1", "0"]
+    assert get_state(page) == "bivalent" and get_score(page) == ["1", "0"]
     play_move(page, moves, 2, "B proposes blue")
     assert get_score(page) == ["2", "1"] and "Red and blue" in page.locator(".cl-game-status").inner_text()
     get_button(page, "Undo").click()
@@ -101,7 +101,7 @@ def test_deciding_step_is_named_and_freezes_score(game):
     play_move(page, moves, 2, "B proposes blue")
     play_move(page, moves, 3, "A → C VoteFor red")
     settled = "Step 3, taken by C (A → C VoteFor red), settled it: only red can be decided."
-    assert page.locator(".cl-game-status").inner_text() == settled and get_state(page) == "only"
+    assert page.locator(".cl-game-status").inner_text() == settled and get_state(page) == "univalent"
     assert page.locator(".cl-game-status .sw[data-slot='0']").count() == 1
     moves.locator("[data-move]").first.click()
     wait_for_step(page, 4)
@@ -139,7 +139,7 @@ def test_autoplay_continues_until_stopped(game):
     get_button(page, "Stop").click()
     k = page.evaluate("widget.game.stage.step")
     wait_for_step(page, k)
-    assert get_state(page) == "open" and not page.evaluate("widget.game.isAutoplaying")
+    assert get_state(page) == "bivalent" and not page.evaluate("widget.game.isAutoplaying")
     moves.locator("[data-move]").first.click()
     wait_for_step(page, k + 1, known=False)
 

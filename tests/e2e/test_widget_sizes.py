@@ -50,7 +50,7 @@ def test_adversary_game(screen):
     for opponent in page.locator("[data-opponent]").all():
         opponent.click()
         page.locator("[data-move]").first.click()
-        page.wait_for_function("widget.game.stage.step && widget.game.prospects")
+        page.wait_for_function("widget.game.stage.step && widget.game.status")
         assert_fits(page)
 
 

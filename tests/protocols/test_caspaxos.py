@@ -4,9 +4,9 @@ from collections import Counter
 
 import pytest
 
+from consensus_book.flp.adversary import find_round_boundaries, play_adversary
 from consensus_lab import Agreement, Crash, Restart, System, Validity, explore, simulate
 from consensus_lab.checker import Linearizable
-from consensus_lab.checker.valency.adversary import find_round_boundaries, play_adversary
 from consensus_lab.protocols.paxos.synod import within
 from consensus_lab.protocols.replication.caspaxos import Register
 from consensus_lab.protocols.replication.clients import Client

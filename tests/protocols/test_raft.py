@@ -4,6 +4,7 @@ import pytest
 from hypothesis import given, settings
 from hypothesis import strategies as st
 
+from consensus_book.flp.adversary import find_round_boundaries, play_adversary
 from consensus_lab import (
     Agreement,
     Crash,
@@ -16,7 +17,6 @@ from consensus_lab import (
     explore,
     simulate,
 )
-from consensus_lab.checker.valency.adversary import find_round_boundaries, play_adversary
 from consensus_lab.protocols import Raft
 from consensus_lab.protocols.raft.properties import FIGURE_3, with_history
 from consensus_lab.protocols.raft.raft import within

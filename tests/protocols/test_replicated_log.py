@@ -2,6 +2,7 @@
 
 import pytest
 
+from consensus_book.flp.adversary import find_round_boundaries, play_adversary
 from consensus_lab import (
     Agreement,
     Crash,
@@ -16,7 +17,6 @@ from consensus_lab import (
     explore,
     simulate,
 )
-from consensus_lab.checker.valency.adversary import find_round_boundaries, play_adversary
 from consensus_lab.protocols.paxos.synod import within
 from consensus_lab.protocols.replication.clients import Client
 from consensus_lab.protocols.replication.multi_paxos import (

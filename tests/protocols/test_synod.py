@@ -5,6 +5,7 @@ from itertools import accumulate
 import pytest
 
 from consensus_book.deeper.decision_cost import measure_decision_cost
+from consensus_book.flp.adversary import play_adversary
 from consensus_book.paxos.proposer_duel import build_duel
 from consensus_lab import (
     Agreement,
@@ -22,7 +23,6 @@ from consensus_lab import (
     explore,
     simulate,
 )
-from consensus_lab.checker.valency.adversary import play_adversary
 from consensus_lab.protocols import BackoffSynod, BroadcastSynod, Coordinator, EagerSynod, LeaderSynod, Synod
 from consensus_lab.protocols.paxos.properties import OneValuePerBallot, P2c, ValueSafeAtBallot, with_history
 from consensus_lab.protocols.paxos.synod import Accept, Accepted, Decided, Prepare, Promise, within

@@ -53,10 +53,10 @@ def play_events(run, *indices):
 
 
 @pytest.mark.parametrize("cls", PROTOCOLS)
-def test_prospects_cover_exactly_the_enabled_events(cls):
+def test_moves_cover_exactly_the_enabled_events(cls):
     run = play_round(Run(make_system(cls)))
     for k in (0, len(run)):
-        reported = [event for event, outcomes in send_request("prospects", run, k)["prospects"]["moves"] if outcomes]
+        reported = [event for event, outcomes in send_request("status", run, k)["status"]["moves"] if outcomes]
         offered = {(kind, number, text) for kind, number, text in list_offered(run, k, tabulate_enabled_events(run))}
         assert len(reported) == len(offered)
         assert {
@@ -76,9 +76,9 @@ def test_outcomes_match_state_graph_valency():
             if successor.decisions:
                 assert (kind, value) == ("decided", show(*set(successor.decisions.values())))
             elif len(values) == 2:
-                assert (kind, value) == ("open", None)
+                assert (kind, value) == ("bivalent", None)
             else:
-                assert (kind, value) == ("only", show(*values))
+                assert (kind, value) == ("univalent", show(*values))
             assert (event["kind"] == "deliver") == isinstance(choice, Deliver)
         run = run.then(small.enabled_events(run.last)[-1])
 
@@ -101,9 +101,9 @@ def test_score_stops_before_deciding_step():
     red = next(e for e in run.system.enabled_events(run.last) if isinstance(e, Deliver) and e.node == 2)
     settled = run.then(red)
     before, after = compute_status(run), compute_status(settled)
-    assert before["state"] == "open" and before["caption"] == "Red and blue can still be decided."
+    assert before["state"] == "bivalent" and before["caption"] == "Red and blue can still be decided."
     assert before["kept"] == 2
-    assert after["state"] == "only" and after["kept"] == 2
+    assert after["state"] == "univalent" and after["kept"] == 2
     assert after["caption"] == "Step 3, taken by C (A → C VoteFor red), settled it: only red can be decided."
     longer = settled
     while not longer.decisions:
@@ -168,7 +168,7 @@ def test_game_ends_against_deterministic_protocol(cls):
     for _ in range(4):
         reply = send_request("adversary", run)
         run = Run.from_json(json.dumps(reply["scene"]["run"]))
-    assert reply["prospects"]["state"] in ("stuck", "decided")
+    assert reply["status"]["state"] in ("stuck", "decided")
 
 
 def test_adversary_keeps_ben_or_undecided():
@@ -176,7 +176,7 @@ def test_adversary_keeps_ben_or_undecided():
     for rounds in (1, 2, 3):
         run = play_round(run)
         status = compute_status(run)
-        assert (status["state"], status["rounds"], status["kept"]) == ("open", rounds, len(run))
+        assert (status["state"], status["rounds"], status["kept"]) == ("bivalent", rounds, len(run))
 
 
 def test_page_and_kernel_replies_match_for_custom_protocol():
@@ -189,7 +189,7 @@ def test_page_and_kernel_replies_match_for_custom_protocol():
     exec(source, names)
     widget = AdversaryGame([names["Loud"]])
     data = widget.payload["opponents"][0]["stage"]["entries"][0]["seeds"][0][0]["run"]
-    for action in ("prospects", "hint", "adversary"):
+    for action in ("status", "hint", "adversary"):
         text = json.dumps({"type": action, "run": data, "at": 0})
         reply = widget.request(text)
         assert json.loads(handle_request_json(text, source)) == json.loads(reply) and "error" not in reply
@@ -198,7 +198,7 @@ def test_page_and_kernel_replies_match_for_custom_protocol():
 @pytest.mark.parametrize("at", [-1, 1, "0", None, True])
 def test_rejects_invalid_step(at):
     run = build_scene(Run(make_system(Coordinator)))["run"]
-    assert list(handle_request({"type": "prospects", "run": run, "at": at})) == ["error"]
+    assert list(handle_request({"type": "status", "run": run, "at": at})) == ["error"]
 
 
 def test_default_payload_and_static_output():
@@ -206,7 +206,7 @@ def test_default_payload_and_static_output():
     assert repr(widget) == "AdversaryGame('Coordinator', 'Majority vote', 'Tie-break', 'Ben-Or')"
     assert len(json.dumps(widget.payload)) < 40_000
     for opponent in widget.payload["opponents"]:
-        assert opponent["prospects"]["state"] == "open" and opponent["about"]
+        assert opponent["status"]["state"] == "bivalent" and opponent["about"]
     data, _ = widget._repr_mimebundle_()
     assert 'data-widget="adversary_game" data-needs="stage"' in data["text/html"]
     assert "C crashes" in widget.transcript and "adversary" in widget.picture.alt

@@ -6,9 +6,9 @@ from collections.abc import Sequence
 from itertools import chain
 from typing import TYPE_CHECKING
 
-from consensus_lab.checker.exploration.analyses.liveness import describe_blocked_timers
 from consensus_lab.checker.exploration.engine.bounds import OUT_OF_TIME, OutOfTime
 from consensus_lab.checker.exploration.engine.successors import StateSpace
+from consensus_lab.checker.exploration.liveness import describe_blocked_timers
 from consensus_lab.checker.results import Report, Result
 from consensus_lab.model.liveness import LeadsTo
 from consensus_lab.model.node import Node

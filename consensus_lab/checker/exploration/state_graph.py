@@ -8,9 +8,6 @@ from itertools import islice
 from math import inf
 from typing import TYPE_CHECKING
 
-from consensus_lab.checker.exploration.analyses.labeled_graph import LabeledGraph
-from consensus_lab.checker.exploration.analyses.liveness import MAX_CYCLE_STATES, Check, check_liveness, may_have_cycle
-from consensus_lab.checker.exploration.analyses.quiescence import find_shortest_schedules
 from consensus_lab.checker.exploration.engine.bounds import (
     NO_BOUND,
     NO_DEADLINE,
@@ -24,6 +21,9 @@ from consensus_lab.checker.exploration.engine.bounds import (
 from consensus_lab.checker.exploration.engine.property_search import find_first_matches
 from consensus_lab.checker.exploration.engine.search import Search, run_search
 from consensus_lab.checker.exploration.engine.visited import GraphScanner
+from consensus_lab.checker.exploration.labeled_graph import LabeledGraph
+from consensus_lab.checker.exploration.liveness import MAX_CYCLE_STATES, Check, check_liveness, may_have_cycle
+from consensus_lab.checker.exploration.quiescence import find_shortest_schedules
 from consensus_lab.checker.exploration.reductions.drain import drain
 from consensus_lab.checker.exploration.report import build_report
 from consensus_lab.checker.results import Report, ReportDisplayMixin
@@ -38,7 +38,7 @@ from consensus_lab.model.validation import require_type
 if TYPE_CHECKING:
     import networkx
 
-    from consensus_lab.checker.exploration.analyses.decision_steps import TwoWayStep
+    from consensus_lab.checker.exploration.decision_steps import TwoWayStep
     from consensus_lab.model.values import Value
 
 QUICK_CYCLE_STATES = 50_000  # searched for a livelock, unless there is a time limit or a leads-to property
@@ -223,7 +223,7 @@ class StateGraph(ReportDisplayMixin):
         tuple of TwoWayStep
             At most one per configuration and node, in breadth-first order.
         """
-        from consensus_lab.checker.exploration.analyses.decision_steps import find_two_way_steps
+        from consensus_lab.checker.exploration.decision_steps import find_two_way_steps
 
         return find_two_way_steps(self)
 
@@ -427,13 +427,6 @@ class StateGraph(ReportDisplayMixin):
             run = self._drain(self._extend_start(events))
             if len(run) < len(runs[ends[end]]):
                 runs[ends[end]] = run
-
-    def _successors(self, key: int) -> list[int]:
-        """Return the canonical states of the successors of `key`."""
-        parents, canonical = self._parents, self._space.canonical
-        return [
-            successor if successor in parents else canonical(successor) for successor in self._space.successors(key)
-        ]
 
     def _find_key(self, configuration: Configuration) -> int | None:
         """Return the canonical state of a configuration, or None if it has an unreachable state or message."""

@@ -11,8 +11,7 @@ from dataclasses import dataclass, field
 from functools import cached_property
 from typing import TYPE_CHECKING
 
-from consensus_lab.checker.exploration.engine.bounds import GRACE_FACTOR, Deadline
-from consensus_lab.checker.exploration.engine.gc_tuning import raise_gc_threshold
+from consensus_lab.checker.exploration.engine.bounds import GRACE_FACTOR, Deadline, raise_gc_threshold
 from consensus_lab.checker.exploration.reductions.property_reads import reads_messages
 from consensus_lab.checker.fuzzing.leader_scheduler import LeaderScheduler, RivalScheduler
 from consensus_lab.checker.fuzzing.novelty_search import Counterexample, NoveltySearch

@@ -6,9 +6,11 @@ bounded breadth-first search tries other orders of the remaining events.
 """
 
 from collections.abc import Iterator, Sequence
-from typing import Any
+from contextlib import suppress
+from itertools import islice
 
 from consensus_lab.checker.exploration.engine.bounds import NO_DEADLINE, Deadline
+from consensus_lab.checker.exploration.graph_algorithms import iter_shortest_paths
 from consensus_lab.model.configuration import Configuration
 from consensus_lab.model.errors import ProtocolError
 from consensus_lab.model.events import Event, without_choices
@@ -85,32 +87,15 @@ def _reorder(system: System, events: Sequence[Event], prop: Property, deadline: 
     """Search breadth-first for a shorter violating schedule made of the same events."""
     if not is_state_property(prop, system):
         return None
-    start = system.initial()
-    parents: dict = {start: None}
-    layer = [start]
-    for _ in range(len(events) - 1):
-        next_layer = []
-        for c in layer:
-            for event in filter(c.is_deliverable, events):
-                try:
-                    successor = system.step(c, event)
-                except ProtocolError:
-                    continue
-                if successor in parents:
-                    continue
-                parents[successor] = c, event
-                if prop.check(successor):
-                    return _trace_path(parents, successor)
-                next_layer.append(successor)
-            if len(parents) > MAX_REORDER_STATES or deadline.remaining == 0:
-                return None
-        layer = next_layer
+
+    def iter_steps(config: Configuration) -> Iterator[tuple[Event, Configuration]]:
+        for event in filter(config.is_deliverable, events):
+            with suppress(ProtocolError):  # not enabled yet
+                yield event, system.step(config, event)
+
+    for config, path in islice(iter_shortest_paths(system.initial(), iter_steps), 1, MAX_REORDER_STATES + 1):
+        if len(path) >= len(events) or deadline.remaining == 0:
+            break
+        if prop.check(config):
+            return list(path)
     return None
-
-
-def _trace_path(parents: dict[Configuration, Any], config: Configuration) -> list[Event]:
-    events = []
-    while parents[config] is not None:
-        config, event = parents[config]
-        events.append(event)
-    return events[::-1]

@@ -9,9 +9,9 @@ from collections import deque
 from functools import cache
 from typing import Any
 
-from consensus_lab.checker.exploration.analyses.liveness import describe_blocked_timers
 from consensus_lab.checker.exploration.engine.bounds import NO_DEADLINE, Deadline, OutOfTime
 from consensus_lab.checker.exploration.engine.successors import StateSpace
+from consensus_lab.checker.exploration.liveness import describe_blocked_timers
 from consensus_lab.checker.exploration.reductions.stale_messages import StaleMessageFilter
 from consensus_lab.checker.exploration.report import STOP_REASONS
 from consensus_lab.checker.linearizability.linearization import (

@@ -6,7 +6,7 @@ The JavaScript implements no protocol rules, so everything it displays is comput
 from collections.abc import Collection, Iterable
 from typing import Any
 
-from consensus_lab.checker.valency.run_valency import compute_valencies
+from consensus_lab.checker.valency import compute_valencies
 from consensus_lab.model.assertions import add_assertion
 from consensus_lab.model.budgets import BUDGET_BY_EVENT
 from consensus_lab.model.events import Drop, Duplicate, Propose, Timeout

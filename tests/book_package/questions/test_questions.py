@@ -7,7 +7,7 @@ from consensus_book.questions import flp, paxos
 from consensus_book.questions.catalog import CHAPTERS, QUESTIONS
 from consensus_book.questions.question import NumericQuestion, PointAndClickQuestion, Question
 from consensus_lab import Crash, Deliver, Run, simulate
-from consensus_lab.checker.valency.run_valency import compute_valencies
+from consensus_lab.checker.valency import compute_valencies
 
 MISCONCEPTIONS = {belief.name: belief for question in QUESTIONS.values() for belief in question.misconceptions}
 DECISION_COUNTS = {  # number of nodes that decide, for runs that violate no property

@@ -1,6 +1,8 @@
-"""Time and size limits for searches."""
+"""Time and size limits for searches, and garbage collector tuning."""
 
+import gc
 from collections.abc import Callable, Iterable, Iterator
+from contextlib import contextmanager
 from math import inf
 from time import monotonic
 from typing import TypeVar
@@ -12,6 +14,7 @@ OUT_OF_TIME = "search incomplete; raise seconds"
 GRACE_FACTOR = 1.25  # analyzing what a search found may extend its time limit by this factor
 MAX_SECONDS = 1e12
 NO_BOUND = 1 << 62  # more configurations than fit in memory
+GC_THRESHOLD = 100_000  # allocations between collections
 Progress = Callable[[int, int], object]  # receives the numbers of found and of unexpanded configurations
 
 
@@ -63,3 +66,14 @@ def validate_progress(progress: object) -> None:
     """Raise ProtocolError unless `progress` is a bool or a callable."""
     if not (isinstance(progress, bool) or callable(progress)):
         raise ProtocolError(f"progress must be a bool or a function of (found, remaining), got {progress!r}")
+
+
+@contextmanager
+def raise_gc_threshold() -> Iterator[None]:
+    """Temporarily collect garbage less often, since a search keeps most of the objects it allocates."""
+    original = gc.get_threshold()
+    gc.set_threshold(max(GC_THRESHOLD, original[0]) if original[0] else 0, *original[1:])
+    try:
+        yield
+    finally:
+        gc.set_threshold(*original)

@@ -3,9 +3,15 @@
 from collections.abc import Callable
 from typing import TYPE_CHECKING, Any, TypeVar, cast
 
-from consensus_lab.checker.exploration.engine.bounds import GRACE_FACTOR, NO_DEADLINE, Deadline, OutOfTime, Progress
+from consensus_lab.checker.exploration.engine.bounds import (
+    GRACE_FACTOR,
+    NO_DEADLINE,
+    Deadline,
+    OutOfTime,
+    Progress,
+    raise_gc_threshold,
+)
 from consensus_lab.checker.exploration.engine.breadth_first import Parents, print_progress
-from consensus_lab.checker.exploration.engine.gc_tuning import raise_gc_threshold
 from consensus_lab.checker.exploration.engine.property_search import ViolationMonitor
 from consensus_lab.checker.exploration.engine.selection import advance
 from consensus_lab.checker.exploration.engine.successors import StateSpace

@@ -12,22 +12,22 @@ const POLL_INTERVAL_MS = 60;
  *   getStage: () => Stage,
  *   controls: GameControls,
  *   isStopped: () => boolean,
- *   cacheProspects: (run: RunJson, prospects: Prospects) => void,
+ *   cacheStatus: (run: RunJson, status: GameStatus) => void,
  * }} game
  * @returns {Promise<string>}
  */
-export async function playAdversary(request, { getStage, controls, isStopped, cacheProspects }) {
+export async function playAdversary(request, { getStage, controls, isStopped, cacheStatus }) {
   /** @type {(run: RunJson, step: number) => Promise<Reply>} */
   const requestRound = (run, step) => request({ type: "adversary", run, at: step });
   let { run, k } = getStage();
   let next = requestRound(run.run, k);
   while (true) {
-    const { scene, prospects } = await next;
+    const { scene, status } = await next;
     if (isStopped()) return "";
-    if (!scene || !prospects) throw new Error("Python did not reply.");
+    if (!scene || !status) throw new Error("Python did not reply.");
     const lastStep = scene.steps.length;
-    const isFinal = isOver(prospects.state);
-    cacheProspects(scene.run, prospects);
+    const isFinal = isOver(status.state);
+    cacheStatus(scene.run, status);
     if (lastStep === k) return "No events are left.";
     if (!isFinal) {
       next = requestRound(scene.run, lastStep);
@@ -37,7 +37,7 @@ export async function playAdversary(request, { getStage, controls, isStopped, ca
     await waitUntil(() => isStopped() || !getStage().playing);
     if (isStopped() || getStage().k < lastStep) return ""; // Stopped by the reader.
     if (isFinal)
-      return prospects.state === "stuck"
+      return status.state === "stuck"
         ? "Nobody will ever decide."
         : "The adversary could not delay the decision any longer.";
     ({ run, k } = getStage());

@@ -15,7 +15,7 @@ import { renderAge, renderOutcomeIcon, getMoveKey, describeOutcome } from "./eve
 import { createTemplate } from "./template.js";
 import { drawCounters, drawHighScore, drawStatus } from "./score.js";
 
-const DEBOUNCE_MS = 120; // Delay before requesting the prospects of a step.
+const DEBOUNCE_MS = 120; // Delay before requesting the status of a step.
 const RING_HEIGHT = 270; // pixels
 const CLASSES = ["cl-stage", "cl-adversary_game"];
 
@@ -38,14 +38,14 @@ export function mount(element, payload, { request = null, load }) {
    * @param {Modules["stage"]} stageModule
    */
   function build(lifecycle, { mount: mountStage }) {
-    /** @type {Map<string, Prospects>} */
+    /** @type {Map<string, GameStatus>} */
     const cache = new Map(); // Keyed by the schedule so far.
     let opponentIndex = 0;
     /** @type {Stage | null} */
     let stage = null;
     /** @type {GameControls | null} */
     let controls = null;
-    /** @type {Prospects | null} */
+    /** @type {GameStatus | null} */
     let displayed = null;
     let isReaderRun = true;
     let pendingKey = "";
@@ -61,10 +61,10 @@ export function mount(element, payload, { request = null, load }) {
     const { hintButton, autoplayButton, undoButton, restartButton } = page;
     const send = withStatus(request, note);
 
-    /* -- Prospects of the current step -- */
+    /* -- Status of the current step -- */
     /** @type {(place: { run: Run, k: number }) => string} */
     const getCacheKey = ({ run, k }) => JSON.stringify(run.run.events?.slice(0, k));
-    const getProspects = () => stage && cache.get(getCacheKey(stage));
+    const getStatus = () => stage && cache.get(getCacheKey(stage));
     /** @type {Game} */
     const game = {
       attach(stageControls) {
@@ -72,7 +72,7 @@ export function mount(element, payload, { request = null, load }) {
       },
       cacheKey: () => stage && [getCacheKey(stage), cache.has(getCacheKey(stage))],
       describeMove(event) {
-        const current = getProspects();
+        const current = getStatus();
         const row = current?.moves.find(([move]) => getMoveKey(move) === getMoveKey(event));
         if (!stage || !row || current?.state === "decided") return null;
         const { run } = stage;
@@ -97,32 +97,32 @@ export function mount(element, payload, { request = null, load }) {
       onChange(current) {
         stage = current;
         clearTimeout(timer);
-        if (!current.playing) timer = setTimeout(fetchProspects, DEBOUNCE_MS);
+        if (!current.playing) timer = setTimeout(fetchStatus, DEBOUNCE_MS);
         draw();
       },
     };
-    async function fetchProspects() {
+    async function fetchStatus() {
       if (lifecycle.destroyed || !stage || stage.playing || !controls) return;
       const key = getCacheKey(stage);
       const { run, k } = stage;
       if (cache.has(key) || pendingKey === key || !request) return;
       pendingKey = key;
       /** @type {Reply} */
-      const reply = await send({ type: "prospects", run: run.run, at: k }).catch((error) => ({
+      const reply = await send({ type: "status", run: run.run, at: k }).catch((error) => ({
         error: getErrorMessage(error),
       }));
       if (pendingKey === key) pendingKey = "";
       if (lifecycle.destroyed) return;
-      if (!reply.prospects) {
+      if (!reply.status) {
         note.textContent = reply.error ?? "";
         return;
       }
-      cache.set(key, reply.prospects);
+      cache.set(key, reply.status);
       controls?.update();
     }
     function draw() {
       if (!stage) return;
-      const current = getProspects();
+      const current = getStatus();
       const { run, k } = stage;
       const hasChanged = !!current && current !== displayed;
       if (current) displayed = current;
@@ -189,7 +189,7 @@ export function mount(element, payload, { request = null, load }) {
           getStage: () => /** @type {Stage} */ (stage),
           controls,
           isStopped,
-          cacheProspects: (run, prospects) => cache.set(JSON.stringify(run.events), prospects),
+          cacheStatus: (run, status) => cache.set(JSON.stringify(run.events), status),
         });
         if (!isStopped()) stopAutoplay(explanation);
       } catch (error) {
@@ -210,12 +210,12 @@ export function mount(element, payload, { request = null, load }) {
       pendingKey = "";
       hintStep = -1;
       explanation.textContent = note.textContent = "";
-      const { stage: stagePayload, prospects, about: text } = opponents[i];
+      const { stage: stagePayload, status, about: text } = opponents[i];
       opponentButtons.forEach((button, j) => button.setAttribute("aria-pressed", i === j));
       about.textContent = text;
       about.hidden = !text;
       cache.clear();
-      cache.set(JSON.stringify([]), prospects);
+      cache.set(JSON.stringify([]), status);
       scene.replaceChildren();
       drawHighScore(highScore, best[opponents[opponentIndex].name]);
       player = mountStage(scene, stagePayload, { request, load, game, maxViewHeight: RING_HEIGHT });
@@ -249,8 +249,8 @@ export function mount(element, payload, { request = null, load }) {
       get isAutoplaying() {
         return !!autoplayToken;
       },
-      get prospects() {
-        return getProspects();
+      get status() {
+        return getStatus();
       },
       get stage() {
         return player;

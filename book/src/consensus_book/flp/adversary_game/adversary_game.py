@@ -104,7 +104,7 @@ def _encode_opponent(name: str, index: int, system: System) -> dict[str, Any]:
     start = build_scene(run, name) | {"next": tabulate_enabled_events(run)}
     entry = {"id": f"network-{index}", "title": name, "about": "", "seeds": [[start]]}
     stage = {"version": 1, "open": {"entry": 0, "seed": 0, "branch": 0, "step": 0}, "entries": [entry]}
-    return {"name": name, "about": " ".join(about.split()), "stage": stage, "prospects": compute_status(run)}
+    return {"name": name, "about": " ".join(about.split()), "stage": stage, "status": compute_status(run)}
 
 
 def _play_demo(system: System) -> Run:

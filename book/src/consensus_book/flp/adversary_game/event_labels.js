@@ -5,7 +5,7 @@ import { nodeIcon, signIcon, swatch } from "#widgets/shared/glyphs.js";
 
 const MAX_AGE = 12; // Age, in events, at which urgency reaches 1.
 /** @type {Record<string, string>} */
-const OUTCOME_LABELS = { open: "open", stuck: "stuck", unknown: "unknown" };
+const OUTCOME_LABELS = { bivalent: "open", stuck: "stuck", unknown: "unknown" };
 
 /** @param {Move} event */
 export const getMoveKey = ({ kind, msg, node, name, value }) =>
@@ -27,7 +27,7 @@ export const renderAge = (oldest, event) =>
  * @param {EventOutcome} outcome
  */
 export const describeOutcome = ([kind, value]) =>
-  kind === "only"
+  kind === "univalent"
     ? `${value} only`
     : kind === "decided"
       ? `decides ${value}`
@@ -37,10 +37,10 @@ export const describeOutcome = ([kind, value]) =>
  * @param {EventOutcome} outcome
  */
 export function renderOutcomeIcon(run, [kind, value]) {
-  if (kind === "only") return swatch(run.slot(value));
+  if (kind === "univalent") return swatch(run.slot(value));
   if (kind === "decided") return nodeIcon("decided", run.slot(value), 14);
   if (kind === "stuck") return signIcon("none");
-  return kind === "open" ? nodeIcon("undecided", "none", 14) : h("i", "?");
+  return kind === "bivalent" ? nodeIcon("undecided", "none", 14) : h("i", "?");
 }
 
 /**

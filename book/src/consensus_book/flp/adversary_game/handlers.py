@@ -1,7 +1,7 @@
 """Handle the adversary game, in which the player schedules events to keep a run bivalent.
 
-`consensus_lab.checker.valency.adversary` does the analysis. This module describes its results and keeps score in events
-and fair rounds. A round ends once every event that was pending at its start has happened.
+`consensus_book.flp.adversary` does the analysis. This module describes its results and keeps score in events and fair
+rounds. A round ends once every event that was pending at its start has happened.
 """
 
 from bisect import bisect_left
@@ -9,8 +9,7 @@ from collections.abc import Callable, Collection
 from functools import cache
 from typing import Any
 
-from consensus_lab.checker.valency.adversary import compute_prospects, play_adversary, suggest_move
-from consensus_lab.checker.valency.configuration_valency import Valency
+from consensus_book.flp.adversary import Outlook, compute_prospects, play_adversary, suggest_move
 from consensus_lab.model.configuration import Configuration
 from consensus_lab.model.errors import ProtocolError
 from consensus_lab.model.events import Crash, describe, without_choices
@@ -29,10 +28,10 @@ from consensus_lab.widgets.stage.handlers import apply_with_random_choices
 MAX_EVENTS = 300  # enough to show that the run could continue forever
 
 
-@handler("prospects")
-def handle_prospects(request: JsonObject, context: Context) -> JsonObject:
+@handler("status")
+def handle_status(request: JsonObject, context: Context) -> JsonObject:
     """Return the game status at the requested step."""
-    return {"prospects": compute_status(read_prefix(request, context))}
+    return {"status": compute_status(read_prefix(request, context))}
 
 
 @handler("hint")
@@ -50,7 +49,7 @@ def handle_adversary(request: JsonObject, context: Context) -> JsonObject:
     if len(prefix) >= MAX_EVENTS:
         raise ProtocolError(f"the game has reached its limit of {MAX_EVENTS} events")
     run = play_round(prefix)
-    return {"scene": build_scene(run), "prospects": compute_status(run)}
+    return {"scene": build_scene(run), "status": compute_status(run)}
 
 
 def play_round(prefix: Run) -> Run:
@@ -64,9 +63,9 @@ def play_round(prefix: Run) -> Run:
 
 
 def compute_status(run: Run) -> JsonObject:
-    """Return the score and the outcomes of each enabled event ("prospects" in README.md)."""
+    """Return the score and the outcomes of each enabled event."""
     game = _Game(run)
-    bivalent_steps = game.find_first(lambda state: state != "open") - 1
+    bivalent_steps = game.find_first(lambda state: state != "bivalent") - 1
     rounds, round_start = _count_rounds(run, bivalent_steps)
     due, pending = _list_pending_events(run, round_start), _list_pending_events(run, len(run))
     remaining = sum(since <= round_start for _, since in pending)
@@ -88,10 +87,10 @@ def _classify(c: Configuration, values: Collection[Value] | None, stuck: bool | 
     if list_decisions(c):
         return "decided"
     if values is not None and len(values) > 1:
-        return "open"
+        return "bivalent"
     if stuck or values is not None and not values:
         return "stuck"
-    return "unknown" if values is None else "only"
+    return "unknown" if values is None else "univalent"
 
 
 def _list_outcomes(run: Run) -> list[list[Any]]:
@@ -99,7 +98,9 @@ def _list_outcomes(run: Run) -> list[list[Any]]:
     c, rows = run.last, {}
     for (event, successor), prospect in zip(c.system.successors(c), compute_prospects(c)):
         state = _classify(successor, prospect.valency, prospect.stuck)
-        values = successor.decisions.values() if state == "decided" else prospect.valency if state == "only" else ()
+        values = (
+            successor.decisions.values() if state == "decided" else prospect.valency if state == "univalent" else ()
+        )
         outcome = [state, join_phrases(sorted({show(value) for value in values})) if values else None]
         _, outcomes = rows.setdefault(without_choices(event), (event, []))
         if outcome not in outcomes:
@@ -117,7 +118,7 @@ class _Game:
     def _analyze(self, step: int) -> tuple[str, frozenset[Value]]:
         """Return the classification and the valency after `step`."""
         c = self.run.configurations[step]
-        valency = Valency(c.system, c)
+        valency = Outlook(c)
         values, exact = valency.values(c)
         return _classify(c, values if exact or len(values) > 1 else None, valency.is_blocked(c)), values
 
@@ -134,15 +135,14 @@ class _Game:
         """Describe the current state and the step that determined it."""
         run = self.run
         state, values = self.analyze(len(run))
-        if state == "open":
+        if state == "bivalent":
             return f"{capitalize(join_phrases(self._sort_labels(values)))} can still be decided."
         if state == "unknown":
             return "The search is incomplete, so it is unknown whether more than one value can still be decided."
-        k = self.find_first(lambda state: state not in ("open", "unknown"))
+        k = self.find_first(lambda state: state not in ("bivalent", "unknown"))
         settled, settled_values = self.analyze(k)
-        cause = {"only": self._describe_univalent, "stuck": self._describe_stuck}.get(settled, lambda k, values: "")(
-            k, settled_values
-        )
+        describe_cause = {"univalent": self._describe_univalent, "stuck": self._describe_stuck}.get(settled)
+        cause = describe_cause(k, settled_values) if describe_cause else ""
         if state == "decided":
             conclusion = self._describe_decision(values)
         else:

@@ -14,33 +14,33 @@ const MAX_ROUND_MARKS = 24; // More would not fit.
  * Return whether the outcome can no longer change.
  * @type {(state: EventOutcome[0]) => boolean}
  */
-export const isOver = (state) => state === "only" || state === "decided" || state === "stuck";
+export const isOver = (state) => state === "univalent" || state === "decided" || state === "stuck";
 
 /**
  * @param {Page} page
- * @param {Prospects} prospects
+ * @param {GameStatus} status
  */
-export function drawCounters({ events, rounds }, prospects) {
-  events.value.textContent = prospects.kept;
-  events.label.textContent = `${prospects.kept === 1 ? "event" : "events"} survived`;
-  rounds.value.textContent = prospects.rounds;
-  rounds.label.textContent = `fair ${prospects.rounds === 1 ? "round" : "rounds"}`;
+export function drawCounters({ events, rounds }, status) {
+  events.value.textContent = status.kept;
+  events.label.textContent = `${status.kept === 1 ? "event" : "events"} survived`;
+  rounds.value.textContent = status.rounds;
+  rounds.label.textContent = `fair ${status.rounds === 1 ? "round" : "rounds"}`;
 }
 
 /**
  * @param {Page} page
  * @param {Run} run
  * @param {number} k
- * @param {Prospects} prospects
+ * @param {GameStatus} status
  */
 export function drawStatus(
   { box, rounds, roundProgress, statusIcon, statusText, oldest },
   run,
   k,
-  prospects,
+  status,
 ) {
-  const { state, caption: text } = prospects;
-  const [done, total] = prospects.round;
+  const { state, caption: text } = status;
+  const [done, total] = status.round;
   const hasEnded = isOver(state);
   rounds.el.title = hasEnded
     ? ""
@@ -53,12 +53,12 @@ export function drawStatus(
   roundProgress.hidden = hasEnded;
   box.dataset.state = state;
   statusIcon.replaceChildren(
-    ...(state === "open"
+    ...(state === "bivalent"
       ? run.values.slice(0, 4).map(([, slot]) => swatch(slot))
       : [renderOutcomeIcon(run, [state, getSettledValue(run, k)])]),
   );
   statusText.textContent = text;
-  drawOldest(oldest, run, hasEnded ? null : prospects.oldest);
+  drawOldest(oldest, run, hasEnded ? null : status.oldest);
 }
 
 /**

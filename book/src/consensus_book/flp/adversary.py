@@ -7,22 +7,60 @@ there is none, the decision depends on the order of events at one node, and the 
 crash budget, it can only delay the decision.
 """
 
-from collections import deque
-from collections.abc import Iterator
-from typing import Any, NamedTuple
+from collections.abc import Iterator, Sequence
+from itertools import islice
+from typing import NamedTuple
 
-from consensus_lab.checker.exploration.engine.bounds import NO_DEADLINE, Deadline
-from consensus_lab.checker.valency.configuration_valency import EVENT_BUDGET, MAX_STATES, Valency
+from consensus_lab.checker.exploration.graph_algorithms import iter_shortest_paths
+from consensus_lab.checker.valency import BoundedValency
 from consensus_lab.model.configuration import Configuration
 from consensus_lab.model.errors import ProtocolError
 from consensus_lab.model.events import Crash, Event, Timeout, describe, get_choices, without_choices
 from consensus_lab.model.local_state import Reaction
-from consensus_lab.model.properties import list_decisions
+from consensus_lab.model.properties import Termination, list_decisions
 from consensus_lab.model.run import Run
 from consensus_lab.model.system import System
 from consensus_lab.model.values import Value, canonical_key
 
+MAX_STATES = 6_000  # the largest graph that is explored exhaustively
+EVENT_BUDGET = 40_000  # events across all sampled schedules, per round
 MAX_DETOUR_STATES = 400  # configurations to search for each detour
+
+
+class Outlook(BoundedValency):
+    """The valency of the configurations reachable from `start`, and whether they leave a node waiting forever."""
+
+    def __init__(self, start: Configuration, max_states: int = MAX_STATES) -> None:
+        super().__init__(start, max_states, EVENT_BUDGET)
+        self.explore_from(start)
+        self._can_decide = self.graph.find_possible_deciders() if self.exact else []
+        self._terminating = set()  # configurations from which a sampled schedule let every live node decide
+
+    def record_sample(self, path: Sequence[Configuration]) -> None:
+        super().record_sample(path)
+        if not Termination().undecided(path[-1]):
+            self._terminating.update(path)
+
+    def is_bivalent(self, config: Configuration) -> bool:
+        """Return whether at least two different decisions are known to be reachable."""
+        return len(self.values(config)[0]) > 1
+
+    def is_blocked(self, config: Configuration) -> bool | None:
+        """Return whether some live node cannot decide in any fault-free schedule, or None if unknown.
+
+        A configuration in which nothing has been or can be proposed does not count as blocked.
+        """
+        can_propose = any(config.local_states[i].up for i, _ in config.pending)
+        if self.system.proposals and not config.proposed and not can_propose:
+            return False
+        if self.exact:
+            can_decide = self._can_decide[self.graph.index_of(config)]
+            return any(not can_decide >> i & 1 for i in Termination().undecided(config))
+        self.values(config)
+        if config in self._terminating:
+            return False
+        nearby = Outlook(config, MAX_STATES // 10)
+        return nearby.is_blocked(config) if nearby.exact else None
 
 
 class Hint(NamedTuple):
@@ -43,10 +81,10 @@ class Prospect(NamedTuple):
 def compute_prospects(configuration: Configuration) -> tuple[Prospect, ...]:
     """Return a Prospect for each enabled event, in the order of `System.enabled_events`."""
     system = configuration.system
-    valency = Valency(system, configuration)
+    valency = Outlook(configuration)
     prospects = []
     for event, successor in system.successors(configuration):
-        analysis = valency if valency.exact or valency.values(successor)[1] else Valency(system, successor, MAX_STATES)
+        analysis = valency if valency.exact or valency.values(successor)[1] else Outlook(successor)
         values, exact = analysis.values(successor)
         prospects.append(Prospect(event, values if exact else None, analysis.is_blocked(successor)))
     return tuple(prospects)
@@ -58,8 +96,8 @@ def suggest_move(run: Run | Configuration) -> Hint | None:
     Given a configuration instead of a run, all pending events are treated as equally old.
     """
     if not isinstance(run, Run):
-        return _Adversary(run.system, run).choose_move(run, list(run.system.non_fault_events(run)))
-    return _Adversary(run.system, run.last).choose_move(run.last, list(pending_events(run)))
+        return _Adversary(run).choose_move(run, list(run.system.non_fault_events(run)))
+    return _Adversary(run.last).choose_move(run.last, list(pending_events(run)))
 
 
 def play_adversary(system: System, rounds: int = 10, *, start: Run | None = None, max_events: int = 2_000) -> Run:
@@ -88,27 +126,10 @@ def play_adversary(system: System, rounds: int = 10, *, start: Run | None = None
     """
     if rounds < 1:
         raise ProtocolError(f"rounds must be at least 1, got {rounds!r}")
-    return play_rounds(system, rounds, start=start, max_events=max_events, refill_budget=True)[0]
-
-
-def play_rounds(
-    system: System,
-    rounds: int,
-    *,
-    start: Run | None = None,
-    max_events: int = 2_000,
-    refill_budget: bool = False,
-    deadline: Deadline = NO_DEADLINE,
-) -> tuple[Run, int]:
-    """Return the adversary's run and the number of rounds it completed.
-
-    With `refill_budget`, the valency sampling budget is reset after every round.
-    """
     run = Run(system) if start is None else start
     events, config, pending = list(run.events), run.last, pending_events(run)
-    adversary, completed, round_start = _Adversary(system, config), 0, len(events)
+    adversary, completed, round_start = _Adversary(config), 0, len(events)
     while completed < rounds and len(events) < len(run) + max_events and not list_decisions(config):
-        deadline.check()
         hint = adversary.choose_move(config, list(pending))
         if hint is None:
             break
@@ -117,8 +138,8 @@ def play_rounds(
         pending = _update_pending(pending, hint.event, reaction, config, len(events))
         if all(step > round_start for step in pending.values()):
             completed, round_start = completed + 1, len(events)
-            adversary.valency.events_left = EVENT_BUDGET if refill_budget else adversary.valency.events_left
-    return Run(system, events), completed
+            adversary.valency.events_left = EVENT_BUDGET
+    return Run(system, events)
 
 
 def find_round_boundaries(run: Run) -> list[int]:
@@ -128,13 +149,6 @@ def find_round_boundaries(run: Run) -> list[int]:
         if step and all(since > boundaries[-1] for since in pending.values()):
             boundaries.append(step)
     return boundaries
-
-
-def find_cycle_start(run: Run) -> int | None:
-    """Return the step at which the run's final fair cycle starts, or None if it doesn't end in one."""
-    repeats = [k for k, config in enumerate(run.configurations[:-1]) if config == run.last]
-    oldest = min(pending_events(run).values(), default=len(run))
-    return next((k for k in reversed(repeats) if k < oldest), None)
 
 
 def pending_events(run: Run) -> dict[Event, int]:
@@ -168,9 +182,9 @@ def _update_pending(
 
 
 class _Adversary:
-    def __init__(self, system: System, start: Configuration) -> None:
-        self.system, self.names = system, system.names
-        self.valency = Valency(system, start)
+    def __init__(self, start: Configuration) -> None:
+        self.system, self.names = start.system, start.system.names
+        self.valency = Outlook(start)
         self._plan, self._no_detour_for = [], None  # _plan is the rest of the current detour
 
     def choose_move(self, config: Configuration, pending: list[Event]) -> Hint | None:
@@ -191,26 +205,18 @@ class _Adversary:
 
         Each step is returned as a pair: the event without its choices, and with them.
         """
-        parents: dict[Any, Any] = {config: None}
-        queue = deque([config])
-        while queue:
-            current = queue.popleft()
-            due = list(self.system.non_fault_events(current))
-            for event in self.system.expand_choices(current, oldest) if oldest in due else ():
-                if self.valency.is_bivalent(self.system.react(current, event)[1]):
-                    path = [(oldest, event)]
-                    while parents[current]:
-                        current, event = parents[current]
-                        path.append((without_choices(event), event))
-                    return path[::-1]
-            for other in due:
-                if other == oldest:
-                    continue
-                for event in self.system.expand_choices(current, other):
-                    successor = self.system.react(current, event)[1]
-                    if successor not in parents and len(parents) < MAX_DETOUR_STATES and not list_decisions(successor):
-                        parents[successor] = current, event
-                        queue.append(successor)
+        system = self.system
+
+        def iter_other_steps(current: Configuration) -> Iterator[tuple[tuple[Event, Event], Configuration]]:
+            for other in system.non_fault_events(current):
+                for event in system.expand_choices(current, other) if other != oldest else ():
+                    if not list_decisions(successor := system.react(current, event)[1]):
+                        yield (other, event), successor
+
+        for current, path in islice(iter_shortest_paths(config, iter_other_steps), MAX_DETOUR_STATES):
+            for event in system.expand_choices(current, oldest) if oldest in system.non_fault_events(current) else ():
+                if self.valency.is_bivalent(system.react(current, event)[1]):
+                    return [*path, (oldest, event)]
         return None
 
     def _explain_detour(self, oldest: Event, length: int) -> str:

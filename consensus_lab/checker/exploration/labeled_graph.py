@@ -1,24 +1,21 @@
 """A state graph whose edges are labeled with events.
 
 `explore` stores no events and may merge symmetric configurations, but fairness and crash analyses need both the events
-and the node identities. A permanently crashed node just takes no more steps, so crashes can be analyzed on a crash-free
-graph by ignoring some nodes' edges, as in Lemma 3 of Fischer, Lynch and Paterson (1985),
-https://doi.org/10.1145/3149.214121.
+and the node identities.
 """
 
-from collections.abc import Callable, Iterable, Sequence
+from collections.abc import Iterable
 from dataclasses import dataclass
 from typing import Any, Self
 
 from consensus_lab.checker.exploration.engine.bounds import NO_DEADLINE, Deadline
 from consensus_lab.checker.exploration.engine.encoding import LiveMessages, LiveSet
-from consensus_lab.checker.exploration.engine.successors import Memo, StateSpace
+from consensus_lab.checker.exploration.engine.successors import StateSpace
 from consensus_lab.model.configuration import Configuration
 from consensus_lab.model.events import FAULTS, Event
 from consensus_lab.model.local_state import LocalState
-from consensus_lab.model.properties import Reads
 from consensus_lab.model.system import System
-from consensus_lab.model.values import Value, type_signature
+from consensus_lab.model.values import Value
 
 MAX_DEPTH = 200  # events; cuts off protocols that resend a message forever
 
@@ -38,7 +35,7 @@ def messages_to_live_nodes(node: int, local: LocalState) -> LiveSet:
     return _MessagesTo(node) if local.up else ()
 
 
-class LabeledSpace(StateSpace):
+class _LabeledSpace(StateSpace):
     """A state space that also caches the events of each inbox."""
 
     def __init__(self, system: System, live_messages: LiveMessages | None) -> None:
@@ -84,11 +81,10 @@ class LabeledGraph:
         system: System,
         start: Configuration | None = None,
         live_messages: LiveMessages | None = None,
-        space: type[LabeledSpace] = LabeledSpace,
         max_depth: float = MAX_DEPTH,
     ) -> None:
         self.system, self._max_depth = system, max_depth
-        self.space = space(system, live_messages)
+        self.space = _LabeledSpace(system, live_messages)
         key = self.space.encode(system.initial() if start is None else start)
         self._keys, self._indices, self._depths = [key], {key: 0}, [0]
         self._parents: list[Any] = [None]
@@ -161,54 +157,19 @@ class LabeledGraph:
         """Return all values decided in the visited configurations."""
         return self.space.values
 
-    def collect_bits(self, bits_of: Callable[[int, LocalState], int]) -> list[int]:
-        """Return, for each configuration, the bitwise OR of ``bits_of(node, local_state)`` over its nodes."""
-        space, result = self.space, [0] * len(self._keys)
-        for i, mask in enumerate(space.state_masks):
-            cache = Memo(lambda state, i=i: bits_of(i, space.local(i, state)))
-            result = [bits | cache[key & mask] for bits, key in zip(result, self._keys)]
-        return result
-
-    def distinct(self, reads: Reads) -> Iterable[int]:
-        """Group the configurations by the part that `reads` names, and return the first index in each group."""
-        mask = {"decisions": self.space.proposal_mask, "nodes": ~self.space.message_mask, "messages": -1}[reads]
-        codes, decisions = {}, [0] * len(self._keys)
-
-        def encode_decisions(node: int, local: LocalState) -> int:
-            # The signature separates equal values that Agreement tells apart, such as 0 and False.
-            return codes.setdefault((node, local.decisions, type_signature(local.decisions)), 1 << len(codes))
-
-        if reads == "decisions":
-            decisions = self.collect_bits(encode_decisions)
-        first = {}
-        for index, (bits, key) in enumerate(zip(decisions, self._keys)):
-            first.setdefault((bits, key & mask), index)
-        return first.values()
-
-    def valencies(self, edge_mask: Callable[[Event], int] = lambda event: -1) -> list[tuple[Value, ...]]:
+    def valencies(self, faults: bool = True) -> list[tuple[Value, ...]]:
         """Return the decisions reachable from each configuration within the graph, in a stable order."""
         values, decided = self.space.values, self.space.decided
-        masks = self.propagate_backward(map(decided, self._keys), edge_mask)
+        masks = self.propagate_backward(map(decided, self._keys), faults)
         return [tuple(value for k, value in enumerate(values) if mask >> k & 1) for mask in masks]
-
-    def decided(self, index: int) -> list[Value]:
-        """Return the values decided in a configuration."""
-        bits = self.space.decided(self._keys[index])
-        return [value for k, value in enumerate(self.space.values) if bits >> k & 1]
 
     def local(self, index: int, node: int) -> LocalState:
         """Return the local state of `node` in a configuration."""
         return self.space.local(node, self._keys[index])
 
-    def has_armed_timer(self, index: int, down: frozenset[int] = frozenset()) -> bool:
-        """Return whether a node that is not in `down` has an armed timer."""
-        return any(self.local(index, i).timers for i in self.system.nodes if i not in down)
-
-    def has_started(self, index: int) -> bool:
-        """Return whether a value has been proposed, or True if no proposals are planned."""
-        key, root = self._keys[index], self._keys[0]
-        planned = root & self.space.proposal_mask
-        return not self.system.proposals or not planned or key & self.space.proposal_mask != planned
+    def has_armed_timer(self, index: int) -> bool:
+        """Return whether some node has an armed timer."""
+        return any(self.local(index, i).timers for i in self.system.nodes)
 
     def depth(self, index: int) -> int:
         """Return the length of a shortest schedule to a configuration."""
@@ -222,45 +183,33 @@ class LabeledGraph:
             events.append(event)
         return events[::-1]
 
-    def propagate_backward(self, seeds: Iterable[int], edge_mask: Callable[[Event], int]) -> list[int]:
+    def propagate_backward(self, seeds: Iterable[int], faults: bool = True) -> list[int]:
         """Propagate each configuration's seed bits to every configuration that can reach it.
 
-        Only the bits in ``edge_mask(event)`` cross an edge.
+        With ``faults=False``, only schedules without crashes, restarts and losses count.
         """
         bits, predecessors = list(seeds), [[] for _ in self._keys]
         for current, edges in enumerate(self.edges):
             for event, successor in edges:
-                if successor != current:
-                    predecessors[successor].append((current, edge_mask(event)))
+                if successor != current and (faults or not isinstance(event, FAULTS)):
+                    predecessors[successor].append(current)
         worklist = [index for index, seed in enumerate(bits) if seed]
         while worklist:
             successor = worklist.pop()
             successor_bits = bits[successor]
-            for current, mask in predecessors[successor]:
-                new_bits = successor_bits & mask & ~bits[current]
+            for current in predecessors[successor]:
+                new_bits = successor_bits & ~bits[current]
                 if new_bits:
                     bits[current] |= new_bits
                     worklist.append(current)
         return bits
 
+    def find_possible_deciders(self) -> list[int]:
+        """Return, for each configuration, a bit set of the nodes that can still decide without further faults.
 
-def find_possible_deciders(
-    graph: LabeledGraph, crash_sets: Sequence[frozenset[int]], count_blocked_timers: bool = False
-) -> list[int]:
-    """Compute, for each configuration, which nodes can still decide if a given set of nodes crashes.
-
-    Bit ``f * n + i`` is set if node i can decide without the nodes in ``crash_sets[f]``, or if the graph is too
-    incomplete to rule that out. With `count_blocked_timers`, the bit is also set if the timeout budget can prevent an
-    armed timer from firing.
-    """
-    n = graph.system.n
-    every_set = sum(1 << f * n for f in range(len(crash_sets)))
-    all_bits = (1 << len(crash_sets) * n) - 1
-    up_masks = [sum(((1 << n) - 1) << f * n for f, down in enumerate(crash_sets) if i not in down) for i in range(n)]
-    seeds = graph.collect_bits(lambda i, local: every_set << i if local.decisions else 0)
-    if count_blocked_timers and graph.system.budgets.timeouts is not None:
-        armed = graph.collect_bits(lambda i, local: up_masks[i] if local.timers else 0)
-        budget = graph.space.budget_masks["timeout"]
-        seeds = [seed if key & budget else seed | bits for seed, bits, key in zip(seeds, armed, graph._keys)]
-    seeds[len(graph.edges) :] = [all_bits] * (len(graph) - len(graph.edges))
-    return graph.propagate_backward(seeds, lambda event: 0 if isinstance(event, FAULTS) else up_masks[event.node])
+        Bit i is also set if the graph is too incomplete to rule out that node i decides.
+        """
+        nodes, expanded = self.system.nodes, len(self.edges)
+        seeds = [sum(1 << i for i in nodes if self.local(index, i).decisions) for index in range(expanded)]
+        seeds += [(1 << len(nodes)) - 1] * (len(self) - expanded)
+        return self.propagate_backward(seeds, faults=False)

@@ -2,8 +2,8 @@
 
 import pytest
 
+from consensus_book.flp.adversary import compute_prospects, pending_events, play_adversary, suggest_move
 from consensus_lab import Crash, Deliver, Envelope, Propose, ProtocolError, Run, System, Timeout, explore
-from consensus_lab.checker.valency.adversary import compute_prospects, pending_events, play_adversary, suggest_move
 from consensus_lab.protocols import BenOr, Coordinator, MajorityVote, RotatingCoordinator, TieBreakVote
 from consensus_lab.protocols.voting.coordinator import Initialize
 

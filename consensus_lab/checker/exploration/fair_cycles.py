@@ -7,16 +7,15 @@ component is also unmet in every cycle within it. See Emerson and Lei, "Modaliti
 https://doi.org/10.1016/0167-6423(87)90036-0.
 """
 
-from collections import deque
-from collections.abc import Callable, Hashable, Iterable, Iterator, Mapping, Sequence
-from typing import Any, TypeVar
+from collections.abc import Callable, Hashable
 
-from consensus_lab.checker.exploration.analyses.labeled_graph import FAULTS, LabeledGraph
 from consensus_lab.checker.exploration.engine.bounds import NO_DEADLINE, Deadline
-from consensus_lab.model.events import Deliver, Event, Propose, Timeout
+from consensus_lab.checker.exploration.graph_algorithms import find_sccs, iter_shortest_paths
+from consensus_lab.checker.exploration.labeled_graph import LabeledGraph
+from consensus_lab.model.events import FAULTS, Deliver, Event, Propose, Timeout
 
+Edge = tuple[int, Event, int]
 Obligation = tuple[Hashable, ...]  # an event class and its arguments, without choices
-Label = TypeVar("Label")
 
 
 def find_cyclic_components(graph: LabeledGraph, deadline: Deadline = NO_DEADLINE) -> list[list[int]]:
@@ -36,11 +35,10 @@ def find_fair_cycle(
     graph: LabeledGraph,
     components: list[list[int]],
     rank: Callable[[int], int],
-    down: frozenset[int] = frozenset(),
     deadline: Deadline = NO_DEADLINE,
     ignore_blocked_timers: bool = False,
 ) -> tuple[int, list[Event]] | None:
-    """Return the start index and events of a fair cycle in which the nodes in `down` take no steps, or None.
+    """Return the start index and events of a fair cycle, or None if there is none.
 
     `components` comes from `find_cyclic_components`. The cycle avoids configurations whose `rank` is 0. Among the
     others, it prefers the lowest rank and then the smallest depth. An armed timer is an obligation even if the timeout
@@ -50,7 +48,7 @@ def find_fair_cycle(
     edges = {
         current: [
             (event, successor) for event, successor in graph.edges[current]
-            if ranks.get(successor) and event.node not in down and not isinstance(event, FAULTS)
+            if ranks.get(successor) and not isinstance(event, FAULTS)
         ]
         for current, rank in deadline.limit(ranks.items()) if rank
     }  # fmt: skip
@@ -69,34 +67,20 @@ def find_fair_cycle(
         }
         if any(internal_edges.values()):
             start = min(component, key=lambda current: (ranks[current], current))
-            cycle = _Component(graph, internal_edges, down, ignore_blocked_timers).find_cycle(start, deadline)
+            cycle = _Component(graph, internal_edges, ignore_blocked_timers).find_cycle(start, deadline)
             if cycle:
                 return start, cycle
     return None
-
-
-def rank_undecided(graph: LabeledGraph, index: int, down: frozenset[int]) -> int:
-    """Rank a configuration: 0 if no live node is waiting to decide, 1 if no node has decided, and 2 otherwise."""
-    waiting = decided = False
-    for i in graph.system.nodes:
-        local = graph.local(index, i)
-        decided = decided or bool(local.decisions)
-        waiting = waiting or (i not in down and local.up and not local.decisions and graph.system.classes[i].decides)
-    return (1 + decided) * (waiting and graph.has_started(index))
 
 
 class _Component:
     """A strongly connected component and its fairness obligations."""
 
     def __init__(
-        self,
-        graph: LabeledGraph,
-        edges: dict[int, list[tuple[Event, int]]],
-        down: frozenset[int],
-        ignore_blocked_timers: bool,
+        self, graph: LabeledGraph, edges: dict[int, list[tuple[Event, int]]], ignore_blocked_timers: bool
     ) -> None:
         self.counts_blocked_timers = graph.system.budgets.timeouts is not None and not ignore_blocked_timers
-        self.graph, self.edges, self.down = graph, edges, down
+        self.graph, self.edges = graph, edges
 
     def find_cycle(self, start: int, deadline: Deadline) -> list[Event] | None:
         """Return the events of a fair cycle through `start`, or None if there is none."""
@@ -114,33 +98,31 @@ class _Component:
             return None
         current, events, unmet = start, [], self.get_obligations(start)
         while unmet:
-            path = shortest_path(
-                self.edges,
-                current,
-                lambda index, event, successor, unmet=unmet: self.find_discharged(index, event, successor, unmet),
-            )
+            path = self.find_path(current, lambda *edge, unmet=unmet: self.find_discharged(*edge, unmet))
             for index, event, successor in path:
                 unmet = unmet - self.find_discharged(index, event, successor, unmet)
                 events.append(event)
                 current = successor
         if current != start or not events:
-            events += [
-                event
-                for _, event, _ in shortest_path(
-                    self.edges, current, lambda index, event, successor: successor == start
-                )
-            ]
+            events += [event for _, event, _ in self.find_path(current, lambda *edge: edge[2] == start)]
         return events
+
+    def find_path(self, start: int, is_goal: Callable[[int, Event, int], object]) -> list[Edge]:
+        """Return a shortest path from `start` whose last edge satisfies `is_goal`. There must be one."""
+
+        def list_edges(source: int) -> list[tuple[Edge, int]]:
+            return [((source, event, target), target) for event, target in self.edges[source]]
+
+        paths = iter_shortest_paths(start, list_edges)
+        return next([*path, edge] for end, path in paths for edge, _ in list_edges(end) if is_goal(*edge))
 
     def get_obligations(self, index: int) -> set[Obligation]:
         """Return the obligations that are enabled at live nodes in a configuration."""
-        graph, down = self.graph, self.down
-        obligations = {
-            _to_obligation(e) for e, _ in graph.edges[index] if not isinstance(e, FAULTS) and e.node not in down
-        }
+        graph = self.graph
+        obligations = {_to_obligation(e) for e, _ in graph.edges[index] if not isinstance(e, FAULTS)}
         if self.counts_blocked_timers:
             for i in graph.system.nodes:
-                obligations |= {(Timeout, i, name) for name in graph.local(index, i).timers if i not in down}
+                obligations |= {(Timeout, i, name) for name in graph.local(index, i).timers}
         return obligations
 
     def find_discharged(self, current: int, event: Event, successor: int, unmet: set[Obligation]) -> set[Obligation]:
@@ -158,27 +140,6 @@ class _Component:
         return obligations
 
 
-def shortest_path(
-    edges: Mapping[int, Sequence[tuple[Label, int]]], start: int, is_goal: Callable[[int, Label, int], object]
-) -> list[tuple[int, Label, int]]:
-    """Return a shortest path of (source, label, target) edges from `start` whose last edge satisfies `is_goal`."""
-    parents: dict[Any, Any] = {start: None}
-    queue = deque([start])
-    while queue:
-        current = queue.popleft()
-        for label, successor in edges[current]:
-            if is_goal(current, label, successor):
-                steps = [(current, label, successor)]
-                while parents[current]:
-                    steps.append(parents[current])
-                    current = parents[current][0]
-                return steps[::-1]
-            if successor not in parents:
-                parents[successor] = (current, label, successor)
-                queue.append(successor)
-    raise AssertionError("the goal must be reachable")
-
-
 def _to_obligation(event: Event) -> Obligation:
     match event:
         case Deliver(envelope):
@@ -188,38 +149,3 @@ def _to_obligation(event: Event) -> Obligation:
         case Timeout(node, name):
             return Timeout, node, name
     raise AssertionError(f"fairness does not apply to {event!r}")
-
-
-def find_sccs(
-    nodes: Iterable[int], edges: Mapping[int, list[int]] | list[list[int]], deadline: Deadline = NO_DEADLINE
-) -> Iterator[list[int]]:
-    """Yield the strongly connected components, iteratively (Tarjan 1972, https://doi.org/10.1137/0201010)."""
-    index, low, on_stack, stack = {}, {}, set(), []
-    for root in nodes:
-        if root in index:
-            continue
-        worklist: list[tuple[int, Iterator[int] | None]] = [(root, None)]
-        while worklist:
-            current, unvisited = worklist.pop()
-            if unvisited is None:
-                deadline.check()
-                index[current] = low[current] = len(index)
-                stack.append(current)
-                on_stack.add(current)
-                unvisited = iter(edges[current])
-            for successor in unvisited:
-                if successor not in index:
-                    worklist += [(current, unvisited), (successor, None)]
-                    break
-                if successor in on_stack:
-                    low[current] = min(low[current], index[successor])
-            else:
-                if worklist:
-                    parent = worklist[-1][0]
-                    low[parent] = min(low[parent], low[current])
-                if low[current] == index[current]:
-                    component = []
-                    while not component or component[-1] != current:
-                        component.append(stack.pop())
-                        on_stack.discard(component[-1])
-                    yield component

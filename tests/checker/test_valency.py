@@ -5,9 +5,10 @@ from functools import cache
 import pytest
 from hypothesis import given, settings
 
-from consensus_lab import Crash, Run, System, explore, simulate
-from consensus_lab.checker.valency.run_valency import compute_valencies
+from consensus_lab import Crash, Node, Propose, Run, System, explore, simulate
+from consensus_lab.checker.valency import compute_valencies
 from consensus_lab.protocols import Coordinator, MajorityVote, TieBreakVote
+from consensus_lab.protocols.voting import VoteFor
 from tests.model.shared_memory import CheckThenAct, LockThenAct, Memory
 from tests.widgets.schedules import THREADS, runs
 
@@ -59,3 +60,17 @@ def test_five_node_valencies_are_known_and_deterministic():
 
 def test_valency_is_empty_without_proposals():
     assert compute_valencies(Run(System(MajorityVote, 3))) == (frozenset(),)
+
+
+def test_handler_that_raises_in_another_schedule_is_not_an_error():
+    class Fragile(Node):
+        def propose(self, value):
+            assert self.id == 0 or self.decided is None
+            self.broadcast(VoteFor(value))
+
+        def receive(self, sender, message):
+            if self.decided is None and self.id == 1:
+                self.decide(message.value)
+
+    run = Run(System(Fragile, 2, {0: "red", 1: "blue"})).then(Propose(0, "red"))
+    assert compute_valencies(run) == ({"red", "blue"}, {"red", "blue"})

@@ -10,10 +10,11 @@ from collections.abc import Callable
 from heapq import heapify, heappop, heappush
 from typing import NamedTuple
 
-from consensus_lab.checker.exploration.analyses.fair_cycles import find_cyclic_components, find_fair_cycle, find_sccs
-from consensus_lab.checker.exploration.analyses.labeled_graph import LabeledGraph
-from consensus_lab.checker.exploration.engine.bounds import NO_DEADLINE, Deadline
+from consensus_lab.checker.exploration.engine.bounds import Deadline
 from consensus_lab.checker.exploration.engine.successors import StateSpace
+from consensus_lab.checker.exploration.fair_cycles import find_cyclic_components, find_fair_cycle
+from consensus_lab.checker.exploration.graph_algorithms import find_sccs
+from consensus_lab.checker.exploration.labeled_graph import LabeledGraph
 from consensus_lab.checker.exploration.reductions.drain import drain
 from consensus_lab.checker.exploration.reductions.property_reads import restrict_view
 from consensus_lab.model.events import FAULTS, Event
@@ -41,11 +42,11 @@ def check_liveness(graph: LabeledGraph, start: Run, prop: Property, deadline: De
             if _is_dead_end(graph, index) and not graph.has_armed_timer(index):
                 return Check(start.then(*drain(system, [*start.events, *pending.schedule(index)])[len(start) :]))
     components = find_cyclic_components(graph, deadline)
-    if cycle := find_fair_cycle(graph, components, ranks.__getitem__, deadline=deadline):
-        _, events = build_lasso(graph, system, [*start.events, *pending.schedule(cycle[0])], cycle[1])
+    if cycle := find_fair_cycle(graph, components, ranks.__getitem__, deadline):
+        events = _build_lasso(graph, system, [*start.events, *pending.schedule(cycle[0])], cycle[1])
         run = start.then(*events[len(start) :])
         return Check(run) if prop.violation(run) else Check(None, "some fair runs never end; use leads_to")
-    if runs_out_of_timeouts(graph, components, ranks.__getitem__, deadline=deadline):
+    if _runs_out_of_timeouts(graph, components, ranks.__getitem__, deadline):
         return Check(None, describe_blocked_timers(system))
     if graph.complete:
         return Check()
@@ -53,39 +54,30 @@ def check_liveness(graph: LabeledGraph, start: Run, prop: Property, deadline: De
     return Check(None, f"too many configurations to rule out a livelock; {advice}")
 
 
-def build_lasso(
-    graph: LabeledGraph, system: System, prefix: list[Event], cycle: list[Event]
-) -> tuple[list[Event], list[Event]]:
-    """Return the schedules to the start and the end of a cycle, accounting for the dead messages that `graph` omits."""
+def _build_lasso(graph: LabeledGraph, system: System, prefix: list[Event], cycle: list[Event]) -> list[Event]:
+    """Return the schedule to the end of a cycle, accounting for the dead messages that `graph` omits."""
     if graph.space.live_messages is None:
-        return prefix, prefix + cycle
+        return prefix + cycle
     if system.network.retains_messages:
         # Dead messages stay in flight, so if the first lap sends new ones, only the second returns to its start.
         run = Run(system, prefix + cycle)
         if not is_repeat(run.configurations[len(prefix)], run.last):
             prefix = prefix + cycle
-        return prefix, prefix + cycle
+        return prefix + cycle
     prefix = drain(system, prefix, keep=graph.space.live_messages)
-    return prefix, drain(system, prefix + cycle, keep=graph.space.live_messages)
+    return drain(system, prefix + cycle, keep=graph.space.live_messages)
 
 
-def runs_out_of_timeouts(
-    graph: LabeledGraph,
-    components: list[list[int]],
-    rank: Callable[[int], int],
-    down: frozenset[int] = frozenset(),
-    deadline: Deadline = NO_DEADLINE,
+def _runs_out_of_timeouts(
+    graph: LabeledGraph, components: list[list[int]], rank: Callable[[int], int], deadline: Deadline
 ) -> bool:
-    """Return whether a run stops or loops while it waits for a timer that the budget no longer lets fire.
-
-    See `find_fair_cycle` for the arguments.
-    """
+    """Return whether a run stops or loops while it waits for a timer that the budget no longer lets fire."""
     if graph.system.budgets.timeouts is None or not graph.space.has_timers:
         return False
-    ends = (index for index in deadline.limit(range(len(graph))) if _is_dead_end(graph, index, down))
-    if any(rank(index) and graph.has_armed_timer(index, down) for index in ends):
+    ends = (index for index in deadline.limit(range(len(graph))) if _is_dead_end(graph, index))
+    if any(rank(index) and graph.has_armed_timer(index) for index in ends):
         return True
-    return find_fair_cycle(graph, components, rank, down, deadline, ignore_blocked_timers=True) is not None
+    return find_fair_cycle(graph, components, rank, deadline, ignore_blocked_timers=True) is not None
 
 
 def describe_blocked_timers(system: System) -> str:
@@ -116,9 +108,9 @@ def may_have_cycle(space: StateSpace, deadline: Deadline) -> bool:
     return False
 
 
-def _is_dead_end(graph: LabeledGraph, index: int, down: frozenset[int] = frozenset()) -> bool:
-    """Return whether only faults, and events of the nodes in `down`, are enabled."""
-    return index < len(graph.edges) and all(isinstance(e, FAULTS) or e.node in down for e, _ in graph.edges[index])
+def _is_dead_end(graph: LabeledGraph, index: int) -> bool:
+    """Return whether only faults are enabled."""
+    return index < len(graph.edges) and all(isinstance(e, FAULTS) for e, _ in graph.edges[index])
 
 
 class _PendingStates(dict):

@@ -18,10 +18,10 @@ from functools import cached_property
 from itertools import islice
 from typing import TYPE_CHECKING
 
-from consensus_lab.checker.exploration.analyses.labeled_graph import FAULTS, LabeledGraph, find_possible_deciders
+from consensus_lab.checker.exploration.labeled_graph import LabeledGraph
 from consensus_lab.checker.exploration.reductions.drain import drain
 from consensus_lab.model.configuration import Configuration
-from consensus_lab.model.events import Crash, Event, describe, without_choices
+from consensus_lab.model.events import FAULTS, Crash, Event, describe, without_choices
 from consensus_lab.model.run import Run
 from consensus_lab.model.system import System
 from consensus_lab.model.values import Value, show
@@ -165,8 +165,8 @@ def analyze_crash(step: TwoWayStep) -> CrashAnalysis:
     """
     crashed = Run(_with_extra_crash(step.run.system, step.run), [*step.run.events, Crash(step.node)])
     graph = LabeledGraph(crashed.system, crashed.last).grow(MAX_STATES)
-    values = graph.valencies(lambda event: 0 if isinstance(event, FAULTS) else -1)[0]
-    can_decide = find_possible_deciders(graph, [frozenset()])[0]
+    values = graph.valencies(faults=False)[0]
+    can_decide = graph.find_possible_deciders()[0]
     deciders = [i for i, cls in enumerate(crashed.system.classes) if cls.decides]
     waiting = tuple(i for i in deciders if not can_decide >> i & 1 and i not in crashed.last.crashed)
     end = next((index for index in range(len(graph.edges)) if _is_stuck(graph, index, deciders)), 0)

@@ -1,1 +1,0 @@
-"""Analyses of the state space: liveness, fairness, decision steps and inductive invariants."""
