@@ -58,6 +58,11 @@ class Result:
             return cls(prop.name, "inconclusive", run.system, reason)
         return cls(prop.name, "violated", run.system, violation.reason, replay)
 
+    @classmethod
+    def from_obstacle(cls, prop: Property, system: System, obstacle: str = "") -> Result:
+        """Report a search that found no counterexample. The property holds unless `obstacle` may have hidden one."""
+        return cls(prop.name, "inconclusive" if obstacle else "holds", system, obstacle)
+
     @property
     def scope(self) -> str:
         """The nodes, network and fault budgets that the result applies to."""

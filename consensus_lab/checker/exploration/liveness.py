@@ -8,7 +8,6 @@ budget is spent is no counterexample, but it keeps the property from being prove
 from collections import Counter, defaultdict
 from collections.abc import Callable
 from heapq import heapify, heappop, heappush
-from typing import NamedTuple
 
 from consensus_lab.checker.exploration.engine.bounds import Deadline
 from consensus_lab.checker.exploration.engine.successors import StateSpace
@@ -17,6 +16,7 @@ from consensus_lab.checker.exploration.graph_algorithms import find_sccs
 from consensus_lab.checker.exploration.labeled_graph import LabeledGraph
 from consensus_lab.checker.exploration.reductions.drain import drain
 from consensus_lab.checker.exploration.reductions.property_reads import restrict_view
+from consensus_lab.checker.results import Result
 from consensus_lab.model.events import FAULTS, Event
 from consensus_lab.model.liveness import LeadsTo
 from consensus_lab.model.properties import Property, evaluate, is_repeat
@@ -26,32 +26,28 @@ from consensus_lab.model.system import System
 MAX_CYCLE_STATES = 500_000  # caps memory: a labeled graph takes over 1 KB per configuration
 
 
-class Check(NamedTuple):
-    """The result of the search for one property."""
-
-    run: Run | None = None  # a counterexample, or a witness for a `sometimes` property
-    obstacle: str = ""  # why a counterexample may have been missed
-
-
-def check_liveness(graph: LabeledGraph, start: Run, prop: Property, deadline: Deadline) -> Check:
+def check_liveness(graph: LabeledGraph, start: Run, prop: Property, deadline: Deadline) -> Result:
     """Search `graph` for an extension of `start` that violates `prop`, preferring a shortest finite one to a cycle."""
     system, pending = start.system, _PendingStates(graph, prop, deadline)
     ranks = Counter({index: rank for rank, index in enumerate(pending, 1)})
     if isinstance(prop, LeadsTo):  # other properties can judge a quiescent state by itself; see `StateGraph.stuck`
         for index in deadline.limit(pending):
             if _is_dead_end(graph, index) and not graph.has_armed_timer(index):
-                return Check(start.then(*drain(system, [*start.events, *pending.schedule(index)])[len(start) :]))
+                events = drain(system, [*start.events, *pending.schedule(index)])
+                return Result.from_counterexample(prop, start.then(*events[len(start) :]))
     components = find_cyclic_components(graph, deadline)
     if cycle := find_fair_cycle(graph, components, ranks.__getitem__, deadline):
         events = _build_lasso(graph, system, [*start.events, *pending.schedule(cycle[0])], cycle[1])
         run = start.then(*events[len(start) :])
-        return Check(run) if prop.violation(run) else Check(None, "some fair runs never end; use leads_to")
+        if prop.violation(run):
+            return Result.from_counterexample(prop, run)
+        return Result.from_obstacle(prop, system, "some fair runs never end; use leads_to")
     if _runs_out_of_timeouts(graph, components, ranks.__getitem__, deadline):
-        return Check(None, describe_blocked_timers(system))
+        return Result.from_obstacle(prop, system, describe_blocked_timers(system))
     if graph.complete:
-        return Check()
+        return Result(prop.name, "holds", system)
     advice = "set or raise seconds" if len(graph) < MAX_CYCLE_STATES else "check a smaller system"
-    return Check(None, f"too many configurations to rule out a livelock; {advice}")
+    return Result.from_obstacle(prop, system, f"too many configurations to rule out a livelock; {advice}")
 
 
 def _build_lasso(graph: LabeledGraph, system: System, prefix: list[Event], cycle: list[Event]) -> list[Event]:

@@ -2,7 +2,6 @@
 
 from __future__ import annotations
 
-from collections.abc import Sequence
 from itertools import chain
 from typing import TYPE_CHECKING
 
@@ -45,14 +44,14 @@ def build_report(graph: StateGraph) -> Report:
     coverage = "; ".join(searches if 0 < len(searches) == len(results) else [coverage, *searches])
     if len(graph._start):
         coverage += f", starting after step {len(graph._start)}"
-    notes = describe_unused_handlers([graph._space]) if graph.complete and not len(graph._start) else ()
+    notes = _describe_unused_handlers(graph._space) if graph.complete and not len(graph._start) else ()
     return Report(results, graph.system, coverage, notes)
 
 
-def describe_unused_handlers(spaces: Sequence[StateSpace]) -> tuple[str, ...]:
-    """Return a note that lists the handlers that ran in none of the fully explored `spaces`, if there are any."""
-    system = spaces[0].system
-    ran = {getattr(system.classes[i], name) for space in spaces for i, name in space.iter_called_handlers()}
+def _describe_unused_handlers(space: StateSpace) -> tuple[str, ...]:
+    """Return a note that lists the handlers that never ran in a fully explored `space`, if there are any."""
+    system = space.system
+    ran = {getattr(system.classes[i], name) for i, name in space.iter_called_handlers()}
     unused = [
         f"{cls.__name__}.{name}"
         for cls in dict.fromkeys(system.classes)
@@ -63,24 +62,20 @@ def describe_unused_handlers(spaces: Sequence[StateSpace]) -> tuple[str, ...]:
 
 
 def _build_result(graph: StateGraph, prop: Property) -> Result:
-    run, obstacle = graph._checks[prop.name]
-    if run and prop.sometimes:
-        return Result(prop.name, "holds", graph.system, f"reachable in {format_count(len(run), 'step')}", run)
-    if run:
-        return Result.from_counterexample(prop, run)
+    result = graph._checks[prop.name]
+    if result.run or prop.needs_history:
+        return result
     if prop.name in graph.violations:
         return Result(prop.name, "violated", graph.system, "never happens in any schedule")
     try:
-        obstacle = _explain_inconclusive(graph, prop, obstacle)
+        obstacle = _explain_inconclusive(graph, prop, result.reason)
     except OutOfTime:
         obstacle = OUT_OF_TIME
-    return Result(prop.name, "inconclusive" if obstacle else "holds", graph.system, obstacle)
+    return Result.from_obstacle(prop, graph.system, obstacle)
 
 
 def _explain_inconclusive(graph: StateGraph, prop: Property, known_obstacle: str) -> str:
     """Return why a property without a counterexample may still not hold, or "" if it does hold."""
-    if prop.name in graph._search.histories:
-        return known_obstacle
     if graph._expanded < len(graph):
         return STOP_REASONS[graph._search.stop_reason]
     if graph._ignores_timers or find_blocked_run(graph, prop) is not None:

@@ -22,17 +22,18 @@ from consensus_lab.checker.exploration.engine.property_search import find_first_
 from consensus_lab.checker.exploration.engine.search import Search, run_search
 from consensus_lab.checker.exploration.engine.visited import GraphScanner
 from consensus_lab.checker.exploration.labeled_graph import LabeledGraph
-from consensus_lab.checker.exploration.liveness import MAX_CYCLE_STATES, Check, check_liveness, may_have_cycle
+from consensus_lab.checker.exploration.liveness import MAX_CYCLE_STATES, check_liveness, may_have_cycle
 from consensus_lab.checker.exploration.quiescence import find_shortest_schedules
 from consensus_lab.checker.exploration.reductions.drain import drain
 from consensus_lab.checker.exploration.report import build_report
-from consensus_lab.checker.results import Report, ReportDisplayMixin
+from consensus_lab.checker.results import Report, ReportDisplayMixin, Result
 from consensus_lab.model.configuration import Configuration
 from consensus_lab.model.errors import ProtocolError, TooManyChoices
 from consensus_lab.model.events import Event, describe
 from consensus_lab.model.liveness import LeadsTo
 from consensus_lab.model.properties import READS, Property, Reads, check_property
 from consensus_lab.model.run import Run
+from consensus_lab.model.text import format_count
 from consensus_lab.model.validation import require_type
 
 if TYPE_CHECKING:
@@ -168,10 +169,10 @@ class StateGraph(ReportDisplayMixin):
         counterexamples = {}
         for prop in self.properties:
             run = self._checks[prop.name].run
-            if prop.sometimes:
-                run = self._start if run is None and self.complete and not self._ignores_timers else None
-            if run is not None:
-                counterexamples[prop.name] = Run(self.system, run.events, run.times, properties=(prop,))
+            if run and not prop.sometimes:
+                counterexamples[prop.name] = run
+            elif prop.sometimes and not run and self.complete and not self._ignores_timers:
+                counterexamples[prop.name] = Run(self.system, self._start.events, self._start.times, properties=(prop,))
         return counterexamples
 
     @cached_property
@@ -184,7 +185,9 @@ class StateGraph(ReportDisplayMixin):
         """The number of events up to which all schedules were checked, or None if the search is complete."""
         if self.complete:
             return None
-        is_unchecked = any(self._checks[prop.name].obstacle for prop in self.properties if not prop.eventual)
+        is_unchecked = any(
+            self._checks[prop.name].status == "inconclusive" for prop in self.properties if not prop.eventual
+        )
         return 0 if is_unchecked or self._expanded == len(self) else self._scanner.depth(self._expanded)
 
     def valency(self, configuration: Configuration) -> frozenset[Value]:
@@ -339,38 +342,37 @@ class StateGraph(ReportDisplayMixin):
         return self.system.has_default_timeouts and self._space.has_timers
 
     @cached_property
-    def _checks(self) -> dict[str, Check]:
-        """The search result for each property, by name."""
-        checks = {prop.name: Check(None, OUT_OF_TIME) for prop in self.properties}
+    def _checks(self) -> dict[str, Result]:
+        """The result for each property, by name, as far as the visited configurations go; see `build_report`."""
+        checks = {prop.name: Result.from_obstacle(prop, self.system, OUT_OF_TIME) for prop in self.properties}
         try:
-            for name, check in self._run_checks():
-                checks[name] = check
+            for result in self._run_checks():
+                checks[result.name] = result
         except OutOfTime:
             self.complete = False
             if (monitor := self._search.monitor) and monitor.found:  # keep the violation that stopped the search
                 prop, key, image = monitor.found
                 run = self._run_to(key, image)
-                checks[prop.name] = Check(checks[prop.name].run or (self._drain(run) if prop.eventual else run))
+                run = checks[prop.name].run or (self._drain(run) if prop.eventual else run)
+                checks[prop.name] = Result.from_counterexample(prop, run)
         vars(self).pop("_labeled_graph", None)  # it is much larger than this graph
         return checks
 
-    def _run_checks(self) -> Iterator[tuple[str, Check]]:
+    def _run_checks(self) -> Iterator[Result]:
         """Check the properties, cheapest first."""
-        for name, search in self._search.histories.items():
-            yield name, Check(run) if (run := search.result.run) else Check(None, search.result.reason)
+        yield from (search.result for search in self._search.histories.values())
         invariants = [prop for prop in self.properties if not (prop.eventual or prop.needs_history)]
         for reads in READS:
-            group = {prop.name: prop for prop in invariants if prop.reads == reads}
-            if group:
-                for name, key, image in find_first_matches(
-                    self._space, self._iter_distinct_states(reads), [*group.values()]
-                ):
-                    del group[name]
-                    yield name, Check(self._run_to(key, image))
-                yield from ((name, Check()) for name in group)
-        for prop in self.properties:
-            if prop.eventual:
-                yield prop.name, self._check_eventual(prop)
+            if group := {prop.name: prop for prop in invariants if prop.reads == reads}:
+                states = self._iter_distinct_states(reads)
+                for name, key, image in find_first_matches(self._space, states, [*group.values()]):
+                    prop, run = group.pop(name), self._run_to(key, image)
+                    if prop.sometimes:
+                        yield Result(name, "holds", self.system, f"reachable in {format_count(len(run), 'step')}", run)
+                    else:
+                        yield Result.from_counterexample(prop, run)
+                yield from (Result(name, "holds", self.system) for name in group)
+        yield from (self._check_eventual(prop) for prop in self.properties if prop.eventual)
 
     def _iter_distinct_states(self, reads: Reads) -> Iterator[int]:
         """Group the encoded states by the part that `reads` names, and iterate over the first state in each group."""
@@ -379,15 +381,16 @@ class StateGraph(ReportDisplayMixin):
         keys = iter(self._parents) if reads == "messages" else self._scanner.distinct(~self._space.message_mask)
         return self._deadline.limit(keys)
 
-    def _check_eventual(self, prop: Property) -> Check:
+    def _check_eventual(self, prop: Property) -> Result:
         if not isinstance(prop, LeadsTo):
             if end := next(self._find_stuck_states([prop]), None):
                 try:
-                    return Check(next(run for run in self.stuck if check_property(prop, run.last)))
+                    run = next(run for run in self.stuck if check_property(prop, run.last))
                 except OutOfTime:  # settle for a run that may not be the shortest
-                    return Check(self._drain(self._run_to(*end)))
+                    run = self._drain(self._run_to(*end))
+                return Result.from_counterexample(prop, run)
             if not may_have_cycle(self._space, self._deadline):
-                return Check()
+                return Result(prop.name, "holds", self.system)
         return check_liveness(self._labeled_graph, self._start, prop, self._deadline)
 
     def _find_stuck_states(self, properties: Sequence[Property]) -> Iterator[tuple[int, int]]:

@@ -152,7 +152,7 @@ class HistorySearch:
             self.result = Result.from_counterexample(self._property, self._counterexample)
         else:
             reason = obstacle or self._explain_inconclusive()
-            self.result = Result(self._property.name, "inconclusive" if reason else "holds", self._system, reason)
+            self.result = Result.from_obstacle(self._property, self._system, reason)
         return self.result
 
     def _explain_inconclusive(self) -> str:
