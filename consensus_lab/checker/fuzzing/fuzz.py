@@ -11,7 +11,7 @@ from dataclasses import dataclass, field
 from functools import cached_property
 from typing import TYPE_CHECKING
 
-from consensus_lab.checker.exploration.engine.bounds import GRACE_FACTOR, Deadline, raise_gc_threshold
+from consensus_lab.checker.exploration.engine.bounds import GRACE_FACTOR, NO_DEADLINE, Deadline, raise_gc_threshold
 from consensus_lab.checker.exploration.reductions.property_reads import reads_messages
 from consensus_lab.checker.fuzzing.leader_scheduler import LeaderScheduler, RivalScheduler
 from consensus_lab.checker.fuzzing.novelty_search import Counterexample, NoveltySearch
@@ -120,7 +120,7 @@ def fuzz(
     system : System
         The system to test. Only the faults that its budgets allow are injected.
     seconds : float
-        The wall-clock time limit. Batches that have already started are finished, and shrinking may take 25% longer.
+        The wall-clock time limit. An executor finishes the batches it has started, and shrinking may take 25% longer.
     seed : int
         The random seed. The same seed finds the same run with any number of workers.
     properties : iterable of Property
@@ -233,7 +233,7 @@ def _run_serially(batches: Iterable[Batch], deadline: Deadline) -> Iterator[Batc
     for batch in batches:
         if deadline.remaining == 0:
             return
-        yield check_schedules(*batch)
+        yield check_schedules(*batch, deadline=deadline)
 
 
 def _run_in_executor(batches: Iterable[Batch], deadline: Deadline, executor: "Executor") -> Iterator[BatchResult]:
@@ -295,8 +295,9 @@ def check_schedules(
     indices: range,
     max_events: int = MAX_EVENTS,
     epochs: bool = True,
+    deadline: Deadline = NO_DEADLINE,
 ) -> BatchResult:
-    """Generate the schedules with the given indices, stopping at the first violation.
+    """Generate the schedules with the given indices, stopping at the first violation or at the deadline.
 
     Return ``(property name, events)`` or None, then the number of schedules and of events checked. With `epochs`, every
     third schedule comes from `LeaderScheduler`, which rarely produces short counterexamples.
@@ -315,6 +316,8 @@ def check_schedules(
         events += len(scheduler.events)
         if name is not None:
             return (name, scheduler.events), count, events
+        if deadline.remaining == 0:
+            return None, count, events
     return None, len(indices), events
 
 

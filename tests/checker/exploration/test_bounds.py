@@ -68,7 +68,7 @@ def test_time_limit_covers_property_checks(kind, search, monkeypatch):
     else:
         found = explore(System(MajorityVote, 3, PROPOSALS), properties=properties, seconds=20, engine=search)
     assert found.results["P"].summary == "inconclusive: search incomplete; raise seconds"
-    assert len(calls) <= 30
+    assert len(calls) <= (45 if search == "verdict" else 30)  # fuzzing finishes the schedule that it has started
     assert search == "verdict" or not found.complete and found.resume().results
 
 

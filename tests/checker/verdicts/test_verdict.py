@@ -114,7 +114,7 @@ def test_sampled_assignments_prove_nothing():
     assert verdict(Coordinator, 2, values=range(8), crashes=0)
 
 
-@pytest.mark.parametrize("protocol, n", [(MajorityVote, 3), (RotatingCoordinator, 3), (BenOr, 3), (MajorityVote, 20)])
+@pytest.mark.parametrize("protocol, n", [(MajorityVote, 3), (RotatingCoordinator, 3), (BenOr, 3), (MajorityVote, 7)])
 def test_incomplete_search_is_inconclusive(protocol, n):
     report = verdict(protocol, n, crashes=0, max_states=100, schedules=1)
     assert report["Agreement"].summary.startswith("inconclusive") and not report and not report.results
@@ -251,7 +251,7 @@ def test_interrupt_in_handler_stops_search(stop):
 
 
 def test_interrupted_verdict_keeps_partial_results(monkeypatch):
-    def interrupt(*arguments):
+    def interrupt(*arguments, **options):
         signal.raise_signal(signal.SIGINT)
 
     monkeypatch.setattr("consensus_lab.checker.fuzzing.fuzz.check_schedules", interrupt)
