@@ -20,7 +20,7 @@ jobs:
           cache: pip
           cache-dependency-path: requirements*.txt
       - run: make setup
-      - run: .venv/bin/pytest -n 4 --timeout=0 -k "agree_on_random or agree_on_book or reduced_search_matches or preserves_stuck_states or against_naive_search" tests/checker/exploration tests/checker/verdicts/test_against_naive_search.py
+      - run: .venv/bin/pytest -n 4 --timeout=0 -k "agree_on_random or agree_on_book or reduced_search_matches or preserves_stuck_states or against_naive_search" tests/checker/exploration tests/checker/verdict/test_against_naive_search.py
         env:
           EXAMPLES: "20000"
       - run: make test  # Setting EXAMPLES also enables the exhaustive tests.

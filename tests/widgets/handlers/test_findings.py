@@ -5,7 +5,7 @@ import pytest
 from consensus_lab import Deliver, Message, Node, verdict
 from consensus_lab.protocols import Coordinator, MajorityVote
 from consensus_lab.widgets.stage.findings import build_report_entries
-from tests.checker.verdicts.invented import Waverer
+from tests.checker.verdict.invented import Waverer
 
 
 class Token(Message):

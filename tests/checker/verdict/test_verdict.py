@@ -20,8 +20,8 @@ from consensus_lab import (
     verdict,
 )
 from consensus_lab.protocols import BenOr, Coordinator, MajorityVote, RotatingCoordinator, TieBreakVote
-from tests.checker.verdicts.invented import INVENTED, Commit, Waverer
-from tests.checker.verdicts.published import AtomicCommit
+from tests.checker.verdict.invented import INVENTED, Commit, Waverer
+from tests.checker.verdict.published import AtomicCommit
 from tests.model.shared_memory import CheckThenAct, LockThenAct, Memory
 from tests.model.small import Spy
 

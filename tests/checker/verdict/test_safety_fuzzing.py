@@ -4,8 +4,8 @@ import pytest
 
 from consensus_lab import Agreement, ProtocolError, System, Validity, explore, fuzz, verdict
 from tests.catalog import PROTOCOLS
-from tests.checker.verdicts.chandra_toueg import AdoptsOldest
-from tests.checker.verdicts.published import FastPaxosMajorities, LowestStamp
+from tests.checker.verdict.chandra_toueg import AdoptsOldest
+from tests.checker.verdict.published import FastPaxosMajorities, LowestStamp
 from tests.model.small import FULL_SUITE
 from tests.mutation.mutants import mutants
 
