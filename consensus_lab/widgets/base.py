@@ -68,10 +68,14 @@ class BaseWidget(anywidget.AnyWidget):
     def _repr_mimebundle_(self, **options: Any) -> tuple[dict[str, Any], dict[str, Any]]:
         bundle = super()._repr_mimebundle_(**options) or {}
         data, metadata = bundle if isinstance(bundle, tuple) else (bundle, {})
+        html = self.render_html(self.static_payload)
+        return {**data, "text/plain": repr(self), "text/html": html, **self.extra_mime_data}, metadata
+
+    def render_html(self, payload: dict[str, Any]) -> str:
+        """Return the element that a page without a kernel mounts with `payload`."""
         needs = f' data-needs="{" ".join(self.needs)}"' if self.needs else ""
         opening_tag = f'<div class="cl-{self.kind}" data-widget="{self.kind}"{needs}>'
-        html = f"{opening_tag}{_render_payload_script(self.static_payload)}{self.fallback_html}</div>"
-        return {**data, "text/plain": repr(self), "text/html": html, **self.extra_mime_data}, metadata
+        return f"{opening_tag}{_render_payload_script(payload)}{self.fallback_html}</div>"
 
     @property
     def fallback_html(self) -> str:

@@ -6,6 +6,7 @@ import pytest
 
 from consensus_book.exercises import CATALOG
 from consensus_book.widgets import Exercise, YourProtocol
+from tests.book_package.exercises.test_solutions import read_book_solutions
 from tests.browser import page_factory, scroll_to_widget
 from tests.e2e.harness import open_widget
 from tests.e2e.sharing import explore
@@ -179,3 +180,15 @@ def test_textarea_fallback_cancel_and_timeout(site, new_page):
     page.evaluate("window.timeout = 300")
     check(exercise)
     assert "more than 60 seconds, so it was stopped" in exercise.locator(".cl-note").inner_text()
+
+
+def test_hint_is_offered_only_for_a_failure(show, axe):
+    page = show(Exercise("single_coordinator"), reduced_motion="reduce")
+    page.locator(".cm-content").wait_for()
+    page.get_by_role("button", name="Check").click()
+    page.locator("summary", has_text="Hint").click()
+    assert page.get_by_text("Who could settle which came first?").is_visible() and axe(page) == []
+    enter_code(page, read_book_solutions()["single_coordinator"])
+    page.get_by_role("button", name="Check").click()
+    page.locator(".cl-result h4", has_text="Passed").wait_for()
+    assert page.locator("summary", has_text="Hint").is_hidden()

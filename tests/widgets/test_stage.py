@@ -164,3 +164,12 @@ except ImportError as error:
 def test_only_widgets_require_anywidget():
     result = subprocess.run([sys.executable, "-c", WITHOUT_OPTIONAL_DEPENDENCIES], capture_output=True, text=True)
     assert result.stdout == "Stage requires anywidget; run: pip install anywidget\n", result.stderr
+
+
+def test_exported_page_omits_the_protocols_source(tmp_path, monkeypatch):
+    monkeypatch.setattr("consensus_lab.widgets.stage.stage.collect_source", lambda _: "class Private(Node): ...")
+    stage = Stage(simulate(System(MajorityVote, 2, {0: "red"}), seed=1))
+    stage.to_html(tmp_path / "run.html")
+    assert "Private" in stage.payload["source"]
+    payload = re.search(r'<script type="application/json">(.*?)</script>', (tmp_path / "run.html").read_text("utf-8"))
+    assert json.loads(payload[1]).keys() == stage.payload.keys() - {"source"}

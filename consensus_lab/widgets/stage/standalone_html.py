@@ -33,8 +33,9 @@ def _percent_encode_svg(match: re.Match[str]) -> str:
 
 
 def render_standalone_html(stage: BaseWidget) -> str:
-    """Return an HTML page containing a stage with all its styles and scripts."""
-    html = SVG_DATA_URL.sub(_percent_encode_svg, stage._repr_mimebundle_()[0]["text/html"])
+    """Return an HTML page containing a stage with its styles and scripts, but not the protocol's source code."""
+    payload = {key: value for key, value in stage.static_payload.items() if key != "source"}
+    html = SVG_DATA_URL.sub(_percent_encode_svg, stage.render_html(payload))
     scenes = [scene for entry in stage.payload["entries"] for branches in entry["seeds"] for scene in branches]
     extra_modules = [module for key, module in OVERLAYS.items() if any(key in scene for scene in scenes)]
     modules = dict.fromkeys((*MODULES, stage.kind, *extra_modules, "lazy_mount"))
