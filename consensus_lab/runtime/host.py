@@ -32,8 +32,8 @@ from consensus_lab.runtime.transport import MAX_BUFFER_BYTES, Link, Listener
 class Host:
     """Connects one node to its storage, its timers and the network.
 
-    It calls ``send(to, line)`` for each message, and ``report(kind, *details)`` for the parent. It
-    calls neither until the events that led to the call are saved.
+    It calls ``send(to, line)`` for each message, and ``report(kind, *details)`` for the parent, but not until the
+    events that led to the call are saved.
     """
 
     def __init__(
