@@ -6,7 +6,7 @@ from contextlib import suppress
 from itertools import product
 from typing import Any
 
-from consensus_lab.checker.exploration.engine.bounds import MAX_SECONDS, Deadline, validate_bounds
+from consensus_lab.checker.exploration.engine.bounds import MAX_SECONDS, NO_BOUND, Deadline, validate_bounds
 from consensus_lab.checker.exploration.explore import explore
 from consensus_lab.checker.fuzzing.fuzz import fuzz
 from consensus_lab.checker.results import Report, Result
@@ -89,8 +89,8 @@ def verdict(
     'All properties hold'
     """
     max_states = validate_bounds(seconds, max_states, DEFAULT_MAX_STATES)
-    if type(schedules) is not int or schedules < 1:
-        raise ProtocolError(f"schedules must be a positive integer, got {short_repr(schedules)}")
+    if type(schedules) is not int or not 1 <= schedules <= NO_BOUND:
+        raise ProtocolError(f"schedules must be a positive integer of at most 2**62, got {short_repr(schedules)}")
     n = len(protocol) if isinstance(protocol, (list, tuple)) else n
     base = System(protocol, n, crashes=crashes, timeouts=timeouts, **options)
     properties = _list_properties(base, properties)
@@ -116,7 +116,7 @@ def verdict(
         for index, (system, limit) in enumerate(plan):
             while unviolated := _list_unviolated(properties, results):
                 time_left = MAX_SECONDS if deadline.remaining is None else deadline.remaining
-                share = time_left * limit / sum(count for _, count in plan[index:])
+                share = time_left * (limit / sum(count for _, count in plan[index:]))
                 found = fuzz(system, properties=unviolated, schedules=limit, seconds=share, seed=index)
                 violations = [result for result in found.results if result.status == "violated"]
                 results += violations

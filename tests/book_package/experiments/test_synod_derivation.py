@@ -65,9 +65,9 @@ def test_counterexample_round_trips_through_json(draft):
         assert Run.from_json(draft.counterexample.to_json()) == draft.counterexample
 
 
-@pytest.mark.parametrize("protocol, status", [(OneBallot, "violated"), (Synod, "inconclusive")])
-def test_draft_termination(protocol, status):
-    report = verdict(protocol, proposals={0: "red", 1: "blue"}, crashes=0, max_states=1_000, schedules=50)
+@pytest.mark.parametrize("protocol, crashes, status", [(OneBallot, 1, "violated"), (Synod, 0, "inconclusive")])
+def test_draft_termination(protocol, crashes, status):
+    report = verdict(protocol, proposals={0: "red", 1: "blue"}, crashes=crashes, max_states=1_000, schedules=50)
     assert report["Termination"].status == report.status == status
 
 

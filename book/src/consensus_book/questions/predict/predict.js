@@ -122,7 +122,7 @@ export function mount(element, payload, { request = null, load }) {
       const host = h("div");
       Promise.all([load("figure"), loadRuns()]).then(([figure, { [wrong]: run }]) => {
         if (lifecycle.destroyed || !box.contains(host)) return;
-        const show = run.properties.filter(({ broken }) => broken).map(({ name }) => name);
+        const show = run.properties.filter(({ violated }) => violated).map(({ name }) => name);
         const payload = createFigurePayload(`not-${wrong}`, run, { open: { step }, show });
         refutationFigure = figure.mount(host, payload, { request, load });
       });

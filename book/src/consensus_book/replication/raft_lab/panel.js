@@ -102,7 +102,7 @@ export function createPanel({ servers, rules, missions }, ring, logs) {
         .join(" ")
         .trim(),
     );
-    const violated = run.violations.find(({ broken }) => broken <= k);
+    const violated = run.violations.find(({ violated }) => violated <= k);
     setText(violation, violated ? `${violated.name} is violated: ${violated.why}.` : "");
     const recent = past.slice(-VISIBLE_NOTES).reverse();
     notes.replaceChildren(...recent.map(({ text }) => h("p", text)));

@@ -129,7 +129,7 @@ export function mount(element, payload, { request = null, load }) {
     if (!reply.stage || lifetime.signal.aborted) return;
     const [host, back] = [h("div"), h("button.cl-back", "Back to the playground")];
     const [{ about, seeds }] = reply.stage.entries;
-    const show = seeds[0][0].properties.filter(({ broken }) => broken).map(({ name }) => name);
+    const show = seeds[0][0].properties.filter(({ violated }) => violated).map(({ name }) => name);
     const dialog = h(
       "dialog",
       attrs({ "aria-label": "Counterexample" }),
