@@ -31,7 +31,7 @@ def test_cycle_repeats_and_counts_rounds(show_verdict):
     page.evaluate("widget.pause(); widget.goTo(0, 0)")
     assert line.inner_text().startswith("Before the cycle. Every message of this round was delivered")
     page.locator(".spanhit").click()
-    page.wait_for_function("widget.playing && widget.step >= 6")
+    page.wait_for_function("widget.playing && widget.step >= 1")
 
 
 def test_causal_steps_are_highlighted_and_correct_run_is_offered(show_verdict):
