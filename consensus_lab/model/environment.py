@@ -26,6 +26,7 @@ from consensus_lab.model.freezing import is_plain_class
 from consensus_lab.model.node import Node
 from consensus_lab.model.values import ATOMIC_TYPES, Frozen, get_attributes
 
+PACKAGE = __name__.partition(".")[0]
 SHARED = "which all nodes and schedules share; keep it in a field instead (name: type = default)"
 RANDOM = "which the checker can't control; use self.choose(options)"
 CLOCK = "but the model has no clock; use self.set_timer(name, after) or a counter"
@@ -68,14 +69,6 @@ class _Watch(NamedTuple):
         return name + changed[0]
 
 
-def is_library(module: str | None) -> bool:
-    """Return whether a module belongs to Python, to an installed package or to this one."""
-    package = (module or "").partition(".")[0]
-    if package == "consensus_lab" or package in sys.stdlib_module_names:
-        return True
-    return "site-packages" in (getattr(sys.modules.get(package), "__file__", None) or "") and package != "__main__"
-
-
 class Environment:
     """The objects outside a node that the code of some protocols can reach.
 
@@ -89,10 +82,23 @@ class Environment:
 
     def __init__(self, protocols: Iterable[type[Node]]) -> None:
         self._protocols = tuple(dict.fromkeys(protocols))
+        self._packages = {_get_package(base.__module__) for cls in self._protocols for base in cls.__mro__}
         self._scan()
 
     def __reduce__(self) -> tuple[Any, ...]:
         return Environment, (self._protocols,)  # another process must watch its own objects
+
+    def is_library(self, module: str | None) -> bool:
+        """Return whether a module's code is trusted and so isn't scanned.
+
+        That is true of Python, this package and installed packages. A package that defines one of the protocols is
+        always scanned, so that results don't depend on how it was installed.
+        """
+        package = _get_package(module)
+        if package == PACKAGE or package in sys.stdlib_module_names:
+            return True
+        file = getattr(sys.modules.get(package), "__file__", None) or ""
+        return "site-packages" in file and package != "__main__" and package not in self._packages
 
     def refresh(self) -> None:
         """Accept the changes made outside handlers, for example by another notebook cell."""
@@ -122,7 +128,7 @@ class Environment:
                 seen[id(value)] = value
                 self._visit(name, value)
         for value in seen.values() if self._assigned else ():
-            if isinstance(value, ModuleType) or isinstance(value, type) and not is_library(value.__module__):
+            if isinstance(value, ModuleType) or isinstance(value, type) and not self.is_library(value.__module__):
                 self._watch(f"{value.__name__}.", value, partial(_copy_names, names=self._assigned))
 
     def _watch(self, name: str, target: object, copy: Callable[[Any], Any]) -> None:
@@ -136,7 +142,7 @@ class Environment:
             pending += [(name, getattr(value, part, None)) for part in ("__self__", "__func__")]
         elif function := unwrap(value):
             for layer in dict.fromkeys([function, value if cls is FunctionType else function]):
-                if not is_library(layer.__globals__.get("__name__")):
+                if not self.is_library(layer.__globals__.get("__name__")):
                     self._visit_function(layer)
         elif issubclass(cls, (dict, list, set, deque, bytearray, tuple, frozenset)):
             if not issubclass(cls, (tuple, frozenset, Frozen)):
@@ -147,7 +153,7 @@ class Environment:
         else:
             pending.append((name, cls))
             if is_plain_class(cls):
-                if not cls.__module__.startswith("consensus_lab."):
+                if _get_package(cls.__module__) != PACKAGE:
                     self._watch(f"{name}.", value, get_attributes)
                 pending += [(f"{name}.{key}", item) for key, item in get_attributes(value).items()]
 
@@ -156,7 +162,7 @@ class Environment:
         self._pending += [(base.__name__, base) for base in cls.__bases__]
         if issubclass(cls, Node) and cls is not Node:
             self._pending.append((cls.__name__, (cls.init_arguments, *cls.state_defaults.values())))
-        if not is_library(cls.__module__):
+        if not self.is_library(cls.__module__):
             for key, member in vars(cls).items():
                 is_internal = key.startswith("_") and key.endswith("_") or key in Node.__annotations__
                 if not is_internal or isinstance(member, FunctionType):
@@ -197,7 +203,7 @@ class Environment:
 
     def _visit_reference(self, function: FunctionType, ops: tuple[Instruction, ...], value: Any) -> None:
         """Check the dotted name that starts at ``ops[0]``, whose first part refers to `value`."""
-        name, path = ops[0].argval, [_get_qualified_name(value)]
+        name, path = ops[0].argval, [self._get_qualified_name(value)]
         if value is setattr:
             self._assigned.update(constant for constant in function.__code__.co_consts if isinstance(constant, str))
         if (value is max or value is min) and SET_TIE.search(_get_source_line(function, ops[0])):
@@ -208,7 +214,7 @@ class Environment:
                 break
             name += f".{op.argval}"
             path.append(op.argval)
-            if isinstance(value, ModuleType) and not is_library(value.__name__):
+            if isinstance(value, ModuleType) and not self.is_library(value.__name__):
                 value = vars(value).get(op.argval)
                 self._pending.append((name, value))
         qualified = ".".join(path)
@@ -217,22 +223,25 @@ class Environment:
                 if f"{qualified}.".startswith(f"{prefix}."):
                     _reject(function, ops[0], f"uses {name}, {reason}")
 
+    def _get_qualified_name(self, value: Any) -> str:
+        """Return the name under which `FORBIDDEN` would list a value."""
+        if isinstance(value.__self__ if isinstance(value, (MethodType, BuiltinFunctionType)) else value, Random):
+            return "random"
+        if isinstance(value, (type, FunctionType, BuiltinFunctionType)):
+            is_open = value.__name__ == "open" and self.is_library(value.__module__)
+            return "io.open" if is_open else f"{value.__module__}.{value.__qualname__}"
+        if isinstance(value, ModuleType):
+            return value.__name__
+        return "io.open" if isinstance(value, IOBase) else ""
+
 
 def _copy_names(owner: object, names: set[str]) -> dict[str, Any]:
     namespace = vars(owner)
     return {name: namespace[name] for name in names if name in namespace}
 
 
-def _get_qualified_name(value: Any) -> str:
-    """Return the name under which `FORBIDDEN` would list a value."""
-    if isinstance(value.__self__ if isinstance(value, (MethodType, BuiltinFunctionType)) else value, Random):
-        return "random"
-    if isinstance(value, (type, FunctionType, BuiltinFunctionType)):
-        is_open = value.__name__ == "open" and is_library(value.__module__)
-        return "io.open" if is_open else f"{value.__module__}.{value.__qualname__}"
-    if isinstance(value, ModuleType):
-        return value.__name__
-    return "io.open" if isinstance(value, IOBase) else ""
+def _get_package(module: str | None) -> str:
+    return (module or "").partition(".")[0]
 
 
 def _get_line_number(op: Instruction) -> int:

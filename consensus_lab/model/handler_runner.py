@@ -105,7 +105,7 @@ class HandlerRunner:
         self.classes, self.names, self.servers, self.links = classes, names, servers, links
         self._cache: dict[tuple[Any, ...], Outcomes] = {}
         self._ignored: dict[tuple[int, LocalState], set[Copy]] = {}
-        # For each sampled call, what follows each sequence of choices: the next options, or the result.
+        # For each sampled call that makes choices, what follows each sequence of them: more options, or the result.
         self._samples: dict[tuple[Any, ...], dict[Hashable, Choices | Reaction]] = {}
         self._call_count = self._cache_size = 0
         self._defaults: dict[int, LocalState] = {}
@@ -165,11 +165,16 @@ class HandlerRunner:
     def sample(
         self, node: int, local: LocalState, call: HandlerCall, pick: Callable[[Choices], Value]
     ) -> tuple[Choices, Reaction]:
-        """Return one outcome without enumerating the others; `pick(options)` makes each choice."""
+        """Return one outcome without enumerating the others; `pick(options)` makes each choice.
+
+        `pick` is called in the same way whether or not the outcome is cached, so a seed always gives the same run.
+        """
         if call[0] in ("crash", "drop", "duplicate"):
             return self(node, local, call)[0]
         local, key = _prepare_call(node, local, call)
-        tree, choices = self._samples.setdefault(key, {}), ()
+        if (cached := self._cache.get(key)) and not cached[0][0]:  # the handler makes no choices
+            return cached[0]
+        tree, choices = self._samples.get(key, {}), ()
         while known := tree.get((choices, type_signature(choices))):
             if isinstance(known, Reaction):
                 return choices, known
@@ -177,10 +182,14 @@ class HandlerRunner:
         made = [*reversed(choices)]
         result = self._call(node, local, call, lambda options: made.pop() if made else pick(options))
         self._check(node, local, call, result)
-        for position, known in enumerate((*result.options, result.reaction)):
-            prefix = result.choices[:position]
-            tree[prefix, type_signature(prefix)] = known
         self._limit_cache()
+        if result.choices:
+            self._samples[key] = tree
+            for position, known in enumerate((*result.options, result.reaction)):
+                prefix = result.choices[:position]
+                tree[prefix, type_signature(prefix)] = known
+        else:
+            self._cache[key] = (((), result.reaction),)
         return result.choices, result.reaction
 
     def run_uncached(

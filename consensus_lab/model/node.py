@@ -168,7 +168,7 @@ class Node:
 
     def send(self, to: int, message: Message) -> None:
         """Send a snapshot of `message` to node `to`; a node handles its own messages after the handler returns."""
-        if to not in self._addresses:
+        if isinstance(to, (bool, float)) or to not in self._addresses:
             raise ProtocolError(f"there is no node {to!r}; node IDs are 0 to {self._addresses[-1]}")
         if not isinstance(message, Message):  # pyright: ignore[reportUnnecessaryIsInstance]
             raise ProtocolError(f"expected a Message instance, got {message!r}; declare one: class Hello(Message): ...")

@@ -5,7 +5,9 @@ from itertools import combinations, product
 import pytest
 
 from consensus_book.paxos import PromiseAgain, SharedRounds
-from consensus_lab.protocols import at_least, find_disjoint, grid
+from consensus_lab import System, explore
+from consensus_lab.protocols import MajorityVote, at_least, find_disjoint, grid
+from consensus_lab.protocols.voting import Voted
 from tests.book.test_paxos import check_agreement
 
 
@@ -25,6 +27,26 @@ def test_honest_overlap_needs_3f_plus_1_nodes(f):
     for n in range(2 * f + 1, 3 * f + 3):
         overlap = min(len(a & b) for a, b in combinations(at_least(n - f, n), 2))
         assert (overlap > f) == (n >= 3 * f + 1)
+
+
+class DoubleVoter(MajorityVote):
+    """Vote for both colors, or not at all. The network decides which vote each node hears first."""
+
+    decides = False
+
+    def start(self):
+        if self.choose(["lie", "stay silent"]) == "lie":
+            self.broadcast(Voted("red"))
+            self.broadcast(Voted("blue"))
+
+    def receive(self, sender, message):
+        pass
+
+
+@pytest.mark.parametrize("honest, violated", [(2, {"Agreement", "Termination"}), (3, {"Termination"})])
+def test_majority_vote_needs_three_honest_nodes_to_survive_a_liar(honest, violated):
+    graph = explore(System([MajorityVote] * honest + [DoubleVoter], proposals={0: "red", 1: "blue"}))
+    assert graph.complete and set(graph.violations) == violated
 
 
 @pytest.mark.parametrize("protocol", [SharedRounds, PromiseAgain])

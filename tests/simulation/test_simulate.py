@@ -415,3 +415,19 @@ def test_choices_depend_on_seed():
     assert tosses == [simulate(system, seed).decisions[0] for seed in range(200)]
     assert 70 < tosses.count("heads") < 130
     assert simulate(system, 1).events == (Propose(0, "toss", (tosses[1],)),)
+
+
+@pytest.mark.parametrize("options", [("only",), (1, 1.0, True)])
+def test_cached_handler_results_do_not_change_run(options):
+    class Chooser(Sender):
+        def receive(self, sender, message):
+            self.received += (self.choose(options), self.choose(options))
+
+    warm = System(Chooser, 2, {0: 2})
+    faults = [(0.0, Propose(0, 2)), (5.0, Propose(0, 1))]
+    for seed in range(20):
+        cold = simulate(System(Chooser, 2, {0: 2}), seed, faults=faults)
+        assert Run(warm, cold.events).last == cold.last  # replaying fills the cache
+        for _ in range(2):
+            again = simulate(warm, seed, faults=faults)
+            assert again == cold and again.last == cold.last

@@ -15,7 +15,7 @@ from typing import Any, Protocol, TypeAlias, TypeVar, cast
 from weakref import WeakValueDictionary
 
 from consensus_lab.model._bytecode import unwrap
-from consensus_lab.model.environment import Environment, is_library
+from consensus_lab.model.environment import Environment
 from consensus_lab.model.errors import ProtocolError
 from consensus_lab.model.freezing import CONTENTS, DefaultFactory, FrozenDict, FrozenObject, freeze, thaw
 from consensus_lab.model.node import Message, Node, split_arguments
@@ -152,7 +152,8 @@ def _from_tagged_items(tag: str, items: list[Value], classes: MessageClasses) ->
 
 def collect_value_classes(protocols: Iterable[type[Node]]) -> dict[str, type]:
     """Return the classes that JSON data may instantiate: those the protocols use, and the records in their modules."""
-    used = Environment(protocols).classes
+    environment = Environment(protocols)
+    used = environment.classes
     functions = (
         unwrap(member) for cls in used if issubclass(cls, Node) and cls is not Node for member in vars(cls).values()
     )
@@ -162,7 +163,7 @@ def collect_value_classes(protocols: Iterable[type[Node]]) -> dict[str, type]:
         cls.__name__: cls
         for cls in (*nearby, *used)
         if not cls.__module__.startswith("consensus_lab.model.")
-        and (not is_library(cls.__module__) or is_dataclass(cls) or issubclass(cls, (Enum, tuple)))
+        and (not environment.is_library(cls.__module__) or is_dataclass(cls) or issubclass(cls, (Enum, tuple)))
     }
 
 

@@ -84,11 +84,10 @@ def handle_live(request: JsonObject, _context: Context) -> JsonObject:
 
 def build_excerpt(spec: JsonObject, start: float, end: float) -> JsonObject:
     """Return everything the playground displays between two times."""
-    run, networks = simulate_actions(spec, end)
+    run, networks = simulate_actions(spec, end, history=True)
     first = bisect_left(run.times, start - LEAD_IN)
     if len(run) >= MAX_RUN_EVENTS or len(run) - first > MAX_EVENTS:
         raise ProtocolError("This run has too many messages to continue. Rewind it or start over.")
-    run, n = _replay_with_history(run), run.system.n
     return {
         "spec": {name: spec.get(name) for name in ("rule", "servers", "randomized", "seed", "actions")},
         "start": start,
@@ -99,7 +98,7 @@ def build_excerpt(spec: JsonObject, start: float, end: float) -> JsonObject:
                 "time": s.time,
                 "isolated": sorted(s.isolated),
                 "blocked": sorted(s.blocked),
-                "cut": sorted(s.cut_links(n)),
+                "cut": sorted(s.cut_links(run.system.n)),
             }
             for s in networks
         ],
@@ -107,9 +106,12 @@ def build_excerpt(spec: JsonObject, start: float, end: float) -> JsonObject:
     }
 
 
-def simulate_actions(spec: JsonObject, until: float) -> tuple[Run, list[NetworkState]]:
-    """Return the run up to time `until`, and the state of the network at the start and after each action."""
-    system = read_system(spec)
+def simulate_actions(spec: JsonObject, until: float, *, history: bool = False) -> tuple[Run, list[NetworkState]]:
+    """Return the run up to time `until`, and the state of the network at the start and after each action.
+
+    With `history`, the servers also keep the history variables that Raft's properties read.
+    """
+    system = _add_history(read_system(spec)) if history else read_system(spec)
     actions = [action for action in _read_actions(spec, system) if action["time"] <= until]
     networks = [NetworkState(0.0)]
     for action in actions:
@@ -174,21 +176,15 @@ def _read_actions(spec: JsonObject, system: System) -> list[JsonObject]:
     return actions
 
 
-_latest: list[Run] = []  # the previous request's run, if any
+_latest: list[System] = []  # the previous request's system, if any
 
 
-def _replay_with_history(run: Run) -> Run:
-    """Replay a run with history variables, reusing the steps it shares with the previous request."""
-    system = run.system.replace(protocol=with_history(run.system.classes[0]), n=run.system.n)
-    cached = next((other for other in _latest if other.system.is_equivalent(system)), Run(system))
-    pairs = enumerate(zip(cached.events, run.events))
-    shared = next((k for k, (a, b) in pairs if a != b), min(len(cached), len(run)))
-    replay = Run(cached.system, run.events, run.times)
-    replay.trace = cached.trace[: shared + 1]
-    for event in run.events[shared:]:
-        replay.trace.append(replay.system.react(replay.trace[-1][1], event, within_budget=False))
-    _latest[:] = [replay]
-    return replay
+def _add_history(system: System) -> System:
+    """Add history variables, reusing the previous request's system, whose handler cache covers the earlier steps."""
+    system = system.replace(protocol=with_history(system.classes[0]), n=system.n)
+    if not (_latest and _latest[0].is_equivalent(system)):
+        _latest[:] = [system]
+    return _latest[0]
 
 
 def _skip_steps(run: Run, count: int) -> Run:
