@@ -71,6 +71,7 @@ def check(protocol, **settings):
 def test_violation_with_other_proposals_is_reported(protocol, name):
     outcome = check(protocol, n=2, proposals="one")
     assert outcome.kind == "violated" and list(outcome.runs) == [f"{name} is violated"]
+    assert "needs other proposals" in outcome.why
     assert "(if A proposes" in outcome.results[name].reason and "and B proposes" in outcome.results[name].reason
 
 

@@ -120,6 +120,7 @@ def check_playground(grader: Grader, seconds: float | None = None, fuzz_only: bo
     why += f" {search.describe_discovery()}" if search.fuzz_violations else ""
     if is_first and decides and case.proposals and not (report.counterexamples or graph.interrupted):
         report = report.with_violations(_check_other_proposals(search, seconds and VERDICT_TIME_FRACTION * seconds))
+        why += " The violation shown needs other proposals." if report.counterexamples else ""
     if "Assertion" in report.counterexamples:  # The editor shows this next to the failing line.
         why = f"{report['Assertion'].reason}."
 
