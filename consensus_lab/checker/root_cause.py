@@ -42,14 +42,14 @@ class RootCause:
         A minimal set of steps that causes the violation, or None if unknown.
     inevitable : int or None
         The first step after which every schedule violates the property, or None if unknown.
-    better : Run or None
+    alternative : Run or None
         A successful run that shares the longest prefix found with the counterexample.
     """
 
     step: int
     needed: tuple[int, ...] | None
     inevitable: int | None
-    better: Run | None
+    alternative: Run | None
 
 
 def explain_violation(run: Run, prop: Property, max_states: int = MAX_STATES) -> RootCause:
@@ -72,12 +72,12 @@ def explain_violation(run: Run, prop: Property, max_states: int = MAX_STATES) ->
     run = run.rewind(violation.step)
     continuations = _Continuations(_disable_faults(run), prop, max_states)
     inevitable = continuations.find_first_doomed_step()
-    better = continuations.find_successful_branch()
+    alternative = continuations.find_successful_branch()
     return RootCause(
         violation.step,
         _find_needed_steps(continuations, inevitable),
         inevitable,
-        better and run.rewind(better[0]).then(*better[1]),
+        alternative and run.rewind(alternative[0]).then(*alternative[1]),
     )
 
 

@@ -60,7 +60,7 @@ interface FigurePayload extends StagePayload {
     height?: number;
 }
 
-/** A request to Python. `do` selects the handler. */
+/** A request to Python. `type` selects the handler. */
 interface Message {
     type: string;
     run?: RunJson;
@@ -80,13 +80,6 @@ interface Reply {
     again?: boolean;
     scene?: Scene;
     next?: Moves;
-    status?: GameStatus;
-    hint?: { event: Move; why: string } | null;
-    draft?: DraftResult;
-    check?: CheckResult;
-    excerpt?: RaftExcerpt;
-    nodes?: Process[];
-    stage?: StagePayload;
     module?: string;
 }
 type SendRequest = (message: Message, options?: RequestOptions) => Promise<Reply>;

@@ -75,8 +75,10 @@ def test_inevitable_step_is_exact(name):
 def test_alternative_run_shares_prefix_and_succeeds(name):
     system, prop = CASES[name]
     run = explore(system).violations[prop.name]
-    better = explain_violation(run, prop).better
-    assert better.events[0] == run.events[0] and not better.violations and len(better.decisions) == system.n
+    alternative = explain_violation(run, prop).alternative
+    assert (
+        alternative.events[0] == run.events[0] and not alternative.violations and len(alternative.decisions) == system.n
+    )
 
 
 def test_irrelevant_events_are_omitted():
@@ -94,5 +96,5 @@ def test_explain_violation_rejects_correct_run():
 
 def test_undecided_run_has_terminating_branch():
     run = verdict(MajorityVote, 2, crashes=0)["Termination"].run
-    better = find_terminating_branch(run)
-    assert not better.violations and set(better.decisions) == {0, 1}
+    alternative = find_terminating_branch(run)
+    assert not alternative.violations and set(alternative.decisions) == {0, 1}

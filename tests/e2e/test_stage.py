@@ -430,7 +430,7 @@ def test_continue_and_new_seed_send_requests(stage):
     ]
     page.get_by_role("button", name="New seed").click()
     page.wait_for_function("requests.length === 2 && stage.playing && stage.step < 3")
-    assert page.evaluate("requests[1].do") == "seed" and page.evaluate("requests[1].seed") > 8
+    assert page.evaluate("requests[1].type") == "seed" and page.evaluate("requests[1].seed") > 8
 
 
 @pytest.mark.parametrize(
@@ -478,10 +478,10 @@ def test_actions_queue_behind_pending_request(stage):
     for button in (run, seed, run):  # the repeated click is ignored
         button.click()
         assert button.get_attribute("aria-busy") == "true"
-    assert page.evaluate("requests.map(item => item.do)") == ["continue"]
+    assert page.evaluate("requests.map(item => item.type)") == ["continue"]
     page.evaluate("scene => resolvers[0]({ scene })", split_vote_scene(seed=8))
     page.wait_for_function("requests.length === 2")
-    assert page.evaluate("requests.map(item => item.do)") == ["continue", "seed"]
+    assert page.evaluate("requests.map(item => item.type)") == ["continue", "seed"]
     assert run.get_attribute("aria-busy") is None and seed.get_attribute("aria-busy") == "true"
     page.get_by_role("button", name="Cancel").click()
     page.get_by_text("Canceled. Nothing has changed.").wait_for()

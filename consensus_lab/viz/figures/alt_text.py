@@ -3,13 +3,13 @@
 from collections.abc import Iterator
 
 from consensus_lab.viz._types import JsonObject
-from consensus_lab.viz.scene.text import join_phrases
+from consensus_lab.viz.scene.text import end_sentence, join_phrases
 
 
 def summarize_properties(scene: JsonObject) -> list[tuple[str, str, str]]:
     """Return (symbol, heading, detail) for each violated property, plus one entry for all other properties."""
     violated = [p for p in scene["properties"] if p["violated"] is not None]
-    lines = [(p["sign"], f"{p['name']} violated at step {p['violated']}:", _add_period(p["why"])) for p in violated]
+    lines = [(p["sign"], f"{p['name']} violated at step {p['violated']}:", end_sentence(p["why"])) for p in violated]
     others = [p for p in scene["properties"] if p["violated"] is None]
     holding = [p["name"] for p in others if not p.get("eventual")]
     sentences = [f"{join_phrases(holding)} hold{'s' * (len(holding) == 1)}."] if holding else []
@@ -43,7 +43,7 @@ def describe_scene(scene: JsonObject) -> str:
     sentences = [f"{title}Space-time diagram of {scene['protocol']}, {network}, {events}."]
     proposals = [step["text"] for step in steps if step["kind"] == "propose"]
     if proposals:
-        sentences.append(_add_period(join_phrases(proposals)))
+        sentences.append(end_sentence(join_phrases(proposals)))
     for k, step in enumerate(steps, 1):
         if step["kind"] in ("crash", "restart"):
             sentences.append(f"{step['text']} at step {k}.")
@@ -55,10 +55,6 @@ def describe_scene(scene: JsonObject) -> str:
         for k, step in enumerate(steps, 1)
         if step.get("mark") == "decide"
     ]
-    sentences.append(_add_period(join_phrases(decisions)) if decisions else "Nobody decides.")
+    sentences.append(end_sentence(join_phrases(decisions)) if decisions else "Nobody decides.")
     sentences += [f"{heading} {detail}".strip() for _, heading, detail in summarize_properties(scene)]
     return " ".join(sentences)
-
-
-def _add_period(text: str) -> str:
-    return text if text.endswith(".") else text + "."

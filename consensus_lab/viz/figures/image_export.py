@@ -9,8 +9,8 @@ from textwrap import fill
 from typing import TYPE_CHECKING, Any
 
 from consensus_lab.viz._types import JsonObject, Point
+from consensus_lab.viz.figures.spacetime import compute_states, compute_times
 from consensus_lab.viz.figures.style import HATCHES, SLOTS, color, get_line_color, style
-from consensus_lab.viz.figures.timeline import compute_states, compute_times
 from consensus_lab.viz.scene.text import BIDI_ISOLATES
 
 if TYPE_CHECKING:

@@ -25,13 +25,12 @@ from consensus_lab.viz.figures.glyphs import (
     wrap,
 )
 from consensus_lab.viz.figures.picture import Picture
-from consensus_lab.viz.figures.timeline import compute_states, compute_times
 from consensus_lab.viz.scene.scene import build_scene
 
 WIDTH, DISPLAY_WIDTH = 560, 700  # SVG units and CSS pixels; 14-unit text stays legible on a phone
 ROW, MARGIN = 38, 10
 MAX_STEPS, STEPS_AFTER_VIOLATION = 90, 12  # longer runs are cropped to a window around the violation
-TAIL = 0.5  # time after the last step
+MIN_GAP, LEAD_IN, TAIL = 0.1, 0.35, 0.5  # virtual time between steps, before the first and after the last
 MARK_RADII = {"vote": 9.5, "decide": 12}
 LOST_AT, UNDELIVERED_AT = 0.58, 0.72  # fraction of the arrow that is drawn
 
@@ -57,6 +56,25 @@ def draw_run(run: Run, title: str = "") -> Picture:
 def draw_scene(data: JsonObject) -> Picture:
     """Draw the space-time diagram of a scene built by `build_scene`."""
     return Picture(_Diagram(data).render(), describe_scene(data))
+
+
+def compute_states(data: JsonObject) -> list[list[JsonObject]]:
+    """Return the view of every node, initially and after each step."""
+    states = [data["nodes"]]
+    for step in data["steps"]:
+        changed = step.get("set", {})
+        states.append([changed.get(str(i), view) for i, view in enumerate(states[-1])])
+    return states
+
+
+def compute_times(data: JsonObject) -> list[float]:
+    """Place each step on the timeline by virtual time, keeping a minimum gap between steps."""
+    times = [step["t"] for step in data["steps"]]
+    gap = min(MIN_GAP, 0.6 * times[-1] / len(times)) if times and times[-1] > 0 else MIN_GAP
+    positions = [-LEAD_IN]
+    for before, now in zip([0.0, *times], times):
+        positions.append(positions[-1] + max(now - before, gap))
+    return positions
 
 
 class _Diagram:

@@ -6,6 +6,7 @@ bivalent and stuck ones in the middle, and other univalent ones on the right. Th
 edge crossings within each group.
 """
 
+from collections import Counter
 from collections.abc import Hashable, Iterable, Sequence
 from statistics import fmean
 from typing import NamedTuple
@@ -16,7 +17,7 @@ from consensus_lab.model.errors import ProtocolError
 from consensus_lab.model.events import Event, describe
 from consensus_lab.model.local_state import LocalState
 from consensus_lab.model.run import Run
-from consensus_lab.model.text import capitalize
+from consensus_lab.model.text import capitalize, format_count
 from consensus_lab.model.values import Value, show
 from consensus_lab.viz.scene.text import get_field_verbs, join_phrases
 from consensus_lab.viz.scene.view_model import RunViewModel, assign_color_slots
@@ -125,13 +126,9 @@ class GraphMap:
         if decided or not local.up:
             return ", then ".join([*decided, *["crashed"] * (not local.up)])
         field, held = self._view_model.find_held_value(node, local)
-        return (
-            f"{get_field_verbs(field)[1]} {held}"
-            if held
-            else "undecided"
-            if self.system.classes[node].decides
-            else "empty"
-        )
+        if held:
+            return f"{get_field_verbs(field)[1]} {held}"
+        return "undecided" if self.system.classes[node].decides else "empty"
 
     def _rank(self, category: Category) -> tuple[bool, int, list[int], int, list[int], bool]:
         valency = category.valency or ()
@@ -184,11 +181,9 @@ class GraphMap:
         ]
         if not self.collapsed:
             return {target: describe(event, self.system.names) for target, event in steps}
-        counts = {}
-        for target, _ in steps:
-            counts[target] = counts.get(target, 0) + 1
+        counts = Counter(target for target, _ in steps)
         source = self.point_of[numbers[0]]
-        return {target: f"{count:,} step{'s' * (count > 1)}" for target, count in counts.items() if target != source}
+        return {target: format_count(count, "step") for target, count in counts.items() if target != source}
 
     def _describe_decision_steps(self) -> dict[int, str]:
         steps = {step.configuration: step for step in self.graph.two_way_steps()}
@@ -207,7 +202,7 @@ class GraphMap:
 
     def describe(self) -> str:
         """Summarize the graph in a few sentences."""
-        sentences = [f"{len(self.vertices):,} configuration{'s' * (len(self.vertices) > 1)} of {self.system}."]
+        sentences = [f"{format_count(len(self.vertices), 'configuration')} of {self.system}."]
         if not self.graph.complete:
             sentences.append("The search is incomplete.")
         if self.collapsed:

@@ -55,11 +55,6 @@ def join_phrases(phrases: Iterable[str]) -> str:
     return join_words(phrases, serial_comma=True)
 
 
-def format_count(count: int, noun: str) -> str:
-    """Format a count with a regular noun, e.g. "1 vote" or "2 votes"."""
-    return f"{count:,} {noun}{'' if count == 1 else 's'}"
-
-
 def abbreviate(text: str) -> str:
     """Replace a long value label with "it"; the color swatch next to it identifies the value."""
     return text if len(text) <= 10 else "it"

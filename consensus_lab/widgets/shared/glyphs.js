@@ -118,10 +118,6 @@ export const ICONS = {
   halt: ["M5 5h8v8H5z"],
   stop: [["M5 5h8v8H5z", "f"]],
   cross: ["M5 5 13 13M13 5 5 13"],
-  hold: ["M6.2 4.4v9.2M11.8 4.4v9.2"],
-  join: ["M2.6 9h12.8"],
-  send: ["M3 9h11M9.6 4.6 14 9l-4.4 4.4"],
-  cut: ["M9 2.6v3.2M9 7.6v2.8M9 12.2v3.2M2.6 9h3.2M12.2 9h3.2"],
   question: ["M6.4 6.6a2.7 2.7 0 1 1 4 2.3c-1 .6-1.4 1.1-1.4 2M9 13.6v.01"],
   key: ["M7.9 9a2.7 2.7 0 1 1-5.4 0a2.7 2.7 0 1 1 5.4 0M10.5 9h5M10.5 5h5M10.5 13h5"],
 };
@@ -152,7 +148,7 @@ export const SIGNS = {
  * @param {string} sign
  * @param {object} [attributes]
  */
-export const signPath = (sign, attributes) => path("", SIGNS[sign] ?? SIGNS.bang, attributes);
+const signPath = (sign, attributes) => path("", SIGNS[sign] ?? SIGNS.bang, attributes);
 /** @param {string} sign */
 export const signIcon = (sign) =>
   s("svg.cl-i", attrs({ viewBox: "-6 -6 12 12", "aria-hidden": true }), signPath(sign));

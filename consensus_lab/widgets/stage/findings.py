@@ -82,7 +82,7 @@ def explain_run(
         "needed": cause.needed and list(cause.needed),
         "marks": [[k, text] for k, text in ((settled, "settled"), (cause.inevitable, "too late")) if k],
     }
-    return add_branch(data | {"annotation": annotation}, run, cause.better, properties)
+    return add_branch(data | {"annotation": annotation}, run, cause.alternative, properties)
 
 
 def add_branch(

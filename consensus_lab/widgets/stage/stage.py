@@ -13,6 +13,7 @@ from consensus_lab.checker.results import Report
 from consensus_lab.model.class_source import collect_source
 from consensus_lab.model.properties import Property
 from consensus_lab.model.run import Run
+from consensus_lab.model.text import format_count
 from consensus_lab.viz.figures.image_export import render_gif, render_image
 from consensus_lab.viz.figures.picture import Picture
 from consensus_lab.viz.figures.spacetime import draw_scene
@@ -211,10 +212,9 @@ class Stage(BaseWidget):
     def __repr__(self) -> str:
         title, run = self._initial
         extra = len(self._runs) - 1
-        nodes = f"{run.system.n} node{'s' * (run.system.n > 1)}"
-        events = f"{len(run)} event{'s' * (len(run) != 1)}"
-        others = f", and {extra} more run{'s' * (extra > 1)}" if extra else ""
-        return f"{type(self).__name__}({title!r}: {_format_protocol_name(run)}, {nodes}, {events}{others})"
+        size = f"{format_count(run.system.n, 'node')}, {format_count(len(run), 'event')}"
+        others = f", and {format_count(extra, 'more run')}" if extra else ""
+        return f"{type(self).__name__}({title!r}: {_format_protocol_name(run)}, {size}{others})"
 
     @property
     def picture(self) -> Picture:

@@ -21,7 +21,7 @@ export function getStatus(p, k, N) {
  * @param {Property} p
  * @param {string} state
  */
-export function createChip(p, state) {
+function createChip(p, state) {
   const isPending = state === "still open";
   const name = h("b", splitCamelCase(p.name));
   const step = `${p.violated}`;

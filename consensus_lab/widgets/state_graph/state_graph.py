@@ -12,6 +12,7 @@ from consensus_lab.model.node import Node
 from consensus_lab.model.run import Run
 from consensus_lab.model.serialization.run import encode_run
 from consensus_lab.model.system import System
+from consensus_lab.model.text import format_count
 from consensus_lab.viz.figures.graph_map import draw_graph_map
 from consensus_lab.viz.figures.picture import Picture
 from consensus_lab.viz.scene.graph_map import Category, GraphMap, describe_category, label_category
@@ -56,8 +57,7 @@ class GraphView(BaseWidget):
         graph_map = GraphMap(graph)
         payload = _build_payload(graph_map, title)
         source = collect_source(classes)
-        layers = len(graph_map.layers)
-        size = f"{len(graph):,} configuration{'s' * (len(graph) > 1)} in {layers} layer{'s' * (layers > 1)}"
+        size = f"{format_count(len(graph), 'configuration')} in {format_count(len(graph_map.layers), 'layer')}"
         self._repr = f"GraphView({title!r}: {size})"
         super().__init__(payload=payload | ({"source": source} if source else {}))
 
@@ -79,7 +79,7 @@ class GraphView(BaseWidget):
                 counts[payload["kind"][index]] += payload["count"][index] if payload["count"] else 1
             start += size
             summary = ", ".join(f"{n:,} {kind['label']}" for n, kind in zip(counts, payload["kinds"]) if n)
-            lines.append(f"After {depth} event{'s' * (depth != 1)}: {summary}")
+            lines.append(f"After {format_count(depth, 'event')}: {summary}")
         return "\n".join(lines)
 
     @property

@@ -1,5 +1,6 @@
-"""The replication chapter's buggy variants and scripted runs, and the Raft playground."""
+"""The replication chapter's buggy variants, scripted runs and history diagram, and the Raft playground."""
 
+from consensus_book.replication.history_diagram import draw_history
 from consensus_book.replication.log_bugs import AppliesPastGaps, Pick, PicksWhenApplied, RenumbersRetries
 from consensus_book.replication.partial_networks import (
     DISRUPTIVE_SERVER_LINKS,
@@ -33,6 +34,7 @@ __all__ = [
     "AppendsBlindly", "AppliesPastGaps", "BUGS", "ChangesEarly", "CommitsOldTerms", "AlwaysTruncates",
     "DISRUPTIVE_SERVER_LINKS", "ElectsByHalf", "ForgetsItsLease", "ForgetsItsLog", "ForgetsItsTerm", "ForgetsItsVote",
     "FourMembers", "LongestLogLeads", "RenumbersRetries", "AcceptsStaleTerms", "OneByOne", "Pick", "PicksWhenApplied",
-    "SCENARIOS", "ScenarioBuilder", "SlowClockRaft", "VotesAgain", "VotesBlindly", "figure_7", "figure_8", "later_term",
-    "simulate_constrained_election", "simulate_disruptive_server", "simulate_isolated_leader",
+    "SCENARIOS", "ScenarioBuilder", "SlowClockRaft", "VotesAgain", "VotesBlindly", "draw_history", "figure_7",
+    "figure_8", "later_term", "simulate_constrained_election", "simulate_disruptive_server",
+    "simulate_isolated_leader",
 ]  # fmt: skip

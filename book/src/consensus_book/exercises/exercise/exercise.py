@@ -2,10 +2,10 @@
 
 from consensus_book.exercises import CATALOG
 from consensus_book.exercises import Exercise as ExerciseDefinition
+from consensus_book.exercises.exercise.code_picture import draw_code
 from consensus_book.exercises.exercise.handlers import PLAYGROUND
 from consensus_book.exercises.exercise.user_property import EXAMPLE
 from consensus_book.exercises.playground import SETTINGS, TEMPLATES, describe_template, read_template
-from consensus_lab.viz.figures.code import draw_code
 from consensus_lab.viz.figures.picture import Picture
 from consensus_lab.widgets.base import BaseWidget
 

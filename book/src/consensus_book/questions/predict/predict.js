@@ -22,6 +22,7 @@ export function mount(element, payload, { request = null, load }) {
   const classes = ["cl-stage", "cl-predict"];
   /** @type {Promise<Record<string, Scene>> | null} */
   let runsPromise = null; // Decompressed lazily, so that the question renders first.
+  /** @type {() => Promise<Record<string, Scene>>} */
   const loadRuns = () => (runsPromise ??= load("decompress").then(({ unpack }) => unpack(packed)));
 
   /**

@@ -7,7 +7,7 @@ from consensus_lab.model.events import Deliver
 from consensus_lab.model.local_state import LocalState
 from consensus_lab.model.message import Message
 from consensus_lab.model.node import Node
-from consensus_lab.model.text import capitalize
+from consensus_lab.model.text import capitalize, format_count
 from consensus_lab.model.values import Value
 from consensus_lab.viz._types import JsonObject
 from consensus_lab.viz.scene.captions import StepDiff
@@ -20,7 +20,7 @@ from consensus_lab.viz.scene.overlays.ballots.extract import (
     has_ballots,
     has_sessions,
 )
-from consensus_lab.viz.scene.text import format_count, join_phrases
+from consensus_lab.viz.scene.text import join_phrases
 from consensus_lab.viz.scene.view_model import RunViewModel, as_pairs
 
 MAX_VISIBLE_BALLOTS = 6

@@ -7,9 +7,9 @@ import pytest
 from hypothesis import given
 from hypothesis import strategies as st
 
+from consensus_book.replication import draw_history
 from consensus_lab.checker.linearizability import Operation, linearization, linearize
 from consensus_lab.protocols.state_machines import CompareAndSet, Read, RegisterMachine, Write
-from consensus_lab.viz import draw_history
 
 GOOD = [
     Operation("Ada", Write("red"), "red", 0, 4),
