@@ -5,7 +5,7 @@ from importlib import import_module
 from consensus_lab.checker.exploration.explore import StateGraph, explore
 from consensus_lab.checker.fuzzing.fuzz import FuzzResult, fuzz
 from consensus_lab.checker.results import Report, Result
-from consensus_lab.checker.verdict import verdict
+from consensus_lab.checker.verdicts import verdict
 from consensus_lab.model._display import set_renderer
 from consensus_lab.model.assertions import Assertion
 from consensus_lab.model.configuration import Configuration

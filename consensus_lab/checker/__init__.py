@@ -1,7 +1,7 @@
 """Model checking and related ways to find bugs in a protocol.
 
 - `exploration`: exhaustive search of one system (`explore`).
-- `verdict`: the same search for every assignment of proposals.
+- `verdicts`: the same search for every assignment of proposals (`verdict`).
 - `root_cause`: why a counterexample violates its property.
 - `fuzzing`: randomized search for systems that are too large to explore (`fuzz`).
 - `results`: the `Report` in which those three state what they established.
@@ -15,7 +15,7 @@ from consensus_lab.checker.exploration.state_graph import StateGraph
 from consensus_lab.checker.fuzzing.fuzz import FuzzResult, fuzz
 from consensus_lab.checker.linearizability import Linearizable, Operation, extract_history, linearize
 from consensus_lab.checker.valency import compute_valencies
-from consensus_lab.checker.verdict import verdict
+from consensus_lab.checker.verdicts import verdict
 
 __all__ = [
     "FuzzResult", "Linearizable", "Operation", "StateGraph", "TwoWayStep",

@@ -11,7 +11,7 @@ from typing import TYPE_CHECKING, Any
 from consensus_lab.checker.exploration.explore import explore
 from consensus_lab.checker.fuzzing.fuzz import fuzz
 from consensus_lab.checker.results import Report
-from consensus_lab.checker.verdict import verdict
+from consensus_lab.checker.verdicts import verdict
 from consensus_lab.cli.target import Target
 from consensus_lab.cli.worker_pool import WorkerPool
 from consensus_lab.model.errors import HandlerError, ProtocolError

@@ -12,7 +12,7 @@ from consensus_book.exercises.grader import CaseSearch, Grader, select_runs
 from consensus_book.exercises.outcome import Outcome
 from consensus_lab.checker.exploration.state_graph import StateGraph
 from consensus_lab.checker.results import Result
-from consensus_lab.checker.verdict import verdict
+from consensus_lab.checker.verdicts import verdict
 from consensus_lab.model.configuration import Configuration
 from consensus_lab.model.errors import ProtocolError
 from consensus_lab.model.network import NETWORKS
