@@ -128,8 +128,8 @@ def check_playground(grader: Grader, seconds: float | None = None, fuzz_only: bo
     if report.status == "violated":
         kind = "violated" if report.counterexamples else "unreachable"
     outcome = Outcome(kind, report.headline, why, report, case.properties, select_runs(report))
-    outcome.lines += [(result.status, f"{result.name}: {result.summary}") for result in report]
-    outcome.lines += [("inconclusive", note) for note in report.notes]
+    outcome.lines.extend((result.status, f"{result.name}: {result.summary}") for result in report)
+    outcome.lines.extend(("inconclusive", note) for note in report.notes)
     outcome.can_resume = kind == "inconclusive" and not graph.complete
     return outcome
 
