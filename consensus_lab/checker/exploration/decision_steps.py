@@ -19,7 +19,7 @@ from itertools import islice
 from typing import TYPE_CHECKING
 
 from consensus_lab.checker.exploration.labeled_graph import LabeledGraph
-from consensus_lab.checker.exploration.reductions.drain import drain
+from consensus_lab.checker.exploration.quiescence import drain
 from consensus_lab.model.configuration import Configuration
 from consensus_lab.model.events import FAULTS, Crash, Event, describe, without_choices
 from consensus_lab.model.run import Run

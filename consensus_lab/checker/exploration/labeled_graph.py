@@ -35,38 +35,6 @@ def messages_to_live_nodes(node: int, local: LocalState) -> LiveSet:
     return _MessagesTo(node) if local.up else ()
 
 
-class _LabeledSpace(StateSpace):
-    """A state space that also caches the events of each inbox."""
-
-    def __init__(self, system: System, live_messages: LiveMessages | None) -> None:
-        super().__init__(system, live_messages)
-        self._caches = [{} for _ in self.tables]  # inbox -> [(event, flip, sent)]
-
-    def steps(self, key: int) -> list[tuple[Event, int]]:
-        deltas = []
-        for (mask, _), cache, (i, generate) in zip(self.tables, self._caches, self._generators):
-            inbox = key & mask
-            if inbox not in cache:
-                cache[inbox] = [
-                    (self.decode_event(i, trigger, choices), flip, sent)
-                    for flip, sent, trigger, choices in generate(i, inbox)
-                ]
-            deltas += cache[inbox]
-        live, conflict_masks = self.live_mask(key), self._conflict_masks  # after the lookups, which may allocate bits
-        return [
-            (
-                event,
-                (key ^ flip)
-                | (
-                    self.add(key, sent & live)
-                    if (conflicts := conflict_masks[sent]) < 0 or key & conflicts
-                    else sent & live
-                ),
-            )
-            for event, flip, sent in deltas
-        ]
-
-
 class LabeledGraph:
     """The configurations reachable from `start`, indexed in breadth-first order. Call `grow` to explore.
 
@@ -79,13 +47,13 @@ class LabeledGraph:
     def __init__(
         self,
         system: System,
-        start: Configuration | None = None,
+        start: Configuration,
         live_messages: LiveMessages | None = None,
         max_depth: float = MAX_DEPTH,
     ) -> None:
         self.system, self._max_depth = system, max_depth
-        self.space = _LabeledSpace(system, live_messages)
-        key = self.space.encode(system.initial() if start is None else start)
+        self.space = StateSpace(system, live_messages)
+        key = self.space.encode(start)
         self._keys, self._indices, self._depths = [key], {key: 0}, [0]
         self._parents: list[Any] = [None]
         self.edges = []
@@ -111,18 +79,8 @@ class LabeledGraph:
     def grow(self, max_states: float, deadline: Deadline = NO_DEADLINE) -> Self:
         """Expand the graph until it has `max_states` configurations or reaches its depth limit.
 
-        Raises OutOfTime after the deadline. The graph remains usable after that or after a KeyboardInterrupt.
+        Raises OutOfTime after the deadline. The graph remains usable after that.
         """
-        try:
-            return self._grow(max_states, deadline)
-        except KeyboardInterrupt:
-            length = min(map(len, (self._keys, self._parents, self._depths)))
-            for column in (self._keys, self._parents, self._depths):
-                del column[length:]
-            self._indices = {key: index for key, index in self._indices.items() if index < length}
-            raise
-
-    def _grow(self, max_states: float, deadline: Deadline) -> Self:
         keys, parents, depths, steps = self._keys, self._parents, self._depths, self.space.steps
         intern, count = self._indices.setdefault, len(self._keys)
         while len(self.edges) < count < max_states and depths[len(self.edges)] < self._max_depth:

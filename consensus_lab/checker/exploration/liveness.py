@@ -14,7 +14,7 @@ from consensus_lab.checker.exploration.engine.successors import StateSpace
 from consensus_lab.checker.exploration.fair_cycles import find_cyclic_components, find_fair_cycle
 from consensus_lab.checker.exploration.graph_algorithms import find_sccs
 from consensus_lab.checker.exploration.labeled_graph import LabeledGraph
-from consensus_lab.checker.exploration.reductions.drain import drain
+from consensus_lab.checker.exploration.quiescence import drain
 from consensus_lab.checker.exploration.reductions.property_reads import restrict_view
 from consensus_lab.checker.results import Result
 from consensus_lab.model.events import FAULTS, Event

@@ -1,4 +1,4 @@
-"""Find shortest runs to quiescent states when the search omits dead messages.
+"""Complete and shorten runs to quiescent states when the search omits dead messages.
 
 On a reliable network, a run is not quiescent until its dead messages have been delivered too, so a shortest path in the
 reduced graph may not be a shortest run. Each edge therefore costs 1 plus the number of dead messages it omits, and
@@ -9,10 +9,40 @@ crashed cost nothing, so each vertex pairs an encoded state with the set of node
 from collections.abc import Iterable, Iterator
 
 from consensus_lab.checker.exploration.engine.bounds import Deadline
+from consensus_lab.checker.exploration.engine.encoding import LiveMessages
 from consensus_lab.checker.exploration.engine.successors import StateSpace
-from consensus_lab.model.events import Event
+from consensus_lab.model.configuration import Configuration
+from consensus_lab.model.events import Deliver, Envelope, Event
+from consensus_lab.model.run import Run
+from consensus_lab.model.system import System
 
 Vertex = tuple[int, frozenset[int]]
+
+
+def drain(system: System, events: Iterable[Event], keep: LiveMessages | None = None) -> list[Event]:
+    """Return `events` followed by every remaining delivery that has no effect.
+
+    Nothing is added on a network that keeps delivered messages, where such deliveries are not events. If a handler
+    makes choices, its first outcome is used. Messages that `keep` considers live stay in flight.
+    """
+    events = list(events)
+    if system.network.retains_messages:
+        return events
+    config = Run(system, events).last
+    while delivery := _find_noop_delivery(system, config, keep):
+        events.append(system.expand_choices(config, delivery)[0])
+        config = system.step(config, events[-1])
+    return events
+
+
+def _find_noop_delivery(system: System, config: Configuration, keep: LiveMessages | None) -> Deliver | None:
+    """Return an enabled delivery that has no effect, or None."""
+    for sender, i, message, _ in system.deliverable(config):
+        if keep and (sender, i, message) in keep(i, config.local_states[i]):
+            continue
+        if not system.has_effect(i, config.local_states[i], sender, message):
+            return Deliver(Envelope(sender, i, message))
+    return None
 
 
 def find_shortest_schedules(
@@ -84,5 +114,5 @@ def _reconstruct_schedule(
     down, path = _get_crashed_nodes(space, end), space.permute_path(keys, end)
     for current, successor in zip(path, path[1:]):
         steps = [step for step in space.iter_weighted_steps(current, down) if step[1] == successor]
-        events.append(space.decode_event(*min(steps, key=lambda step: step[2])[0]))
+        events.append(min(steps, key=lambda step: step[2])[0])
     return events

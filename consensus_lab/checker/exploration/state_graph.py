@@ -23,8 +23,7 @@ from consensus_lab.checker.exploration.engine.search import Search, run_search
 from consensus_lab.checker.exploration.engine.visited import GraphScanner
 from consensus_lab.checker.exploration.labeled_graph import LabeledGraph
 from consensus_lab.checker.exploration.liveness import MAX_CYCLE_STATES, check_liveness, may_have_cycle
-from consensus_lab.checker.exploration.quiescence import find_shortest_schedules
-from consensus_lab.checker.exploration.reductions.drain import drain
+from consensus_lab.checker.exploration.quiescence import drain, find_shortest_schedules
 from consensus_lab.checker.exploration.report import build_report
 from consensus_lab.checker.results import Report, ReportDisplayMixin, Result
 from consensus_lab.model.configuration import Configuration

@@ -5,7 +5,7 @@ computed once per inbox as *deltas*, pairs of bit masks, and each successor is `
 called once per local state and input.
 """
 
-from collections.abc import Callable, Hashable, Iterable, Iterator
+from collections.abc import Callable, Hashable, Iterator
 from functools import partial
 from typing import Any, NamedTuple
 
@@ -26,7 +26,6 @@ from consensus_lab.model.system import System
 Trigger = int | HandlerCall  # the bit of a message or proposal, or a timeout or fault
 Transition = tuple[int, int, Trigger, Choices]  # (flip, sent, trigger, choices)
 TransitionGenerator = Callable[[int, int], Iterator[Transition]]  # takes a node and its inbox
-EncodedEvent = tuple[int, Trigger, Choices]  # the arguments of `StateSpace.decode_event`
 
 
 class LocalStep(NamedTuple):
@@ -36,6 +35,15 @@ class LocalStep(NamedTuple):
     after: int
     consumed: int | None  # the message that this step removes from the network
     sent: list[int]
+
+
+class _Step(NamedTuple):
+    """A transition of one inbox, with its event."""
+
+    event: Event
+    consumed: int  # the bit of the message or proposal, if any
+    flip: int
+    sent: int
 
 
 class Memo(dict):
@@ -127,32 +135,34 @@ class StateSpace(Encoding):
             for flip, sent in deltas
         ]
 
-    def steps(self, key: int) -> Iterable[tuple[Event, int]]:
-        """Yield each enabled event with the encoded state it leads to."""
-        for (mask, _), (i, generate) in zip(self.tables, self._generators):
-            for flip, sent, trigger, choices in generate(i, key & mask):
-                yield self.decode_event(i, trigger, choices), (key ^ flip) | self.add(key, sent & self.live_mask(key))
-
-    def event(self, key: int, successor: int) -> Event:
-        """Return an event that leads from `key` to `successor`."""
-        return next(event for event, target in self.steps(key) if target == successor)
-
-    def iter_weighted_steps(self, key: int, down: frozenset[int]) -> Iterator[tuple[EncodedEvent, int, int]]:
-        """Yield (encoded event, successor, number of dead messages omitted) for each enabled event.
-
-        Messages to the nodes in `down` are not counted.
-        """
+    def steps(self, key: int) -> list[tuple[Event, int]]:
+        """Return each enabled event with the encoded state it leads to."""
         steps = [step for index, (mask, _) in enumerate(self.tables) for step in self._step_cache[index, key & mask]]
-        live, conflict_masks = self.live_mask(key), self._conflict_masks  # after the lookups, which may allocate bits
-        successors = [
+        return [(step.event, successor) for step, successor in zip(steps, self._apply_steps(key, steps))]
+
+    def _apply_steps(self, key: int, steps: list[_Step]) -> list[int]:
+        live, conflict_masks = self.live_mask(key), self._conflict_masks
+        return [
             (key ^ flip)
             | (
                 self.add(key, sent & live)
                 if (conflicts := conflict_masks[sent]) < 0 or key & conflicts
                 else sent & live
             )
-            for *_, flip, sent in steps
+            for _, _, flip, sent in steps
         ]
+
+    def event(self, key: int, successor: int) -> Event:
+        """Return an event that leads from `key` to `successor`."""
+        return next(event for event, target in self.steps(key) if target == successor)
+
+    def iter_weighted_steps(self, key: int, down: frozenset[int]) -> Iterator[tuple[Event, int, int]]:
+        """Yield (event, successor, number of dead messages omitted) for each enabled event.
+
+        Messages to the nodes in `down` are not counted.
+        """
+        steps = [step for index, (mask, _) in enumerate(self.tables) for step in self._step_cache[index, key & mask]]
+        successors = self._apply_steps(key, steps)
         messages = self.message_mask & ~sum(self.inbox_masks[node] for node in down)  # `add` may allocate bits too
         in_flight = (key & messages).bit_count()
         for (event, consumed, _, sent), successor in zip(steps, successors):
@@ -234,13 +244,13 @@ class StateSpace(Encoding):
 
     # Transitions of a single node.
 
-    def _list_steps(self, table_and_inbox: tuple[int, int]) -> list[tuple[EncodedEvent, int, int, int]]:
-        """Return (encoded event, consumed bit, flip, sent) for each transition of an inbox in one table."""
+    def _list_steps(self, table_and_inbox: tuple[int, int]) -> list[_Step]:
+        """Return the transitions of an inbox in one table."""
         table, inbox = table_and_inbox
         i, generate = self._generators[table]
         return [
-            (
-                (i, trigger, choices),
+            _Step(
+                self.decode_event(i, trigger, choices),
                 trigger if isinstance(trigger, int) else trigger[1] if trigger[0] == DROP else 0,
                 flip,
                 sent,
