@@ -8,6 +8,7 @@ https://doi.org/10.1016/0167-6423(87)90036-0.
 """
 
 from collections.abc import Callable, Hashable
+from functools import partial
 
 from consensus_lab.checker.exploration.engine.bounds import NO_DEADLINE, Deadline
 from consensus_lab.checker.exploration.graph_algorithms import find_sccs, iter_shortest_paths
@@ -98,7 +99,7 @@ class _Component:
             return None
         current, events, unmet = start, [], self.get_obligations(start)
         while unmet:
-            path = self.find_path(current, lambda *edge, unmet=unmet: self.find_discharged(*edge, unmet))
+            path = self.find_path(current, partial(self.find_discharged, unmet=unmet))
             for index, event, successor in path:
                 unmet = unmet - self.find_discharged(index, event, successor, unmet)
                 events.append(event)

@@ -214,7 +214,9 @@ class _Adversary:
                         yield (other, event), successor
 
         for current, path in islice(iter_shortest_paths(config, iter_other_steps), MAX_DETOUR_STATES):
-            for event in system.expand_choices(current, oldest) if oldest in system.non_fault_events(current) else ():
+            if all(event != oldest for event in system.non_fault_events(current)):
+                continue
+            for event in system.expand_choices(current, oldest):
                 if self.valency.is_bivalent(system.react(current, event)[1]):
                     return [*path, (oldest, event)]
         return None
