@@ -19,6 +19,8 @@ WRONG_ANSWERS = {  # exercise -> bug -> (text in the solution, replacement, text
     },
     "paxos_acceptor": {
         "rejects the promised ballot": (">= self.promised", "> self.promised", "say yes"),
+        "votes only once": (">= self.promised", ">= self.promised and self.accepted is None", "say yes"),
+        "promises only once": (" if ballot > self.promised:", " if self.promised == (0, 0):", "say yes"),
         "hides its vote": ("Promise(ballot, self.accepted)", "Promise(ballot, None)", "ballot"),
         "promises any ballot": (" if ballot > self.promised:", ":", "earlier ones"),
         "accepts any ballot": (" if ballot >= self.promised:", ":", "earlier ones"),
@@ -30,6 +32,7 @@ WRONG_ANSWERS = {  # exercise -> bug -> (text in the solution, replacement, text
         "needs every vote": ("votes) >= self.majority", "votes) >= len(self.nodes)", "How many"),
     },
     "paxos_synod": {
+        "votes only once": (">= self.promised", ">= self.promised and self.accepted is None", "answered"),
         "forgets its promise": ('("promised", "accepted")', '("accepted",)', "rules"),
         "forgets its vote": ('("promised", "accepted")', '("promised",)', "rules"),
     },

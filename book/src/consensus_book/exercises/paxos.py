@@ -53,6 +53,8 @@ synod_exam = Exercise(
     ),
 )
 
+# Red is A's value, so B can be the first to decide it only if the nodes vote again in B's ballot.
+TAKEOVER = Sometimes("B takes over from A and is the first to decide red", lambda c: c.decisions == {1: "red"})
 PAXOS_CASES = (
     Case(network="lossy", properties=SAFETY),
     Case(proposals=((0, "red"),), sometimes=can_decide("red")),
@@ -60,6 +62,7 @@ PAXOS_CASES = (
         Case(proposals=((i, "red"),), links=((i, j), (j, i)), properties=SAFETY, sometimes=can_decide("red"))
         for i, j in ((0, 1), (1, 2), (2, 0))
     ),
+    Case(links=((0, 1), (1, 0)), properties=SAFETY, sometimes=(TAKEOVER,)),
     Case(network="lossy", timeouts=None, properties=SAFETY),
 )
 
@@ -77,7 +80,7 @@ paxos_acceptor = Exercise(
     hints={
         "Agreement": "After promising one ballot, what should an acceptor do about earlier ones?",
         "Termination": "Is there any ballot your acceptor can say yes to?",
-        "unreachable": "Is there any ballot your acceptor can say yes to?",
+        "unreachable": "Which ballots should your acceptor say yes to, even after it has voted?",
     },
 )
 
