@@ -58,7 +58,13 @@ def wrap_delay(delay: Delay) -> Delay:
     """Wrap a delay function so that every sample is validated."""
 
     def sample(rng: Random) -> float:
-        time: Any = delay(rng)
+        try:
+            time: Any = delay(rng)
+        except Exception as error:
+            raise ProtocolError(
+                f"delay must be a function of a random.Random, but calling it raised {error!r:.200}; "
+                "try constant(1.0) or uniform(0.5, 1.5)"
+            ) from error
         if not isinstance(time, (int, float)) or not 0 <= time < inf:
             raise ProtocolError(f"delay must return a finite, non-negative number, got {time!r}")
         return time
