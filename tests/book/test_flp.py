@@ -64,7 +64,7 @@ def test_adversary_keeps_rotating_coordinator_bivalent():
     for _ in range(10):
         run = play_round(run)
     status = compute_status(run)
-    assert not run.last.crashed and status["state"] == "inconclusive" and status["rounds"] >= 10
+    assert not run.last.crashed and status["state"] == "bivalent" and status["rounds"] >= 10
 
 
 def test_rounds_fail_until_network_recovers():

@@ -57,7 +57,7 @@ def assert_buttons_work(frame):
     for mode in ("auto", "dark", "light", "auto"):
         assert html.get_attribute("data-mode") == mode
         frame.locator(".theme-switch-button").click()
-    sidebar = frame.locator(".bd-docs-nav a", has_text="Glossary").first
+    sidebar = frame.locator(".bd-docs-nav a", has_text="Raft playground").first
     assert not sidebar.is_visible()
     frame.locator(".primary-toggle").click()
     sidebar.wait_for()
