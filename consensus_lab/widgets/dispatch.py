@@ -56,7 +56,7 @@ def dispatch(request: Any, context: Context) -> JsonObject:
         raise ProtocolError(f"a request must be an object, got {request!r:.80}")
     request_type = request.get("type")
     if not isinstance(request_type, str) or request_type not in HANDLERS:
-        raise ProtocolError(f"no such request: {request_type!r:.80}; use one of {', '.join(sorted(HANDLERS))}")
+        raise ProtocolError(f"no such request: {request_type!r:.80}; import the module that registers its handler")
     return HANDLERS[request_type](request, context)
 
 
