@@ -60,7 +60,7 @@ def lab(tmp_path_factory):
     home = tmp_path_factory.mktemp("home")
     shutil.copytree(ROOT / "book", home / "files" / "book", ignore=shutil.ignore_patterns(".ipynb_checkpoints"))
     cells = [
-        nbformat.v4.new_code_cell(f"from consensus_lab import widgets\nwidgets.{widget}") for widget in COURSE_WIDGETS
+        nbformat.v4.new_code_cell(f"from consensus_book import widgets\nwidgets.{widget}") for widget in COURSE_WIDGETS
     ]
     nbformat.write(nbformat.v4.new_notebook(cells=cells, metadata=METADATA), home / "files" / "course_widgets.ipynb")
     for name, source in {"linked": LINKED_WIDGETS, "sliders": SLIDERS}.items():
