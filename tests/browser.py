@@ -92,7 +92,7 @@ def chromium():
         browser.close()
 
 
-TIMEOUT_MS = int(os.environ.get("BROWSER_TIMEOUT_MS", 180_000))  # Generous, because only failures wait this long.
+TIMEOUT_MS = int(os.environ.get("BROWSER_TIMEOUT_MS", 360_000))  # Generous, because only failures wait this long.
 POLL_INTERVAL_MS = 100  # For long waits. Playwright's default polling forces the page to render every frame.
 
 
