@@ -1,5 +1,7 @@
 """Tests for the compact figure, alone and in the book."""
 
+import re
+
 import pytest
 from playwright.sync_api import expect
 
@@ -77,6 +79,8 @@ def test_fork_replaces_the_narration_until_reset(show, name):
     assert [request["type"] for request in page.evaluate("requests")] == ["extend", "continue"]
     assert_fits(page.locator(".cl-fig"), 520)
     assert caption(page).inner_text() not in (MOMENTS[-1][1], "It ends.")
+    page.keyboard.press("End")
+    expect(caption(page)).to_contain_text(re.compile(r"Outcome: .*B crashed"))
     press(page, "Back to the original run")
     assert caption(page).inner_text() == original
 
@@ -111,6 +115,9 @@ def test_explore_fills_the_window_and_escape_returns(show, axe, name):
     figure = build_figures()[name]
     page = show(figure, height=800, reduced_motion="reduce")
     page.evaluate("document.querySelector('main').style.paddingBlock = '900px'; scrollTo(0, 850)")
+    page.evaluate("""document.addEventListener("keydown", event => {
+        if (event.key === "Escape" && document.querySelector("dialog[open]")) event.preventDefault(); // like Sphinx
+    })""")
     before = page.locator(".cl-fig").bounding_box()
     press(page, "Explore")
     dialog = page.get_by_role("dialog")

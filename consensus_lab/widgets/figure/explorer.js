@@ -8,6 +8,13 @@ import { icon } from "../shared/glyphs.js";
 const MIN_VIEW_HEIGHT = 280; // pixels
 
 /**
+ * Sphinx cancels an Escape that reaches the document, which would keep the dialog open.
+ *
+ * @param {KeyboardEvent} event
+ */
+const keepEscape = (event) => event.key === "Escape" && event.stopPropagation();
+
+/**
  * @param {Pane[]} panes
  * @param {{ onopen: (pane: Pane) => void, onclose: () => void }} listeners
  */
@@ -37,6 +44,7 @@ export function createExplorer(panes, { onopen, onclose }) {
     host.classList.remove("cl-compact");
     el.append(host);
     if (!el.open) el.showModal();
+    document.documentElement.addEventListener("keydown", keepEscape);
     stage.maxViewHeight = Infinity;
     observer.observe(stage.ring.el.parentElement);
     stage.width = host.clientWidth;
@@ -69,6 +77,7 @@ export function createExplorer(panes, { onopen, onclose }) {
   }
   close.addEventListener("click", () => el.close());
   el.addEventListener("close", () => {
+    document.documentElement.removeEventListener("keydown", keepEscape);
     restore();
     onclose();
     for (const pane of panes) pane.el.style.height = "";

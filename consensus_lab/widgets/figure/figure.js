@@ -6,6 +6,7 @@
 import { attrs, h, NO_SCROLL, SUPPRESS_SHORTCUTS, updateAttribute } from "../shared/dom.js";
 import { icon } from "../shared/glyphs.js";
 import { attachWidget, isMotionAllowed, mountWhenLoaded } from "../shared/widget.js";
+import { describeStep } from "./captions.js";
 import { createExplorer } from "./explorer.js";
 import { createPane } from "./pane.js";
 import { createPlayback } from "./playback.js";
@@ -129,7 +130,7 @@ function createFigure(element, payload, options, stageModule) {
       k >= active.stops[0].k &&
       k <= active.stops[last()].k;
     const text = isNarrated ? active.stops[Math.floor(playback.position)]?.text : undefined;
-    return text ?? run.steps[k - 1]?.caption ?? "The run starts here.";
+    return text ?? describeStep(run, k);
   }
   function renderControls() {
     const { position, playing } = playback;
@@ -159,7 +160,7 @@ function createFigure(element, payload, options, stageModule) {
     dom.reset.hidden = !panes.some((pane) => pane.isForked());
     const captions = active.stops[0].text
       ? (payload.moments?.[0] ?? []).flat().map(({ text = "" }) => text)
-      : active.stage.run.steps.map(({ caption }) => caption);
+      : active.stage.run.steps.map((_, i) => describeStep(active.stage.run, i + 1));
     const longest = captions.sort((a, b) => b.length - a.length).slice(0, 6);
     dom.captions.replaceChildren(dom.caption, ...longest.map((text) => h("div", text)));
   }

@@ -4,7 +4,7 @@ import { attrs, h } from "../shared/dom.js";
 import { clamp } from "../shared/values.js";
 import { icon, MARK_SHAPES, nodeIcon } from "../shared/glyphs.js";
 
-const ROW_HEIGHT = 30; // long text wraps onto a second line
+const ROW_HEIGHT = 36; // long text wraps onto a second line
 const TALL_ROW_HEIGHT = 46; // two lines, for user stylesheets that add letter spacing
 const MAX_UNVIRTUALIZED_ROWS = 300;
 export const TEXT_UPDATE_INTERVAL_MS = 80; // throttles text changes during playback
