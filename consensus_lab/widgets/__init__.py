@@ -10,12 +10,14 @@ from typing import TYPE_CHECKING, Any
 if TYPE_CHECKING:
     from consensus_lab.widgets.experiment.experiment import Experiment as Experiment
     from consensus_lab.widgets.figure.figure import Figure as Figure
+    from consensus_lab.widgets.figure.moments import Moment as Moment
     from consensus_lab.widgets.stage.stage import Stage as Stage
     from consensus_lab.widgets.state_graph.state_graph import GraphView as GraphView
 
 _MODULES = {
     "Experiment": "experiment.experiment",
     "Figure": "figure.figure",
+    "Moment": "figure.moments",
     "Stage": "stage.stage",
     "GraphView": "state_graph.state_graph",
 }

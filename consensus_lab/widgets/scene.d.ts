@@ -5,6 +5,9 @@
 
 type Slot = number | "none";
 
+/** A box of text, a box with several parts, or a word without a box. */
+type Chip = string | string[] | { word: string };
+
 /** Name, time set and time due. A timer with no due time may fire at any moment. */
 type Timer = [string, number, number | null];
 

@@ -46,10 +46,40 @@ interface StagePayload {
     source?: string;
 }
 
-interface FigurePayload extends StagePayload {
-    view?: "ring" | "spacetime" | "ballots" | "logs";
+/** What a picture emphasizes. Events and changes after step `since` are marked. */
+interface Focus {
+    nodes: number[];
+    messages: number[];
+    fields: [node: number, name: string][];
+    since: number;
+    /** Text in the line of code to show. */
+    line?: string;
+}
+/** A key moment of a figure. */
+interface KeyMoment {
+    k: number;
+    text?: string;
+    focus?: Focus;
+}
+/** A key moment at its display time. */
+interface Stop extends KeyMoment {
+    u: number;
+}
+
+/** The author's choices for the picture. `fields` and `roles` are by node. */
+interface Display {
+    view?: "cards" | "ring" | "spacetime";
+    fields?: (string[] | null)[];
+    roles?: string[];
+}
+
+interface FigurePayload extends StagePayload, Display {
     /** The narration, by entry and branch. Without it, each step's own caption is shown. */
-    moments?: { k: number; text?: string }[][][];
+    moments?: KeyMoment[][][];
+    /** Whether to show the lines of code that ran. */
+    code?: boolean;
+    /** Whether to show the ballot table or the aligned logs. */
+    history?: boolean;
     /** The names of the properties to display. */
     show?: string[];
     outcomes?: boolean;
@@ -191,6 +221,7 @@ interface Game {
 
 /** Options for mounting a stage. */
 interface StageOptions {
+    display?: Display;
     maxViewHeight?: number;
     /** Sends a request to Python. Null if Python is unavailable. */
     request?: SendRequest | null;
@@ -247,6 +278,11 @@ interface Stage {
     selected: Selected | null;
     hoveredMessage: number | null;
     hoveredNode: number | null;
+    display: Display;
+    /** The stop that a figure is at or has just left, and the next one. */
+    moments: Stop[];
+    /** Return the focus at a step, by default the current one. */
+    getFocus: (k?: number) => Focus;
     entry: () => Entry;
     seed: () => Seed;
     branches: () => Scene[];

@@ -22,12 +22,12 @@ def build_figures():
     seven = simulate(System(MajorityVote, 7, PROPOSALS), seed=3)
     options = {"moments": [("start", "It starts."), ("decides", LONG_CAPTION), ("end", "It ends.")], "still": 1}
     return {
-        "ring": Figure(SPLIT, "Split", moments=MOMENTS, show=["Termination"], outcomes=True),
+        "ring": Figure(SPLIT, "Split", view="ring", moments=MOMENTS, show=["Termination"], outcomes=True),
         "spacetime": Figure(late, view="spacetime", **options),
-        "ballots": Figure(paxos, view="ballots", **options),
-        "logs": Figure(raft, view="logs", **options),
-        "two rings": Figure(pair, show=["Agreement"], **options | {"still": -1}),
-        "two logs": Figure({"Left": raft, "Right": raft}, view="logs", **options),
+        "ballots": Figure(paxos, history=True, **options),
+        "logs": Figure(raft, history=True, **options),
+        "two rings": Figure(pair, view="ring", show=["Agreement"], **options | {"still": -1}),
+        "two logs": Figure({"Left": raft, "Right": raft}, history=True, **options),
         "seven nodes": Figure(seven, show=["Agreement"], **options),
         "two diagrams": Figure({"Left": paxos, "Right": paxos}, view="spacetime", **options),
     }

@@ -51,7 +51,7 @@ def test_each_side_can_have_its_own_condition():
         ([], {}, "at least one"),
         ([1.5], {}, "a condition must be"),
         ([("start", "end")], {}, "one condition per run"),
-        (["end"], {"view": "logs"}, "has no logs"),
+        (["end"], {"history": True}, "requires ballots or logs"),
         (["end"], {"view": "table"}, "view must be one of"),
         (["end"], {"show": ["Liveness"]}, "unknown property"),
         (["end"], {"still": 1}, "'still' must be"),

@@ -25,11 +25,9 @@ const SNAP_DISTANCE = 0.1; // dragging this close to a stop lands on it
  * @param {WidgetOptions & StageOptions} options
  */
 export function mount(element, payload, options) {
-  const { view } = payload;
-  const modules = [
-    options.load("stage"),
-    (view === "ballots" || view === "logs") && options.load(view),
-  ];
+  const [[scene]] = payload.entries[0].seeds;
+  const table = payload.history && options.load("logs" in scene ? "logs" : "ballots");
+  const modules = [options.load("stage"), table];
   const mounted = mountWhenLoaded(
     element,
     { name: "figure", classes: CLASSES, modules },
@@ -118,8 +116,7 @@ function createFigure(element, payload, options, stageModule) {
   }
   /** @param {Pane[]} targets */
   function draw(targets) {
-    for (const { widget, stops } of targets)
-      drive(() => widget.seek(toDisplayTime(stops, playback.position)));
+    for (const pane of targets) drive(() => pane.seek(playback.position));
     renderControls();
   }
   function getCaption() {

@@ -6,13 +6,15 @@ from typing import Any, Literal, get_args
 
 from consensus_lab.model.properties import CONSENSUS, Property
 from consensus_lab.model.run import Run
+from consensus_lab.model.system import System
 from consensus_lab.viz.figures.spacetime import draw_scene
 from consensus_lab.viz.scene.scene import default_properties
-from consensus_lab.widgets.figure.moments import Condition, find_steps
+from consensus_lab.widgets.figure.moments import Moment, locate_moments
 from consensus_lab.widgets.stage.stage import Entries, Stage, count_shared_events
 
-View = Literal["ring", "spacetime", "ballots", "logs"]
-Moments = Sequence[tuple[Condition | tuple[Condition, ...], str]]
+View = Literal["cards", "ring", "spacetime"]
+Moments = Sequence[Moment | tuple[Any, ...]]
+MAX_CARDS = 5
 
 
 class Figure(Stage):
@@ -24,17 +26,19 @@ class Figure(Stage):
         One run, or two by title to play side by side.
     title : str, optional
         The name used by the debugger, links and screen readers. Runs in a mapping use their keys instead.
-    moments : list of (condition, str)
-        The captions, in order. The figure plays from the first to the last. Each belongs to the first step after the
-        previous moment that matches its condition, which is one of:
-
-        - words from the run's transcript, such as ``"C crashes"``, ``"A -> B Accept"``, ``"D decides"`` or
-          ``"Agreement is violated"``
-        - a function that takes a configuration and returns whether it matches
-        - ``"start"`` (just after the opening proposals), ``"end"`` or a step number
-        - a tuple with one condition per run, in which None keeps that run where it is
-    view : {"ring", "spacetime", "ballots", "logs"}, default "ring"
-        What to draw.
+    moments : list of Moment or tuple
+        The key moments, in order, such as ``("C crashes", "C crashes before it can vote.")``. The figure plays from
+        the first to the last.
+    view : {"cards", "ring", "spacetime"}, optional
+        What to draw. Defaults to cards for up to five nodes, and a ring for more.
+    fields : list of str, or mapping of node name to list of str, optional
+        The fields to show on each node that has them. Defaults to those that change during the run.
+    roles : mapping of str to str, optional
+        A word for some of the nodes, by name, such as ``{"C": "coordinator"}``.
+    code : bool, default False
+        Whether to show the lines of code that handled the current step.
+    history : bool, default False
+        Whether to show a table of the ballots or logs under the picture.
     show : list of Property or str, optional
         The properties whose status is displayed. Without a kernel, only built-in ones are checked on a reader's fork.
     outcomes : bool, default False
@@ -54,7 +58,8 @@ class Figure(Stage):
     Raises
     ------
     ValueError
-        If a condition matches no step, the view or a property is unknown, or `still` is out of range.
+        If a condition or focus matches nothing, the view, a node, a field or a property is unknown, or `still` is out
+        of range.
 
     Examples
     --------
@@ -73,7 +78,11 @@ class Figure(Stage):
         title: str = "",
         *,
         moments: Moments,
-        view: View = "ring",
+        view: View | None = None,
+        fields: Sequence[str] | Mapping[str, Sequence[str]] | None = None,
+        roles: Mapping[str, str] | None = None,
+        code: bool = False,
+        history: bool = False,
         show: Sequence[Property | str] = (),
         outcomes: bool = False,
         still: int = 0,
@@ -85,22 +94,29 @@ class Figure(Stage):
             raise ValueError(f"expected a Run or a mapping of two titles to runs, got {runs!r:.80}")
         if branches and len(panes) > 1:
             raise ValueError("branches require a single run, got two")
+        systems = [run.system for run in panes.values()]
+        view = view or ("cards" if systems[0].n <= MAX_CARDS else "ring")
+        if view == "cards" and any(system.n > MAX_CARDS for system in systems):
+            raise ValueError(f'cards show at most {MAX_CARDS} nodes, got {max(s.n for s in systems)}; use view="ring"')
         if view not in get_args(View):
             raise ValueError(f"view must be one of {', '.join(map(repr, get_args(View)))}, got {view!r}")
-        self._narrations = [moments, *(narration for _, narration in branches)]
-        for narration in self._narrations:
-            _validate_moments(narration, len(panes))
+        narrations = [moments, *(narration for _, narration in branches)]
+        self._narrations = [_parse_moments(narration, len(panes)) for narration in narrations]
         if type(still) is not int or not -len(moments) <= still < len(moments):
             raise ValueError(f"'still' must be the index of one of the {len(moments)} moments, got {still!r}")
         self._show = [show] if isinstance(show, (str, Property)) else show
         self._options: dict[str, Any] = {
             "view": view,
+            "fields": _list_fields(fields, systems),
+            "roles": _list_by_node("roles", roles or {}, systems[0], ""),
+            "code": code,
+            "history": history,
             "show": [prop if isinstance(prop, str) else prop.name for prop in self._show],
             "outcomes": outcomes,
             "still": still % len(moments),
             "autoplay": autoplay,
         }
-        self.needs = ("stage", view) if view in ("ballots", "logs") else ("stage",)
+        self.needs = ("stage",)
         super().__init__({name: [run, *(fork for fork, _ in branches)] for name, run in panes.items()})
 
     @property
@@ -120,9 +136,11 @@ class Figure(Stage):
     def _record_seeds(self, title: str, runs: Sequence[Run]) -> list[list[dict[str, Any]]]:
         main, *forks = runs
         scenes = [self._record_scene(run, title) for run in runs]
-        view = self._options["view"]
-        if view in self.needs and view not in scenes[0]:
-            raise ValueError(f'this run of {scenes[0]["protocol"]} has no {view}; use view="ring" or "spacetime"')
+        if self._options["history"]:
+            table = next((name for name in ("logs", "ballots") if name in scenes[0]), None)
+            if table is None:
+                raise ValueError(f"history requires ballots or logs, got a run of {scenes[0]['protocol']} with neither")
+            self.needs = ("stage", table)
         for fork, scene in zip(forks, scenes[1:]):
             step = count_shared_events(fork, main)
             if step == len(fork) or not fork.system.is_equivalent(main.system):
@@ -131,34 +149,49 @@ class Figure(Stage):
         return [scenes]
 
     def _build_payload(self, entries: Entries, step: int) -> dict[str, Any]:
-        moments = [
-            [self._locate(run, narration, side) for run, narration in zip(runs, self._narrations)]
-            for side, (_, runs) in enumerate(entries)
-        ]
+        branches = zip(zip(*(runs for _, runs in entries)), self._narrations)
+        located = [locate_moments(runs, narration, self._list_properties) for runs, narration in branches]
+        moments = [list(side) for side in zip(*located)]
         steps = [moment["k"] for moment in moments[0][0]]
         payload = super()._build_payload(entries, steps[self._options["still"]])
         self.steps = steps
         return payload | self._options | {"moments": moments}
 
-    def _locate(self, run: Run, moments: Moments, side: int) -> list[dict[str, Any]]:
-        conditions = [condition[side] if isinstance(condition, tuple) else condition for condition, _ in moments]
-        steps = find_steps(run, conditions, self._list_properties(run))
-        return [{"k": k, "text": text} for k, (_, text) in zip(steps, moments)]
-
     @property
     def fallback_html(self) -> str:
         """The space-time diagram of each run, with the narration as a caption."""
         images = "".join(draw_scene(entry["seeds"][0][0]).image for entry in self.payload["entries"])
-        caption = escape(" ".join(text for _, text in self._narrations[0]))
+        caption = escape(" ".join(moment.caption for moment in self._narrations[0]))
         transcript = f"<summary>{self.heading}</summary><pre>{escape(self.transcript)}</pre>"
         return f"<figure>{images}<figcaption>{caption}</figcaption></figure><details>{transcript}</details>"
 
 
-def _validate_moments(moments: Moments, run_count: int) -> None:
+def _parse_moments(moments: Moments, run_count: int) -> list[Moment]:
     if not moments:
         raise ValueError("moments must contain at least one (condition, caption) pair")
     for moment in moments:
-        if not (isinstance(moment, (tuple, list)) and len(moment) == 2 and isinstance(moment[1], str)):
-            raise ValueError(f"a moment must be a (condition, caption) pair, got {moment!r:.80}")
+        if not (isinstance(moment, (tuple, list)) and 2 <= len(moment) <= len(Moment._fields)) or not isinstance(
+            moment[1], str
+        ):
+            raise ValueError(f"a moment must be a Moment or a (condition, caption) pair, got {moment!r:.80}")
         if isinstance(moment[0], tuple) and len(moment[0]) != run_count:
             raise ValueError(f"expected one condition per run ({run_count}), got {moment[0]!r}")
+    return [Moment(*moment) for moment in moments]
+
+
+def _list_by_node(option: str, values: Mapping[str, Any], system: System, default: Any) -> list[Any]:
+    for name in values:
+        if name not in system.names:
+            raise ValueError(f"the keys of {option} must be among the nodes {', '.join(system.names)}, got {name!r}")
+    return [values.get(name, default) for name in system.names]
+
+
+def _list_fields(fields: Sequence[str] | Mapping[str, Sequence[str]] | None, systems: Sequence[System]) -> list[Any]:
+    """Return the names of the fields to show for each node, or None for its defaults."""
+    by_name = fields if isinstance(fields, Mapping) else dict.fromkeys(systems[0].names, fields)
+    rows = [[row] if isinstance(row, str) else row for row in _list_by_node("fields", by_name, systems[0], None)]
+    known = dict.fromkeys(name for system in systems for cls in system.classes for name in cls.state_defaults)
+    for name in (name for row in rows for name in row or ()):
+        if name not in known:
+            raise ValueError(f"fields must be among {', '.join(known)}, got {name!r}")
+    return [None if row is None else list(row) for row in rows]

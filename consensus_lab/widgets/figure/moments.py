@@ -1,15 +1,118 @@
-"""Find the steps of a run that a figure's captions belong to."""
+"""Find the steps, nodes and messages of a run that a figure's captions are about."""
 
 import re
 from collections.abc import Callable, Iterable, Sequence
+from typing import Any, NamedTuple
 
 from consensus_lab.model.configuration import Configuration
-from consensus_lab.model.events import Propose, describe
+from consensus_lab.model.events import Deliver, Drop, Duplicate, Propose, describe
 from consensus_lab.model.properties import Property
 from consensus_lab.model.run import Run
 
 Condition = str | int | Callable[[Configuration], object] | None
 MAX_LISTED_STEPS = 40  # in error messages
+
+
+class Moment(NamedTuple):
+    """A key moment of a `Figure`. A plain tuple of the same items also works.
+
+    Attributes
+    ----------
+    condition : str, int, callable or tuple
+        The moment is the first step after the previous moment that matches one of:
+
+        - words from the run's transcript, such as ``"C crashes"``, ``"A -> B Accept"``, ``"D decides"`` or
+          ``"Agreement is violated"``
+        - a function that takes a configuration and returns whether it matches
+        - ``"start"`` (just after the opening proposals), ``"end"`` or a step number
+        - a tuple with one condition per run, in which None keeps that run where it is
+    caption : str
+        The text under the picture.
+    focus : list of str, optional
+        What the caption is about: nodes (``"C"``), fields (``"C.promised"``) and messages (``"Accept"`` or
+        ``"A -> C Accept"``) that are in flight or have arrived since the previous moment. The rest of the picture
+        recedes. Defaults to the node that takes the step, and the message that it receives or else those it sends.
+    line : str, optional
+        Part of a line of code that ran in this step, for the code strip to show.
+
+    Examples
+    --------
+    >>> Moment("A -> C Accept", "C ignores the late request.", focus=["C.promised", "A -> C Accept"]).caption
+    'C ignores the late request.'
+    """
+
+    condition: Condition | tuple[Condition, ...]
+    caption: str
+    focus: Sequence[str] = ()
+    line: str = ""
+
+
+def locate_moments(
+    runs: Sequence[Run], moments: Sequence[Moment], properties: Callable[[Run], Iterable[Property]]
+) -> list[list[dict[str, Any]]]:
+    """Return the step, caption and focus of each moment, for each of the runs that play side by side."""
+    located, unmatched = [], {(i, item): "" for i, moment in enumerate(moments) for item in _list_focus(moment)}
+    for side, run in enumerate(runs):
+        conditions = [m.condition[side] if isinstance(m.condition, tuple) else m.condition for m in moments]
+        steps = find_steps(run, conditions, properties(run))
+        previous = [0 if conditions[0] == "start" else max(steps[0] - 1, 0), *steps]
+        located.append([])
+        for i, (moment, since, k) in enumerate(zip(moments, previous, steps)):
+            targets = _list_targets(run, since, k)
+            focus = _get_default_focus(run, since if i == 0 or conditions[i] is None else max(k - 1, 0), k)
+            if moment.focus:
+                focus = {"nodes": [], "messages": [], "fields": []}
+            for item in _list_focus(moment):
+                matches = [targets[item]] if item in targets else _find_messages(targets, item)
+                for key, values in (pair for match in matches for pair in match.items()):
+                    focus[key] += [value for value in values if value not in focus[key]]
+                if matches:
+                    unmatched.pop((i, item), None)
+                elif (i, item) in unmatched:
+                    unmatched[i, item] += "".join(f"\n  {name}" for name in targets if "→" in name)
+            focus |= {"since": since} | ({"line": moment.line} if moment.line else {})
+            located[-1].append({"k": k, "text": moment.caption, "focus": focus})
+    for (i, item), messages in unmatched.items():
+        advice = f"the messages at that moment are:{messages}" if messages else "there are no messages at that moment"
+        raise ValueError(
+            f"the focus of {moments[i].caption!r} must be a node, field or message, got {item!r}; {advice}"
+        )
+    return located
+
+
+def _list_focus(moment: Moment) -> Sequence[str]:
+    return [moment.focus] if isinstance(moment.focus, str) and moment.focus else moment.focus
+
+
+def _get_default_focus(run: Run, since: int, k: int) -> dict[str, Any]:
+    """Return the nodes that take the steps after `since`, and the messages that they receive or else send."""
+    records = list(enumerate(run.message_records))
+    ended = [i for i, record in records if record.end is not None and since < record.end <= k]
+    nodes = {event.node for event in run.events[since:k] if not isinstance(event, (Drop, Duplicate))}
+    messages = ended or [i for i, record in records if since < record.sent <= k]
+    return {"nodes": sorted(nodes), "messages": messages, "fields": []}
+
+
+def _list_targets(run: Run, since: int, k: int) -> dict[str, dict[str, list[Any]]]:
+    """Return everything that can be in focus at step `k`, by name."""
+    targets: dict[str, dict[str, list[Any]]] = {}
+    for node, (name, cls) in enumerate(zip(run.system.names, run.system.classes)):
+        targets[name] = {"nodes": [node]}
+        targets |= {f"{name}.{field}": {"nodes": [node], "fields": [[node, field]]} for field in cls.state_defaults}
+    for i, record in enumerate(run.message_records):
+        if record.sent <= k and (record.end is None or record.end >= min(since + 1, k)):
+            name = describe(Deliver(record.envelope), run.system.names)
+            targets.setdefault(name, {"messages": []})["messages"].append(i)
+    return targets
+
+
+def _find_messages(targets: dict[str, dict[str, list[Any]]], text: str) -> list[dict[str, list[Any]]]:
+    return [target for name, target in targets.items() if "messages" in target and _compile(text).search(name)]
+
+
+def _compile(text: str) -> re.Pattern[str]:
+    """Return a pattern that finds `text` as whole words in a transcript."""
+    return re.compile(rf"(?<!\w){re.escape(text.replace('->', '→'))}(?!\w)")
 
 
 def find_steps(run: Run, conditions: Sequence[Condition], properties: Iterable[Property]) -> list[int]:
@@ -19,7 +122,7 @@ def find_steps(run: Run, conditions: Sequence[Condition], properties: Iterable[P
     for condition in conditions:
         steps.append(_find_step(run, phrases, condition, steps[-1] if steps else -1))
     if conditions[0] == "start":
-        # Step 0 is only empty circles, so skip the opening proposals unless they have their own captions.
+        # Nothing has happened at step 0, so skip the opening proposals unless they have their own captions.
         proposals = next((k for k, event in enumerate(run.events) if not isinstance(event, Propose)), len(run))
         start = min([proposals, *(step - 1 for step in steps if step)])
         steps = [max(step, start) for step in steps]
@@ -38,8 +141,7 @@ def _find_step(run: Run, phrases: list[list[str]], condition: Condition, previou
         case int() if not isinstance(condition, bool):
             matches = (k for k in range(max(previous, 0), len(run) + 1) if k == condition)
         case str():
-            pattern = re.compile(rf"(?<!\w){re.escape(condition.replace('->', '→'))}(?!\w)")
-            matches = (k for k in later if any(map(pattern.search, phrases[k])))
+            matches = (k for k in later if any(map(_compile(condition).search, phrases[k])))
         case _ if callable(condition):
             matches = (k for k in later if condition(run.configurations[k]))
         case _:

@@ -5,7 +5,7 @@ import { icon, signIcon } from "../shared/glyphs.js";
 import { splitCamelCase } from "../shared/text.js";
 import { describeOutcome, getDecided, getStatus } from "../stage/verdicts.js";
 import { createLabels } from "./labels.js";
-import { chooseMoments, placeStops } from "./timeline.js";
+import { chooseMoments, placeStops, toDisplayTime } from "./timeline.js";
 
 const MAX_FORK_EVENTS = 120; // some protocols never stop
 
@@ -18,18 +18,23 @@ const MAX_FORK_EVENTS = 120; // some protocols never stop
  * @param {StageOptions} options
  */
 export function createPane(payload, side, { mount }, options) {
-  const { entries, view = "ring", show = [], outcomes } = payload;
+  const { entries, fields, roles, show = [], outcomes } = payload;
+  const view = payload.view ?? (entries[side].seeds[0][0].names.length > 5 ? "ring" : "cards");
   const narrations = payload.moments?.[side] ?? [];
   const status = h("div");
   const header = h("div.cl-pane-head.cl-stack");
-  const host = h("div.cl-compact", attrs({ "data-view": view }));
+  const host = h("div.cl-compact", attrs({ "data-view": view, "data-history": payload.history }));
   const legend = h("div.cl-legend");
   const el = h("div.cl-pane", header, host, legend);
   header.hidden = entries.length < 2 && !show.length && !outcomes;
   const widget = mount(
     host,
     { version: payload.version, entries: [entries[side]] },
-    { ...options, request: options.request && continueAfterFork(options.request) },
+    {
+      ...options,
+      display: { view, fields, roles },
+      request: options.request && continueAfterFork(options.request),
+    },
   );
   const { stage } = widget;
   stage.createLabels = createLabels;
@@ -90,12 +95,18 @@ export function createPane(payload, side, { mount }, options) {
   const tableObserver = new MutationObserver(fitTable);
   tableObserver.observe(table, { childList: true });
 
+  /** @param {Stop[]} moments */
+  function setMoments(moments) {
+    if (moments[0] !== stage.moments[0]) stage.frame.invalidate();
+    stage.moments = moments;
+  }
+
   const pane = {
     el,
     host,
     widget,
     stage,
-    /** @type {import("./timeline.js").Stop[]} */
+    /** @type {Stop[]} */
     stops: [],
     isForked: () => stage.position.seed > 0 || stage.position.branch > 0,
     /** Return the narrated branch that diverges at a node, or -1. */
@@ -107,9 +118,14 @@ export function createPane(payload, side, { mount }, options) {
     loadStops() {
       const { run, position } = stage;
       const narration = position.seed === 0 && narrations[position.branch];
-      pane.stops = placeStops(run, narration || chooseMoments(run));
-      host.dataset.view = (view === "ballots" || view === "logs") && !run[view] ? "ring" : view;
+      pane.stops = placeStops(run, narration || chooseMoments(run), view);
+      setMoments([]);
       header.replaceChildren(status, ...pane.stops.map(({ k }) => h("div", renderStatus(k))));
+    },
+    /** Show the frame at a position on the timeline. @param {number} position */
+    seek(position) {
+      setMoments(pane.stops.slice(Math.floor(position), Math.floor(position) + 2));
+      widget.seek(toDisplayTime(pane.stops, position));
     },
     updateStatus: () => status.replaceChildren(...renderStatus(widget.step)),
     /** @param {number} height the pixels available, including the status line */

@@ -6,20 +6,21 @@
 import { MAJOR_MARKS } from "../shared/glyphs.js";
 import { clamp } from "../shared/values.js";
 
-/** @typedef {{ k: number, u: number, text?: string }} Stop */
-
 const MAX_AUTOMATIC_STOPS = 6;
 const CHARACTERS_PER_SECOND = 22; // reading speed
 
 /**
- * Place each moment slightly after its step, so that the messages it sent are visible.
+ * Give each moment a display time. Cards show a step's messages at once. In the other views, the
+ * stop comes slightly later, when the messages have left their sender.
  *
- * @type {(run: Run, moments: { k: number, text?: string }[]) => Stop[]}
+ * @type {(run: Run, moments: KeyMoment[], view: string) => Stop[]}
  */
-export const placeStops = ({ U, N, uEnd, steps }, moments) =>
-  moments.map(({ k, text }) => {
-    const delay = steps[k - 1]?.kind === "deliver" ? 0.25 : 0.5;
-    return { k, text, u: k === N ? uEnd : U[k] + Math.min(delay, 0.8 * (U[k + 1] - U[k])) };
+export const placeStops = ({ U, N, uEnd, steps }, moments, view) =>
+  moments.map((moment) => {
+    const { k } = moment;
+    const delay = view === "cards" ? 0 : steps[k - 1]?.kind === "deliver" ? 0.25 : 0.5;
+    const u = k === N && delay ? uEnd : U[k] + Math.min(delay, 0.8 * ((U[k + 1] ?? uEnd) - U[k]));
+    return { ...moment, u };
   });
 
 /**

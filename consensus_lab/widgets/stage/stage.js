@@ -12,6 +12,7 @@ import { clamp, isPresent } from "../shared/values.js";
 import { createControls } from "./controls.js";
 import { createDiagram } from "./diagram.js";
 import { createEventList } from "./event_list.js";
+import { getFocus } from "./focus.js";
 import { createFrame } from "./frame.js";
 import { renderHeader } from "./header.js";
 import { indexScene } from "./model.js";
@@ -76,6 +77,9 @@ export function mount(element, payload, options = {}) {
     selected: null,
     hoveredMessage: null,
     hoveredNode: null,
+    moments: /** @type {Stop[]} */ ([]),
+    display: options.display ?? {},
+    getFocus: (k = stage.k) => getFocus(stage, k),
     entry: () => library[position.entry],
     seed: () => stage.entry().seeds[position.seed],
     branches: () => stage.seed().branches,

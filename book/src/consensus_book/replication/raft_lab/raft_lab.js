@@ -140,7 +140,7 @@ export function mount(element, payload, { request = null, load }) {
     element.appendChild(dialog).showModal();
     const figure = figureModule.mount(
       host,
-      { ...reply.stage, view: "logs", show, autoplay: true },
+      { ...reply.stage, history: true, show, autoplay: true },
       { request, load },
     );
     lifetime.signal.onabort = figure.destroy;
