@@ -11,13 +11,20 @@ type Chip = string | string[] | { word: string };
 /** Name, time set and time due. A timer with no due time may fire at any moment. */
 type Timer = [string, number, number | null];
 
+/** A box, a box with several parts, or unboxed text. */
+type Chip = string | string[] | { word: string };
+/** A printed value. */
+type Chips = Chip[];
+/** The name of a field in the code, and its value. */
+type Field = [string, Chips];
+
 interface View {
     state: "undecided" | "voted" | "decided" | "crashed";
     value: string | null;
     status: string;
     tally?: (string | null)[];
     timers?: Timer[];
-    fields: [string, string][];
+    fields: Field[];
     log?: number;
     commit?: number;
     term?: number;
@@ -46,11 +53,12 @@ interface StepOf<Kind extends string, Message extends number | undefined = undef
     effect?: string;
     mark: string;
     caption: string;
+    stopped?: "ignored" | "rejected";
     set?: Record<number, View>;
     by?: "reader";
 }
 
-/** Sender, receiver, label, value, step sent, step delivered or dropped, outcome and fields. */
+/** Sender, receiver, label, value, step sent, step delivered or dropped, outcome, fields and content. */
 type MessageRow = [
     number,
     number,
@@ -59,7 +67,8 @@ type MessageRow = [
     number,
     (number | null)?,
     ("deliver" | "drop" | null)?,
-    [string, string][]?,
+    Field[]?,
+    Chips?,
 ];
 
 interface Property {
@@ -91,7 +100,11 @@ interface Scene extends OverlayParts {
     seed: number | null;
     names: string[];
     values: [string, number][];
+    /** The values that the user can propose, if not all of `values`. */
+    proposals?: string[];
     nodes: View[];
+    /** The default fields on each node's card. */
+    shown: string[][];
     steps: Step[];
     messages: MessageRow[];
     properties: Property[];
@@ -160,7 +173,9 @@ interface StageMessage {
     fate?: "deliver" | "drop" | null;
     /** Whether delivery is delayed until the receiver restarts. */
     awaitsRestart: boolean;
-    fields: [string, string][];
+    fields: Field[];
+    /** What follows the name on the message's pill. */
+    content: Chips;
     u0: number;
     u1: number | null;
     a: number;

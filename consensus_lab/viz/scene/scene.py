@@ -18,9 +18,11 @@ from consensus_lab.model.values import show
 from consensus_lab.protocols.raft.properties import FIGURE_3, is_raft
 from consensus_lab.viz._types import JsonObject
 from consensus_lab.viz.scene.captions import Narrator
-from consensus_lab.viz.scene.text import get_field_verbs, humanize_field
+from consensus_lab.viz.scene.printer import to_text
+from consensus_lab.viz.scene.text import get_field_verbs
 from consensus_lab.viz.scene.view_model import RunViewModel, first_not_none
 
+MAX_CARD_FIELDS = 4
 SIGNS = {"Agreement": "ne", "Validity": "cross", "Termination": "none"}
 
 
@@ -42,6 +44,7 @@ def build_scene(
     narrator = Narrator(view_model, verdicts)
     views = _NodeViewBuilder(view_model)
     protocol = " and ".join(cls.__name__ for cls in dict.fromkeys(system.classes))
+    steps = [_encode_step(view_model, views, narrator, k, manual_steps) for k in range(1, len(run) + 1)]
     data = {
         "title": title or protocol,
         "protocol": protocol,
@@ -50,7 +53,8 @@ def build_scene(
         "names": list(view_model.names),
         "values": [[text, slot] for text, slot in view_model.slots.items()],
         "nodes": [views.build(0, i) for i in system.nodes],
-        "steps": [_encode_step(view_model, views, narrator, k, manual_steps) for k in range(1, len(run) + 1)],
+        "shown": _select_card_fields(view_model, steps),
+        "steps": steps,
         "messages": [_encode_message(view_model, record) for record in run.message_records],
         "properties": verdicts,
         "valency": _list_valency_changes(view_model) if valencies else None,
@@ -65,7 +69,8 @@ def build_scene(
         for name, overlay in view_model.overlays.items()
         if name not in view_model.hidden_overlays
     }
-    extras = {"tags": tags} | overlay_data
+    proposals = view_model.proposals if len(view_model.proposals) < len(view_model.slots) else None
+    extras = {"tags": tags, "proposals": proposals} | overlay_data
     return data | {name: part for name, part in extras.items() if part is not None}
 
 
@@ -112,12 +117,10 @@ class _NodeViewBuilder:
                 )
                 or label
             )
-        fields = [
-            [humanize_field(name), view_model.format_field(name, value)]
-            for name, value in view_model.get_fields(step, node).items()
-        ]
-        if decided:
-            fields.append(["decided", ", then ".join(decided)])
+        values = view_model.get_fields(step, node)
+        if state != "crashed" and values.get("role") is not None:
+            label = to_text(view_model.print_field("role", values["role"]))
+        fields = [[name, view_model.print_field(name, value)] for name, value in values.items()]
         view = {"state": state, "value": decided[0] if decided else held, "status": label}
         if tally is not None:
             view["tally"] = tally
@@ -185,6 +188,8 @@ def _encode_step(
     if caption.mark:
         step["mark"] = caption.mark
     step["caption"] = caption.text
+    if stopped := view_model.find_stop(step_number):
+        step["stopped"] = stopped
     if not isinstance(event, (Drop, Duplicate)):
         view = views.build_update(step_number, event.node)
         if view:
@@ -201,9 +206,28 @@ def _encode_message(view_model: RunViewModel, record: MessageRecord) -> list[Any
         record.envelope.sender, record.envelope.receiver, type(message).__name__, value,
         record.sent, record.end, record.outcome,
     ]  # fmt: skip
-    fields = view_model.format_message_fields(message)
-    fields_redundant = len(fields) == (value is not None)
-    return row if fields_redundant else [*row, fields]
+    fields = [[name, view_model.print_field(name, getattr(message, name))] for name in message._fields]
+    return [*row, fields, view_model.print_content(message)]
+
+
+def _select_card_fields(view_model: RunViewModel, steps: list[JsonObject]) -> list[list[str]]:
+    """Return the fields on each node's card: its class's ``card_fields``, or else the first few that change."""
+    classes = view_model.system.classes
+    changed = {
+        (classes[int(i)], name)
+        for step in steps
+        for i, view in step.get("set", {}).items()
+        for name, _ in view["fields"]
+    }
+    shown = []
+    for cls in classes:
+        chosen = getattr(cls, "card_fields", None)
+        if not isinstance(chosen, (tuple, list)) or "card_fields" in cls.state_defaults:
+            chosen = [name for name in cls.state_defaults if (cls, name) in changed and name != "role"][
+                :MAX_CARD_FIELDS
+            ]
+        shown.append([name for name in chosen if name in cls.state_defaults])
+    return shown
 
 
 def check_property(prop: Property, run: Run) -> JsonObject:

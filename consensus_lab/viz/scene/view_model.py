@@ -5,6 +5,7 @@ none, the first field that equals a proposed or decided value. Its tally is the 
 as a dict or a set of pairs. Overlays override these rules for protocols with ballots, rounds or logs.
 """
 
+import re
 from collections.abc import Callable, Collection, Hashable, Iterable, Iterator, Sequence
 from functools import cached_property
 from typing import NamedTuple, TypeVar
@@ -17,7 +18,8 @@ from consensus_lab.model.run import Run
 from consensus_lab.model.values import Value, canonical_key, show, sort_items
 from consensus_lab.viz.scene.overlay import HeldValue, Overlay, Vote
 from consensus_lab.viz.scene.overlays import discover_overlays
-from consensus_lab.viz.scene.text import fill_template, humanize_field, isolate_bidi
+from consensus_lab.viz.scene.printer import Chips, Printer, list_parts
+from consensus_lab.viz.scene.text import fill_template, isolate_bidi
 
 T = TypeVar("T")
 Holding = tuple[str | None, str | None, Vote | None]  # field name, value label, last vote
@@ -33,6 +35,8 @@ class Appearance(NamedTuple):
 
 COLOR_SLOTS = {"red": 0, "blue": 1, "amber": 2, "violet": 3}
 FALLBACK_SLOT = 4  # shared by all remaining values once the palette is exhausted
+REFUSAL = re.compile(r"Nack|Reject|Refus|Denied|Deny|Stale|^No$")
+CONSENT = re.compile(r"^ok$|success|granted|accepted|approved")
 NODE_ID_FIELDS = {
     "holder", "waiting", "leader", "coordinator", "owner", "voted_for", "followers", "votes", "server", "servers",
     "pre_votes", "active_followers", "transfer_target",
@@ -48,7 +52,11 @@ class RunViewModel:
         self._value_labels = {}
         for value in _iter_values(run):
             self._value_labels.setdefault(_make_key(value), show(value))
-        self.slots = assign_color_slots(list(self._value_labels.values()))
+        self.proposals = list(dict.fromkeys(self._value_labels.values()))
+        commands = [show(value) for _, value in self._value_labels if _is_command(value)]
+        self.slots = assign_color_slots(self.proposals, commands)
+        labels = {(type(value), value): text for (_, value), text in self._value_labels.items() if text not in commands}
+        self.printer = Printer(run, self.names, labels)
         self._live_states = self._track_live_states()
         self._tally_fields = {cls: self._find_tally_field(cls) for cls in set(run.system.classes)}
         self._value_fields = {cls: self._find_value_fields(cls) for cls in set(run.system.classes)}
@@ -59,6 +67,18 @@ class RunViewModel:
                 self.overlays[name] = overlay(self)
         self.overlays_by_priority = sorted(self.overlays.values(), key=lambda overlay: not overlay.supersedes)
         self.hidden_overlays = {name for overlay in self.overlays_by_priority for name in overlay.supersedes}
+
+    def to_chips(self, value: Value, name: str = "") -> Chips:
+        """Print any value, which may be mutable; see `Printer.to_chips`."""
+        return self.printer.to_chips(value, name)
+
+    def print_field(self, name: str, value: Value) -> Chips:
+        """Print a field of a node or message. The value must be frozen, because the result is cached."""
+        return self._memoize(name, value, lambda value: self.to_chips(value, name))
+
+    def print_content(self, message: Message) -> Chips:
+        """Print what follows a message's name on its pill."""
+        return self._memoize(Message, message, self.printer.print_content)
 
     def label_value(self, value: Value) -> str | None:
         """Return the label of a proposed or decided value, or None for any other value."""
@@ -108,6 +128,24 @@ class RunViewModel:
             if text is not None:
                 return name, text
         return None, None
+
+    def find_stop(self, step: int) -> str | None:
+        """Return "ignored" if `step` delivers a message to no effect, or "rejected" if it is answered with a refusal.
+
+        A refusal has a name such as ``Nack``, or a field such as ``success`` that is False.
+        """
+        event = self.run.events[step - 1]
+        if not isinstance(event, Deliver) or event.envelope.sender == event.node:
+            return None
+        reaction = self.run.reaction(step)
+        for to, reply in reaction.sent:
+            denied = (name for name in reply._fields if getattr(reply, name) is False)
+            if to == event.envelope.sender and (
+                REFUSAL.search(type(reply).__name__) or any(map(CONSENT.search, denied))
+            ):
+                return "rejected"
+        before, after = (c.local_states[event.node] for c in self.run.configurations[step - 1 : step + 1])
+        return "ignored" if before == after and not reaction.sent and not reaction.timer_updates else None
 
     def get_tally(self, step: int, node: int) -> list[str | None] | None:
         """Return the vote that `node` has received from each node, or None if it keeps no tally."""
@@ -164,7 +202,7 @@ class RunViewModel:
 
     def format_message(self, message: Message) -> str:
         """Format a message for the event list."""
-        return self._memoize("label", message, self._format_message)
+        return self._memoize(str, message, self._format_message)
 
     def _format_message(self, message: Message) -> str:
         return fill_template(message, "label", self.format_value) or " ".join(
@@ -175,13 +213,6 @@ class RunViewModel:
         """Return the message's ``caption`` text in quotation marks, or "" if it has none."""
         text = self._memoize("quote", message, lambda message: fill_template(message, "caption", self.format_value))
         return f"“{text}”" if text else ""
-
-    def format_message_fields(self, message: Message) -> list[list[str]]:
-        """Return a [name, text] pair for each field of a message."""
-        return self._memoize("content", message, self._format_message_fields)
-
-    def _format_message_fields(self, message: Message) -> list[list[str]]:
-        return [[humanize_field(name), self.format_field(name, getattr(message, name))] for name in message._fields]
 
     def describe_event(self, event: Event) -> str:
         """Format an event for the event list, e.g. ``A → B Voted red``."""
@@ -194,17 +225,17 @@ class RunViewModel:
 
     def find_message_value(self, message: Message) -> str | None:
         """Return the label of the value that a message carries, preferring its ``value`` field."""
-        return self._memoize("value", message, self._find_message_value)
+        return self._memoize(int, message, self._find_message_value)
 
     def _find_message_value(self, message: Message) -> str | None:
         for overlay in self.overlays_by_priority:
-            if overlay.handles_message(message):
-                return overlay.find_message_value(message)
+            if overlay.handles_message(message) and (text := overlay.find_message_value(message)):
+                return text
         for name in _order_fields(type(message)):
             text = self.label_value(getattr(message, name))
             if text is not None:
                 return text
-        return None
+        return next((part for part in list_parts(self.print_content(message)) if part in COLOR_SLOTS), None)
 
     def _memoize(self, purpose: Hashable, value: Value, compute: Callable[[Value], T]) -> T:
         """Memoize ``compute(value)`` by identity, retaining `value` so that its ID is not reused."""
@@ -248,7 +279,7 @@ class RunViewModel:
 
     def _build_appearance(self, node: int, local: LocalState) -> Appearance:
         position, _ = self._tally_fields[self.system.classes[node]]
-        tally = None if position is None else self._memoize("tally", local.fields[position], self._build_tally)
+        tally = None if position is None else self._memoize(list, local.fields[position], self._build_tally)
         return Appearance([show(value) for value in local.decisions], self.find_value_and_vote(node, local), tally)
 
     def _find_value_fields(self, cls: type[Node]) -> list[tuple[int, str]]:
@@ -309,10 +340,22 @@ def _iter_values(run: Run) -> Iterator[Value]:
         yield from local.decisions
 
 
-def assign_color_slots(texts: Sequence[str]) -> dict[str, int]:
-    """Map value labels to palette slots: color names get the matching slot, and other labels the next free one."""
-    free = [slot for slot in range(FALLBACK_SLOT) if slot not in {COLOR_SLOTS.get(text) for text in texts}]
-    unique = dict.fromkeys(texts)
-    return {
-        text: COLOR_SLOTS[text] if text in COLOR_SLOTS else free.pop(0) if free else FALLBACK_SLOT for text in unique
-    }
+def _is_command(value: Value) -> bool:
+    """Return whether a proposed value is a state machine's command, or a client's sequence of them."""
+    return isinstance(value[0] if isinstance(value, tuple) and value else value, Message)
+
+
+def assign_color_slots(texts: Sequence[str], commands: Collection[str] = ()) -> dict[str, int]:
+    """Map value labels to palette slots: color names get the matching slot, and other labels the next free one.
+
+    `commands` are neutral unless they name one color. The colors that they name become values too.
+
+    >>> assign_color_slots(["Ada", "Write red", "Read"], commands=["Write red", "Read"])
+    {'Ada': 1, 'Write red': 0, 'Read': 4, 'red': 0}
+    """
+    colors = {text: [word for word in re.findall(r"\w+", text) if word in COLOR_SLOTS] for text in commands}
+    slots = {text: COLOR_SLOTS[words[0]] if len(words) == 1 else FALLBACK_SLOT for text, words in colors.items()}
+    slots |= COLOR_SLOTS
+    unique = dict.fromkeys([*texts, *(word for words in colors.values() for word in words)])
+    free = [slot for slot in range(FALLBACK_SLOT) if slot not in map(slots.get, unique)]
+    return {text: slots[text] if text in slots else free.pop(0) if free else FALLBACK_SLOT for text in unique}

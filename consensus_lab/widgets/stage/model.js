@@ -61,7 +61,7 @@ export function indexScene(scene, { T, U } = buildTimeline(scene.steps)) {
   };
   const messages = assignLanes(
     scene.messages.map((message, id) => {
-      const [from, to, label, value, sent, ended, fate, fields] = message;
+      const [from, to, label, value, sent, ended, fate, fields, content] = message;
       const end = ended ?? null;
       const u1 = end === null ? null : U[end];
       const awaitsRestart =
@@ -83,6 +83,7 @@ export function indexScene(scene, { T, U } = buildTimeline(scene.steps)) {
         fate,
         awaitsRestart,
         fields: fields ?? [],
+        content: content ?? [],
         u0: U[sent],
         u1,
         a: sent,
@@ -138,7 +139,7 @@ const isViolation = (p) => isPresent(p.violated);
 /**
  * Apply a step's changed fields to a node's fields.
  *
- * @type {(fields: [string, string][], changed: [string, string][]) => [string, string][]}
+ * @type {(fields: Field[], changed: Field[]) => Field[]}
  */
 export const mergeFields = (fields, changed) => [...new Map([...fields, ...changed])];
 

@@ -3,10 +3,11 @@
 import { attrs, h } from "../../shared/dom.js";
 import { isPresent } from "../../shared/values.js";
 import { icon, nodeIcon, swatch } from "../../shared/glyphs.js";
+import { chipsHtml } from "../chips.js";
 import { isInFlight, remainingBudget } from "../model.js";
 
 /** Name, value, and whether it changed in this step. */
-/** @typedef {[string, string, boolean?]} Row */
+/** @typedef {[string, string | Chips, boolean?]} Row */
 /** Event kind, label, whether it is disabled, and timer name. */
 /** @typedef {[string, string, boolean, string?]} Action */
 /** @typedef {{ glyph: Element, title: string, subtitle: string, rows: Row[], actions: Action[] }} Content */
@@ -81,10 +82,9 @@ function messageContent(run, m, k) {
     : k < m.sent
       ? "not sent yet"
       : `${outcome} at step ${m.end}`;
-  const title = m.value === null ? m.label : `${m.label}(${m.value})`;
   return {
     glyph: swatch(m.slot),
-    title,
+    title: m.label,
     subtitle: `${run.names[m.from]} → ${run.names[m.to]}`,
     rows: [...m.fields, ["sent", m.sent ? `step ${m.sent}` : "at the start"], ["now", status]],
     actions: [
@@ -98,11 +98,11 @@ function messageContent(run, m, k) {
 const createProposalForm = (run) =>
   h(
     "form.cl-acts",
-    run.values.map(([value, slot]) =>
+    (run.proposals ?? run.values.map(([value]) => value)).map((value) =>
       h(
         "button",
         attrs({ type: "button", "data-act": "propose", "data-value": value }),
-        swatch(slot),
+        swatch(run.slot(value)),
         value,
       ),
     ),
@@ -167,7 +167,7 @@ export function createInspector(stage) {
       h(
         "dl",
         rows.map(([name, value, isNew]) =>
-          h(isNew ? "div.row.new" : "div.row", h("dt", name), h("dd", value)),
+          h(isNew ? "div.row.new" : "div.row", h("dt", name), h("dd", typeof value === "string" ? value : chipsHtml(run, value))),
         ),
       ),
       h(

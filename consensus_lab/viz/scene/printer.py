@@ -1,0 +1,191 @@
+"""Print values as chips, the short boxes of text on cards, pills and code annotations.
+
+The defaults are structural, so they work for any protocol. A class can override them with ``format_field``; see `Node`.
+"""
+
+import re
+from collections import deque
+from collections.abc import Iterator, Mapping, Sequence
+from contextlib import suppress
+from enum import Enum
+
+from consensus_lab.model.events import Deliver
+from consensus_lab.model.freezing import thaw
+from consensus_lab.model.message import Message
+from consensus_lab.model.run import Run
+from consensus_lab.model.values import Value, get_attributes, show, sort_canonically, sort_items
+
+Chip = str | list[str] | dict[str, str]  # a box, a box with several parts, or {"word": unboxed text}
+Chips = list[Chip]
+
+MAX_ITEMS = 8  # a longer collection is cut to its last items
+MAX_NESTING = 6
+NONE: Chips = [{"word": "none"}]
+BALLOT_NAMES = ("ballot", "promised")
+NODE_NAMES = frozenset({
+    "sender", "to", "client", "server", "servers", "node", "leader", "follower", "followers", "candidate", "voter",
+    "voters", "coordinator", "owner", "holder", "waiting", "voted_for", "transfer_target", "active_followers",
+})  # fmt: skip
+COLLECTIONS = (tuple, list, deque, set, frozenset, dict)
+
+
+class Printer:
+    """The printer for the values of one run.
+
+    Parameters
+    ----------
+    run : Run
+        The run, which shows which values are ballots and which fields hold node IDs.
+    names : sequence of str
+        The name of each node.
+    labels : mapping
+        The text of each proposed or decided value, by (type, value). Such a value is never split into chips.
+    """
+
+    def __init__(self, run: Run, names: Sequence[str], labels: Mapping[tuple[type, Value], str]) -> None:
+        self._names, self._labels = names, labels
+        classes = dict.fromkeys(run.system.classes)
+        self._servers = [i for i, cls in enumerate(run.system.classes) if not cls.client]
+        self._hooks = [hook for cls in classes if callable(hook := getattr(cls, "format_field", None))]
+        self._ballots = self._name_ballots(run)
+        self._node_fields = NODE_NAMES | _find_node_fields(run)
+
+    def to_chips(self, value: Value, name: str = "") -> Chips:
+        """Print any value. `name` is the field, variable or expression that holds it, such as ``self.promised``."""
+        name = name.rpartition(".")[2]
+        for hook in self._hooks:
+            with suppress(Exception):  # a variable may share a field's name without sharing its type
+                if (substitute := hook(name, value)) is not value and substitute is not None:
+                    value = substitute
+                    break
+        return self._print(value, name in self._node_fields, 0)
+
+    def print_content(self, message: Message) -> Chips:
+        """Print what follows a message's name: its ``label`` if it has a valid one, or else all its fields."""
+        label = self._print_label(message)
+        if label is not None:
+            return label
+        return [chip for name in message._fields for chip in self.to_chips(getattr(message, name), name)]
+
+    def _print_label(self, message: Message) -> Chips | None:
+        """Fill in a message's label. Text that touches a field, as in ``T{term}``, shares its box."""
+        chips: Chips = []
+        try:
+            label = None if "label" in message._fields else getattr(message, "label")  # noqa: B009
+            for token in re.findall(r"\S*\{\S*|[^\s{]+(?: [^\s{]+(?!\S))*", label):  # pyright: ignore
+                fields = {name: self.to_chips(getattr(message, name), name) for name in re.findall(r"{(\w+)", token)}
+                if not fields:
+                    chips.append({"word": token})
+                elif (name := token.rstrip(",;:").removeprefix("{").removesuffix("}")) in fields:
+                    chips += fields[name]
+                else:
+                    chips.append(token.rstrip(",;:").format_map({key: to_text(part) for key, part in fields.items()}))
+        except (AttributeError, LookupError, TypeError, ValueError):
+            return None
+        return chips
+
+    def _print(self, value: Value, has_nodes: bool, depth: int) -> Chips:
+        cls = type(value)
+        if value is None:
+            return NONE
+        if cls is int and has_nodes and 0 <= value < len(self._names):
+            return [self._names[value]]
+        if cls in (str, int, bool, float):
+            return [str(value) or '""']
+        if cls is tuple and len(value) == 2 and type(value[0]) is type(value[1]) is int and value in self._ballots:
+            return self._ballots[value]
+        if self._labels:
+            with suppress(TypeError, KeyError):
+                return [self._labels[cls, value]]
+        if issubclass(cls, Enum):
+            return [value.name]
+        if issubclass(cls, Message):
+            return [_box(self._print_label(value) or [cls.__name__, *self.print_content(value)])]
+        if depth == MAX_NESTING:
+            return ["…"]
+        if issubclass(cls, COLLECTIONS):
+            return self._print_collection(value, has_nodes, depth + 1)
+        value = thaw(value)
+        if type(value).__str__ is object.__str__ and not callable(value) and (attributes := get_attributes(value)):
+            return [_box(self._print(item, name in self._node_fields, depth + 1)) for name, item in attributes.items()]
+        return [show(value)]
+
+    def _print_collection(self, value: Value, has_nodes: bool, depth: int) -> Chips:
+        """Print one chip per item. If `has_nodes`, the items, or the first part of each pair, are node IDs."""
+        is_dict = issubclass(type(value), dict)
+        if is_dict:
+            items = sort_items(value)
+            has_nodes = has_nodes or len(items) > 2 and [key for key, _ in items] == self._servers
+        else:
+            items = sort_canonically(value) if issubclass(type(value), (set, frozenset)) else list(value)
+        chips: Chips = [{"word": f"{len(items) - MAX_ITEMS} more"}] if len(items) > MAX_ITEMS else []
+        for item in items[-MAX_ITEMS:]:
+            if is_dict or has_nodes and type(item) is tuple and len(item) == 2:
+                chips.append(_box(self._print(item[0], has_nodes, depth) + self._print(item[1], False, depth)))
+            else:
+                chips.append(_box(self._print(item, has_nodes, depth)))
+        return chips or NONE
+
+    def _name_ballots(self, run: Run) -> dict[Value, Chips]:
+        """Name each (round, node) pair in a field called ``ballot`` or ``promised``. Round 0 means no ballot."""
+        values = [getattr(record.envelope.message, "ballot", None) for record in run.message_records]
+        values += [value for _, name, _, value in _iter_changes(run) if name in BALLOT_NAMES]
+        pairs = {value for value in values if type(value) is tuple and [*map(type, value)] == [int, int]}
+        separator = "" if all(len(self._names[i]) == 1 for i in self._servers) else " "
+        return {
+            (round, node): [f"{round}{separator}{self._names[node]}"] if round > 0 else NONE
+            for round, node in (pairs and pairs | {(0, 0)})
+            if round <= 0 or node in self._servers
+        }
+
+
+def to_text(chips: Chips, separator: str = " ") -> str:
+    """Return chips as plain text.
+
+    >>> to_text([["B", "1B", "blue"], {"word": "none"}], ", ")
+    'B 1B blue, none'
+    """
+    return separator.join(" ".join(list_parts([chip])) for chip in chips)
+
+
+def list_parts(chips: Chips) -> list[str]:
+    """List the pieces of text in chips."""
+    return [
+        part
+        for chip in chips
+        for part in ([chip] if isinstance(chip, str) else chip if isinstance(chip, list) else chip.values())
+    ]
+
+
+def _box(chips: Chips) -> Chip:
+    """Combine chips into one."""
+    return chips[0] if len(chips) == 1 else list_parts(chips)
+
+
+def _iter_changes(run: Run) -> Iterator[tuple[set[int], str, Value, Value]]:
+    """Yield the nodes involved, the name and the old and new value for each initial or changed field."""
+    classes, configurations = run.system.classes, run.configurations
+    for i, local in enumerate(configurations[0].local_states):
+        yield from (({i}, name, None, new) for name, new in zip(classes[i].state_defaults, local.fields))
+    for event, before, after in zip(run.events, configurations, configurations[1:]):
+        i = event.node
+        nodes = {i, event.envelope.sender} if isinstance(event, Deliver) else {i}
+        for name, old, new in zip(
+            classes[i].state_defaults, before.local_states[i].fields, after.local_states[i].fields
+        ):
+            if old is not new:
+                yield nodes, name, old, new
+
+
+def _find_node_fields(run: Run) -> set[str]:
+    """Find the sets and dicts that hold node IDs: a node only ever adds itself or the sender of a message."""
+    candidates, rejected = set(), set()
+    for nodes, name, old, new in _iter_changes(run):
+        if name not in rejected and issubclass(type(new), (frozenset, dict)):
+            known = old if issubclass(type(old), (frozenset, dict)) else ()
+            for item in new:
+                if item not in known:
+                    key = item[0] if type(item) is tuple and len(item) == 2 and not isinstance(new, dict) else item
+                    is_node = type(key) is int and (key in nodes or old is None and key in run.system.nodes)
+                    (candidates if is_node else rejected).add(name)
+    return candidates - rejected
