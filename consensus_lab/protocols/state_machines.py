@@ -49,6 +49,8 @@ class Put(Message):
     key: object
     value: object
 
+    label = "{key}={value}"
+
 
 class PutIfAbsent(Message):
     """Set `key` only if it has no value, which makes it a write-once variable."""
@@ -81,6 +83,8 @@ class Entry(Message):
     client: int
     serial: int
     command: object
+
+    label = "{command}"
 
 
 @dataclass(frozen=True)

@@ -58,6 +58,7 @@ class Promise(Message):
     accepted: tuple | None
 
     caption = "I promise to ignore all ballots before {ballot}; my last vote: {accepted}"
+    label = "{ballot} accepted {accepted}"
 
 
 class Accept(Message):
@@ -99,6 +100,7 @@ class Synod(Node):
     votes: set = set()  # the acceptors that have accepted it
 
     durable = ("promised", "accepted")
+    card_fields = ("promised", "accepted", "proposal")
     retry_timeout = 6.0  # how long to wait for a ballot before trying the next
 
     def propose(self, value):

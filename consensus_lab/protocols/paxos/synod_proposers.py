@@ -18,6 +18,7 @@ class Nack(Message):
     promised: tuple[int, int]
 
     caption = "I reject ballot {ballot}: I have promised {promised}"
+    label = "{ballot} promised {promised}"
 
 
 class Request(Message):

@@ -20,7 +20,11 @@ class RequestVote(InTerm):
     last_log_term: int
 
     caption = "vote for me in term {term}; my log ends with entry {last_log_index} from term {last_log_term}"
-    label = "vote request, term {term}"
+
+    @property
+    def label(self) -> str:
+        """The template for the message's pill."""
+        return "T{term} " + ("last entry {last_log_index} of T{last_log_term}" if self.last_log_index else "empty log")
 
 
 class RequestVoteReply(InTerm):
@@ -37,8 +41,8 @@ class RequestVoteReply(InTerm):
 
     @property
     def label(self) -> str:
-        """The format string used in event lists."""
-        return "vote granted, term {term}" if self.vote_granted else "vote denied"
+        """The template for the message's pill."""
+        return "T{term} yes" if self.vote_granted else "T{term} no"
 
 
 class AppendEntries(InTerm):
@@ -59,11 +63,10 @@ class AppendEntries(InTerm):
 
     @property
     def label(self) -> str:
-        """The format string used in event lists."""
-        if not self.entries:
-            return "heartbeat, term {term}"
-        first, last = self.prev_log_index + 1, self.prev_log_index + len(self.entries)
-        return f"entry {first}" if first == last else f"entries {first} to {last}"
+        """The template for the message's pill."""
+        position = " after entry {prev_log_index} of T{prev_log_term}" if self.prev_log_index else ""
+        news = " {entries}" if self.entries else " commit {leader_commit}" if self.leader_commit else ""
+        return "T{term}" + position + news
 
 
 class AppendEntriesReply(InTerm):
@@ -81,8 +84,10 @@ class AppendEntriesReply(InTerm):
 
     @property
     def label(self) -> str:
-        """The format string used in event lists."""
-        return "ack up to entry {index}" if self.success else "append rejected"
+        """The template for the message's pill."""
+        if not self.success:
+            return "T{term} no"
+        return "T{term} yes, up to {index}" if self.index else "T{term} yes"
 
 
 class Forward(Message):
@@ -91,8 +96,10 @@ class Forward(Message):
     entry: Entry
 
     caption = "please append {entry}"
-    label = "forwarded {entry}"
+    label = "{entry}"
 
 
 class NoOp(Message):
     """An entry that does nothing."""
+
+    label = "no-op"

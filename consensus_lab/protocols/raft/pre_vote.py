@@ -30,7 +30,7 @@ class PreVoteRequest(Message):
     caption = (
         "would you vote for me in term {next_term}? My log ends with entry {last_log_index} from term {last_log_term}"
     )
-    label = "pre-vote request, term {next_term}"
+    label = "for T{next_term}"
 
 
 class PreVoteReply(InTerm):
@@ -50,8 +50,8 @@ class PreVoteReply(InTerm):
 
     @property
     def label(self) -> str:
-        """The format string used in event lists."""
-        return "pre-vote granted" if self.vote_granted else "pre-vote denied"
+        """The template for the message's pill."""
+        return "T{next_term} yes" if self.vote_granted else "T{next_term} no"
 
 
 class PreVote(Raft):

@@ -66,6 +66,7 @@ class Raft(Service):
     match_index: list = []  # per server, the highest index known to be replicated
 
     durable = ("current_term", "voted_for", "log", "serial")
+    card_fields = ("current_term", "log", "commit_index")
     timeouts = (10.0, 12.0, 14.0, 16.0, 18.0, 20.0)  # election timeouts; a message takes about 1
     heartbeat = 3.0
     batch = 100  # maximum entries per message

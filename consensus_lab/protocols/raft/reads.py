@@ -30,7 +30,7 @@ class ConfirmLeader(InTerm):
     number: int
 
     caption = "check {number}: is term {term} still current?"
-    label = "leadership check {number}"
+    label = "T{term} check {number}"
 
 
 class LeaderConfirmed(InTerm):
@@ -39,7 +39,7 @@ class LeaderConfirmed(InTerm):
     number: int
 
     caption = "check {number}: term {term} is still current"
-    label = "ack of check {number}"
+    label = "T{term} check {number}"
 
 
 class LocalReadRaft(Raft):

@@ -132,3 +132,12 @@ class Service(Node):
     def truncate(self, index):
         """Delete the entry at `index` and all later entries."""
         del self.log[index - 1 - self.snapshot_index() :]
+
+    @staticmethod
+    def format_field(name, value):
+        """Show an entry's term as in ``T1``, an index per server by name, and `state` without the client sessions."""
+        if name in ("log", "entries"):
+            return [(f"T{term}", entry) for term, entry in value]
+        if name in ("next_index", "match_index"):
+            return dict(enumerate(value))
+        return value[0] if name in ("state", "snapshot") else value

@@ -25,7 +25,7 @@ class InstallSnapshot(InTerm):
     state: tuple
 
     caption = "in term {term}: the state after entry {last_index} from term {last_term}"
-    label = "snapshot up to entry {last_index}"
+    label = "T{term} up to entry {last_index} {state}"
 
 
 class SnapshotRaft(Raft):

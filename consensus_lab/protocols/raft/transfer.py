@@ -24,7 +24,7 @@ class TimeoutNow(InTerm):
     """An instruction from the leader to start an election immediately."""
 
     caption = "start an election now"
-    label = "leadership transfer"
+    label = "T{term}"
 
 
 class TransferRaft(Raft):

@@ -45,6 +45,7 @@ class Promise(Message):
     accepted: tuple | None
 
     caption = "I promise to ignore all ballots before {ballot}; my last vote: {accepted}"
+    label = "{ballot} accepted {accepted}"
 
 
 class Accept(Message):
@@ -77,6 +78,7 @@ class Register(Server):
     votes: set = set()  # the acceptors that have accepted it
 
     durable = (*Server.durable, "promised", "accepted")
+    card_fields = ("promised", "accepted")
     machine = state_machines.RegisterMachine()
     retry_timeout = 6.0  # how long to wait for a ballot before trying the next
 
@@ -146,3 +148,13 @@ class Register(Server):
         self.answer_applied()
         if self.pending and self.ballot is None:
             self.start_ballot()
+
+    @staticmethod
+    def format_field(name, value):
+        """Show only the machine's own state in a value, without the sessions and the first command."""
+        match name, value:
+            case "accepted", (ballot, ((state, _), _)):
+                return ballot, state
+            case (("value" | "proposal"), ((state, _), _)) | ("state", (state, _)):
+                return state
+        return value

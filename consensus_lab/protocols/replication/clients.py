@@ -17,6 +17,7 @@ class Request(Message):
     command: object
 
     caption = "my request {serial}: {command}"
+    label = "{command}"
 
 
 class Answer(Message):
@@ -26,6 +27,7 @@ class Answer(Message):
     answer: object
 
     caption = "the answer to your request {serial}: {answer}"
+    label = "{answer}"
 
 
 class Client(Node):
@@ -42,6 +44,7 @@ class Client(Node):
     client = True
     decides = False
     durable = ("queue", "answers")
+    card_fields = ("queue", "answers")
     retry_timeout = 20.0  # how long to wait for an answer
 
     def propose(self, value):
@@ -87,3 +90,8 @@ class Client(Node):
             yield "return", number, answer
         if after["queue"] and (count > old_count or not before["queue"]):
             yield "call", count + 1, after["queue"][0]
+
+    @staticmethod
+    def format_field(name, value):
+        """Show `answers` without serial numbers."""
+        return [(command, "→", answer) for _, command, answer in value] if name == "answers" else value

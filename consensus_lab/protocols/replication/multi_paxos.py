@@ -59,6 +59,7 @@ class Prepare(Message):
     after: int
 
     caption = "will you take part in ballot {ballot}, in all slots after {after}?"
+    label = "{ballot} after slot {after}"
 
 
 class Promise(Message):
@@ -69,6 +70,7 @@ class Promise(Message):
     votes: tuple
 
     caption = "I promise to ignore all ballots before {ballot}; my last votes: {votes}"
+    label = "{ballot} accepted {votes}"
 
 
 class Accept(Message):
@@ -79,6 +81,7 @@ class Accept(Message):
     entry: Message
 
     caption = "slot {slot}: in ballot {ballot}, accept {entry}!"
+    label = "slot {slot} {ballot} {entry}"
 
 
 class Accepted(Message):
@@ -88,6 +91,7 @@ class Accepted(Message):
     slot: int
 
     caption = "slot {slot}: I accept it in ballot {ballot}"
+    label = "slot {slot} {ballot}"
 
 
 class Chosen(Message):
@@ -97,6 +101,7 @@ class Chosen(Message):
     entry: Message
 
     caption = "slot {slot}: {entry} is chosen"
+    label = "slot {slot} {entry}"
 
 
 class Forward(Message):
@@ -113,6 +118,7 @@ class Missing(Message):
     after: int
 
     caption = "what is chosen after slot {after}?"
+    label = "after slot {after}"
 
 
 class Applied(Message):
@@ -121,6 +127,7 @@ class Applied(Message):
     slot: int
 
     caption = "I have applied everything up to slot {slot}"
+    label = "slot {slot}"
 
 
 class Snapshot(Message):
@@ -131,6 +138,7 @@ class Snapshot(Message):
     first: object
 
     caption = "the state after slot {slot} is {state}"
+    label = "slot {slot} {state}"
 
 
 class MultiPaxos(Replica):
@@ -151,6 +159,7 @@ class MultiPaxos(Replica):
     is_stalled: bool = False  # it timed out on an unfinished slot, and is asking the others for it
 
     durable = (*Replica.durable, "promised", "accepted", "snapshot")
+    card_fields = ("promised", "accepted", "log")
     retry_timeout = 10.0  # the shortest wait for a pending entry or for the next slot
     snapshot_interval = 50  # slots between snapshots
 

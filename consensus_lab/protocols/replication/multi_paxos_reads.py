@@ -23,6 +23,7 @@ class Confirm(Message):
     number: int
 
     caption = "check {number}: is ballot {ballot} still current?"
+    label = "{ballot} check {number}"
 
 
 class Confirmed(Message):
@@ -32,6 +33,7 @@ class Confirmed(Message):
     number: int
 
     caption = "check {number}: ballot {ballot} is still current"
+    label = "{ballot} check {number}"
 
 
 class LocalReads(MultiPaxos):

@@ -16,6 +16,7 @@ class NoOp(Message):
     """An entry that does nothing."""
 
     caption = "nothing"
+    label = "no-op"
 
 
 class Server(Node):
@@ -74,6 +75,15 @@ class Server(Node):
         serial, answer = get_session(self.state[1], entry.client)
         if entry.serial == serial and entry.client != self.id:
             self.send(entry.client, Answer(serial, answer))
+
+    @staticmethod
+    def format_field(name, value):
+        """Hide the client sessions, and keep slot numbers from looking like node IDs."""
+        if name == "state":
+            return value[0]
+        if name in ("log", "accepted", "ballots", "acks") and isinstance(value, dict):
+            return [(f"#{slot}", value[slot]) for slot in sorted(value)]
+        return value
 
 
 class Replica(Server):

@@ -31,6 +31,7 @@ class Prepare(Message):
     ballot: tuple[int, int]
 
     caption = "slot {slot}: will you take part in ballot {ballot}?"
+    label = "slot {slot} {ballot}"
 
 
 class Promise(Message):
@@ -41,6 +42,7 @@ class Promise(Message):
     accepted: tuple | None
 
     caption = "slot {slot}: I promise to ignore all ballots before {ballot}; my last vote: {accepted}"
+    label = "slot {slot} {ballot} accepted {accepted}"
 
 
 class Accept(Message):
@@ -51,6 +53,7 @@ class Accept(Message):
     entry: Entry
 
     caption = "slot {slot}: in ballot {ballot}, accept {entry}!"
+    label = "slot {slot} {ballot} {entry}"
 
 
 class Accepted(Message):
@@ -60,6 +63,7 @@ class Accepted(Message):
     ballot: tuple[int, int]
 
     caption = "slot {slot}: I accept it in ballot {ballot}"
+    label = "slot {slot} {ballot}"
 
 
 class Chosen(Message):
@@ -69,6 +73,7 @@ class Chosen(Message):
     entry: Entry
 
     caption = "slot {slot}: {entry} is chosen"
+    label = "slot {slot} {entry}"
 
 
 class ReplicatedLog(Replica):
@@ -84,6 +89,7 @@ class ReplicatedLog(Replica):
     votes: set = set()  # the acceptors that have accepted it
 
     durable = (*Replica.durable, "ballots", "accepted")
+    card_fields = ("accepted", "log")
     retry_timeout = 8.0  # how long to wait for a ballot before trying the next
 
     @property

@@ -37,3 +37,8 @@ class CoordinatedMachine(Node):
                 self.state, _ = ExactlyOnce(self.machine).apply(self.state, entry)
                 serial, answer = get_session(self.state[1], entry.client)
                 self.send(entry.client, Answer(serial, answer))
+
+    @staticmethod
+    def format_field(name, value):
+        """Show `state` without the client sessions."""
+        return value[0] if name == "state" else value

@@ -28,7 +28,7 @@ class Report(Message):
     value: object
 
     caption = "in round {round} I hold {value}"
-    label = "report of {value}, round {round}"
+    label = "round {round} {value}"
 
 
 class Suggest(Message):
@@ -38,7 +38,7 @@ class Suggest(Message):
     value: object  # None: no value had a majority of the reports
 
     caption = "in round {round} I suggest {value}"
-    label = "suggestion of {value}, round {round}"
+    label = "round {round} {value}"
 
 
 class BenOr(Node):
@@ -48,6 +48,8 @@ class BenOr(Node):
     value: object = None
     phase: int = 1  # 1 collects reports, 2 collects suggestions
     received: set = set()  # (sender, message) of this round and later ones
+
+    card_fields = ("round", "value", "received")
 
     def propose(self, value):
         if self.round == 0:
@@ -92,3 +94,11 @@ class BenOr(Node):
         """Return the values in this round's messages of one type, ordered by sender."""
         votes = [(sender, m.value) for sender, m in self.received if type(m) is kind and m.round == self.round]
         return [value for _, value in sorted(votes, key=lambda pair: pair[0])]
+
+    @staticmethod
+    def format_field(name, value):
+        """Show only the earliest round's latest phase in `received`, as a vote per sender."""
+        if name == "received" and value:
+            phase = max((-m.round, type(m) is Suggest) for _, m in value)
+            return {sender: m.value for sender, m in value if (-m.round, type(m) is Suggest) == phase}
+        return value

@@ -34,6 +34,7 @@ class Estimate(InRound):
     stamp: int
 
     caption = "round {round}: my estimate is {value} from round {stamp}"
+    label = "round {round} {value}"
 
 
 class Adopt(InRound):
@@ -42,12 +43,14 @@ class Adopt(InRound):
     value: object
 
     caption = "round {round}: please adopt {value}"
+    label = "round {round} {value}"
 
 
 class Adopted(InRound):
     """An acknowledgment of `Adopt`."""
 
     caption = "round {round}: adopted"
+    label = "round {round}"
 
 
 class Decision(Message):
@@ -67,6 +70,7 @@ class RotatingCoordinator(Node):
     received: set = set()  # the coordinator: (node, message) of this round
     choice: object = None  # the coordinator: what it asks everyone to adopt in this round
 
+    card_fields = ("round", "value", "stamp")
     retry_timeout = 5.0  # how long to wait for one coordinator, in units of virtual time
 
     def propose(self, value):
@@ -124,3 +128,10 @@ class RotatingCoordinator(Node):
     def messages_of_type(self, kind):
         """Return this round's (sender, message) pairs of one message type."""
         return [(sender, message) for sender, message in self.received if isinstance(message, kind)]
+
+    @staticmethod
+    def format_field(name, value):
+        """Show `received` as each sender's estimate, or as "adopted"."""
+        if name == "received":
+            return {i: "adopted" if (i, Adopted(m.round)) in value else m.value for i, m in value}
+        return value

@@ -55,7 +55,7 @@ class Printer:
         name = name.rpartition(".")[2]
         for hook in self._hooks:
             with suppress(Exception):  # a variable may share a field's name without sharing its type
-                if (substitute := hook(name, value)) is not value and substitute is not None:
+                if (substitute := hook(name, value)) is not value:
                     value = substitute
                     break
         return self._print(value, name in self._node_fields, 0)
