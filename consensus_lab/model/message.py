@@ -95,8 +95,9 @@ class Message(metaclass=MessageMeta):
     caption : str
         An optional template that captions quote, such as ``"I voted {value}"``.
     label : str
-        An optional template for event lists, such as ``"votes {value}"``. Neither is a template if it is annotated,
-        which makes it an ordinary field.
+        An optional template for what figures print after the message's name, such as ``"round {round} {value}"``; the
+        default is every field. A message inside a field prints as its label alone. Neither attribute is a template if
+        it is annotated, which makes it an ordinary field.
 
     Examples
     --------

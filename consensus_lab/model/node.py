@@ -50,6 +50,12 @@ class Node:
     Calling the class, as in ``Store(fencing=True)``, returns a protocol with those arguments bound. ``__init__`` runs
     later, once for each node of a system, so it can read ``self.id`` and ``self.nodes``.
 
+    Figures show each node as a card of its fields. Two optional class attributes adjust them. ``card_fields`` is a
+    tuple of the fields to show; the default is the first four that change. The static method
+    ``format_field(name, value)`` returns what to print in place of a field, message field or variable called `name`,
+    or else `value` itself. If it raises an exception, `value` is printed. Even without it, node IDs print as names, and
+    a (round, node) pair from a field called ``ballot`` or ``promised`` prints as in ``1A``.
+
     Attributes
     ----------
     id : int

@@ -150,11 +150,10 @@ def to_text(chips: Chips, separator: str = " ") -> str:
 
 def list_parts(chips: Chips) -> list[str]:
     """List the pieces of text in chips."""
-    return [
-        part
-        for chip in chips
-        for part in ([chip] if isinstance(chip, str) else chip if isinstance(chip, list) else chip.values())
-    ]
+    parts = []
+    for chip in chips:
+        parts += [chip] if isinstance(chip, str) else chip.values() if isinstance(chip, dict) else chip
+    return parts
 
 
 def _box(chips: Chips) -> Chip:

@@ -18,7 +18,7 @@ from consensus_lab.model.run import Run
 from consensus_lab.model.values import Value, canonical_key, show, sort_items
 from consensus_lab.viz.scene.overlay import HeldValue, Overlay, Vote
 from consensus_lab.viz.scene.overlays import discover_overlays
-from consensus_lab.viz.scene.printer import Chips, Printer, list_parts
+from consensus_lab.viz.scene.printer import Chips, Printer, list_parts, to_text
 from consensus_lab.viz.scene.text import fill_template, isolate_bidi
 
 T = TypeVar("T")
@@ -205,9 +205,7 @@ class RunViewModel:
         return self._memoize(str, message, self._format_message)
 
     def _format_message(self, message: Message) -> str:
-        return fill_template(message, "label", self.format_value) or " ".join(
-            [type(message).__name__, *(self.format_value(getattr(message, name)) for name in message._fields)]
-        )
+        return to_text([type(message).__name__, *self.print_content(message)])
 
     def quote_message(self, message: Message) -> str:
         """Return the message's ``caption`` text in quotation marks, or "" if it has none."""

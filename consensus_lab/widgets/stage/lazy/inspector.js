@@ -167,7 +167,11 @@ export function createInspector(stage) {
       h(
         "dl",
         rows.map(([name, value, isNew]) =>
-          h(isNew ? "div.row.new" : "div.row", h("dt", name), h("dd", typeof value === "string" ? value : chipsHtml(run, value))),
+          h(
+            isNew ? "div.row.new" : "div.row",
+            h("dt", name),
+            h("dd", typeof value === "string" ? value : chipsHtml(run, value)),
+          ),
         ),
       ),
       h(

@@ -24,7 +24,7 @@ from consensus_lab.simulation.faults import Cut
 from consensus_lab.simulation.simulation import Simulation
 from consensus_lab.viz._types import JsonObject
 from consensus_lab.viz.scene.scene import build_scene
-from consensus_lab.viz.scene.text import humanize_class_name, humanize_field
+from consensus_lab.viz.scene.text import humanize_class_name
 from consensus_lab.widgets.dispatch import Context, handler
 from consensus_lab.widgets.parsing import MAX_EVENTS, read_int
 
@@ -34,9 +34,7 @@ DELAY = uniform(1.0, 1.4)  # a round trip is shorter than the heartbeat interval
 LOOKBEHIND, LOOKAHEAD = 10, 40  # the extent of an excerpt, in virtual time
 LEAD_IN = 21  # an excerpt's scene starts this much earlier, to include the start of every timer
 MAX_RUN_EVENTS = 12_000  # about 20 minutes at normal speed
-SHOWN_FIELDS = {
-    humanize_field(name) for name in ("current_term", "voted_for", "commit_index", "next_index", "match_index")
-}
+SHOWN_FIELDS = {"current_term", "voted_for", "commit_index", "next_index", "match_index"}
 
 
 class NetworkState(NamedTuple):
