@@ -9,6 +9,7 @@ from consensus_book.paxos.derive.derive import Derive
 from consensus_book.paxos.duel.duel import Duel
 from consensus_book.questions.predict.predict import Predict, Quiz, Review
 from consensus_book.replication.raft_lab.raft_lab import RaftLab
+from consensus_book.voting.majorities.majorities import Majorities
 from consensus_lab.widgets.base import BUNDLE_FOLDERS
 
 __all__ = [
@@ -16,6 +17,7 @@ __all__ = [
     "Derive",
     "Duel",
     "Exercise",
+    "Majorities",
     "Predict",
     "Quiz",
     "RaftLab",
