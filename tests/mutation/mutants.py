@@ -76,7 +76,7 @@ def mutants(
     >>> from consensus_lab.protocols import Coordinator
     >>> for mutant in mutants(Coordinator):
     ...     print(mutant)
-    propose: self.send(bully(self.nodes), Initialize(value))  →  (left out)
+    propose: self.send(max(self.nodes), Initialize(value))  →  (left out)
     receive: case Initialize(value) if self.value is None:  →  case Initialize(value):
     receive: self.value = value  →  (left out)
     receive: self.broadcast(Final(value))  →  (left out)

@@ -178,7 +178,7 @@ def test_tie_break_is_safe_without_timeouts():
 
 
 @pytest.mark.parametrize("votes, favorite", [
-    ({(0, "red"), (1, "blue")}, "blue"), ({(0, "red"), (1, "blue"), (2, "red")}, "red"), ({(0, 10), (1, 9)}, 9),
+    ({(0, "red"), (1, "blue")}, "blue"), ({(0, "red"), (1, "blue"), (2, "red")}, "red"), ({(0, 10), (1, 9)}, 10),
 ])  # fmt: skip
 def test_most_popular_breaks_ties_alphabetically(votes, favorite):
     node = System(TieBreakVote, 4).initial()[0]

@@ -50,7 +50,7 @@ class Coordinator(Node):
     value: object = None
 
     def propose(self, value):
-        self.send(bully(self.nodes), Initialize(value))
+        self.send(max(self.nodes), Initialize(value))
 
     def receive(self, sender, message):
         match message:

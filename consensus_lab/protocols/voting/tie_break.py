@@ -4,8 +4,7 @@ This resolves a split vote, and tolerates one node that crashes before voting. I
 and decide without a vote that another node receives. A missing vote and a delayed vote look the same.
 """
 
-from consensus_lab.model.values import canonical_key
-from consensus_lab.protocols.voting.majority import MajorityVote, Voted
+from consensus_lab.protocols.voting.majority import MajorityVote, VoteFor
 
 
 class TieBreakVote(MajorityVote):
@@ -14,28 +13,26 @@ class TieBreakVote(MajorityVote):
     tie_timeout = 2.0  # how long to wait for the last vote, in units of virtual time
 
     def receive(self, sender, message):
-        if isinstance(message, Voted):
-            self.count_vote(sender, message)
-        else:
+        if isinstance(message, VoteFor):
             super().receive(sender, message)
+        elif self.decided is None:  # Decisions are final, so stop counting after one.
+            super().receive(sender, message)
+            self.check_for_tie()
 
-    def count_vote(self, sender, message):
-        """Count a vote. Decide if all votes are in, or start the timer if only one is missing."""
-        if self.decided is not None:
-            return
-        super().receive(sender, message)
+    def check_for_tie(self):
+        """Decide if all votes are in, or start the timer if only one is missing."""
         missing = len(self.nodes) - len(self.votes)
         if self.decided is None and missing == 0:
             self.decide(self.most_popular())
-        elif self.decided is None and missing == 1:
-            self.set_timer("tie", after=self.tie_timeout)
         if self.decided is not None:
             self.clear_timer("tie")
+        elif missing == 1:
+            self.set_timer("tie", after=self.tie_timeout)
 
     def timeout(self, name):
         self.decide(self.most_popular())
 
     def most_popular(self):
         """Return the value with the most votes, breaking ties alphabetically."""
-        votes = list(self.votes.values())
-        return min(set(votes), key=lambda value: (-votes.count(value), canonical_key(value)))
+        votes = sorted(self.votes.values(), key=str)
+        return max(votes, key=votes.count)
