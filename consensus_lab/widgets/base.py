@@ -22,7 +22,7 @@ BASE_STYLESHEET = "stage"  # defines the color variables for all widgets
 SHARED = "shared"  # the chunk that every other bundle imports
 # Modules that the stage imports on demand. They are inlined because there may be no kernel to fetch them from.
 LAZY_MODULES = (
-    "ballots", "counterexample", "decompress", "explain", "export_menu", "inspector", "legend", "links", "logs",
+    "counterexample", "decompress", "explain", "export_menu", "history", "inspector", "legend", "links",
     "moves", "presentation", "saved_state", "share", "svg_export",
 )  # fmt: skip
 MAX_UNCOMPRESSED_CHARS = 30_000  # longer payloads are compressed

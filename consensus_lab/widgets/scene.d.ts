@@ -5,9 +5,6 @@
 
 type Slot = number | "none";
 
-/** A box of text, a box with several parts, or a word without a box. */
-type Chip = string | string[] | { word: string };
-
 /** Name, time set and time due. A timer with no due time may fire at any moment. */
 type Timer = [string, number, number | null];
 
@@ -25,14 +22,6 @@ interface View {
     tally?: (string | null)[];
     timers?: Timer[];
     fields: Field[];
-    log?: number;
-    commit?: number;
-    term?: number;
-    role?: string;
-    machine?: string;
-    floor?: number;
-    flag?: [number, string];
-    ballot?: number;
 }
 
 /** An event that affects a message or a node. */
@@ -110,7 +99,6 @@ interface Scene extends OverlayParts {
     properties: Property[];
     valency: [number, string[] | null][] | null;
     budgets?: Record<string, number | null>;
-    tags?: { rows: [string, number | null][]; messages: (number | null)[] };
     fork?: Fork;
     /** The events enabled at each step. Only recorded runs include this. */
     next?: Moves | null;
@@ -165,8 +153,6 @@ interface StageMessage {
     to: number;
     label: string;
     value: string | null;
-    tag?: string;
-    owner?: number | "none";
     slot: Slot;
     sent: number;
     end: number | null;

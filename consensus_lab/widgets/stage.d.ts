@@ -136,7 +136,6 @@ interface Load {
 }
 
 /** Creates one legend item. Figures show only the items that have a brief label. */
-type LegendItem = (glyph: Element, text: string, brief?: string) => Element | undefined;
 
 /** Maps display times and node IDs to diagram coordinates. */
 interface DiagramScales {
@@ -173,19 +172,11 @@ interface MeasuredRing extends Ring {
     labelWidth: number;
     fontSizes: number[];
 }
-/** The ring layers that overlays draw on, below and above the nodes. */
-interface RingLayers {
-    geometry: MeasuredRing;
-    under: any;
-    over: any;
-    node: (i: number) => any;
-}
-/** Protocol-specific drawing on top of the generic stage. */
+/** Extra drawing below the stage's main view. */
 interface Overlay {
     el: any;
-    layout(ring: RingLayers, isNarrow: boolean): void;
+    layout(): void;
     step(k: number): void;
-    legendItems(item: LegendItem): any[];
     items?(scales: DiagramScales): DiagramItem[];
 }
 

@@ -65,7 +65,7 @@ class AppendEntries(InTerm):
     def label(self) -> str:
         """The template for the message's pill."""
         position = " after entry {prev_log_index} of T{prev_log_term}" if self.prev_log_index else ""
-        news = " {entries}" if self.entries else " commit {leader_commit}" if self.leader_commit else ""
+        news = " with {entries}" if self.entries else " commit {leader_commit}" if self.leader_commit else ""
         return "T{term}" + position + news
 
 

@@ -3,6 +3,7 @@
 from collections.abc import Iterator
 
 from consensus_lab.viz._types import JsonObject
+from consensus_lab.viz.scene.printer import to_text
 from consensus_lab.viz.scene.text import end_sentence, join_phrases
 
 
@@ -22,16 +23,12 @@ def summarize_properties(scene: JsonObject) -> list[tuple[str, str, str]]:
 
 
 def _describe_chosen_values(scene: JsonObject) -> Iterator[str]:
-    quorums = scene.get("ballots", {"quorums": ()})["quorums"]
-    for step, row, kind, _, value in quorums:
-        if kind == "chosen":
-            known = [
-                known_step
-                for known_step, other_row, other_kind, _, other_value in quorums
-                if (other_row, other_kind, other_value) == (row, "known", value)
-            ]
-            detail = f"a node learns of it at step {known[0]}" if known else "no node learns of it"
-            yield f"Ballot {scene['tags']['rows'][row][0]} chooses {value} at step {step}, and {detail}."
+    ballots = {}
+    for step, row, column, chips, *_ in scene.get("history", {"changes": ()})["changes"]:
+        if column == 0:
+            ballots[row] = to_text(chips)
+        elif {"word": "chosen"} in chips:
+            yield f"Ballot {ballots[row]} chooses {to_text(chips[-2:-1])} at step {step}."
 
 
 def describe_scene(scene: JsonObject) -> str:

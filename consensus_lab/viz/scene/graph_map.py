@@ -124,9 +124,8 @@ class GraphMap:
         decided = ["decided " + ", then ".join(map(show, local.decisions))] if local.decisions else []
         if decided or not local.up:
             return ", then ".join([*decided, *["crashed"] * (not local.up)])
-        field, held = self._view_model.find_held_value(node, local)
-        if held:
-            return f"{get_field_verbs(field)[1]} {held}"
+        if held := self._view_model.find_held_value(node, local):
+            return f"{get_field_verbs(held.field)[1]} {held.label}"
         return "undecided" if self.system.classes[node].decides else "empty"
 
     def _rank(self, category: Category) -> tuple[bool, int, list[int], int, list[int], bool]:

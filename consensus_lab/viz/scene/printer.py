@@ -100,14 +100,16 @@ class Printer:
         if issubclass(cls, Enum):
             return [value.name]
         if issubclass(cls, Message):
-            return [_box(self._print_label(value) or [cls.__name__, *self.print_content(value)])]
+            return [to_box(self._print_label(value) or [cls.__name__, *self.print_content(value)])]
         if depth == MAX_NESTING:
             return ["…"]
         if issubclass(cls, COLLECTIONS):
             return self._print_collection(value, has_nodes, depth + 1)
         value = thaw(value)
         if type(value).__str__ is object.__str__ and not callable(value) and (attributes := get_attributes(value)):
-            return [_box(self._print(item, name in self._node_fields, depth + 1)) for name, item in attributes.items()]
+            return [
+                to_box(self._print(item, name in self._node_fields, depth + 1)) for name, item in attributes.items()
+            ]
         return [show(value)]
 
     def _print_collection(self, value: Value, has_nodes: bool, depth: int) -> Chips:
@@ -121,9 +123,9 @@ class Printer:
         chips: Chips = [{"word": f"{len(items) - MAX_ITEMS} more"}] if len(items) > MAX_ITEMS else []
         for item in items[-MAX_ITEMS:]:
             if is_dict or has_nodes and type(item) is tuple and len(item) == 2:
-                chips.append(_box(self._print(item[0], has_nodes, depth) + self._print(item[1], False, depth)))
+                chips.append(to_box(self._print(item[0], has_nodes, depth) + self._print(item[1], False, depth)))
             else:
-                chips.append(_box(self._print(item, has_nodes, depth)))
+                chips.append(to_box(self._print(item, has_nodes, depth)))
         return chips or NONE
 
     def _name_ballots(self, run: Run) -> dict[Value, Chips]:
@@ -156,7 +158,7 @@ def list_parts(chips: Chips) -> list[str]:
     return parts
 
 
-def _box(chips: Chips) -> Chip:
+def to_box(chips: Chips) -> Chip:
     """Combine chips into one."""
     return chips[0] if len(chips) == 1 else list_parts(chips)
 

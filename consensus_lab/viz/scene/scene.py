@@ -18,9 +18,10 @@ from consensus_lab.model.values import show
 from consensus_lab.protocols.raft.properties import FIGURE_3, is_raft
 from consensus_lab.viz._types import JsonObject
 from consensus_lab.viz.scene.captions import Narrator
-from consensus_lab.viz.scene.printer import to_text
+from consensus_lab.viz.scene.history import build_history
+from consensus_lab.viz.scene.printer import NONE, to_text
 from consensus_lab.viz.scene.text import get_field_verbs
-from consensus_lab.viz.scene.view_model import RunViewModel, first_not_none
+from consensus_lab.viz.scene.view_model import RunViewModel
 
 MAX_CARD_FIELDS = 4
 SIGNS = {"Agreement": "ne", "Validity": "cross", "Termination": "none"}
@@ -63,14 +64,8 @@ def build_scene(
         },
         "run": encode_run(run) | ({"manual_steps": sorted(manual_steps)} if manual_steps else {}),
     }
-    tags = first_not_none(overlay.build_tags() for overlay in view_model.overlays.values())
-    overlay_data = {
-        name: overlay.build_data()
-        for name, overlay in view_model.overlays.items()
-        if name not in view_model.hidden_overlays
-    }
     proposals = view_model.proposals if len(view_model.proposals) < len(view_model.slots) else None
-    extras = {"tags": tags, "proposals": proposals} | overlay_data
+    extras = {"history": build_history(view_model), "proposals": proposals}
     return data | {name: part for name, part in extras.items() if part is not None}
 
 
@@ -87,12 +82,9 @@ class _NodeViewBuilder:
     def build_update(self, step: int, node: int) -> JsonObject | None:
         """Return the view of `node` after `step` with only its changed fields, or None if it is unchanged."""
         earlier, later = self.view_model.run.configurations[step - 1 : step + 1]
-        if (
-            earlier.local_states[node] is later.local_states[node]
-            and not self.view_model.run.reaction(step).timer_updates
-            and not self.view_model.overlays
-        ):
-            return None  # not valid with overlays, which may depend on more than the node's state
+        is_same = earlier.local_states[node] is later.local_states[node]
+        if is_same and not self.view_model.run.reaction(step).timer_updates:
+            return None
         before, after = self._last[node], self.build(step, node)
         self._last[node] = after
         fields = [field for field in after["fields"] if field not in before["fields"]]
@@ -100,36 +92,28 @@ class _NodeViewBuilder:
 
     def build(self, step: int, node: int) -> JsonObject:
         view_model, cls = self.view_model, self.view_model.system.classes[node]
-        decided, (field, held, _), tally = view_model.get_appearance(step, node)
+        decided, held, tally = view_model.get_appearance(step, node)
+        fields = {
+            name: view_model.print_field(name, value) for name, value in view_model.get_fields(step, node).items()
+        }
         if not view_model.is_up(step, node):
             state, label = "crashed", "crashed"
         elif decided:
-            state, label = "decided", "decided " + ", then ".join(decided)
+            decisions = view_model.get_local_state(step, node).decisions
+            state, label = "decided", "decided " + ", then ".join(to_text(view_model.to_chips(d)) for d in decisions)
         elif held:
-            state, label = "voted", f"{get_field_verbs(field)[1]} {held}"
+            state, label = "voted", f"{get_field_verbs(held.field)[1]} {held.label}"
         else:
-            state, label = "undecided", "undecided" if cls.decides else "empty"
-        if view_model.is_up(step, node):
-            label = (
-                first_not_none(
-                    overlay.describe_node(step, node, state == "undecided")
-                    for overlay in view_model.overlays_by_priority
-                )
-                or label
-            )
-        values = view_model.get_fields(step, node)
-        if state != "crashed" and values.get("role") is not None:
-            label = to_text(view_model.print_field("role", values["role"]))
-        fields = [[name, view_model.print_field(name, value)] for name, value in values.items()]
-        view = {"state": state, "value": decided[0] if decided else held, "status": label}
+            state, label = "undecided", "undecided" if cls.decides else "client" if cls.client else "running"
+        if state != "crashed" and fields.get("role", NONE) != NONE:
+            label = to_text(fields["role"])
+        view = {"state": state, "value": decided[0] if decided else held and held.label, "status": label}
         if tally is not None:
             view["tally"] = tally
         timers = self._list_timers(step, node)
         if timers:
             view["timers"] = timers
-        for overlay in view_model.overlays.values():
-            view |= overlay.build_node_view(step, node)
-        return view | {"fields": fields}
+        return view | {"fields": [[name, chips] for name, chips in fields.items()]}
 
     def _list_timers(self, step: int, node: int) -> list[list[Any]]:
         armed = [
@@ -220,13 +204,9 @@ def _select_card_fields(view_model: RunViewModel, steps: list[JsonObject]) -> li
         for name, _ in view["fields"]
     }
     shown = []
-    for cls in classes:
-        chosen = getattr(cls, "card_fields", None)
-        if not isinstance(chosen, (tuple, list)) or "card_fields" in cls.state_defaults:
-            chosen = [name for name in cls.state_defaults if (cls, name) in changed and name != "role"][
-                :MAX_CARD_FIELDS
-            ]
-        shown.append([name for name in chosen if name in cls.state_defaults])
+    for i, cls in enumerate(classes):
+        changing = [name for name in cls.state_defaults if (cls, name) in changed and name != "role"]
+        shown.append(changing[:MAX_CARD_FIELDS] if (chosen := view_model.get_card_fields(i)) is None else chosen)
     return shown
 
 

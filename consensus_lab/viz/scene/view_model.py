@@ -1,12 +1,12 @@
 """Derive display state from a run: each node's value, vote tally and formatted fields.
 
 The rules are structural, so they also work for user-defined protocols. A node's value is its decision or, if it has
-none, the first field that equals a proposed or decided value. Its tally is the first field that maps nodes to values,
-as a dict or a set of pairs. Overlays override these rules for protocols with ballots, rounds or logs.
+none, its vote: the proposed or decided value in one of `VOTE_FIELDS`, or in any field if it has none of those. Its
+tally is the first field that maps nodes to values, as a dict or a set of pairs.
 """
 
 import re
-from collections.abc import Callable, Collection, Hashable, Iterable, Iterator, Sequence
+from collections.abc import Callable, Collection, Hashable, Iterator, Sequence
 from functools import cached_property
 from typing import NamedTuple, TypeVar
 
@@ -15,21 +15,26 @@ from consensus_lab.model.local_state import LocalState
 from consensus_lab.model.message import Message
 from consensus_lab.model.node import Node
 from consensus_lab.model.run import Run
-from consensus_lab.model.values import Value, canonical_key, show, sort_items
-from consensus_lab.viz.scene.overlay import HeldValue, Overlay, Vote
-from consensus_lab.viz.scene.overlays import discover_overlays
+from consensus_lab.model.values import Value, canonical_key, show
 from consensus_lab.viz.scene.printer import Chips, Printer, list_parts, to_text
-from consensus_lab.viz.scene.text import fill_template, isolate_bidi
+from consensus_lab.viz.scene.text import isolate_bidi
 
 T = TypeVar("T")
-Holding = tuple[str | None, str | None, Vote | None]  # field name, value label, last vote
+
+
+class Held(NamedTuple):
+    """A node's tentative value."""
+
+    field: str
+    label: str
+    contents: Value  # the whole field, which may include a ballot
 
 
 class Appearance(NamedTuple):
     """The parts of a node's state that determine how it is drawn."""
 
     decided: list[str]
-    holding: Holding
+    held: Held | None
     tally: list[str | None] | None
 
 
@@ -37,10 +42,7 @@ COLOR_SLOTS = {"red": 0, "blue": 1, "amber": 2, "violet": 3}
 FALLBACK_SLOT = 4  # shared by all remaining values once the palette is exhausted
 REFUSAL = re.compile(r"Nack|Reject|Refus|Denied|Deny|Stale|^No$")
 CONSENT = re.compile(r"^ok$|success|granted|accepted|approved")
-NODE_ID_FIELDS = {
-    "holder", "waiting", "leader", "coordinator", "owner", "voted_for", "followers", "votes", "server", "servers",
-    "pre_votes", "active_followers", "transfer_target",
-}  # fmt: skip
+VOTE_FIELDS = ("vote", "voted", "accepted")
 
 
 class RunViewModel:
@@ -61,12 +63,6 @@ class RunViewModel:
         self._tally_fields = {cls: self._find_tally_field(cls) for cls in set(run.system.classes)}
         self._value_fields = {cls: self._find_value_fields(cls) for cls in set(run.system.classes)}
         self._cache = {}
-        self.overlays: dict[str, Overlay] = {}
-        for name, overlay in discover_overlays().items():
-            if overlay.supports(run.system.classes):
-                self.overlays[name] = overlay(self)
-        self.overlays_by_priority = sorted(self.overlays.values(), key=lambda overlay: not overlay.supersedes)
-        self.hidden_overlays = {name for overlay in self.overlays_by_priority for name in overlay.supersedes}
 
     def to_chips(self, value: Value, name: str = "") -> Chips:
         """Print any value, which may be mutable; see `Printer.to_chips`."""
@@ -75,6 +71,10 @@ class RunViewModel:
     def print_field(self, name: str, value: Value) -> Chips:
         """Print a field of a node or message. The value must be frozen, because the result is cached."""
         return self._memoize(name, value, lambda value: self.to_chips(value, name))
+
+    def print_entry(self, entry: Value) -> Chips:
+        """Print one item of a `log` field."""
+        return self._memoize(tuple, entry, lambda entry: self.to_chips([entry], "log"))
 
     def print_content(self, message: Message) -> Chips:
         """Print what follows a message's name on its pill."""
@@ -107,27 +107,22 @@ class RunViewModel:
         """Return the labels of the values that `node` has decided by `step`."""
         return self.get_appearance(step, node).decided
 
-    def find_value_and_vote(self, node: int, local: LocalState) -> Holding:
-        """Return the value that `node` holds in `local`, together with its last vote."""
-        return *self.find_held_value(node, local), self.find_vote(node, local)
+    def get_card_fields(self, node: int) -> list[str] | None:
+        """Return the fields that the class of `node` chooses for its card, or None if it makes no choice."""
+        cls = self.system.classes[node]
+        names = None if "card_fields" in cls.state_defaults else getattr(cls, "card_fields", None)
+        return [name for name in names if name in cls.state_defaults] if isinstance(names, (tuple, list)) else None
 
-    def find_held_value(self, node: int, local: LocalState) -> HeldValue:
-        """Return the tentative value of `node`, consulting the overlays first."""
-        return first_not_none(
-            overlay.find_held_value(node, local) for overlay in self.overlays_by_priority
-        ) or self.find_stored_value(node, local)
-
-    def find_vote(self, node: int, local: LocalState) -> Vote | None:
-        """Return the last vote that `node` cast in a ballot, if any."""
-        return first_not_none(overlay.find_vote(node, local) for overlay in self.overlays_by_priority)
-
-    def find_stored_value(self, node: int, local: LocalState) -> HeldValue:
-        """Return the first field of `local` that contains a proposed or decided value."""
+    def find_held_value(self, node: int, local: LocalState) -> Held | None:
+        """Return the tentative value of `node` in `local`, if any."""
         for position, name in self._value_fields[self.system.classes[node]]:
-            text = self.label_value(local.fields[position])
+            value = local.fields[position]
+            text = self.label_value(value)
+            if text is None and name in VOTE_FIELDS and type(value) is tuple and len(value) == 2:
+                text = self.label_value(value[1])  # a (ballot, value) pair
             if text is not None:
-                return name, text
-        return None, None
+                return Held(name, text, value)
+        return None
 
     def find_stop(self, step: int) -> str | None:
         """Return "ignored" if `step` delivers a message to no effect, or "rejected" if it is answered with a refusal.
@@ -151,55 +146,6 @@ class RunViewModel:
         """Return the vote that `node` has received from each node, or None if it keeps no tally."""
         return self.get_appearance(step, node).tally
 
-    def get_tally_field(self, node: int) -> str | None:
-        """Return the name of the field in which `node` tallies votes, if any."""
-        return self._tally_fields[self.system.classes[node]][1]
-
-    @cached_property
-    def vote_message_types(self) -> set[type[Message]]:
-        """The message classes that add their sender's vote to a tally."""
-        types = set()
-        for k, event in enumerate(self.run.events, 1):
-            if isinstance(event, Deliver) and self.get_tally_field(event.node):
-                before, after = self.get_tally(k - 1, event.node), self.get_tally(k, event.node)
-                if before and after and before[event.envelope.sender] != after[event.envelope.sender]:
-                    types.add(type(event.envelope.message))
-        return types
-
-    def format_field(self, name: str, value: Value) -> str:
-        """Format a node or message field, replacing node IDs with names."""
-        return self._memoize(("display", name), value, lambda value: self._format_field(name, value))
-
-    def _format_field(self, name: str, value: Value) -> str:
-        text = first_not_none(overlay.format_field(name, value) for overlay in self.overlays.values())
-        if text is not None:
-            return text
-        if issubclass(type(value), (frozenset, dict)):
-            pairs = self._format_pairs(as_pairs(value))
-            if pairs:
-                return pairs
-        if name in NODE_ID_FIELDS or name == "voted":
-            node_ids: Value = (value,) if self._is_node(value) else value
-            if isinstance(node_ids, (tuple, list, frozenset)) and all(map(self._is_node, node_ids)):
-                ordered: Sequence[Value] = sorted(node_ids) if isinstance(node_ids, frozenset) else node_ids
-                return ", ".join(self.names[node] for node in ordered) or "none"
-        return self.format_value(value) if value not in ((), [], {}, frozenset()) else "none"
-
-    def format_value(self, value: Value) -> str:
-        """Format a value, applying overlay notation such as ballot tags."""
-        for overlay in self.overlays.values():
-            if (text := overlay.format_value(value)) is not None:
-                return text
-        return show(value)
-
-    def format_collection(self, value: Value) -> str | None:
-        """Format a tuple, list or dict element by element; return None for any other value."""
-        if issubclass(type(value), dict):
-            return "{" + ", ".join(": ".join(map(self.format_value, pair)) for pair in sort_items(value)) + "}"
-        if issubclass(type(value), list):
-            return "[" + ", ".join(map(self.format_value, value)) + "]"
-        return "(" + ", ".join(map(self.format_value, value)) + ")" if isinstance(value, tuple) else None
-
     def format_message(self, message: Message) -> str:
         """Format a message for the event list."""
         return self._memoize(str, message, self._format_message)
@@ -208,9 +154,13 @@ class RunViewModel:
         return to_text([type(message).__name__, *self.print_content(message)])
 
     def quote_message(self, message: Message) -> str:
-        """Return the message's ``caption`` text in quotation marks, or "" if it has none."""
-        text = self._memoize("quote", message, lambda message: fill_template(message, "caption", self.format_value))
-        return f"“{text}”" if text else ""
+        """Return the message's ``caption`` in quotation marks, or "" if it has no valid one."""
+        fields = {name: to_text(self.print_field(name, getattr(message, name))) for name in message._fields}
+        try:
+            text = "" if "caption" in fields else getattr(message, "caption", "").format_map(fields)
+        except (LookupError, AttributeError, ValueError):
+            return ""
+        return text and f"“{text}”"
 
     def describe_event(self, event: Event) -> str:
         """Format an event for the event list, e.g. ``A → B Voted red``."""
@@ -226,14 +176,13 @@ class RunViewModel:
         return self._memoize(int, message, self._find_message_value)
 
     def _find_message_value(self, message: Message) -> str | None:
-        for overlay in self.overlays_by_priority:
-            if overlay.handles_message(message) and (text := overlay.find_message_value(message)):
+        for name in sorted(message._fields, key=lambda name: name != "value"):
+            if (text := self.label_value(getattr(message, name))) is not None:
                 return text
-        for name in _order_fields(type(message)):
-            text = self.label_value(getattr(message, name))
-            if text is not None:
-                return text
-        return next((part for part in list_parts(self.print_content(message)) if part in COLOR_SLOTS), None)
+        return next((part for part in list_parts(self.print_content(message)) if self._is_value(part)), None)
+
+    def _is_value(self, text: str) -> bool:
+        return text in self.slots and not text.isdigit()  # a number inside a field is more likely a round or an index
 
     def _memoize(self, purpose: Hashable, value: Value, compute: Callable[[Value], T]) -> T:
         """Memoize ``compute(value)`` by identity, retaining `value` so that its ID is not reused."""
@@ -245,11 +194,6 @@ class RunViewModel:
     def _build_tally(self, pairs: Collection[tuple[int, Value]]) -> list[str | None]:
         votes = dict(_sort_pairs(as_pairs(pairs))[::-1])
         return [self.label_value(votes[node]) if node in votes else None for node in self.system.nodes]
-
-    def _format_pairs(self, value: Value) -> str | None:
-        if all(map(self._is_pair, value)):
-            return ", ".join([f"{self.names[node]} {self.format_value(item)}" for node, item in _sort_pairs(value)])
-        return None
 
     def _is_node(self, value: Value) -> bool:
         return type(value) is int and value in self.system.nodes
@@ -276,38 +220,29 @@ class RunViewModel:
         return rows
 
     def _build_appearance(self, node: int, local: LocalState) -> Appearance:
-        position, _ = self._tally_fields[self.system.classes[node]]
+        position = self._tally_fields[self.system.classes[node]]
         tally = None if position is None else self._memoize(list, local.fields[position], self._build_tally)
-        return Appearance([show(value) for value in local.decisions], self.find_value_and_vote(node, local), tally)
+        return Appearance([show(value) for value in local.decisions], self.find_held_value(node, local), tally)
 
     def _find_value_fields(self, cls: type[Node]) -> list[tuple[int, str]]:
-        """Return the position and name of each field whose default is not a proposed or decided value."""
-        defaults = cls.state_defaults.items()
-        return [
-            (position, name) for position, (name, default) in enumerate(defaults) if self.label_value(default) is None
-        ]
+        """Return the position and name of each field that may hold a node's tentative value."""
+        fields = [*enumerate(cls.state_defaults)]
+        votes = [(position, name) for position, name in fields if name in VOTE_FIELDS]
+        return [field for field in votes or fields if self.label_value(cls.state_defaults[field[1]]) is None]
 
-    def _find_tally_field(self, cls: type[Node]) -> tuple[int | None, str | None]:
-        """Return the position and name of the field that tallies votes, or (None, None)."""
+    def _find_tally_field(self, cls: type[Node]) -> int | None:
+        """Return the position of the field that tallies votes, if any."""
         initial, *others = self._live_states
         states = [local for local, node_class in zip(initial, self.system.classes) if node_class is cls]
         updates = [(event.node, row) for event, row in zip(self.run.events, others)]
         states += [row[i] for i, row in updates if self.system.classes[i] is cls]
-        for position, name in enumerate(cls.state_defaults):
+        for position in range(len(cls.state_defaults)):
             seen = {local.fields[position] for local in states}
             if all(issubclass(type(value), (frozenset, dict)) for value in seen):
                 pairs = frozenset().union(*map(as_pairs, seen))
                 if pairs and all(self._is_pair(pair) and self.label_value(pair[1]) is not None for pair in pairs):
-                    return position, name
-        return None, None
-
-
-def first_not_none(items: Iterable[T | None]) -> T | None:
-    """Return the first item that is not None, if any."""
-    for item in items:
-        if item is not None:
-            return item
-    return None
+                    return position
+        return None
 
 
 def as_pairs(value: Value) -> Value:
@@ -317,10 +252,6 @@ def as_pairs(value: Value) -> Value:
 
 def _make_key(value: Value) -> tuple[bool, Value]:
     return isinstance(value, bool), value  # distinguish True from 1
-
-
-def _order_fields(message_type: type[Message]) -> list[str]:
-    return sorted(message_type._fields, key=lambda name: name != "value")
 
 
 def _sort_pairs(pairs: Collection[tuple[int, Value]]) -> list[tuple[int, Value]]:

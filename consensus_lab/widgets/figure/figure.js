@@ -25,8 +25,7 @@ const SNAP_DISTANCE = 0.1; // dragging this close to a stop lands on it
  * @param {WidgetOptions & StageOptions} options
  */
 export function mount(element, payload, options) {
-  const [[scene]] = payload.entries[0].seeds;
-  const table = payload.history && options.load("logs" in scene ? "logs" : "ballots");
+  const table = payload.history && options.load("history");
   const modules = [options.load("stage"), table];
   const mounted = mountWhenLoaded(
     element,

@@ -137,10 +137,9 @@ class Figure(Stage):
         main, *forks = runs
         scenes = [self._record_scene(run, title) for run in runs]
         if self._options["history"]:
-            table = next((name for name in ("logs", "ballots") if name in scenes[0]), None)
-            if table is None:
+            if "history" not in scenes[0]:
                 raise ValueError(f"history requires ballots or logs, got a run of {scenes[0]['protocol']} with neither")
-            self.needs = ("stage", table)
+            self.needs = ("stage", "history")
         for fork, scene in zip(forks, scenes[1:]):
             step = count_shared_events(fork, main)
             if step == len(fork) or not fork.system.is_equivalent(main.system):

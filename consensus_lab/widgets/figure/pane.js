@@ -24,8 +24,7 @@ export function createPane(payload, side, { mount }, options) {
   const status = h("div");
   const header = h("div.cl-pane-head.cl-stack");
   const host = h("div.cl-compact", attrs({ "data-view": view, "data-history": payload.history }));
-  const legend = h("div.cl-legend");
-  const el = h("div.cl-pane", header, host, legend);
+  const el = h("div.cl-pane", header, host);
   header.hidden = entries.length < 2 && !show.length && !outcomes;
   const widget = mount(
     host,
@@ -80,16 +79,12 @@ export function createPane(payload, side, { mount }, options) {
     ].filter(Boolean);
   }
 
-  /* Give a table its legend, and scale it down if it has too many rows. */
+  /* Scale the history strip down if it has too many rows. */
   const table = stage.dom.overlays;
   function fitTable() {
     host.style.removeProperty("--fit");
     if (!stage.isCompact()) return;
-    const items = stage.overlays.legendItems((glyph, _, brief) => brief && h("span", glyph, brief));
-    legend.replaceChildren(
-      ...(table.offsetHeight && entries.length < 2 ? items.filter(Boolean) : []),
-    );
-    const scale = (viewHeight - legend.offsetHeight) / table.offsetHeight;
+    const scale = viewHeight / table.offsetHeight;
     if (scale < 1) host.style.setProperty("--fit", scale);
   }
   const tableObserver = new MutationObserver(fitTable);

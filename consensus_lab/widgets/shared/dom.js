@@ -105,10 +105,9 @@ export function updateAttribute(element, name, value) {
   setAttribute(element, name, value);
   memo[name] = value;
 }
-/** @type {(element: Element, attributes: { slot: any, owner?: any }) => void} */
-export function setColors(element, { slot, owner }) {
+/** @type {(element: Element, attributes: { slot: any }) => void} */
+export function setColors(element, { slot }) {
   updateAttribute(element, "data-slot", slot);
-  updateAttribute(element, "data-owner", owner ?? "none");
 }
 /** @type {(element: Element, x: number, y: number) => void} */
 export const move = (element, x, y) => updateAttribute(element, "transform", translate(x, y));

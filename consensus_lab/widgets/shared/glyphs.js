@@ -214,19 +214,6 @@ export const MARK_SHAPES = {
 export const MAJOR_MARKS = ["decide", "crash", "restart"];
 
 /**
- * Create the badge for a ballot or term, centered on the origin.
- *
- * @param {{ ruler: Ruler }} options
- * @param {string} tag
- * @param {number | "none"} owner
- */
-export function createBadge({ ruler }, tag, owner) {
-  const w = Math.ceil(ruler.width(tag, 10.5, 700)) + 8;
-  const box = s("rect.ballot-badge", attrs({ x: -w / 2, y: -7, width: w, height: 14, rx: 3.5 }));
-  return { w, el: g(attrs({ "data-owner": owner }), box, s("text.tag", attrs({ y: 3.8 }), tag)) };
-}
-
-/**
  * @param {Slot} slot
  * @param {number} x
  */

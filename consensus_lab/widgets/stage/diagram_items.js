@@ -31,29 +31,25 @@ export function createDiagramItems(stage, { toX, toY, top, isDense }) {
         });
       },
     }));
-  /** @param {number} i */
-  const hasCalls = (i) => run.logs?.calls.some(([node]) => node === i);
   /** @type {(i: number) => DiagramItem[]} */
   const timerItems = (i) =>
-    hasCalls(i)
-      ? []
-      : timerSpans(run, i).map(({ a, b, due, hasEnded, level }) => ({
-          a,
-          b,
-          layer: "timers",
-          create() {
-            const end = hasEnded
-              ? run.U[b]
-              : isPresent(due)
-                ? Math.min(run.toDisplayTime(due), run.uEnd)
-                : run.uEnd;
-            const y = toY(i) - 9 - 2.5 * (level % 3);
-            return path(
-              isPresent(due) ? "timerline" : "timerline.anytime",
-              `M${toX(run.U[a])} ${y + 4}V${y}H${toX(end)}V${y + 3}`,
-            );
-          },
-        }));
+    timerSpans(run, i).map(({ a, b, due, hasEnded, level }) => ({
+      a,
+      b,
+      layer: "timers",
+      create() {
+        const end = hasEnded
+          ? run.U[b]
+          : isPresent(due)
+            ? Math.min(run.toDisplayTime(due), run.uEnd)
+            : run.uEnd;
+        const y = toY(i) - 9 - 2.5 * (level % 3);
+        return path(
+          isPresent(due) ? "timerline" : "timerline.anytime",
+          `M${toX(run.U[a])} ${y + 4}V${y}H${toX(end)}V${y + 3}`,
+        );
+      },
+    }));
   /** @type {() => DiagramItem[]} */
   const arrowItems = () =>
     run.messages.map((m) => {

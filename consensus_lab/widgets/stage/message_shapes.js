@@ -11,7 +11,7 @@ const SHORT_LABELS = new Map([
 ]);
 
 /**
- * Create a cache of templates to clone, one per combination of label, ballot and value.
+ * Create a cache of templates to clone, one per combination of label and value.
  *
  * @param {Stage} stage
  */
@@ -23,18 +23,17 @@ export function createShapes(stage) {
   function getShapes(m) {
     const name = SHORT_LABELS.get(m.label) ?? m.label;
     const full = m.slot === 4 ? [name, m.value].filter(isPresent).join(" ") : name;
-    const key = `${m.slot} ${m.tag} ${m.symbol} ${full}`;
+    const key = `${m.slot} ${m.symbol} ${full}`;
     const cached = cache.get(key);
     if (cached) return cached;
     const striped = isStriped(m.slot);
     const text = stage.ruler.truncate(full, 124, 12, 600);
     const tip = getArrowTip(m.slot);
-    const tab = m.tag ? Math.ceil(stage.ruler.width(m.tag, 11, 700)) + 11 : 0;
-    const cap = striped ? 15 : m.tag ? 4 : 0;
-    const w = Math.ceil(stage.ruler.width(text, 12, 600)) + (m.tag ? 12 : 14) + (cap || 6) + tab;
+    const cap = striped ? 15 : 0;
+    const w = Math.ceil(stage.ruler.width(text, 12, 600)) + 14 + (cap || 6);
     const x = -w / 2;
-    const attributes = { role: "button", "data-slot": m.slot, "data-owner": m.owner };
-    const abbreviation = m.tag && !striped ? m.tag : [...(m.value ?? m.label)].slice(0, 2).join("");
+    const attributes = { role: "button", "data-slot": m.slot };
+    const abbreviation = [...(m.value ?? m.label)].slice(0, 2).join("");
     /** @type {(classes: string, padding: number) => any} */
     const pill = (classes, padding) =>
       s(
@@ -53,17 +52,11 @@ export function createShapes(stage) {
       circle("back.small", 12),
       g(attrs({ class: "dir" }), path("shaft", "M-14 0H-2"), path("tip", tip)),
       pill("pill", 0),
-      striped && m.tag && path("full.large", `M${-x - 15} -11V11H${-x - 11}a11 11 0 0 0 0-22Z`),
       striped &&
         path("cap.large", `M${x + 15} -10V10H${x + 11}a10 10 0 0 1 0-20Z`, {
           fill: `url(#${stage.id}h${m.slot})`,
-          transform: m.tag && "scale(-1 1)",
         }),
-      m.tag && [
-        path("ballot-badge.large", `M${x + tab} -11V11H${x + 11}a11 11 0 0 1 0-22Z`),
-        s("text.tag.large", attrs({ x: x + tab / 2 + 1, y: 4 }), m.tag),
-      ],
-      s("text.large", attrs({ x: m.tag ? (tab - cap) / 2 : striped ? 5 : 0, y: 4.2 }), text),
+      s("text.large", attrs({ x: striped ? 5 : 0, y: 4.2 }), text),
       circle("coin.small", 9.5),
       striped
         ? path(`bars.small${getDotsClass(m.slot)}`, hatchPath(m.slot, 3.3, 4.8))

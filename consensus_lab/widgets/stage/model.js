@@ -1,12 +1,12 @@
 /* Expands a scene into the node states at each step and the timing of each message. */
 
 import { clamp, isPresent } from "../shared/values.js";
+import { chipsText } from "./chips.js";
 import { assignLanes, bisect, createSpanIndex, TAIL, buildTimeline } from "./timeline.js";
 
 export const DROP_PROGRESS = 0.58;
 export const DROP_DURATION = 0.7; // how long the cross is shown, in display time
 const UNDELIVERED_DURATION = 1.3; // travel time of a message that is never delivered
-const OWNER_COLORS = 5; // ballots and terms cycle through this many colors
 
 /**
  * Index a scene for rendering. `N` is the number of steps and `n` the number of nodes. `T` and `U`
@@ -51,14 +51,6 @@ export function indexScene(scene, { T, U } = buildTimeline(scene.steps)) {
     );
   /** @type {(k: number, i: number) => number} */
   const getDowntime = (k, i) => downtime[Math.max(k, -1) + 1][i];
-  const { rows: tags = [], messages: tagRows = [] } = scene.tags ?? {};
-  /** @type {(row: number | undefined) => string | undefined} */
-  const tag = (row) => tags[row ?? -1]?.[0];
-  /** @type {(row: number | undefined) => number | "none"} */
-  const owner = (row) => {
-    const node = tags[row ?? -1]?.[1];
-    return isPresent(node) ? node % OWNER_COLORS : "none";
-  };
   const messages = assignLanes(
     scene.messages.map((message, id) => {
       const [from, to, label, value, sent, ended, fate, fields, content] = message;
@@ -67,14 +59,11 @@ export function indexScene(scene, { T, U } = buildTimeline(scene.steps)) {
       const awaitsRestart =
         fate === "deliver" && end !== null && getDowntime(end - 1, to) > getDowntime(sent - 1, to);
       const b = end === null ? N : fate === "drop" ? stepAt(U[end] + DROP_DURATION) : end;
-      const row = tagRows[id];
-      const tagged = isPresent(row) && { tag: tag(row), owner: owner(row) };
       return {
         id,
         from,
         to,
         label,
-        ...tagged,
         symbol: scene.symbols?.[id],
         value: value ?? null,
         slot: slot(value),
@@ -108,8 +97,6 @@ export function indexScene(scene, { T, U } = buildTimeline(scene.steps)) {
     stepAt,
     toDisplayTime,
     slot,
-    tag,
-    owner,
     states,
     valency,
     messages,
@@ -204,9 +191,9 @@ export const remainingBudget = ({ budgets = {}, steps }, k, kind) =>
   (budgets[kind] ?? Infinity) - steps.slice(0, k).filter((step) => step.kind === kind).length;
 
 /** @type {(m: StageMessage) => string} */
-export const formatMessage = (m) => [m.label, m.tag, m.value].filter(isPresent).join(" ");
+export const formatMessage = (m) => `${m.label} ${chipsText(m.content)}`.trim();
 /** @type {(m: StageMessage) => object} */
-export const colorAttributes = (m) => ({ "data-slot": m.slot, "data-owner": m.owner });
+export const colorAttributes = (m) => ({ "data-slot": m.slot });
 /** @type {(m: StageMessage, k: number) => boolean} */
 export const isInFlight = (m, k) => k >= m.sent && !(m.end !== null && k >= m.end);
 

@@ -1,4 +1,4 @@
-/* Loads and manages overlays: protocol-specific modules that are fetched after the first frame. */
+/* Loads and manages overlays: modules that are fetched after the first frame. */
 
 import { getErrorMessage } from "../shared/values.js";
 
@@ -19,19 +19,18 @@ export function createOverlays(stage) {
   const requiredNames = () => OVERLAYS.filter((name) => loadModule && stage.run[sceneKey(name)]);
   const activeOverlays = () => requiredNames().flatMap((name) => loaded.get(name) ?? []);
 
-  /** @param {boolean} isNarrow */
-  function layout(isNarrow) {
+  function layout() {
     const names = requiredNames();
     const ready = activeOverlays();
     /** @param {OverlayName} name */
     const height = (name) => {
       const lines = stage.run[sceneKey(name)]?.lines;
-      return lines ? 24 + lines * (isNarrow ? 51 : 30) : 0;
+      return lines ? 33 + lines * 26 : 0;
     };
     box.style.minHeight = ready.length
       ? ""
       : `${names.map(height).reduce((sum, px) => sum + px, 0)}px`;
-    for (const overlay of ready) overlay.layout(stage.ring.layers(), isNarrow);
+    for (const overlay of ready) overlay.layout();
     box.replaceChildren(...ready.map((overlay) => overlay.el));
     for (const name of names) if (loadModule && !loaded.has(name)) loadOverlay(loadModule, name);
   }
@@ -56,7 +55,5 @@ export function createOverlays(stage) {
     step: (k) => activeOverlays().forEach((overlay) => overlay.step(k)),
     /** @param {DiagramScales} scales */
     items: (scales) => activeOverlays().flatMap((overlay) => overlay.items?.(scales) ?? []),
-    /** @param {LegendItem} item */
-    legendItems: (item) => activeOverlays().flatMap((overlay) => overlay.legendItems(item)),
   };
 }

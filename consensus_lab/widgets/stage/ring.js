@@ -42,8 +42,6 @@ export function createRing(stage) {
   /** @type {Run} */
   let run;
   let svg = s("svg");
-  let under = g(); // overlay layers
-  let over = g();
   let route = path(""); // of the hovered or selected message
   let delivery = g(); // the latest delivery
   let deliveryLine = path("");
@@ -69,12 +67,7 @@ export function createRing(stage) {
     const { trails, layer } = messages.layout(geometry, maxLabels);
     deliveryLine = path("delivery");
     deliveryTip = path("tip");
-    [under, over, delivery, conflictLayer] = [
-      g(attrs({ class: "overlay" })),
-      g(attrs({ class: "overlay" })),
-      g(deliveryLine, deliveryTip),
-      g(attrs({ class: "conflict" })),
-    ];
+    [delivery, conflictLayer] = [g(deliveryLine, deliveryTip), g(attrs({ class: "conflict" }))];
     showCuts([]);
     route = path("route");
     pulse = circle("pulse");
@@ -93,7 +86,6 @@ export function createRing(stage) {
           "ellipse.orbit",
           attrs({ cx: geometry.cx, cy: geometry.cy, rx: geometry.rx, ry: geometry.ry }),
         ),
-      under,
       cutLayer,
       route,
       delivery,
@@ -102,7 +94,6 @@ export function createRing(stage) {
       layer,
       conflictLayer,
       g(attrs({ class: geometry.isCrowded ? "nodes crowded" : "nodes" }), nodeElements),
-      over,
     );
     for (const hidden of [route, delivery, pulse]) setVisible(hidden, false);
     el.replaceChildren(svg);
@@ -265,6 +256,5 @@ export function createRing(stage) {
     cornerWidth: nodes.cornerWidth,
     node: nodes.el,
     svg: () => svg,
-    layers: () => ({ geometry, under, over, node: nodes.el }),
   };
 }

@@ -30,7 +30,7 @@ export function createMessages(stage) {
    */
   let placements = []; // the arrow tips in this frame, other than darts
   /** @type {Record<string, any[]>} */
-  let dartPool = {}; // reusable elements, by slot and owner
+  let dartPool = {}; // reusable elements, by slot
 
   /**
    * Reset all message views and return empty layers.
@@ -59,7 +59,7 @@ export function createMessages(stage) {
     const old = m.view;
     const templates = shapes.get(m);
     const node =
-      (dart && dartPool[`${m.slot} ${m.owner}`]?.pop()) ||
+      (dart && dartPool[m.slot]?.pop()) ||
       (dart ? templates.dart : templates.label).cloneNode(true);
     /** @type {MessageView} */
     const view = (m.view = {
@@ -116,7 +116,7 @@ export function createMessages(stage) {
   function removeView(view, replacement) {
     // Move focus elsewhere before removing a focused element.
     if (view.el === stage.focused()) (replacement ?? stage.ring.node(view.m.to)).focus(NO_SCROLL);
-    if (view.dart) (dartPool[`${view.m.slot} ${view.m.owner}`] ??= []).push(view.el);
+    if (view.dart) (dartPool[view.m.slot] ??= []).push(view.el);
     else if (view.label) view.label.trail.remove();
     view.el.remove();
     views.delete(view);

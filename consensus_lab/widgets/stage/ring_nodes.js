@@ -41,8 +41,8 @@ export function createNodes(stage) {
       : { name: 26, status: size ? 42 : 43, pips: size ? 21 : 56 };
     const hatch = circle("hatch", r - 1);
     const arc = { pathLength: 1, "stroke-dasharray": 1, transform: "rotate(-90)" };
-    // The timer is a shrinking pie. It fills a log server, whose body shows no value.
-    const [dial, corner] = run.logs?.servers.includes(i) ? [r, 0] : [7.5, r * 0.8];
+    // The timer is a shrinking pie.
+    const [dial, corner] = [7.5, r * 0.8];
     const timer = circle("timer", dial / 2, { ...arc, "stroke-width": dial });
     const plate = size && circle("plate", Math.round(r * 0.54));
     const status = s("text.st.node-status", attrs({ y: base + offsets.status }));

@@ -139,7 +139,7 @@ export function mount(element, payload, options = {}) {
   async function renderLegend() {
     if (!loadModule) return;
     const { createLegend } = await loadModule("legend");
-    dom.tools.legend.replaceChildren(...createLegend(stage.run, stage.overlays));
+    dom.tools.legend.replaceChildren(...createLegend(stage.run));
   }
 
   /* -- layout: rebuild everything for the current run and width -- */
@@ -155,7 +155,7 @@ export function mount(element, payload, options = {}) {
     const widths = [ring.el, diagram.el].map((el) => (stage.isCompact() ? box : el).clientWidth);
     if (!widths[1]) return; // detached or hidden
     ring.layout(widths[0], isNarrow);
-    stage.overlays.layout(isNarrow);
+    stage.overlays.layout();
     diagram.layout(widths[1], isNarrow);
     const hasOwnLine = stage.width < WIDE_WIDTH;
     verdicts.outcomes.style.maxWidth = hasOwnLine

@@ -8,7 +8,7 @@ from urllib.parse import quote
 from consensus_lab.widgets.base import SHARED, BaseWidget, read_bundle, stylesheet_names
 
 MODULES = (SHARED, "stage", "inspector", "moves", "legend", "links", "export_menu", "svg_export", "presentation")
-OVERLAYS = {"ballots": "ballots", "annotation": "counterexample", "logs": "logs"}  # scene key -> module
+OVERLAYS = {"annotation": "counterexample", "history": "history"}  # scene key -> module
 SVG_DATA_URL = re.compile(r'"data:image/svg\+xml;base64,([\w+/=]+)"')
 PAGE = """<!doctype html>
 <html lang="en"><meta charset="utf-8"><meta name="viewport" content="width=device-width, initial-scale=1">

@@ -3,11 +3,8 @@
 import { attrs, h, s } from "../../shared/dom.js";
 import { isStriped, nodeIcon, PALETTE, pip, swatch } from "../../shared/glyphs.js";
 
-/**
- * @param {Run} run
- * @param {Pick<Stage["overlays"], "legendItems">} overlays
- */
-export function createLegend(run, overlays) {
+/** @param {Run} run */
+export function createLegend(run) {
   const slot = run.values[0]?.[1] ?? 0;
   /**
    * @param {any} glyph
@@ -38,6 +35,5 @@ export function createLegend(run, overlays) {
         "votes received, one mark per node",
       ),
     item(nodeIcon("lost", "none"), "lost"),
-    ...overlays.legendItems(item),
   ].filter(Boolean);
 }

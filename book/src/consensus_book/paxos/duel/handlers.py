@@ -12,6 +12,7 @@ from consensus_lab.model.values import Value, show
 from consensus_lab.protocols.paxos.synod import Synod
 from consensus_lab.viz._types import JsonObject
 from consensus_lab.viz.scene.enabled_events import event_to_request, tabulate_enabled_events
+from consensus_lab.viz.scene.printer import to_text
 from consensus_lab.viz.scene.scene import build_scene
 from consensus_lab.viz.scene.view_model import RunViewModel
 from consensus_lab.widgets.dispatch import Context, handler
@@ -78,7 +79,8 @@ def _describe_choice(run: Run, step: int, value: Value) -> str:
     names = run.system.names
     decisions = run.configurations[step].decisions
     note = "" if decisions else " Nobody knows it yet, and nobody can undo it."
-    reason = f"with {names[node]}, a majority has accepted it in ballot {RunViewModel(run).format_value(ballot)}"
+    name = to_text(RunViewModel(run).to_chips(ballot))
+    reason = f"with {names[node]}, a majority has accepted it in ballot {name}"
     return f"{capitalize(show(value))} was chosen at step {step}: {reason}.{note}"
 
 

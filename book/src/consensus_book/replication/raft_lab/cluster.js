@@ -4,12 +4,11 @@ import { getActiveElement, NO_SCROLL } from "#widgets/shared/dom.js";
 import { createRuler } from "#widgets/shared/text.js";
 import { isMotionAllowed } from "#widgets/shared/widget.js";
 import { indexScene, messageProgress } from "#widgets/stage/model.js";
-import { createOverlay } from "#widgets/stage/overlays/logs/logs.js";
+import { createOverlay } from "#widgets/stage/overlays/history/history.js";
 import { createRing } from "#widgets/stage/ring.js";
 
 const NARROW_WIDTH = 620; // pixels, as in raft_lab.css
 const RING_HEIGHT = { narrow: 300, wide: 400 };
-const LOG_HEADER_WIDTH = 90;
 
 /** @param {HTMLElement} element */
 export function createCluster(element) {
@@ -34,7 +33,7 @@ export function createCluster(element) {
     stage.ruler ??= createRuler(getComputedStyle(element).fontFamily);
     stage.maxViewHeight = RING_HEIGHT[isNarrow ? "narrow" : "wide"];
     ring.layout(ring.el.clientWidth, isNarrow);
-    logs.layout(ring.layers(), false, LOG_HEADER_WIDTH);
+    logs.layout();
     stage.k = -1;
     if (focused) ring.node(+focused)?.focus(NO_SCROLL);
   }

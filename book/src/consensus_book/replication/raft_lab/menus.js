@@ -1,6 +1,7 @@
 /* The contents of the menus that open when a server or a message is clicked. */
 
 import { attrs, h } from "#widgets/shared/dom.js";
+import { chipsText } from "#widgets/stage/chips.js";
 
 /** @typedef {import("./cluster.js").Snapshot} Snapshot */
 
@@ -8,11 +9,11 @@ import { attrs, h } from "#widgets/shared/dom.js";
 const actionButton = (text, action, attributes) =>
   h("button", attrs({ "data-action": JSON.stringify(action), ...attributes }), text);
 
-/** @param {string[][]} fields */
+/** @param {Field[]} fields */
 const listFields = (fields) =>
   h(
     "dl",
-    fields.map(([name, value]) => [h("dt", name), h("dd", value)]),
+    fields.map(([name, value]) => [h("dt", name), h("dd", chipsText(value))]),
   );
 
 /** @type {(snapshot: Snapshot, node: number) => HTMLElement[]} */

@@ -126,5 +126,5 @@ export function createOverlay(stage) {
       s("text", attrs({ transform: translate(x + 6, y + 10) }), label),
     );
 
-  return { el, layout, step, items, legendItems: () => [] };
+  return { el, layout, step, items };
 }
