@@ -240,6 +240,10 @@ interface WidgetOptions {
     load: Load;
 }
 
+type RingView = ReturnType<typeof import("./stage/ring.js").createRing>;
+type CardsView = ReturnType<typeof import("./stage/cards.js").createCards>;
+type Picture = Pick<RingView, keyof CardsView> & Partial<Pick<RingView, "place" | "showRoute">>;
+
 /** The state shared by all components of a stage. */
 interface Stage {
     id: string;
@@ -290,6 +294,8 @@ interface Stage {
     moves: MoveList;
     box: any;
     dom: ReturnType<typeof import("./stage/template.js").createTemplate>;
+    /** The view that shows the nodes: the cards or the ring. */
+    picture: Picture;
     ring: ReturnType<typeof import("./stage/ring.js").createRing>;
     diagram: ReturnType<typeof import("./stage/diagram.js").createDiagram>;
     events: ReturnType<typeof import("./stage/event_list.js").createEventList>;

@@ -46,7 +46,7 @@ export function createExplorer(panes, { onopen, onclose }) {
     if (!el.open) el.showModal();
     document.documentElement.addEventListener("keydown", keepEscape);
     stage.maxViewHeight = Infinity;
-    observer.observe(stage.ring.el.parentElement);
+    observer.observe(stage.picture.el.parentElement);
     stage.width = host.clientWidth;
     stage.frame.invalidate();
     stage.setFolded(false);
@@ -56,7 +56,7 @@ export function createExplorer(panes, { onopen, onclose }) {
   function fitViews() {
     if (!current) return;
     const { stage } = current;
-    const cell = stage.ring.el.parentElement;
+    const cell = stage.picture.el.parentElement;
     const isConstrained = getComputedStyle(cell).overflowY === "auto";
     const height = isConstrained ? Math.max(MIN_VIEW_HEIGHT, cell.clientHeight - 1) : Infinity;
     if (height === stage.maxViewHeight) return;

@@ -10,12 +10,12 @@ import { describeStep } from "./captions.js";
 import { createExplorer } from "./explorer.js";
 import { createPane } from "./pane.js";
 import { createPlayback } from "./playback.js";
-import { getDuration, toDisplayTime, toPosition } from "./timeline.js";
+import { getDuration, getRest, toDisplayTime, toPosition } from "./timeline.js";
 
 /** @typedef {import("./pane.js").Pane} Pane */
 
 const CLASSES = ["cl-stage"];
-const MAX_HEIGHT = 510; // pixels
+const MAX_HEIGHT = 556; // pixels
 const MAX_STACKED_HEIGHT = 790; // for two runs on a phone
 const SNAP_DISTANCE = 0.1; // dragging this close to a stop lands on it
 
@@ -90,6 +90,7 @@ function createFigure(element, payload, options, stageModule) {
   const playback = createPlayback(element, {
     last,
     duration: (i) => Math.max(...movingPanes().map(({ stops }) => getDuration(stops, i))),
+    restAt: (i) => getRest(active.stops[i]),
     onmove: () => draw(movingPanes()),
     ontoggle: renderControls,
   });
@@ -167,7 +168,7 @@ function createFigure(element, payload, options, stageModule) {
     const isNarrow = getComputedStyle(dom.views).flexDirection === "column";
     const rows = isNarrow ? panes.length : 1;
     const height =
-      payload.height ?? (rows > 1 ? MAX_STACKED_HEIGHT : MAX_HEIGHT + (isNarrow ? 60 : 0));
+      payload.height ?? (rows > 1 ? MAX_STACKED_HEIGHT : MAX_HEIGHT + (isNarrow ? 84 : 0));
     const paneHeight = Math.floor((height - dom.footer.offsetHeight) / rows);
     for (const pane of panes) drive(() => pane.fit(paneHeight));
   }
@@ -294,7 +295,8 @@ function createFigure(element, payload, options, stageModule) {
   const step = payload.open?.step;
   const isNarrated = !!active.stops[0].text;
   if (step !== undefined && (step || isNarrated) && step !== active.stops[still].k) goTo(step);
-  else if (payload.autoplay && isMotionAllowed()) playback.play({ loop: isNarrated });
+  else if (payload.autoplay && isMotionAllowed())
+    playback.play({ loop: isNarrated, restFirst: isNarrated });
   const resizeObserver = new ResizeObserver(() => {
     if (element.clientWidth !== width) requestAnimationFrame(fit);
   });

@@ -18,8 +18,7 @@ const MAX_FORK_EVENTS = 120; // some protocols never stop
  * @param {StageOptions} options
  */
 export function createPane(payload, side, { mount }, options) {
-  const { entries, fields, roles, show = [], outcomes } = payload;
-  const view = payload.view ?? (entries[side].seeds[0][0].names.length > 5 ? "ring" : "cards");
+  const { entries, view = "cards", fields, roles, show = [], outcomes } = payload;
   const narrations = payload.moments?.[side] ?? [];
   const status = h("div");
   const header = h("div.cl-pane-head.cl-stack");
@@ -113,7 +112,11 @@ export function createPane(payload, side, { mount }, options) {
     loadStops() {
       const { run, position } = stage;
       const narration = position.seed === 0 && narrations[position.branch];
-      pane.stops = placeStops(run, narration || chooseMoments(run), view);
+      pane.stops = placeStops(
+        run,
+        narration || chooseMoments(run),
+        view === "cards" && stage.picture !== stage.ring,
+      );
       setMoments([]);
       header.replaceChildren(status, ...pane.stops.map(({ k }) => h("div", renderStatus(k))));
     },

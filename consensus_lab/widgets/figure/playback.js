@@ -3,7 +3,6 @@
 import { clamp } from "../shared/values.js";
 import { isMotionAllowed } from "../shared/widget.js";
 
-const REST_SECONDS = 1.4;
 const SKIP_SPEED = 3; // of Previous and Next, relative to Play
 
 /**
@@ -11,10 +10,11 @@ const SKIP_SPEED = 3; // of Previous and Next, relative to Play
  * @param {object} timeline
  * @param {() => number} timeline.last the index of the last stop
  * @param {(stop: number) => number} timeline.duration the seconds from a stop to the next
+ * @param {(stop: number) => number} timeline.restAt the seconds to stay at a stop
  * @param {() => void} timeline.onmove
  * @param {() => void} timeline.ontoggle
  */
-export function createPlayback(element, { last, duration, onmove, ontoggle }) {
+export function createPlayback(element, { last, duration, restAt, onmove, ontoggle }) {
   /** @type {number | null} */
   let target = null; // the stop being skipped to
   let rest = 0;
@@ -47,13 +47,13 @@ export function createPlayback(element, { last, duration, onmove, ontoggle }) {
   /** @param {number} seconds */
   function advance(seconds) {
     const stop = Math.floor(playback.position);
-    if (stop === last()) return isLooping && stop ? moveTo(0) : pause();
+    if (stop === last()) return isLooping && stop ? playback.play({ loop: true }) : pause();
     const distance = isMotionAllowed() ? seconds / duration(stop) : 1;
     moveTo(Math.min(playback.position + distance, stop + 1));
     if (playback.position < stop + 1) return;
     const isAtEnd = stop + 1 === last();
     if (isAtEnd && !isLooping) pause();
-    rest = REST_SECONDS + (isAtEnd || !isMotionAllowed() ? duration(stop + 1) : 0);
+    rest = restAt(stop + 1);
   }
   /** @param {number} position */
   function moveTo(position) {
@@ -81,7 +81,7 @@ export function createPlayback(element, { last, duration, onmove, ontoggle }) {
       if (isReplay) moveTo(0);
       target = null;
       isLooping = loop;
-      rest = restFirst || isReplay ? REST_SECONDS : 0;
+      rest = restFirst || isReplay ? restAt(Math.floor(playback.position)) : 0;
       playback.playing = true;
       ontoggle();
       requestFrame();

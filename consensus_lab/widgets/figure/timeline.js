@@ -7,18 +7,19 @@ import { MAJOR_MARKS } from "../shared/glyphs.js";
 import { clamp } from "../shared/values.js";
 
 const MAX_AUTOMATIC_STOPS = 6;
-const CHARACTERS_PER_SECOND = 22; // reading speed
+const MIN_REST = 1.2; // seconds
+const CHARACTERS_PER_SECOND = 28; // reading speed
 
 /**
  * Give each moment a display time. Cards show a step's messages at once. In the other views, the
  * stop comes slightly later, when the messages have left their sender.
  *
- * @type {(run: Run, moments: KeyMoment[], view: string) => Stop[]}
+ * @type {(run: Run, moments: KeyMoment[], isCards: boolean) => Stop[]}
  */
-export const placeStops = ({ U, N, uEnd, steps }, moments, view) =>
+export const placeStops = ({ U, N, uEnd, steps }, moments, isCards) =>
   moments.map((moment) => {
     const { k } = moment;
-    const delay = view === "cards" ? 0 : steps[k - 1]?.kind === "deliver" ? 0.25 : 0.5;
+    const delay = isCards ? 0 : steps[k - 1]?.kind === "deliver" ? 0.25 : 0.5;
     const u = k === N && delay ? uEnd : U[k] + Math.min(delay, 0.8 * ((U[k + 1] ?? uEnd) - U[k]));
     return { ...moment, u };
   });
@@ -51,13 +52,15 @@ export function toPosition(stops, { k, u }) {
 }
 
 /**
- * Return the seconds needed to watch the events after stop i and to read its caption.
+ * Return the seconds needed to watch the events between stop i and the next.
  *
  * @type {(stops: Stop[], i: number) => number}
  */
 export function getDuration(stops, i) {
-  const { u, k, text } = stops[i];
-  const next = stops[i + 1] ?? stops[i];
-  if (text === undefined) return clamp(0.6 * (next.k - k), 1, 30);
-  return Math.max(Math.min(2.4 * (next.u - u), 7), text.length / CHARACTERS_PER_SECOND, 1);
+  const { k, text } = stops[i];
+  const count = (stops[i + 1] ?? stops[i]).k - k;
+  return text === undefined ? clamp(0.6 * count, 1, 30) : clamp(0.5 + 0.8 * count, 0.5, 7);
 }
+
+/** Return the seconds to rest at a stop, to read its caption. @param {Stop} stop */
+export const getRest = ({ text = "" }) => MIN_REST + text.length / CHARACTERS_PER_SECOND;

@@ -168,9 +168,15 @@ export function createCard(stage, node, { x, y, width, height, rows }, isOnTop) 
       const isChanged = chipsText(getField(before, name)) !== chipsText(getField(view, name));
       return `${isChanged ? "changed" : ""} ${read.includes(name) ? "read" : ""}`;
     });
-    timer = showsTimers ? view.timers?.toSorted((a, b) => (a[2] ?? 1e9) - (b[2] ?? 1e9))[0] : undefined;
+    timer = showsTimers
+      ? view.timers?.toSorted((a, b) => (a[2] ?? 1e9) - (b[2] ?? 1e9))[0]
+      : undefined;
     const emphasis = isInFocus ? "focus" : nodes.length ? "recedes" : "";
-    updateAttribute(el, "class", `node card-node ${emphasis} ${timer?.[2] === null ? "anytime" : ""} ${timer ? "armed" : ""}`);
+    updateAttribute(
+      el,
+      "class",
+      `node card-node ${emphasis} ${timer?.[2] === null ? "anytime" : ""} ${timer ? "armed" : ""}`,
+    );
     const values = rows.map(({ name }) => `. ${name}: ${chipsText(getField(view, name))}`).join("");
     const key = `${view.status} ${values} ${marks} ${event} ${timer?.[0]}`;
     if (key === drawn) return;

@@ -16,6 +16,7 @@ import { chipsText, drawPill } from "./chips.js";
 import { curveToPath, toDegrees } from "./geometry.js";
 import { isInFlight } from "./model.js";
 
+export const MAX_CARDS = 5;
 const MAX_BACKGROUND_MESSAGES = 24; // the latest of those that aren't in focus
 const MAX_BACKGROUND_PILLS = 3; // with more messages than this, they all shrink to dots
 const NOTE_HEIGHT = 18;
@@ -52,7 +53,9 @@ export function createCards(stage) {
     const { width, height, scale, boxes } = arrangement;
     getRoute = createRouter(arrangement);
     for (const m of run.messages) getRoute(m.from, m.to); // in the same order, wherever the reader starts
-    cards = boxes.map((box, i) => createCard(stage, i, /** @type {any} */ (box), box.y < height / 2));
+    cards = boxes.map((box, i) =>
+      createCard(stage, i, /** @type {any} */ (box), box.y < height / 2),
+    );
     messages.clear();
     [cutLayer, routeLayer, messageLayer, drawnCuts] = [g(), g(), g(attrs({ class: "msgs" })), ""];
     const attributes = {
@@ -173,7 +176,9 @@ export function createCards(stage) {
         isInFocus ? "focus" : "recedes",
         !look.isPill && !isPointedAt && "small",
         isStopped && "stopped",
-      ].filter(Boolean).join(" ");
+      ]
+        .filter(Boolean)
+        .join(" ");
       const opacity = k === run.N || keyframes[1].has(id) ? 1 : Math.max(0, 1 - 3 * t).toFixed(2);
       const text = from.isInFocus && (t < 0.05 || to.note === from.note) ? from.note : "";
       if (note.textContent !== text) note.textContent = text;
@@ -181,7 +186,11 @@ export function createCards(stage) {
       updateAttribute(el, "class", `msg ${classes}`);
       updateAttribute(route, "class", `card-route ${classes}`);
       for (const part of [el, route]) updateAttribute(part, "opacity", opacity);
-      updateAttribute(behind, "d", curveToPath(hasEnded && !isLost ? curve : sliceCurve(curve, 0, f)));
+      updateAttribute(
+        behind,
+        "d",
+        curveToPath(hasEnded && !isLost ? curve : sliceCurve(curve, 0, f)),
+      );
       updateAttribute(ahead, "d", hasEnded ? "" : curveToPath(sliceCurve(curve, f, 1)));
       updateAttribute(end, "d", isLost ? "" : isStopped ? "M0 -12V12" : "M-8 -5.5L0 0L-8 5.5");
       updateAttribute(end, "class", hasEnded ? "end reached" : "end");
@@ -259,7 +268,12 @@ function enclose(boxes) {
     Math.min(...boxes.map(({ y, height }) => y - height / 2)) - 8,
     Math.max(...boxes.map(({ y, height }) => y + height / 2)) + 8,
   ];
-  return { x: (left + right) / 2, y: (top + bottom) / 2, width: right - left, height: bottom - top };
+  return {
+    x: (left + right) / 2,
+    y: (top + bottom) / 2,
+    width: right - left,
+    height: bottom - top,
+  };
 }
 
 /** @param {import("./card_layout.js").Box} box */

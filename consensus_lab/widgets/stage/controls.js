@@ -9,7 +9,7 @@ const CLICKABLE =
 
 /** @param {Stage} stage */
 export function createControls(stage) {
-  const { box, dom, position, ring, events, player, requests } = stage;
+  const { box, dom, position, events, player, requests } = stage;
 
   /* -- button actions, keyed by `data-do` -- */
   /** @type {Record<string, (button?: any) => unknown>} */
@@ -40,7 +40,7 @@ export function createControls(stage) {
     close: () => {
       const node = stage.selected?.node;
       stage.select(null);
-      ((node !== undefined && ring.node(node)) || box).focus(NO_SCROLL);
+      ((node !== undefined && stage.picture.node(node)) || box).focus(NO_SCROLL);
     },
   };
   /** @param {keyof import("./lazy/export_menu.js").Exporters} format */

@@ -14,7 +14,7 @@ const MAX_STALE_MESSAGES = 8;
 
 /** @param {Stage} stage */
 export function createFrame(stage) {
-  const { ring, diagram, events, verdicts, dom } = stage;
+  const { diagram, events, verdicts, dom } = stage;
   const { caption, playback } = dom;
   /** @type {StageMessage[]} */
   let visible = [];
@@ -37,7 +37,7 @@ export function createFrame(stage) {
       updateText(k);
     parked.fill(0);
     for (const m of visible) place(m, u, run.states[k]);
-    ring.frame(parked);
+    stage.picture.frame(parked);
     diagram.frame();
   }
 
@@ -64,7 +64,7 @@ export function createFrame(stage) {
       mode = "lost";
       opacity = clamp((m.u1 + DROP_DURATION - u) / 0.3, 0, 1);
     }
-    ring.place(m, f, mode, opacity);
+    stage.picture.place?.(m, f, mode, opacity);
     if (visible.length <= MAX_CROSSING_DOTS && !mode) diagram.drawCrossing(m, f);
   }
 
@@ -87,11 +87,11 @@ export function createFrame(stage) {
         (m) => m.fate !== "drop" && m.end !== k + 1 && isBlocked(m, m.sent) && isBlocked(m, k),
       ),
     );
-    ring.showCuts([...findMissingLinks(run.run), ...findBlockedLinks(run.run, run.T[k])]);
-    ring.step(k, visible.filter((m) => isInFlight(m, k) && !isParked(m)).length);
+    stage.picture.showCuts([...findMissingLinks(run.run), ...findBlockedLinks(run.run, run.T[k])]);
+    stage.picture.step(k, visible.filter((m) => isInFlight(m, k) && !isParked(m)).length);
     diagram.step(k, Math.max(previous, 0));
     stage.overlays.step(k);
-    ring.showRoute();
+    stage.picture.showRoute?.();
   }
 
   /**
@@ -114,7 +114,7 @@ export function createFrame(stage) {
     verdicts.update();
     if (stage.selected) stage.inspector.update();
     stage.moves.update();
-    if (!stage.playing) ring.updateTabStops();
+    if (!stage.playing) stage.picture.updateTabStops();
     textStep = k;
     textUpdateTime = performance.now();
     stage.onstep?.(k, run);
@@ -137,7 +137,7 @@ export function createFrame(stage) {
     playback.play.replaceChildren(icon(isPlaying ? "pause" : "play"));
     playback.play.ariaLabel = isPlaying ? "Pause" : "Play";
     caption.el.setAttribute("aria-live", isPlaying ? "off" : "polite");
-    ring.updateTabStops();
+    stage.picture.updateTabStops();
     if (stage.k < 0) return;
     if (isPlaying || textStep === stage.k) stage.moves.update();
     else updateText(stage.k);

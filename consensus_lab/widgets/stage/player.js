@@ -13,7 +13,7 @@ const FRACTIONS = { "-3": "⅛", "-2": "¼", "-1": "½" }; // speed labels by sl
  * @param {StageOptions["onframe"]} onframe
  */
 export function createPlayer(stage, onframe) {
-  const { frame, ring, diagram, events } = stage;
+  const { frame, diagram, events } = stage;
   const { speed: slider, rate } = stage.dom.playback;
   let speed = 1;
   let stepElapsed = 0;
@@ -41,7 +41,7 @@ export function createPlayer(stage, onframe) {
     else if (stage.playing) advance(seconds);
     const settling = diagram.settle(seconds);
     frame.draw();
-    onframe?.(performance.now() - startTime, ring.size());
+    onframe?.(performance.now() - startTime, stage.picture.size());
     if (stage.playing || tween || settling) requestFrame();
   }
   /**

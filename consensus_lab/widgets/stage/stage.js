@@ -9,6 +9,7 @@
 import { getActiveElement, NO_SCROLL } from "../shared/dom.js";
 import { createRuler } from "../shared/text.js";
 import { clamp, isPresent } from "../shared/values.js";
+import { createCards, MAX_CARDS } from "./cards.js";
 import { createControls } from "./controls.js";
 import { createDiagram } from "./diagram.js";
 import { createEventList } from "./event_list.js";
@@ -97,13 +98,14 @@ export function mount(element, payload, options = {}) {
     inspector: createInspectorStub(),
     moves: createMovesStub(),
   });
-  stage.ring = createRing(stage);
+  const cards = createCards(stage);
+  stage.picture = stage.ring = createRing(stage);
   stage.diagram = createDiagram(stage);
   stage.events = createEventList(stage);
   stage.verdicts = createVerdicts(stage);
   const dom = (stage.dom = createTemplate(stage));
   const box = (stage.box = dom.box);
-  const { ring, diagram, events, verdicts } = stage;
+  const { diagram, events, verdicts } = stage;
   stage.overlays = createOverlays(stage);
   const frame = (stage.frame = createFrame(stage));
   const player = (stage.player = createPlayer(stage, onframe));
@@ -119,6 +121,9 @@ export function mount(element, payload, options = {}) {
     Object.assign(position, target);
     if ("seed" in target) requests.clearUndo();
     const run = (stage.run = indexScene(stage.branches()[position.branch]));
+    const picture = stage.display.view === "ring" || run.n > MAX_CARDS ? stage.ring : cards;
+    if (picture !== stage.picture) stage.picture.el.replaceWith(picture.el);
+    stage.picture = picture;
     stage.hoveredMessage = stage.hoveredNode = null;
     player.cancelTween();
     frame.invalidate();
@@ -147,24 +152,24 @@ export function mount(element, payload, options = {}) {
     if (!stage.width) return;
     const isNarrow = stage.width < NARROW_WIDTH;
     const focus = getFocusSelector(stage);
-    const { run } = stage;
+    const { run, picture } = stage;
     stage.ruler ??= createRuler(getComputedStyle(box).fontFamily);
     box.classList.toggle("open", !!stage.selected);
     stage.inspector.el.hidden = !stage.selected;
     // Batch reads before writes. A figure hides all views but one, which takes the full width.
-    const widths = [ring.el, diagram.el].map((el) => (stage.isCompact() ? box : el).clientWidth);
+    const widths = [picture.el, diagram.el].map((el) => (stage.isCompact() ? box : el).clientWidth);
     if (!widths[1]) return; // detached or hidden
-    ring.layout(widths[0], isNarrow);
+    picture.layout(widths[0], isNarrow);
     stage.overlays.layout();
     diagram.layout(widths[1], isNarrow);
-    const hasOwnLine = stage.width < WIDE_WIDTH;
+    const hasOwnLine = stage.width < WIDE_WIDTH || picture === cards;
     verdicts.outcomes.style.maxWidth = hasOwnLine
       ? ""
-      : `${Math.max(80, ring.cornerWidth() - 20)}px`;
+      : `${Math.max(80, stage.ring.cornerWidth() - 20)}px`;
     dom.caption.el.style.setProperty("--lines", countCaptionLines(stage, isNarrow)); // avoid layout shift
     frame.reset(run.n);
     frame.draw();
-    ring.updateSelection();
+    stage.picture.updateSelection();
     if (focus) (box.querySelector(focus) ?? box).focus(NO_SCROLL);
   }
 
@@ -178,21 +183,21 @@ export function mount(element, payload, options = {}) {
     stage.inspector.reset();
     stage.inspector.update();
     if (needsLayout) layout();
-    ring.updateSelection();
-    ring.showRoute();
+    stage.picture.updateSelection();
+    stage.picture.showRoute?.();
     frame.draw();
     onselect?.(selected);
   }
   function hover({ m = undefined, at: node = undefined } = {}) {
     const id = m === undefined ? null : +m;
     const nodeId = node === undefined ? null : +node;
-    if (nodeId !== stage.hoveredNode) ring.highlight((stage.hoveredNode = nodeId));
+    if (nodeId !== stage.hoveredNode) stage.picture.highlight((stage.hoveredNode = nodeId));
     if (id === stage.hoveredMessage) return;
     diagram.toggleArrowClass(stage.hoveredMessage, "hovered", false);
     diagram.toggleArrowClass(id, "hovered", true);
     stage.hoveredMessage = id;
     events.repaint();
-    ring.showRoute();
+    stage.picture.showRoute?.();
     stage.moves.highlight(id);
     if (!stage.playing && !player.isTweening()) frame.draw();
   }
@@ -284,7 +289,7 @@ export function mount(element, payload, options = {}) {
       return stage.playing;
     },
     get inFlight() {
-      return ring.size();
+      return stage.picture.size();
     },
   };
 }

@@ -70,7 +70,7 @@ function createExporters(stage) {
     const { serializeSvg } = await loadModule("svg_export");
     const fill = getComputedStyle(stage.box).backgroundColor;
     const title = `${stage.run.title}, step ${k}`;
-    const text = serializeSvg({ title, fill }, stage.ring.svg(), stage.diagram.svg());
+    const text = serializeSvg({ title, fill }, stage.picture.svg(), stage.diagram.svg());
     download(fileName("svg"), "image/svg+xml", text);
     showToolNotice("Picture saved.");
   }
