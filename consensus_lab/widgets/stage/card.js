@@ -66,7 +66,7 @@ function getStatus({ display }, node, view) {
 const describeEvent = ({ kind, value, name }) =>
   ({
     propose: `proposes ${value}`,
-    timeout: `“${name}” timer fires`,
+    timeout: `${name} timeout`,
     crash: "crashes",
     restart: "restarts",
   })[/** @type {string} */ (kind)];

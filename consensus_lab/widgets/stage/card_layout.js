@@ -4,9 +4,9 @@ import { clamp } from "../shared/values.js";
 
 /** @typedef {{ x: number, y: number, width: number, height: number }} Box `x` and `y` are its center */
 
-const MARGIN = { x: 12, y: 18 };
+const MARGIN = { x: 12, y: 20 };
 const WIDE_WIDTH = 560;
-const SCALES = [1, 0.94, 0.88, 0.82, 0.76, 0.7]; // tried in order until the picture fits
+const SCALES = [1, 0.92, 0.86, 0.8, 0.75, 0.7]; // tried in order until the picture fits
 const SAMPLES = 48;
 const IDEAL_ROUTE_LENGTH = 190;
 
@@ -24,7 +24,7 @@ function listSlots(n, isWide, hasClients) {
   if (n === 2) return [[0, 0], [1, isWide ? 0 : 1]];
   if (n === 3) return [[0, 0], [1, 0], [0.5, 1]];
   if (n === 4) return [[0, 0], [1, 0], [0, 1], [1, 1]];
-  if (!isWide) return [[0, 0], [1, 0], [0.5, 1], [0, 2], [1, 2]];
+  if (!isWide) return [[0, 0], [1, 0], [hasClients ? 1 : 0.5, 1], [0, 2], [1, 2]];
   return [[0, 0], [1, 0], [hasClients ? 0.5 : 0, 1], [hasClients ? 0 : 0.5, 1], [1, 1]];
 }
 
@@ -66,7 +66,8 @@ export function arrangeCards({ n, hasClients, width: realWidth, maxHeight }, mea
     });
     return { width, height, scale: Math.min(scale, maxHeight / height), boxes };
   }
-  const fitting = SCALES.find((scale) => arrange(scale).scale > scale - 0.005);
+  const scales = SCALES.slice(realWidth < WIDE_WIDTH ? 1 : 0);
+  const fitting = scales.find((scale) => arrange(scale).scale > scale - 0.005);
   return arrange(fitting ?? SCALES[SCALES.length - 1]);
 }
 /** @typedef {ReturnType<typeof arrangeCards>} Arrangement */
@@ -99,9 +100,10 @@ const cheapest = (candidates) => candidates.reduce((a, b) => (b.cost < a.cost ? 
  * as it must to avoid other cards and to have room for a pill, and differs from the way back.
  *
  * @param {Arrangement} arrangement
+ * @param {(from: number, to: number) => number} getPillWidth the widest pill on a route
  * @returns {(from: number, to: number) => number[]}
  */
-export function createRouter({ boxes, width, height }) {
+export function createRouter({ boxes, width, height }, getPillWidth) {
   const bounds = { x: width / 2, y: height / 2, width: width - 16, height: height - 16 };
   /** @type {Map<string, { curve: number[], bend: number }>} */
   const routes = new Map();
@@ -126,9 +128,13 @@ export function createRouter({ boxes, width, height }) {
       (sum, i) => sum + Math.hypot(middle.x - curve[i], middle.y - curve[i + 1]),
       0,
     );
+    const pill = { ...middle, width: getPillWidth(from, to), height: 48 };
+    pill.x = clamp(pill.x, pill.width / 2, width - pill.width / 2);
+    const covered = boxes.reduce((sum, box) => sum + overlapArea(pill, box), 0);
     const back = routes.get(`${to} ${from}`);
     const cost =
       60 * blocked.length +
+      0.06 * covered +
       Math.max(0, IDEAL_ROUTE_LENGTH - length) +
       0.2 * Math.abs(bend) -
       0.3 * Math.abs(middle.x - bounds.x) + // leave the middle for other routes

@@ -5,24 +5,42 @@
  * between two keyframes, so a message waits on its route until the step that delivers it.
  */
 
-import { attrs, circle, g, h, NO_SCROLL, path, s, translate } from "../shared/dom.js";
-import { move, updateAttribute } from "../shared/dom.js";
+import {
+  attrs,
+  circle,
+  g,
+  h,
+  move,
+  NO_SCROLL,
+  path,
+  s,
+  translate,
+  updateAttribute,
+} from "../shared/dom.js";
 import { crossPath } from "../shared/glyphs.js";
 import { clamp } from "../shared/values.js";
 import { createCard, measureCard } from "./card.js";
-import { arrangeCards, createRouter, findSpot, overlapArea } from "./card_layout.js";
-import { pointAt, sliceCurve } from "./card_layout.js";
+import {
+  arrangeCards,
+  createRouter,
+  findSpot,
+  overlapArea,
+  pointAt,
+  sliceCurve,
+} from "./card_layout.js";
 import { chipsText, drawPill } from "./chips.js";
+import { findBlockedLinks } from "./cuts.js";
 import { curveToPath, toDegrees } from "./geometry.js";
 import { isInFlight } from "./model.js";
 
 export const MAX_CARDS = 5;
 const MAX_BACKGROUND_MESSAGES = 24; // the latest of those that aren't in focus
 const MAX_BACKGROUND_PILLS = 3; // with more messages than this, they all shrink to dots
+const MAX_PILL_WIDTH = 380;
 const NOTE_HEIGHT = 18;
 const DOT_SIZE = 12;
 /** @type {Record<string, number>} how far along its route a message would like to be */
-const PROGRESS = { sent: 0.3, received: 0.65, ignored: 0.65, rejected: 0.65 };
+const PROGRESS = { blocked: 0.1, sent: 0.3, received: 0.65, ignored: 0.65, rejected: 0.65 };
 
 /** @typedef {ReturnType<typeof findSpot> & { note: string, isPill: boolean, isInFocus: boolean }} Spot */
 
@@ -51,7 +69,15 @@ export function createCards(stage) {
     const space = { n: run.n, hasClients, width: realWidth, maxHeight: stage.maxViewHeight };
     arrangement = arrangeCards(space, (node, maxWidth) => measureCard(stage, node, maxWidth));
     const { width, height, scale, boxes } = arrangement;
-    getRoute = createRouter(arrangement);
+    /** @type {Record<string, number>} */
+    const lengths = {}; // of the longest message on each route, in characters
+    for (const { from, to, label, content } of run.messages) {
+      const { length } = `${label} ${chipsText(content)}`;
+      lengths[`${from} ${to}`] = Math.max(length, lengths[`${from} ${to}`] ?? 0);
+    }
+    getRoute = createRouter(arrangement, (from, to) =>
+      Math.min(40 + 8.5 * (lengths[`${from} ${to}`] ?? 0), MAX_PILL_WIDTH, width),
+    );
     for (const m of run.messages) getRoute(m.from, m.to); // in the same order, wherever the reader starts
     cards = boxes.map((box, i) =>
       createCard(stage, i, /** @type {any} */ (box), box.y < height / 2),
@@ -72,7 +98,7 @@ export function createCards(stage) {
   /** @param {StageMessage} m */
   function createMessage(m) {
     const curve = getRoute(m.from, m.to);
-    const pill = drawPill(stage, m, Math.min(420, arrangement.width - 16));
+    const pill = drawPill(stage, m, Math.min(MAX_PILL_WIDTH, arrangement.width - 16));
     const note = s("text.pill-note", attrs({ y: pill.height / 2 + 14 }));
     const label = `Message ${m.label} ${chipsText(m.content)}, ${run.names[m.from]} to ${run.names[m.to]}`;
     const el = g(
@@ -96,6 +122,8 @@ export function createCards(stage) {
   function describeProgress(m, k) {
     if (m.end !== null && m.end <= k)
       return m.fate === "drop" ? "lost" : (run.steps[m.end - 1].stopped ?? "received");
+    const isCut = findBlockedLinks(run.run, run.T[k]).some(([a, b]) => a === m.from && b === m.to);
+    if (isCut && m.end !== k + 1) return "blocked";
     if (m.sent === k) return run.steps[k - 1]?.kind === "duplicate" ? "duplicated" : "sent";
     const isOvertaken = run.steps
       .slice(m.sent, k)
@@ -120,6 +148,7 @@ export function createCards(stage) {
       const { curve, pill } = getMessage(m.id);
       const isInFocus = focus.includes(m.id);
       const note = describeProgress(m, k);
+      if (note === "blocked" && !isInFocus) continue; // a partition piles these up
       /** @type {(width: number, height: number) => ReturnType<typeof findSpot>} */
       const place = (width, height) =>
         findSpot(curve, { width, height, ideal: PROGRESS[note] ?? 0.5 }, obstacles, arrangement);
@@ -281,5 +310,5 @@ const drawFence = ({ x, y, width, height }) =>
   g(
     attrs({ class: "fence", transform: translate(x - width / 2, y - height / 2) }),
     s("rect", attrs({ width, height, rx: 14 })),
-    s("text", attrs({ x: 16, y: 4 }), "partitioned off"),
+    s("text", attrs({ x: 16, y: 4 }), "partition"),
   );

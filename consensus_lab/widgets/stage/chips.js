@@ -21,12 +21,14 @@ export const chipsText = (chips) =>
   chips.map(chipText).join(chips.some(Array.isArray) && !chips.some(isWord) ? ", " : " ");
 
 /**
- * Return the palette slot of the first value that a chip names.
+ * Return the palette slot of a value that a chip names, preferring a color to the shared gray.
  *
  * @type {(run: Pick<Run, "values">, chip: Chip) => Slot}
  */
-const findSlot = ({ values }, chip) =>
-  values.find(([value]) => [chip].flat().includes(value))?.[1] ?? "none";
+function findSlot({ values }, chip) {
+  const slots = values.flatMap(([value, slot]) => ([chip].flat().includes(value) ? [slot] : []));
+  return slots.length ? Math.min(...slots) : "none";
+}
 
 /** @type {(run: Pick<Run, "values">, chips: Chip[]) => HTMLElement} */
 export const chipsHtml = (run, chips) =>
