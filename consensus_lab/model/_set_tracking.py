@@ -191,6 +191,12 @@ def _recompile(source: str, file: str, is_cell: bool) -> dict[CodeType, CodeType
     return {old: _link(new) for old, new in pairs if old.co_qualname == new.co_qualname}
 
 
+def compile_with_sorted_sets(tree: ast.Module, file: str) -> CodeType:
+    """Compile a module whose code iterates over sets in the order of the current trial. This changes `tree`."""
+    _Converter().visit(ast.fix_missing_locations(tree))
+    return _link(compile(ast.fix_missing_locations(tree), file, "exec", dont_inherit=True))
+
+
 def _link(constant: Any) -> Any:
     """Replace the placeholder in a code object and in the code nested in it."""
     if isinstance(constant, CodeType):

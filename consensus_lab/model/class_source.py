@@ -8,6 +8,7 @@ import sys
 from collections.abc import Iterable, Iterator
 
 CELL_FILE_MARKER = "ipykernel_"  # appears in the file name that ipykernel gives each cell
+COLLECTED_MODULE = "chapter"  # the name under which a page executes collected source
 
 
 def collect_source(classes: Iterable[type]) -> str:

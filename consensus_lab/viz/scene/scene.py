@@ -21,6 +21,7 @@ from consensus_lab.viz.scene.captions import Narrator
 from consensus_lab.viz.scene.history import build_history
 from consensus_lab.viz.scene.printer import NONE, to_text
 from consensus_lab.viz.scene.text import get_field_verbs
+from consensus_lab.viz.scene.tracing import RunTracer
 from consensus_lab.viz.scene.view_model import RunViewModel
 
 MAX_CARD_FIELDS = 4
@@ -34,11 +35,13 @@ def build_scene(
     properties: Iterable[Property] | None = None,
     manual_steps: Collection[int] = (),
     valencies: bool = True,
+    code: bool = True,
 ) -> JsonObject:
     """Build the scene for a run.
 
     `title` defaults to the protocol's name and `properties` to `default_properties`. `manual_steps` lists steps that
-    the user chose. Pass ``valencies=False`` to skip the valency analysis, which dominates the cost.
+    the user chose. Pass ``valencies=False`` to skip the valency analysis, which dominates the cost, and
+    ``code=False`` to leave out the source and the lines that ran.
     """
     view_model, system = RunViewModel(run), run.system
     verdicts = [check_property(prop, run) for prop in add_assertion(system, properties or default_properties(system))]
@@ -46,6 +49,9 @@ def build_scene(
     views = _NodeViewBuilder(view_model)
     protocol = " and ".join(cls.__name__ for cls in dict.fromkeys(system.classes))
     steps = [_encode_step(view_model, views, narrator, k, manual_steps) for k in range(1, len(run) + 1)]
+    tracer = RunTracer(view_model) if code else None
+    if tracer:
+        steps = [step | tracer.trace(k) for k, step in enumerate(steps, 1)]
     data = {
         "title": title or protocol,
         "protocol": protocol,
@@ -65,7 +71,7 @@ def build_scene(
         "run": encode_run(run) | ({"manual_steps": sorted(manual_steps)} if manual_steps else {}),
     }
     proposals = view_model.proposals if len(view_model.proposals) < len(view_model.slots) else None
-    extras = {"history": build_history(view_model), "proposals": proposals}
+    extras = {"code": tracer and tracer.code or None, "history": build_history(view_model), "proposals": proposals}
     return data | {name: part for name, part in extras.items() if part is not None}
 
 

@@ -197,7 +197,7 @@ def _skip_steps(run: Run, count: int) -> Run:
 
 def _build_compact_scene(run: Run) -> JsonObject:
     """Build a scene with a term in each status and a symbol per message, and without captions, pills or colors."""
-    scene = build_scene(run, properties=FIGURE_3, valencies=False)
+    scene = build_scene(run, properties=FIGURE_3, valencies=False, code=False)
     updates = [(int(i), view) for step in scene["steps"] for i, view in step.get("set", {}).items()]
     terms = {}
     for i, view in [*enumerate(scene["nodes"]), *updates]:

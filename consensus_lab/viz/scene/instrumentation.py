@@ -1,0 +1,267 @@
+"""Compile a copy of a function that reports what it does, as pytest does for ``assert``.
+
+The copy calls the methods of a `consensus_lab.viz.scene.tracing.Frame`. Each method returns the value that it is given,
+so nothing is evaluated twice. The original function is never changed.
+"""
+
+import ast
+import dis
+import linecache
+import warnings
+from collections.abc import Iterator
+from copy import deepcopy
+from functools import lru_cache
+from inspect import CO_ASYNC_GENERATOR, CO_COROUTINE, CO_GENERATOR
+from types import CodeType, FunctionType
+from typing import Any, NamedTuple
+
+from consensus_lab.model._bytecode import disassemble, walk_code
+from consensus_lab.model._set_tracking import compile_with_sorted_sets
+from consensus_lab.model.class_source import COLLECTED_MODULE
+from consensus_lab.model.user_code import LINE_END
+
+FRAME = "_frame_"  # the free variable through which a copy reaches its Frame
+FILE = "<traced>"  # so that debuggers and coverage don't mistake a copy for the original
+
+
+class Listing(NamedTuple):
+    """The source of a class or a top-level function without its docstrings, as (line number, text) rows.
+
+    Line n of the file has the number n - `offset`.
+    """
+
+    rows: tuple[tuple[int, str], ...]
+    offset: int
+
+
+class Site(NamedTuple):
+    """A statement, ``case`` or test in the original source, and the lines that it occupies, not counting its body."""
+
+    node: Any
+    lines: range
+    column: int = 0
+
+
+class Instrumented(NamedTuple):
+    """The code of a copy, the sites that it refers to by index, and its source. Site 0 is the ``def``."""
+
+    code: CodeType
+    sites: list[Site]
+    listing: Listing
+
+
+def instrument(function: FunctionType) -> Instrumented | None:
+    """Return a copy of a function, or None for a lambda, a generator, or source that is missing or has been edited."""
+    code, names = function.__code__, function.__globals__
+    if code.co_flags & (CO_GENERATOR | CO_COROUTINE | CO_ASYNC_GENERATOR):
+        return None
+    is_cell = "__file__" not in names and names.get("__name__") in ("__main__", COLLECTED_MODULE)
+    return _instrument(code, "".join(linecache.getlines(code.co_filename, names)), is_cell)
+
+
+@lru_cache(maxsize=1024)
+def _instrument(code: CodeType, source: str, is_cell: bool) -> Instrumented | None:
+    try:
+        with warnings.catch_warnings(action="ignore"):  # Python showed them when it first compiled the source
+            definition, owner = _index_functions(source)[code.co_name, code.co_firstlineno]
+            # The code may have more than the source, since the editor guards loops and pytest rewrites assertions.
+            asserts = [node for node in ast.walk(definition) if isinstance(node, ast.Assert)]
+            missing = _list_operands(_compile(deepcopy(definition), owner, code)) - _list_operands(code)
+            if {line for line, _ in missing}.difference(*map(_list_lines, asserts)):
+                return None
+            rewriter = _Rewriter(definition)
+            copy = _compile(rewriter.result, owner, code)
+    except (KeyError, SyntaxError, ValueError, RecursionError):
+        return None
+    return Instrumented(copy, rewriter.sites, _build_listing(source, owner or definition, is_cell))
+
+
+@lru_cache(maxsize=64)
+def _index_functions(source: str) -> dict[tuple[str, int], tuple[ast.FunctionDef, ast.stmt | None]]:
+    """Map the name and first line of each function to its definition, and to the class or function around it."""
+
+    def visit(parent: ast.AST, owner: Any) -> Iterator[tuple[Any, Any]]:
+        for node in ast.iter_child_nodes(parent):
+            if isinstance(node, ast.FunctionDef):
+                yield (node.name, _list_lines(node).start), (node, owner)
+            if not isinstance(node, ast.expr):
+                is_owner = isinstance(node, ast.ClassDef) or isinstance(node, ast.FunctionDef) and not owner
+                yield from visit(node, node if is_owner else owner)
+
+    return dict(visit(ast.parse(source), None))
+
+
+def _list_lines(node: Any) -> range:
+    return range(min(part.lineno for part in (node, *getattr(node, "decorator_list", ()))), node.end_lineno + 1)
+
+
+def _list_operands(code: CodeType) -> set[tuple[int | None, object]]:
+    """Return the names, simple constants and operators that each line of a code object uses."""
+    opcodes, opnames = {*dis.hasname, *dis.hasconst, *dis.hascompare}, ("BINARY_OP", "LOAD_SMALL_INT")
+    return {
+        (op.positions.lineno, op.argval)
+        for op in disassemble(code)
+        if op.positions and (op.opcode in opcodes or op.opname in opnames) and isinstance(op.argval, (str, int, float))
+    }
+
+
+def _compile(definition: ast.FunctionDef, owner: Any, original: CodeType) -> CodeType:
+    """Compile a definition in scopes that give it the free variables and mangled names of the original."""
+    scopes = f"def _({', '.join((FRAME, *original.co_freevars))}):\n class ___{getattr(owner, 'name', '')}: pass"
+    module: Any = ast.parse(scopes)
+    module.body[0].body[0].body = [definition]
+    definition.decorator_list = []
+    codes = walk_code(compile_with_sorted_sets(module, FILE))
+    return next(code for code in [*codes][2:] if code.co_name == definition.name)
+
+
+@lru_cache(maxsize=256)
+def _build_listing(source: str, block: ast.stmt, is_cell: bool) -> Listing:
+    """Return the listing of a definition. In a notebook it starts at line 1, since a page keeps it but not its cell."""
+    lines, numbers, hidden = LINE_END.split(source), _list_lines(block), set()
+    for node in ast.walk(block):
+        if isinstance(node, (ast.ClassDef, ast.FunctionDef)) and len(node.body) > 1 and ast.get_docstring(node):
+            docstring = _list_lines(node.body[0])
+            if node.lineno < docstring.start and docstring.stop <= node.body[1].lineno:
+                hidden.update(docstring, [] if lines[docstring.stop - 1].strip() else [docstring.stop])
+    indent, offset = lines[block.lineno - 1][: block.col_offset], numbers.start - 1 if is_cell else 0
+    rows = [(n - offset, lines[n - 1].removeprefix(indent).expandtabs(4).rstrip()) for n in numbers if n not in hidden]
+    return Listing(tuple(rows), offset)
+
+
+def _report(method: str, *arguments: Any) -> ast.Call:
+    values = [argument if isinstance(argument, ast.expr) else ast.Constant(argument) for argument in arguments]
+    return ast.Call(ast.Attribute(ast.Name(FRAME, ast.Load()), method, ast.Load()), values, [])
+
+
+def is_test(node: ast.expr | None) -> bool:
+    """Return whether an expression is a comparison, or uses ``and``, ``or`` or ``not``."""
+    return isinstance(node, (ast.Compare, ast.BoolOp)) or isinstance(node, ast.UnaryOp) and type(node.op) is ast.Not
+
+
+def list_targets(statement: ast.stmt) -> list[ast.Name | ast.Attribute]:
+    """Return the variables and attributes that a statement assigns, or that it changes as in ``self.votes.add(1)``."""
+
+    def visit(target: ast.expr) -> list[ast.Name | ast.Attribute]:
+        match target:
+            case ast.Name() | ast.Attribute(ast.Name()):
+                return [target]
+            case ast.Tuple(items) | ast.List(items):
+                return [leaf for item in items for leaf in visit(item)]
+            case ast.Subscript(value) | ast.Attribute(value) | ast.Starred(value):
+                return visit(value)
+        return []
+
+    match statement:
+        case ast.Assign([*_, target]) | ast.AugAssign(target) | ast.AnnAssign(target, value=ast.expr()):
+            return visit(target)
+        case ast.Expr(ast.Call(ast.Attribute(ast.Attribute() | ast.Subscript() as target))):
+            return visit(target)
+    return []
+
+
+class _Rewriter:
+    """Builder for an instrumented definition. It copies each node that it changes, so sites hold the original ones."""
+
+    def __init__(self, definition: ast.FunctionDef) -> None:
+        self.sites = [Site(definition, range(definition.lineno, definition.lineno + 1))]
+        self.result = deepcopy(definition)
+        self.result.body = self._block(definition.body[ast.get_docstring(definition) is not None :]) or [ast.Pass()]
+
+    def _add_site(self, node: Any, *header: Any) -> int:
+        first = header[0] if isinstance(node, ast.match_case) else node
+        last = [part for part in (node, *header) if part][-1]
+        self.sites.append(Site(node, range(first.lineno, last.end_lineno + 1), first.col_offset))
+        return len(self.sites) - 1
+
+    def _block(self, statements: list[ast.stmt]) -> list[ast.stmt]:
+        return [ast.copy_location(part, node) for node in statements for part in self._statement(node)]
+
+    def _statement(self, node: Any) -> list[ast.stmt]:
+        new = deepcopy(node)
+        match node:
+            case ast.FunctionDef() | ast.AsyncFunctionDef() | ast.ClassDef() | ast.Global() | ast.Nonlocal():
+                return [new]
+            case ast.If(test) | ast.While(test) | ast.Assert(test):
+                new.test = self._condition(self._add_site(node, test), test)
+                prefix = []
+            case ast.Try() | ast.TryStar():
+                prefix = []
+                for old, handler in zip(node.handlers, new.handlers):
+                    handler.body = self._block(old.body)
+            case ast.Match(subject, cases):
+                new.subject, new.cases = self._expression(subject), [*map(self._case, cases)]
+                prefix = [ast.Expr(_report("enter", self._add_site(node, subject)))]
+            case ast.For(iter=items):
+                new.iter = self._expression(items)
+                prefix = [ast.Expr(_report("enter", self._add_site(node, items)))]
+            case ast.With([*_, item]):
+                prefix = [ast.Expr(_report("enter", self._add_site(node, item.context_expr)))]
+            case _:
+                return self._simple_statement(node, new)
+        for name in "body", "orelse", "finalbody":
+            if hasattr(node, name):
+                setattr(new, name, self._block(getattr(node, name)))
+        return [*prefix, new]
+
+    def _simple_statement(self, node: Any, new: Any) -> list[ast.stmt]:
+        site = self._add_site(node)
+        if value := getattr(node, "value", None):
+            new.value = self._test(value) if is_test(value) else self._expression(value)
+        match new:
+            case ast.Return(ast.expr() as value):
+                new.value = _report("returns", value)
+            case ast.Expr(ast.Call(ast.Call(ast.Attribute(ast.Name(name)), arguments))) if name == FRAME:
+                arguments.append(ast.Constant(True))
+        names = [target.id for target in list_targets(node) if isinstance(target, ast.Name)]
+        report = _report("assigned", *(ast.Name(name, ast.Load()) for name in names))
+        return [ast.Expr(_report("enter", site)), new, *([ast.Expr(report)] if list_targets(node) else [])]
+
+    def _case(self, case: ast.match_case) -> ast.match_case:
+        """Move the comparisons in a pattern such as ``Promise(self.ballot, vote)`` to its guard, to see the values."""
+        tests: list[ast.expr] = []
+
+        def capture(pattern: Any) -> Any:
+            if isinstance(pattern, (ast.MatchValue, ast.MatchSingleton)):
+                is_value, name = isinstance(pattern, ast.MatchValue), f"{FRAME}{len(tests)}"
+                operator, value = (ast.Eq(), pattern.value) if is_value else (ast.Is(), ast.Constant(pattern.value))
+                tests.append(ast.copy_location(ast.Compare(ast.Name(name, ast.Load()), [operator], [value]), pattern))
+                return ast.MatchAs(name=name)
+            return capture_parts(pattern)
+
+        def capture_parts(pattern: Any) -> Any:
+            if isinstance(pattern, ast.MatchClass):
+                pattern.patterns = [*map(capture, pattern.patterns)]
+                pattern.kwd_patterns = [*map(capture, pattern.kwd_patterns)]
+            elif isinstance(pattern, ast.MatchAs) and pattern.pattern:
+                capture_parts(pattern.pattern)
+            return pattern
+
+        site, pattern = self._add_site(case, case.pattern, case.guard), capture_parts(deepcopy(case.pattern))
+        tests += [case.guard] if case.guard else []
+        guard = ast.BoolOp(ast.And(), tests) if len(tests) > 1 else tests[0] if tests else None
+        self.sites[site] = self.sites[site]._replace(node=ast.match_case(case.pattern, guard, case.body))
+        return ast.match_case(pattern, self._condition(site, guard), self._block(case.body))
+
+    def _condition(self, site: int, test: ast.expr | None) -> ast.expr:
+        outcome = ast.IfExp(self._test(test), ast.Constant(True), ast.Constant(False)) if test else True
+        return _report("branches", _report("enter", site), outcome)
+
+    def _test(self, node: ast.expr) -> ast.expr:
+        match node:
+            case ast.BoolOp(operator, values):
+                return ast.BoolOp(operator, [*map(self._test, values)])
+            case ast.UnaryOp(ast.Not() as operator, operand):
+                return ast.UnaryOp(operator, self._test(operand))
+            case ast.Compare(left, operators, others):
+                first, *rest = (_report("operand", self._expression(operand)) for operand in (left, *others))
+                return _report("tested", self._add_site(node), ast.Compare(first, operators, [*rest]))
+        return _report("tested", self._add_site(node), self._expression(node))
+
+    def _expression(self, node: ast.expr) -> ast.expr:
+        """Return a copy of an expression that follows its calls."""
+        copy = deepcopy(node)
+        for call in [part for part in ast.walk(copy) if isinstance(part, ast.Call)]:
+            if not (isinstance(call.func, ast.Name) and call.func.id in ("set", "frozenset", "len", "super")):
+                call.func = _report("follow", call.func)
+        return copy
