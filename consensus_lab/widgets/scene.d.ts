@@ -15,6 +15,9 @@ type Chips = Chip[];
 /** The name of a field in the code, and its value. */
 type Field = [string, Chips];
 
+/** A line of source code. The blank line between two definitions has no number. */
+type CodeRow = [number: number | null, text: string];
+
 interface View {
     state: "undecided" | "voted" | "decided" | "crashed";
     value: string | null;
@@ -45,6 +48,12 @@ interface StepOf<Kind extends string, Message extends number | undefined = undef
     stopped?: "ignored" | "rejected";
     set?: Record<number, View>;
     by?: "reader";
+    /** The rows of `code` that ran, each with an optional note. */
+    lines?: [row: number, note?: Chips][];
+    /** The row that decided the step. */
+    line?: number;
+    /** The fields that decided it. */
+    read?: string[];
 }
 
 /** Sender, receiver, label, value, step sent, step delivered or dropped, outcome, fields and content. */
@@ -95,6 +104,7 @@ interface Scene extends OverlayParts {
     /** The default fields on each node's card. */
     shown: string[][];
     steps: Step[];
+    code?: CodeRow[];
     messages: MessageRow[];
     properties: Property[];
     valency: [number, string[] | null][] | null;

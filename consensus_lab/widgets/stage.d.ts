@@ -118,6 +118,7 @@ type SendRequest = (message: Message, options?: RequestOptions) => Promise<Reply
 interface Modules {
     stage: typeof import("./stage/stage.js");
     figure: typeof import("./figure/figure.js");
+    code: typeof import("./stage/lazy/code.js");
     inspector: typeof import("./stage/lazy/inspector.js");
     moves: typeof import("./stage/lazy/moves.js");
     legend: typeof import("./stage/lazy/legend.js");
@@ -274,6 +275,8 @@ interface Stage {
     hoveredMessage: number | null;
     hoveredNode: number | null;
     display: Display;
+    /** The source pane, once it has been shown. */
+    source: { update: () => void } | null;
     /** The stop that a figure is at or has just left, and the next one. */
     moments: Stop[];
     /** Return the focus at a step, by default the current one. */

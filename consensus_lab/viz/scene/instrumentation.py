@@ -39,7 +39,11 @@ class Site(NamedTuple):
 
     node: Any
     lines: range
-    column: int = 0
+
+    def encloses(self, other: "Site") -> bool:
+        """Return whether another site is in the body of this one."""
+        last = self.node.body[-1] if isinstance(self.node, ast.match_case) else self.node
+        return self.lines.start < other.lines.start <= last.end_lineno
 
 
 class Instrumented(NamedTuple):
@@ -66,11 +70,12 @@ def _instrument(code: CodeType, source: str, is_cell: bool) -> Instrumented | No
             definition, owner = _index_functions(source)[code.co_name, code.co_firstlineno]
             # The code may have more than the source, since the editor guards loops and pytest rewrites assertions.
             asserts = [node for node in ast.walk(definition) if isinstance(node, ast.Assert)]
-            missing = _list_operands(_compile(deepcopy(definition), owner, code)) - _list_operands(code)
+            plain = compile(_enclose(deepcopy(definition), owner, code), FILE, "exec", dont_inherit=True)
+            missing = _list_operands(_find_function(plain)) - _list_operands(code)
             if {line for line, _ in missing}.difference(*map(_list_lines, asserts)):
                 return None
             rewriter = _Rewriter(definition)
-            copy = _compile(rewriter.result, owner, code)
+            copy = _find_function(compile_with_sorted_sets(_enclose(rewriter.result, owner, code), FILE))
     except (KeyError, SyntaxError, ValueError, RecursionError):
         return None
     return Instrumented(copy, rewriter.sites, _build_listing(source, owner or definition, is_cell))
@@ -105,14 +110,18 @@ def _list_operands(code: CodeType) -> set[tuple[int | None, object]]:
     }
 
 
-def _compile(definition: ast.FunctionDef, owner: Any, original: CodeType) -> CodeType:
-    """Compile a definition in scopes that give it the free variables and mangled names of the original."""
+def _enclose(definition: ast.FunctionDef, owner: Any, original: CodeType) -> ast.Module:
+    """Put a definition in scopes that give it the free variables and mangled names of the original."""
     scopes = f"def _({', '.join((FRAME, *original.co_freevars))}):\n class ___{getattr(owner, 'name', '')}: pass"
     module: Any = ast.parse(scopes)
     module.body[0].body[0].body = [definition]
     definition.decorator_list = []
-    codes = walk_code(compile_with_sorted_sets(module, FILE))
-    return next(code for code in [*codes][2:] if code.co_name == definition.name)
+    return module
+
+
+def _find_function(module: CodeType) -> CodeType:
+    """Return the code of the definition that `_enclose` put in a module."""
+    return next(code for code in [*walk_code(module)][3:] if "<" not in code.co_name and code.co_name != "__annotate__")
 
 
 @lru_cache(maxsize=256)
@@ -171,7 +180,7 @@ class _Rewriter:
     def _add_site(self, node: Any, *header: Any) -> int:
         first = header[0] if isinstance(node, ast.match_case) else node
         last = [part for part in (node, *header) if part][-1]
-        self.sites.append(Site(node, range(first.lineno, last.end_lineno + 1), first.col_offset))
+        self.sites.append(Site(node, range(first.lineno, last.end_lineno + 1)))
         return len(self.sites) - 1
 
     def _block(self, statements: list[ast.stmt]) -> list[ast.stmt]:

@@ -8,13 +8,14 @@ import ast
 from collections.abc import Callable, Iterator
 from copy import copy
 from dataclasses import dataclass, field
-from functools import lru_cache
+from functools import lru_cache, partial
 from types import CellType, FunctionType, MethodType
 from typing import Any, NamedTuple
 
 from consensus_lab.model.errors import ProtocolError
 from consensus_lab.model.events import Crash, Drop, Duplicate, get_choices, to_handler_call
 from consensus_lab.model.freezing import freeze
+from consensus_lab.model.node import Node
 from consensus_lab.model.values import ATOMIC_TYPES, Value
 from consensus_lab.viz._types import JsonObject
 from consensus_lab.viz.scene.instrumentation import (
@@ -50,7 +51,7 @@ class Test(NamedTuple):
     def is_comparison(self) -> bool:
         """Whether it compared two values, neither of which is a literal such as None or "leader"."""
         last = self.node.comparators[-1] if isinstance(self.node, ast.Compare) else None
-        return bool(last) and not (isinstance(last, ast.Constant) and type(last.value) is not int)
+        return bool(last) and not (isinstance(last, ast.Constant) and type(last.value) not in (int, float))
 
 
 @dataclass
@@ -117,10 +118,16 @@ class Frame:
             self.tracer.records[:] = [other for other in self.tracer.records if other is not record]
             return outcome
         record.tests = [test for test in record.tests if not _checks_type(test.node)]
-        if record.tests or not self.guards or self.guards[-1].site.column != record.site.column:
-            self.guards = [guard for guard in self.guards if guard.site.column < record.site.column] + [record]
+        if isinstance(node, ast.Assert) and outcome:
+            return outcome
+        # Neither a fallback after a failed guard nor the code after a `match` decides how a message is handled.
+        enclosing = [guard for guard in self.guards if guard.site.encloses(record.site)]
+        left = self.guards[len(enclosing) :]
+        is_after_case = any(isinstance(guard.site.node, ast.match_case) for guard in left)
+        if not is_after_case or record.tests and isinstance(node, ast.match_case):
+            self.guards = [*enclosing, record]
             if self.is_action:
-                self.tracer.latest_guards = self.guards
+                self.tracer.note_guards()
         return outcome
 
     def assigned(self, *variables: Any) -> None:
@@ -166,9 +173,8 @@ class _StepTracer:
 
     def __init__(self, load: Callable[[FunctionType], Instrumented | None]) -> None:
         self._load, self._stack = load, list[Frame]()
+        self._guards: dict[str, list[Record]] = {}  # those in effect at the first decision, the first send and the end
         self.records: list[Record] = []
-        self.latest_guards: list[Record] = []
-        self._guards_by_action: dict[str, list[Record]] = {}
         self.first_call: tuple[list[Record], list[Record]] | None = None  # its records, and the deciding guards
 
     def invoke(self, handler: Any, *arguments: Any) -> Any:
@@ -177,16 +183,26 @@ class _StepTracer:
         try:
             return self.follow(handler, True)(*arguments)
         finally:
-            guards = self._guards_by_action.get("decide", self._guards_by_action.get("send", self.latest_guards))
+            guards = next((self._guards[at] for at in ("decide", "send", "end") if at in self._guards), [])
             self.first_call = self.first_call or (self.records[:], guards)
+
+    def note_guards(self, at: str = "end") -> None:
+        """Remember the innermost guards in effect. Those of an action come from the outermost class that has any."""
+        frames = [frame for frame in self._stack if frame.guards]
+        frames = [frame for frame in frames if frame.guards[-1].tests] or frames
+        if at != "end":
+            frames = [frame for frame in frames if frame.function.listing is frames[0].function.listing]
+        if at == "end" or at not in self._guards:
+            self._guards[at] = frames[-1].guards if frames else []
 
     def follow(self, callee: Any, is_action: bool) -> Any:
         function, bound = (callee.__func__, (callee.__self__,)) if type(callee) is MethodType else (callee, ())
         if type(function) is not FunctionType:
             return callee
         if bound and bound[0] is self.node and function.__name__ in ("send", "broadcast", "decide"):
-            guards = next((frame.guards for frame in reversed(self._stack) if frame.guards), [])
-            self._guards_by_action.setdefault("decide" if function.__name__ == "decide" else "send", guards)
+            self.note_guards("decide" if function.__name__ == "decide" else "send")
+        if function is Node.decide:
+            return partial(self._decide, self._stack[-1].record)
         if not (instrumented := self._load(function)):
             return callee
 
@@ -205,6 +221,10 @@ class _StepTracer:
                     self._stack[-1].results.append(frame.result)
 
         return call
+
+    def _decide(self, record: Record, value: Any) -> None:
+        record.values.append(("decided", _take_snapshot(value)))
+        Node.decide(self.node, value)
 
 
 class RunTracer:
@@ -252,7 +272,7 @@ class RunTracer:
         line = next(self._list_rows(key))
         if failure and not notes[line]:
             notes[line] = [{"word": failure.description}]
-        read = [name for name in tracer.fields if any(name in guard.fields for guard in guards)]
+        read = next((sorted(guard.fields) for guard in reversed(guards) if guard.fields), None)
         lines = [[row, note] if note else [row] for row, note in notes.items()]
         return {"lines": lines, "line": line} | ({"read": read} if read else {})
 
@@ -277,21 +297,22 @@ class RunTracer:
         node = getattr(record.site.node, "value", None)
         if record.tests and (record.outcome is not None or [type(value) for _, value in record.values] == [bool]):
             return [{"word": self._describe_test(record.tests[-1])}]
-        if not _is_computed(node):
+        if not _is_computed(node) or len(record.values) > 1 and all(value is None for _, value in record.values):
             return []
         values = [self._view_model.to_chips(value, name) for name, value in record.values if name != "_"]
         return [chip for chips in values if chips != [UNPRINTABLE] for chip in chips]
 
     def _describe_test(self, test: Test) -> str:
         if not isinstance(test.node, ast.Compare):
-            name, text = _get_name(test.node), self._format(test.value, _get_name(test.node))
+            name = _get_name(test.node.func if isinstance(test.node, ast.Call) else test.node)
+            text = self._format(test.value, name)
             return f"{name} is {text}" if name else text
         nodes = [test.node.left, *test.node.comparators][: len(test.operands)]
         names = [_get_name(node) for node in nodes]
         # The operands are of one kind, so a field's name also says how to print the others.
         name = next((_get_name(node) for node in nodes if isinstance(node, ast.Attribute)), names[0])
-        texts = [self._format(value, name) for value in test.operands]
-        if not test.is_comparison and names[0] and len(nodes) == 2 and type(test.operands[1]) is not float:
+        texts = [self._format(value, "node" if name == "id" else name) for value in test.operands]
+        if not test.is_comparison and names[0] and len(nodes) == 2:
             return f"{names[0]} is {texts[0]}"
         text, operators = texts[0], [type(operator) for operator in test.node.ops[: len(texts) - 1]]
         for i, (operator, operand) in enumerate(zip(operators, texts[1:]), 1):
@@ -300,20 +321,23 @@ class RunTracer:
 
     def _format(self, value: Value, name: str) -> str:
         chips = self._view_model.to_chips(value, name)
+        if issubclass(type(value), COLLECTIONS) and not value:
+            return "[]"
         text = to_text(chips, ", ")
         text = text if len(text) <= MAX_TEXT else f"{text[: MAX_TEXT - 1]}…"
         return f"({text})" if len(chips) > 1 else text
 
 
 def _choose_key_record(records: list[Record], guards: list[Record]) -> Record:
-    """Return the guard that decided a step. If there was none, prefer the first line that computed a value."""
+    """Return the guard that decided a step. If there was none, prefer a decision, then a computed value."""
     if guards and guards[-1].tests:
         return guards[-1]
     start = next((i for i, record in enumerate(records) if guards and record is guards[-1]), 0)
     later = [record for record in records[start:] if not isinstance(record.site.node, (ast.FunctionDef, ast.Match))]
     assignments = [record for record in later if record.values and not isinstance(record.site.node, ast.Return)]
     computed = [record for record in assignments if _is_computed(record.site.node.value)]
-    return (computed or later or records)[0]
+    decisions = [record for record in assignments if record.values[0][0] == "decided"]
+    return (decisions or computed or later or records)[0]
 
 
 def _is_computed(node: ast.expr | None) -> bool:
@@ -344,9 +368,9 @@ def _take_snapshot(value: Any) -> Value:
     """Copy a value that the handler may go on to change."""
     if type(value) in ATOMIC_TYPES:
         return value
+    if issubclass(type(value), COLLECTIONS) and len(value) > MAX_COPIED_ITEMS:
+        return f"{len(value)} items"
     try:
-        return (
-            f"{len(value)} items" if isinstance(value, COLLECTIONS) and len(value) > MAX_COPIED_ITEMS else freeze(value)
-        )
+        return freeze(value)
     except Exception:  # a generator, for example
         return UNPRINTABLE

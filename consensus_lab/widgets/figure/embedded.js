@@ -1,6 +1,7 @@
 /* Payloads for figures that other widgets embed. */
 
 const FIGURE_HEIGHT = 410; // pixels
+const STRIP_HEIGHT = 80;
 const MAX_STOPS = 16; // longer runs stop only at major events
 
 /** Return moments that make a figure stop at every step. @param {Scene} run */
@@ -16,7 +17,7 @@ export const stopAtEveryStep = ({ steps }) => [
 export const createFigurePayload = (id, run, overrides) => ({
   version: 1,
   entries: [{ id, title: run.title, about: "", seeds: [[run]] }],
-  height: FIGURE_HEIGHT,
+  height: FIGURE_HEIGHT + (overrides?.code && run.code ? STRIP_HEIGHT : 0),
   moments: run.steps.length <= MAX_STOPS ? stopAtEveryStep(run) : undefined,
   autoplay: true,
   ...overrides,

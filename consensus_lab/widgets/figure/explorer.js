@@ -71,7 +71,7 @@ export function createExplorer(panes, { onopen, onclose }) {
     stage.select(null);
     if (!stage.moves.isFolded()) stage.moves.toggle();
     host.classList.add("cl-compact");
-    current.el.lastChild.before(host);
+    current.el.firstChild.after(host);
     observer.disconnect();
     current = null;
   }

@@ -26,11 +26,11 @@ const SNAP_DISTANCE = 0.1; // dragging this close to a stop lands on it
  */
 export function mount(element, payload, options) {
   const table = payload.history && options.load("history");
-  const modules = [options.load("stage"), table];
+  const modules = [options.load("stage"), payload.code && options.load("code"), table];
   const mounted = mountWhenLoaded(
     element,
     { name: "figure", classes: CLASSES, modules },
-    (_, stageModule) => createFigure(element, payload, options, stageModule),
+    (_, stage, code) => createFigure(element, payload, options, { stage, code }),
   );
   return Object.assign(mounted, { goTo: (/** @type {number} */ k) => mounted.widget?.goTo(k) });
 }
@@ -62,15 +62,15 @@ function createTemplate({ entries }) {
  * @param {HTMLElement} element
  * @param {FigurePayload} payload
  * @param {StageOptions} options
- * @param {Modules["stage"]} stageModule
+ * @param {import("./pane.js").PaneModules} modules
  */
-function createFigure(element, payload, options, stageModule) {
+function createFigure(element, payload, options, modules) {
   const { still = 0 } = payload;
   const dom = createTemplate(payload);
   let isDriving = true; // whether a change in a stage comes from this module
   /** @type {Pane[]} */
   const panes = payload.entries.map((_, side) =>
-    createPane(payload, side, stageModule, {
+    createPane(payload, side, modules, {
       ...options,
       isLinkable: element.matches("[data-widget]"),
       onstep(k, run) {

@@ -116,7 +116,7 @@ class Figure(Stage):
             "still": still % len(moments),
             "autoplay": autoplay,
         }
-        self.needs = ("stage",)
+        self.needs = ("stage", "code") if code else ("stage",)
         super().__init__({name: [run, *(fork for fork, _ in branches)] for name, run in panes.items()})
 
     @property
@@ -139,7 +139,7 @@ class Figure(Stage):
         if self._options["history"]:
             if "history" not in scenes[0]:
                 raise ValueError(f"history requires ballots or logs, got a run of {scenes[0]['protocol']} with neither")
-            self.needs = ("stage", "history")
+            self.needs = tuple(dict.fromkeys((*self.needs, "history")))
         for fork, scene in zip(forks, scenes[1:]):
             step = count_shared_events(fork, main)
             if step == len(fork) or not fork.system.is_equivalent(main.system):
@@ -153,6 +153,7 @@ class Figure(Stage):
         moments = [list(side) for side in zip(*located)]
         steps = [moment["k"] for moment in moments[0][0]]
         payload = super()._build_payload(entries, steps[self._options["still"]])
+        _validate_lines(moments, payload["entries"])
         self.steps = steps
         return payload | self._options | {"moments": moments}
 
@@ -176,6 +177,21 @@ def _parse_moments(moments: Moments, run_count: int) -> list[Moment]:
         if isinstance(moment[0], tuple) and len(moment[0]) != run_count:
             raise ValueError(f"expected one condition per run ({run_count}), got {moment[0]!r}")
     return [Moment(*moment) for moment in moments]
+
+
+def _validate_lines(moments: list[list[Any]], entries: list[dict[str, Any]]) -> None:
+    """Check that each moment's `line` ran in one of the runs, unless their source is unavailable."""
+    for narrations, scenes in zip(zip(*moments), zip(*(entry["seeds"][0] for entry in entries))):
+        for sides in zip(*narrations):
+            ran = [
+                scene["code"][row][1].strip()
+                for moment, scene in zip(sides, scenes)
+                for row, *_ in (scene["steps"][moment["k"] - 1].get("lines", ()) if moment["k"] else ())
+            ]
+            line = sides[0]["focus"].get("line")
+            if line and all("code" in scene for scene in scenes) and not any(line in text for text in ran):
+                choices = "".join(f"\n  {text}" for text in ran) or " none"
+                raise ValueError(f"line must be part of a line that ran, got {line!r}; at that moment:{choices}")
 
 
 def _list_by_node(option: str, values: Mapping[str, Any], system: System, default: Any) -> list[Any]:

@@ -10,14 +10,15 @@ import { chooseMoments, placeStops, toDisplayTime } from "./timeline.js";
 const MAX_FORK_EVENTS = 120; // some protocols never stop
 
 /** @typedef {ReturnType<typeof createPane>} Pane */
+/** @typedef {{ stage: Modules["stage"], code?: Modules["code"] }} PaneModules */
 
 /**
  * @param {FigurePayload} payload
  * @param {number} side
- * @param {Modules["stage"]} stageModule
+ * @param {PaneModules} modules
  * @param {StageOptions} options
  */
-export function createPane(payload, side, { mount }, options) {
+export function createPane(payload, side, modules, options) {
   const { entries, view = "cards", fields, roles, show = [], outcomes } = payload;
   const narrations = payload.moments?.[side] ?? [];
   const status = h("div");
@@ -25,7 +26,7 @@ export function createPane(payload, side, { mount }, options) {
   const host = h("div.cl-compact", attrs({ "data-view": view, "data-history": payload.history }));
   const el = h("div.cl-pane", header, host);
   header.hidden = entries.length < 2 && !show.length && !outcomes;
-  const widget = mount(
+  const widget = modules.stage.mount(
     host,
     { version: payload.version, entries: [entries[side]] },
     {
@@ -36,6 +37,8 @@ export function createPane(payload, side, { mount }, options) {
   );
   const { stage } = widget;
   stage.createLabels = createLabels;
+  const strip = modules.code && stage.run.code ? modules.code.createStrip(stage) : null;
+  if (strip) el.append(strip.el);
   let viewHeight = Infinity;
 
   /**
@@ -125,12 +128,17 @@ export function createPane(payload, side, { mount }, options) {
       setMoments(pane.stops.slice(Math.floor(position), Math.floor(position) + 2));
       widget.seek(toDisplayTime(pane.stops, position));
     },
-    updateStatus: () => status.replaceChildren(...renderStatus(widget.step)),
+    updateStatus() {
+      status.replaceChildren(...renderStatus(widget.step));
+      strip?.update();
+    },
     /** @param {number} height the pixels available, including the status line */
     fit(height) {
-      stage.maxViewHeight = viewHeight = height - header.offsetHeight;
+      stage.maxViewHeight = viewHeight =
+        height - header.offsetHeight - (strip?.el.offsetHeight ?? 0);
       stage.width = host.clientWidth;
       stage.layout();
+      strip?.update();
     },
     destroy() {
       tableObserver.disconnect();

@@ -112,6 +112,7 @@ export function createFrame(stage) {
     diagram.updateText(k, event);
     events.updateText(k, Math.max(textStep, 0));
     verdicts.update();
+    stage.source?.update();
     if (stage.selected) stage.inspector.update();
     stage.moves.update();
     if (!stage.playing) stage.picture.updateTabStops();

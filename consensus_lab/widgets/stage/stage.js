@@ -95,6 +95,7 @@ export function mount(element, payload, options = {}) {
     setFolded,
     updateFolding,
     presentation: null,
+    source: null,
     inspector: createInspectorStub(),
     moves: createMovesStub(),
   });
@@ -156,6 +157,7 @@ export function mount(element, payload, options = {}) {
     stage.ruler ??= createRuler(getComputedStyle(box).fontFamily);
     box.classList.toggle("open", !!stage.selected);
     stage.inspector.el.hidden = !stage.selected;
+    dom.source.hidden = !run.code || !loadModule || !!game;
     // Batch reads before writes. A figure hides all views but one, which takes the full width.
     const widths = [picture.el, diagram.el].map((el) => (stage.isCompact() ? box : el).clientWidth);
     if (!widths[1]) return; // detached or hidden
@@ -171,7 +173,14 @@ export function mount(element, payload, options = {}) {
     frame.reset(run.n);
     frame.draw();
     stage.picture.updateSelection();
+    if (!dom.source.hidden && !stage.isCompact()) showSource();
     if (focus) (box.querySelector(focus) ?? box).focus(NO_SCROLL);
+  }
+
+  async function showSource() {
+    const module = await loadModule?.("code");
+    stage.source ??= module?.createSourcePane(stage) ?? null;
+    stage.source?.update();
   }
 
   /* -- selection and hover -- */

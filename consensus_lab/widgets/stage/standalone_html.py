@@ -8,7 +8,7 @@ from urllib.parse import quote
 from consensus_lab.widgets.base import SHARED, BaseWidget, read_bundle, stylesheet_names
 
 MODULES = (SHARED, "stage", "inspector", "moves", "legend", "links", "export_menu", "svg_export", "presentation")
-OVERLAYS = {"annotation": "counterexample", "history": "history"}  # scene key -> module
+OPTIONAL_MODULES = {"code": "code", "annotation": "counterexample", "history": "history"}  # scene key -> module
 SVG_DATA_URL = re.compile(r'"data:image/svg\+xml;base64,([\w+/=]+)"')
 PAGE = """<!doctype html>
 <html lang="en"><meta charset="utf-8"><meta name="viewport" content="width=device-width, initial-scale=1">
@@ -33,11 +33,11 @@ def _percent_encode_svg(match: re.Match[str]) -> str:
 
 
 def render_standalone_html(stage: BaseWidget) -> str:
-    """Return an HTML page containing a stage with its styles and scripts, but not the protocol's source code."""
+    """Return an HTML page containing a stage with its styles and scripts. It has no Python to execute."""
     payload = {key: value for key, value in stage.static_payload.items() if key != "source"}
     html = SVG_DATA_URL.sub(_percent_encode_svg, stage.render_html(payload))
     scenes = [scene for entry in stage.payload["entries"] for branches in entry["seeds"] for scene in branches]
-    extra_modules = [module for key, module in OVERLAYS.items() if any(key in scene for scene in scenes)]
+    extra_modules = [module for key, module in OPTIONAL_MODULES.items() if any(key in scene for scene in scenes)]
     modules = dict.fromkeys((*MODULES, stage.kind, *extra_modules, "lazy_mount"))
     sources = ",".join(f"{name}:{_quote_js(read_bundle(f'{name}.js'))}" for name in modules)
     return PAGE.format(

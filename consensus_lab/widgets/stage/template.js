@@ -61,6 +61,8 @@ export function createTemplate(stage) {
   const playback = createPlayback(stage);
   const tools = createTools(stage);
   const overlays = h("div.cl-overlays");
+  const label = { role: "group", "aria-label": "Source code", tabindex: 0 };
+  const source = h("div.cl-code.cl-source", attrs(label));
   const side = h("div.cl-panels", stage.inspector.el, stage.events.el);
   const box = h(
     "section.cl-box",
@@ -69,6 +71,7 @@ export function createTemplate(stage) {
     stage.verdicts.el,
     h("div.cl-ring", stage.ring.el, stage.verdicts.outcomes),
     h("div.cl-side", side),
+    source,
     overlays,
     caption.el,
     playback.el,
@@ -76,7 +79,7 @@ export function createTemplate(stage) {
     tools.legend,
     tools.el,
   );
-  return { box, overlays, side, header, caption, playback, tools };
+  return { box, source, overlays, side, header, caption, playback, tools };
 }
 
 /** @param {Pick<Stage, "id" | "library">} stage */

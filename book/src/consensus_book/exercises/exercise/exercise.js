@@ -230,6 +230,7 @@ export function mount(element, payload, { request = null, load = null } = {}) {
           entries: [entry],
           open: index ? {} : open,
           autoplay,
+          code: true,
         }),
         { request: requestWithCode, load },
       );
