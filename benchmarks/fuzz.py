@@ -11,9 +11,10 @@ from math import inf
 from statistics import median
 from time import process_time
 
+from consensus_book.paxos import Paxos
 from consensus_book.replication.raft_bugs import ChangesEarly
 from consensus_lab import Agreement, System, fuzz
-from consensus_lab.protocols import Raft, Synod
+from consensus_lab.protocols import Raft
 from consensus_lab.protocols.raft.membership import AddServer, RemoveServer
 from consensus_lab.protocols.raft.properties import FIGURE_3, with_history
 from tests.checker.fuzzing.viewstamped import COMMITS_AGREE, LongestLog, build_system
@@ -48,7 +49,7 @@ def measure(protocol, guided):
 
 def main(names):
     print(f"{'':20}{'schedules':>16}{'seconds':>16}\n{'protocol':20}{'  random  guided' * 2}   ratio")
-    for protocol in (*KNOWN_BUGS[Raft], *KNOWN_BUGS[Synod], LongestLog):
+    for protocol in (*KNOWN_BUGS[Raft], *KNOWN_BUGS[Paxos], LongestLog):
         if not names or protocol.__name__ in names:
             (count, seconds), (guided_count, guided_seconds) = measure(protocol, False), measure(protocol, True)
             times = f"{seconds:8.1f}{guided_seconds:8.1f}{guided_seconds / seconds:8.2f}"

@@ -7,14 +7,15 @@ from consensus_book.paxos import (
     AdoptMostCommon,
     ForgetsPromise,
     ForgetsVote,
+    Paxos,
     SharedBallots,
 )
 from consensus_book.replication import AppliesPastGaps, PicksWhenApplied
 from consensus_book.replication.raft_bugs import BUGS
-from consensus_lab.protocols import Raft, ReplicatedLog, Synod
+from consensus_lab.protocols import Raft, ReplicatedLog
 
 KNOWN_BUGS = {
-    Synod: (AdoptAny, AdoptEarliest, AdoptMostCommon, AcceptAlways, SharedBallots, ForgetsPromise, ForgetsVote),
+    Paxos: (AdoptAny, AdoptEarliest, AdoptMostCommon, AcceptAlways, SharedBallots, ForgetsPromise, ForgetsVote),
     ReplicatedLog: (PicksWhenApplied, AppliesPastGaps),
     Raft: BUGS,
 }

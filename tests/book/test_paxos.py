@@ -1,32 +1,39 @@
 """Claims in the Paxos chapter, checked against the code that it prints."""
 
+import inspect
 from pathlib import Path
 
 import nbformat
 import pytest
 
-from consensus_book.paxos import ForgetsVote, round_trip
+from consensus_book.paxos import ForgetsVote, Paxos, PromiseAndAdopt, narrate, round_trip
 from consensus_book.runs import deliver
 from consensus_lab import Agreement, Crash, Propose, Run, System, Timeout, Validity, explore, fuzz, never, simulate
 from consensus_lab.protocols import Synod
 from consensus_lab.protocols.paxos import Accept, Prepare, with_history, within
 from consensus_lab.protocols.paxos.properties import chosen_proposals
 from consensus_lab.runtime import SimulatedCluster
+from consensus_lab.simulation import constant
 from tests.book.variables import evaluate
 from tests.runtime.examples import Order
 
 CHAPTER = Path(__file__).resolve().parents[2] / "book" / "paxos.ipynb"
+CELLS = [cell.source for cell in nbformat.read(CHAPTER, as_version=4).cells if cell.cell_type == "code"]
+LISTING = next(cell for cell in CELLS if cell.startswith("class Paxos"))
 PROPOSALS = {0: "red", 1: "blue"}
+
+
+def run_listing(old, new):
+    """Run the chapter's imports and its listing with one edit, and return the variables."""
+    assert old in LISTING
+    namespace = {"__name__": "__main__"}
+    exec(f"{CELLS[0]}\n{CELLS[1]}\n{LISTING.replace(old, new)}", namespace)
+    return namespace
 
 
 def load_paxos(old="", new=""):
     """Return the chapter's Paxos class, optionally with one edit."""
-    cells = [cell.source for cell in nbformat.read(CHAPTER, as_version=4).cells if cell.cell_type == "code"]
-    source = next(cell for cell in cells if cell.startswith("class Paxos"))
-    assert old in source
-    namespace = {"__name__": "__main__"}
-    exec(f"{cells[0]}\n{source.replace(old, new)}", namespace)
-    return namespace["Paxos"]
+    return run_listing(old, new)["Paxos"]
 
 
 def check_agreement(protocol, rounds, **faults):
@@ -34,8 +41,39 @@ def check_agreement(protocol, rounds, **faults):
     return explore(system, properties=[Agreement()], stop_on_violation=True).results["Agreement"].status
 
 
+def test_figures_before_the_listing_run_the_same_lines():
+    assert inspect.getsource(Paxos).strip() == LISTING.strip()
+    assert inspect.getsource(PromiseAndAdopt).partition("# Proposer state")[2].strip() in LISTING
+
+
+@pytest.mark.parametrize(
+    ("old", "new"),
+    [
+        ("ballot >= self.promised", "ballot > self.promised"),
+        (" if ballot >= self.promised", ""),
+        (">= self.majority", ">= 1"),
+        (">= self.majority", "> self.majority"),
+        ("self.promised[0] + 1", "self.promised[0] + 2"),
+    ],
+)
+def test_figures_after_the_listing_follow_an_edit(old, new):
+    namespace = run_listing(old, new)
+    cells = [cell for cell in CELLS[CELLS.index(LISTING) :] if "Figure(" in cell]
+    captions = []
+    for cell in cells:
+        exec(cell.replace("Figure(", "figure = Figure("), namespace)
+        assert set(namespace["run"].system.classes) == {namespace["Paxos"]}
+        captions.append(namespace["figure"].fallback_html)
+    assert len(cells) == 3 and any("Your edit changes this run" in caption for caption in captions)
+
+
+def test_unedited_listing_keeps_its_captions():
+    moments = [("end", "A decides.")]
+    assert narrate(simulate(System(load_paxos(), 3, PROPOSALS)), moments) == moments
+
+
 @pytest.mark.parametrize("seed", range(10))
-def test_printed_code_behaves_like_the_figures(seed):
+def test_printed_code_behaves_like_the_library(seed):
     printed, packaged = (
         simulate(System(protocol, 5, PROPOSALS, network="lossy"), seed, loss=0.2, duplication=0.2)
         for protocol in (load_paxos(), Synod)
@@ -65,6 +103,18 @@ def test_each_rule_is_needed(old, new):
 def test_promise_and_vote_must_be_on_disk(durable, status):
     protocol = load_paxos('("promised", "accepted")', repr(durable))
     assert check_agreement(protocol, 1, timeouts=0, crashes=1, restarts=1) == status
+
+
+@pytest.mark.parametrize(
+    ("crash_time", "without", "with_takeover"),
+    [(1.5, [], []), (2.5, [], [1, 2]), (3.5, [], [1, 2]), (4.5, [0, 1, 2], [0, 1, 2])],
+    ids=["after Prepare", "after Accept", "after the votes", "after Decided"],
+)
+def test_who_decides_when_the_proposer_crashes(crash_time, without, with_takeover):
+    for protocol, deciders in [(load_paxos(), without), (evaluate("paxos", "TakesOver"), with_takeover)]:
+        system = System(protocol, 3, {0: "red"}, crashes=1)
+        run = simulate(system, delay=constant(1), faults=[(crash_time, Crash(0))])
+        assert run.decisions == dict.fromkeys(deciders, "red")
 
 
 def test_takeover_is_safe():

@@ -93,7 +93,7 @@ def test_progress_survives_reload_until_reset(derive):
     assert page.locator(".cl-verdict").count() == 0 and page.locator("[data-step='1']").is_disabled()
 
 
-INVALID_STATE = '{"at": 9, "reached": "x", "answers": {"Synod": 1}, "tried": {"OneBallot": "<b>"}}'
+INVALID_STATE = '{"at": 9, "reached": "x", "answers": {"Paxos": 1}, "tried": {"OneBallot": "<b>"}}'
 
 
 @pytest.mark.parametrize("stored", ["{", "[]", INVALID_STATE])

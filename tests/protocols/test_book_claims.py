@@ -2,7 +2,7 @@
 
 import pytest
 
-from consensus_book.paxos import AdoptAny, AdoptEarliest, AdoptMostCommon
+from consensus_book.paxos import AdoptAny, AdoptEarliest, AdoptMostCommon, Paxos
 from consensus_book.replication import OneByOne, figure_8
 from consensus_book.replication.scenario_builder import ScenarioBuilder
 from consensus_lab import Agreement, Crash, Deliver, Node, System, explore
@@ -42,7 +42,7 @@ def test_catching_all_paxos_bugs_takes_both_searches():
         )
         return explore(system, properties=[Agreement()], stop_on_violation=True)
 
-    missed = [bug for bug in KNOWN_BUGS[Synod] if not search(bug, 1, crashes=1, restarts=1).violations]
+    missed = [bug for bug in KNOWN_BUGS[Paxos] if not search(bug, 1, crashes=1, restarts=1).violations]
     assert missed == [AdoptAny, AdoptEarliest, AdoptMostCommon]
     assert all("Agreement" in search(bug, 2, crashes=1).violations for bug in missed)
 

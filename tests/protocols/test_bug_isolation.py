@@ -17,15 +17,15 @@ from tests.known_bugs import KNOWN_BUGS
 DIFFERENCES = {
     protocols.MajorityVote: {voting.CountsMessages: {"receive", "received"}},
     paxos.OneBallot: {
-        paxos.HalfIsEnough: {"is_chosen"},
-        paxos.GiveUp: {"start_ballot", "timeout", "retry_timeout"},
+        paxos.HalfIsEnough: {"receive"},
+        paxos.GiveUp: {"start_ballot", "timeout"},
     },
-    paxos.ManyBallots: {paxos.VoteAsBefore: {"receive", "value"}},
-    paxos.AskFirst: {paxos.AskAnyone: {"is_prepared"}, paxos.AskEverybody: {"is_prepared"}},
-    protocols.Synod: {
-        paxos.AdoptAny: {"select_value"},
-        paxos.AdoptEarliest: {"select_value"},
-        paxos.AdoptMostCommon: {"select_value"},
+    paxos.ManyBallots: {paxos.VoteAsBefore: {"receive"}},
+    paxos.AskFirst: {paxos.AskAnyone: {"receive"}, paxos.AskEverybody: {"receive"}},
+    paxos.Paxos: {
+        paxos.AdoptAny: {"receive"},
+        paxos.AdoptEarliest: {"receive"},
+        paxos.AdoptMostCommon: {"receive"},
         paxos.AcceptAlways: {"receive"},
         paxos.PromiseAgain: {"receive"},
         paxos.SharedRounds: {"reset_proposer"},
@@ -62,6 +62,13 @@ REFERENCES = {variant: reference for reference, variants in DIFFERENCES.items() 
 # Overriding `receive` could change anything, so these variants are also compared step by step.
 # variant -> (message type, condition under which it may behave differently)
 TRIGGERS = {
+    **dict.fromkeys(
+        (paxos.AdoptAny, paxos.AdoptEarliest, paxos.AdoptMostCommon),
+        (
+            Promise,
+            lambda node, message: len({vote for vote in (*node.promises.values(), message.accepted) if vote}) > 1,
+        ),
+    ),
     # A Promise can make the proposer send itself an Accept, which is handled in the same step.
     paxos.AcceptAlways: (Accept | Promise, lambda node, message: message.ballot < node.promised),
     paxos.PromiseAgain: (Prepare, lambda node, message: message.ballot == node.promised),

@@ -4,12 +4,11 @@ import json
 
 import pytest
 
-from consensus_book.paxos import SharedBallots, VoteAsBefore
+from consensus_book.paxos import Paxos, SharedBallots, VoteAsBefore
 from consensus_book.paxos.derivation import DETOURS, DRAFTS, find_draft, find_fixes
 from consensus_book.paxos.derive.handlers import DRAFTS_BY_NAME, build_draft_details, describe_bounds, summarize_search
 from consensus_book.widgets import Derive
 from consensus_lab import Run
-from consensus_lab.protocols import Synod
 from consensus_lab.viz.scene.compression import pack, unpack
 from consensus_lab.widgets.dispatch import handle_request
 
@@ -57,12 +56,12 @@ def test_counterexample_replays_and_violates_property(payload, draft):
         (violated,) = [chip for chip in details["scene"]["properties"] if chip["name"] == draft.violates]
         assert violated["violated"] == len(run)
     else:
-        assert details["scene"] is None and draft.protocol is Synod
+        assert details["scene"] is None and draft.protocol is Paxos
 
 
 def test_only_the_synod_holds(payload):
     kinds = {draft["name"]: draft["found"]["kind"] for draft in payload["drafts"]}
-    assert {name for name, kind in kinds.items() if kind == "holds"} == {"Synod"}
+    assert {name for name, kind in kinds.items() if kind == "holds"} == {"Paxos"}
     assert {name for name, kind in kinds.items() if kind == "stuck"} == {"OneBallot", "VoteAsBefore"}
 
 
@@ -72,13 +71,13 @@ def test_rerun_matches_recorded_result(payload):
         assert handle_request({"type": "draft", "name": name}) == {"draft": recorded[name]}
 
 
-@pytest.mark.parametrize("name", ["Paxos", None, ["Synod"]])
+@pytest.mark.parametrize("name", ["Raft", None, ["Paxos"]])
 def test_rejects_unknown_draft(name):
     assert "unknown draft" in handle_request({"type": "draft", "name": name})["error"]
 
 
 def test_describes_checked_system():
-    assert describe_bounds(find_draft(Synod)) == (
+    assert describe_bounds(find_draft(Paxos)) == (
         "3 nodes, lossy network, A proposes red, B proposes blue, at most one crash, unlimited timeouts, "
         "2 ballots per node"
     )

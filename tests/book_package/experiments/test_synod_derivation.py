@@ -12,30 +12,32 @@ from consensus_book.paxos import (
     ForgetsVote,
     ManyBallots,
     OneBallot,
+    Paxos,
     PromiseAgain,
     PromiseAndAdopt,
     PromiseOnly,
     SharedBallots,
     SharedRounds,
     VoteAsBefore,
+    bugs,
+    drafts,
 )
 from consensus_book.paxos.derivation import DETOURS, DRAFTS, find_draft, find_fixes
 from consensus_lab import Agreement, Crash, Deliver, Propose, Restart, Run, System, explore, verdict
-from consensus_lab.protocols import Synod
 from consensus_lab.protocols.paxos.properties import OneValuePerBallot, P2c, ValueSafeAtBallot, with_history
-from consensus_lab.protocols.paxos.synod import NO_BALLOT, Accept, Promise, within
+from consensus_lab.protocols.paxos.synod import Accept, Promise, within
 from tests.model.small import weekly
 
 PROPOSALS = {0: "red", 1: "blue"}
 LENGTHS = {  # events in the shortest counterexample
-    "OneBallot": 5, "ManyBallots": 6, "AskFirst": 10, "PromiseOnly": 10, "PromiseAndAdopt": 12, "Synod": None,
+    "OneBallot": 5, "ManyBallots": 6, "AskFirst": 10, "PromiseOnly": 10, "PromiseAndAdopt": 12, "Paxos": None,
     "HalfIsEnough": 2, "GiveUp": 5, "VoteAsBefore": 3, "AskAnyone": 6, "AskEverybody": 14,
     "AdoptAny": 13, "AdoptEarliest": 13, "AdoptMostCommon": 13, "ForgetsVote": 12, "ForgetsPromise": 12,
     "AcceptAlways": 10, "SharedBallots": 10, "TwoThenOneSynod": 6, "HalvesSynod": 10,
 }  # fmt: skip
 COUNTS = {  # configurations
     "OneBallot": 492, "ManyBallots": 1_299, "AskFirst": 16_021, "PromiseOnly": 777, "PromiseAndAdopt": 21_075,
-    "Synod": 35_331, "AdoptAny": 13_163, "ForgetsVote": 4_777, "AcceptAlways": 3_055,
+    "Paxos": 35_331, "AdoptAny": 13_163, "ForgetsVote": 4_777, "AcceptAlways": 3_055,
 }  # fmt: skip
 
 every_draft = pytest.mark.parametrize("draft", [*DRAFTS, *DETOURS], ids=lambda draft: draft.protocol.__name__)
@@ -65,7 +67,7 @@ def test_counterexample_round_trips_through_json(draft):
         assert Run.from_json(draft.counterexample.to_json()) == draft.counterexample
 
 
-@pytest.mark.parametrize("protocol, crashes, status", [(OneBallot, 1, "violated"), (Synod, 0, "inconclusive")])
+@pytest.mark.parametrize("protocol, crashes, status", [(OneBallot, 1, "violated"), (Paxos, 0, "inconclusive")])
 def test_draft_termination(protocol, crashes, status):
     report = verdict(protocol, proposals={0: "red", 1: "blue"}, crashes=crashes, max_states=1_000, schedules=50)
     assert report["Termination"].status == report.status == status
@@ -73,7 +75,7 @@ def test_draft_termination(protocol, crashes, status):
 
 def test_drafts_form_chain_to_synod():
     assert [draft.protocol for draft in DRAFTS] == [
-        OneBallot, ManyBallots, AskFirst, PromiseOnly, PromiseAndAdopt, Synod
+        OneBallot, ManyBallots, AskFirst, PromiseOnly, PromiseAndAdopt, Paxos
     ]  # fmt: skip
     assert [draft.predecessor for draft in DRAFTS] == [None, *(draft.protocol for draft in DRAFTS[:-1])]
 
@@ -93,17 +95,29 @@ def test_consecutive_drafts_have_small_diffs():
 
 def test_last_diff_adds_durable_fields():
     added = [line for line in DRAFTS[-1].diff().splitlines() if line.startswith("+")]
-    assert added[2:] == ['+    durable = ("promised", "accepted")'] and added[0] == "+class Synod(Node):"
+    assert added[2:] == ['+    durable = ("promised", "accepted")'] and added[0] == "+class Paxos(Node):"
 
 
-def test_diff_shows_overridden_method():
+def test_diff_shows_overridden_case():
     diff = find_draft(AdoptAny).diff()
-    assert "-        return self.client_value" in diff and "self.choose(" in diff and "def receive" not in diff
-    assert find_draft(AdoptAny).diff(against=PromiseAndAdopt).count("\n+") == 3
+    assert (
+        "-                    self.proposal = self.client_value" in diff
+        and "self.choose(" in diff
+        and "def receive" not in diff
+    )
+    assert find_draft(AdoptAny).diff(against=PromiseAndAdopt).count("\n+") == 1
 
 
 def test_class_calling_super_is_not_flattened():
-    assert all(line[0] in "+@" for line in find_draft(AcceptAlways).diff().splitlines())
+    assert all(line[0] in "+@" for line in find_draft(SharedBallots).diff().splitlines())
+
+
+@pytest.mark.parametrize("draft", DETOURS, ids=lambda draft: draft.protocol.__name__)
+def test_displayed_source_behaves_like_the_draft(draft):
+    namespace = vars(bugs) | vars(drafts)
+    exec(draft.source(), namespace)
+    run = draft.counterexample
+    assert str(Run(draft.system(namespace[draft.protocol.__name__]), run.events)) == str(run)
 
 
 @every_draft
@@ -124,13 +138,13 @@ def test_one_ballot_is_safe():
 
 def test_one_ballot_blocks_on_split_vote():
     run = find_draft(OneBallot).counterexample
-    assert {run.last.state(i)["voted"] for i in (0, 1)} == {(1, 0), (1, 1)} and run.last.crashed == {2}
+    assert {run.last[i].accepted[0] for i in (0, 1)} == {(1, 0), (1, 1)} and run.last.crashed == {2}
 
 
 def test_many_ballots_chooses_two_values():
     run = find_draft(ManyBallots).counterexample
-    voted = {c.state(i)["voted"] for c in run.configurations for i in (0, 1, 2)}
-    assert set(run.decisions.values()) == {"red", "blue"} and voted == {NO_BALLOT, (1, 0), (1, 1)}
+    voted = {node.accepted[0] for c in run.configurations for node in c if node.accepted}
+    assert set(run.decisions.values()) == {"red", "blue"} and voted == {(1, 0), (1, 1)}
 
 
 def test_ask_first_fails_with_concurrent_ballots():
@@ -150,7 +164,7 @@ def test_promise_only_ignores_reported_vote():
 def test_vote_as_before_is_safe_but_blocks():
     system = System(VoteAsBefore, 3, PROPOSALS, network="lossy", crashes=1, timeouts=1)
     run = Run(system).then(Propose(0, "red"), Propose(1, "blue"), Crash(2))
-    assert [run.last.state(i)["value"] for i in (0, 1)] == ["red", "blue"]
+    assert [run.last[i].accepted[1] for i in (0, 1)] == ["red", "blue"]
     graph = explore(system)
     assert graph.complete and graph.valency(run.last) == set() and "Agreement" not in graph.violations
 
@@ -167,9 +181,9 @@ def test_missing_durable_field_violates_agreement(protocol, durable):
 
 
 def test_durable_promise_and_vote_are_sufficient():
-    graph = explore(System(within(Synod, 1), 3, PROPOSALS, network="lossy", timeouts=None, crashes=2, restarts=2))
+    graph = explore(System(within(Paxos, 1), 3, PROPOSALS, network="lossy", timeouts=None, crashes=2, restarts=2))
     assert graph.complete and not graph.violations.keys() & {"Agreement", "Validity"}
-    assert set(Synod.durable) == {"promised", "accepted"}
+    assert set(Paxos.durable) == {"promised", "accepted"}
 
 
 def test_shared_rounds_and_repeated_promises_fail_only_together():

@@ -1,14 +1,17 @@
-"""Buggy variants of the synod, and failed attempts to fix its drafts.
+"""Buggy variants of `Paxos`, and failed attempts to fix its drafts.
 
 Each class differs from its base class by a single change, for which the model checker finds a counterexample. The
 exceptions are `PromiseAgain` and `SharedRounds`, which are safe separately and unsafe together (`SharedBallots`).
 """
 
-from consensus_book.paxos.drafts import AskFirst, ManyBallots, OneBallot
-from consensus_lab.model.values import canonical_key
-from consensus_lab.protocols.paxos.synod import Accept, Accepted, Prepare, Promise, Synod
+from consensus_book.paxos.drafts import AskFirst, LastVote, ManyBallots, OneBallot
+from consensus_book.paxos.listing import Paxos
+from consensus_lab.protocols.paxos.synod import Accept, Accepted, Decided, Prepare, Promise
 from consensus_lab.protocols.paxos.synod_quorums import QuorumSynod
 from consensus_lab.protocols.quorums import at_least
+
+# The type checker cannot tell that a matching `case` implies that `self.ballot` is set.
+# pyright: reportArgumentType=false
 
 # Attempts to resolve a split vote
 
@@ -16,17 +19,21 @@ from consensus_lab.protocols.quorums import at_least
 class HalfIsEnough(OneBallot):
     """Half of the nodes, rounded down, is enough."""
 
-    def is_chosen(self):
-        return len(self.votes) >= len(self.nodes) // 2
+    def receive(self, sender, message):
+        match message:
+            case Accepted(self.ballot):
+                self.votes.add(sender)
+                if len(self.votes) >= len(self.nodes) // 2:
+                    self.broadcast(Decided(self.client_value))
+            case _:
+                super().receive(sender, message)
 
 
 class GiveUp(OneBallot):
     """A proposer that times out decides its own value."""
 
-    retry_timeout = 6.0
-
     def start_ballot(self):
-        self.set_timer("give up", after=self.retry_timeout)
+        self.set_timer("give up", after=6)
         super().start_ballot()
 
     def timeout(self, name):
@@ -40,85 +47,125 @@ class GiveUp(OneBallot):
 class VoteAsBefore(ManyBallots):
     """A node never votes for a different value, so a split vote is permanent."""
 
-    value: object = None
-
     def receive(self, sender, message):
-        match message:
-            case Accept(_, value) if self.value not in (None, value):
-                return
-            case Accept(_, value):
-                self.value = value
+        if isinstance(message, Accept) and self.accepted and message.value != self.accepted[1]:
+            return
         super().receive(sender, message)
 
 
 class AskAnyone(AskFirst):
     """The proposer waits for one reply instead of a majority."""
 
-    def is_prepared(self):
-        return len(self.answers) >= 1
+    def receive(self, sender, message):
+        match message:
+            case LastVote(self.ballot, vote) if self.proposal is None:
+                self.answers[sender] = vote
+                if len(self.answers) >= 1:
+                    reported = [v for v in self.answers.values() if v]
+                    self.proposal = max(reported)[1] if reported else self.client_value
+                    self.answers = {}
+                    self.broadcast(Accept(self.ballot, self.proposal))
+            case _:
+                super().receive(sender, message)
 
 
 class AskEverybody(AskFirst):
     """The proposer waits for all replies. One crash blocks it, and older ballots can still finish."""
 
-    def is_prepared(self):
-        return len(self.answers) == len(self.nodes)
+    def receive(self, sender, message):
+        match message:
+            case LastVote(self.ballot, vote) if self.proposal is None:
+                self.answers[sender] = vote
+                if len(self.answers) == len(self.nodes):
+                    reported = [v for v in self.answers.values() if v]
+                    self.proposal = max(reported)[1] if reported else self.client_value
+                    self.answers = {}
+                    self.broadcast(Accept(self.ballot, self.proposal))
+            case _:
+                super().receive(sender, message)
 
 
 # Adopting the wrong value
 
 
-class AdoptAny(Synod):
+class AdoptAny(Paxos):
     """The proposer adopts any reported vote instead of the latest."""
 
-    def select_value(self):
-        voted = [accepted for accepted in self.promises.values() if accepted]
-        return self.choose({value for _, value in voted}) if voted else self.client_value
+    def receive(self, sender, message):
+        match message:
+            case Promise(self.ballot, vote) if self.proposal is None:
+                self.promises[sender] = vote
+                if len(self.promises) >= self.majority:
+                    reported = [v for v in self.promises.values() if v]
+                    self.proposal = self.choose({v[1] for v in reported}) if reported else self.client_value
+                    self.promises = {}
+                    self.broadcast(Accept(self.ballot, self.proposal))
+            case _:
+                super().receive(sender, message)
 
 
-class AdoptEarliest(Synod):
+class AdoptEarliest(Paxos):
     """The proposer adopts the earliest reported vote instead of the latest."""
 
-    def select_value(self):
-        voted = [accepted for accepted in self.promises.values() if accepted]
-        return min(voted)[1] if voted else self.client_value
+    def receive(self, sender, message):
+        match message:
+            case Promise(self.ballot, vote) if self.proposal is None:
+                self.promises[sender] = vote
+                if len(self.promises) >= self.majority:
+                    reported = [v for v in self.promises.values() if v]
+                    self.proposal = min(reported)[1] if reported else self.client_value
+                    self.promises = {}
+                    self.broadcast(Accept(self.ballot, self.proposal))
+            case _:
+                super().receive(sender, message)
 
 
-class AdoptMostCommon(Synod):
+class AdoptMostCommon(Paxos):
     """The proposer adopts the most common reported value, breaking ties alphabetically."""
 
-    def select_value(self):
-        voted = [accepted[1] for accepted in self.promises.values() if accepted]
-        return min(voted, key=lambda value: (-voted.count(value), canonical_key(value))) if voted else self.client_value
+    def receive(self, sender, message):
+        match message:
+            case Promise(self.ballot, vote) if self.proposal is None:
+                self.promises[sender] = vote
+                if len(self.promises) >= self.majority:
+                    reported = [v for v in self.promises.values() if v]
+                    values = sorted(value for _, value in reported)
+                    self.proposal = max(values, key=values.count) if reported else self.client_value
+                    self.promises = {}
+                    self.broadcast(Accept(self.ballot, self.proposal))
+            case _:
+                super().receive(sender, message)
 
 
 # Missing acceptor checks
 
 
-class AcceptAlways(Synod):
+class AcceptAlways(Paxos):
     """An acceptor accepts every ballot, even one below its promise."""
 
     def receive(self, sender, message):
         match message:
             case Accept(ballot, value):
-                self.promised, self.accepted = max(self.promised, ballot), (ballot, value)
+                self.promised = max(self.promised, ballot)
+                self.accepted = (ballot, value)
                 self.send(sender, Accepted(ballot))
             case _:
                 super().receive(sender, message)
 
 
-class PromiseAgain(Synod):
+class PromiseAgain(Paxos):
     """An acceptor answers a repeated Prepare again. This is safe if each ballot has one proposer."""
 
     def receive(self, sender, message):
         match message:
-            case Prepare(ballot) if ballot == self.promised:
+            case Prepare(ballot) if ballot >= self.promised:
+                self.promised = ballot
                 self.send(sender, Promise(ballot, self.accepted))
             case _:
                 super().receive(sender, message)
 
 
-class SharedRounds(Synod):
+class SharedRounds(Paxos):
     """Proposers share ballot numbers. This is safe if an acceptor promises each ballot only once.
 
     At most one proposer can then collect a majority of promises, which is how Raft elects a leader for a term.
@@ -139,13 +186,13 @@ class SharedBallots(PromiseAgain):
 # Missing durable state
 
 
-class ForgetsPromise(Synod):
+class ForgetsPromise(Paxos):
     """The last vote is stored on disk, but the promise is not."""
 
     durable = ("accepted",)
 
 
-class ForgetsVote(Synod):
+class ForgetsVote(Paxos):
     """The promise is stored on disk, but the last vote is not."""
 
     durable = ("promised",)

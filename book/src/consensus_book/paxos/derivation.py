@@ -1,6 +1,5 @@
 """The step-by-step derivation of Paxos: successive drafts, tempting wrong turns and their counterexamples."""
 
-import ast
 import difflib
 import inspect
 import re
@@ -9,6 +8,7 @@ from dataclasses import dataclass, field
 from functools import cached_property
 
 from consensus_book.paxos import bugs, drafts
+from consensus_book.paxos.listing import Paxos
 from consensus_lab.checker.exploration.explore import explore
 from consensus_lab.checker.exploration.state_graph import StateGraph
 from consensus_lab.model.configuration import Configuration
@@ -16,8 +16,7 @@ from consensus_lab.model.node import Node
 from consensus_lab.model.properties import CONSENSUS, Property
 from consensus_lab.model.run import Run
 from consensus_lab.model.system import System
-from consensus_lab.protocols.paxos import synod_quorums
-from consensus_lab.protocols.paxos.synod import Synod, within
+from consensus_lab.protocols.paxos.synod import within
 
 
 class MajorityPossible(Property):
@@ -27,7 +26,7 @@ class MajorityPossible(Property):
 
     def check(self, configuration: Configuration) -> tuple[tuple[int, ...], str] | None:
         c, system = configuration, configuration.system
-        votes = [c.state(i)["value"] for i in system.nodes]
+        votes = [node.accepted and node.accepted[1] for node in c]
         free = sum(vote is None and i not in c.crashed for i, vote in enumerate(votes))
         if any(votes.count(value) + free > system.n // 2 for value in system.proposals.values()):
             return None
@@ -93,12 +92,12 @@ class Draft:
         source = _flatten_source(self.protocol)
         if self.predecessor is drafts.PromiseOnly:
             # Nodes don't restart at this step, so inherited durable state has no effect and would spoil the next one.
-            return re.sub(r"(?m)^    durable = .*\n", "", source)
+            return re.sub(r"    durable = .*\n|, saved to disk.*", "", source)
         return source
 
     def excerpt(self) -> str:
         """Return the statements that express the draft's idea, with a "+" before each new line."""
-        source = re.sub(r'(?s) *""".*?"""\n', "", self.source())
+        source = self.source()
         before = _flatten_source(self.predecessor or self.protocol)
         diff = "\n".join(line for line in difflib.ndiff(before.splitlines(), source.splitlines()) if line[0] in " +")
         lines = []
@@ -144,20 +143,20 @@ DRAFTS = (
     Draft(
         drafts.AskFirst, "Ask first",
         "Before starting a ballot, ask a majority how they voted and adopt that value.",
-        drafts.ManyBallots, "Agreement", key_lines=("case Prepare", "def select_value"),
+        drafts.ManyBallots, "Agreement", key_lines=("case Prepare", "case LastVote"),
     ),
     Draft(
         drafts.PromiseOnly, "Promise", "A majority promises to ignore earlier ballots.",
         drafts.AskFirst, "Agreement", {"timeouts": None}, 1,
-        key_lines=("case Prepare", "case Accept", "def select_value"),
+        key_lines=("case Prepare", "case Accept", "self.proposal = self"),
     ),
     Draft(
         drafts.PromiseAndAdopt, "Promise and adopt",
         "Each promise reports the node's last vote, and the proposer adopts the latest one.",
-        drafts.PromiseOnly, "Agreement", RESTART, 1, key_lines=("case Prepare", "def select_value"),
+        drafts.PromiseOnly, "Agreement", RESTART, 1, key_lines=("case Prepare", "case Promise"),
     ),
     Draft(
-        Synod, "The synod", "A node writes its promise and its vote to disk.",
+        Paxos, "The synod", "A node writes its promise and its vote to disk.",
         drafts.PromiseAndAdopt, None, RESTART | {"restarts": 0}, 2, key_lines=("durable",),
     ),
 )  # fmt: skip
@@ -206,64 +205,41 @@ DETOURS = (
     ),
     Draft(
         bugs.AcceptAlways, "Accept whatever comes", "An acceptor makes promises but never checks them.",
-        Synod, "Agreement", {"timeouts": None}, 1,
+        Paxos, "Agreement", {"timeouts": None}, 1,
     ),
     Draft(
         bugs.SharedBallots, "Share ballot numbers", "Every proposer numbers its ballots 1, 2, 3.",
-        Synod, "Agreement", ASYNC, 2,
+        Paxos, "Agreement", ASYNC, 2,
     ),
     Draft(
         bugs.TwoThenOneSynod, "Shrink phase 2", "Require two promises but only one vote.",
-        Synod, "Agreement", ASYNC, 2,
+        Paxos, "Agreement", ASYNC, 2,
     ),
     Draft(
         bugs.HalvesSynod, "Settle for half", "With four nodes, any two are a quorum.",
-        Synod, "Agreement", ASYNC, 1, 4,
+        Paxos, "Agreement", ASYNC, 1, 4,
     ),
 )  # fmt: skip
 
 
+# A subclass changes one `case` of `receive` by handling it and passing every other message to its base.
+CASE_OVERRIDE = re.compile(r" +def receive.*\n +match message:\n( +(case \w+\().*\n(?: {16}.*\n)+) +case _:\n.*\n")
+DURABLE_OVERRIDE = re.compile(r"( +(durable = ).*\n)")
+
+
 def _needs_base(protocol: type) -> bool:
-    """Return whether a class can't be flattened, because it calls ``super()`` or only sets quorums."""
-    return "super()" in inspect.getsource(protocol) or issubclass(protocol, synod_quorums.QuorumSynod)
+    """Return whether a class is a subclass that can't be shown as an edit of its base."""
+    return not _flatten_source(protocol).startswith(f"class {protocol.__name__}(Node):")
 
 
 def _flatten_source(protocol: type) -> str:
-    """Return a class's source with inherited members inlined, if possible."""
-    source = inspect.getsource(protocol)
-    return (
-        source
-        if protocol.__bases__[0] is Node or _needs_base(protocol)
-        else _merge_sources(_flatten_source(protocol.__bases__[0]), source)
-    )
-
-
-def _merge_sources(base: str, subclass: str) -> str:
-    """Merge two class definitions, letting the subclass override the header, docstring and members."""
-    lines, added = base.splitlines(), subclass.splitlines()
-    old, new = (ast.parse(text).body[0] for text in (base, subclass))
-    assert isinstance(old, ast.ClassDef) and isinstance(new, ast.ClassDef)
-    base_members = {_get_member_name(member): member for member in old.body}
-    for member in sorted(new.body, key=lambda m: _find_insertion_line(base_members, m, len(lines)), reverse=True):
-        text = added[member.lineno - 1 : member.end_lineno]
-        overridden = base_members.get(_get_member_name(member))
-        if overridden:
-            lines[overridden.lineno - 1 : overridden.end_lineno] = text
-        else:
-            lines += ["", *text]
-    return "\n".join([added[new.lineno - 1], *lines[old.lineno :]]) + "\n"
-
-
-def _find_insertion_line(base_members: Mapping[str | None, ast.stmt], member: ast.stmt, end: int) -> int:
-    overridden = base_members.get(_get_member_name(member))
-    return overridden.lineno if overridden else end
-
-
-def _get_member_name(member: ast.stmt) -> str | None:
-    """Return the name of a class member, or None for the docstring."""
-    match member:
-        case ast.FunctionDef(name=name) | ast.AnnAssign(target=ast.Name(id=name)):
-            return name
-        case ast.Assign(targets=[ast.Name(id=name)]):
-            return name
-    return None
+    """Return a class's source without docstrings. If it overrides one statement, return its base with that edit."""
+    source = re.sub(r'(?s) *""".*?"""\n+', "", inspect.getsource(protocol))
+    body = source.partition("\n")[2]
+    override = CASE_OVERRIDE.fullmatch(body) or DURABLE_OVERRIDE.fullmatch(body)
+    if not override:
+        return source
+    statement, start = override.groups()
+    base = _flatten_source(protocol.__bases__[0]).partition("\n")[2]
+    edited = re.sub(rf"(?m)^( +){re.escape(start)}.*\n(\1 .*\n)*", lambda _: statement, base)
+    return f"class {protocol.__name__}(Node):\n{edited}"

@@ -1,11 +1,11 @@
-"""Successive drafts of `Synod`, each fixing a flaw in the previous one.
+"""Successive drafts of `Paxos`, each fixing a flaw in the previous one.
 
-The duplication is deliberate. Each draft is written out in full with the same layout, so that the book can show it as
-a short diff. `consensus_book.paxos.derivation` lists the drafts with their counterexamples.
+The duplication is deliberate. Figures show the lines that ran, so each draft is the chapter's listing written out in
+full, with some rules missing. `consensus_book.paxos.derivation` lists the drafts with their counterexamples.
 """
 
 from consensus_lab.model.node import Message, Node
-from consensus_lab.protocols.paxos.synod import NO_BALLOT, Accept, Accepted, Decided, Prepare, Promise
+from consensus_lab.protocols.paxos.synod import Accept, Accepted, Decided, Prepare, Promise
 
 # The type checker cannot tell that `reset_proposer` has set `self.ballot` by the time `start_ballot` sends it.
 # pyright: reportArgumentType=false
@@ -23,110 +23,109 @@ class LastVote(Message):
 class OneBallot(Node):
     """Each ballot has one candidate, and each node votes in only one ballot."""
 
-    # acceptor
-    voted: tuple[int, int] = NO_BALLOT  # the last ballot it voted in
-    # proposer
-    client_value: object = None  # what the client wants
-    ballot: tuple[int, int] = NO_BALLOT  # the ballot it is running
-    votes: set = set()  # the acceptors that voted in it
+    # Acceptor state
+    accepted: tuple | None = None  # our last vote: (ballot, value)
+
+    # Proposer state
+    client_value: object = None  # what our client asked for
+    ballot: tuple = (0, 0)  # the ballot we're running
+    votes: set = set()  # the acceptors that have voted for it
 
     def propose(self, value):
-        if self.client_value is None and self.decided is None:
-            self.client_value = value
-            self.start_ballot()
+        self.client_value = value
+        self.start_ballot()
 
     def start_ballot(self):
-        round, _ = self.ballot
-        self.ballot, self.votes = (round + 1, self.id), set()
-        self.broadcast(Accept(self.ballot, self.client_value))
+        if self.decided is None:
+            self.ballot, self.votes = (self.ballot[0] + 1, self.id), set()
+            self.broadcast(Accept(self.ballot, self.client_value))
 
     def receive(self, sender, message):
         match message:
-            case Accept(ballot, value) if self.voted == NO_BALLOT:
-                self.voted = ballot
+            # Acceptor
+            case Accept(ballot, value) if not self.accepted:
+                self.accepted = (ballot, value)
                 self.send(sender, Accepted(ballot))
-            case Accepted(ballot) if ballot == self.ballot:
+
+            # Proposer: these only match replies to our current ballot
+            case Accepted(self.ballot):
                 self.votes.add(sender)
-                if self.is_chosen():
+                if len(self.votes) >= self.majority:
                     self.broadcast(Decided(self.client_value))
+
+            # Learner
             case Decided(value):
                 self.decide(value)
 
-    def is_chosen(self):
-        return len(self.votes) >= self.majority
-
 
 class ManyBallots(Node):
-    """A proposer retries with a new ballot, and a node votes in any ballot later than its last."""
+    """A proposer retries with a new ballot, and a node votes in any ballot higher than its last."""
 
-    # acceptor
-    voted: tuple[int, int] = NO_BALLOT  # the last ballot it voted in
-    # proposer
-    client_value: object = None  # what the client wants
-    ballot: tuple[int, int] = NO_BALLOT  # the ballot it is running
-    votes: set = set()  # the acceptors that voted in it
+    # Acceptor state
+    accepted: tuple | None = None  # our last vote: (ballot, value)
 
-    retry_timeout = 6.0  # how long to wait for a ballot before trying the next
+    # Proposer state
+    client_value: object = None  # what our client asked for
+    ballot: tuple = (0, 0)  # the ballot we're running
+    votes: set = set()  # the acceptors that have voted for it
 
     def propose(self, value):
-        if self.client_value is None and self.decided is None:
-            self.client_value = value
-            self.start_ballot()
+        self.client_value = value
+        self.start_ballot()
 
     def timeout(self, name):
         self.start_ballot()
 
     def start_ballot(self):
-        round, _ = self.ballot
-        self.ballot, self.votes = (round + 1, self.id), set()
-        self.set_timer("retry", after=self.retry_timeout)
-        self.broadcast(Accept(self.ballot, self.client_value))
+        if self.decided is None:
+            self.ballot, self.votes = (self.ballot[0] + 1, self.id), set()
+            self.set_timer("retry", after=6)
+            self.broadcast(Accept(self.ballot, self.client_value))
 
     def receive(self, sender, message):
         match message:
-            case Accept(ballot, value) if ballot > self.voted:
-                self.voted = ballot
+            # Acceptor
+            case Accept(ballot, value) if not self.accepted or ballot > self.accepted[0]:
+                self.accepted = (ballot, value)
                 self.send(sender, Accepted(ballot))
-            case Accepted(ballot) if ballot == self.ballot:
+
+            # Proposer: these only match replies to our current ballot
+            case Accepted(self.ballot):
                 self.votes.add(sender)
-                if self.is_chosen():
+                if len(self.votes) >= self.majority:
                     self.broadcast(Decided(self.client_value))
+
+            # Learner
             case Decided(value):
                 self.clear_timer("retry")
                 self.decide(value)
 
-    def is_chosen(self):
-        return len(self.votes) >= self.majority
-
 
 class AskFirst(Node):
-    """A proposer first asks a majority how they have voted, and adopts the value of the latest vote."""
+    """A proposer first asks a majority how they have voted, and adopts the highest vote reported."""
 
-    # acceptor
-    voted: tuple[int, int] = NO_BALLOT  # the last ballot it voted in
-    accepted: tuple | None = None  # the last vote: (ballot, value)
-    # proposer
-    client_value: object = None  # what the client wants
-    ballot: tuple[int, int] = NO_BALLOT  # the ballot it is running
+    # Acceptor state
+    accepted: tuple | None = None  # our last vote: (ballot, value)
+
+    # Proposer state
+    client_value: object = None  # what our client asked for
+    ballot: tuple = (0, 0)  # the ballot we're running
     answers: dict = {}  # acceptor -> its last vote
-    proposal: object = None  # the value proposed in phase 2
-    votes: set = set()  # the acceptors that have accepted it
-
-    retry_timeout = 6.0  # how long to wait for a ballot before trying the next
+    proposal: object = None  # this ballot's value, once phase 1 is over
+    votes: set = set()  # the acceptors that have voted for it
 
     def propose(self, value):
-        if self.client_value is None and self.decided is None:
-            self.client_value = value
-            self.start_ballot()
+        self.client_value = value
+        self.start_ballot()
 
     def timeout(self, name):
         self.start_ballot()
 
     def start_ballot(self):
-        round, _ = self.ballot
-        self.reset_proposer((round + 1, self.id))
-        self.set_timer("retry", after=self.retry_timeout)
-        self.broadcast(Prepare(self.ballot))
+        if self.decided is None:
+            self.reset_proposer(ballot=(self.ballot[0] + 1, self.id))
+            self.set_timer("retry", after=6)
+            self.broadcast(Prepare(self.ballot))
 
     def reset_proposer(self, ballot):
         self.ballot, self.proposal = ballot, None
@@ -134,65 +133,58 @@ class AskFirst(Node):
 
     def receive(self, sender, message):
         match message:
+            # Acceptor
             case Prepare(ballot):
                 self.send(sender, LastVote(ballot, self.accepted))
-            case LastVote(ballot, accepted) if ballot == self.ballot and self.proposal is None:
-                self.answers[sender] = accepted
-                if self.is_prepared():
-                    self.proposal = self.select_value()
-                    self.answers = {}
-                    self.broadcast(Accept(ballot, self.proposal))
-            case Accept(ballot, value) if ballot > self.voted:
-                self.voted, self.accepted = ballot, (ballot, value)
+            case Accept(ballot, value) if not self.accepted or ballot > self.accepted[0]:
+                self.accepted = (ballot, value)
                 self.send(sender, Accepted(ballot))
-            case Accepted(ballot) if ballot == self.ballot and self.proposal is not None:
+
+            # Proposer: these only match replies to our current ballot
+            case LastVote(self.ballot, vote) if self.proposal is None:
+                self.answers[sender] = vote
+                if len(self.answers) >= self.majority:
+                    reported = [v for v in self.answers.values() if v]
+                    self.proposal = max(reported)[1] if reported else self.client_value
+                    self.answers = {}
+                    self.broadcast(Accept(self.ballot, self.proposal))
+            case Accepted(self.ballot) if self.proposal is not None:
                 self.votes.add(sender)
-                if self.is_chosen():
+                if len(self.votes) >= self.majority:
                     self.broadcast(Decided(self.proposal))
+
+            # Learner
             case Decided(value):
                 self.clear_timer("retry")
                 self.decide(value)
-
-    def is_prepared(self):
-        return len(self.answers) >= self.majority
-
-    def select_value(self):
-        """Return the value of the latest vote, or the client's if nobody has voted."""
-        voted = [accepted for accepted in self.answers.values() if accepted]
-        return max(voted)[1] if voted else self.client_value
-
-    def is_chosen(self):
-        return len(self.votes) >= self.majority
 
 
 class PromiseOnly(Node):
-    """A proposer first asks a majority to promise not to vote in earlier ballots."""
+    """A proposer first asks a majority to promise not to vote in lower ballots."""
 
-    # acceptor
-    promised: tuple[int, int] = NO_BALLOT  # earlier ballots are ignored
-    accepted: tuple | None = None  # the last vote: (ballot, value)
-    # proposer
-    client_value: object = None  # what the client wants
-    ballot: tuple[int, int] | None = None  # the ballot it is running
+    # Acceptor state
+    promised: tuple = (0, 0)  # the highest ballot we've promised
+    accepted: tuple | None = None  # our last vote: (ballot, value)
+
+    # Proposer state
+    client_value: object = None  # what our client asked for
+    ballot: tuple | None = None  # the ballot we're running
     promises: dict = {}  # acceptor -> its last vote
-    proposal: object = None  # the value proposed in phase 2
-    votes: set = set()  # the acceptors that have accepted it
-
-    retry_timeout = 6.0  # how long to wait for a ballot before trying the next
+    proposal: object = None  # this ballot's value, once phase 1 is over
+    votes: set = set()  # the acceptors that have voted for it
 
     def propose(self, value):
-        if self.client_value is None and self.decided is None:
-            self.client_value = value
-            self.start_ballot()
+        self.client_value = value
+        self.start_ballot()
 
     def timeout(self, name):
         self.start_ballot()
 
     def start_ballot(self):
-        round, _ = self.promised
-        self.reset_proposer((round + 1, self.id))
-        self.set_timer("retry", after=self.retry_timeout)
-        self.broadcast(Prepare(self.ballot))
+        if self.decided is None:
+            self.reset_proposer(ballot=(self.promised[0] + 1, self.id))
+            self.set_timer("retry", after=6)
+            self.broadcast(Prepare(self.ballot))
 
     def reset_proposer(self, ballot):
         self.ballot, self.proposal = ballot, None
@@ -200,65 +192,60 @@ class PromiseOnly(Node):
 
     def receive(self, sender, message):
         match message:
+            # Acceptor
             case Prepare(ballot) if ballot > self.promised:
                 self.promised = ballot
                 self.send(sender, Promise(ballot, self.accepted))
-            case Promise(ballot, accepted) if ballot == self.ballot and self.proposal is None:
-                self.promises[sender] = accepted
-                if self.is_prepared():
-                    self.proposal = self.select_value()
-                    self.promises = {}
-                    self.broadcast(Accept(ballot, self.proposal))
             case Accept(ballot, value) if ballot >= self.promised:
-                self.promised, self.accepted = ballot, (ballot, value)
+                self.promised = ballot
+                self.accepted = (ballot, value)
                 self.send(sender, Accepted(ballot))
-            case Accepted(ballot) if ballot == self.ballot and self.proposal is not None:
+
+            # Proposer: these only match replies to our current ballot
+            case Promise(self.ballot, vote) if self.proposal is None:
+                self.promises[sender] = vote
+                if len(self.promises) >= self.majority:
+                    self.proposal = self.client_value
+                    self.promises = {}
+                    self.broadcast(Accept(self.ballot, self.proposal))
+            case Accepted(self.ballot) if self.proposal is not None:
                 self.votes.add(sender)
-                if self.is_chosen():
+                if len(self.votes) >= self.majority:
                     self.broadcast(Decided(self.proposal))
+
+            # Learner
             case Decided(value):
-                self.reset_proposer(None)
+                self.reset_proposer(ballot=None)
                 self.clear_timer("retry")
                 self.decide(value)
-
-    def is_prepared(self):
-        return len(self.promises) >= self.majority
-
-    def select_value(self):
-        return self.client_value
-
-    def is_chosen(self):
-        return len(self.votes) >= self.majority
 
 
 class PromiseAndAdopt(Node):
-    """A majority promises to ignore earlier ballots, and the proposer adopts the latest vote."""
+    """A majority promises to ignore lower ballots, and the proposer adopts the highest vote reported."""
 
-    # acceptor
-    promised: tuple[int, int] = NO_BALLOT  # earlier ballots are ignored
-    accepted: tuple | None = None  # the last vote: (ballot, value)
-    # proposer
-    client_value: object = None  # what the client wants
-    ballot: tuple[int, int] | None = None  # the ballot it is running
+    # Acceptor state
+    promised: tuple = (0, 0)  # the highest ballot we've promised
+    accepted: tuple | None = None  # our last vote: (ballot, value)
+
+    # Proposer state
+    client_value: object = None  # what our client asked for
+    ballot: tuple | None = None  # the ballot we're running
     promises: dict = {}  # acceptor -> its last vote
-    proposal: object = None  # the value proposed in phase 2
-    votes: set = set()  # the acceptors that have accepted it
-
-    retry_timeout = 6.0  # how long to wait for a ballot before trying the next
+    proposal: object = None  # this ballot's value, once phase 1 is over
+    votes: set = set()  # the acceptors that have voted for it
 
     def propose(self, value):
-        if self.client_value is None and self.decided is None:
-            self.client_value = value
-            self.start_ballot()
+        self.client_value = value
+        self.start_ballot()
 
     def timeout(self, name):
         self.start_ballot()
 
     def start_ballot(self):
-        round, _ = self.promised
-        self.reset_proposer((round + 1, self.id))
-        self.set_timer("retry", after=self.retry_timeout)
-        self.broadcast(Prepare(self.ballot))
+        if self.decided is None:
+            self.reset_proposer(ballot=(self.promised[0] + 1, self.id))
+            self.set_timer("retry", after=6)
+            self.broadcast(Prepare(self.ballot))
 
     def reset_proposer(self, ballot):
         self.ballot, self.proposal = ballot, None
@@ -266,34 +253,30 @@ class PromiseAndAdopt(Node):
 
     def receive(self, sender, message):
         match message:
+            # Acceptor
             case Prepare(ballot) if ballot > self.promised:
                 self.promised = ballot
                 self.send(sender, Promise(ballot, self.accepted))
-            case Promise(ballot, accepted) if ballot == self.ballot and self.proposal is None:
-                self.promises[sender] = accepted
-                if self.is_prepared():
-                    self.proposal = self.select_value()
-                    self.promises = {}
-                    self.broadcast(Accept(ballot, self.proposal))
             case Accept(ballot, value) if ballot >= self.promised:
-                self.promised, self.accepted = ballot, (ballot, value)
+                self.promised = ballot
+                self.accepted = (ballot, value)
                 self.send(sender, Accepted(ballot))
-            case Accepted(ballot) if ballot == self.ballot and self.proposal is not None:
+
+            # Proposer: these only match replies to our current ballot
+            case Promise(self.ballot, vote) if self.proposal is None:
+                self.promises[sender] = vote
+                if len(self.promises) >= self.majority:
+                    reported = [v for v in self.promises.values() if v]
+                    self.proposal = max(reported)[1] if reported else self.client_value
+                    self.promises = {}
+                    self.broadcast(Accept(self.ballot, self.proposal))
+            case Accepted(self.ballot) if self.proposal is not None:
                 self.votes.add(sender)
-                if self.is_chosen():
+                if len(self.votes) >= self.majority:
                     self.broadcast(Decided(self.proposal))
+
+            # Learner
             case Decided(value):
-                self.reset_proposer(None)
+                self.reset_proposer(ballot=None)
                 self.clear_timer("retry")
                 self.decide(value)
-
-    def is_prepared(self):
-        return len(self.promises) >= self.majority
-
-    def select_value(self):
-        """Return the value of the latest vote, or the client's if nobody has voted."""
-        voted = [accepted for accepted in self.promises.values() if accepted]
-        return max(voted)[1] if voted else self.client_value
-
-    def is_chosen(self):
-        return len(self.votes) >= self.majority

@@ -2,7 +2,7 @@
 
 from functools import cache
 
-from consensus_book.paxos.proposer_duel import build_duel
+from consensus_book.paxos import Paxos, build_duel
 from consensus_book.questions.question import Choice, Misconception, PointAndClickQuestion, Question
 from consensus_book.runs import RED_AND_BLUE
 from consensus_lab.model.events import Crash, Deliver, Propose
@@ -60,7 +60,7 @@ delivered_means_decided = Misconception(
     "delivered-means-decided", "If every message arrives and nobody crashes, the nodes decide sooner or later.",
     "Nothing is lost and nobody crashes, but each proposer starts a new round just before the other can finish. "
     "This can go on forever.",
-    lambda: build_duel(5),
+    lambda: build_duel(5, Paxos),
 )  # fmt: skip
 settled_when_decided = Misconception(
     "settled-when-decided", "The outcome stays open until the first node decides.",

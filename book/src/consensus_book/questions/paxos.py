@@ -8,6 +8,7 @@ from consensus_book.paxos import (
     AdoptMostCommon,
     ForgetsPromise,
     ForgetsVote,
+    Paxos,
     PromiseOnly,
 )
 from consensus_book.paxos.derivation import find_draft
@@ -19,7 +20,6 @@ from consensus_lab.model.events import Propose, Timeout
 from consensus_lab.model.node import Node
 from consensus_lab.model.run import Run
 from consensus_lab.model.system import System
-from consensus_lab.protocols import Synod
 from consensus_lab.protocols.paxos.synod import Accept, Accepted, Prepare, Promise
 from consensus_lab.simulation.simulation import simulate
 
@@ -28,7 +28,7 @@ A, B, C, D, E = range(5)
 
 def _build_preempted_ballot() -> Run:
     """Build a run in which A collects its promises, but a higher ballot chooses blue."""
-    run = deliver(Run(System(Synod, 3, RED_AND_BLUE)).then(Propose(A, "red")), (Prepare, A, C), (Promise, C, A))
+    run = deliver(Run(System(Paxos, 3, RED_AND_BLUE)).then(Propose(A, "red")), (Prepare, A, C), (Promise, C, A))
     run = deliver(run.then(Propose(B, "blue")), (Prepare, B, C), (Promise, C, B), (Accept, A, C), (Accept, B, C))
     return deliver(run, (Accepted, C, B))
 
@@ -43,7 +43,7 @@ def _build_conflicting_votes(protocol: type[Node]) -> Run:
 
 def build_pending_accepts() -> Run:
     """Build a run in which B has C's promise, while A's promise and both Accept messages are in flight."""
-    run = Run(System(Synod, 3, {B: "blue"})).then(Propose(B, "blue"))
+    run = Run(System(Paxos, 3, {B: "blue"})).then(Propose(B, "blue"))
     return deliver(run, (Prepare, B, C), (Prepare, B, A), (Promise, C, B))
 
 
@@ -71,7 +71,7 @@ one_leader = Misconception(
     "one-leader",
     "Without a single leader, nodes can disagree.",
     "All three nodes run ballots at once, each for a different value. They still reach the same decision.",
-    lambda: simulate(System(Synod, 3, {A: "red", B: "blue", C: "amber"}), 1),
+    lambda: simulate(System(Paxos, 3, {A: "red", B: "blue", C: "amber"}), 1),
 )
 most_votes_win = Misconception(
     "most-votes-win",

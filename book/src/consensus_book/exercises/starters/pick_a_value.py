@@ -1,8 +1,8 @@
-from consensus_book.paxos import PromiseAndAdopt
+from consensus_lab.protocols import Synod
 from consensus_lab.protocols.paxos import within
 
 
-class MyPick(within(PromiseAndAdopt, 2)):
+class MyPick(within(Synod, 2)):
     """The synod, except for one method."""
 
     # Two ballots per node, so that the checker can see every schedule.

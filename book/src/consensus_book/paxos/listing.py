@@ -1,0 +1,99 @@
+"""The Paxos chapter's listing, for the figures and questions that come before it.
+
+The class is a verbatim copy of the notebook cell, and a test compares the two. It follows the same rules as the
+library's `Synod`, which has extra methods for subclasses to override.
+"""
+
+from typing import Any
+
+from consensus_lab.model.errors import ProtocolError
+from consensus_lab.model.node import Node
+from consensus_lab.model.run import Run
+from consensus_lab.protocols.paxos.synod import Accept, Accepted, Decided, Prepare, Promise
+
+# The type checker cannot tell that `reset_proposer` has set `self.ballot` by the time `start_ballot` sends it.
+# pyright: reportArgumentType=false
+
+
+class Paxos(Node):
+    # Acceptor state, saved to disk before any message is sent
+    promised: tuple = (0, 0)  # the highest ballot we've promised
+    accepted: tuple | None = None  # our last vote: (ballot, value)
+    durable = ("promised", "accepted")
+
+    # Proposer state
+    client_value: object = None  # what our client asked for
+    ballot: tuple | None = None  # the ballot we're running
+    promises: dict = {}  # acceptor -> its last vote
+    proposal: object = None  # this ballot's value, once phase 1 is over
+    votes: set = set()  # the acceptors that have voted for it
+
+    def propose(self, value):
+        self.client_value = value
+        self.start_ballot()
+
+    def timeout(self, name):
+        self.start_ballot()
+
+    def start_ballot(self):
+        if self.decided is None:
+            self.reset_proposer(ballot=(self.promised[0] + 1, self.id))
+            self.set_timer("retry", after=6)
+            self.broadcast(Prepare(self.ballot))
+
+    def reset_proposer(self, ballot):
+        self.ballot, self.proposal = ballot, None
+        self.promises, self.votes = {}, set()
+
+    def receive(self, sender, message):
+        match message:
+            # Acceptor
+            case Prepare(ballot) if ballot > self.promised:
+                self.promised = ballot
+                self.send(sender, Promise(ballot, self.accepted))
+            case Accept(ballot, value) if ballot >= self.promised:
+                self.promised = ballot
+                self.accepted = (ballot, value)
+                self.send(sender, Accepted(ballot))
+
+            # Proposer: these only match replies to our current ballot
+            case Promise(self.ballot, vote) if self.proposal is None:
+                self.promises[sender] = vote
+                if len(self.promises) >= self.majority:
+                    reported = [v for v in self.promises.values() if v]
+                    self.proposal = max(reported)[1] if reported else self.client_value
+                    self.promises = {}
+                    self.broadcast(Accept(self.ballot, self.proposal))
+            case Accepted(self.ballot) if self.proposal is not None:
+                self.votes.add(sender)
+                if len(self.votes) >= self.majority:
+                    self.broadcast(Decided(self.proposal))
+
+            # Learner
+            case Decided(value):
+                self.reset_proposer(ballot=None)
+                self.clear_timer("retry")
+                self.decide(value)
+
+
+def narrate(run: Run, moments: list[Any]) -> list[Any]:
+    """Return a figure's moments, unless the reader has edited the listing so that they no longer describe the run.
+
+    Parameters
+    ----------
+    run : Run
+        A run of the chapter's `Paxos` class, which may have been edited.
+    moments : list
+        The moments that describe the run of the original class.
+
+    Returns
+    -------
+    list
+        `moments`, or a start and an end that fit any run.
+    """
+    try:
+        is_unchanged = str(Run(run.system.replace(protocol=Paxos), run.events, run.times)) == str(run)
+    except ProtocolError:
+        is_unchanged = False
+    note = "Your edit changes this run, so the original captions no longer apply."
+    return moments if is_unchanged else [("start", note), ("end", "This is how the run ends with your code.")]
