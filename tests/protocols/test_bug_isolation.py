@@ -8,6 +8,7 @@ import inspect
 import pytest
 
 from consensus_book import paxos, replication, voting
+from consensus_book.paxos.derivation import find_draft
 from consensus_lab import Deliver, Node, System, exponential, protocols, simulate
 from consensus_lab.protocols import raft
 from consensus_lab.protocols.paxos import Accept, Prepare, Promise
@@ -62,13 +63,6 @@ REFERENCES = {variant: reference for reference, variants in DIFFERENCES.items() 
 # Overriding `receive` could change anything, so these variants are also compared step by step.
 # variant -> (message type, condition under which it may behave differently)
 TRIGGERS = {
-    **dict.fromkeys(
-        (paxos.AdoptAny, paxos.AdoptEarliest, paxos.AdoptMostCommon),
-        (
-            Promise,
-            lambda node, message: len({vote for vote in (*node.promises.values(), message.accepted) if vote}) > 1,
-        ),
-    ),
     # A Promise can make the proposer send itself an Accept, which is handled in the same step.
     paxos.AcceptAlways: (Accept | Promise, lambda node, message: message.ballot < node.promised),
     paxos.PromiseAgain: (Prepare, lambda node, message: message.ballot == node.promised),
@@ -102,6 +96,16 @@ def test_variant_changes_only_expected_attributes(variant):
     before, after = get_attributes(reference), get_attributes(variant)
     changes = {name for name in before | after if before.get(name, ...) != after.get(name, ...)}
     assert changes == DIFFERENCES[reference][variant]
+
+
+@pytest.mark.parametrize(
+    "variant",
+    [paxos.HalfIsEnough, paxos.AskAnyone, paxos.AskEverybody]
+    + [paxos.AdoptAny, paxos.AdoptEarliest, paxos.AdoptMostCommon],
+)
+def test_overridden_case_replaces_one_line(variant):
+    lines = [line for line in find_draft(variant).diff(against=REFERENCES[variant]).splitlines() if line[:1] == "-"]
+    assert len([line for line in lines if line.startswith("-" + " " * 12)]) == 1
 
 
 @pytest.mark.parametrize("variant", TRIGGERS)

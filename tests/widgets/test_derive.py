@@ -107,4 +107,4 @@ def test_static_output_lists_all_drafts(widget):
     assert 'data-needs="decompress stage figure"' in data["text/html"]
     transcript = data["text/html"].partition("<pre>")[2]
     assert all(f"{draft.title}: " in transcript for draft in (*DRAFTS, *DETOURS))
-    assert transcript.count("holds in all 35,331 configurations") == 2  # as a fix for draft 5, and as draft 6
+    assert transcript.count("holds in all 35,181 configurations") == 2  # as a fix for draft 5, and as draft 6

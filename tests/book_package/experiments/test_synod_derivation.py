@@ -36,8 +36,8 @@ LENGTHS = {  # events in the shortest counterexample
     "AcceptAlways": 10, "SharedBallots": 10, "TwoThenOneSynod": 6, "HalvesSynod": 10,
 }  # fmt: skip
 COUNTS = {  # configurations
-    "OneBallot": 492, "ManyBallots": 1_299, "AskFirst": 16_021, "PromiseOnly": 777, "PromiseAndAdopt": 21_075,
-    "Paxos": 35_331, "AdoptAny": 13_163, "ForgetsVote": 4_777, "AcceptAlways": 3_055,
+    "OneBallot": 492, "ManyBallots": 1_299, "AskFirst": 16_021, "PromiseOnly": 761, "PromiseAndAdopt": 20_943,
+    "Paxos": 35_181, "AdoptAny": 13_111, "ForgetsVote": 4_721, "AcceptAlways": 3_039,
 }  # fmt: skip
 
 every_draft = pytest.mark.parametrize("draft", [*DRAFTS, *DETOURS], ids=lambda draft: draft.protocol.__name__)
@@ -100,12 +100,9 @@ def test_last_diff_adds_durable_fields():
 
 def test_diff_shows_overridden_case():
     diff = find_draft(AdoptAny).diff()
-    assert (
-        "-                    self.proposal = self.client_value" in diff
-        and "self.choose(" in diff
-        and "def receive" not in diff
-    )
-    assert find_draft(AdoptAny).diff(against=PromiseAndAdopt).count("\n+") == 1
+    assert "-                    self.proposal = self.client_value" in diff
+    assert "self.choose(" in diff and "def receive" not in diff
+    assert find_draft(AdoptAny).diff(against=PromiseAndAdopt).count("\n+") == 2
 
 
 def test_class_calling_super_is_not_flattened():

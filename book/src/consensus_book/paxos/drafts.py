@@ -17,6 +17,7 @@ class LastVote(Message):
     ballot: tuple[int, int]
     accepted: tuple | None
 
+    label = "{ballot} accepted {accepted}"
     caption = "for your ballot {ballot}: my last vote is {accepted}"
 
 

@@ -91,9 +91,10 @@ def narrate(run: Run, moments: list[Any]) -> list[Any]:
     list
         `moments`, or a start and an end that fit any run.
     """
+    original = run.system.replace(protocol=[Paxos] * run.system.n)
     try:
-        is_unchanged = str(Run(run.system.replace(protocol=Paxos), run.events, run.times)) == str(run)
-    except ProtocolError:
+        is_unchanged = str(Run(original, run.events, run.times)) == str(run)
+    except ProtocolError:  # the original class cannot take these steps
         is_unchanged = False
     note = "Your edit changes this run, so the original captions no longer apply."
     return moments if is_unchanged else [("start", note), ("end", "This is how the run ends with your code.")]

@@ -36,6 +36,8 @@ def build_duel(ballots: int, protocol: type[Node] = Synod) -> Run:
     """
     run = Run(System(protocol, 3, {0: "red", 1: "blue"}, timeouts=None))
     for number in range(ballots):
+        if run.decisions:  # possible if a reader has edited the protocol
+            break
         proposer = number % 2
         value = run.system.proposals[proposer]
         run = run.then(Propose(proposer, value) if number < 2 else Timeout(proposer, "retry"))
