@@ -60,6 +60,8 @@ interface KeyMoment {
     k: number;
     text?: string;
     focus?: Focus;
+    /** Whether to show only what the observer sees. */
+    observed?: boolean;
 }
 /** A key moment at its display time. */
 interface Stop extends KeyMoment {
@@ -80,6 +82,8 @@ interface FigurePayload extends StagePayload, Display {
     code?: boolean;
     /** Whether to show the ballot table or the aligned logs. */
     history?: boolean;
+    /** The node whose view of the run the reader can switch to. */
+    observer?: number | null;
     /** The names of the properties to display. */
     show?: string[];
     outcomes?: boolean;
@@ -119,6 +123,8 @@ interface Modules {
     stage: typeof import("./stage/stage.js");
     figure: typeof import("./figure/figure.js");
     code: typeof import("./stage/lazy/code.js");
+    labels: typeof import("./figure/lazy/labels.js");
+    observer: typeof import("./figure/lazy/observer.js");
     inspector: typeof import("./stage/lazy/inspector.js");
     moves: typeof import("./stage/lazy/moves.js");
     legend: typeof import("./stage/lazy/legend.js");
@@ -142,6 +148,12 @@ interface Load {
 interface DiagramScales {
     toX: (u: number) => number;
     toY: (node: number) => number;
+}
+/** What a figure needs to label the diagram. Labels must stay within `bounds`. */
+interface LabelOptions extends DiagramScales {
+    bounds: Record<"left" | "right" | "top" | "bottom", number>;
+    traceArrow: (m: StageMessage) => Record<"x0" | "y0" | "x1" | "y1", number>;
+    drawArrow: (m: StageMessage, isAhead: boolean) => Element;
 }
 /** The dimensions of the diagram, in pixels. `span` is the visible range of display time. */
 interface DiagramShape {
@@ -261,8 +273,8 @@ interface Stage {
     maxViewHeight: number;
     /** Whether a figure has reduced the stage to a single view. */
     isCompact: () => boolean;
-    /** Return labels for the diagram's marks, by step. */
-    createLabels?: (stage: Stage, scales: DiagramScales) => Map<number, Element>;
+    /** Return the labels of a figure's diagram at the current step. */
+    drawLabels?: (stage: Stage, options: LabelOptions) => Element[];
     run: Run;
     /** The current display time (see timeline.js). */
     u: number;

@@ -54,6 +54,7 @@ def test_each_side_can_have_its_own_condition():
         (["end"], {"history": True}, "requires ballots or logs"),
         (["end"], {"view": "table"}, "view must be one of"),
         (["end"], {"show": ["Liveness"]}, "unknown property"),
+        (["end"], {"observer": "Z"}, "observer must be one of the nodes A, B, C, D, E, got 'Z'"),
         (["end"], {"still": 1}, "'still' must be"),
         (["end"], {"branches": [(SPLIT, [("end", "")])]}, "diverge"),
     ],

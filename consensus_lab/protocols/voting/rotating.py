@@ -65,6 +65,7 @@ class RotatingCoordinator(Node):
     """Nodes take turns as coordinator until a majority adopts one coordinator's value."""
 
     round: int = 0
+    role: str | None = None  # "coordinator" in the rounds that this node leads
     value: object = None  # the estimate
     stamp: int = 0  # the round in which it was adopted
     received: set = set()  # the coordinator: (node, message) of this round
@@ -82,6 +83,7 @@ class RotatingCoordinator(Node):
     def start_round(self, round):
         """Start a round: send the estimate to its coordinator and set the timer."""
         self.round, self.received, self.choice = round, set(), None
+        self.role = "coordinator" if self.coordinator() == self.id else None
         self.set_timer("coordinator", after=self.retry_timeout)
         self.send(self.coordinator(), Estimate(round, self.value, self.stamp))
 
@@ -95,6 +97,7 @@ class RotatingCoordinator(Node):
     def receive(self, sender, message):
         if isinstance(message, Decision):
             self.decide(message.value)
+            self.role = None
             self.clear_timer("coordinator")
         elif self.decided is None:
             self.handle_round_message(sender, message)

@@ -95,7 +95,7 @@ CSS = f"""
 .title{{font-size:17px;font-weight:650}}.about,.foot{{font-size:14px;fill:var(--ink-2)}}
 .name{{font-size:15px;font-weight:650}}.word{{font-size:13px;fill:var(--ink-2)}}.decision{{font-size:13px;font-weight:650}}
 .step{{font-size:11px;fill:var(--ink-3)}}.mid{{text-anchor:middle}}
-.tag{{font-size:11px;font-weight:650;paint-order:stroke;stroke:var(--surface);stroke-width:4px;stroke-linejoin:round}}
+.tag{{font-size:11px;paint-order:stroke;stroke:var(--surface);stroke-width:4px;stroke-linejoin:round}}
 .bold{{font-weight:650;fill:var(--ink)}}
 path,circle{{fill:none;stroke-linecap:round;stroke-linejoin:round}}
 .life{{stroke-width:2}}.life.su,.crashed{{stroke:var(--line-2);stroke-width:1.5}}.crashed{{stroke-dasharray:1 5}}

@@ -4,7 +4,7 @@ Time runs to the right and color identifies a value. A node's lifeline is thin w
 holds a value, doubled once it has decided, and dotted while it is down.
 """
 
-from collections.abc import Iterator
+from collections.abc import Collection, Iterator, Sequence
 from html import escape
 from math import atan2, hypot
 
@@ -25,10 +25,11 @@ from consensus_lab.viz.figures.glyphs import (
     wrap,
 )
 from consensus_lab.viz.figures.picture import Picture
+from consensus_lab.viz.scene.printer import to_text
 from consensus_lab.viz.scene.scene import build_scene
 
 WIDTH, DISPLAY_WIDTH = 560, 700  # SVG units and CSS pixels; 14-unit text stays legible on a phone
-ROW, MARGIN = 38, 10
+ROW, MARGIN = 56, 10
 MAX_STEPS, STEPS_AFTER_VIOLATION = 90, 12  # longer runs are cropped to a window around the violation
 MIN_GAP, LEAD_IN, TAIL = 0.1, 0.35, 0.5  # virtual time between steps, before the first and after the last
 MARK_RADII = {"vote": 9.5, "decide": 12}
@@ -53,9 +54,17 @@ def draw_run(run: Run, title: str = "") -> Picture:
     return draw_scene(build_scene(run, title, valencies=False, code=False))
 
 
-def draw_scene(data: JsonObject) -> Picture:
-    """Draw the space-time diagram of a scene built by `build_scene`."""
-    return Picture(_Diagram(data).render(), describe_scene(data))
+def draw_scene(
+    data: JsonObject,
+    fields: Sequence[Sequence[str] | None] = (),
+    roles: Sequence[str] = (),
+    focus: Collection[int] | None = None,
+) -> Picture:
+    """Draw the space-time diagram of a scene built by `build_scene`.
+
+    `fields` and `roles` are written next to each node. If `focus` is given, only those messages are labeled.
+    """
+    return Picture(_Diagram(data, fields, roles, focus).render(), describe_scene(data))
 
 
 def compute_states(data: JsonObject) -> list[list[JsonObject]]:
@@ -78,7 +87,14 @@ def compute_times(data: JsonObject) -> list[float]:
 
 
 class _Diagram:
-    def __init__(self, data: JsonObject) -> None:
+    def __init__(
+        self,
+        data: JsonObject,
+        fields: Sequence[Sequence[str] | None],
+        roles: Sequence[str],
+        focus: Collection[int] | None,
+    ) -> None:
+        self.fields, self.roles, self.focus = fields or [None] * len(data["names"]), roles, focus
         self.data, self.steps = data, data["steps"]
         self.names = [shorten(name, 16) for name in data["names"]]
         self.slots = dict(data["values"])
@@ -87,12 +103,13 @@ class _Diagram:
         self.times = compute_times(data)
         self.labels = [shorten(view["status"], 22) for view in self.states[self.last]]
         self.left = MARGIN + estimate_width(max(self.names, key=estimate_width), 15) + 10
+        self.left = max([self.left, *(MARGIN + estimate_width(role, 11) + 8 for role in roles)])
         self.right = WIDTH - MARGIN - estimate_width(max(self.labels, key=estimate_width), 13) - 24
         has_title, has_violation = (
             data["title"] != data["protocol"],
             any(p["violated"] is not None for p in data["properties"]),
         )
-        self.top = 60 + 18 * has_title + 20 * has_violation
+        self.top = 64 + 18 * has_title + 20 * has_violation
         self.bottom = self.top + ROW * (len(self.names) - 1)
         self.used_glyphs = set()
 
@@ -117,15 +134,14 @@ class _Diagram:
 
     def render(self) -> str:
         lines = summarize_properties(self.data)
-        foot, height = self._draw_footer(lines, self.bottom + 62)
+        foot, height = self._draw_footer(lines, self.bottom + 68)
         parts = [
             self._draw_header(),
             *self._draw_lifelines(),
-            *self._draw_timers(),
             *self._draw_messages(),
             *self._draw_marks(),
             *self._draw_violations(),
-            *self._draw_tags(),
+            *self._draw_notes(),
             self._draw_axis(),
             *self._draw_labels(),
             foot,
@@ -169,21 +185,6 @@ class _Diagram:
                 else:
                     yield f'<path class="life s{"u" if slot is None else slot}" d="M{x0} {y}H{x1}"/>'
 
-    def _draw_timers(self) -> Iterator[str]:
-        for i in range(len(self.names)):
-            start_x = {}
-            for k in range(self.first, self.last + 1):
-                armed = {(name, since) for name, since, _ in self.states[k][i].get("timers", ())}
-                for timer in [timer for timer in start_x if timer not in armed]:
-                    yield self._draw_bracket(i, start_x.pop(timer), self.x(k), "v7")
-                for timer in sorted(armed - start_x.keys()):
-                    start_x[timer] = self.x(k)
-            for x in start_x.values():
-                yield self._draw_bracket(i, x, self.right, "")
-
-    def _draw_bracket(self, node: int, x0: float, x1: float, closing: str) -> str:
-        return f'<path class="thin" d="M{x0} {self.y(node) - 4}v-7H{x1}{closing}"/>'
-
     def _draw_messages(self) -> Iterator[str]:
         shafts, undelivered, tips, lost, rings = {}, {}, {}, [], []
         for source, target, _, value, sent, end, fate, *_ in self.data["messages"]:
@@ -194,11 +195,16 @@ class _Diagram:
             if end is not None and end > self.last:
                 end, fate, x1 = None, None, self.x(sent) + 46
             fraction = {"deliver": 1, "drop": LOST_AT}.get(fate or "", UNDELIVERED_AT)
-            if fate == "deliver" and end is not None:  # stop short of the receiver's marker
-                fraction -= MARK_RADII.get(self.steps[end - 1].get("mark"), 4) / (hypot(x1 - x0, y1 - y0) or 1)
+            arrival = self.steps[end - 1] if fate == "deliver" and end is not None else {}
+            length = hypot(x1 - x0, y1 - y0) or 1
+            if arrival:  # stop short of the receiver's marker
+                fraction -= MARK_RADII.get(arrival.get("mark", ""), 8 if "stopped" in arrival else 4) / length
             x, y = round(x0 + (x1 - x0) * fraction, 1), round(y0 + (y1 - y0) * fraction, 1)
             (shafts if fate == "deliver" else undelivered).setdefault(slot, []).append(f"M{x0} {y0}L{x} {y}")
-            if fate == "deliver":
+            if "stopped" in arrival:
+                dx, dy = round(5 * (y1 - y0) / length, 1), round(5 * (x0 - x1) / length, 1)
+                lost.append(f"M{x} {y}m{-dx} {-dy}l{2 * dx} {2 * dy}")  # a bar across the arrow
+            elif fate == "deliver":
                 tips.setdefault(slot, []).append(draw_arrowhead(slot, x, y, atan2(y1 - y0, x1 - x0)))
             elif fate == "drop":
                 lost.append(CROSS.format(x, y))
@@ -241,17 +247,42 @@ class _Diagram:
                 line = f'<path class="conflict" d="M{x} {self.top - 14}V{bottom - 12}"/>' if bottom else ""
                 yield f"{line}{draw_violation_symbol(verdict['sign'], x, self.top - 24)}"
 
-    def _draw_tags(self) -> Iterator[str]:
-        """Label each ballot or term where its first message is sent."""
-        tags = self.data.get("tags", {"rows": (), "messages": ()})
-        drawn_rows = set()
-        for row, (sender, _, _, _, sent, *_) in zip(tags["messages"], self.data["messages"]):
-            if row is not None and row not in drawn_rows and self._is_visible(sent):
-                drawn_rows.add(row)
-                yield draw_text(self.x(sent) + 4, self.y(sender) + 15, tags["rows"][row][0], "tag")
+    def _draw_notes(self) -> Iterator[str]:
+        """Write each note that doesn't overlap an earlier one."""
+        taken: list[tuple[float, float, float]] = []
+        for x, y, text in self._list_notes():
+            half = estimate_width(text := shorten(text, 32), 11) / 2 + 2
+            x = round(min(max(x, self.left + half - 4), self.right - half), 1)
+            if not any(abs(x - x1) < half + half1 and abs(y - y1) < 12 for x1, y1, half1 in taken):
+                taken.append((x, y, half))
+                yield draw_text(x, y, text, "tag mid")
+
+    def _list_notes(self) -> Iterator[tuple[float, float, str]]:
+        """Yield the position and text of timeouts, stopped messages, changed fields and messages, in that order."""
+        for k in range(self.first + 1, self.last + 1):
+            step = self.steps[k - 1]
+            node, x = step["node"], self.x(k)
+            if step["kind"] == "timeout":
+                yield x - 12, self.y(node) - 11, "times out"
+            elif "stopped" in step:
+                yield x + 14, self.y(node) - 11, step["stopped"]
+            changed = step.get("set", {}).get(str(node), {}).get("fields", ())
+            texts = [
+                to_text(chips if name == "role" else [name, *chips])
+                for name, chips in changed
+                if name in (self.fields[node] or ()) and (name, to_text(chips)) != ("role", "none")
+            ]
+            if texts:
+                yield x, self.y(node) + 19, ", ".join(texts)
+        for i, (source, target, name, _, sent, end, *_, content) in enumerate(self.data["messages"]):
+            if self._is_visible(sent) and (self.focus is None or i in self.focus):
+                x0, x1 = self.x(sent), self.x(end) if end is not None and end <= self.last else self.x(sent) + 46
+                fraction = 0.5 / max(abs(target - source), 1)  # halfway to the next lifeline
+                y = self.y(source) + (self.y(target) - self.y(source)) * fraction
+                yield x0 + (x1 - x0) * fraction, y + 4, to_text([name, *content])
 
     def _draw_axis(self) -> str:
-        y = self.bottom + 20
+        y = self.bottom + 26
         ticks, numbers, next_free_x = [], [], 0
         for k in range(self.first + 1, self.last + 1):
             ticks.append(f"M{self.x(k)} {y}v{6 if k % 5 == 0 else 3}")
@@ -262,6 +293,7 @@ class _Diagram:
         return f'<path class="thin" d="{"".join(ticks)}"/>{"".join(numbers)}{label}'
 
     def _draw_labels(self) -> Iterator[str]:
+        yield from (draw_text(MARGIN, self.y(i) + 19, role, "step") for i, role in enumerate(self.roles) if role)
         for i, name in enumerate(self.names):
             view, y = self.states[self.last][i], self.y(i)
             yield draw_text(MARGIN, y + 5, name, "name")

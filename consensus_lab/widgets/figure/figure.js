@@ -5,6 +5,7 @@
 
 import { attrs, h, NO_SCROLL, SUPPRESS_SHORTCUTS, updateAttribute } from "../shared/dom.js";
 import { icon } from "../shared/glyphs.js";
+import { isPresent } from "../shared/values.js";
 import { attachWidget, isMotionAllowed, mountWhenLoaded } from "../shared/widget.js";
 import { describeStep } from "./captions.js";
 import { createExplorer } from "./explorer.js";
@@ -26,11 +27,18 @@ const SNAP_DISTANCE = 0.1; // dragging this close to a stop lands on it
  */
 export function mount(element, payload, options) {
   const table = payload.history && options.load("history");
-  const modules = [options.load("stage"), payload.code && options.load("code"), table];
+  const modules = [
+    options.load("stage"),
+    payload.code && options.load("code"),
+    payload.view === "spacetime" && options.load("labels"),
+    isPresent(payload.observer) && options.load("observer"),
+    table,
+  ];
   const mounted = mountWhenLoaded(
     element,
     { name: "figure", classes: CLASSES, modules },
-    (_, stage, code) => createFigure(element, payload, options, { stage, code }),
+    (_, stage, code, labels, observer) =>
+      createFigure(element, payload, options, { stage, code, labels, observer }),
   );
   return Object.assign(mounted, { goTo: (/** @type {number} */ k) => mounted.widget?.goTo(k) });
 }
@@ -68,6 +76,8 @@ function createFigure(element, payload, options, modules) {
   const { still = 0 } = payload;
   const dom = createTemplate(payload);
   let isDriving = true; // whether a change in a stage comes from this module
+  /** @type {ReturnType<Modules["observer"]["createObserver"]> | null} */
+  let observer = null;
   /** @type {Pane[]} */
   const panes = payload.entries.map((_, side) =>
     createPane(payload, side, modules, {
@@ -75,6 +85,7 @@ function createFigure(element, payload, options, modules) {
       isLinkable: element.matches("[data-widget]"),
       onstep(k, run) {
         panes[side].updateStatus();
+        observer?.render();
         if (side === 0) options.onstep?.(k, run);
         if (isDriving || explorer.isOpen() || panes[side] !== active) return;
         if (active.stage.u !== toDisplayTime(active.stops, playback.position)) follow();
@@ -83,6 +94,10 @@ function createFigure(element, payload, options, modules) {
       onlink: () => element.closest(".cl-embed") || explorer.open(panes[side]),
     }),
   );
+  if (modules.observer) {
+    observer = modules.observer.createObserver(panes, Number(payload.observer));
+    dom.explore.before(observer.button);
+  }
   let active = panes[0]; // the pane that the reader last used
   /* A fork has its own timeline, so the other run waits. */
   const movingPanes = () => (panes.some((pane) => pane.isForked()) ? [active] : panes);
@@ -139,6 +154,7 @@ function createFigure(element, payload, options, modules) {
         icon(playing ? "pause" : isAtEnd ? "reset" : "play"),
         h("span", label),
       );
+    observer?.follow(!!active.stops[Math.floor(position)]?.observed, position % 1 === 0);
     updateAttribute(dom.play, "aria-label", label);
     updateAttribute(dom.caption, "aria-live", playing ? "off" : "polite");
     if (dom.caption.textContent !== caption) dom.caption.replaceChildren(h("span", caption));

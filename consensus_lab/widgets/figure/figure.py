@@ -35,6 +35,9 @@ class Figure(Stage):
         The fields to show on each node that has them. Defaults to those that change during the run.
     roles : mapping of str to str, optional
         A word for some of the nodes, by name, such as ``{"C": "coordinator"}``.
+    observer : str, optional
+        The name of a node. Adds a "What B sees" button, which hides everything but that node's own events and state,
+        and says whether it can tell two runs apart. ``Moment(..., observed=True)`` switches it on.
     code : bool, default False
         Whether to show the lines of code that handled the current step.
     history : bool, default False
@@ -81,6 +84,7 @@ class Figure(Stage):
         view: View | None = None,
         fields: Sequence[str] | Mapping[str, Sequence[str]] | None = None,
         roles: Mapping[str, str] | None = None,
+        observer: str | None = None,
         code: bool = False,
         history: bool = False,
         show: Sequence[Property | str] = (),
@@ -109,6 +113,7 @@ class Figure(Stage):
             "view": view,
             "fields": _list_fields(fields, systems),
             "roles": _list_by_node("roles", roles or {}, systems[0], ""),
+            "observer": _find_observer(observer, systems[0], self._narrations),
             "code": code,
             "history": history,
             "show": [prop if isinstance(prop, str) else prop.name for prop in self._show],
@@ -116,7 +121,8 @@ class Figure(Stage):
             "still": still % len(moments),
             "autoplay": autoplay,
         }
-        self.needs = ("stage", "code") if code else ("stage",)
+        modules = {"stage": True, "code": code, "history": history, "labels": view == "spacetime", "observer": observer}
+        self.needs = tuple(name for name, is_needed in modules.items() if is_needed)
         super().__init__({name: [run, *(fork for fork, _ in branches)] for name, run in panes.items()})
 
     @property
@@ -136,10 +142,8 @@ class Figure(Stage):
     def _record_seeds(self, title: str, runs: Sequence[Run]) -> list[list[dict[str, Any]]]:
         main, *forks = runs
         scenes = [self._record_scene(run, title) for run in runs]
-        if self._options["history"]:
-            if "history" not in scenes[0]:
-                raise ValueError(f"history requires ballots or logs, got a run of {scenes[0]['protocol']} with neither")
-            self.needs = tuple(dict.fromkeys((*self.needs, "history")))
+        if self._options["history"] and "history" not in scenes[0]:
+            raise ValueError(f"history requires ballots or logs, got a run of {scenes[0]['protocol']} with neither")
         for fork, scene in zip(forks, scenes[1:]):
             step = count_shared_events(fork, main)
             if step == len(fork) or not fork.system.is_equivalent(main.system):
@@ -160,7 +164,11 @@ class Figure(Stage):
     @property
     def fallback_html(self) -> str:
         """The space-time diagram of each run, with the narration as a caption."""
-        images = "".join(draw_scene(entry["seeds"][0][0]).image for entry in self.payload["entries"])
+        images, payload = "", self.payload
+        for entry, (moments, *_) in zip(payload["entries"], payload["moments"]):
+            focus = {i for moment in moments for i in moment["focus"]["messages"]}
+            fields = payload["fields"] if payload["view"] == "spacetime" else ()
+            images += draw_scene(entry["seeds"][0][0], fields, payload["roles"], focus).image
         caption = escape(" ".join(moment.caption for moment in self._narrations[0]))
         transcript = f"<summary>{self.heading}</summary><pre>{escape(self.transcript)}</pre>"
         return f"<figure>{images}<figcaption>{caption}</figcaption></figure><details>{transcript}</details>"
@@ -192,6 +200,14 @@ def _validate_lines(moments: list[list[Any]], entries: list[dict[str, Any]]) -> 
             if line and all("code" in scene for scene in scenes) and not any(line in text for text in ran):
                 choices = "".join(f"\n  {text}" for text in ran) or " none"
                 raise ValueError(f"line must be part of a line that ran, got {line!r}; at that moment:{choices}")
+
+
+def _find_observer(name: str | None, system: System, narrations: Sequence[Sequence[Moment]]) -> int | None:
+    if name is None and not any(moment.observed for narration in narrations for moment in narration):
+        return None
+    if name not in system.names:
+        raise ValueError(f"observer must be one of the nodes {', '.join(system.names)}, got {name!r}")
+    return system.names.index(name)
 
 
 def _list_by_node(option: str, values: Mapping[str, Any], system: System, default: Any) -> list[Any]:

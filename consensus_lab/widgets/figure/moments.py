@@ -34,6 +34,8 @@ class Moment(NamedTuple):
         recedes. Defaults to the node that takes the step, and the message that it receives or else those it sends.
     line : str, optional
         Part of a line of code that ran in this step, for the code strip to show.
+    observed : bool, default False
+        Whether to show only what the figure's `observer` sees.
 
     Examples
     --------
@@ -45,6 +47,7 @@ class Moment(NamedTuple):
     caption: str
     focus: Sequence[str] = ()
     line: str = ""
+    observed: bool = False
 
 
 def locate_moments(
@@ -71,7 +74,7 @@ def locate_moments(
                 elif (i, item) in unmatched:
                     unmatched[i, item] += "".join(f"\n  {name}" for name in targets if "→" in name)
             focus |= {"since": since} | ({"line": moment.line} if moment.line else {})
-            located[-1].append({"k": k, "text": moment.caption, "focus": focus})
+            located[-1].append({"k": k, "text": moment.caption, "focus": focus, "observed": moment.observed})
     for (i, item), messages in unmatched.items():
         advice = f"the messages at that moment are:{messages}" if messages else "there are no messages at that moment"
         raise ValueError(

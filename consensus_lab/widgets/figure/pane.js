@@ -4,13 +4,13 @@ import { attrs, h } from "../shared/dom.js";
 import { icon, signIcon } from "../shared/glyphs.js";
 import { splitCamelCase } from "../shared/text.js";
 import { describeOutcome, getDecided, getStatus } from "../stage/verdicts.js";
-import { createLabels } from "./labels.js";
 import { chooseMoments, placeStops, toDisplayTime } from "./timeline.js";
 
 const MAX_FORK_EVENTS = 120; // some protocols never stop
 
 /** @typedef {ReturnType<typeof createPane>} Pane */
-/** @typedef {{ stage: Modules["stage"], code?: Modules["code"] }} PaneModules */
+/** @typedef {"code" | "labels" | "observer"} Optional */
+/** @typedef {Pick<Modules, "stage"> & { [Name in Optional]?: Modules[Name] | false }} PaneModules */
 
 /**
  * @param {FigurePayload} payload
@@ -36,7 +36,7 @@ export function createPane(payload, side, modules, options) {
     },
   );
   const { stage } = widget;
-  stage.createLabels = createLabels;
+  if (modules.labels) stage.drawLabels = modules.labels.drawLabels;
   const strip = modules.code && stage.run.code ? modules.code.createStrip(stage) : null;
   if (strip) el.append(strip.el);
   let viewHeight = Infinity;

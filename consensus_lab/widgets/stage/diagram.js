@@ -45,6 +45,9 @@ export function createDiagram(stage) {
   /** @type {any[]} */
   let crossings = [];
   let crossingCount = 0;
+  let shownStep = 0;
+  /** @type {(() => Element[]) | null} */
+  let drawLabels = null;
   let isDense = false;
   /** @type {number | null} */
   let pinnedStart = null;
@@ -79,21 +82,24 @@ export function createDiagram(stage) {
     const names = run.names.map((name) => truncate(name, 92, 13, 650));
     const edge = isNarrow ? 16 : 20;
     const labelWidth = Math.ceil(Math.max(...names.map((name) => width(name, 13, 650))));
-    const left = edge + labelWidth + (isNarrow ? 26 : 34);
+    const isCompact = stage.isCompact(); // a figure has its own scrubber and hides the future
+    const { roles = [], fields = [] } = isCompact ? stage.display : {};
+    const roleWidths = roles.map((role) => Math.ceil(width(role, 12)) + 14);
+    const left = edge + Math.max(labelWidth + (isNarrow ? 26 : 34), ...roleWidths);
     const right = totalWidth - 22;
     const isWindowed = run.N > MAX_UNWINDOWED_STEPS;
     const span = isWindowed ? medianSpan(run, WINDOW_STEPS) : run.uEnd - run.uStart;
-    const isCompact = stage.isCompact(); // a figure has its own scrubber and hides the future
-    const top = isCompact ? 38 : stage.branches().length > 1 ? 88 : isWindowed ? 80 : 74;
-    const bottom = run.annotation ? 58 : isCompact ? 34 : 22;
-    const maxRowHeight = stage.maxViewHeight < Infinity ? 88 : isNarrow ? 34 : 40;
+    const top = isCompact ? 40 : stage.branches().length > 1 ? 88 : isWindowed ? 80 : 74;
+    const bottom =
+      run.annotation || (fields[run.n - 1]?.length ?? 0) > 1 ? 58 : isCompact ? 38 : 22;
+    const maxRowHeight = isCompact ? 156 : stage.maxViewHeight < Infinity ? 88 : isNarrow ? 34 : 40;
     const rowHeight = clamp(
       Math.floor((stage.maxViewHeight - top - bottom) / (run.n - 1)),
       20,
       maxRowHeight,
     );
     const totalHeight = top + rowHeight * (run.n - 1) + bottom;
-    const y0 = top - (isCompact ? 30 : 22);
+    const y0 = top - (isCompact ? 34 : 22);
     const bleed = isWindowed ? 3 : 12;
     shape = {
       width: totalWidth,
@@ -110,6 +116,12 @@ export function createDiagram(stage) {
     };
     const items = createDiagramItems(stage, { toX, toY, top, isDense: () => isDense });
     ({ arrows, marks } = items);
+    const getBounds = () => {
+      const x = toX(windowStart());
+      return { left: x + 3 - bleed, right: x + right - left + 8, top: y0, bottom: totalHeight - 2 };
+    };
+    const label = isCompact && stage.drawLabels;
+    drawLabels = label ? () => label(stage, { ...items, toX, toY, bounds: getBounds() }) : null;
     findItems = createSpanIndex([...items.all, ...stage.overlays.items({ toX, toY })], run.N);
 
     /** @param {...any} groups */
@@ -133,6 +145,7 @@ export function createDiagram(stage) {
       timers: g(),
       arrows: g(),
       over: g(),
+      labels: g(),
       dots: g(),
       gutterIcons,
       views: [],
@@ -159,25 +172,27 @@ export function createDiagram(stage) {
     parts.under = g(parts.lifelines, parts.timers, parts.arrows);
     const guides = isCompact && names.map((_, i) => path("guide", `M10 ${toY(i)}H${totalWidth}`));
     parts.cursor = g(guides, path("cursor", `M0 ${y0}V${totalHeight - 6}`), parts.dots);
-    const label = "Space-time diagram: one line per node, with time running left to right";
+    const description = "Space-time diagram: one line per node, with time running left to right";
     parts.svg = s(
       "svg",
       attrs({
         viewBox: `0 0 ${totalWidth} ${totalHeight}`,
         height: totalHeight,
         role: "group",
-        "aria-label": label,
+        "aria-label": description,
       }),
       isWindowed && !isCompact && parts.lens,
       names.map((name, i) =>
         s("text.node-label", attrs({ x: edge, y: toY(i) + 4.6, "data-at": i }), name),
       ),
+      roles.map((role, i) => s("text.node-role", attrs({ x: edge, y: toY(i) + 23 }), role)),
       gutterIcons,
       pane(parts.under),
       parts.veil,
       pane(parts.over),
       isWindowed && createEdgeFades(),
       parts.cursor,
+      pane(parts.labels),
       !isCompact &&
         g(
           path("track", `M${left} 34H${right}`),
@@ -267,7 +282,7 @@ export function createDiagram(stage) {
         Math.min(run.N, (run.stepAt(start + shape.span) + 1) | 7),
       );
     else sync(0, run.N);
-    for (const part of ["under", "over"]) updateAttribute(parts[part], "transform", pan);
+    for (const part of ["under", "over", "labels"]) updateAttribute(parts[part], "transform", pan);
     for (const part of ["veil", "cursor"]) move(parts[part], x, 0);
     move(parts.grip, sx, 0);
     updateAttribute(parts.played, "d", `M${shape.left} 34H${sx}`);
@@ -283,11 +298,8 @@ export function createDiagram(stage) {
       `M${a} 38H${b}L${shape.right + 9} ${shape.y0}H${shape.left - 3}Z`,
     );
   }
-  /**
-   * @param {number} k
-   * @param {number} previous
-   */
-  function step(k, previous) {
+  /** @param {number} k */
+  function step(k) {
     if (isHidden()) return;
     run.states[k].forEach((view, i) => {
       const old = parts.views[i];
@@ -295,8 +307,10 @@ export function createDiagram(stage) {
       if (old?.state !== view.state || old.value !== view.value)
         parts.gutterIcons[i].replaceChildren(nodeGlyph(view.state, run.slot(view.value), 5.5));
     });
-    for (let j = Math.min(k, previous); j < Math.max(k, previous); j++)
-      marks[j].el?.classList.toggle("future", j >= k);
+    for (let j = Math.min(k, shownStep); j < Math.max(k, shownStep); j++)
+      marks[j]?.el?.classList.toggle("future", j >= k);
+    shownStep = k;
+    if (drawLabels) parts.labels.replaceChildren(...drawLabels());
   }
   /**
    * @param {number} k

@@ -44,30 +44,31 @@ export function createDiagramItems(stage, { toX, toY, top, isDense }) {
             ? Math.min(run.toDisplayTime(due), run.uEnd)
             : run.uEnd;
         const y = toY(i) - 9 - 2.5 * (level % 3);
-        return path(
-          isPresent(due) ? "timerline" : "timerline.anytime",
-          `M${toX(run.U[a])} ${y + 4}V${y}H${toX(end)}V${y + 3}`,
+        const [x0, x1] = [toX(run.U[a]), toX(end)];
+        const style = isPresent(due) ? "timerline" : "timerline.anytime";
+        return g(
+          path(style, `M${x0} ${y + 4}V${y}H${x1}V${y + 3}`),
+          !level && x1 - x0 > 40 && s("text.timer-label", attrs({ x: x0 + 4, y: y - 3 }), "timer"),
         );
       },
     }));
+  /** @param {StageMessage} m */
+  const getEnd = (m) => m.u1 ?? Math.min(m.u0 + 0.95, run.uEnd);
   /** @type {() => DiagramItem[]} */
   const arrowItems = () =>
-    run.messages.map((m) => {
-      const end = m.u1 ?? Math.min(m.u0 + 0.95, run.uEnd);
-      return {
-        a: m.sent,
-        b: m.end ?? run.stepAt(end),
-        layer: "arrows",
-        create: () => drawArrow(m, end),
-      };
-    });
+    run.messages.map((m) => ({
+      a: m.sent,
+      b: m.end ?? run.stepAt(getEnd(m)),
+      layer: "arrows",
+      create: () => drawArrow(m),
+    }));
   /** @type {() => DiagramItem[]} */
   const markItems = () =>
     run.steps.map((event, j) => ({
       a: j + 1,
       b: j + 1,
       layer: "marks",
-      create: () => addLabel(drawMark(event, j + 1), j + 1),
+      create: () => drawMark(event, j + 1),
     }));
   /** @type {() => DiagramItem[]} */
   const violationItems = () =>
@@ -83,30 +84,40 @@ export function createDiagramItems(stage, { toX, toY, top, isDense }) {
     }));
 
   /**
+   * Return the ends of a message's arrow, which stops short unless the receiver acts on it.
+   *
    * @param {StageMessage} m
-   * @param {number} end
    */
-  function drawArrow(m, end) {
-    const x0 = toX(m.u0);
-    const y0 = toY(m.from);
-    const dx = toX(end) - x0;
-    const dy = toY(m.to) - y0;
-    const isDelivered = m.fate === "deliver";
-    const f = isDelivered ? 1 - 5 / (Math.hypot(dx, dy) || 1) : m.fate ? DROP_PROGRESS : 0.72;
-    const x = round(x0 + dx * f);
-    const y = round(y0 + dy * f);
-    const transform = translate(x, y);
-    const d = `M${x0} ${y0}L${x} ${y}`;
+  function traceArrow(m) {
+    const [x0, y0] = [toX(m.u0), toY(m.from)];
+    const [dx, dy] = [toX(getEnd(m)) - x0, toY(m.to) - y0];
+    const isStopped = m.end !== null && !!run.steps[m.end - 1].stopped;
+    const gap = (isStopped ? 11 : 5) / (Math.hypot(dx, dy) || 1);
+    const f = m.fate === "deliver" ? 1 - gap : m.fate ? DROP_PROGRESS : 0.72;
+    return { x0, y0, x1: round(x0 + dx * f), y1: round(y0 + dy * f), isStopped };
+  }
+
+  /**
+   * @param {StageMessage} m
+   * @param {boolean} [isAhead] whether to leave out what will become of it
+   */
+  function drawArrow(m, isAhead) {
+    const { x0, y0, x1, y1, isStopped } = traceArrow(m);
+    const transform = translate(x1, y1);
+    const d = `M${x0} ${y0}L${x1} ${y1}`;
     const line = m.fate ? "arrow" : "arrow.open";
     if (isDense()) return path(line, d, colorAttributes(m));
     const rotation = {
-      transform: `${transform}rotate(${toDegrees(Math.atan2(dy, dx))})scale(.92)`,
+      transform: `${transform}rotate(${toDegrees(Math.atan2(y1 - y0, x1 - x0))})scale(.92)`,
     };
-    const tip = isDelivered
-      ? path("tip", getArrowTip(m.slot), rotation)
-      : m.fate
-        ? path("drop-mark", crossPath(3.5), { transform })
-        : circle("ring", 3, { transform });
+    const tip =
+      isStopped && !isAhead
+        ? path("stop-bar", "M0-7V7", rotation)
+        : m.fate === "deliver" || isAhead
+          ? path("tip", getArrowTip(m.slot), rotation)
+          : m.fate
+            ? path("drop-mark", crossPath(3.5), { transform })
+            : circle("ring", 3, { transform });
     const dimClass = run.isCausal(m.end) ? "" : ".dimmed";
     const hoverClass = m.id === stage.hoveredMessage ? ".hovered" : "";
     const selectedClass = m.id === stage.selected?.msg ? ".sel" : "";
@@ -126,7 +137,7 @@ export function createDiagramItems(stage, { toX, toY, top, isDense }) {
    * @param {number} k
    */
   function drawMark(event, k) {
-    const shape = MARK_SHAPES[event.mark];
+    const shape = MARK_SHAPES[event.mark] ?? (event.kind === "timeout" && "alarm");
     const duplicated = event.kind === "duplicate" && run.messages[event.msg];
     const node = duplicated ? duplicated.from : event.node;
     const transform = translate(toX(run.U[k]), toY(node));
@@ -141,17 +152,12 @@ export function createDiagramItems(stage, { toX, toY, top, isDense }) {
     );
   }
 
-  /** @type {(mark: Element, k: number) => Element} */
-  function addLabel(mark, k) {
-    const label = labels?.get(k);
-    if (!label) return mark;
-    mark.classList.remove("future");
-    return s(k > stage.k ? "g.future" : "g", mark, label);
-  }
-
-  const labels = stage.createLabels?.(stage, { toX, toY });
   const arrows = arrowItems();
   const marks = markItems();
-  const lines = run.names.flatMap((_, i) => [...lifelineItems(i), ...timerItems(i)]);
-  return { arrows, marks, all: [...lines, ...arrows, ...marks, ...violationItems()] };
+  const lines = run.names.flatMap((_, i) => [
+    ...lifelineItems(i),
+    ...(stage.isCompact() ? [] : timerItems(i)), // a figure labels the timeouts instead
+  ]);
+  const all = [...lines, ...arrows, ...marks, ...violationItems()];
+  return { arrows, marks, all, traceArrow, drawArrow };
 }

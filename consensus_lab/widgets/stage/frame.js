@@ -70,7 +70,7 @@ export function createFrame(stage) {
 
   /** @param {number} k */
   function showStep(k) {
-    const { run, k: previous } = stage;
+    const { run } = stage;
     /** @param {StageMessage} m */
     const isParked = (m) => (!m.fate || m.awaitsRestart) && run.states[k][m.to].state === "crashed";
     stage.k = k;
@@ -89,7 +89,7 @@ export function createFrame(stage) {
     );
     stage.picture.showCuts([...findMissingLinks(run.run), ...findBlockedLinks(run.run, run.T[k])]);
     stage.picture.step(k, visible.filter((m) => isInFlight(m, k) && !isParked(m)).length);
-    diagram.step(k, Math.max(previous, 0));
+    diagram.step(k);
     stage.overlays.step(k);
     stage.picture.showRoute?.();
   }

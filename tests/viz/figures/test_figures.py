@@ -9,10 +9,12 @@ from contextlib import redirect_stdout
 import pytest
 from hypothesis import given
 
-from consensus_lab import Crash, Restart, Run, System, simulate
-from consensus_lab.protocols import MajorityVote, Synod, TieBreakVote
+from consensus_lab import Crash, Restart, Run, System, constant, simulate
+from consensus_lab.protocols import MajorityVote, RotatingCoordinator, Synod, TieBreakVote
 from consensus_lab.viz import Picture, draw_run
+from consensus_lab.viz.figures.spacetime import draw_scene
 from consensus_lab.viz.figures.style import COLORS, color, style
+from consensus_lab.viz.scene.scene import build_scene
 from tests.widgets.schedules import runs
 
 SVG = '<svg xmlns="http://www.w3.org/2000/svg"/>'
@@ -133,7 +135,15 @@ def test_empty_run_renders():
     assert "Nobody decides" in draw_run(Run(System(MajorityVote, 3))).alt
 
 
-def test_ballot_tags_and_chosen_value_are_shown():
+def test_ballots_and_chosen_value_are_shown():
     picture = draw_run(simulate(System(Synod, 3, {0: "red", 1: "blue"}), seed=1))
-    assert picture.svg.count('class="tag"') == 2 and ">1A<" in picture.svg and ">1B<" in picture.svg
+    assert ">Prepare 1A<" in picture.svg and ">Prepare 1B<" in picture.svg
     assert picture.alt.endswith("Ballot 1B chooses blue at step 9, and a node learns of it at step 11.")
+
+
+def test_timeouts_ignored_messages_and_fields_are_labeled():
+    run = simulate(System(RotatingCoordinator, 3, {0: "red", 1: "blue"}), delay=constant(7), until=7)
+    svg = draw_scene(build_scene(run), fields=[["round", "role"]] * 3, roles=["", "", "idle"], focus=[0]).svg
+    for text in ("times out", "ignored", "round 1, coordinator", "round 2", "idle", "Estimate round 1 red"):
+        assert f">{text}<" in svg
+    assert ">Estimate round 2" not in svg

@@ -4,6 +4,7 @@ import json
 import re
 
 import pytest
+from consensus_lab.viz.scene.overlays.ballots.extract import Ballots
 
 from consensus_book.paxos.bugs import SharedBallots
 from consensus_book.paxos.derivation import DETOURS, DRAFTS
@@ -13,7 +14,6 @@ from consensus_lab.protocols.paxos.synod import NO_BALLOT, Accept, Accepted, Dec
 from consensus_lab.protocols.paxos.synod_learners import BroadcastSynod
 from consensus_lab.protocols.paxos.synod_proposers import BackoffSynod, EagerSynod, LeaderSynod
 from consensus_lab.protocols.paxos.synod_quorums import AllThenOneSynod, GridSynod, WeightedSynod
-from consensus_lab.viz.scene.overlays.ballots.extract import Ballots
 from consensus_lab.viz.scene.scene import build_scene
 from consensus_lab.viz.scene.view_model import RunViewModel
 from tests.viz.scene.test_scene import check_scene

@@ -3,11 +3,11 @@
 import json
 
 import pytest
+from consensus_lab.viz.scene.overlays.logs.extract import Logs, has_log
 
 from consensus_lab import Crash, Deliver, Propose, Restart, Run, System, simulate
 from consensus_lab.model.node import Message, Node
 from consensus_lab.protocols import MajorityVote
-from consensus_lab.viz.scene.overlays.logs.extract import Logs, has_log
 from consensus_lab.viz.scene.scene import build_scene
 from consensus_lab.viz.scene.view_model import RunViewModel
 from tests.viz.scene.test_scene import check_scene

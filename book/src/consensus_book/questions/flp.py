@@ -42,7 +42,7 @@ def simulate_vote() -> Run:
 def simulate_recovery() -> Run:
     """Simulate a rotating coordinator whose first two rounds time out before the network speeds up."""
     system = System(RotatingCoordinator, 3, {A: "red", B: "blue", C: "red"}, crashes=1)
-    slow = simulate(system, delay=constant(6), until=10)
+    slow = simulate(system, delay=constant(7), until=10)
     return simulate(system, delay=constant(1), after=slow)
 
 

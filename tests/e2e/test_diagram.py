@@ -1,0 +1,77 @@
+"""Tests for the labels of a figure's space-time diagram, and for the view of a single node."""
+
+from itertools import combinations
+
+import pytest
+from playwright.sync_api import expect
+
+from consensus_book.runs import deliver
+from consensus_lab import Crash, Propose, Run, System, Timeout, constant, simulate
+from consensus_lab.protocols import RotatingCoordinator, TieBreakVote
+from consensus_lab.protocols.voting import Voted, VoteFor
+from consensus_lab.widgets import Figure, Moment
+
+A, B, C = range(3)
+PROPOSALS = {A: "red", B: "blue"}
+TIE_BREAK = System(TieBreakVote, 3, PROPOSALS, crashes=1, timeouts=None)
+WAITING = deliver(Run(TIE_BREAK).then(Propose(A, "red"), Propose(B, "blue")), (Voted, A, B))
+DEAD = WAITING.then(Crash(C), Timeout(B, "tie"))
+SLOW = deliver(WAITING.then(Timeout(B, "tie")), (VoteFor, A, C))
+HEARD = deliver(WAITING, (VoteFor, B, C), (Voted, C, B))  # B also decides blue
+
+
+def seek(page, position):
+    page.evaluate("position => figure.widget.playback.seek(position)", position)
+
+
+@pytest.mark.parametrize("width", [1280, 390])
+def test_diagram_labels_what_is_in_focus(show, axe, width):
+    run = simulate(System(RotatingCoordinator, 3, PROPOSALS), delay=constant(7), until=12)
+    moments = [
+        ("start", "A writes.", ["Estimate"]),
+        ("A -> B Estimate", "B ignores it.", ["B.round", "A -> B Estimate"]),
+        ("end", "Nobody decides."),
+    ]
+    page = show(Figure(run, view="spacetime", fields=["round"], roles={"C": "idle"}, moments=moments), width=width)
+    focused = page.locator(".note:not(.recedes)")
+    expect(focused).to_have_text(["Estimateround1red"])
+    assert page.locator(".ahead").count() == 1 and not page.locator(".focused .stop-bar").count()
+    seek(page, 2)
+    seek(page, 1)
+    assert sorted(focused.all_text_contents()) == ["Estimateround1red", "ignored", "round2", "times out"]
+    assert page.locator(".focused .stop-bar").count() == 1
+    assert page.locator(".mark:not(.future)").count() == page.evaluate("figure.widget.stage.step")
+    assert "idle" in page.locator(".node-role").all_text_contents()
+    frame = page.locator(".cl-time").bounding_box()
+    boxes = [note.bounding_box() for note in page.locator(".note").all()]
+    assert all(frame["x"] <= box["x"] <= frame["x"] + frame["width"] - box["width"] for box in boxes)
+    for a, b in combinations(boxes, 2):
+        overlaps = [min(a[i] + a[n], b[i] + b[n]) - max(a[i], b[i]) for i, n in (("x", "width"), ("y", "height"))]
+        assert min(overlaps) <= 4
+    assert axe(page, ".cl-fig") == []
+
+
+@pytest.mark.parametrize(("other", "observer", "is_same"), [(SLOW, "B", True), (HEARD, "B", False), (SLOW, "C", False)])
+def test_observer_compares_what_a_node_knows(show, other, observer, is_same):
+    moments = [Moment("end", "Both runs end.", observed=True)]
+    page = show(Figure({"One": DEAD, "Other": other}, observer=observer, moments=moments))
+    first, second = page.locator(".cl-observed").all_inner_texts()
+    assert (first == second) == is_same and "crash" not in first
+    assert page.locator(".cl-likeness").inner_text() == f"{observer} can{'’t' * is_same} tell them apart"
+    assert not page.locator("[data-node]:visible, .cl-chip:visible").count()
+
+
+@pytest.mark.parametrize("width", [1280, 390])
+def test_observer_follows_the_narration_and_the_keyboard(show, axe, width):
+    moments = [("start", "They propose."), Moment("B decides", "B decides.", observed=True), ("end", "They end.")]
+    page = show(Figure({"Dead": DEAD, "Slow": SLOW}, observer="B", moments=moments), width=width)
+    button, view = page.get_by_role("button", name="What B sees"), page.locator(".cl-observed").first
+    expect(view).to_be_hidden()
+    seek(page, 1)
+    assert view.locator("li").all_text_contents() == ["proposesblue", "from AVotedred", "times out"]
+    assert "nothing from C" in view.inner_text() and axe(page, ".cl-fig") == []
+    assert view.evaluate("view => view.scrollWidth <= view.clientWidth && view.scrollHeight <= view.clientHeight")
+    seek(page, 2)
+    expect(button).to_have_attribute("aria-pressed", "false")
+    button.press("Space")
+    expect(view).to_be_visible()
