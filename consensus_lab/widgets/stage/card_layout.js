@@ -15,7 +15,7 @@ const IDEAL_ROUTE_LENGTH = 190;
  *
  * @param {number} n
  * @param {boolean} isWide
- * @param {boolean} hasClients whether the last two of five nodes go under the first two
+ * @param {boolean} hasClients whether the last two of five nodes go next to the first two
  * @returns {number[][]}
  */
 // prettier-ignore
@@ -24,8 +24,10 @@ function listSlots(n, isWide, hasClients) {
   if (n === 2) return [[0, 0], [1, isWide ? 0 : 1]];
   if (n === 3) return [[0, 0], [1, 0], [0.5, 1]];
   if (n === 4) return [[0, 0], [1, 0], [0, 1], [1, 1]];
-  if (!isWide) return [[0, 0], [1, 0], [hasClients ? 1 : 0.5, 1], [0, 2], [1, 2]];
-  return [[0, 0], [1, 0], [hasClients ? 0.5 : 0, 1], [hasClients ? 0 : 0.5, 1], [1, 1]];
+  if (!isWide && hasClients) return [[0, 1], [1, 1], [1, 2], [0, 0], [1, 0]];
+  if (!isWide) return [[0, 0], [1, 0], [0.5, 1], [0, 2], [1, 2]];
+  if (hasClients) return [[0, 0], [1, 0], [0.5, 1], [0, 1], [1, 1]];
+  return [[0, 0], [1, 0], [0, 1], [0.5, 1], [1, 1]];
 }
 
 /**
@@ -41,19 +43,23 @@ export function arrangeCards({ n, hasClients, width: realWidth, maxHeight }, mea
     const width = realWidth / scale;
     const isWide = realWidth >= WIDE_WIDTH;
     const slots = listSlots(n, isWide, hasClients);
-    const rowCount = slots[n - 1][1] + 1;
+    const rowCount = Math.max(...slots.map(([, row]) => row)) + 1;
     const inner = width - 2 * MARGIN.x;
     const sizes = slots.map(([, row], i) => {
       const count = slots.filter((slot) => slot[1] === row).length;
-      const share = isWide ? 0.38 : count === 1 && n < 5 ? 0.66 : 0.5;
-      return measure(i, Math.floor(Math.min(share * inner, (inner - 12 * (count - 1)) / count)));
+      const columns = n === 5 ? Math.max(count, 2) : count;
+      const share = isWide ? 0.38 : 0.66;
+      return measure(
+        i,
+        Math.floor(Math.min(share * inner, (inner - 14 * (columns - 1)) / columns)),
+      );
     });
     const heights = Array.from({ length: rowCount }, (_, row) =>
       Math.max(...sizes.map(({ height }, i) => (slots[i][1] === row ? height : 0))),
     );
     const taken = heights.reduce((sum, height) => sum + height, 2 * MARGIN.y);
     // Three wide cards leave their bottom corners free, and three rows leave the sides free.
-    const [least, ideal] = isWide && n === 3 ? [24, 84] : rowCount > 2 ? [44, 64] : [80, 124];
+    const [least, ideal] = isWide && n === 3 ? [24, 84] : rowCount > 2 ? [52, 84] : [80, 124];
     const gaps = Math.max(rowCount - 1, 1);
     const gap = clamp((maxHeight / scale - taken) / gaps, least, ideal);
     const height = Math.floor(taken + gap * gaps);

@@ -37,12 +37,16 @@ export const MAX_CARDS = 5;
 const MAX_BACKGROUND_MESSAGES = 24; // the latest of those that aren't in focus
 const MAX_BACKGROUND_PILLS = 3; // with more messages than this, they all shrink to dots
 const MAX_PILL_WIDTH = 380;
+const MAX_COVERED_AREA = 300; // square pixels, by a pill that could be a dot instead
 const NOTE_HEIGHT = 18;
 const DOT_SIZE = 12;
 /** @type {Record<string, number>} how far along its route a message would like to be */
 const PROGRESS = { blocked: 0.1, sent: 0.3, received: 0.65, ignored: 0.65, rejected: 0.65 };
 
 /** @typedef {ReturnType<typeof findSpot> & { note: string, isPill: boolean, isInFocus: boolean }} Spot */
+
+/** @param {Spot} spot */
+const hasNote = ({ isInFocus, isPill }) => isInFocus && isPill;
 
 /** @param {Stage} stage */
 export function createCards(stage) {
@@ -131,7 +135,8 @@ export function createCards(stage) {
     return isOvertaken ? "delayed" : "in flight";
   }
   /**
-   * Place the messages of step k. Those in focus choose first, and are always pills.
+   * Place the messages of step k. Those in focus choose first and are pills, except that the copies
+   * of a broadcast share one pill when space is short.
    *
    * @param {number} k
    */
@@ -143,17 +148,22 @@ export function createCards(stage) {
       .slice(-MAX_BACKGROUND_MESSAGES);
     /** @type {Map<number, Spot>} */
     const spots = new Map();
+    const labels = new Set();
     const obstacles = [...arrangement.boxes];
     for (const m of [...focus.map((id) => run.messages[id]), ...others]) {
       const { curve, pill } = getMessage(m.id);
       const isInFocus = focus.includes(m.id);
       const note = describeProgress(m, k);
+      const label = `${m.from} ${m.label} ${chipsText(m.content)} ${note}`;
       if (note === "blocked" && !isInFocus) continue; // a partition piles these up
       /** @type {(width: number, height: number) => ReturnType<typeof findSpot>} */
       const place = (width, height) =>
         findSpot(curve, { width, height, ideal: PROGRESS[note] ?? 0.5 }, obstacles, arrangement);
       const asPill = place(pill.width, pill.height + (isInFocus ? NOTE_HEIGHT : 0));
-      const isPill = isInFocus || (others.length <= MAX_BACKGROUND_PILLS && !asPill.covered);
+      const isFirst = isInFocus && !labels.has(label);
+      const hasRoom = asPill.covered < MAX_COVERED_AREA;
+      const isPill = isFirst || (hasRoom && (isInFocus || others.length <= MAX_BACKGROUND_PILLS));
+      labels.add(label);
       const spot = isPill ? asPill : place(DOT_SIZE, DOT_SIZE);
       obstacles.push(spot.box, { ...pointAt(curve, 1), width: 8, height: 8 });
       spots.set(m.id, { ...spot, note, isPill, isInFocus });
@@ -200,7 +210,7 @@ export function createCards(stage) {
       const isStopped = hasEnded && from.note !== "received";
       const f = from.f + (to.f - from.f) * t;
       const { x, y } = pointAt(curve, f);
-      const lift = (NOTE_HEIGHT / 2) * (+from.isInFocus * (1 - t) + +to.isInFocus * t);
+      const lift = (NOTE_HEIGHT / 2) * (+hasNote(from) * (1 - t) + +hasNote(to) * t);
       const classes = [
         isInFocus ? "focus" : "recedes",
         !look.isPill && !isPointedAt && "small",
