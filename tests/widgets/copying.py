@@ -1,4 +1,4 @@
-"""A toy replicated log for overlay tests. The node that receives a request copies its log to the others."""
+"""A toy replicated log. The node that receives a request copies its log to the others."""
 
 from consensus_lab.model.node import Message, Node
 

@@ -97,8 +97,9 @@ class BenOr(Node):
 
     @staticmethod
     def format_field(name, value):
-        """Show only the earliest round's latest phase in `received`, as a vote per sender."""
+        """Show `received` as the reports and then the suggestions of its earliest round."""
         if name == "received" and value:
-            phase = max((-m.round, type(m) is Suggest) for _, m in value)
-            return {sender: m.value for sender, m in value if (-m.round, type(m) is Suggest) == phase}
+            round = min(m.round for _, m in value)
+            votes = sorted((type(m) is Suggest, sender, m.value) for sender, m in value if m.round == round)
+            return [(sender, ("suggests", vote) if is_suggestion else vote) for is_suggestion, sender, vote in votes]
         return value

@@ -18,7 +18,7 @@ from consensus_lab.model.node import Node
 from consensus_lab.model.values import Value, sort_canonically
 from consensus_lab.protocols.quorums import has_quorum
 from consensus_lab.viz._types import JsonObject
-from consensus_lab.viz.scene.printer import NONE, Chips, to_box, to_text
+from consensus_lab.viz.scene.printer import NONE, Chips, to_box
 from consensus_lab.viz.scene.view_model import RunViewModel
 
 COMMIT_FIELDS = ("commit_index", "commit", "last_applied", "applied")
@@ -31,7 +31,7 @@ Cell = tuple[int, int, int, Chips, bool]  # step, row, column, contents, whether
 def build_history(view_model: RunViewModel) -> JsonObject | None:
     """Return the scene's "history" entry, or None if the run has neither logs nor ballots."""
     classes = view_model.system.classes
-    if servers := [i for i, cls in enumerate(classes) if _has_log(cls)]:
+    if servers := [i for i, cls in enumerate(classes) if has_log(cls)]:
         return {"lines": len(servers) + 1, "changes": _list_changes(_iter_log_cells(view_model, servers))}
     acceptors = [i for i, cls in enumerate(classes) if cls.state_defaults.keys() & {"promised", "accepted"}]
     first_steps = _find_ballots(view_model, acceptors)
@@ -39,7 +39,7 @@ def build_history(view_model: RunViewModel) -> JsonObject | None:
         return None
     return {
         "lines": min(len(first_steps), MAX_BALLOTS),
-        "columns": ["ballot", *(view_model.names[i] for i in acceptors), ""],
+        "columns": ["ballot", *(view_model.names[i] for i in acceptors), "outcome"],
         "changes": _list_changes(_iter_ballot_cells(view_model, acceptors, first_steps)),
     }
 
@@ -80,23 +80,25 @@ def _iter_ballot_cells(view_model: RunViewModel, acceptors: list[int], first_ste
 
     for ballot, k in first_steps.items():
         yield k, rows[ballot], 0, [to_box(view_model.print_field("ballot", ballot))], False
-    promised, voters, chosen = {}, {row: {} for row in rows.values()}, {row: {} for row in rows.values()}
+    promised, promises = {}, set()  # each acceptor's current row, and every (row, acceptor) so far
+    voters, chosen = {row: {} for row in rows.values()}, {row: {} for row in rows.values()}
     for k, i, fields in _iter_states(view_model, acceptors):
         column, before, vote = acceptors.index(i) + 1, promised.get(i, -1), fields.get("accepted")
         promised[i] = rows.get(fields.get("promised"), -1)
         if type(vote) is tuple and len(vote) == 2 and (row := rows.get(vote[0])) is not None:
             value = [to_box(view_model.print_field("value", vote[1]))]
-            voters[row][i] = vote[1]
+            voters[row].setdefault(i, set()).add(vote[1])
             yield k, row, column, [{"word": "accepted"}, *value], False
-            if is_quorum({node for node, other in voters[row].items() if other == vote[1]}):
+            if is_quorum({node for node, values in voters[row].items() if vote[1] in values}):
                 chosen[row][vote[1]] = value[0]
         if promised[i] > before and i not in voters[promised[i]]:
+            promises.add((promised[i], i))
             yield k, promised[i], column, [{"word": "promised"}], False
         if k and isinstance(event := view_model.run.events[k - 1], Deliver) and (stop := view_model.find_stop(k)):
             row = rows.get(getattr(event.envelope.message, "ballot", None), before)
             is_request = row < before and view_model.run.events[first_steps[[*rows][row]] - 1].node != i
             if is_request and i not in voters[row]:
-                yield k, row, column, [{"word": stop}], False
+                yield k, row, column, [{"word": "promised,"}] * ((row, i) in promises) + [{"word": stop}], False
         for row, since in enumerate(first_steps.values()):
             if chosen[row]:
                 yield k, row, len(acceptors) + 1, [*chosen[row].values(), {"word": "chosen"}], False
@@ -107,7 +109,8 @@ def _iter_ballot_cells(view_model: RunViewModel, acceptors: list[int], first_ste
                 yield k, row, len(acceptors) + 1, [] if is_open else [{"word": "outbid"}], False
 
 
-def _has_log(cls: type[Node]) -> bool:
+def has_log(cls: type[Node]) -> bool:
+    """Return whether a node class has the fields of a replicated log's server."""
     fields = cls.state_defaults
     return issubclass(type(fields.get("log")), (tuple, list, dict)) and any(name in fields for name in COMMIT_FIELDS)
 
@@ -121,9 +124,8 @@ def _iter_log_cells(view_model: RunViewModel, servers: list[int]) -> Iterator[Ce
     yield 0, len(servers), 0, [{"word": "committed"}], False
     for k, i, fields in _iter_states(view_model, servers):
         row = servers.index(i)
-        role = fields.get("role") or "leader" * bool(fields.get("is_leader"))
-        status = to_text(view_model.print_field("role", role)) if role else ""
-        yield k, row, 0, [view_model.names[i], {"word": status if view_model.is_up(k, i) else "crashed"}], False
+        status = (view_model.get_role(k, i) or "running") if view_model.is_up(k, i) else "crashed"
+        yield k, row, 0, [view_model.names[i], {"word": status}], False
         source = [fields.get(name) for name in ("log", "accepted", "base", *COMMIT_FIELDS)]
         if sources.get(i) == source:
             continue

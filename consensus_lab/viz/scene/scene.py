@@ -18,8 +18,8 @@ from consensus_lab.model.values import show
 from consensus_lab.protocols.raft.properties import FIGURE_3, is_raft
 from consensus_lab.viz._types import JsonObject
 from consensus_lab.viz.scene.captions import Narrator
-from consensus_lab.viz.scene.history import build_history
-from consensus_lab.viz.scene.printer import NONE, to_text
+from consensus_lab.viz.scene.history import build_history, has_log
+from consensus_lab.viz.scene.printer import to_text
 from consensus_lab.viz.scene.text import get_field_verbs
 from consensus_lab.viz.scene.tracing import RunTracer
 from consensus_lab.viz.scene.view_model import RunViewModel
@@ -99,6 +99,8 @@ class _NodeViewBuilder:
     def build(self, step: int, node: int) -> JsonObject:
         view_model, cls = self.view_model, self.view_model.system.classes[node]
         decided, held, tally = view_model.get_appearance(step, node)
+        if is_server := has_log(cls):
+            decided, held = [], None  # its decision is just the first entry of its log
         fields = {
             name: view_model.print_field(name, value) for name, value in view_model.get_fields(step, node).items()
         }
@@ -110,9 +112,12 @@ class _NodeViewBuilder:
         elif held:
             state, label = "voted", f"{get_field_verbs(held.field)[1]} {held.label}"
         else:
-            state, label = "undecided", "undecided" if cls.decides else "client" if cls.client else "running"
-        if state != "crashed" and fields.get("role", NONE) != NONE:
-            label = to_text(fields["role"])
+            state, label = (
+                "undecided",
+                "client" if cls.client else "undecided" if cls.decides and not is_server else "running",
+            )
+        if state not in ("crashed", "decided"):
+            label = view_model.get_role(step, node) or label
         view = {"state": state, "value": decided[0] if decided else held and held.label, "status": label}
         if tally is not None:
             view["tally"] = tally

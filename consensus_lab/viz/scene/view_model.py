@@ -107,6 +107,12 @@ class RunViewModel:
         """Return the labels of the values that `node` has decided by `step`."""
         return self.get_appearance(step, node).decided
 
+    def get_role(self, step: int, node: int) -> str | None:
+        """Return the role of `node` after `step`, if it has a field called `role` or `is_leader`."""
+        fields = self.get_fields(step, node)
+        role = fields.get("role") or ("leader" if fields.get("is_leader") else None)
+        return role and to_text(self.print_field("role", role))
+
     def get_card_fields(self, node: int) -> list[str] | None:
         """Return the fields that the class of `node` chooses for its card, or None if it makes no choice."""
         cls = self.system.classes[node]

@@ -10,6 +10,7 @@ from consensus_lab.model.events import without_choices
 from consensus_lab.model.properties import CONSENSUS, Property
 from consensus_lab.protocols import Coordinator, MajorityVote, TieBreakVote
 from consensus_lab.viz.scene.enabled_events import event_to_request
+from consensus_lab.viz.scene.printer import list_parts
 from consensus_lab.viz.scene.scene import build_scene
 from tests.model.shared_memory import CheckThenAct, LockThenAct, Memory
 from tests.widgets.schedules import THREADS, Coin, runs, systems
@@ -23,7 +24,7 @@ def check_scene(data):
     assert json.loads(json.dumps(data)) == data
     n, steps, texts = len(data["names"]), data["steps"], dict(data["values"])
     assert len(data["nodes"]) == n and all(slot in range(5) for slot in texts.values())
-    named = [slot for slot in texts.values() if slot < 4]
+    named = [slot for text, slot in texts.items() if slot < 4 and "proposals" not in data]
     assert len(named) == len(set(named))
     views = list(data["nodes"])
     for step in steps:
@@ -35,7 +36,7 @@ def check_scene(data):
             assert view != views[int(i)]
             before = dict(data["nodes"][int(i)]["fields"])
             views[int(i)] = view
-            assert all(name in before for name in dict(view["fields"]) if name != "decided")
+            assert all(name in before for name in dict(view["fields"]))
         for view in views:
             check_view(view, n, texts)
     for k, step in enumerate(steps, 1):
@@ -44,15 +45,19 @@ def check_scene(data):
             assert (receiver, end, fate) == (step["node"], k, step["kind"]) and sender != receiver
         elif step["kind"] == "duplicate":
             assert data["messages"][step["msg"]][4] == k
-    for sender, receiver, label, value, sent, end, fate, *fields in data["messages"]:
+    for sender, receiver, label, value, sent, end, fate, fields, content in data["messages"]:
         assert {sender, receiver} <= set(range(n)) and label.isidentifier() and (value is None or value in texts)
         assert 0 <= sent <= len(steps) and (end is None) == (fate is None) and (end is None or sent < end <= len(steps))
-        assert all(isinstance(name, str) and isinstance(text, str) for name, text in (fields or [[]])[0])
+        assert all(name.isidentifier() and chips and is_chips(chips) for name, chips in fields) and is_chips(content)
     for verdict in data["properties"]:
         assert verdict["sign"] in ("ne", "cross", "none", "bang") and len(verdict["between"]) in (0, 2)
         assert verdict["violated"] is None or verdict["violated"] in range(len(steps) + 1) and verdict["why"]
     assert data["valency"] is None or data["valency"][0][0] == 0
     assert set(data["budgets"]) <= {"crash", "restart", "timeout"} and 0 not in data["budgets"].values()
+
+
+def is_chips(chips):
+    return type(chips) is list and all(isinstance(part, str) and part for part in list_parts(chips))
 
 
 def check_view(view, n, texts):
@@ -61,7 +66,7 @@ def check_view(view, n, texts):
     assert (view["state"] != "voted") or view["value"]
     if "tally" in view:
         assert len(view["tally"]) == n and all(vote is None or vote in texts for vote in view["tally"])
-    assert all(isinstance(name, str) and isinstance(text, str) and text for name, text in view["fields"])
+    assert all(name.isidentifier() and chips and is_chips(chips) for name, chips in view["fields"])
     for name, armed, due in view.get("timers", []):
         assert name and armed >= 0 and (due is None or due > armed)
 
@@ -88,34 +93,27 @@ def list_captions(run):
 def test_majority_vote_captions():
     run = simulate(System(MajorityVote, 5, TWO), seed=3, faults=[(1.2, Crash(2))])
     captions = list_captions(run)
-    assert captions[0] == "A proposes red, votes for it, and tells everyone."
-    assert "D hears from A: “I voted red”. It now counts 1 of 5 for red." in captions
-    assert "B hears from E: “vote for blue!” It votes blue and tells everyone." in captions
-    assert "B hears from A: “vote for red!” But it has already voted blue." in captions
-    assert "C crashes. Its messages to A, B, D, and E are still in flight." in captions
-    heard = "A hears from D: “I voted red”. It now counts 3 of 5 for red, a majority, and decides red."
-    assert heard in captions
-    late = (
-        "D hears from C, which has crashed: “I voted red”. It now counts 3 of 5 for red, a majority, and decides red."
+    assert captions[0] == (
+        "A proposes red. It sets vote to red, adds A red to votes, and sends VoteFor red to everyone and Voted red to "
+        "everyone."
     )
-    assert captions[-1] == late + " Now every live node has decided."
+    assert "D hears from A: “I voted red”. It adds A red to votes." in captions
+    assert "B hears from A: “vote for red!” It ignores the message." in captions
+    assert "C crashes. What it sent to A, B, D, and E is still in flight." in captions
+    assert captions[-1] == (
+        "D hears from C, which has crashed: “I voted red”. It adds C red to votes and decides red. "
+        "Now every live node has decided."
+    )
+
+
+def test_crash_caption_never_denies_a_message_in_flight():
+    run = Run(System(MajorityVote, 2, {0: "red"}, crashes=2)).then(Propose(0, "red"), Crash(1), Crash(0))
+    assert list_captions(run)[1:] == ["B crashes.", "A crashes. What it sent to B is still in flight."]
 
 
 def test_split_vote_caption():
     captions = list_captions(simulate(System(MajorityVote, 2, {0: "red", 1: "blue"}), seed=1))
     assert captions[-1].endswith("No value has a majority, nothing more can happen, and nobody has decided.")
-
-
-def test_own_vote_completes_majority():
-    captions = list_captions(simulate(System(MajorityVote, 3, {0: "red"}), seed=1))
-    assert (
-        "C hears from A: “vote for red!” It votes red, now counts 2 of 3 for it, decides it, and tells everyone."
-        in captions
-    )
-    single_node = list_captions(simulate(System(MajorityVote, 1, {0: "red"}), seed=1))
-    assert single_node == [
-        "A proposes red, votes for it, now counts 1 of 1 for it, and decides it. Now every node has decided."
-    ]
 
 
 def find_late_vote_run():
@@ -129,11 +127,8 @@ def test_tie_break_captions():
     captions, data = list_captions(run), build_scene(run)
     agreement = data["properties"][0]
     assert agreement["sign"] == "ne" and "But A and D decided red." in captions[agreement["violated"] - 1]
-    assert any("for red and 2 for blue, and starts waiting for" in caption for caption in captions)
-    assert any(
-        "gives up waiting for" in caption and "It has heard 2 for red and 2 for blue, and decides blue." in caption
-        for caption in captions
-    )
+    assert any(caption.endswith("to votes and sets its timer “tie”.") for caption in captions)
+    assert any("’s timer “tie” goes off. It decides blue." in caption for caption in captions)
     assert any(caption.startswith("The network loses ") for caption in captions)
     timers = [
         timer for step in data["steps"] for view in step.get("set", {}).values() for timer in view.get("timers", [])
@@ -156,7 +151,7 @@ def test_untimed_run_has_no_timer_deadline():
 
 def test_restart_caption_lists_durable_and_lost_state():
     run = simulate(System(MajorityVote, 3, {0: "red"}), seed=1, faults=[(5.0, Crash(2)), (6.0, Restart(2))])
-    assert list_captions(run)[-1] == "C restarts. It remembers its decision and has forgotten its vote and its votes."
+    assert list_captions(run)[-1] == "C restarts. It remembers its decision and has forgotten vote and votes."
     view = build_scene(run)["steps"][-2]["set"]["2"]
     assert (view["state"], view["value"], view["status"]) == ("crashed", "red", "crashed") and view["tally"][0] == "red"
 
@@ -165,29 +160,25 @@ def test_drop_caption():
     system = System(MajorityVote, 2, {0: "red", 1: "blue"}, network="lossy")
     run = Run(system).then(Propose(0, "red"))
     captions = list_captions(run.then(Drop(run.last.in_flight[0])))
-    assert captions[-1] == "The network loses A’s message to B: “vote for red!”"
+    assert captions[-1] == "The network loses VoteFor red from A to B."
 
 
 def test_coordinator_captions():
     captions = list_captions(simulate(System(Coordinator, 3, {0: "red", 1: "blue"}), seed=1))
-    assert captions[0] == "A proposes red and asks C: “please initialize to red”."
-    assert captions[2] == "C hears from A: “please initialize to red”. It takes red, decides it, and tells everyone."
-    assert captions[3] == "C hears from B: “please initialize to blue”. But it has already decided red."
+    assert captions[0] == "A proposes red. It sends Initialize red to C."
+    assert captions[2].endswith("It sets value to red, decides red, and sends Final red to everyone.")
+    assert captions[3] == "C hears from B: “please initialize to blue”. It ignores the message."
 
 
 def test_shared_memory_captions():
     captions = list_captions(simulate(System([Memory, CheckThenAct, CheckThenAct], **THREADS), seed=1))
-    assert captions[0] == "Thread 1 proposes Ada and asks memory: “what is it?”"
-    assert captions[4] == "Thread 1 hears from memory: “it is none”. It answers: “set it to Ada”."
-    assert (
-        captions[7]
-        == "Memory hears from thread 2: “set it to Grace”. It takes Grace instead of Ada and answers: “done”."
-    )
+    assert captions[0].startswith("Thread 1 proposes Ada. It ")
+    assert captions[7].startswith("Memory hears from thread 2: “set it to Grace”. It sets value to Grace and sends ")
     assert captions[-1].endswith("Now thread 1 and thread 2 have decided.")
     data = build_scene(simulate(System([Memory, LockThenAct, LockThenAct], **THREADS), seed=1))
-    assert data["nodes"][0]["fields"] == [["value", "none"], ["holder", "none"], ["waiting", "none"]]
-    assert data["steps"][2]["set"]["0"]["fields"] == [["holder", "thread 1"]], "only changed fields are included"
-    assert data["values"] == [["Ada", 0], ["Grace", 1]] and data["nodes"][0]["status"] == "empty"
+    assert data["nodes"][0]["fields"] == [[name, [{"word": "none"}]] for name in ("value", "holder", "waiting")]
+    assert data["steps"][2]["set"]["0"]["fields"] == [["holder", ["thread 1"]]], "only changed fields are included"
+    assert data["values"] == [["Ada", 0], ["Grace", 1]] and data["nodes"][0]["status"] == "running"
 
 
 def test_palette():

@@ -203,8 +203,7 @@ def _build_compact_scene(run: Run) -> JsonObject:
     for i, view in [*enumerate(scene["nodes"]), *updates]:
         (terms[i],) = dict(view["fields"]).get("current_term") or [terms[i]]
         if view["state"] != "crashed":
-            view |= {"state": "undecided", "status": f"{view['status']}, T{terms[i]}"}
-        view["value"] = None
+            view["status"] += f", T{terms[i]}"
         view["fields"] = [field for field in view["fields"] if field[0] in SHOWN_FIELDS]
     return scene | {
         "run": None,

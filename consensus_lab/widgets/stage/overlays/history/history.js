@@ -6,7 +6,7 @@ import { chipsHtml, chipsText } from "../../chips.js";
 import styles from "./history.css";
 
 const HEADING_WIDTH = 116; // in pixels, including the strip's padding
-const [MIN_ENTRY_WIDTH, MAX_ENTRY_WIDTH] = [30, 120];
+const [MIN_ENTRY_WIDTH, MAX_ENTRY_WIDTH] = [27, 120];
 const MAX_ENTRIES = 16; // as in history.py
 
 /** @param {Stage} stage */
@@ -19,7 +19,7 @@ export function createOverlay(stage) {
   let isAbridged = false; // whether entries show only their first part, such as the term
   let renderedKey = "";
 
-  /** Choose how many entries to show. Abridge them only if that lets the whole log fit. */
+  /** Choose how many entries to show. Abridge them if that lets all fit, or if very few would. */
   function fitEntries() {
     const entries = data.changes.filter(([, , column]) => column > 0);
     const texts = new Set(entries.map(([, , , chips]) => chipsText(chips)));
@@ -28,8 +28,9 @@ export function createOverlay(stage) {
     const space = (stage.dom.overlays.clientWidth || stage.width) - HEADING_WIDTH;
     const longest = entries.reduce((most, [, , column]) => Math.max(most, column), 3);
     const fitting = clamp(Math.floor(space / width), 2, MAX_ENTRIES);
-    isAbridged = fitting < longest && longest <= Math.min(space / MIN_ENTRY_WIDTH, MAX_ENTRIES);
-    columnCount = isAbridged ? longest : Math.min(longest, fitting);
+    const fittingAbridged = clamp(Math.floor(space / MIN_ENTRY_WIDTH), 2, MAX_ENTRIES);
+    isAbridged = fitting < longest && (longest <= fittingAbridged || fitting < 3);
+    columnCount = Math.min(longest, isAbridged ? fittingAbridged : fitting);
     return `${width}px`;
   }
   function layout() {
@@ -37,7 +38,7 @@ export function createOverlay(stage) {
     data = stage.run.history;
     if (data.columns) [columnCount, isAbridged] = [data.columns.length - 1, false];
     table.style.setProperty("--width", data.columns ? "128px" : fitEntries());
-    table.style.setProperty("--columns", columnCount);
+    table.style.setProperty("--columns", columnCount - 1);
     table.setAttribute("aria-label", data.columns ? "Ballots" : "Logs");
     renderedKey = "";
   }

@@ -1,0 +1,161 @@
+"""Printing values as chips, and choosing the fields on cards."""
+
+from dataclasses import dataclass
+from enum import Enum
+
+import pytest
+
+from consensus_lab import Deliver, Message, Node, Propose, Run, System, simulate
+from consensus_lab.protocols import BenOr, MajorityVote, Synod
+from consensus_lab.protocols.raft.messages import AppendEntries, RequestVoteReply
+from consensus_lab.protocols.raft.raft import Raft
+from consensus_lab.protocols.replication.caspaxos import Register
+from consensus_lab.protocols.replication.clients import Client
+from consensus_lab.protocols.replication.replicated_log import ReplicatedLog
+from consensus_lab.protocols.state_machines import Entry, Put, Read, Write
+from consensus_lab.viz.scene.printer import NONE, to_text
+from consensus_lab.viz.scene.scene import build_scene
+from consensus_lab.viz.scene.view_model import RunViewModel
+from tests.viz.scene.test_scene import check_scene
+
+TWO = {0: "red", 1: "blue"}
+Phase = Enum("Phase", "OPEN CLOSED")
+
+
+@dataclass
+class Lease:
+    holder: int
+    token: int
+
+
+class Ping(Message):
+    value: object
+
+
+class Pinger(Node):
+    heard: set = set()
+    serials: set = set()
+    lease: object = None
+    constant: int = 1
+
+    def propose(self, value):
+        self.broadcast(Ping(value))
+
+    def receive(self, sender, message):
+        self.heard.add(sender)
+        self.serials.add(len(self.serials))
+        self.lease = Lease(sender, 2)
+
+
+def read_fields(run, node):
+    view_model = RunViewModel(run)
+    return {name: view_model.to_chips(value, name) for name, value in view_model.get_fields(len(run), node).items()}
+
+
+@pytest.mark.parametrize(
+    "name, value, expected",
+    [
+        ("", (1, 0), ["1A"]),
+        ("self.promised", (0, 0), NONE),
+        ("", (7, 1), ["7", "1"]),
+        ("accepted", ((1, 0), "red"), ["1A", "red"]),
+        ("reported", [((1, 0), "red"), ((1, 1), "blue")], [["1A", "red"], ["1B", "blue"]]),
+        ("self.promises", {2: None, 1: ((1, 1), "blue")}, [["B", "1B", "blue"], ["C", "none"]]),
+        ("votes", {2, 0}, ["A", "C"]),
+        ("sender", 2, ["C"]),
+        ("sender", -1, ["-1"]),
+        ("", 2, ["2"]),
+        ("", [], NONE),
+        ("", "", ['""']),
+        ("", Phase.OPEN, ["OPEN"]),
+        ("", Ping([1, 2]), [["Ping", "1", "2"]]),
+        ("", Entry(0, 1, Put("x", 1)), ["x=1"]),
+        ("", list(range(20)), [{"word": "12 more"}, *map(str, range(12, 20))]),
+    ],
+)
+def test_default_printing(name, value, expected):
+    assert RunViewModel(simulate(System(Synod, 3, TWO), seed=1)).to_chips(value, name) == expected
+
+
+def test_ballot_separates_long_name_from_round():
+    assert read_fields(simulate(System(Synod, 2, {0: "red"}, names=["Ada", "Bob"])), 1)["promised"] == ["1 Ada"]
+
+
+def test_cyclic_value_is_cut_off():
+    items = []
+    items.append(items)
+    assert RunViewModel(Run(System(Synod, 3))).to_chips(items) == ["…"]
+
+
+def test_user_protocol_needs_no_hooks():
+    run = simulate(System(Pinger, 3, {1: "red", 2: "blue"}), seed=1)
+    fields = read_fields(run, 0)
+    assert (fields["heard"], fields["serials"], fields["lease"][1]) == (["B", "C"], ["0", "1"], "2")
+    assert fields["lease"][0] in "BC" and build_scene(run)["shown"] == [["heard", "serials", "lease"]] * 3
+
+
+def test_hooks_apply_to_cards_pills_and_captions():
+    class Loud(Pinger):
+        card_fields = ("constant", "missing")
+
+        @staticmethod
+        def format_field(name, value):
+            return value.upper() if name in ("value", "heard") else f"#{value}" if name == "constant" else value
+
+    data = build_scene(simulate(System(Loud, 2, {0: "red"})))
+    assert data["shown"][0] == ["constant"] and ["constant", ["#1"]] in data["nodes"][0]["fields"]
+    assert data["messages"][0][7:] == [[["value", ["RED"]]], ["RED"]] and data["steps"][1]["text"] == "A → B Ping RED"
+    assert data["steps"][1]["caption"].startswith("B receives Ping RED from A. It adds A to heard")
+
+
+def test_fields_may_be_named_like_hooks():
+    class Odd(MajorityVote):
+        card_fields: tuple = ("card_fields",)
+        format_field: str = "x"
+
+    assert build_scene(simulate(System(Odd, 3, TWO), seed=1))["shown"][0] == ["vote", "votes"]
+
+
+@pytest.mark.parametrize(
+    "template, expected",
+    [
+        ("vote for {value}, in T{value}", [{"word": "vote for"}, "1", {"word": "in"}, "T1"]),
+        ("", []),
+        ("{missing}", ["1"]),
+        ("T{value", ["1"]),
+        (7, ["1"]),
+    ],
+)
+def test_label_becomes_words_and_chips(template, expected):
+    class Labeled(Ping):
+        label = template
+
+    assert RunViewModel(Run(System(Pinger, 2))).print_content(Labeled(1)) == expected
+
+
+def test_raft_pills():
+    view_model = RunViewModel(Run(System(Raft, 3)))
+    assert view_model.format_message(AppendEntries(3, 2, 2, (), 0)) == "AppendEntries T3 after entry 2 of T2"
+    assert view_model.print_content(AppendEntries(1, 0, 0, ((1, Entry(3, 1, Put("x", 1))),), 0))[-1] == ["T1", "x=1"]
+    assert view_model.format_message(RequestVoteReply(2, False)) == "RequestVoteReply T2 no"
+
+
+def test_colors_inside_commands_are_values():
+    run = simulate(System([Register] * 3 + [Client], proposals={3: (Write("blue"), Read())}), seed=1)
+    data = build_scene(run, valencies=False)
+    check_scene(data)
+    assert dict(data["values"])["blue"] == 1 and "blue" not in data["proposals"]
+    assert {(row[3], to_text(row[8])) for row in data["messages"] if row[2] == "Answer"} == {("blue", "blue")}
+    assert read_fields(run, 3)["answers"] == [["Write", "blue", "→", "blue"], ["Read", "→", "blue"]]
+    assert read_fields(run, 0)["accepted"][1] == "blue"
+
+
+def test_status_of_a_server_says_nothing_about_its_log():
+    data = build_scene(simulate(System(ReplicatedLog, 3, TWO), seed=1), valencies=False)
+    assert {view["status"] for step in data["steps"] for view in step.get("set", {}).values()} == {"running"}
+
+
+def test_ben_or_tells_reports_from_suggestions():
+    run = Run(System(BenOr, 3, TWO)).then(Propose(0, "red"), Propose(1, "blue"))
+    run = run.then(Deliver(next(e for e in run.last.in_flight if (e.sender, e.receiver) == (0, 1))))
+    assert read_fields(run, 1)["received"] == [["A", "red"], ["B", "blue"], ["B", "suggests", "none"]]
