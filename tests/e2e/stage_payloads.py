@@ -5,7 +5,7 @@ import random
 
 def view(state="undecided", value=None, **extra):
     status = f"{state} {value}" if value else state
-    return {"state": state, "value": value, "status": status, "fields": [["vote", value or "none"]], **extra}
+    return {"state": state, "value": value, "status": status, "fields": [["vote", [value or {"word": "none"}]]], **extra}
 
 
 class SceneBuilder:
@@ -17,6 +17,7 @@ class SceneBuilder:
         self.extra = {"title": "A split vote", "protocol": "MajorityVote", "network": "lossy", "seed": 7}
         self.extra |= {
             "valency": None,
+            "shown": [["vote"] for _ in self.names],
             "properties": [],
             "budgets": {"crash": None, "restart": None, "timeout": None},
             "run": {"version": 1, "title": "split"},
@@ -24,7 +25,7 @@ class SceneBuilder:
         } | extra
 
     def send(self, sender, receiver, label, value):
-        self.messages.append([sender, receiver, label, value, len(self.steps), None, None])
+        self.messages.append([sender, receiver, label, value, len(self.steps), None, None, [], [value] if value else []])
         return len(self.messages) - 1
 
     def step(self, kind, node, text, *, after=0.4, caption=None, effect="", mark="", changed=None, **extra):
@@ -40,7 +41,7 @@ class SceneBuilder:
         sender, receiver, label, value, *_ = self.messages[message]
         text = f"{self.names[sender]} → {self.names[receiver]} {label} {value or ''}".strip()
         self.step(kind, receiver, text, msg=message, **extra)
-        self.messages[message][5:] = [len(self.steps), kind]
+        self.messages[message][5:7] = [len(self.steps), kind]
 
     def json(self, **extra):
         nodes = [view(tally=[None] * len(self.names), timers=[]) for _ in self.names]
@@ -171,7 +172,7 @@ def sample_payload():
     ]
     other["steps"][6]["caption"] = "The vote is lost on the other branch."
     other["messages"] = [
-        [*m[:5], *([7, "drop"] if i == 1 else m[5:] if (m[5] or 99) < 7 else [None, None])]
+        [*m[:5], *([7, "drop"] if i == 1 else m[5:7] if (m[5] or 99) < 7 else [None, None]), *m[7:]]
         for i, m in enumerate(other["messages"])
         if m[4] < 7
     ]

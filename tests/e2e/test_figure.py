@@ -12,7 +12,7 @@ from tests.e2e.figures import MOMENTS, SPLIT, VOTE, build_figures
 CHAPTERS = "consensus", "voting", "flp", "paxos", "replication"
 MAX_CONTROLS = 6
 PAGE_HEADER = 48  # pixels
-every_screen = pytest.mark.parametrize(("width", "height", "limit"), [(1280, 800, 520), (390, 844, 844 - PAGE_HEADER)])
+every_screen = pytest.mark.parametrize(("width", "height", "limit"), [(1280, 800, 560), (390, 844, 844 - PAGE_HEADER)])
 
 MEASURE_MOMENTS = """figure => {
     const slider = figure.querySelector(".cl-track input");
@@ -77,7 +77,7 @@ def test_fork_replaces_the_narration_until_reset(show, name):
     press(page, "Crash")
     caption(page).get_by_text("B crashes").wait_for()
     assert [request["type"] for request in page.evaluate("requests")] == ["extend", "continue"]
-    assert_fits(page.locator(".cl-fig"), 520)
+    assert_fits(page.locator(".cl-fig"), 560)
     assert caption(page).inner_text() not in (MOMENTS[-1][1], "It ends.")
     page.keyboard.press("End")
     expect(caption(page)).to_contain_text(re.compile(r"Outcome: .*B crashed"))

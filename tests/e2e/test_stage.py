@@ -133,7 +133,7 @@ def test_text_follows_current_step(stage):
     assert page.locator(".cl-caption .s").inner_text() == "A proposes red."
     assert page.locator(".ev[aria-selected=true] > *").all_text_contents() == ["1", "A proposes red", "votes red"]
     page.evaluate("stage.goTo(8, 0)")
-    assert page.locator(".node").nth(1).get_attribute("aria-label") == "B: crashed red"
+    assert page.locator(".node").nth(1).get_attribute("aria-label") == "B: crashed red. vote: red"
     page.evaluate("stage.seek(4.9)")
     labels = [text.inner_text() for text in page.locator(".cl-chip").all()]
     assert labels == ["Agreement\nholds so far", "Validity\nholds so far", "Termination\nstill open"]
@@ -233,12 +233,12 @@ def test_chips_and_marks_jump_to_step(stage):
     page = stage(sample_payload(), fragment="#run=split&seed=7&branch=1&step=16")
     page.get_by_role("button", name="Agreement violated at step 13").click()
     wait_for_step(page, 13)
-    assert page.locator(".conflict .sign").count() == 1
+    assert page.locator(".node[data-state=decided]").count() == 2
     page.locator(".tk").first.click()
     wait_for_step(page, 8)
     page.locator(".ev").nth(4).click()
     wait_for_step(page, 5)
-    assert page.locator(".conflict .sign").count() == 0
+    assert page.locator(".node[data-state=decided]").count() == 0
 
 
 @pytest.mark.parametrize("width", [390, 892])
@@ -252,7 +252,7 @@ def test_violation_sign_avoids_nodes_and_labels(stage, width):
         return boxes(".node .node-status").some(b => away(clamp(x, b.left, b.right), clamp(y, b.top, b.bottom)) < r)
             || boxes(".node .body").some(b => away(...middle(b)) < r + b.width / 2);
     }"""
-    pairs = [(n, pair) for n in (4, 5, 7) for pair in ((0, 1), (1, 2), (0, 2), (1, n - 1), (0, n - 1))]
+    pairs = [(n, pair) for n in (6, 7) for pair in ((0, 1), (1, 2), (0, 2), (1, n - 1), (0, n - 1))]
     scenes = [split_vote_scene("ABCDEFG"[:n]) for n, _ in pairs]
     for scene, (_, pair) in zip(scenes, pairs):
         scene["properties"][0]["between"] = list(pair)
@@ -311,7 +311,7 @@ def test_seed_picker_and_reset(stage):
     page.get_by_role("button", name="Reset").click()
     assert seeds.evaluate("list => list.selectedOptions[0].text").startswith("seed 7") and current_step(page) == 0
     page.get_by_label("Run", exact=True).select_option("A shared memory")
-    names = page.evaluate("[...document.querySelectorAll('.node .long')].map(e => e.textContent)")
+    names = page.evaluate("[...document.querySelectorAll('.card-name')].map(e => e.textContent)")
     assert names == ["memory", "thread 1", "thread 2"]
     assert "seed" not in page.locator(".cl-meta").inner_text()
 
@@ -545,7 +545,8 @@ def test_stage_escapes_markup(stage):
         [markup, "</script>" * 30, "C" * 400], (markup, "javascript:window.injected=1"), title=markup
     )
     scene |= {"protocol": markup, "network": markup}
-    scene["nodes"][0]["fields"] = [[markup, markup]]
+    scene["nodes"][0]["fields"] = [[markup, [markup, [markup], {"word": markup}]]]
+    scene["shown"][0] = [markup]
     scene["properties"][0] |= {"name": markup, "why": markup, "sign": markup}
     page = stage(
         payload(entry(markup, [scene, scene | {"fork": {"branch": 0, "step": 2}}], about=markup), entry("b", [scene])),

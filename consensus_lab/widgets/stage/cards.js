@@ -215,6 +215,7 @@ export function createCards(stage) {
         isInFocus ? "focus" : "recedes",
         !look.isPill && !isPointedAt && "small",
         isStopped && "stopped",
+        id === stage.hoveredMessage && "hovered",
       ]
         .filter(Boolean)
         .join(" ");
