@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 import ast
+import io
 import linecache
 import sys
 from collections.abc import Iterable, Iterator
@@ -32,6 +33,11 @@ def collect_source(classes: Iterable[type]) -> str:
     for name in class_names:
         visit(name)
     return "\n\n".join(dict.fromkeys(sources.values()))
+
+
+def register_source(source: str, file: str) -> None:
+    """Make `source` available to tracebacks and figures as the text of `file`, which need not exist."""
+    linecache.cache[file] = len(source), None, io.StringIO(source, newline=None).readlines(), file
 
 
 def _index_definitions() -> dict[str, tuple[str, list[str]]]:

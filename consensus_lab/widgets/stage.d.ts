@@ -287,6 +287,8 @@ interface Stage {
     hoveredMessage: number | null;
     hoveredNode: number | null;
     display: Display;
+    /** The height of the space-time diagram, if it is not `maxViewHeight`. */
+    maxDiagramHeight?: number;
     /** The source pane, once it has been shown. */
     source: { update: () => void } | null;
     /** The stop that a figure is at or has just left, and the next one. */

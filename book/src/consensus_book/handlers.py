@@ -6,7 +6,6 @@ This is the entry point of the Pyodide worker, so nothing that it imports may ne
 # ruff: noqa: F401
 
 import json
-import linecache
 import zlib
 from functools import cache
 from typing import Any
@@ -21,7 +20,7 @@ import consensus_lab.widgets.stage.findings
 import consensus_lab.widgets.stage.handlers
 import consensus_lab.widgets.state_graph.handlers
 from consensus_book import deeper, paxos, replication, voting
-from consensus_lab.model.class_source import COLLECTED_MODULE
+from consensus_lab.model.class_source import COLLECTED_MODULE, register_source
 from consensus_lab.model.node import Node
 from consensus_lab.model.serialization.safe_json import parse
 from consensus_lab.model.serialization.values import register_protocols
@@ -50,7 +49,7 @@ def _encode_reply(reply: JsonObject) -> str:
 def _load_chapter_protocols(source: str) -> tuple[type[Node], ...] | None:
     namespace: dict[str, Any] = {"__name__": COLLECTED_MODULE}
     file = f"<chapter {zlib.crc32(source.encode()):08x}>"  # each widget has its own source
-    linecache.cache[file] = len(source), None, source.splitlines(keepends=True), file
+    register_source(source, file)
     exec(compile(source, file, "exec"), namespace)
     return _list_protocols(namespace) or None
 

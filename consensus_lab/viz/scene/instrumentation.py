@@ -9,7 +9,7 @@ import dis
 import linecache
 import warnings
 from collections.abc import Iterator
-from copy import deepcopy
+from copy import copy
 from functools import lru_cache
 from inspect import CO_ASYNC_GENERATOR, CO_COROUTINE, CO_GENERATOR
 from types import CodeType, FunctionType
@@ -70,15 +70,15 @@ def _instrument(code: CodeType, source: str, is_cell: bool) -> Instrumented | No
             definition, owner = _index_functions(source)[code.co_name, code.co_firstlineno]
             # The code may have more than the source, since the editor guards loops and pytest rewrites assertions.
             asserts = [node for node in ast.walk(definition) if isinstance(node, ast.Assert)]
-            plain = compile(_enclose(deepcopy(definition), owner, code), FILE, "exec", dont_inherit=True)
+            plain = compile(_enclose(definition, owner, code), FILE, "exec", dont_inherit=True)
             missing = _list_operands(_find_function(plain)) - _list_operands(code)
             if {line for line, _ in missing}.difference(*map(_list_lines, asserts)):
                 return None
             rewriter = _Rewriter(definition)
-            copy = _find_function(compile_with_sorted_sets(_enclose(rewriter.result, owner, code), FILE))
+            traced = _find_function(compile_with_sorted_sets(_enclose(rewriter.result, owner, code), FILE))
     except (KeyError, SyntaxError, ValueError, RecursionError):
         return None
-    return Instrumented(copy, rewriter.sites, _build_listing(source, owner or definition, is_cell))
+    return Instrumented(traced, rewriter.sites, _build_listing(source, owner or definition, is_cell))
 
 
 @lru_cache(maxsize=64)
@@ -114,8 +114,8 @@ def _enclose(definition: ast.FunctionDef, owner: Any, original: CodeType) -> ast
     """Put a definition in scopes that give it the free variables and mangled names of the original."""
     scopes = f"def _({', '.join((FRAME, *original.co_freevars))}):\n class ___{getattr(owner, 'name', '')}: pass"
     module: Any = ast.parse(scopes)
-    module.body[0].body[0].body = [definition]
-    definition.decorator_list = []
+    module.body[0].body[0].body = [bare := copy(definition)]
+    bare.decorator_list = []
     return module
 
 
@@ -136,6 +136,13 @@ def _build_listing(source: str, block: ast.stmt, is_cell: bool) -> Listing:
     indent, offset = lines[block.lineno - 1][: block.col_offset], numbers.start - 1 if is_cell else 0
     rows = [(n - offset, lines[n - 1].removeprefix(indent).expandtabs(4).rstrip()) for n in numbers if n not in hidden]
     return Listing(tuple(rows), offset)
+
+
+def _clone(node: Any) -> Any:
+    """Copy a syntax tree, several times faster than `copy.deepcopy`."""
+    if isinstance(node, ast.AST):
+        return ast.copy_location(type(node)(**{name: _clone(part) for name, part in ast.iter_fields(node)}), node)
+    return [*map(_clone, node)] if isinstance(node, list) else node
 
 
 def _report(method: str, *arguments: Any) -> ast.Call:
@@ -174,7 +181,7 @@ class _Rewriter:
 
     def __init__(self, definition: ast.FunctionDef) -> None:
         self.sites = [Site(definition, range(definition.lineno, definition.lineno + 1))]
-        self.result = deepcopy(definition)
+        self.result = _clone(definition)
         self.result.body = self._block(definition.body[ast.get_docstring(definition) is not None :]) or [ast.Pass()]
 
     def _add_site(self, node: Any, *header: Any) -> int:
@@ -187,15 +194,13 @@ class _Rewriter:
         return [ast.copy_location(part, node) for node in statements for part in self._statement(node)]
 
     def _statement(self, node: Any) -> list[ast.stmt]:
-        new = deepcopy(node)
+        new, prefix = _clone(node), []
         match node:
             case ast.FunctionDef() | ast.AsyncFunctionDef() | ast.ClassDef() | ast.Global() | ast.Nonlocal():
                 return [new]
             case ast.If(test) | ast.While(test) | ast.Assert(test):
                 new.test = self._condition(self._add_site(node, test), test)
-                prefix = []
             case ast.Try() | ast.TryStar():
-                prefix = []
                 for old, handler in zip(node.handlers, new.handlers):
                     handler.body = self._block(old.body)
             case ast.Match(subject, cases):
@@ -221,7 +226,7 @@ class _Rewriter:
             case ast.Return(ast.expr() as value):
                 new.value = _report("returns", value)
             case ast.Expr(ast.Call(ast.Call(ast.Attribute(ast.Name(name)), arguments))) if name == FRAME:
-                arguments.append(ast.Constant(True))
+                arguments.append(ast.Constant(True))  # the call is a statement; see `Frame.follow`
         names = [target.id for target in list_targets(node) if isinstance(target, ast.Name)]
         report = _report("assigned", *(ast.Name(name, ast.Load()) for name in names))
         return [ast.Expr(_report("enter", site)), new, *([ast.Expr(report)] if list_targets(node) else [])]
@@ -246,7 +251,7 @@ class _Rewriter:
                 capture_parts(pattern.pattern)
             return pattern
 
-        site, pattern = self._add_site(case, case.pattern, case.guard), capture_parts(deepcopy(case.pattern))
+        site, pattern = self._add_site(case, case.pattern, case.guard), capture_parts(_clone(case.pattern))
         tests += [case.guard] if case.guard else []
         guard = ast.BoolOp(ast.And(), tests) if len(tests) > 1 else tests[0] if tests else None
         self.sites[site] = self.sites[site]._replace(node=ast.match_case(case.pattern, guard, case.body))
@@ -269,8 +274,8 @@ class _Rewriter:
 
     def _expression(self, node: ast.expr) -> ast.expr:
         """Return a copy of an expression that follows its calls."""
-        copy = deepcopy(node)
-        for call in [part for part in ast.walk(copy) if isinstance(part, ast.Call)]:
+        clone = _clone(node)
+        for call in [part for part in ast.walk(clone) if isinstance(part, ast.Call)]:
             if not (isinstance(call.func, ast.Name) and call.func.id in ("set", "frozenset", "len", "super")):
                 call.func = _report("follow", call.func)
-        return copy
+        return clone

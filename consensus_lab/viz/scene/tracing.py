@@ -29,7 +29,7 @@ from consensus_lab.viz.scene.instrumentation import (
 from consensus_lab.viz.scene.printer import COLLECTIONS, Chips, to_text
 from consensus_lab.viz.scene.view_model import RunViewModel
 
-MAX_STEPS = 2_000  # later steps of a run are not traced
+MAX_CALLS = 1_000  # distinct ones per run; later steps are not traced
 MAX_STATEMENTS = 20_000  # per step
 MAX_TEXT = 32  # characters of an operand
 MAX_COPIED_ITEMS = 100
@@ -175,6 +175,7 @@ class _StepTracer:
         self._load, self._stack = load, list[Frame]()
         self._guards: dict[str, list[Record]] = {}  # those in effect at the first decision, the first send and the end
         self.records: list[Record] = []
+        self.raised: dict[int, tuple[Exception, Record]] = {}  # each exception by ID, with where it was first seen
         self.first_call: tuple[list[Record], list[Record]] | None = None  # its records, and the deciding guards
 
     def invoke(self, handler: Any, *arguments: Any) -> Any:
@@ -215,6 +216,9 @@ class _StepTracer:
             self._stack.append(frame)
             try:
                 return clone(*bound, *arguments, **keywords)
+            except Exception as error:
+                self.raised.setdefault(id(error), (error, frame.record))
+                raise
             finally:
                 self._stack.pop()
                 if self._stack and frame.result:
@@ -234,6 +238,7 @@ class RunTracer:
         self._view_model, self._run = view_model, view_model.run
         self._runner = copy(view_model.system.runner)
         self._load = lru_cache(maxsize=None)(self._instrument)
+        self._traces: dict[int, JsonObject] = {}
         self.code: list[list[Any]] = []
         self._rows: dict[int, tuple[Listing, dict[int, int]]] = {}  # by ID: the index in `code` of each line
         for cls in view_model.system.classes:
@@ -259,18 +264,24 @@ class RunTracer:
 
     def trace(self, step: int) -> JsonObject:
         """Return the keys to add to a step, which are none if no code ran or it can't be shown."""
+        reaction = id(self._run.reaction(step))  # equal calls, such as heartbeats, share their result
+        if reaction not in self._traces:
+            self._traces[reaction] = self._trace(step) if len(self._traces) < MAX_CALLS else {}
+        return self._traces[reaction]
+
+    def _trace(self, step: int) -> JsonObject:
         tracer = self._repeat(step)
         if not tracer or not tracer.first_call or not tracer.first_call[0]:
             return {}
         (records, guards), failure = tracer.first_call, self._run.reaction(step).local.failure
-        key = tracer.records[-1] if failure else _choose_key_record(records, guards)
+        key = [*tracer.raised.values()][-1][1] if failure and tracer.raised else _choose_key_record(records, guards)
         shown: dict[int, Record | None] = {}  # each line shows its last execution in the first handler, if any
-        for record in [*tracer.records, *records, key]:
+        for record in {id(record.site): record for record in [*tracer.records, *records, key]}.values():
             first, *others = self._list_rows(record)
             shown |= {first: record} | dict.fromkeys(others)
-        notes = {row: record and self._describe(record) for row, record in shown.items()}
         line = next(self._list_rows(key))
-        if failure and not notes[line]:
+        notes = {row: record and self._describe(record) for row, record in (shown | {line: key}).items()}
+        if failure and key.outcome is None:
             notes[line] = [{"word": failure.description}]
         read = next((sorted(guard.fields) for guard in reversed(guards) if guard.fields), None)
         lines = [[row, note] if note else [row] for row, note in notes.items()]
@@ -279,7 +290,7 @@ class RunTracer:
     def _repeat(self, step: int) -> _StepTracer | None:
         """Call a step's handler again, and return its trace if the result is the same."""
         event = self._run.events[step - 1]
-        if step > MAX_STEPS or isinstance(event, (Crash, Drop, Duplicate)):
+        if isinstance(event, (Crash, Drop, Duplicate)):
             return None
         tracer, choices = _StepTracer(self._load), iter(get_choices(event))
         local, self._runner.invoke = self._run.configurations[step - 1].local_states[event.node], tracer.invoke
@@ -288,8 +299,8 @@ class RunTracer:
         except (ProtocolError, _TooLong):
             return None
         expected = self._run.reaction(step)
-        if actual.local.failure and expected.local.failure:  # the copy is in another file
-            return tracer if actual.local.failure.description == expected.local.failure.description else None
+        if (new := actual.local.failure) and (old := expected.local.failure):  # pytest rewords a failed assertion
+            return tracer if new.description == old.description or new.line == old.line else None
         return tracer if actual[:3] == expected[:3] else None
 
     def _describe(self, record: Record) -> Chips:
@@ -299,7 +310,7 @@ class RunTracer:
             return [{"word": self._describe_test(record.tests[-1])}]
         if not _is_computed(node) or len(record.values) > 1 and all(value is None for _, value in record.values):
             return []
-        values = [self._view_model.to_chips(value, name) for name, value in record.values if name != "_"]
+        values = [self._print(value, name) for name, value in record.values if name != "_"]
         return [chip for chips in values if chips != [UNPRINTABLE] for chip in chips]
 
     def _describe_test(self, test: Test) -> str:
@@ -319,8 +330,14 @@ class RunTracer:
             text += f" {SYMBOLS.get(operator) or WORDS[operator][i < len(operators) or test.value is True]} {operand}"
         return f"{text} is false" if test.value is False and operators[-1] in SYMBOLS else text
 
+    def _print(self, value: Value, name: str) -> Chips:
+        try:
+            return self._view_model.to_chips(value, name)
+        except Exception:  # unlike a field, a local variable can hold anything
+            return [UNPRINTABLE]
+
     def _format(self, value: Value, name: str) -> str:
-        chips = self._view_model.to_chips(value, name)
+        chips = self._print(value, name)
         if issubclass(type(value), COLLECTIONS) and not value:
             return "[]"
         text = to_text(chips, ", ")

@@ -61,6 +61,7 @@ export function createExplorer(panes, { onopen, onclose }) {
     const height = isConstrained ? Math.max(MIN_VIEW_HEIGHT, cell.clientHeight - 1) : Infinity;
     if (height === stage.maxViewHeight) return;
     stage.maxViewHeight = height;
+    stage.maxDiagramHeight = isConstrained ? stage.diagram.el.clientHeight - 1 : undefined;
     stage.layout();
   }
   const observer = new ResizeObserver(() => requestAnimationFrame(fitViews));
@@ -69,6 +70,7 @@ export function createExplorer(panes, { onopen, onclose }) {
     const { host, stage } = current;
     stage.player.pause();
     stage.select(null);
+    stage.maxDiagramHeight = undefined;
     if (!stage.moves.isFolded()) stage.moves.toggle();
     host.classList.add("cl-compact");
     current.el.firstChild.after(host);

@@ -94,7 +94,7 @@ export function createDiagram(stage) {
       run.annotation || (fields[run.n - 1]?.length ?? 0) > 1 ? 58 : isCompact ? 38 : 22;
     const maxRowHeight = isCompact ? 156 : stage.maxViewHeight < Infinity ? 88 : isNarrow ? 34 : 40;
     const rowHeight = clamp(
-      Math.floor((stage.maxViewHeight - top - bottom) / (run.n - 1)),
+      Math.floor(((stage.maxDiagramHeight ?? stage.maxViewHeight) - top - bottom) / (run.n - 1)),
       20,
       maxRowHeight,
     );

@@ -3,7 +3,6 @@
 import ast
 import hashlib
 import io
-import linecache
 import re
 import tokenize
 from collections.abc import Mapping
@@ -11,6 +10,7 @@ from typing import Any
 
 from consensus_book.exercises.interpreter_state import InterpreterSnapshot
 from consensus_book.exercises.loop_guard import add_loop_guards
+from consensus_lab.model.class_source import register_source
 from consensus_lab.model.errors import format_error
 from consensus_lab.model.node import Node
 from consensus_lab.model.user_code import LINE_END, find_error_line, find_protocols
@@ -70,7 +70,7 @@ def load_submission(code: str | None, starter: str = "") -> dict[str, Any]:
 
 
 def _execute(code: str, file: str, namespace: dict[str, Any]) -> None:
-    linecache.cache[file] = len(code), None, code.splitlines(keepends=True), file
+    register_source(code, file)
     exec(compile(add_loop_guards(ast.parse(code, file)), file, "exec", dont_inherit=True), namespace)
 
 

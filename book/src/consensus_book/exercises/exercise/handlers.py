@@ -14,12 +14,14 @@ from consensus_book.exercises.interpreter_state import InterpreterSnapshot
 from consensus_book.exercises.outcome import Outcome
 from consensus_book.exercises.playground import case_from_settings, check_playground, create_playground_grader
 from consensus_book.exercises.submission import (
+    STARTER_FILE,
     SUBMISSION_FILE,
     SubmissionError,
     find_last_protocol,
     load_submission,
     to_submission_error,
 )
+from consensus_lab.model.class_source import register_source
 from consensus_lab.model.errors import ProtocolError
 from consensus_lab.model.properties import require_properties
 from consensus_lab.model.user_code import find_protocols
@@ -31,6 +33,7 @@ PLAYGROUND = "playground"  # exercise ID for checking any protocol in a system t
 MAX_SECONDS = 30  # the page times out after a minute
 
 _paused_graders: dict[str, Grader] = {}  # at most one entry, because a paused search can hold a lot of memory
+_load_cached = lru_cache(maxsize=2)(load_submission)
 
 
 @handler("check")
@@ -77,10 +80,13 @@ def handle_with(request: JsonObject, _context: Context) -> JsonObject:
         return dispatch(inner, Context(find_protocols(namespace)))
 
 
-@lru_cache(maxsize=2)
 def load_namespace(code: str | None, name: str) -> dict[str, Any]:
     """Execute `code` on top of the named exercise's starter code and return its globals."""
-    return load_submission(code, str(CATALOG[name].starter) if name in CATALOG else "")
+    starter = str(CATALOG[name].starter) if name in CATALOG else ""
+    namespace = _load_cached(code, starter)
+    register_source(starter, STARTER_FILE)  # another submission may have been loaded since
+    register_source(code or "", SUBMISSION_FILE)
+    return namespace
 
 
 def _create_grader(request: JsonObject, playground_case: Case | None, namespace: dict[str, Any]) -> Grader:

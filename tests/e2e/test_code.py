@@ -1,0 +1,66 @@
+"""Tests for the code strip and the source pane."""
+
+import pytest
+from playwright.sync_api import expect
+
+from consensus_book.runs import deliver
+from consensus_lab import Propose, Run, System
+from consensus_lab.protocols import Synod
+from consensus_lab.protocols.paxos.synod import Accept, Prepare, Promise
+from consensus_lab.widgets import Figure, Stage
+
+GUARD = "case Accept(ballot, value) if ballot >= self.promised:"
+START = Run(System(Synod, 3, {0: "red", 1: "blue"})).then(Propose(0, "red"), Propose(1, "blue"))
+RUN = deliver(START, (Prepare, 0, 2), (Promise, 2, 0), (Prepare, 1, 2), (Accept, 0, 2))
+MOMENTS = [("C -> A Promise", "A has a majority.", (), "self.broadcast(Accept"), ("A -> C Accept", "C ignores it.")]
+IS_INSIDE = """element => {
+    const [inner, outer] = [element, element.parentElement].map(part => part.getBoundingClientRect());
+    return inner.top >= outer.top && inner.bottom <= outer.bottom && inner.right <= outer.right + 1;
+}"""
+
+
+@pytest.mark.parametrize(("width", "limit"), [(1280, 560), (390, 796)])
+def test_strip_shows_the_guard_at_a_constant_height(show, axe, width, limit):
+    page = show(Figure(RUN, moments=MOMENTS, code=True), width=width, reduced_motion="reduce")
+    strip, figure = page.locator(".cl-excerpt"), page.locator(".cl-fig")
+    expect(strip).to_contain_text("self.broadcast(Accept")
+    height = figure.bounding_box()["height"]
+    page.get_by_role("button", name="Next moment").click()
+    expect(strip.locator(".ran .text")).to_have_text([GUARD])
+    expect(strip.locator(".cl-values")).to_have_text(["1A ≥ 1B is false"])
+    assert figure.bounding_box()["height"] == height <= limit
+    assert all(line.evaluate(IS_INSIDE) for line in strip.locator(".cl-line").all())
+    assert axe(page, ".cl-excerpt") == []
+
+
+def test_strip_is_left_out_unless_asked_for_and_available(show):
+    figure = Figure(RUN, moments=MOMENTS, code=True)
+    scene = {key: value for key, value in figure.payload["entries"][0]["seeds"][0][0].items() if key != "code"}
+    without_source = {"entries": [figure.payload["entries"][0] | {"seeds": [[scene]]}]}
+    for changes in {"code": False}, without_source:
+        page = show(figure, payload=figure.payload | changes)
+        page.wait_for_selector(".cl-fig")
+        assert page.locator(".cl-line").count() == page.locator(".cl-excerpt").count() == 0
+
+
+@pytest.mark.parametrize("width", [1280, 390])
+def test_source_pane_follows_the_run_in_explore(show, axe, width):
+    page = show(Figure(RUN, moments=MOMENTS, still=1), width=width, height=800, reduced_motion="reduce")
+    page.get_by_role("button", name="Explore").click()
+    key = page.locator(".cl-source .key")
+    expect(key).to_contain_text("1A ≥ 1B is false")
+    assert key.evaluate(IS_INSIDE)
+    page.keyboard.press("Home")
+    expect(page.locator(".cl-source .ran")).to_have_count(0)
+    page.keyboard.press("ArrowRight")
+    expect(page.locator(".cl-source .ran").first).to_contain_text("def propose")
+    assert key.evaluate(IS_INSIDE)
+    assert axe(page, ".cl-source") == []
+    assert page.locator(".cl-explorer > .cl-stage").evaluate("stage => stage.scrollWidth <= stage.clientWidth")
+    if width > 1000:
+        for view in ".cl-explorer > .cl-stage", ".cl-explorer .cl-time":
+            page.wait_for_function("el => el.scrollHeight <= el.clientHeight", arg=page.query_selector(view))
+
+
+def test_stage_has_a_source_pane(show):
+    expect(show(Stage(RUN, step=6)).locator(".cl-source .key")).to_contain_text(GUARD)

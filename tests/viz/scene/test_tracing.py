@@ -1,0 +1,278 @@
+"""Tests for the lines of code and values that a scene shows for each step."""
+
+import json
+import sys
+import textwrap
+from types import ModuleType
+
+import pytest
+
+from consensus_book.exercises.exercise.handlers import load_namespace
+from consensus_book.handlers import handle_request_json
+from consensus_book.runs import deliver
+from consensus_lab import Message, Node, Propose, Run, System, explore, simulate
+from consensus_lab.model.class_source import collect_source, register_source
+from consensus_lab.protocols import BenOr, MajorityVote, MultiPaxos, Raft, Synod
+from consensus_lab.protocols.paxos.synod import Accept, Prepare, Promise
+from consensus_lab.viz.scene import tracing
+from consensus_lab.viz.scene.printer import to_text
+from consensus_lab.viz.scene.scene import build_scene
+from consensus_lab.widgets import Figure
+
+PROPOSALS = {0: "red", 1: "blue"}
+ECHO = '''\
+from consensus_lab import Message, Node
+
+class Ping(Message):
+    count: int
+
+class Echo(Node):
+    """A docstring."""
+
+    seen: int = 0
+
+    def propose(self, value):
+        for to in self.nodes:
+            self.send(to, Ping(2))
+
+    def receive(self, sender, message):
+        if message.count > self.seen:
+            self.seen = message.count
+'''
+
+
+def list_lines(scene, step):
+    """Return the note beside each line that ran in a step."""
+    lines = scene["steps"][step - 1].get("lines", ())
+    return {scene["code"][row][1].strip(): to_text(note[0]) if note else "" for row, *note in lines}
+
+
+def get_key_line(scene, step):
+    text = scene["code"][scene["steps"][step - 1]["line"]][1].strip()
+    return text, list_lines(scene, step)[text]
+
+
+def propose(cls, value="red", n=1, **options):
+    return build_scene(Run(System(cls, n, {0: value}, **options), [Propose(0, value)]), valencies=False)
+
+
+@pytest.fixture
+def run_cell(monkeypatch):
+    """Return a function that executes source as a notebook does, and returns the notebook's namespace."""
+    main = ModuleType("__main__")
+    monkeypatch.setitem(sys.modules, "__main__", main)
+    monkeypatch.setattr("linecache.cache", {})
+
+    def run(source, file="/tmp/ipykernel_1/1.py"):
+        register_source(source, file)
+        exec(compile(source, file, "exec"), vars(main))
+        return main
+
+    return run
+
+
+def trace_body(run_cell, body):
+    """Return the scene of a proposal whose handler has the given body."""
+    header = "from consensus_lab import Node\nclass P(Node):\n    x: object = 1\n    y: object = 2\n"
+    source = header + "    def timeout(self, name): pass\n    def propose(self, value):\n" + textwrap.indent(textwrap.dedent(body), " " * 8)
+    return propose(run_cell(source).P, halt_on_error=True)
+
+
+@pytest.fixture(scope="module")
+def late_accept():
+    run = Run(System(Synod, 3, PROPOSALS)).then(Propose(0, "red"), Propose(1, "blue"))
+    return deliver(run, (Prepare, 0, 2), (Promise, 2, 0), (Prepare, 1, 2), (Accept, 0, 2))
+
+
+def test_ignored_message_shows_the_failed_guard_and_no_other_case(late_accept):
+    scene = build_scene(late_accept, valencies=False)
+    guard = "case Accept(ballot, value) if ballot >= self.promised:"
+    assert get_key_line(scene, 6) == (guard, "1A ≥ 1B is false")
+    assert list(list_lines(scene, 6)) == ["def receive(self, sender, message):", "match message:", guard]
+    assert scene["steps"][5]["read"] == ["promised"]
+
+
+def test_helpers_and_messages_to_self_are_followed(late_accept):
+    scene = build_scene(late_accept, valencies=False)
+    lines = list_lines(scene, 4)
+    assert get_key_line(scene, 4)[1] == "2 ≥ 2"
+    assert lines["case Accept(ballot, value) if ballot >= self.promised:"] == "1A ≥ 1A"
+    assert [note for text, note in lines.items() if text.startswith("self.proposal =")] == ["red"]
+
+
+@pytest.mark.parametrize(
+    ("test", "note", "read"),
+    [
+        ("self.x < self.y", "1 < 2", ["x", "y"]),
+        ("self.x > 0 and self.y == 3", "2 = 3 is false", ["y"]),
+        ("self.x == 0 and self.y == 3", "1 = 0 is false", ["x"]),
+        ("self.x == 0 or self.y != 3", "2 ≠ 3", ["y"]),
+        ("self.x > 0 and self.y is not None", "1 > 0", ["x", "y"]),
+        ("not (self.x == 0 or self.y == 0)", "2 = 0 is false", ["x", "y"]),
+        ("0 <= self.x < 1 < self.y", "0 ≤ 1 < 1 is false", ["x", "y"]),
+        ("value in ('blue', 'amber')", "red is not in (blue, amber)", None),
+        ("self.x is None", "x is 1", ["x"]),
+        ("not self.x", "x is 1", ["x"]),
+        ("copy > 5", "2 > 5 is false", ["y"]),
+    ],
+)
+def test_condition_shows_its_deciding_operand(run_cell, test, note, read):
+    scene = trace_body(run_cell, f"copy = self.y\nif {test}:\n    pass")
+    assert get_key_line(scene, 1) == (f"if {test}:", note)
+    assert scene["steps"][0].get("read") == read
+
+
+def test_nothing_is_evaluated_twice_and_values_are_copied(run_cell):
+    body = """
+        calls = []
+        class Flag:
+            def __bool__(self):
+                calls.append(0)
+                return False
+        items = [3, 2, 1]
+        if Flag() and items or items.pop() < items.pop():
+            self.x = len(calls), len(items)
+    """
+    lines = list_lines(trace_body(run_cell, body), 1)
+    assert lines["if Flag() and items or items.pop() < items.pop():"] == "1 < 2"
+    assert lines["self.x = len(calls), len(items)"] == "1 1"
+
+
+def test_mutable_value_is_shown_as_it_was(run_cell):
+    lines = list_lines(trace_body(run_cell, "items = [self.x]\nitems.append(7)\nself.y = items"), 1)
+    assert (lines["items = [self.x]"], lines["self.y = items"]) == ("1", "1 7")
+
+
+def test_failing_handler_is_shown_up_to_the_failing_line(run_cell):
+    scene = trace_body(run_cell, "self.x = self.y\nself.y = {}[value]\nself.x = 5")
+    text, note = get_key_line(scene, 1)
+    assert text == "self.y = {}[value]" and "KeyError" in note
+    assert list_lines(scene, 1)["self.x = self.y"] == "2" and "self.x = 5" not in list_lines(scene, 1)
+
+
+def test_sets_iterate_as_in_the_run(run_cell):
+    lines = list_lines(trace_body(run_cell, "self.x = [name for name in {*'qwertyui', value}][0]"), 1)
+    assert list(lines.values()) == ["", "e"]
+
+
+class Ask(Message):
+    round: int
+
+
+class Tell(Message):
+    round: int
+
+
+class Patterns(Node):
+    round: int = 1
+
+    def propose(self, value):
+        self.send(1, value)
+
+    def receive(self, sender, message):
+        match message:
+            case Ask(self.round):
+                self.round += 1
+            case _:
+                pass
+
+
+class Chain(Patterns):
+    def receive(self, sender, message):
+        if isinstance(message, Tell):
+            self.round = 0
+        elif isinstance(message, Ask) and message.round == self.round:
+            self.round += 1
+        elif type(message) is Message:
+            self.round = 0
+
+
+@pytest.mark.parametrize(("cls", "guard"), [(Patterns, "case Ask(self.round):"), (Chain, "elif isinstance(")])
+def test_guard_for_the_type_of_message_decides(cls, guard):
+    scene = build_scene(simulate(System(cls, 2, {0: Ask(3)}), seed=1), valencies=False)
+    text, note = get_key_line(scene, 2)
+    assert text.startswith(guard) and note == "3 = 1 is false"
+    assert not any("Tell" in line or "type(" in line for line in list_lines(scene, 2))
+
+
+class Noisy(Node):
+    __limit = 3
+
+    def propose(self, value):
+        print("proposed")
+        assert self.choose([1, 2]) > self.__limit
+
+    def receive(self, sender, message):
+        pass
+
+
+def test_choices_assertions_under_pytest_and_output(capsys):
+    run = Run(System(Noisy, 1, {0: "red"}, halt_on_error=True), [Propose(0, "red", choices=(2,))])
+    assert get_key_line(build_scene(run), 1)[1] == "2 > 3 is false"
+    assert capsys.readouterr().out == "" and run.output(1) == "proposed\n"
+
+
+@pytest.mark.parametrize("cls", [MajorityVote, BenOr, Synod, MultiPaxos, Raft])
+def test_every_step_of_a_library_protocol_is_traced(cls):
+    run = simulate(System(cls, 3, PROPOSALS), seed=3, max_events=40)
+    codes, trace = [getattr(member, "__code__", None) for member in vars(cls).values()], sys.gettrace()
+    scene = build_scene(run, valencies=False)
+    assert all("line" in step for step in scene["steps"])
+    assert codes == [getattr(member, "__code__", None) for member in vars(cls).values()] and sys.gettrace() is trace
+    assert not any("_outbox" in text or ".py" in text for _, text in scene["code"])
+
+
+def test_subclass_in_a_cell_is_followed_through_super(run_cell):
+    source = """
+        from consensus_lab.protocols import Raft
+        class Careful(Raft):
+            def on_request_vote(self, candidate, request):
+                super().on_request_vote(candidate, request)
+    """
+    run = simulate(System(run_cell(textwrap.dedent(source)).Careful, 3), seed=1, max_events=2)
+    lines = list_lines(build_scene(run, valencies=False), 2)
+    assert "super().on_request_vote(candidate, request)" in lines and "self.voted_for = candidate" in lines
+
+
+def test_fork_on_a_page_has_the_same_lines_as_the_cell(run_cell):
+    cls = run_cell(ECHO).Echo
+    scene = build_scene(simulate(System(cls, 2, {0: "red"}), seed=1))
+    request = json.dumps({"type": "open", "run": scene["run"]})
+    fork = json.loads(handle_request_json(request, collect_source([cls])))["scene"]
+    assert scene["code"][:2] == [[1, "class Echo(Node):"], [4, "    seen: int = 0"]]
+    assert (fork["code"], fork["steps"]) == (scene["code"], scene["steps"])
+    assert get_key_line(fork, 2)[1] == "2 > 0"
+
+
+def test_editor_keeps_its_line_numbers_and_its_source_after_another_submission():
+    for code in ECHO, ECHO.replace(" > ", " >= "), ECHO:
+        scene = propose(load_namespace(code, "playground")["Echo"])
+    assert scene["code"][0] == [6, "class Echo(Node):"]
+    assert list_lines(scene, 1)["if message.count > self.seen:"] == "2 > 0"
+
+
+@pytest.mark.parametrize("edited", ["", "def (", ECHO.replace(" > ", " >= ").replace("(2)", "(3)"), "\n" + ECHO])
+def test_missing_or_edited_source_is_left_out(run_cell, edited):
+    cls = run_cell(ECHO, "<cell>").Echo
+    register_source(edited, "<cell>")
+    scene = propose(cls)
+    assert "code" not in scene and "lines" not in scene["steps"][0]
+
+
+def test_step_whose_result_has_changed_has_no_lines(run_cell):
+    main = run_cell(ECHO.replace("Ping(2)", "Ping(COUNT)") + "COUNT = 2")
+    run = Run(System(main.Echo, 1, {0: "red"})).then(Propose(0, "red"))
+    assert "lines" in build_scene(run, valencies=False)["steps"][0]
+    main.COUNT = 3
+    assert "lines" not in build_scene(run, valencies=False)["steps"][0]
+
+
+def test_searches_do_not_trace(monkeypatch):
+    monkeypatch.setattr(tracing, "instrument", lambda _: pytest.fail("a search instrumented a function"))
+    explore(System(MajorityVote, 3, PROPOSALS))
+
+
+def test_moment_must_name_a_line_that_ran(late_accept):
+    assert "code" in Figure(late_accept, moments=[("A -> C Accept", "Ignored.", (), ">= self")], code=True).needs
+    with pytest.raises(ValueError, match=r"(?s)line that ran, got 'self.send'.*case Accept"):
+        Figure(late_accept, moments=[("A -> C Accept", "Ignored.", (), "self.send")], code=True)
