@@ -72,7 +72,8 @@ def _instrument(code: CodeType, source: str, is_cell: bool) -> Instrumented | No
             asserts = [node for node in ast.walk(definition) if isinstance(node, ast.Assert)]
             plain = compile(_enclose(definition, owner, code), FILE, "exec", dont_inherit=True)
             missing = _list_operands(_find_function(plain)) - _list_operands(code)
-            if {line for line, _ in missing}.difference(*map(_list_lines, asserts)):
+            lines = {line for line, operand in missing if "<locals>" not in str(operand)}  # a nested class's name
+            if lines.difference(*map(_list_lines, asserts)):
                 return None
             rewriter = _Rewriter(definition)
             traced = _find_function(compile_with_sorted_sets(_enclose(rewriter.result, owner, code), FILE))
