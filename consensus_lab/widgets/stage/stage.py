@@ -156,6 +156,8 @@ class Stage(BaseWidget):
     def to_html(self, path: str | Path) -> None:
         """Save the stage as a self-contained HTML file that works offline.
 
+        The file includes the protocol's source code, for the source pane.
+
         Parameters
         ----------
         path : str or Path
