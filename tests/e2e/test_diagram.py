@@ -33,9 +33,9 @@ def test_diagram_labels_what_is_in_focus(show, axe, width):
         ("end", "Nobody decides."),
     ]
     page = show(Figure(run, view="spacetime", fields=["round"], roles={"C": "idle"}, moments=moments), width=width)
-    focused = page.locator(".note:not(.recedes)")
+    focused = page.locator(".cl-time .note:not(.recedes)")
     expect(focused).to_have_text(["Estimateround1red"])
-    assert page.locator(".ahead").count() == 1 and not page.locator(".focused .stop-bar").count()
+    assert page.locator(".focused.ahead").count() == 1 and not page.locator(".focused .stop-bar").count()
     seek(page, 2)
     seek(page, 1)
     assert sorted(focused.all_text_contents()) == ["Estimateround1red", "ignored", "round2", "times out"]
@@ -43,7 +43,7 @@ def test_diagram_labels_what_is_in_focus(show, axe, width):
     assert page.locator(".mark:not(.future)").count() == page.evaluate("figure.widget.stage.step")
     assert "idle" in page.locator(".node-role").all_text_contents()
     frame = page.locator(".cl-time").bounding_box()
-    boxes = [note.bounding_box() for note in page.locator(".note").all()]
+    boxes = [note.bounding_box() for note in page.locator(".cl-time .note").all()]
     assert all(frame["x"] <= box["x"] <= frame["x"] + frame["width"] - box["width"] for box in boxes)
     for a, b in combinations(boxes, 2):
         overlaps = [min(a[i] + a[n], b[i] + b[n]) - max(a[i], b[i]) for i, n in (("x", "width"), ("y", "height"))]
