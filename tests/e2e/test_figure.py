@@ -99,6 +99,19 @@ def test_fork_keeps_the_partition_and_the_chips(show):
     expect(cuts).to_have_count(2)  # D and E never have a link.
 
 
+@pytest.mark.parametrize("width", [1280, 390])
+def test_popup_does_not_cover_its_node(show, width):
+    for name in ("ring", "ballots", "two logs"):
+        page = show(build_figures()[name], width=width, height=844)
+        page.evaluate("waitForModule('inspector')")
+        for node in page.locator(".node:visible").all():
+            node.click(force=True)
+            a, b = node.bounding_box(), page.locator(".cl-inspector:visible").bounding_box()
+            overlaps = [min(a[i] + a[n], b[i] + b[n]) - max(a[i], b[i]) for i, n in (("x", "width"), ("y", "height"))]
+            assert min(overlaps) <= 0 <= b["x"] <= width - b["width"], name
+            page.locator(".cl-inspector:visible header button").click()
+
+
 def test_two_runs_share_the_timeline(show):
     page = show(build_figures()["two rings"], reduced_motion="reduce")
     press(page, "Previous moment")

@@ -11,6 +11,7 @@ import { describeStep } from "./captions.js";
 import { createExplorer } from "./explorer.js";
 import { createPane } from "./pane.js";
 import { createPlayback } from "./playback.js";
+import { placePopup } from "./popup.js";
 import { getDuration, getRest, toDisplayTime, toPosition } from "./timeline.js";
 
 /** @typedef {import("./pane.js").Pane} Pane */
@@ -288,15 +289,11 @@ function createFigure(element, payload, options, modules) {
       loadBranch(branch);
       return playBranch();
     }
-    const frame = pane.host.getBoundingClientRect();
-    const { left, right, top } = glyph.getBoundingClientRect();
-    const isOnLeft = left + right < frame.left + frame.right;
-    pane.host.style.setProperty("--x", `${(isOnLeft ? right : left) - frame.left}px`);
-    pane.host.style.setProperty("--y", `${top - frame.top}px`);
-    pane.host.style.setProperty("--flip", isOnLeft ? 0 : 1);
+    const box = glyph.getBoundingClientRect(); // selecting redraws the glyph
     if (pane === active) playback.pause();
     else activate(pane);
     pane.stage.select(node ? { node: Number(node) } : { msg: Number(m) });
+    placePopup(pane, box, dom.box);
   }
   for (const pane of panes) {
     pane.el.addEventListener("click", handleClick.bind(null, pane), true);

@@ -59,7 +59,8 @@ const getBadgeWidth = ({ run, ruler }, node) =>
  */
 function getStatus({ display }, node, view) {
   if (view.state === "crashed" || view.state === "decided") return view.status;
-  return display.roles?.[node] || chipsText(getField(view, "role"));
+  const role = chipsText(getField(view, "role"));
+  return display.roles?.[node] || (role === "none" ? "" : role);
 }
 
 /** @type {(step: Step) => string | undefined} */

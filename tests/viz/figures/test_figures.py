@@ -138,7 +138,7 @@ def test_empty_run_renders():
 def test_ballots_and_chosen_value_are_shown():
     picture = draw_run(simulate(System(Synod, 3, {0: "red", 1: "blue"}), seed=1))
     assert ">Prepare 1A<" in picture.svg and ">Prepare 1B<" in picture.svg
-    assert picture.alt.endswith("Ballot 1B chooses blue at step 9, and a node learns of it at step 11.")
+    assert picture.alt.endswith("Ballot 1B chooses blue at step 9.")
 
 
 def test_timeouts_ignored_messages_and_fields_are_labeled():

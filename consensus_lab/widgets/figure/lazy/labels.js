@@ -6,6 +6,7 @@
 import { attrs, g, s, translate } from "../../shared/dom.js";
 import { clamp } from "../../shared/values.js";
 import { CHIP_HEIGHT, chipsText, drawChips, drawPill } from "../../stage/chips.js";
+import { measureOverlap } from "../popup.js";
 
 const MAX_STEPS = 60; // earlier steps aren't labeled
 const MAX_PILLS = 6;
@@ -18,16 +19,8 @@ const FRACTIONS = [0.5, 0.42, 0.58, 0.34, 0.66, 0.25, 0.75];
 /** @type {Record<string, string>} */
 const VERBS = { propose: "proposes", timeout: "times out", crash: "crashes", restart: "restarts" };
 
-/** @typedef {{ x: number, y: number, width: number, height: number }} Box */
+/** @typedef {import("../popup.js").Box} Box */
 /** @typedef {{ el: Element, classes: string, isFocused: boolean, places: Box[] }} Label */
-
-/** @type {(box: Box, others: Box[]) => number} */
-const measureOverlap = (a, others) =>
-  others.reduce((area, b) => {
-    const width = Math.min(a.x + a.width, b.x + b.width) - Math.max(a.x, b.x) + 4;
-    const height = Math.min(a.y + a.height, b.y + b.height) - Math.max(a.y, b.y);
-    return area + Math.max(width, 0) * Math.max(height, 0);
-  }, 0);
 
 /**
  * Return the arrows in focus and the labels for step k.
@@ -140,7 +133,7 @@ export function drawLabels(stage, { toX, toY, bounds, traceArrow, drawArrow }) {
   const taken = [];
   /** @type {(label: Label, box: Box) => Element} */
   function place({ el, classes, isFocused }, box) {
-    taken.push(box);
+    taken.push({ ...box, x: box.x - 4, width: box.width + 8 });
     const transform = translate(box.x, box.y);
     return s(`g.note${classes}${isFocused ? "" : ".recedes"}`, attrs({ transform }), el);
   }
