@@ -92,6 +92,8 @@ interface Fork {
 interface Scene extends OverlayParts {
     /** One character per message, drawn instead of its label. */
     symbols?: string[];
+    /** The names of the messages that add to a tally. */
+    vote_types?: string[];
     title: string;
     protocol: string;
     network: string;
@@ -181,18 +183,21 @@ interface StageMessage {
     view: MessageView | null;
 }
 
-/** The DOM state of a rendered message. `f` is its position along the curve, from 0 to 1. */
-type MessageView = {
+/** The DOM state of a message on the ring. */
+interface MessageView {
     m: StageMessage;
+    shape: string;
     el: any;
-    halfLength: number;
-    lastFrame: number;
-    f: number;
-    angle: number;
-} & (
-    | { dart: { move: SVGTransform; rotation: SVGTransform }; label: null }
-    | { dart: null; label: { dir: Element; trail: Element } }
-);
+    offset: SVGTransform;
+    /** The direction of a dot's tail. */
+    rotation?: SVGTransform;
+    pill?: PillView;
+}
+type PillView = Record<"width" | "height", number> &
+    Record<"note" | "route" | "ahead" | "behind" | "end", Element>;
+
+/** A rectangle, by its center and size. */
+type Box = Record<"x" | "y" | "width" | "height", number>;
 
 interface Ring {
     n: number;
@@ -203,7 +208,8 @@ interface Ring {
     ry: number;
     cx: number;
     cy: number;
-    nodes: { x: number; y: number; isUpper: boolean }[];
+    /** A node's labels are to its left or right if `side` is -1 or 1, and otherwise above or below. */
+    nodes: { x: number; y: number; isUpper: boolean; side: number }[];
     /** Whether status labels would overlap neighboring nodes. */
     isCrowded: boolean;
 }

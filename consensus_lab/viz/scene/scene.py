@@ -62,7 +62,7 @@ def build_scene(
         "nodes": [views.build(0, i) for i in system.nodes],
         "shown": _select_card_fields(view_model, steps),
         "steps": steps,
-        "messages": [_encode_message(view_model, record) for record in run.message_records],
+        "messages": _encode_messages(view_model),
         "properties": verdicts,
         "valency": _list_valency_changes(view_model) if valencies else None,
         "budgets": {
@@ -194,7 +194,17 @@ def _encode_step(
     return step
 
 
-def _encode_message(view_model: RunViewModel, record: MessageRecord) -> list[Any]:
+def _encode_messages(view_model: RunViewModel) -> list[list[Any]]:
+    run, rows, sends = view_model.run, [], set()
+    for record in run.message_records:
+        is_copied = record.sent > 0 and isinstance(run.events[record.sent - 1], Duplicate)
+        is_redelivered = run.system.network.retains_messages and (record.envelope, record.sent) in sends
+        rows.append(_encode_message(view_model, record, is_copied or is_redelivered))
+        sends.add((record.envelope, record.sent))
+    return rows
+
+
+def _encode_message(view_model: RunViewModel, record: MessageRecord, is_duplicate: bool) -> list[Any]:
     message = record.envelope.message
     value = view_model.find_message_value(message)
     row = [
@@ -202,7 +212,7 @@ def _encode_message(view_model: RunViewModel, record: MessageRecord) -> list[Any
         record.sent, record.end, record.outcome,
     ]  # fmt: skip
     fields = [[name, view_model.print_field(name, getattr(message, name))] for name in message._fields]
-    return [*row, fields, view_model.print_content(message)]
+    return [*row, fields, [*view_model.print_content(message), *[{"word": "(duplicate)"}] * is_duplicate]]
 
 
 def _select_card_fields(view_model: RunViewModel, steps: list[JsonObject]) -> list[list[str]]:

@@ -7,20 +7,18 @@ import { round } from "./values.js";
  * The hatch pattern and arrow tip of each palette slot, so that values never differ by color
  * alone. All further values share the last slot and get a text label.
  *
- * @type {{ tip: string, description?: string, hatch?: string }[]}
+ * @type {{ tip: string, description?: string }[]}
  */
 export const PALETTE = [
-  { description: "vertical lines", tip: "M-7.5-4.2 0 0-7.5 4.2Z", hatch: "M3 0V6" },
-  { description: "horizontal lines", tip: "M-6-5 0 0-6 5", hatch: "M0 3H6" },
+  { description: "vertical lines", tip: "M-7.5-4.2 0 0-7.5 4.2Z" },
+  { description: "horizontal lines", tip: "M-6-5 0 0-6 5" },
   {
     description: "dots",
     tip: "M0 0-4.2-3.1A3.4 3.4 0 1 0-4.2 3.1Z",
-    hatch: "M1.5 1.5h.01M4.5 4.5h.01",
   },
   {
     description: "diagonal lines",
     tip: "M-8.5-4.4 0 0-8.5 4.4Z",
-    hatch: "M-1 1 1-1M-1 7 7-1M5 7 7 5",
   },
   { tip: "M-7-2.8 0 0-7 2.8Z" },
 ];
@@ -213,27 +211,3 @@ export const MARK_SHAPES = {
   restart: "up",
 };
 export const MAJOR_MARKS = ["decide", "crash", "restart"];
-
-/**
- * @param {Slot} slot
- * @param {number} x
- */
-export function pip(slot, x) {
-  // A pip marks one vote in a node's tally.
-  if (slot === "none") return circle("pip0", 1.75, { cx: x });
-  if (slot === 2) return circle("pip", 3.6, { "data-slot": slot, cx: x });
-  const [width, height] = slot === 1 ? [9, 3.5] : slot === 4 ? [6, 6] : [3.5, 11];
-  const transform = slot === 3 && `rotate(40 ${x} 0)`;
-  return s(
-    "rect.pip",
-    attrs({
-      "data-slot": slot,
-      x: x - width / 2,
-      y: -height / 2,
-      width,
-      height,
-      rx: 1,
-      transform,
-    }),
-  );
-}

@@ -4,7 +4,7 @@ import { clamp } from "../shared/values.js";
 import { icon } from "../shared/glyphs.js";
 import { findBlockedLinks, findMissingLinks } from "./cuts.js";
 import { TEXT_UPDATE_INTERVAL_MS } from "./event_list.js";
-import { isInFlight, DROP_DURATION, messageProgress } from "./model.js";
+import { DROP_DURATION, messageProgress } from "./model.js";
 
 const UNDELIVERED_PROGRESS = 0.93; // undelivered messages stop here, just short of the receiver
 const BLOCKED_PROGRESS = 0.36; // and those held by a partition stop short of the cut
@@ -88,10 +88,9 @@ export function createFrame(stage) {
       ),
     );
     stage.picture.showCuts([...findMissingLinks(run.run), ...findBlockedLinks(run.run, run.T[k])]);
-    stage.picture.step(k, visible.filter((m) => isInFlight(m, k) && !isParked(m)).length);
+    stage.picture.step(k);
     diagram.step(k);
     stage.overlays.step(k);
-    stage.picture.showRoute?.();
   }
 
   /**

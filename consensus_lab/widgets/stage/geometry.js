@@ -1,6 +1,8 @@
 /* Geometry of the ring: node positions and message curves. */
 
-import { round } from "../shared/values.js";
+import { clamp, round } from "../shared/values.js";
+
+const SIDE_LABEL_WIDTH = 170; // pixels
 
 /** @type {(angle: number) => number} rounds to one decimal place */
 export const toDegrees = (angle) => Math.round(angle * 572.95779513) / 10;
@@ -23,6 +25,7 @@ export const nodeRadius = (n) => (n <= 5 ? 25 : n <= 7 ? 21 : n <= 10 ? 18 : 15)
 export function ringGeometry(n, width, isNarrow, hasOuterNames, maxHeight = Infinity) {
   const r = Math.min(nodeRadius(n) - (isNarrow ? 2 : 0), Math.max(16, Math.round(maxHeight / 15)));
   const label = r + (hasOuterNames ? 66 : 53);
+  const hasSideLabels = !hasOuterNames && n > 2 && n < 8 && width > 680;
   const corner = n < 8 || isNarrow ? 0 : n < 11 ? 26 : 36; // space for the outcomes panel
   const fullRy =
     n === 1
@@ -30,8 +33,8 @@ export function ringGeometry(n, width, isNarrow, hasOuterNames, maxHeight = Infi
       : isNarrow
         ? Math.max(0, Math.min(width / 2 - r - 24, 132))
         : 142 + (n > 5 ? 10 : 0) + (n > 9 ? 14 : 0);
-  const rx =
-    n === 1 ? 0 : Math.max(0, Math.min(width / 2 - r - (isNarrow ? 22 : 34), fullRy * 1.32));
+  const margin = r + (hasSideLabels ? SIDE_LABEL_WIDTH : isNarrow ? 22 : 34);
+  const rx = n === 1 ? 0 : Math.max(0, Math.min(width / 2 - margin, fullRy * 1.5));
   const angles = Array.from(
     { length: n },
     (_, i) => (2 * Math.PI * i) / n - (n === 2 ? Math.PI / 2 : 0),
@@ -39,20 +42,20 @@ export function ringGeometry(n, width, isNarrow, hasOuterNames, maxHeight = Infi
   const cosines = angles.map(Math.cos);
   const low = -Math.min(...cosines);
   const high = -Math.max(...cosines);
-  const ry = Math.min(
-    fullRy,
-    Math.max(2 * r, (maxHeight - 2 * label - corner) / (low - high || 1)),
-  );
+  const below = hasSideLabels && n % 2 ? r + 22 : label;
+  const padding = label + below + corner;
+  const ry = Math.min(fullRy, Math.max(2 * r, (maxHeight - padding) / (low - high || 1)));
   const height = Math.max(
     Math.min(isNarrow ? 240 : 300, maxHeight),
-    Math.round(ry * (low - high) + 2 * label + corner),
+    Math.round(ry * (low - high) + padding),
   );
   const cx = width / 2;
-  const cy = (height + corner) / 2 - (ry * (low + high)) / 2;
+  const cy = (height + corner + label - below) / 2 - (ry * (low + high)) / 2;
   const nodes = angles.map((a, i) => ({
     x: cx + rx * Math.sin(a),
     y: cy - ry * cosines[i],
     isUpper: cosines[i] > 0.01,
+    side: hasSideLabels ? Math.sign(round(Math.sin(a))) : 0,
   }));
   const chord = (2 * Math.PI * Math.hypot(rx, ry) * Math.SQRT1_2) / n; // approximate node spacing
   const isCrowded = chord < (isNarrow && n > 8 ? 110 : 86);
@@ -71,7 +74,7 @@ export const maxLabelWidth = (nodes, max) =>
     ...nodes.flatMap((a, i) =>
       nodes
         .slice(0, i)
-        .filter((b) => a.isUpper === b.isUpper && Math.abs(a.y - b.y) < 16)
+        .filter((b) => !a.side && a.isUpper === b.isUpper && Math.abs(a.y - b.y) < 16)
         .map((b) => Math.abs(a.x - b.x) - 6),
     ),
   );
@@ -109,21 +112,52 @@ export function messageCurve(m, { n, r, cx, cy, nodes }) {
 }
 
 /**
- * Return whether two horizontal pills overlap. A circle is a pill with a `halfLength` of 0.
+ * Return the point and direction at a fraction of a message's curve.
  *
- * @typedef {{ x: number, y: number, r: number, halfLength: number }} Pill
- * @type {(a: Pill, b: Pill) => boolean}
+ * @param {number[]} p
+ * @param {number} f
  */
-export const pillsOverlap = (a, b) =>
-  Math.hypot(Math.max(0, Math.abs(a.x - b.x) - a.halfLength - b.halfLength), a.y - b.y) < a.r + b.r;
+export function pointOnCurve(p, f) {
+  const e = 1 - f;
+  return {
+    x: e * e * p[0] + 2 * e * f * p[2] + f * f * p[4],
+    y: e * e * p[1] + 2 * e * f * p[3] + f * f * p[5],
+    angle: Math.atan2(e * (p[3] - p[1]) + f * (p[5] - p[3]), e * (p[2] - p[0]) + f * (p[4] - p[2])),
+  };
+}
 
-/** @type {(halfLength: number, angle: number) => number} */
-export const pillRadius = (halfLength, angle) => {
-  // The distance from a pill's center to its edge in the given direction.
-  const c = Math.abs(Math.cos(angle));
-  const q = Math.abs(Math.sin(angle));
-  const d = 11 / Math.max(q, 1e-6);
-  return d * c <= halfLength
-    ? d
-    : halfLength * c + Math.sqrt(Math.max(0, 121 - halfLength * halfLength * q * q));
-};
+/** @type {(a: Box, b: Box) => number} the area that two boxes share */
+export const getOverlap = (a, b) =>
+  Math.max(0, (a.width + b.width) / 2 - Math.abs(a.x - b.x)) *
+  Math.max(0, (a.height + b.height) / 2 - Math.abs(a.y - b.y));
+
+/**
+ * Place a pill near `progress` on its curve, trading distance against the area that it covers.
+ *
+ * @param {number[]} p
+ * @param {number} progress from 0, just clear of the sender, to 1, just behind the arrowhead
+ * @param {{ width: number, height: number }} size
+ * @param {Box[]} obstacles
+ * @param {number} maxX
+ */
+export function findPillPosition(p, progress, size, obstacles, maxX) {
+  const [width, height] = [size.width + 4, size.height + 4];
+  const [dx, dy] = [Math.abs(p[4] - p[0]), Math.abs(p[5] - p[1])];
+  const length = Math.hypot(dx, dy) || 1;
+  const margin = Math.min(0.5, Math.min(width / 2 / dx, height / 2 / dy) + 16 / length);
+  const goal = margin + (1 - 2 * margin) * progress;
+  /** @type {(shift: number, lift: number) => Box & { f: number, cost: number }} */
+  const evaluate = (shift, lift) => {
+    const f = clamp(goal + shift / length, margin, 1 - margin);
+    const { x, y } = pointOnCurve(p, f);
+    const box = { x: clamp(x, width / 2, maxX - width / 2), y: y + lift, width, height };
+    const covered = obstacles.reduce((area, other) => area + getOverlap(box, other), 0);
+    return { ...box, f, cost: covered + Math.abs(shift) + 4 * Math.abs(lift) };
+  };
+  let best = evaluate(0, 0);
+  for (let shift = 0; shift < Math.min(length, best.cost); shift += 4)
+    for (const lift of [0, -8, 8, -16, 16])
+      for (const option of [evaluate(-shift, lift), evaluate(shift, lift)])
+        if (option.cost < best.cost) best = option;
+  return best;
+}

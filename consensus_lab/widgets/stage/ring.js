@@ -1,34 +1,14 @@
-/* The ring view: nodes, messages in flight, the latest event and property violations. */
+/* The ring view: nodes, messages and property violations. */
 
-import {
-  attrs,
-  circle,
-  setColors,
-  g,
-  h,
-  move,
-  path,
-  updateAttribute,
-  s,
-  setVisible,
-  translate,
-} from "../shared/dom.js";
-import { getDotsClass, PALETTE, signDisc, getArrowTip } from "../shared/glyphs.js";
-import { clamp, round } from "../shared/values.js";
-import {
-  messageCurve,
-  toDegrees,
-  nodeRadius,
-  curveToPath,
-  ringGeometry,
-  maxLabelWidth,
-} from "./geometry.js";
+import { attrs, g, h, move, path, s, setVisible, translate } from "../shared/dom.js";
+import { signDisc } from "../shared/glyphs.js";
+import { drawPill } from "./chips.js";
 import { drawCut } from "./cuts.js";
+import { curveToPath, getOverlap, maxLabelWidth, nodeRadius, ringGeometry } from "./geometry.js";
 import { isInFlight } from "./model.js";
 import { createMessages } from "./ring_messages.js";
 import { createNodes } from "./ring_nodes.js";
 
-const HIGHLIGHT_DURATION = 0.5; // for the latest event, in display time
 const SIGN_POSITIONS = [0.5, 0.42, 0.58, 0.34, 0.66, 0.26, 0.74]; // along the conflict line, best first
 const CONFLICT_BEND = 32; // pixels; keeps the conflict line clear of messages
 
@@ -36,23 +16,18 @@ const CONFLICT_BEND = 32; // pixels; keeps the conflict line clear of messages
 export function createRing(stage) {
   const el = h("div.cl-svg");
   const nodes = createNodes(stage);
-  const messages = createMessages(stage);
+  const messages = createMessages(stage, () => [...nodes.listObstacles(), ...signs]);
+  /** @type {Box[]} */
+  let signs = [];
   /** @type {MeasuredRing} */
   let geometry;
   /** @type {Run} */
   let run;
   let svg = s("svg");
-  let route = path(""); // of the hovered or selected message
-  let delivery = g(); // the latest delivery
-  let deliveryLine = path("");
-  let deliveryTip = path("");
-  let pulse = g();
+  const timeout = g(attrs({ class: "timeout" }));
   let conflictLayer = g();
   const cutLayer = g();
   let drawnCuts = "";
-
-  /** @param {StageMessage} m */
-  const curve = (m) => (m.curve ??= messageCurve(m, geometry));
 
   /**
    * @param {number} ringWidth
@@ -61,16 +36,10 @@ export function createRing(stage) {
   function layout(ringWidth, isNarrow) {
     run = stage.run;
     geometry = measure(ringWidth, isNarrow);
-    const { n } = run;
-    const maxLabels = Math.min(2 * n - 1, (ringWidth * geometry.height) / 25_000);
     const nodeElements = nodes.layout(geometry);
-    const { trails, layer } = messages.layout(geometry, maxLabels);
-    deliveryLine = path("delivery");
-    deliveryTip = path("tip");
-    [delivery, conflictLayer] = [g(deliveryLine, deliveryTip), g(attrs({ class: "conflict" }))];
+    const [routes, layer] = messages.layout(geometry);
+    conflictLayer = g(attrs({ class: "conflict" }));
     showCuts([]);
-    route = path("route");
-    pulse = circle("pulse");
     const attributes = {
       viewBox: `0 0 ${ringWidth} ${geometry.height}`,
       height: geometry.height,
@@ -80,22 +49,13 @@ export function createRing(stage) {
     svg = s(
       "svg",
       attrs(attributes),
-      s("defs", PALETTE.slice(0, 4).map(createPattern)),
-      n > 2 &&
-        s(
-          "ellipse.orbit",
-          attrs({ cx: geometry.cx, cy: geometry.cy, rx: geometry.rx, ry: geometry.ry }),
-        ),
       cutLayer,
-      route,
-      delivery,
-      trails,
-      pulse,
-      layer,
+      routes,
       conflictLayer,
+      layer,
       g(attrs({ class: geometry.isCrowded ? "nodes crowded" : "nodes" }), nodeElements),
+      timeout,
     );
-    for (const hidden of [route, delivery, pulse]) setVisible(hidden, false);
     el.replaceChildren(svg);
   }
   /**
@@ -123,52 +83,39 @@ export function createRing(stage) {
     const labelWidth = ring.isCrowded ? max : maxLabelWidth(ring.nodes, max);
     return { ...ring, labelWidth, fontSizes: sizes(ring.r) };
   }
-  /**
-   * @param {{ hatch?: string }} options
-   * @param {number} slot
-   */
-  function createPattern({ hatch = "" }, slot) {
-    const attributes = {
-      id: `${stage.id}h${slot}`,
-      width: 6,
-      height: 6,
-      patternUnits: "userSpaceOnUse",
-      "data-slot": slot,
-    };
-    return s("pattern", attrs(attributes), path(`hatching${getDotsClass(slot)}`, hatch));
-  }
 
   /* -- per-step updates -- */
-  /**
-   * @param {number} k
-   * @param {number} inFlightCount
-   */
-  function step(k, inFlightCount) {
+  /** @param {number} k */
+  function step(k) {
     const conflicts = run.conflicts.filter((p) => k >= p.violated);
     run.states[k].forEach(nodes.show);
-    messages.step(inFlightCount);
-    if (conflictLayer.childElementCount !== conflicts.length)
-      conflictLayer.replaceChildren(...conflicts.map(drawConflict));
-    if (k) showEvent(run.steps[k - 1]);
+    signs = [];
+    conflictLayer.replaceChildren(...conflicts.map(drawConflict));
+    timeout.replaceChildren();
+    if (run.steps[k - 1]?.kind === "timeout") showTimeout(run.steps[k - 1]);
+  }
+  /**
+   * Label a node whose timer has fired, on the side that faces the center.
+   *
+   * @param {Step} step
+   */
+  function showTimeout({ node }) {
+    const { el, width, height } = drawPill(stage, { label: "timer fires", content: [] });
+    const { x, y } = geometry.nodes[node];
+    const angle = Math.atan2(geometry.cy - y, geometry.cx - x);
+    const reach = geometry.r + 8;
+    timeout.append(el);
+    move(
+      timeout,
+      x + Math.cos(angle) * (reach + width / 2),
+      y + Math.sin(angle) * (reach + height / 2),
+    );
   }
   /** @param {number[][]} links */
   function showCuts(links) {
     if (drawnCuts === `${links}`) return;
     drawnCuts = `${links}`;
     cutLayer.replaceChildren(...links.map((link) => drawCut(link, geometry)));
-  }
-  /** @param {Step} event */
-  function showEvent({ kind, msg, node }) {
-    const { x, y } = geometry.nodes[node] ?? { x: 0, y: 0 };
-    move(pulse, x, y);
-    if (kind !== "deliver") return;
-    const m = run.messages[msg];
-    const c = curve(m);
-    const angle = toDegrees(Math.atan2(c[5] - c[3], c[4] - c[2]));
-    setColors(delivery, m);
-    updateAttribute(deliveryLine, "d", curveToPath(c));
-    updateAttribute(deliveryTip, "d", getArrowTip(m.slot));
-    updateAttribute(deliveryTip, "transform", `${translate(c[4], c[5])}rotate(${angle})scale(1.2)`);
   }
   /**
    * @param {Property} property
@@ -194,8 +141,13 @@ export function createRing(stage) {
     const candidates = [outside, -outside].flatMap((bend) =>
       SIGN_POSITIONS.map((f) => ({ bow: bend, spot: pointAt(f + offset, 4 * f * (1 - f) * bend) })),
     );
+    const obstacles = nodes.listObstacles();
+    /** @type {(center: number[]) => Box} */
+    const toBox = ([x, y]) => ({ x, y, width: 34, height: 34 });
     const { bow: bend, spot } =
-      candidates.find(({ spot }) => nodes.isClear(spot, 17)) ?? candidates[0];
+      candidates.find(({ spot }) => !obstacles.some((box) => getOverlap(box, toBox(spot)))) ??
+      candidates[0];
+    signs.push(toBox(spot));
     const ends = [...pointAt(q, 0), ...pointAt(0.5, 2 * bend), ...pointAt(1 - q, 0)];
     return g(
       path("line", curveToPath(ends)),
@@ -203,39 +155,40 @@ export function createRing(stage) {
     );
   }
 
-  /* -- per-frame updates: fade the latest event and advance timers -- */
+  /* -- per-frame updates -- */
+  /**
+   * Return the nodes and messages to emphasize. A vote has too many steps to emphasize each one, so
+   * a figure keeps to what its moments are about, and playback emphasizes no messages.
+   *
+   * @returns {Pick<Focus, "nodes" | "messages">}
+   */
+  function getEmphasis() {
+    const { k, u } = stage;
+    if (!stage.getFocus) return { nodes: [], messages: [] }; // a live cluster
+    const [current, next] = stage.isCompact() ? stage.moments : [];
+    if (!current?.focus || k < current.k || k > (next ?? current).k) {
+      const focus = stage.getFocus();
+      return stage.playing ? { ...focus, messages: [] } : focus;
+    }
+    const here = current.focus.messages.filter(
+      (id) => k === current.k || isInFlight(run.messages[id], k),
+    );
+    const awaited = (u > current.u && next?.focus?.messages) || [];
+    return {
+      nodes: k === current.k ? current.focus.nodes : (next?.focus?.nodes ?? []),
+      messages: [...new Set([...here, ...awaited.filter((id) => run.messages[id].sent <= k)])],
+    };
+  }
   /** @param {number[]} parked */
   function frame(parked) {
-    const { u, k } = stage;
-    const { kind } = run.steps[k - 1] ?? {};
-    const age = u - run.U[k];
-    const isNew = kind && age < HIGHLIGHT_DURATION;
-    messages.frame();
-    nodes.frame(u, parked);
-    setVisible(delivery, isNew && kind === "deliver");
-    setVisible(
-      pulse,
-      isNew && !["drop", "duplicate"].includes(kind) && (kind !== "deliver" || stage.playing),
-    );
-    if (!isNew) return;
-    updateAttribute(delivery, "opacity", clamp((HIGHLIGHT_DURATION - age) / 0.25, 0, 1).toFixed(2));
-    updateAttribute(pulse, "opacity", clamp((HIGHLIGHT_DURATION - age) / 0.4, 0, 1).toFixed(2));
-    updateAttribute(
-      pulse,
-      "r",
-      round(geometry.r + 14 + (stage.isMotionReduced() ? 0 : 14 * Math.min(1, age * 2))),
-    );
+    const emphasis = getEmphasis();
+    const isTimeoutShown = emphasis.nodes.includes(run.steps[stage.k - 1]?.node);
+    nodes.frame(stage.u, parked, emphasis.nodes);
+    messages.frame(emphasis.messages);
+    setVisible(timeout, isTimeoutShown);
   }
 
-  /* -- hover and selection -- */
-  function showRoute() {
-    const m = run.messages[stage.hoveredMessage ?? stage.selected?.msg ?? -1];
-    const on = m && (stage.hoveredMessage !== null || isInFlight(m, stage.k));
-    setVisible(route, on);
-    if (!on) return;
-    setColors(route, m);
-    updateAttribute(route, "d", curveToPath(curve(m)));
-  }
+  /* -- selection -- */
   function updateSelection() {
     nodes.select(stage.selected?.node);
     messages.select(stage.selected?.msg);
@@ -246,7 +199,6 @@ export function createRing(stage) {
     layout,
     step,
     frame,
-    showRoute,
     showCuts,
     updateSelection,
     place: messages.place,

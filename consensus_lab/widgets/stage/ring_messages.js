@@ -1,113 +1,105 @@
-/* Animates messages along their curves on the ring. */
+/*
+ * Moves messages along their curves on the ring. A message in focus is a pill with its contents, and
+ * any other is a dot. Votes are filled, and other messages are outlined.
+ */
 
-import { attrs, g, path, updateAttribute, NO_SCROLL } from "../shared/dom.js";
-import { round } from "../shared/values.js";
-import { messageCurve, toDegrees, curveToPath, pillRadius, pillsOverlap } from "./geometry.js";
-import { createShapes } from "./message_shapes.js";
-import { colorAttributes, formatMessage } from "./model.js";
+import { attrs, circle, g, NO_SCROLL, path, s, translate, updateAttribute } from "../shared/dom.js";
+import { getDotsClass, hatchPath } from "../shared/glyphs.js";
+import { drawPill } from "./chips.js";
+import {
+  curveToPath,
+  findPillPosition,
+  messageCurve,
+  pointOnCurve,
+  toDegrees,
+} from "./geometry.js";
+import { formatMessage } from "./model.js";
 
-const START_OFFSET = 40; // pixels from the sender, so that a new message is clickable
-const MAX_START = 0.7; // a long label starts at most this far along its curve
-const MAX_COINS = 48; // above this many messages, draw darts
+const START_OFFSET = 22; // pixels from the sender, so that a new message is clickable
+const MAX_DETAILED_DOTS = 48; // above this many messages, dots lose their tails and stripes
+const MAX_PILLS = 12;
+const AREA_PER_NAME = 60_000; // square pixels; with less, a broadcast's name is written only once
 
-/** @param {Stage} stage */
-export function createMessages(stage) {
+/**
+ * @param {Stage} stage
+ * @param {() => Box[]} listObstacles the nodes and their labels, which pills avoid
+ */
+export function createMessages(stage, listObstacles) {
   /** @type {Set<MessageView>} */
   const views = new Set();
-  const shapes = createShapes(stage);
+  /** @type {Map<StageMessage, { progress: number, mode: string, opacity: number }>} */
+  const placed = new Map(); // the messages in flight in this frame
   /** @type {MeasuredRing} */
   let geometry;
-  /** @type {Run} */
-  let run;
   let layer = g();
-  let trails = g();
-  let maxLabels = 0;
-  let detailLevel = ""; // "" for labels, "coin" or "dart"
-  let frameId = 0;
-  /**
-   * @typedef {{ view: MessageView, dir: Element, x: number, y: number, angle: number, mode: string }} Placement
-   * @type {Placement[]}
-   */
-  let placements = []; // the arrow tips in this frame, other than darts
-  /** @type {Record<string, any[]>} */
-  let dartPool = {}; // reusable elements, by slot
+  let routes = g();
 
   /**
    * Reset all message views and return empty layers.
    *
    * @param {MeasuredRing} ring
-   * @param {number} max
    */
-  function layout(ring, max) {
+  function layout(ring) {
     geometry = ring;
-    run = stage.run;
-    maxLabels = max;
-    for (const m of run.messages) m.curve = m.view = null;
+    for (const m of stage.run.messages) m.curve = m.view = null;
     views.clear();
-    shapes.clear();
-    dartPool = {};
-    trails = g();
-    layer = g(attrs({ class: "msgs" }));
-    return { trails, layer };
+    [routes, layer] = [g(), g(attrs({ class: "msgs" }))];
+    return [routes, layer];
+  }
+
+  /** @param {StageMessage} m */
+  function drawDot({ slot, symbol }) {
+    const tail = path("tail", "M-5 0H-15", { transform: "rotate(0)" });
+    const face = symbol
+      ? s("text", attrs({ y: 4.5 }), symbol)
+      : path(`bars${getDotsClass(slot)}`, hatchPath(slot, 2.4, 3, 2));
+    const parts = [circle("halo", 12), tail, circle("coin", symbol ? 9.5 : 5.5), face];
+    return { parts, rotation: tail.transform.baseVal[0] };
+  }
+  /**
+   * @param {StageMessage} m
+   * @param {string} shape
+   */
+  function drawLabel(m, shape) {
+    const label = shape === "brief" ? "" : m.label;
+    const { el, width, height } = drawPill(stage, { ...m, label }, Math.min(240, geometry.width));
+    const [w, h] = [width + 6, height + 6];
+    const halo = s("rect.halo", attrs({ x: -w / 2, y: -h / 2, width: w, height: h, rx: 18 }));
+    const note = s("text.st.note", attrs({ y: height / 2 + 15 }));
+    const [ahead, behind, end] = [path("ahead"), path("behind"), path("")];
+    const route = g(ahead, behind, end);
+    return { parts: [halo, el, note], pill: { width, height, note, route, ahead, behind, end } };
   }
 
   /**
+   * Return a message's view, replacing it if its shape has changed.
+   *
    * @param {StageMessage} m
-   * @param {boolean} dart
+   * @param {"dot" | "brief" | "pill" | "arrived"} shape
    */
-  function createView(m, dart) {
+  function getView(m, shape) {
     const old = m.view;
-    const templates = shapes.get(m);
-    const node =
-      (dart && dartPool[m.slot]?.pop()) ||
-      (dart ? templates.dart : templates.label).cloneNode(true);
+    if (old?.shape === shape) return old;
+    const { names } = stage.run;
+    const { parts, ...details } = shape === "dot" ? drawDot(m) : drawLabel(m, shape);
+    const button = {
+      role: "button",
+      tabindex: stage.playing ? -1 : 0,
+      "aria-pressed": stage.selected?.msg === m.id,
+      "aria-label": `Message ${formatMessage(m)}, ${names[m.from]} to ${names[m.to]}`,
+    };
+    const el = g(attrs({ "data-slot": m.slot, transform: "translate(0 0)" }), parts);
+    if (shape !== "arrived") attrs(button).applyTo(el);
     /** @type {MessageView} */
-    const view = (m.view = {
-      m,
-      el: node,
-      halfLength: templates.halfLength,
-      lastFrame: 0,
-      f: -1,
-      angle: 9,
-      ...(dart
-        ? {
-            dart: { move: node.transform.baseVal[0], rotation: node.transform.baseVal[1] },
-            label: null,
-          }
-        : {
-            dart: null,
-            label: {
-              dir: node.querySelector(".dir"),
-              trail: path("trail", "", colorAttributes(m)),
-            },
-          }),
-    });
-    node.setAttribute("tabindex", stage.playing || dart ? -1 : 0);
-    node.setAttribute("aria-pressed", stage.selected?.msg === m.id);
-    node.setAttribute(
-      "aria-label",
-      `Message ${formatMessage(m)}, ${run.names[m.from]} to ${run.names[m.to]}`,
-    );
-    if (view.label) insertSorted(trails, view.label.trail, m.id);
-    insertSorted(layer, node, m.id);
+    const view = (m.view = { m, shape, el, offset: el.transform.baseVal[0], ...details });
+    m.curve ??= messageCurve(m, geometry);
+    // Stack pills over dots, and otherwise by ID, so that the playback direction makes no difference.
+    insertSorted(layer, el, m.id + (view.pill ? stage.run.messages.length : 0));
+    if (view.pill) insertSorted(routes, view.pill.route, m.id);
+    el.dataset.m = m.id;
     views.add(view);
-    if (old) removeView(old, node);
+    if (old) removeView(old, shape !== "arrived" && el);
     return view;
-  }
-  /**
-   * @param {any} parent
-   * @param {any} node
-   * @param {number} id
-   */
-  function insertSorted(parent, node, id) {
-    // Sort by ID so that the stacking order doesn't depend on the playback direction.
-    node.dataset.m = id;
-    parent.insertBefore(
-      node,
-      +parent.lastChild?.dataset.m > id
-        ? [...parent.children].find((/** @type {any} */ other) => +other.dataset.m > id)
-        : null,
-    );
   }
   /**
    * @param {MessageView} view
@@ -115,126 +107,117 @@ export function createMessages(stage) {
    */
   function removeView(view, replacement) {
     // Move focus elsewhere before removing a focused element.
-    if (view.el === stage.focused()) (replacement ?? stage.ring.node(view.m.to)).focus(NO_SCROLL);
-    if (view.dart) (dartPool[view.m.slot] ??= []).push(view.el);
-    else if (view.label) view.label.trail.remove();
+    if (view.el === stage.focused()) (replacement || stage.ring.node(view.m.to)).focus(NO_SCROLL);
+    view.pill?.route.remove();
     view.el.remove();
     views.delete(view);
     if (view.m.view === view) view.m.view = null;
   }
 
   /**
-   * Draw a message with its tip at `progress` along its curve and its label just behind.
+   * @param {StageMessage} m
+   * @param {string} classes
+   */
+  function getClasses(m, classes) {
+    const isVote = stage.run.vote_types?.includes(m.label);
+    return `${classes}${isVote ? " vote" : ""}${m.id === stage.hoveredMessage ? " hovered" : ""}`;
+  }
+  /**
+   * @param {StageMessage} m
+   * @param {{ progress: number, mode: string, opacity: number }} flight
+   */
+  function showDot(m, { progress, mode, opacity }) {
+    const { el, offset, rotation } = getView(m, "dot");
+    const p = /** @type {number[]} */ (m.curve);
+    const start = Math.min(0.4, START_OFFSET / (Math.hypot(p[4] - p[0], p[5] - p[1]) || 1));
+    const { x, y, angle } = pointOnCurve(p, start + (1 - start) * progress);
+    updateAttribute(el, "class", getClasses(m, `msg small ${mode}`));
+    updateAttribute(el, "opacity", opacity);
+    offset.setTranslate(x, y); // ten times faster than setting the attribute
+    if (placed.size <= MAX_DETAILED_DOTS) rotation?.setRotate(toDegrees(angle), 0, 0);
+  }
+  /**
+   * Draw a pill where it covers the least, and its route. Return the space that it takes.
    *
    * @param {StageMessage} m
-   * @param {number} progress
-   * @param {string} mode
-   * @param {number} opacity
+   * @param {boolean} isBrief
+   * @param {Box[]} obstacles
    */
-  function place(m, progress, mode, opacity) {
-    const dart = detailLevel === "dart" && !isHighlighted(m) && !mode;
-    const view = m.view && !m.view.dart !== dart ? m.view : createView(m, dart);
-    const p = (m.curve ??= messageCurve(m, geometry));
-    view.lastFrame = frameId;
-    const [dx, dy] = [p[4] - p[0], p[5] - p[1]];
-    const length = Math.hypot(dx, dy) || 1;
-    const clearance = m.symbol ? 0 : 2 * pillRadius(view.halfLength, Math.atan2(dy, dx)) + 16;
-    const start = Math.max(
-      Math.min(0.4, START_OFFSET / length),
-      Math.min(MAX_START, clearance / length),
-    );
-    const f = start + (1 - start) * progress;
-    const e = 1 - f;
-    const a = e * e;
-    const b = 2 * e * f;
-    const c = f * f;
-    const x = a * p[0] + b * p[2] + c * p[4];
-    const y = a * p[1] + b * p[3] + c * p[5];
-    const angle = Math.atan2(
-      e * (p[3] - p[1]) + f * (p[5] - p[3]),
-      e * (p[2] - p[0]) + f * (p[4] - p[2]),
-    );
-    if (view.dart) {
-      // Updating an SVGTransform is ten times faster than setting the attribute.
-      if (view.f !== f) view.dart.move.setTranslate(x, y);
-      if (Math.abs(view.angle - angle) > 0.02)
-        view.dart.rotation.setRotate(toDegrees((view.angle = angle)), 0, 0);
-      view.f = f;
-      return;
+  function showPill(m, isBrief, obstacles) {
+    const hasEnded = !placed.has(m) && (m.end ?? Infinity) <= stage.k;
+    const isLost = hasEnded ? m.fate === "drop" : placed.get(m)?.mode === "lost";
+    const hasArrived = hasEnded && !isLost;
+    const progress = placed.get(m)?.progress ?? (isLost ? 0.5 : 1);
+    const stop = isLost ? "lost" : hasArrived && stage.run.steps[(m.end ?? 0) - 1].stopped;
+    const view = getView(m, hasEnded ? "arrived" : isBrief ? "brief" : "pill");
+    const { width, height, note, ahead, behind, end } = /** @type {PillView} */ (view.pill);
+    const p = /** @type {number[]} */ (m.curve);
+    const size = { width, height: height + (stop ? 18 : 0) };
+    const box = findPillPosition(p, progress, size, obstacles, geometry.width);
+    const classes = `${hasEnded ? "arrived" : "msg"}${stop ? " stopped" : ""}${isLost ? " lost" : ""}`;
+    updateAttribute(view.el, "class", getClasses(m, classes));
+    view.offset.setTranslate(box.x, box.y - (size.height - height) / 2);
+    if (note.textContent !== (stop || "")) note.textContent = stop || "";
+    const f = hasArrived ? 1 : box.f;
+    const { x, y } = pointOnCurve(p, f);
+    const traveled = [p[0], p[1], p[0] + (p[2] - p[0]) * f, p[1] + (p[3] - p[1]) * f, x, y];
+    const angle = toDegrees(pointOnCurve(p, 1).angle);
+    updateAttribute(behind, "d", curveToPath(traveled));
+    updateAttribute(ahead, "d", isLost ? "" : curveToPath(p));
+    updateAttribute(end, "d", isLost ? "" : stop ? "M0-9V9" : "M-7-5 0 0-7 5");
+    updateAttribute(end, "class", hasArrived ? "behind" : "ahead solid");
+    updateAttribute(end, "transform", `${translate(p[4], p[5])}rotate(${angle})`);
+    return box;
+  }
+
+  /**
+   * Draw the messages that were placed in this frame and those in focus, and remove the others.
+   *
+   * @param {number[]} focus
+   */
+  function frame(focus) {
+    const { run, hoveredMessage, selected } = stage;
+    /** @type {StageMessage[]} */
+    const pointed = [hoveredMessage, selected?.msg].map((id) => run.messages[id ?? -1]);
+    const focused = focus.slice(0, MAX_PILLS).map((id) => run.messages[id]);
+    const pills = new Set([...focused, ...pointed.filter((m) => placed.has(m))]);
+    const isCrowded = focused.length > (geometry.width * geometry.height) / AREA_PER_NAME;
+    const obstacles = pills.size ? listObstacles() : [];
+    const named = new Set();
+    for (const m of pills) {
+      const broadcast = `${m.sent} ${formatMessage(m)}`;
+      const isBrief = isCrowded && named.has(broadcast) && m.slot !== "none";
+      named.add(broadcast);
+      obstacles.push(showPill(m, isBrief && !pointed.includes(m), obstacles));
     }
-    const { dir, trail } = view.label;
-    updateAttribute(view.el, "opacity", opacity);
-    updateAttribute(trail, "class", `trail ${mode}`);
-    updateAttribute(
-      trail,
-      "d",
-      curveToPath([p[0], p[1], p[0] + (p[2] - p[0]) * f, p[1] + (p[3] - p[1]) * f, x, y]),
-    );
-    placements.push({ view, dir, x, y, angle, mode });
-  }
-  /** @param {StageMessage} m */
-  const isHighlighted = (m) => m.id === stage.hoveredMessage || m.id === stage.selected?.msg;
-
-  /**
-   * Return the outline of a label that sits just behind its arrow tip.
-   *
-   * @param {Placement} placement
-   * @param {number} halfLength 0 for a coin
-   */
-  function getOutline({ x, y, angle }, halfLength) {
-    const offset = 10 + (halfLength ? pillRadius(halfLength, angle) : 9.5);
-    return {
-      x: x - Math.cos(angle) * offset,
-      y: y - Math.sin(angle) * offset,
-      r: 11,
-      halfLength,
-      offset,
-    };
-  }
-  /* Draw each message as a coin, or with its full label if that covers no node or other message. */
-  function drawLabels() {
-    const nodes = geometry.nodes.map(({ x, y }) => ({ x, y, r: geometry.r, halfLength: 0 }));
-    const outlines = placements.map((placement) => getOutline(placement, 0));
-    placements.forEach((placement, j) => {
-      const { view, dir, angle, mode } = placement;
-      const pill = getOutline(placement, view.halfLength);
-      const isClear = () =>
-        ![...outlines, ...nodes].some((other, i) => i !== j && pillsOverlap(pill, other));
-      const isLabeled =
-        mode !== "lost" && (isHighlighted(view.m) || (!detailLevel && !view.m.symbol && isClear()));
-      if (isLabeled) outlines[j] = pill;
-      const { x, y, offset } = outlines[j];
-      const hovered = view.m.id === stage.hoveredMessage ? " hovered" : "";
-      updateAttribute(view.el, "class", `msg ${mode}${hovered}${isLabeled ? "" : " coined"}`);
-      updateAttribute(view.el, "transform", `translate(${x.toFixed(2)} ${y.toFixed(2)})`);
-      updateAttribute(dir, "transform", `rotate(${toDegrees(angle)})translate(${round(offset)} 0)`);
-    });
-    placements = [];
+    for (const [m, flight] of placed) if (!pills.has(m)) showDot(m, flight);
+    for (const view of views) if (!placed.has(view.m) && !pills.has(view.m)) removeView(view);
+    updateAttribute(layer, "class", placed.size > MAX_DETAILED_DOTS ? "msgs many" : "msgs");
+    placed.clear();
   }
 
-  /**
-   * Choose the level of detail for the number of messages in flight.
-   *
-   * @param {number} inFlightCount
-   */
-  function step(inFlightCount) {
-    detailLevel = inFlightCount <= maxLabels ? "" : inFlightCount <= MAX_COINS ? "coin" : "dart";
-  }
-  /* Finish the messages that were placed in this frame, and remove the others. */
-  function frame() {
-    drawLabels();
-    for (const view of views) if (view.lastFrame !== frameId) removeView(view);
-    frameId++;
-  }
+  const listInFlight = () => [...views].filter(({ shape }) => shape !== "arrived");
+  /** @type {(m: StageMessage, progress: number, mode: string, opacity: number) => void} */
+  const place = (m, progress, mode, opacity) => void placed.set(m, { progress, mode, opacity });
   /** @param {number | undefined} msg */
   const select = (msg) =>
-    views.forEach((view) => view.el.setAttribute("aria-pressed", view.m.id === msg));
-  /* Messages are in the tab order only while paused. Among darts, only the first is. */
-  function updateTabStops() {
-    [...views].forEach((view, j) =>
-      view.el.setAttribute("tabindex", stage.playing || (view.dart && j) ? -1 : 0),
+    listInFlight().forEach(({ el, m }) => el.setAttribute("aria-pressed", m.id === msg));
+  /* Messages are in the tab order only while paused. Of very many, only the first is. */
+  const updateTabStops = () =>
+    listInFlight().forEach(({ el }, j, all) =>
+      el.setAttribute("tabindex", stage.playing || (j && all.length > MAX_DETAILED_DOTS) ? -1 : 0),
     );
-  }
 
-  return { layout, place, step, frame, select, updateTabStops, size: () => views.size };
+  return { layout, place, frame, select, updateTabStops, size: () => listInFlight().length };
+}
+
+/**
+ * @param {any} parent
+ * @param {any} node
+ * @param {number} order
+ */
+function insertSorted(parent, node, order) {
+  node.order = order;
+  const isLast = !(parent.lastChild?.order > order);
+  parent.insertBefore(node, isLast ? null : [...parent.children].find((el) => el.order > order));
 }

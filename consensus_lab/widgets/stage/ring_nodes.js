@@ -1,8 +1,11 @@
 /* The nodes on the ring, with their value, status label, timer and vote tally. */
 
-import { attrs, circle, g, path, updateAttribute, s, translate } from "../shared/dom.js";
-import { crossPath, isStriped, pip } from "../shared/glyphs.js";
-import { clamp, isPresent, round } from "../shared/values.js";
+import { attrs, circle, g, move, path, updateAttribute, s, translate } from "../shared/dom.js";
+import { crossPath } from "../shared/glyphs.js";
+import { clamp, isPresent } from "../shared/values.js";
+import { drawChips } from "./chips.js";
+
+const TALLY_WIDTH = 150; // pixels, with two values
 
 /** @param {Stage} stage */
 export function createNodes(stage) {
@@ -33,27 +36,18 @@ export function createNodes(stage) {
    */
   function createNode(name, i) {
     const { r } = geometry;
-    const { x, y, isUpper } = geometry.nodes[i];
+    const { x, y } = geometry.nodes[i];
     const size = geometry.fontSizes[i];
-    const base = isUpper ? -r : r;
-    const offsets = isUpper
-      ? { name: -15, status: -32, pips: size ? -21 : -49 }
-      : { name: 26, status: size ? 42 : 43, pips: size ? 21 : 56 };
-    const hatch = circle("hatch", r - 1);
     const arc = { pathLength: 1, "stroke-dasharray": 1, transform: "rotate(-90)" };
     // The timer is a shrinking pie.
     const [dial, corner] = [7.5, r * 0.8];
     const timer = circle("timer", dial / 2, { ...arc, "stroke-width": dial });
-    const plate = size && circle("plate", Math.round(r * 0.54));
-    const status = s("text.st.node-status", attrs({ y: base + offsets.status }));
-    const pips = g(attrs({ transform: translate(0, base + offsets.pips) }));
+    const status = s("text.st.node-status");
+    const tally = g();
     const label = size
       ? s("text.name", attrs({ "font-size": size, y: size === 18 ? 6.3 : 4.4 }), name)
-      : s(
-          "text.st.long",
-          attrs({ x: offsetIntoView(x, stage.ruler.width(name, 14, 650)), y: base + offsets.name }),
-          name,
-        );
+      : s("text.st.long", name);
+    if (!size) moveText(label, getLineBox(i, 0, stage.ruler.width(name, 14, 650)), i);
     const node = g(
       attrs({
         class: "node",
@@ -67,8 +61,6 @@ export function createNodes(stage) {
       circle("sel", r + 10),
       circle("outer", r + 4.5),
       circle("body", r),
-      hatch,
-      plate,
       g(attrs({ transform: translate(-corner, corner) }), circle("timer0", dial), timer),
       g(
         attrs({ transform: translate(r * 0.74, -r * 0.74) }),
@@ -77,24 +69,36 @@ export function createNodes(stage) {
       ),
       status,
       label,
-      pips,
+      tally,
     );
-    return {
-      el: node,
-      hatch,
-      timer,
-      status,
-      pips,
-      parked: 0,
-      ...emptyState(),
-    };
+    return { el: node, timer, status, tally, parked: 0, ...emptyState() };
   }
   /**
-   * @param {number} x
+   * Return the box of one line of a node's label, kept in view.
+   *
+   * @param {number} i
+   * @param {number} line 0 for a name that doesn't fit inside, 1 for the status and 2 for the tally
    * @param {number} width
+   * @returns {Box}
    */
-  const offsetIntoView = (x, width) =>
-    round(clamp(x, width / 2 + 4, Math.max(geometry.width - width / 2 - 4, width / 2 + 4)) - x);
+  function getLineBox(i, line, width) {
+    const { r, nodes, fontSizes } = geometry;
+    const { x, y, isUpper, side } = nodes[i];
+    const hasTally = !!run.states[run.N][i].tally;
+    const skipped = fontSizes[i] ? 1 : 0;
+    const height = 20 * (2 - skipped + +hasTally);
+    const top = side ? -height / 2 : isUpper ? -r - 9 - height : r + 9;
+    const center = x + side * (r + 14 + width / 2);
+    return {
+      x: clamp(center, width / 2 + 4, Math.max(geometry.width - width / 2 - 4, width / 2 + 4)),
+      y: y + top + 10 + 20 * (line - skipped) + (line === 2 ? 1 : -1),
+      width,
+      height: 18,
+    };
+  }
+  /** @type {(text: Element, box: Box, i: number) => void} */
+  const moveText = (text, { x, y }, i) =>
+    move(text, x - geometry.nodes[i].x, y - geometry.nodes[i].y + 4.5);
 
   /**
    * Update a node's status label and accessible name.
@@ -104,7 +108,7 @@ export function createNodes(stage) {
   function updateStatus(i) {
     const item = nodes[i];
     if (!item.view) return;
-    const status = item.view.status + (item.parked ? `, ${item.parked} waiting` : "");
+    const status = item.view.status + (item.parked ? `, ${item.parked} unread` : "");
     if (item.statusText === status) return;
     item.statusText = status;
     const weight = item.view.state === "decided" ? 650 : 400;
@@ -112,10 +116,7 @@ export function createNodes(stage) {
     const text = stage.ruler.truncate(visibleText, geometry.labelWidth, 13, weight);
     const voteCount = item.view.tally?.filter(isPresent).length;
     item.status.textContent = text;
-    item.status.setAttribute(
-      "x",
-      offsetIntoView(geometry.nodes[i].x, stage.ruler.width(text, 13, weight)),
-    );
+    moveText(item.status, getLineBox(i, 1, stage.ruler.width(text, 13, weight)), i);
     item.el.setAttribute(
       "aria-label",
       `${run.names[i]}: ${status}${voteCount === undefined ? "" : `. ${voteCount} votes received`}`,
@@ -143,24 +144,30 @@ export function createNodes(stage) {
       `node${first ? " armed" : ""}${first && due === null ? " anytime" : ""}`,
     );
     item.arc = first && due !== null ? [run.toDisplayTime(first[1]), run.toDisplayTime(due)] : null;
-    item.hatch.style.fill =
-      ["voted", "decided"].includes(view.state) && isStriped(slot)
-        ? `url(#${stage.id}h${slot})`
-        : "none";
-    const { tally = [] } = view;
-    const space = run.n > 9 ? 7 : run.n > 5 ? 9 : 12;
-    /** @param {number} j */
-    const pipX = (j) => (j - (tally.length - 1) / 2) * space;
-    if (item.tally.length !== tally.length)
-      item.pips.replaceChildren(...tally.map((value, j) => pip(run.slot(value), pipX(j))));
-    else
-      tally.forEach((value, j) => {
-        if (value !== item.tally[j])
-          item.pips.children[j].replaceWith(pip(run.slot(value), pipX(j)));
-      });
-    item.tally = tally;
     item.statusText = null;
     updateStatus(i);
+    showTally(view, i);
+  }
+  /**
+   * Write out how many votes for each value a node has received.
+   *
+   * @param {View} view
+   * @param {number} i
+   */
+  function showTally({ tally = [], state }, i) {
+    const counts = run.values.flatMap(([value]) => {
+      const count = tally.filter((vote) => vote === value).length;
+      return count && state !== "crashed" ? [[`${count}`, value]] : [];
+    });
+    const item = nodes[i];
+    if (item.counts === `${counts}`) return;
+    item.counts = `${counts}`;
+    const word = geometry.labelWidth < TALLY_WIDTH || counts.length > 2 ? "has" : "counts";
+    const { el, width } = drawChips(stage, counts.length ? [{ word }, ...counts] : []);
+    const { x, y } = getLineBox(i, 2, width);
+    item.tallyWidth = width;
+    move(el, x - width / 2 - geometry.nodes[i].x, y - 10 - geometry.nodes[i].y);
+    item.tally.replaceChildren(el);
   }
   /**
    * Return the width of a node's widest label over the whole run.
@@ -171,6 +178,7 @@ export function createNodes(stage) {
     Math.min(
       geometry.labelWidth,
       Math.max(
+        run.states[run.N][i].tally ? TALLY_WIDTH : 0,
         geometry.fontSizes[i] ? 2 * geometry.r : stage.ruler.width(run.names[i], 14, 650),
         ...[...new Set(run.states.map((row) => row[i].status))].map((status) =>
           stage.ruler.width(status, 13, 650),
@@ -181,33 +189,32 @@ export function createNodes(stage) {
   const cornerWidth = () =>
     Math.min(
       geometry.width,
-      ...geometry.nodes.map(({ x, y }, i) =>
-        y - geometry.r > 100 ? geometry.width : x - maxTextWidth(i) / 2 - 10,
+      ...geometry.nodes.map(({ y }, i) =>
+        y - geometry.r > 100
+          ? geometry.width
+          : getLineBox(i, 1, maxTextWidth(i)).x - maxTextWidth(i) / 2 - 10,
       ),
     );
-  /**
-   * Return whether a circle avoids all nodes and their labels.
-   *
-   * @param {[number, number]} center
-   * @param {number} r
-   */
-  const isClear = ([cx, cy], r) =>
-    geometry.nodes.every(({ x, y, isUpper }, i) => {
-      const width = maxTextWidth(i);
-      const [from, to] = isUpper ? [-geometry.r - 46, -geometry.r] : [geometry.r, geometry.r + 60];
-      const clearsX = Math.abs(cx - x - offsetIntoView(x, width)) > width / 2 + r;
-      const clearsY = cy + r < y + from || cy - r > y + to;
-      return (clearsX || clearsY) && Math.hypot(cx - x, cy - y) > geometry.r + r;
-    });
+  /* Return the boxes of the nodes and their current labels. */
+  const listObstacles = () =>
+    geometry.nodes.flatMap(({ x, y }, i) => [
+      { x, y, width: 2 * geometry.r + 4, height: 2 * geometry.r + 4 },
+      getLineBox(i, 1, stage.ruler.width(nodes[i].status.textContent, 13, 650)),
+      getLineBox(i, 2, nodes[i].tallyWidth),
+    ]);
 
   /**
    * Advance the timers and update the count of messages waiting at crashed nodes.
    *
    * @param {number} u
    * @param {number[]} parked
+   * @param {number[]} focus
    */
-  function frame(u, parked) {
+  function frame(u, parked, focus) {
     nodes.forEach((item, i) => {
+      const isFocused = focus.includes(i);
+      updateAttribute(item.el, "data-focused", isFocused);
+      updateAttribute(item.tally, "class", isFocused ? "tally" : "tally recedes");
       if (item.parked !== parked[i]) {
         item.parked = parked[i];
         updateStatus(i);
@@ -235,7 +242,7 @@ export function createNodes(stage) {
     highlight,
     select,
     cornerWidth,
-    isClear,
+    listObstacles,
     el: (/** @type {number} */ i) => nodes[i]?.el,
   };
 }
@@ -259,7 +266,8 @@ const earliestTimer = (timers) =>
  *   view: View | null,
  *   statusText: string | null,
  *   arc: [number, number] | null,
- *   tally: (string | null)[],
+ *   counts: string,
+ *   tallyWidth: number,
  * }}
  */
-const emptyState = () => ({ view: null, statusText: null, arc: null, tally: [] });
+const emptyState = () => ({ view: null, statusText: null, arc: null, counts: "", tallyWidth: 0 });

@@ -194,7 +194,6 @@ export function mount(element, payload, options = {}) {
     stage.inspector.update();
     if (needsLayout) layout();
     stage.picture.updateSelection();
-    stage.picture.showRoute?.();
     frame.draw();
     onselect?.(selected);
   }
@@ -207,7 +206,6 @@ export function mount(element, payload, options = {}) {
     diagram.toggleArrowClass(id, "hovered", true);
     stage.hoveredMessage = id;
     events.repaint();
-    stage.picture.showRoute?.();
     stage.moves.highlight(id);
     if (!stage.playing && !player.isTweening()) frame.draw();
   }

@@ -1,7 +1,7 @@
 /* The legend for a run's shapes and colors. */
 
-import { attrs, h, s } from "../../shared/dom.js";
-import { isStriped, nodeIcon, PALETTE, pip, swatch } from "../../shared/glyphs.js";
+import { h } from "../../shared/dom.js";
+import { isStriped, nodeIcon, PALETTE, swatch } from "../../shared/glyphs.js";
 
 /** @param {Run} run */
 export function createLegend(run) {
@@ -25,15 +25,6 @@ export function createLegend(run) {
     ...run.values.map(([value, slot]) =>
       item(swatch(slot), isStriped(slot) ? `${value}, ${PALETTE[slot].description}` : value),
     ),
-    run.states[run.N].some((view) => view.tally) &&
-      item(
-        s(
-          "svg",
-          attrs({ width: 40, height: 14, viewBox: "0 -7 40 14", "aria-hidden": true }),
-          /** @type {Slot[]} */ ([0, 1, "none"]).map((slot, j) => pip(slot, 6 + 14 * j)),
-        ),
-        "votes received, one mark per node",
-      ),
     item(nodeIcon("lost", "none"), "lost"),
   ].filter(Boolean);
 }

@@ -57,7 +57,7 @@ export function createCluster(element) {
     stage.u = time;
     if (k !== stage.k) {
       stage.k = k;
-      ring.step(k, messages.length);
+      ring.step(k);
       logs.step(k);
     }
     for (const m of messages) {
