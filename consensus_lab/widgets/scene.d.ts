@@ -92,8 +92,6 @@ interface Fork {
 interface Scene extends OverlayParts {
     /** One character per message, drawn instead of its label. */
     symbols?: string[];
-    /** The names of the messages that add to a tally. */
-    vote_types?: string[];
     title: string;
     protocol: string;
     network: string;

@@ -14,7 +14,7 @@ from consensus_lab.simulation.simulation import simulate
 
 RED_AND_BLUE = {0: "red", 1: "blue"}
 
-__all__ = ["deliver", "deliver_all"]
+__all__ = ["deliver"]
 
 
 def find_counterexample(system: System, prop: Property) -> Run:
@@ -38,13 +38,3 @@ def deliver(run: Run, *deliveries: tuple[type[Message], int, int]) -> Run:
         matches = (e for e in run.last.in_flight if (type(e.message), e.sender, e.receiver) == delivery)
         run = run.then(Deliver(next(matches)))
     return run
-
-
-def deliver_all(run: Run) -> Run:
-    """Extend a run until no running node has mail. Nodes read theirs one after another, oldest message first."""
-    while True:
-        waiting = [r.envelope for r in run.message_records if r.end is None]
-        waiting = [envelope for envelope in waiting if envelope.receiver not in run.last.crashed]
-        if not waiting:
-            return run
-        run = run.then(Deliver(min(waiting, key=lambda envelope: envelope.receiver)))

@@ -112,7 +112,7 @@ export function drawChips(stage, chips, maxWidth = Infinity, { indent, alignRigh
  */
 export function drawPill(stage, { label, content }, maxWidth = 360) {
   const name = stage.ruler.truncate(label, maxWidth - 20, FONT_SIZE, 650);
-  const indent = Math.ceil(stage.ruler.width(name, FONT_SIZE, 650)) + 1;
+  const indent = name ? Math.ceil(stage.ruler.width(name, FONT_SIZE, 650)) + 1 : 0;
   const chips = drawChips(stage, content ?? [], maxWidth - 20, { indent });
   const [width, height] = [chips.width + 20, chips.height + 10];
   const el = g(

@@ -10,7 +10,7 @@ const UNDELIVERED_PROGRESS = 0.93; // undelivered messages stop here, just short
 const BLOCKED_PROGRESS = 0.36; // and those held by a partition stop short of the cut
 const MAX_CROSSING_DOTS = 60; // above this many messages, omit the dots on the cursor
 const STALE_AGE = 2; // in display time
-const MAX_STALE_MESSAGES = 8;
+const MAX_STALE_MESSAGES = 20;
 
 /** @param {Stage} stage */
 export function createFrame(stage) {

@@ -2,7 +2,7 @@
 
 import { clamp, round } from "../shared/values.js";
 
-const SIDE_LABEL_WIDTH = 170; // pixels
+const SIDE_LABEL_WIDTH = 176; // pixels
 
 /** @type {(angle: number) => number} rounds to one decimal place */
 export const toDegrees = (angle) => Math.round(angle * 572.95779513) / 10;
@@ -25,7 +25,6 @@ export const nodeRadius = (n) => (n <= 5 ? 25 : n <= 7 ? 21 : n <= 10 ? 18 : 15)
 export function ringGeometry(n, width, isNarrow, hasOuterNames, maxHeight = Infinity) {
   const r = Math.min(nodeRadius(n) - (isNarrow ? 2 : 0), Math.max(16, Math.round(maxHeight / 15)));
   const label = r + (hasOuterNames ? 66 : 53);
-  const hasSideLabels = !hasOuterNames && n > 2 && n < 8 && width > 680;
   const corner = n < 8 || isNarrow ? 0 : n < 11 ? 26 : 36; // space for the outcomes panel
   const fullRy =
     n === 1
@@ -33,8 +32,8 @@ export function ringGeometry(n, width, isNarrow, hasOuterNames, maxHeight = Infi
       : isNarrow
         ? Math.max(0, Math.min(width / 2 - r - 24, 132))
         : 142 + (n > 5 ? 10 : 0) + (n > 9 ? 14 : 0);
-  const margin = r + (hasSideLabels ? SIDE_LABEL_WIDTH : isNarrow ? 22 : 34);
-  const rx = n === 1 ? 0 : Math.max(0, Math.min(width / 2 - margin, fullRy * 1.5));
+  const maxRx = fullRy * (n < 8 ? 1.75 : 1.32);
+  const rx = Math.max(0, Math.min(width / 2 - r - (isNarrow ? 22 : 34), maxRx));
   const angles = Array.from(
     { length: n },
     (_, i) => (2 * Math.PI * i) / n - (n === 2 ? Math.PI / 2 : 0),
@@ -42,7 +41,11 @@ export function ringGeometry(n, width, isNarrow, hasOuterNames, maxHeight = Infi
   const cosines = angles.map(Math.cos);
   const low = -Math.min(...cosines);
   const high = -Math.max(...cosines);
-  const below = hasSideLabels && n % 2 ? r + 22 : label;
+  const sides = angles.map((a) => {
+    const hasRoom = width / 2 - rx * Math.abs(Math.sin(a)) - r > SIDE_LABEL_WIDTH;
+    return hasRoom && !hasOuterNames && n < 8 ? Math.sign(round(Math.sin(a))) : 0;
+  });
+  const below = n > 2 && sides[n >> 1] ? r + 22 : label;
   const padding = label + below + corner;
   const ry = Math.min(fullRy, Math.max(2 * r, (maxHeight - padding) / (low - high || 1)));
   const height = Math.max(
@@ -55,7 +58,7 @@ export function ringGeometry(n, width, isNarrow, hasOuterNames, maxHeight = Infi
     x: cx + rx * Math.sin(a),
     y: cy - ry * cosines[i],
     isUpper: cosines[i] > 0.01,
-    side: hasSideLabels ? Math.sign(round(Math.sin(a))) : 0,
+    side: sides[i],
   }));
   const chord = (2 * Math.PI * Math.hypot(rx, ry) * Math.SQRT1_2) / n; // approximate node spacing
   const isCrowded = chord < (isNarrow && n > 8 ? 110 : 86);

@@ -1,11 +1,10 @@
 /* The ring view: nodes, messages and property violations. */
 
-import { attrs, g, h, move, path, s, setVisible, translate } from "../shared/dom.js";
+import { attrs, g, h, path, s, translate } from "../shared/dom.js";
 import { signDisc } from "../shared/glyphs.js";
 import { drawPill } from "./chips.js";
 import { drawCut } from "./cuts.js";
 import { curveToPath, getOverlap, maxLabelWidth, nodeRadius, ringGeometry } from "./geometry.js";
-import { isInFlight } from "./model.js";
 import { createMessages } from "./ring_messages.js";
 import { createNodes } from "./ring_nodes.js";
 
@@ -28,6 +27,8 @@ export function createRing(stage) {
   let conflictLayer = g();
   const cutLayer = g();
   let drawnCuts = "";
+  /** @type {string | null} */
+  let drawnTimeouts = null;
 
   /**
    * @param {number} ringWidth
@@ -40,6 +41,7 @@ export function createRing(stage) {
     const [routes, layer] = messages.layout(geometry);
     conflictLayer = g(attrs({ class: "conflict" }));
     showCuts([]);
+    drawnTimeouts = null;
     const attributes = {
       viewBox: `0 0 ${ringWidth} ${geometry.height}`,
       height: geometry.height,
@@ -91,25 +93,19 @@ export function createRing(stage) {
     run.states[k].forEach(nodes.show);
     signs = [];
     conflictLayer.replaceChildren(...conflicts.map(drawConflict));
-    timeout.replaceChildren();
-    if (run.steps[k - 1]?.kind === "timeout") showTimeout(run.steps[k - 1]);
   }
   /**
    * Label a node whose timer has fired, on the side that faces the center.
    *
-   * @param {Step} step
+   * @param {number} node
    */
-  function showTimeout({ node }) {
+  function drawTimeout(node) {
     const { el, width, height } = drawPill(stage, { label: "timer fires", content: [] });
     const { x, y } = geometry.nodes[node];
     const angle = Math.atan2(geometry.cy - y, geometry.cx - x);
-    const reach = geometry.r + 8;
-    timeout.append(el);
-    move(
-      timeout,
-      x + Math.cos(angle) * (reach + width / 2),
-      y + Math.sin(angle) * (reach + height / 2),
-    );
+    const [dx, dy] = [Math.cos(angle), Math.sin(angle)];
+    const reach = geometry.r + 10 + (Math.abs(dx) * width + Math.abs(dy) * height) / 2.4;
+    return g(attrs({ transform: translate(x + dx * reach, y + dy * reach) }), el);
   }
   /** @param {number[][]} links */
   function showCuts(links) {
@@ -160,21 +156,20 @@ export function createRing(stage) {
    * Return the nodes and messages to emphasize. A vote has too many steps to emphasize each one, so
    * a figure keeps to what its moments are about, and playback emphasizes no messages.
    *
-   * @returns {Pick<Focus, "nodes" | "messages">}
+   * @returns {Pick<Focus, "nodes" | "messages" | "since">}
    */
   function getEmphasis() {
     const { k, u } = stage;
-    if (!stage.getFocus) return { nodes: [], messages: [] }; // a live cluster
+    if (!stage.getFocus) return { nodes: [], messages: [], since: k }; // a live cluster
     const [current, next] = stage.isCompact() ? stage.moments : [];
     if (!current?.focus || k < current.k || k > (next ?? current).k) {
       const focus = stage.getFocus();
       return stage.playing ? { ...focus, messages: [] } : focus;
     }
-    const here = current.focus.messages.filter(
-      (id) => k === current.k || isInFlight(run.messages[id], k),
-    );
+    const here = k === current.k ? current.focus.messages : [];
     const awaited = (u > current.u && next?.focus?.messages) || [];
     return {
+      since: k === current.k ? current.focus.since : current.k,
       nodes: k === current.k ? current.focus.nodes : (next?.focus?.nodes ?? []),
       messages: [...new Set([...here, ...awaited.filter((id) => run.messages[id].sent <= k)])],
     };
@@ -182,10 +177,15 @@ export function createRing(stage) {
   /** @param {number[]} parked */
   function frame(parked) {
     const emphasis = getEmphasis();
-    const isTimeoutShown = emphasis.nodes.includes(run.steps[stage.k - 1]?.node);
+    const fired = run.steps
+      .slice(emphasis.since, stage.k)
+      .flatMap(({ kind, node }) =>
+        kind === "timeout" && emphasis.nodes.includes(node) ? node : [],
+      );
+    if (drawnTimeouts !== `${fired}`) timeout.replaceChildren(...fired.map(drawTimeout));
+    drawnTimeouts = `${fired}`;
     nodes.frame(stage.u, parked, emphasis.nodes);
     messages.frame(emphasis.messages);
-    setVisible(timeout, isTimeoutShown);
   }
 
   /* -- selection -- */

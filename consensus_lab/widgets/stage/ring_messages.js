@@ -16,6 +16,7 @@ import {
 import { formatMessage } from "./model.js";
 
 const START_OFFSET = 22; // pixels from the sender, so that a new message is clickable
+const PILL_START = 0.45; // of the way, where the pills of a broadcast have fanned out
 const MAX_DETAILED_DOTS = 48; // above this many messages, dots lose their tails and stripes
 const MAX_PILLS = 12;
 const AREA_PER_NAME = 60_000; // square pixels; with less, a broadcast's name is written only once
@@ -33,6 +34,7 @@ export function createMessages(stage, listObstacles) {
   let geometry;
   let layer = g();
   let routes = g();
+  let voteLabels = new Set();
 
   /**
    * Reset all message views and return empty layers.
@@ -43,6 +45,7 @@ export function createMessages(stage, listObstacles) {
     geometry = ring;
     for (const m of stage.run.messages) m.curve = m.view = null;
     views.clear();
+    voteLabels = findVoteLabels(stage.run);
     [routes, layer] = [g(), g(attrs({ class: "msgs" }))];
     return [routes, layer];
   }
@@ -119,7 +122,7 @@ export function createMessages(stage, listObstacles) {
    * @param {string} classes
    */
   function getClasses(m, classes) {
-    const isVote = stage.run.vote_types?.includes(m.label);
+    const isVote = voteLabels.has(m.label);
     return `${classes}${isVote ? " vote" : ""}${m.id === stage.hoveredMessage ? " hovered" : ""}`;
   }
   /**
@@ -153,7 +156,13 @@ export function createMessages(stage, listObstacles) {
     const { width, height, note, ahead, behind, end } = /** @type {PillView} */ (view.pill);
     const p = /** @type {number[]} */ (m.curve);
     const size = { width, height: height + (stop ? 18 : 0) };
-    const box = findPillPosition(p, progress, size, obstacles, geometry.width);
+    const box = findPillPosition(
+      p,
+      Math.max(progress, PILL_START),
+      size,
+      obstacles,
+      geometry.width,
+    );
     const classes = `${hasEnded ? "arrived" : "msg"}${stop ? " stopped" : ""}${isLost ? " lost" : ""}`;
     updateAttribute(view.el, "class", getClasses(m, classes));
     view.offset.setTranslate(box.x, box.y - (size.height - height) / 2);
@@ -209,6 +218,18 @@ export function createMessages(stage, listObstacles) {
     );
 
   return { layout, place, frame, select, updateTabStops, size: () => listInFlight().length };
+}
+
+/**
+ * Return the names of the messages that put their sender in a tally.
+ *
+ * @param {Run} run
+ */
+function findVoteLabels({ messages, states }) {
+  /** @type {(m: StageMessage, k: number) => unknown} */
+  const getVote = (m, k) => states[k][m.to].tally?.[m.from];
+  const votes = messages.filter((m) => m.end && getVote(m, m.end) !== getVote(m, m.end - 1));
+  return new Set(votes.map(({ label }) => label));
 }
 
 /**

@@ -5,6 +5,7 @@ import { crossPath } from "../shared/glyphs.js";
 import { clamp, isPresent } from "../shared/values.js";
 import { drawChips } from "./chips.js";
 
+const OUTWARD_LEAN = 30; // pixels; keeps labels clear of the messages between neighbors
 const TALLY_WIDTH = 150; // pixels, with two values
 
 /** @param {Stage} stage */
@@ -71,7 +72,7 @@ export function createNodes(stage) {
       label,
       tally,
     );
-    return { el: node, timer, status, tally, parked: 0, ...emptyState() };
+    return { el: node, timer, status, tally, parked: 0, isFocused: false, ...emptyState() };
   }
   /**
    * Return the box of one line of a node's label, kept in view.
@@ -88,7 +89,8 @@ export function createNodes(stage) {
     const skipped = fontSizes[i] ? 1 : 0;
     const height = 20 * (2 - skipped + +hasTally);
     const top = side ? -height / 2 : isUpper ? -r - 9 - height : r + 9;
-    const center = x + side * (r + 14 + width / 2);
+    const lean = nodes.length < 8 ? (OUTWARD_LEAN * (x - geometry.cx)) / (geometry.rx || 1) : 0;
+    const center = x + (side ? side * (r + 14 + width / 2) : lean);
     return {
       x: clamp(center, width / 2 + 4, Math.max(geometry.width - width / 2 - 4, width / 2 + 4)),
       y: y + top + 10 + 20 * (line - skipped) + (line === 2 ? 1 : -1),
@@ -108,13 +110,14 @@ export function createNodes(stage) {
   function updateStatus(i) {
     const item = nodes[i];
     if (!item.view) return;
-    const status = item.view.status + (item.parked ? `, ${item.parked} unread` : "");
-    if (item.statusText === status) return;
-    item.statusText = status;
-    const weight = item.view.state === "decided" ? 650 : 400;
+    const { state, timers, tally } = item.view;
+    const isWaiting = state === "voted" && tally && timers?.length;
+    const note = item.parked ? `, ${item.parked} unread` : isWaiting ? ", timer on" : "";
+    const status = item.view.status + note;
+    const weight = item.isFocused ? 650 : 400;
     const visibleText = status === run.names[i] ? "" : status; // don't repeat a name like "leader"
     const text = stage.ruler.truncate(visibleText, geometry.labelWidth, 13, weight);
-    const voteCount = item.view.tally?.filter(isPresent).length;
+    const voteCount = tally?.filter(isPresent).length;
     item.status.textContent = text;
     moveText(item.status, getLineBox(i, 1, stage.ruler.width(text, 13, weight)), i);
     item.el.setAttribute(
@@ -144,7 +147,6 @@ export function createNodes(stage) {
       `node${first ? " armed" : ""}${first && due === null ? " anytime" : ""}`,
     );
     item.arc = first && due !== null ? [run.toDisplayTime(first[1]), run.toDisplayTime(due)] : null;
-    item.statusText = null;
     updateStatus(i);
     showTally(view, i);
   }
@@ -215,8 +217,8 @@ export function createNodes(stage) {
       const isFocused = focus.includes(i);
       updateAttribute(item.el, "data-focused", isFocused);
       updateAttribute(item.tally, "class", isFocused ? "tally" : "tally recedes");
-      if (item.parked !== parked[i]) {
-        item.parked = parked[i];
+      if (item.parked !== parked[i] || item.isFocused !== isFocused) {
+        Object.assign(item, { parked: parked[i], isFocused });
         updateStatus(i);
       }
       if (!item.arc) return;
@@ -264,10 +266,9 @@ const earliestTimer = (timers) =>
  *
  * @returns {{
  *   view: View | null,
- *   statusText: string | null,
  *   arc: [number, number] | null,
  *   counts: string,
  *   tallyWidth: number,
  * }}
  */
-const emptyState = () => ({ view: null, statusText: null, arc: null, counts: "", tallyWidth: 0 });
+const emptyState = () => ({ view: null, arc: null, counts: "", tallyWidth: 0 });

@@ -1,7 +1,8 @@
-"""Flawed protocols that the first chapters use as examples."""
+"""Flawed protocols and schedules that the first chapters use as examples."""
 
 from consensus_book.voting.naive import AlwaysRed, CountsMessages, FirstHeard, ImpatientCoordinator
+from consensus_book.voting.schedule import vote_in_turn
 
 __all__ = [
-    "AlwaysRed", "CountsMessages", "FirstHeard", "ImpatientCoordinator",
+    "AlwaysRed", "CountsMessages", "FirstHeard", "ImpatientCoordinator", "vote_in_turn",
 ]  # fmt: skip
