@@ -194,8 +194,7 @@ interface MessageView {
 type PillView = Record<"width" | "height", number> &
     Record<"note" | "route" | "ahead" | "behind" | "end", Element>;
 
-/** A rectangle, by its center and size. */
-type Box = Record<"x" | "y" | "width" | "height", number>;
+type Box = import("./stage/card_layout.js").Box;
 
 interface Ring {
     n: number;

@@ -16,7 +16,7 @@ from tests.known_bugs import KNOWN_BUGS
 
 # reference protocol -> variant -> the attributes in which they differ
 DIFFERENCES = {
-    protocols.MajorityVote: {voting.CountsMessages: {"receive", "received"}},
+    protocols.MajorityVote: {voting.CountsMessages: {"receive", "counts"}},
     paxos.OneBallot: {
         paxos.HalfIsEnough: {"receive"},
         paxos.GiveUp: {"start_ballot", "timeout"},

@@ -1,6 +1,6 @@
 /* Geometry of the ring: node positions and message curves. */
 
-import { clamp, round } from "../shared/values.js";
+import { round } from "../shared/values.js";
 
 const SIDE_LABEL_WIDTH = 176; // pixels
 
@@ -24,7 +24,7 @@ export const nodeRadius = (n) => (n <= 5 ? 25 : n <= 7 ? 21 : n <= 10 ? 18 : 15)
  */
 export function ringGeometry(n, width, isNarrow, hasOuterNames, maxHeight = Infinity) {
   const r = Math.min(nodeRadius(n) - (isNarrow ? 2 : 0), Math.max(16, Math.round(maxHeight / 15)));
-  const label = r + (hasOuterNames ? 66 : 53);
+  const label = r + (hasOuterNames ? 74 : 57);
   const corner = n < 8 || isNarrow ? 0 : n < 11 ? 26 : 36; // space for the outcomes panel
   const fullRy =
     n === 1
@@ -112,55 +112,4 @@ export function messageCurve(m, { n, r, cx, cy, nodes }) {
     return [p.x + ((qx - p.x) / l) * d, p.y + ((qy - p.y) / l) * d];
   };
   return [...trim(a, r), qx, qy, ...trim(b, r + 8)];
-}
-
-/**
- * Return the point and direction at a fraction of a message's curve.
- *
- * @param {number[]} p
- * @param {number} f
- */
-export function pointOnCurve(p, f) {
-  const e = 1 - f;
-  return {
-    x: e * e * p[0] + 2 * e * f * p[2] + f * f * p[4],
-    y: e * e * p[1] + 2 * e * f * p[3] + f * f * p[5],
-    angle: Math.atan2(e * (p[3] - p[1]) + f * (p[5] - p[3]), e * (p[2] - p[0]) + f * (p[4] - p[2])),
-  };
-}
-
-/** @type {(a: Box, b: Box) => number} the area that two boxes share */
-export const getOverlap = (a, b) =>
-  Math.max(0, (a.width + b.width) / 2 - Math.abs(a.x - b.x)) *
-  Math.max(0, (a.height + b.height) / 2 - Math.abs(a.y - b.y));
-
-/**
- * Place a pill near `progress` on its curve, trading distance against the area that it covers.
- *
- * @param {number[]} p
- * @param {number} progress from 0, just clear of the sender, to 1, just behind the arrowhead
- * @param {{ width: number, height: number }} size
- * @param {Box[]} obstacles
- * @param {number} maxX
- */
-export function findPillPosition(p, progress, size, obstacles, maxX) {
-  const [width, height] = [size.width + 4, size.height + 4];
-  const [dx, dy] = [Math.abs(p[4] - p[0]), Math.abs(p[5] - p[1])];
-  const length = Math.hypot(dx, dy) || 1;
-  const margin = Math.min(0.5, Math.min(width / 2 / dx, height / 2 / dy) + 16 / length);
-  const goal = margin + (1 - 2 * margin) * progress;
-  /** @type {(shift: number, lift: number) => Box & { f: number, cost: number }} */
-  const evaluate = (shift, lift) => {
-    const f = clamp(goal + shift / length, margin, 1 - margin);
-    const { x, y } = pointOnCurve(p, f);
-    const box = { x: clamp(x, width / 2, maxX - width / 2), y: y + lift, width, height };
-    const covered = obstacles.reduce((area, other) => area + getOverlap(box, other), 0);
-    return { ...box, f, cost: covered + Math.abs(shift) + 4 * Math.abs(lift) };
-  };
-  let best = evaluate(0, 0);
-  for (let shift = 0; shift < Math.min(length, best.cost); shift += 4)
-    for (const lift of [0, -8, 8, -16, 16])
-      for (const option of [evaluate(-shift, lift), evaluate(shift, lift)])
-        if (option.cost < best.cost) best = option;
-  return best;
 }

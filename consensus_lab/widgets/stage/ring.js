@@ -2,9 +2,9 @@
 
 import { attrs, g, h, path, s, translate } from "../shared/dom.js";
 import { signDisc } from "../shared/glyphs.js";
-import { drawPill } from "./chips.js";
+import { overlapArea } from "./card_layout.js";
 import { drawCut } from "./cuts.js";
-import { curveToPath, getOverlap, maxLabelWidth, nodeRadius, ringGeometry } from "./geometry.js";
+import { curveToPath, maxLabelWidth, nodeRadius, ringGeometry } from "./geometry.js";
 import { createMessages } from "./ring_messages.js";
 import { createNodes } from "./ring_nodes.js";
 
@@ -15,15 +15,17 @@ const CONFLICT_BEND = 32; // pixels; keeps the conflict line clear of messages
 export function createRing(stage) {
   const el = h("div.cl-svg");
   const nodes = createNodes(stage);
-  const messages = createMessages(stage, () => [...nodes.listObstacles(), ...signs]);
+  const messages = createMessages(stage, () => [...nodes.listObstacles(), ...signs, ...alarms]);
   /** @type {Box[]} */
   let signs = [];
+  /** @type {Box[]} */
+  let alarms = []; // the labels of timers that have fired
   /** @type {MeasuredRing} */
   let geometry;
   /** @type {Run} */
   let run;
   let svg = s("svg");
-  const timeout = g(attrs({ class: "timeout" }));
+  const timeout = g(attrs({ class: "card-event timeout" }));
   let conflictLayer = g();
   const cutLayer = g();
   let drawnCuts = "";
@@ -100,12 +102,18 @@ export function createRing(stage) {
    * @param {number} node
    */
   function drawTimeout(node) {
-    const { el, width, height } = drawPill(stage, { label: "timer fires", content: [] });
+    const [width, height] = [stage.ruler.width("timeout", 12, 650) + 16, 20];
     const { x, y } = geometry.nodes[node];
     const angle = Math.atan2(geometry.cy - y, geometry.cx - x);
     const [dx, dy] = [Math.cos(angle), Math.sin(angle)];
-    const reach = geometry.r + 10 + (Math.abs(dx) * width + Math.abs(dy) * height) / 2.4;
-    return g(attrs({ transform: translate(x + dx * reach, y + dy * reach) }), el);
+    const reach = geometry.r + (Math.abs(dx) * width + Math.abs(dy) * height) / 2.4;
+    const box = { x: x + dx * reach, y: y + dy * reach, width, height };
+    alarms.push(box);
+    return g(
+      attrs({ transform: translate(box.x - width / 2, box.y - height / 2) }),
+      s("rect", attrs({ width, height, rx: 10 })),
+      s("text", attrs({ x: 8, y: 14 }), "timeout"),
+    );
   }
   /** @param {number[][]} links */
   function showCuts(links) {
@@ -141,7 +149,7 @@ export function createRing(stage) {
     /** @type {(center: number[]) => Box} */
     const toBox = ([x, y]) => ({ x, y, width: 34, height: 34 });
     const { bow: bend, spot } =
-      candidates.find(({ spot }) => !obstacles.some((box) => getOverlap(box, toBox(spot)))) ??
+      candidates.find(({ spot }) => !obstacles.some((box) => overlapArea(box, toBox(spot)))) ??
       candidates[0];
     signs.push(toBox(spot));
     const ends = [...pointAt(q, 0), ...pointAt(0.5, 2 * bend), ...pointAt(1 - q, 0)];
@@ -182,8 +190,10 @@ export function createRing(stage) {
       .flatMap(({ kind, node }) =>
         kind === "timeout" && emphasis.nodes.includes(node) ? node : [],
       );
-    if (drawnTimeouts !== `${fired}`) timeout.replaceChildren(...fired.map(drawTimeout));
-    drawnTimeouts = `${fired}`;
+    if (drawnTimeouts !== `${fired}`) {
+      [drawnTimeouts, alarms] = [`${fired}`, []];
+      timeout.replaceChildren(...fired.map(drawTimeout));
+    }
     nodes.frame(stage.u, parked, emphasis.nodes);
     messages.frame(emphasis.messages);
   }

@@ -5,18 +5,14 @@
 
 import { attrs, circle, g, NO_SCROLL, path, s, translate, updateAttribute } from "../shared/dom.js";
 import { getDotsClass, hatchPath } from "../shared/glyphs.js";
+import { findSpot, pointAt, sliceCurve } from "./card_layout.js";
 import { drawPill } from "./chips.js";
-import {
-  curveToPath,
-  findPillPosition,
-  messageCurve,
-  pointOnCurve,
-  toDegrees,
-} from "./geometry.js";
+import { curveToPath, messageCurve, toDegrees } from "./geometry.js";
 import { formatMessage } from "./model.js";
 
 const START_OFFSET = 22; // pixels from the sender, so that a new message is clickable
-const PILL_START = 0.45; // of the way, where the pills of a broadcast have fanned out
+const PILL_PROGRESS = [0.4, 0.7]; // a pill travels between free spots near these
+const NOTE_HEIGHT = 18;
 const MAX_DETAILED_DOTS = 48; // above this many messages, dots lose their tails and stripes
 const MAX_PILLS = 12;
 const AREA_PER_NAME = 60_000; // square pixels; with less, a broadcast's name is written only once
@@ -68,7 +64,7 @@ export function createMessages(stage, listObstacles) {
     const { el, width, height } = drawPill(stage, { ...m, label }, Math.min(240, geometry.width));
     const [w, h] = [width + 6, height + 6];
     const halo = s("rect.halo", attrs({ x: -w / 2, y: -h / 2, width: w, height: h, rx: 18 }));
-    const note = s("text.st.note", attrs({ y: height / 2 + 15 }));
+    const note = s("text.pill-note", attrs({ y: height / 2 + 14 }));
     const [ahead, behind, end] = [path("ahead"), path("behind"), path("")];
     const route = g(ahead, behind, end);
     return { parts: [halo, el, note], pill: { width, height, note, route, ahead, behind, end } };
@@ -133,50 +129,49 @@ export function createMessages(stage, listObstacles) {
     const { el, offset, rotation } = getView(m, "dot");
     const p = /** @type {number[]} */ (m.curve);
     const start = Math.min(0.4, START_OFFSET / (Math.hypot(p[4] - p[0], p[5] - p[1]) || 1));
-    const { x, y, angle } = pointOnCurve(p, start + (1 - start) * progress);
-    updateAttribute(el, "class", getClasses(m, `msg small ${mode}`));
+    const f = start + (1 - start) * progress;
+    const { x, y } = pointAt(p, f);
+    updateAttribute(el, "class", getClasses(m, `msg dot-message ${mode}`));
     updateAttribute(el, "opacity", opacity);
     offset.setTranslate(x, y); // ten times faster than setting the attribute
-    if (placed.size <= MAX_DETAILED_DOTS) rotation?.setRotate(toDegrees(angle), 0, 0);
+    if (placed.size <= MAX_DETAILED_DOTS) rotation?.setRotate(getDirection(p, f), 0, 0);
   }
   /**
-   * Draw a pill where it covers the least, and its route. Return the space that it takes.
+   * Draw a pill and its route, and add the spots that it travels between to the obstacles.
    *
    * @param {StageMessage} m
    * @param {boolean} isBrief
-   * @param {Box[]} obstacles
+   * @param {Box[][]} obstacles for each of the two spots
    */
   function showPill(m, isBrief, obstacles) {
     const hasEnded = !placed.has(m) && (m.end ?? Infinity) <= stage.k;
     const isLost = hasEnded ? m.fate === "drop" : placed.get(m)?.mode === "lost";
     const hasArrived = hasEnded && !isLost;
-    const progress = placed.get(m)?.progress ?? (isLost ? 0.5 : 1);
+    const progress = placed.get(m)?.progress ?? 1;
     const stop = isLost ? "lost" : hasArrived && stage.run.steps[(m.end ?? 0) - 1].stopped;
     const view = getView(m, hasEnded ? "arrived" : isBrief ? "brief" : "pill");
-    const { width, height, note, ahead, behind, end } = /** @type {PillView} */ (view.pill);
+    const { width, height, note, route, ahead, behind, end } = /** @type {PillView} */ (view.pill);
     const p = /** @type {number[]} */ (m.curve);
-    const size = { width, height: height + (stop ? 18 : 0) };
-    const box = findPillPosition(
-      p,
-      Math.max(progress, PILL_START),
-      size,
-      obstacles,
-      geometry.width,
-    );
-    const classes = `${hasEnded ? "arrived" : "msg"}${stop ? " stopped" : ""}${isLost ? " lost" : ""}`;
-    updateAttribute(view.el, "class", getClasses(m, classes));
-    view.offset.setTranslate(box.x, box.y - (size.height - height) / 2);
+    const noteHeight = stop ? NOTE_HEIGHT : 0;
+    const [from, to] = obstacles.map((boxes, j) => {
+      const ideal = PILL_PROGRESS[isLost ? 0 : placed.has(m) ? j : 1];
+      const spot = findSpot(p, { width, height: height + noteHeight, ideal }, boxes, geometry);
+      boxes.push(spot.box);
+      return spot;
+    });
+    /** @type {(a: number, b: number) => number} */
+    const mix = (a, b) => a + (b - a) * progress;
+    const f = mix(from.f, to.f);
+    const stopped = stop ? " stopped" : "";
+    updateAttribute(view.el, "class", getClasses(m, `${hasEnded ? "arrived" : "msg"}${stopped}`));
+    view.offset.setTranslate(mix(from.box.x, to.box.x), pointAt(p, f).y - noteHeight / 2);
     if (note.textContent !== (stop || "")) note.textContent = stop || "";
-    const f = hasArrived ? 1 : box.f;
-    const { x, y } = pointOnCurve(p, f);
-    const traveled = [p[0], p[1], p[0] + (p[2] - p[0]) * f, p[1] + (p[3] - p[1]) * f, x, y];
-    const angle = toDegrees(pointOnCurve(p, 1).angle);
-    updateAttribute(behind, "d", curveToPath(traveled));
-    updateAttribute(ahead, "d", isLost ? "" : curveToPath(p));
-    updateAttribute(end, "d", isLost ? "" : stop ? "M0-9V9" : "M-7-5 0 0-7 5");
-    updateAttribute(end, "class", hasArrived ? "behind" : "ahead solid");
-    updateAttribute(end, "transform", `${translate(p[4], p[5])}rotate(${angle})`);
-    return box;
+    updateAttribute(route, "class", `card-route${stopped}`);
+    updateAttribute(behind, "d", curveToPath(hasArrived ? p : sliceCurve(p, 0, f)));
+    updateAttribute(ahead, "d", hasArrived || isLost ? "" : curveToPath(sliceCurve(p, f, 1)));
+    updateAttribute(end, "d", isLost ? "" : stop ? "M0-10V10" : "M-7-5 0 0-7 5");
+    updateAttribute(end, "class", hasArrived ? "end reached" : "end");
+    updateAttribute(end, "transform", `${translate(p[4], p[5])}rotate(${getDirection(p, 1)})`);
   }
 
   /**
@@ -191,13 +186,13 @@ export function createMessages(stage, listObstacles) {
     const focused = focus.slice(0, MAX_PILLS).map((id) => run.messages[id]);
     const pills = new Set([...focused, ...pointed.filter((m) => placed.has(m))]);
     const isCrowded = focused.length > (geometry.width * geometry.height) / AREA_PER_NAME;
-    const obstacles = pills.size ? listObstacles() : [];
+    const obstacles = pills.size ? PILL_PROGRESS.map(listObstacles) : [];
     const named = new Set();
     for (const m of pills) {
       const broadcast = `${m.sent} ${formatMessage(m)}`;
       const isBrief = isCrowded && named.has(broadcast) && m.slot !== "none";
       named.add(broadcast);
-      obstacles.push(showPill(m, isBrief && !pointed.includes(m), obstacles));
+      showPill(m, isBrief && !pointed.includes(m), obstacles);
     }
     for (const [m, flight] of placed) if (!pills.has(m)) showDot(m, flight);
     for (const view of views) if (!placed.has(view.m) && !pills.has(view.m)) removeView(view);
@@ -218,6 +213,12 @@ export function createMessages(stage, listObstacles) {
     );
 
   return { layout, place, frame, select, updateTabStops, size: () => listInFlight().length };
+}
+
+/** @type {(p: number[], f: number) => number} the direction of a curve, in degrees */
+function getDirection(p, f) {
+  const [dx, dy] = [0, 1].map((i) => (1 - f) * (p[2 + i] - p[i]) + f * (p[4 + i] - p[2 + i]));
+  return toDegrees(Math.atan2(dy, dx));
 }
 
 /**

@@ -83,13 +83,13 @@ export function createNodes(stage) {
    * @returns {Box}
    */
   function getLineBox(i, line, width) {
-    const { r, nodes, fontSizes } = geometry;
-    const { x, y, isUpper, side } = nodes[i];
-    const hasTally = !!run.states[run.N][i].tally;
+    const { r, cx, rx, fontSizes } = geometry;
+    const { x, y, isUpper, side } = geometry.nodes[i];
+    const hasTally = !!(fontSizes[i] ? nodes[i]?.tallyWidth : run.states[run.N][i].tally);
     const skipped = fontSizes[i] ? 1 : 0;
     const height = 20 * (2 - skipped + +hasTally);
     const top = side ? -height / 2 : isUpper ? -r - 9 - height : r + 9;
-    const lean = nodes.length < 8 ? (OUTWARD_LEAN * (x - geometry.cx)) / (geometry.rx || 1) : 0;
+    const lean = hasTally && run.n < 8 ? (OUTWARD_LEAN * (x - cx)) / (rx || 1) : 0;
     const center = x + (side ? side * (r + 14 + width / 2) : lean);
     return {
       x: clamp(center, width / 2 + 4, Math.max(geometry.width - width / 2 - 4, width / 2 + 4)),
@@ -147,8 +147,8 @@ export function createNodes(stage) {
       `node${first ? " armed" : ""}${first && due === null ? " anytime" : ""}`,
     );
     item.arc = first && due !== null ? [run.toDisplayTime(first[1]), run.toDisplayTime(due)] : null;
-    updateStatus(i);
     showTally(view, i);
+    updateStatus(i);
   }
   /**
    * Write out how many votes for each value a node has received.
@@ -166,8 +166,8 @@ export function createNodes(stage) {
     item.counts = `${counts}`;
     const word = geometry.labelWidth < TALLY_WIDTH || counts.length > 2 ? "has" : "counts";
     const { el, width } = drawChips(stage, counts.length ? [{ word }, ...counts] : []);
-    const { x, y } = getLineBox(i, 2, width);
     item.tallyWidth = width;
+    const { x, y } = getLineBox(i, 2, width);
     move(el, x - width / 2 - geometry.nodes[i].x, y - 10 - geometry.nodes[i].y);
     item.tally.replaceChildren(el);
   }

@@ -91,13 +91,13 @@ class ImpatientCoordinator(Node):
 class CountsMessages(MajorityVote):
     """Majority voting that counts messages instead of voters, so a duplicate counts twice."""
 
-    received: dict = {}  # value -> number of messages
+    counts: dict = {}  # value -> number of messages
 
     def receive(self, sender, message):
         match message:
             case Voted(value) if self.decided is None:
-                self.received[value] = self.received.get(value, 0) + 1
-                if self.received[value] >= self.majority:
+                self.counts[value] = self.counts.get(value, 0) + 1
+                if self.counts[value] >= self.majority:
                     self.decide(value)
             case VoteFor():
                 super().receive(sender, message)
