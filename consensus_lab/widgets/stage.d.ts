@@ -255,7 +255,7 @@ interface WidgetOptions {
 
 type RingView = ReturnType<typeof import("./stage/ring.js").createRing>;
 type CardsView = ReturnType<typeof import("./stage/cards.js").createCards>;
-type Picture = Pick<RingView, keyof CardsView> & Partial<Pick<RingView, "place" | "showRoute">>;
+type Picture = Pick<RingView, keyof CardsView> & Partial<Pick<RingView, "place">>;
 
 /** The state shared by all components of a stage. */
 interface Stage {

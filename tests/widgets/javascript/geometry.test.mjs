@@ -5,7 +5,6 @@ import {
     toDegrees,
     nodeRadius,
     curveToPath,
-    pillRadius,
     ringGeometry,
 } from "../../../consensus_lab/widgets/stage/geometry.js";
 
@@ -65,10 +64,4 @@ test("each lane has a different curve", () => {
 test("paths and angles are rounded to one decimal place", () => {
     assert.equal(curveToPath([0, 0.04, 1.26, 2, 3, 4]), "M0 0Q1.3 2 3 4");
     assert.equal(toDegrees(Math.PI / 3), 60);
-});
-
-test("pillRadius returns the distance to the edge", () => {
-    assert.ok(Math.abs(pillRadius(30, Math.PI / 2) - 11) < 1e-6);
-    assert.ok(Math.abs(pillRadius(30, 0) - 41) < 1e-6);
-    assert.ok(pillRadius(30, Math.PI / 4) > 11 && pillRadius(30, Math.PI / 4) < 41);
 });
