@@ -176,11 +176,11 @@ def test_keyboard_selection(stage):
     page.keyboard.press("Escape")
     assert page.locator(".cl-inspector").is_hidden()
     assert page.evaluate("document.activeElement.dataset.node") == "0"
-    message = page.locator(".msg").first
+    message = page.locator(".msg[data-m='1']")
     assert message.get_attribute("tabindex") == "0"
     message.focus()
     page.keyboard.press(" ")
-    assert page.locator(".cl-inspector .t").inner_text() == "VoteFor(red)"
+    assert page.locator(".cl-inspector .t").inner_text() == "VoteFor"
     page.evaluate("stage.play()")
     assert page.locator(".msg").first.get_attribute("tabindex") == "-1"
 
@@ -630,7 +630,7 @@ def test_json_and_svg_downloads(stage):
         share(page, "SVG")
     svg = download.value.path().read_text(encoding="utf-8")
     assert download.value.suggested_filename == "split-7-13.svg"
-    assert "var(" not in svg and "class=" not in svg and "<style" not in svg and "decided blue" in svg
+    assert "var(" not in svg and "class=" not in svg and "<style" not in svg and ">decided<" in svg
     assert page.evaluate(
         "svg => new DOMParser().parseFromString(svg, 'image/svg+xml').querySelector('parsererror') === null", svg
     )

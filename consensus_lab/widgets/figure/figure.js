@@ -195,6 +195,7 @@ function createFigure(element, payload, options, modules) {
     const { run, u } = active.stage;
     playback.position = toPosition(active.stops, { k: run.stepAt(u), u });
     playback.pause();
+    if (!active.stage.player.isTweening()) drive(() => active.seek(playback.position, u));
     draw(movingPanes().filter((pane) => pane !== active));
   }
   /** @param {Pane} pane */

@@ -7,6 +7,7 @@ import { describeOutcome, getDecided, getStatus } from "../stage/verdicts.js";
 import { chooseMoments, placeStops, toDisplayTime } from "./timeline.js";
 
 const MAX_FORK_EVENTS = 120; // some protocols never stop
+const MAX_HISTORY_SHARE = 0.45; // of the height
 
 /** @typedef {ReturnType<typeof createPane>} Pane */
 /** @typedef {"code" | "labels" | "observer"} Optional */
@@ -81,22 +82,19 @@ export function createPane(payload, side, modules, options) {
     ].filter(Boolean);
   }
 
-  /* Scale the history strip down if it has too many rows. */
+  /* Share the height between the picture and the history strip, which is scaled down if it is long. */
   const table = stage.dom.overlays;
-  function fitTable() {
+  function shareHeight() {
     host.style.removeProperty("--fit");
-    if (!stage.isCompact()) return;
-    const scale = viewHeight / table.offsetHeight;
-    if (scale < 1) host.style.setProperty("--fit", scale);
+    if (!stage.isCompact()) return false;
+    const tableHeight = Math.min(table.offsetHeight, MAX_HISTORY_SHARE * viewHeight);
+    if (tableHeight) host.style.setProperty("--fit", tableHeight / table.offsetHeight);
+    const previous = stage.maxViewHeight;
+    stage.maxViewHeight = Math.floor(viewHeight - tableHeight);
+    return stage.maxViewHeight !== previous;
   }
-  const tableObserver = new MutationObserver(fitTable);
+  const tableObserver = new MutationObserver(() => shareHeight() && stage.layout());
   tableObserver.observe(table, { childList: true });
-
-  /** @param {Stop[]} moments */
-  function setMoments(moments) {
-    if (moments[0] !== stage.moments[0]) stage.frame.invalidate();
-    stage.moments = moments;
-  }
 
   const pane = {
     el,
@@ -120,13 +118,19 @@ export function createPane(payload, side, modules, options) {
         narration || chooseMoments(run),
         view === "cards" && stage.picture !== stage.ring,
       );
-      setMoments([]);
       header.replaceChildren(status, ...pane.stops.map(({ k }) => h("div", renderStatus(k))));
     },
-    /** Show the frame at a position on the timeline. @param {number} position */
-    seek(position) {
-      setMoments(pane.stops.slice(Math.floor(position), Math.floor(position) + 2));
-      widget.seek(toDisplayTime(pane.stops, position));
+    /**
+     * Show the frame at a position on the timeline.
+     *
+     * @param {number} position
+     * @param {number} [u] the display time, if it isn't exactly the position's
+     */
+    seek(position, u = toDisplayTime(pane.stops, position)) {
+      const moments = pane.stops.slice(Math.floor(position), Math.floor(position) + 2);
+      if (moments[0] !== stage.moments[0]) stage.frame.invalidate();
+      stage.moments = moments;
+      widget.seek(u);
     },
     updateStatus() {
       status.replaceChildren(...renderStatus(widget.step));
@@ -134,8 +138,8 @@ export function createPane(payload, side, modules, options) {
     },
     /** @param {number} height the pixels available, including the status line */
     fit(height) {
-      stage.maxViewHeight = viewHeight =
-        height - header.offsetHeight - (strip?.el.offsetHeight ?? 0);
+      viewHeight = height - header.offsetHeight - (strip?.el.offsetHeight ?? 0);
+      shareHeight();
       stage.width = host.clientWidth;
       stage.layout();
       strip?.update();

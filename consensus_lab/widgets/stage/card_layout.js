@@ -159,7 +159,7 @@ export function createRouter({ boxes, width, height }, getPillWidth) {
 
 /**
  * Return the spot on a curve, near the fraction `ideal`, where a box covers the least. The box may
- * slide sideways by `shift`, as long as it stays on the curve.
+ * be moved by `shift`, as long as it stays on the curve.
  *
  * @param {number[]} curve
  * @param {{ width: number, height: number, ideal: number }} box
@@ -173,10 +173,17 @@ export function findSpot(curve, { width, height, ideal }, obstacles, arrangement
     for (const slide of [0, -0.2, 0.2, -0.4, 0.4]) {
       const point = pointAt(curve, f);
       const x = clamp(point.x + slide * width, width / 2 + 4, arrangement.width - width / 2 - 4);
-      const box = { x, y: point.y, width, height };
+      const y = clamp(point.y, height / 2 + 2, arrangement.height - height / 2 - 2);
+      const box = { x, y, width, height };
       const covered = obstacles.reduce((sum, other) => sum + overlapArea(box, other, 4), 0);
       const cost = covered + 2 * overlapArea(box, tip) + 200 * Math.abs(f - ideal);
-      candidates.push({ box, f, shift: x - point.x, covered, cost: cost + 60 * Math.abs(slide) });
+      candidates.push({
+        box,
+        f,
+        shift: [x - point.x, y - point.y],
+        covered,
+        cost: cost + 60 * Math.abs(slide),
+      });
     }
   return cheapest(candidates);
 }

@@ -149,6 +149,9 @@ export function createCards(stage) {
     /** @type {Map<number, Spot>} */
     const spots = new Map();
     const labels = new Set();
+    // A narrated figure labels only the messages that its captions are about.
+    const isNarrated = stage.isCompact() && !!stage.moments[0]?.text;
+    const isQuiet = !isNarrated && others.length <= MAX_BACKGROUND_PILLS;
     const obstacles = [...arrangement.boxes];
     for (const m of [...focus.map((id) => run.messages[id]), ...others]) {
       const { curve, pill } = getMessage(m.id);
@@ -162,7 +165,7 @@ export function createCards(stage) {
       const asPill = place(pill.width, pill.height + (isInFocus ? NOTE_HEIGHT : 0));
       const isFirst = isInFocus && !labels.has(label);
       const hasRoom = asPill.covered < MAX_COVERED_AREA;
-      const isPill = isFirst || (hasRoom && (isInFocus || others.length <= MAX_BACKGROUND_PILLS));
+      const isPill = isFirst || (hasRoom && (isInFocus || isQuiet));
       labels.add(label);
       const spot = isPill ? asPill : place(DOT_SIZE, DOT_SIZE);
       obstacles.push(spot.box, { ...pointAt(curve, 1), width: 8, height: 8 });
@@ -222,7 +225,8 @@ export function createCards(stage) {
       const opacity = k === run.N || keyframes[1].has(id) ? 1 : Math.max(0, 1 - 3 * t).toFixed(2);
       const text = from.isInFocus && (t < 0.05 || to.note === from.note) ? from.note : "";
       if (note.textContent !== text) note.textContent = text;
-      move(el, x + from.shift + (to.shift - from.shift) * t, y - lift);
+      const [dx, dy] = from.shift.map((shift, i) => shift + (to.shift[i] - shift) * t);
+      move(el, x + dx, y + dy - lift);
       updateAttribute(el, "class", `msg ${classes}`);
       updateAttribute(route, "class", `card-route ${classes}`);
       for (const part of [el, route]) updateAttribute(part, "opacity", opacity);

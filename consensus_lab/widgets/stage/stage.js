@@ -125,6 +125,7 @@ export function mount(element, payload, options = {}) {
     const picture = stage.display.view === "ring" || run.n > MAX_CARDS ? stage.ring : cards;
     if (picture !== stage.picture) stage.picture.el.replaceWith(picture.el);
     stage.picture = picture;
+    stage.moments = [];
     stage.hoveredMessage = stage.hoveredNode = null;
     player.cancelTween();
     frame.invalidate();

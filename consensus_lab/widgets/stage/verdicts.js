@@ -129,7 +129,8 @@ export function createVerdicts(stage) {
       ...(canExplain ? [h("button.cl-explain", attrs({ "data-do": "why" }), "Why?")] : []),
     );
     if (focus) (el.querySelector(`[data-k="${focus}"]`) ?? stage.box).focus();
-    outcomes.hidden = !values;
+    outcomes.hidden = !run.valency.some(Boolean);
+    outcomes.style.visibility = values ? "" : "hidden"; // keep its space
     if (values) {
       const [prefix, label] = describeOutcome(run, values, decided);
       outcomes.replaceChildren(prefix, h("div", label));

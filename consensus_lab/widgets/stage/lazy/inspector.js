@@ -3,7 +3,7 @@
 import { attrs, h } from "../../shared/dom.js";
 import { isPresent } from "../../shared/values.js";
 import { icon, nodeIcon, swatch } from "../../shared/glyphs.js";
-import { chipsHtml } from "../chips.js";
+import { chipsHtml, chipsText } from "../chips.js";
 import { isInFlight, remainingBudget } from "../model.js";
 
 /** Name, value, and whether it changed in this step. */
@@ -48,7 +48,12 @@ function nodeContent(run, i, k) {
     subtitle: view.status,
     rows: [
       ...view.fields.map(
-        ([name, value]) => /** @type {Row} */ ([name, value, previous.get(name) !== value]),
+        ([name, value]) =>
+          /** @type {Row} */ ([
+            name,
+            value,
+            chipsText(previous.get(name) ?? []) !== chipsText(value),
+          ]),
       ),
       ...[...timers].map(
         ([name, [status, before]]) =>

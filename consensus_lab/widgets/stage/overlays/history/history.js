@@ -74,7 +74,9 @@ export function createOverlay(stage) {
     const createRow = (cells) => h("div", attrs({ role: "row" }), cells);
     table.style.setProperty("--lines", data.lines);
     table.replaceChildren(
-      createRow(headings.map((text) => h("div", attrs({ role: "columnheader" }), text))),
+      createRow(
+        headings.map((text) => h("div", attrs({ role: text ? "columnheader" : "cell" }), text)),
+      ),
       ...visible.map((row) => createRow(columns.map((column) => createCell(row[column], k)))),
     );
   }
