@@ -27,6 +27,8 @@ class Members(Message):
 
     servers: frozenset[int]
 
+    label = "{servers}"
+
 
 class AddServer(Message):
     """A command that asks the leader to add a server."""

@@ -24,7 +24,7 @@ class RequestVote(InTerm):
     @property
     def label(self) -> str:
         """The template for the message's pill."""
-        return "T{term} " + ("last entry {last_log_index} of T{last_log_term}" if self.last_log_index else "empty log")
+        return "T{term} " + ("log ends #{last_log_index} T{last_log_term}" if self.last_log_index else "empty log")
 
 
 class RequestVoteReply(InTerm):
@@ -64,9 +64,12 @@ class AppendEntries(InTerm):
     @property
     def label(self) -> str:
         """The template for the message's pill."""
-        position = " after entry {prev_log_index} of T{prev_log_term}" if self.prev_log_index else ""
-        news = " with {entries}" if self.entries else " commit {leader_commit}" if self.leader_commit else ""
-        return "T{term}" + position + news
+        if self.entries:
+            return "T{term} {entries}" + (" after #{prev_log_index}" if self.prev_log_index else "")
+        if not self.prev_log_index:
+            return "T{term} heartbeat"
+        commit = " commit {leader_commit}" if self.leader_commit else ""
+        return "T{term} after #{prev_log_index} T{prev_log_term}" + commit
 
 
 class AppendEntriesReply(InTerm):
@@ -87,7 +90,7 @@ class AppendEntriesReply(InTerm):
         """The template for the message's pill."""
         if not self.success:
             return "T{term} no"
-        return "T{term} yes, up to {index}" if self.index else "T{term} yes"
+        return "T{term} yes, up to #{index}" if self.index else "T{term} yes"
 
 
 class Forward(Message):

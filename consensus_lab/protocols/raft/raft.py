@@ -96,6 +96,8 @@ class Raft(Service):
                 self.on_request_vote_reply(sender, message)
             case AppendEntries():
                 self.on_append_entries(sender, message)
+                if message.term == self.current_term:
+                    self.submit_pending()
             case AppendEntriesReply():
                 self.on_append_entries_reply(sender, message)
             case Request(serial, command):
@@ -134,8 +136,11 @@ class Raft(Service):
 
     def on_request_vote(self, candidate, request):
         """Vote once per term, and only for a candidate whose log is up to date."""
-        can_vote = request.term == self.current_term and self.voted_for in (None, candidate)
-        granted = can_vote and self.is_up_to_date(request.last_log_term, request.last_log_index)
+        granted = (
+            request.term == self.current_term
+            and self.voted_for in (None, candidate)
+            and self.is_up_to_date(request.last_log_term, request.last_log_index)
+        )
         if granted:
             self.voted_for = candidate
             self.reset_election_timer()
@@ -149,7 +154,9 @@ class Raft(Service):
 
     def is_up_to_date(self, last_log_term, last_log_index):
         """Return whether a log with this last term and index is at least as up to date as the local log."""
-        return (last_log_term, last_log_index) >= (self.term_at(self.last_index()), self.last_index())
+        theirs = last_log_term, last_log_index
+        mine = self.term_at(self.last_index()), self.last_index()
+        return theirs >= mine
 
     def count_votes(self):
         """Become leader if a majority has voted for this server."""
@@ -199,20 +206,20 @@ class Raft(Service):
 
     def on_append_entries(self, leader, request):
         """Store the leader's entries if the logs match up to the entry before them."""
-        if request.term < self.current_term:
+        if request.term < self.current_term:  # This leader has been replaced.
             self.send(leader, AppendEntriesReply(self.current_term, False, 0))
             return
         self.become("follower", leader)
         self.reset_election_timer()
-        if self.has_entry(request.prev_log_index, request.prev_log_term):
-            self.store(request.prev_log_index, request.entries)
-            last_new = request.prev_log_index + len(request.entries)
-            self.learn(min(request.leader_commit, last_new))
-            self.send(leader, AppendEntriesReply(self.current_term, True, last_new))
+        index = request.prev_log_index
+        matches = self.has_entry(index, request.prev_log_term)
+        if matches:
+            self.store(index, request.entries)
+            index += len(request.entries)
+            self.learn(min(request.leader_commit, index))  # Apply what's committed.
         else:
-            retry_from = min(request.prev_log_index, self.last_index() + 1)
-            self.send(leader, AppendEntriesReply(self.current_term, False, retry_from))
-        self.submit_pending()
+            index = min(index, self.last_index() + 1)  # The leader retries from here.
+        self.send(leader, AppendEntriesReply(self.current_term, matches, index))
 
     def on_append_entries_reply(self, follower, reply):
         """Record a follower's progress or, if it rejected the entries, retry from an earlier index."""
@@ -232,7 +239,7 @@ class Raft(Service):
         """Store entries after `prev_log_index`, truncating the log at the first conflict."""
         for index, (term, entry) in enumerate(entries, prev_log_index + 1):
             if not self.has_entry(index, term):
-                self.truncate(index)
+                self.truncate(index)  # Delete everything from here on.
                 self.log.append((term, entry))
 
     def advance_commit(self):

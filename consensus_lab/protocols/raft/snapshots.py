@@ -25,7 +25,7 @@ class InstallSnapshot(InTerm):
     state: tuple
 
     caption = "in term {term}: the state after entry {last_index} from term {last_term}"
-    label = "T{term} up to entry {last_index} {state}"
+    label = "T{term} state {state} after #{last_index}"
 
 
 class SnapshotRaft(Raft):
