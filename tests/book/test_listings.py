@@ -45,3 +45,12 @@ def normalize(tree):
 def test_listing_matches_library(page, cls):
     (library,) = ast.parse(textwrap.dedent(inspect.getsource(cls))).body
     assert normalize(find_listing(page, cls.__name__)) == normalize(library)
+
+
+@pytest.mark.parametrize("name", ["Voter", "Follower"])
+def test_listed_methods_match_raft(name):
+    listing = find_listing("replication", name)
+    (library,) = ast.parse(inspect.getsource(protocols.Raft)).body
+    methods = {item.name: item for item in library.body if isinstance(item, ast.FunctionDef)}
+    library.bases, library.body = listing.bases, [methods[item.name] for item in listing.body]
+    assert normalize(listing) == normalize(library)

@@ -1,6 +1,7 @@
 """The runs in the replication chapter and its deeper pages do what the text says."""
 
 import json
+import re
 from pathlib import Path
 from types import SimpleNamespace
 
@@ -9,6 +10,7 @@ import pytest
 from consensus_book.replication import (
     BUGS,
     SCENARIOS,
+    draw_history,
     figure_7,
     simulate_constrained_election,
     simulate_disruptive_server,
@@ -93,8 +95,20 @@ def test_read_index_prevents_the_stale_read(chapter):
     assert len(list_answers(fixed, ALICE)) == len(list_answers(fixed, BOB)) == 1
 
 
+def test_history_shows_every_result(chapter):
+    labels = re.findall(r'class="label"[^>]*>([^<]*)<', draw_history(chapter.history).svg)
+    assert labels == ["Write red → red", "Write blue → blue", "Read → red"]
+
+
 def test_late_write_is_fenced(chapter):
-    assert chapter.fenced.last[2].text == "new" and not chapter.fenced.last.in_flight
+    assert chapter.fenced.events[-1].envelope.message == chapter.Save(1, "old")
+    assert chapter.fenced.last[chapter.STORAGE].text == "new"
+
+
+def test_figures_run_the_listings(chapter):
+    assert set(chapter.repair.system.classes) == {chapter.Follower} and issubclass(chapter.Follower, chapter.Voter)
+    assert set(chapter.overwritten.system.classes) == {chapter.CountsCopies}
+    assert chapter.fenced.system.classes[chapter.STORAGE] is chapter.FencedStorage
 
 
 def test_timeout_trades_elections_for_failover_time(chapter):
@@ -113,11 +127,11 @@ def test_raft_safety_page():
 
 def test_raft_production_page():
     page = run_page("deeper/raft_production")
-    assert [server.state[0] for server in page.snapshot.last] == [4, 4, 4]
+    assert [server.state[0] for server in page.snapshot.last] == [40, 40, 40]
     runs = page.slow_clock, page.read_with_lease(with_register(raft.LeaseReadRaft))
     assert [linearize(extract_history(run), RegisterMachine()).status for run in runs] == ["violated", "holds"]
     assert simulate_disruptive_server(PreVote, until=60).last[A].is_leader_of(1)
-    assert page.isolated.decisions and not simulate_isolated_leader(PreVote).decisions
+    assert simulate_isolated_leader(CheckQuorum).decisions and not simulate_isolated_leader(PreVote).decisions
 
 
 @pytest.mark.parametrize("protocol", [CheckQuorum, MultiPaxos])

@@ -5,7 +5,13 @@ import random
 
 def view(state="undecided", value=None, **extra):
     status = f"{state} {value}" if value else state
-    return {"state": state, "value": value, "status": status, "fields": [["vote", [value or {"word": "none"}]]], **extra}
+    return {
+        "state": state,
+        "value": value,
+        "status": status,
+        "fields": [["vote", [value or {"word": "none"}]]],
+        **extra,
+    }
 
 
 class SceneBuilder:
@@ -25,7 +31,9 @@ class SceneBuilder:
         } | extra
 
     def send(self, sender, receiver, label, value):
-        self.messages.append([sender, receiver, label, value, len(self.steps), None, None, [], [value] if value else []])
+        self.messages.append(
+            [sender, receiver, label, value, len(self.steps), None, None, [], [value] if value else []]
+        )
         return len(self.messages) - 1
 
     def step(self, kind, node, text, *, after=0.4, caption=None, effect="", mark="", changed=None, **extra):

@@ -110,7 +110,7 @@ def test_figure_8_old_entry_on_majority_is_not_committed():
 
 def test_figure_8_loses_entry_without_commit_rule():
     committed = figure_8(CommitsOldTerms, "c").last.state(0)
-    assert committed["commit_index"] == 2 and committed["log"][1][1].command == "two"
+    assert committed["commit_index"] == 2 and committed["log"][1][1].command == "y"
     lost = figure_8(with_history(CommitsOldTerms), "d")
     assert lost.check(FIGURE_3).keys() == {"LeaderCompleteness", "StateMachineSafety"}
 

@@ -74,7 +74,11 @@ def run_cell(monkeypatch):
 def trace_body(run_cell, body):
     """Return the scene of a proposal whose handler has the given body."""
     header = "from consensus_lab import Node\nclass P(Node):\n    x: object = 1\n    y: object = 2\n"
-    source = header + "    def timeout(self, name): pass\n    def propose(self, value):\n" + textwrap.indent(textwrap.dedent(body), " " * 8)
+    source = (
+        header
+        + "    def timeout(self, name): pass\n    def propose(self, value):\n"
+        + textwrap.indent(textwrap.dedent(body), " " * 8)
+    )
     return propose(run_cell(source).P, halt_on_error=True)
 
 

@@ -5,14 +5,10 @@ Where the failure is a bug, the function takes a protocol, so that the same sche
 
 from consensus_book.replication.raft_bugs import CommitsOldTerms, ForgetsItsLog
 from consensus_book.replication.scenario_builder import ScenarioBuilder
-from consensus_lab.model.events import Drop
 from consensus_lab.model.message import Message
 from consensus_lab.model.run import Run
-from consensus_lab.model.system import System
 from consensus_lab.protocols import Client, Get, PreVote, Put, Raft
-from consensus_lab.protocols.raft import LocalReadRaft, PreVoteRequest
-from consensus_lab.simulation.faults import Partition
-from consensus_lab.simulation.simulation import simulate
+from consensus_lab.protocols.raft import AppendEntries, AppendEntriesReply, LocalReadRaft, PreVoteRequest, RequestVote
 
 NAMES = ("A", "B", "C")
 A, B, C = range(3)
@@ -45,34 +41,48 @@ class IgnoresOldPreVotes(RollingUpgrade):
 def overwrite_old_entry(protocol: type[Raft] = CommitsOldTerms) -> Run:
     """Copy an entry from an earlier term to a majority, and then overwrite it."""
     script = ScenarioBuilder(protocol, NAMES)
-    script.propose(A, "x")
-    script.elect(A, B)
-    script.propose(C, "y")
-    script.elect(C, B)
+    for leader, command in (A, "x"), (C, "y"):
+        script.elect(leader, B)
+        script.propose(leader, command)
+        script.drop()
     script.heartbeat(A, B)  # B's rejection makes A step down.
     script.elect(A, B)
-    script.replicate(A, B, B)  # The first attempt fails the consistency check.
+    script.replicate(A, B)  # The first attempt fails the consistency check.
+    script.deliver(A, B, AppendEntries)
+    script.drop(RequestVote, AppendEntries)
+    script.deliver(B, A, AppendEntriesReply)
+    script.drop()
     script.crash(A)
-    script.heartbeat(C, B)
-    script.elect(C, B)
-    script.replicate(C, B, B)
+    script.fire(C, "heartbeat")
+    script.settle()
+    script.fire(C, "election")
+    script.settle()
     return script.run
 
 
 def read_from_old_leader(protocol: type[Raft] = LocalReadRaft) -> Run:
     """Partition the leader and a reader from the rest of the cluster and a writer."""
-    writer, reader = 3, 4
-    commands = {writer: (Put("x", "foo"),), reader: (Get("x"),) * 4}
-    system = System([protocol] * 3 + [Client] * 2, proposals=commands, names=[*NAMES, "writer", "reader"])
-    return simulate(system, 1, faults=[Partition(15.4, 75, [{A, reader}, {B, C, writer}])], until=52)
+    reader, writer = 3, 4
+    script = ScenarioBuilder([protocol] * 3 + [Client] * 2, [*NAMES, "reader", "writer"])
+    script.elect(A, B, C)
+    script.settle()
+    script.partition({A, reader}, {B, C, writer})
+    script.fire(B, "election")
+    script.settle()
+    for client, command in (writer, Put("x", "foo")), (reader, Get("x")):
+        script.propose(client, command)
+        script.settle()
+    return script.run
 
 
 def restart_follower(protocol: type[Raft] = ForgetsItsLog) -> Run:
     """Restart the only follower that has a committed entry, and then elect it."""
     script = ScenarioBuilder(protocol, NAMES)
-    script.propose(A, "x")
     script.elect(A, B)
+    script.settle()
+    script.propose(A, "x")
     script.replicate(A, B)
+    script.drop()
     script.crash(B)
     script.restart(B)
     script.elect(B, C)
@@ -87,12 +97,15 @@ def upgrade_to_pre_vote(protocol: type[Raft] = IgnoresOldPreVotes) -> Run:
     script.replicate(A, C)
     for _ in range(3):
         script.fire(B, "election")
-    script.apply(*map(Drop, script.run.last.in_flight))
+    script.drop()
     for server in (B, C):
         script.crash(server)
         script.restart(server)
     script.crash(A)
-    return simulate(script.run.system, 0, after=script.run, until=80)
+    for server in (B, C, B, C):
+        script.fire(server, "election")
+        script.settle()
+    return script.run
 
 
 def disrupt_leader() -> Run:
@@ -101,7 +114,7 @@ def disrupt_leader() -> Run:
     script.propose(A, "x")
     for _ in range(2):
         script.elect(A, B)
-        script.replicate(A, B)
+        script.settle()
         script.elect(C, B)
         script.heartbeat(A, B)
     return script.run

@@ -131,20 +131,24 @@ class _Diagram:
         ends = f"M{x0} {y - 6}v12" + ("" if is_pending else f"M{x1} {y - 6}v12")
         line = f'<path class="span {color}{" pending" * is_pending}" d="M{x0} {y}H{x1}"/>'
         line += f'<path class="span {color}" d="{ends}"/>'
-        label = f"{show(op.command)} →" + (" ?" if is_pending else f" {show(op.answer)}")
-        max_length = int((self._find_label_limit(op) - x0 - 4) / estimate_width("x", 13))
-        text = (
-            draw_text(x0, y - 12, shorten(label, max_length), "label")
-            if max_length >= min(len(label), MIN_LABEL_LENGTH)
-            else ""
-        )
+        label = _format_label(op)
+        # A label that would run off the right edge moves left, as far as the client's previous label allows.
+        start, end = self._find_label_limits(op)
+        x = round(max(start, min(x0, end - 4 - estimate_width(label, 14))), 1)
+        max_length = int((end - x - 4) / estimate_width("x", 13))
+        is_legible = max_length >= min(len(label), MIN_LABEL_LENGTH)
+        text = draw_text(x, y - 12, shorten(label, max_length), "label") if is_legible else ""
         kind = "core" if is_conflicting else "rest" if self.result.conflict else "op"
         return f'<g class="{kind}"><title>{escape(str(op))}</title>{line}{text}</g>'
 
-    def _find_label_limit(self, op: Operation) -> float:
-        """Return the x coordinate at which the client's next operation starts."""
-        later = [self.x0(other) for other in self.visible if other.client == op.client and other.invoked > op.invoked]
-        return min(later, default=WIDTH - MARGIN)
+    def _find_label_limits(self, op: Operation) -> tuple[float, float]:
+        """Return the range of x coordinates that the client's other operations leave for a label."""
+        own = [other for other in self.visible if other.client == op.client]
+        if later := [self.x0(other) for other in own if other.invoked > op.invoked]:
+            return self.x0(op), min(later)
+        earlier = [other for other in own if other.invoked < op.invoked]
+        ends = [self.x0(other) + estimate_width(_format_label(other), 14) + 4 for other in earlier]
+        return min(self.x0(op), max(ends, default=self.left)), WIDTH - MARGIN
 
     def _draw_order(self) -> Iterator[str]:
         axis = self.bottom + ROW
@@ -176,6 +180,10 @@ class _Diagram:
             parts.append(draw_text(MARGIN + 26 * (not self.result), y, line, "foot"))
             y += 20
         return "".join(parts), y
+
+
+def _format_label(op: Operation) -> str:
+    return f"{show(op.command)} → {'?' if op.returned is None else show(op.answer)}"
 
 
 def _select_visible_operations(result: Linearization) -> list[Operation]:

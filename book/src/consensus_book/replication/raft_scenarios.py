@@ -73,9 +73,13 @@ def figure_7(protocol: type[Raft] = Section5, repaired: bool = False) -> Run:
     for former in (c, d, f):
         builder.crash(former)
         builder.restart(former)
+    builder.drop()
     builder.elect(leader, a, b, e)  # term 8
-    for follower in (a, f, b, e, c, d):
+    builder.drop(RequestVote)
+    for follower in (a, b, e, c, d):
         builder.deliver(leader, follower, AppendEntries)
+    builder.drop(AppendEntriesReply)
+    builder.deliver(leader, f, AppendEntries)
     while repaired and builder.run.last[leader].log != builder.run.last[f].log:
         builder.deliver(f, leader, AppendEntriesReply)
         builder.deliver(leader, f, AppendEntries)
@@ -104,38 +108,48 @@ def figure_8(protocol: type[Raft] = bugs.OneByOne, end: str = "d") -> Run:
     s1, s2, s3, s4, s5 = range(5)
     builder = ScenarioBuilder(protocol, ("S1", "S2", "S3", "S4", "S5"))
     builder.elect(s2, s1, s3)  # term 1
-    builder.propose(s2, "one")
-    builder.replicate(s2, s1, s3, s4, s5)
+    builder.propose(s2, "x")
+    builder.settle()
     builder.heartbeat(s2, s1, s3, s4, s5)
-    builder.elect(s1, s2, s3)  # term 2
-    builder.propose(s1, "two")
+    builder.fire(s1, "election")  # term 2
+    builder.settle()
+    builder.propose(s1, "y")
     builder.replicate(s1, s2)
+    builder.drop()
     if end == "a":
         return builder.run
     builder.crash(s1)
     builder.elect(s5, s3, s4)  # term 3
-    builder.propose(s5, "three")
+    builder.drop()
+    builder.propose(s5, "z")
+    builder.drop()
     if end == "b":
         return builder.run
     builder.crash(s5)
     builder.restart(s1)
     builder.elect(s1, s2, s3)  # term 4
     builder.replicate(s1, s2, entries=())
-    builder.replicate(s1, s3)  # rejected, as S3 lacks the entry of term 2
+    builder.deliver(s1, s3, AppendEntries, entries=())  # rejected, as S3 lacks the entry of term 2
+    builder.drop(RequestVote, AppendEntries)
+    builder.deliver(s3, s1, AppendEntriesReply)
     builder.replicate(s1, s3)
     if end == "c":
         return builder.run
     if end == "e":
-        builder.replicate(s1, s3, s2)
-        builder.crash(s1)
-        builder.restart(s5)
-        builder.elect(s5, s2, s3, s4)
-        return builder.run
+        builder.replicate(s1, s3)
+        builder.heartbeat(s1, s2)
+    builder.drop()
     builder.crash(s1)
     builder.restart(s5)
+    builder.fire(s5, "election")  # term 4 already has a leader
+    builder.drop()
     builder.elect(s5, s2, s3, s4)  # term 5
-    for _ in range(3):  # rejected, then the entry of term 3, then the no-op of term 5
-        builder.replicate(s5, s2, s3, s4)
+    builder.drop()
+    for follower in (s2, s3, s4) if end == "d" else ():
+        builder.heartbeat(s5, follower)  # rejected
+        builder.deliver(s5, follower, AppendEntries)  # the entry of term 3
+        builder.drop(AppendEntries)
+        builder.settle()
     return builder.run
 
 
@@ -156,9 +170,13 @@ def later_term(protocol: type[Raft] = bugs.OneByOne) -> Run:
         A run of A, B and C that ends with B leading term 3.
     """
     builder = _commit_one_entry(protocol)
+    builder.drop()
     builder.elect(C, B)
-    for _ in range(3):  # rejected, then the entry of term 1, then the one of term 2
-        builder.replicate(C, B)
+    builder.replicate(C, B)  # rejected
+    builder.deliver(C, B, AppendEntries)  # the entry of term 1
+    builder.drop(RequestVote, AppendEntries)
+    builder.deliver(B, C, AppendEntriesReply)
+    builder.replicate(C, B)  # the entry of term 2
     builder.elect(B, A)
     return builder.run
 
@@ -182,6 +200,7 @@ def _request_vote_twice(
     for candidate in (A, B):
         builder.deliver(candidate, C, RequestVote)
         builder.deliver(C, candidate, RequestVoteReply)
+        builder.drop(AppendEntries)
         after_vote(builder)
     return builder
 
@@ -270,14 +289,16 @@ def concurrent_membership_changes(protocol: type[Raft]) -> Run:
     s1, s2, s3, s4, s5 = range(5)
     builder = ScenarioBuilder(protocol, ("S1", "S2", "S3", "S4", "S5"))
     builder.elect(s1, s2, s3)
-    builder.replicate(s1, s2, s3, s4)
+    builder.settle()
     builder.propose(s1, AddServer(s5))
     builder.heartbeat(s1, s5)
-    builder.elect(s2, s3, s4)
-    builder.propose(s2, RemoveServer(s1))
+    builder.drop()
+    builder.elect(s2, s1, s3, s4)
     builder.replicate(s2, s3)  # its no-op
-    builder.replicate(s2, s3)
-    builder.deliver(s2, s1, RequestVote)
+    builder.drop()
+    builder.propose(s2, RemoveServer(s1))
+    builder.settle()
+    builder.drop()
     builder.elect(s1, s4, s5)
     return builder.run
 

@@ -1,15 +1,17 @@
 """Build Raft runs by hand, choosing each election, delivery and crash."""
 
-from collections.abc import Sequence
+from collections.abc import Collection, Iterable, Sequence
+from math import inf
 from typing import Any
 
 from consensus_lab.model.errors import ProtocolError
-from consensus_lab.model.events import Crash, Deliver, Event, Propose, Restart, Timeout
+from consensus_lab.model.events import Crash, Deliver, Drop, Envelope, Event, Propose, Restart, Timeout
 from consensus_lab.model.message import Message
 from consensus_lab.model.node import Node
-from consensus_lab.model.run import Run
+from consensus_lab.model.run import DEFAULT_TIME_STEP, Run
 from consensus_lab.model.system import System
 from consensus_lab.protocols.raft.messages import AppendEntries, AppendEntriesReply, RequestVote, RequestVoteReply
+from consensus_lab.simulation.faults import Partition, to_outage
 
 
 class ScenarioBuilder:
@@ -45,13 +47,34 @@ class ScenarioBuilder:
 
     def deliver(self, sender: int, receiver: int, kind: type[Message], **fields: object) -> None:
         """Deliver the latest message in flight with the given endpoints, type and field values."""
-        in_flight = [record.envelope for record in self.run.message_records if record.end is None]
-        sent = [e for e in in_flight if (e.sender, e.receiver, type(e.message)) == (sender, receiver, kind)]
+        sent = [
+            e for e in self._list_in_flight() if (e.sender, e.receiver, type(e.message)) == (sender, receiver, kind)
+        ]
         matches = [e for e in sent if all(getattr(e.message, k) == v for k, v in fields.items())]
         if not matches:
             a, b = (self.run.system.names[i] for i in (sender, receiver))
             raise ProtocolError(f"{self.run.system}: no matching {kind.__name__} is in flight from {a} to {b}")
         self._apply_with_first_choices(Deliver(matches[-1]))
+
+    def drop(self, *kinds: type[Message]) -> None:
+        """Drop the messages in flight that have one of the given types, or all of them."""
+        self._drop_each(e for e in self._list_in_flight() if not kinds or isinstance(e.message, kinds))
+
+    def partition(self, *groups: Collection[int]) -> None:
+        """Split the network from the next event on, so that `settle` drops the messages between groups."""
+        run = self.run
+        outage = to_outage(Partition(run.times[-1] + DEFAULT_TIME_STEP, inf, groups), run.system.n)
+        self.run = Run(run.system, run.events, run.times, outages=(*run.outages, outage))
+
+    def settle(self) -> None:
+        """Deliver messages in the order sent until none is left. Drop those that can't reach their receiver."""
+        blocked = {pair for outage in self.run.outages for pair in outage.pairs}
+        while in_flight := self._list_in_flight():
+            lost = [e for e in in_flight if (e.sender, e.receiver) in blocked or e.receiver in self.run.last.crashed]
+            if lost:
+                self._drop_each(lost)
+            else:
+                self._apply_with_first_choices(Deliver(in_flight[0]))
 
     def elect(self, node: int, *voters: int) -> None:
         """Make `node` campaign in a new highest term, and exchange vote messages with `voters`."""
@@ -72,6 +95,12 @@ class ScenarioBuilder:
         """Fire the leader's heartbeat timer and replicate to `followers`."""
         self.fire(leader, "heartbeat")
         self.replicate(leader, *followers)
+
+    def _drop_each(self, envelopes: Iterable[Envelope]) -> None:
+        self.apply(*map(Drop, dict.fromkeys(envelopes)))  # one drop removes all identical copies
+
+    def _list_in_flight(self) -> list[Envelope]:
+        return [record.envelope for record in self.run.message_records if record.end is None]
 
     def _apply_with_first_choices(self, event: Event) -> None:
         """Apply an event, taking the first option of every random choice."""
