@@ -1,29 +1,25 @@
 """Make every set that a function uses iterate like the sets in fields; see `consensus_lab.model.ordering`.
 
-Python has no hook for iterating over a set. So the function's source is compiled again with a call to this module
-wherever it may do so: in loops, in unpacking, and in calls such as ``list(items)`` and ``items.pop()``. It doesn't
-matter where the set came from. A set that the function itself writes as ``{a, b}`` or ``set(items)`` is also converted,
-so that it stays sorted inside libraries.
-
-The new code stands in for the original while a handler or property runs. A function whose source is unavailable, or no
-longer matches its code, is left alone.
+Python has no hook for iterating over a built-in set. So while a handler or property runs, its bytecode passes every
+value through `SetTracking.replace`, which substitutes a `SortedSet` for a set, and that class for the class `set`. Each
+function or class that passes through is rewritten in turn, so it doesn't matter how the code reaches it.
 """
 
-# This module handles arbitrary sets, whose item types are unknown.
-# pyright: reportUnknownMemberType=false, reportUnknownVariableType=false
+# This module handles arbitrary containers, whose item types are unknown.
+# pyright: reportUnknownArgumentType=false, reportUnknownMemberType=false, reportUnknownVariableType=false
 
 from __future__ import annotations
 
 import ast
-import linecache
 import sys
-import warnings
-from collections.abc import Callable, Iterable, Iterator
-from functools import lru_cache, partial
-from types import CodeType, FunctionType
+import threading
+from collections.abc import Callable
+from functools import cache, cached_property, partial, partialmethod
+from operator import is_
+from types import BuiltinFunctionType, CodeType, FunctionType, MethodType
 from typing import Any
 
-from consensus_lab.model._bytecode import walk_code
+from consensus_lab.model._load_hook import add_hook
 from consensus_lab.model.freezing import SortedFrozenDict
 from consensus_lab.model.ordering import (
     ITERATING_METHODS,
@@ -31,84 +27,22 @@ from consensus_lab.model.ordering import (
     SortedDefaultDict,
     SortedDict,
     SortedFrozenSet,
+    SortedIteration,
     SortedSet,
-    arrange,
+    get_trial,
 )
-from consensus_lab.model.values import sort_canonically
+from consensus_lab.model.values import ATOMIC_TYPES
 
-PLACEHOLDER = f"<{__name__}>"  # a constant that is replaced by this module, so that no global is needed
-
-# The functions and methods of the standard library that iterate over positional arguments, and the positions of those.
-# Any other argument must be passed as it is, because the function may keep it or change it.
-ITERATED_ARGUMENTS: dict[str, slice] = {
-    **dict.fromkeys(("iter", "list", "tuple", "dict", "bytes", "enumerate", "sorted", "sum", "min", "max"), slice(1)),
-    **dict.fromkeys(("deque", "Counter", "OrderedDict", "fromkeys", "from_iterable", "mode", "multimode"), slice(1)),
-    **dict.fromkeys(("accumulate", "batched", "cycle", "groupby", "islice", "pairwise", "tee"), slice(1)),
-    **dict.fromkeys(("combinations", "combinations_with_replacement", "permutations", "__iter__"), slice(1)),
-    **dict.fromkeys(("filter", "filterfalse", "dropwhile", "takewhile", "starmap"), slice(1, 2)),
-    **dict.fromkeys(("reduce", "nlargest", "nsmallest"), slice(1, 2)),
-    **dict.fromkeys(("join", "extend", "extendleft", "update"), slice(-1, None)),
-    **dict.fromkeys(("map", "zip", "zip_longest", "chain", "compress", "product"), slice(None)),
+MAX_CACHED_FUNCTIONS = 4_096
+TRUSTED_PACKAGES = sys.stdlib_module_names | {__name__.partition(".")[0], "_pytest"}  # pytest explains failed asserts
+IGNORED_TYPES = ATOMIC_TYPES | {float, range, BuiltinFunctionType, SortedSet, SortedFrozenSet, SortedDict}
+CACHE_TYPE = type(cache(len))
+WRAPPERS: dict[type, str] = {  # the attribute that holds the function
+    **dict.fromkeys((MethodType, staticmethod, classmethod), "__func__"),
+    **dict.fromkeys((partial, partialmethod, cached_property), "func"),
+    property: "fget",
+    CACHE_TYPE: "__wrapped__",
 }
-ADAPTED_NAMES = frozenset({*ITERATED_ARGUMENTS, *ITERATING_METHODS, "pop", "popitem"})
-SET_TYPES = (set, frozenset)
-
-
-def convert(value: Any) -> Any:
-    """Return a sorted copy of a built-in set or frozenset, and any other value unchanged."""
-    cls = value.__class__
-    return SortedSet(value) if cls is set else SortedFrozenSet(value) if cls is frozenset else value
-
-
-def order(value: Any) -> Any:
-    """Return an iterator over a set that Python would iterate by hash, and any other value unchanged."""
-    if issubclass(type(value), SET_TYPES) and value.__class__.__iter__ in (set.__iter__, frozenset.__iter__):
-        return _iterate(value)
-    return value
-
-
-def order_each(values: Any) -> Iterable[Any]:
-    """Apply `order` to an iterable and to each of its items."""
-    return map(order, order(values))
-
-
-def adapt(function: Any) -> Any:
-    """Return a function that is about to be called, or a stand-in if it could expose the order of a set or dict."""
-    name = getattr(function, "__name__", None)
-    if name not in ADAPTED_NAMES:
-        return function
-    if (getattr(function, "__module__", None) or "builtins") not in sys.stdlib_module_names:
-        return function
-    if isinstance(owner := getattr(function, "__self__", None), SET_TYPES):
-        return partial(_pop, owner) if name == "pop" else partial(_iterate, owner) if name == "__iter__" else function
-    if name == "pop":
-        return _pop if function is set.pop else function
-    if name != "update" and getattr(function, "__objclass__", None) is dict:
-        return partial(_call_dict_method, function)
-    return partial(_call_in_order, function) if name in ITERATED_ARGUMENTS else function
-
-
-def _call_in_order(function: Callable[..., Any], /, *arguments: Any, **keywords: Any) -> Any:
-    name, ordered = function.__name__, list(arguments)
-    if len(arguments) == 1 or name not in ("min", "max"):  # max(a, b) compares its arguments
-        positions = ITERATED_ARGUMENTS[name]
-        ordered[positions] = map(order_each if name == "from_iterable" else order, arguments[positions])
-    if name == "map" and ordered:
-        ordered[0] = adapt(arguments[0])
-    if "key" in keywords and name in ("sorted", "min", "max"):
-        keywords["key"] = adapt(keywords["key"])
-    return function(*ordered, **keywords)
-
-
-def _iterate(items: Any) -> Iterator[Any]:
-    return iter(arrange(items, sort_canonically(frozenset(items))))
-
-
-def _pop(items: Any) -> Any:
-    for item in _iterate(items):
-        set.remove(items, item)
-        return item
-    return set.pop(items)
 
 
 def _call_dict_method(method: Callable[[Any], Any], mapping: Any) -> Any:
@@ -117,88 +51,141 @@ def _call_dict_method(method: Callable[[Any], Any], mapping: Any) -> Any:
     return getattr(mapping, method.__name__)() if is_sorted else method(mapping)
 
 
-class SetTracking:
-    """A context in which `functions` iterate over sets in the order of the current trial."""
+_BUILTINS: dict[Any, Any] = {
+    set: SortedSet,
+    frozenset: SortedFrozenSet,
+    **{vars(dict)[name]: partial(_call_dict_method, vars(dict)[name]) for name in ITERATING_METHODS},
+}
+_BASES: dict[type, tuple[type, ...]] = {set: (SortedSet,), frozenset: (SortedIteration, frozenset)}
 
-    def __init__(self, functions: Iterable[FunctionType]) -> None:
-        self._swaps: list[tuple[FunctionType, CodeType, CodeType]] = []
-        for function in functions:
-            code = function.__code__
-            source = "".join(linecache.getlines(code.co_filename, function.__globals__))
-            replacements = (_recompile(source, code.co_filename, is_cell).get(code) for is_cell in (False, True))
-            if (replacement := next(filter(None, replacements), code)) != code:
-                self._swaps.append((function, code, replacement))
+
+class _Active(threading.local):
+    def __init__(self) -> None:
+        self.contexts: list[tuple[SetTracking, list[tuple[Any, str, Any]]]] = []  # with the attributes to restore
+
+
+class _Hook:
+    def __getitem__(self, value: Any) -> Any:
+        if type(value) in IGNORED_TYPES or not (contexts := _active.contexts):
+            return value
+        return contexts[-1][0].replace(value)
+
+
+_active, _hook = _Active(), _Hook()
+_rewritten: dict[int, tuple[CodeType, CodeType]] = {}  # by the id() of the original, which is kept alive
+
+
+class SetTracking:
+    """A context, inside a `Trial`, in which `functions` and all that they call iterate over sets in its order.
+
+    Attributes
+    ----------
+    functions : list of function
+        The functions that are rewritten on entry.
+    loaded_classes : set of type
+        The classes that the code has used as values.
+    """
+
+    def __init__(self) -> None:
+        self.functions: list[Any] = []
+        self.loaded_classes: set[type] = set()
+        self._known_classes: set[type] = set()
+        self._set_classes: list[type] = []
+        self._caches: set[Any] = set()
+        self._constants = {id(original): (original, stand_in) for original, stand_in in _BUILTINS.items()}
 
     def __enter__(self) -> None:
-        for function, original, replacement in self._swaps:
-            if function.__code__ is original:  # unless it was reloaded
-                function.__code__ = replacement
+        _active.contexts.append((self, []))
+        for function in self.functions:
+            self._rewrite(function)
+        for cls in self._set_classes:
+            _rebase(cls)
 
     def __exit__(self, *_: object) -> None:
-        for function, original, replacement in self._swaps:
-            if function.__code__ is replacement:
-                function.__code__ = original
+        for owner, name, original in _active.contexts.pop()[1]:
+            setattr(owner, name, original)
+        if self._caches and get_trial().iterations:  # a result that was cached in this order would hide the others
+            for function in self._caches:
+                function.cache_clear()
 
+    def add_constant(self, value: Any) -> Any:
+        """Return what code gets in place of a value that it must not change: a copy, if there are sets in it."""
+        cls = type(value)
+        if cls not in (set, frozenset, list, tuple, dict):
+            return value
+        if id(value) not in self._constants:
+            self._constants[id(value)] = value, value  # in case it contains itself
+            old = [*value, *value.values()] if cls is dict else [*value]
+            new = [*map(self.add_constant, old)]
+            if cls in _BUILTINS or not all(map(is_, old, new)):
+                items = zip(new, new[len(value) :]) if cls is dict else new
+                self._constants[id(value)] = value, _BUILTINS.get(cls, cls)(items)
+        return self._constants[id(value)][1]
 
-def _wrap(function: Callable[[Any], Any], expression: ast.expr) -> ast.expr:
-    """Return an expression that passes `expression` to a function of this module."""
-    attribute = ast.Attribute(ast.Constant(PLACEHOLDER), function.__name__, ast.Load())
-    return ast.copy_location(ast.Call(attribute, [expression], []), expression)
+    def replace(self, value: Any) -> Any:
+        """Return what code gets in place of `value`, and rewrite any code that it may lead to."""
+        if constant := self._constants.get(id(value)):
+            return constant[1]
+        cls = type(value)
+        if cls is set or cls is frozenset:
+            return get_trial().get_stand_in(value)
+        if cls is FunctionType or cls in WRAPPERS:
+            self._rewrite(value)
+        elif issubclass(cls, type):
+            self.loaded_classes.add(value)
+            self._add_class(value)
+        elif cls not in self._known_classes:
+            self._add_class(cls)
+        return value
 
+    def _add_class(self, cls: type) -> None:
+        if cls in self._known_classes:
+            return
+        self._known_classes.add(cls)
+        if _is_trusted(cls.__module__):
+            return
+        for member in vars(cls).values():
+            if (type(member) is FunctionType or type(member) in WRAPPERS) and member not in self.functions:
+                self.functions.append(member)
+                self._rewrite(member)
+        if _BASES.keys() & cls.__bases__:
+            self._set_classes.append(cls)
+            _rebase(cls)
+        for base in cls.__bases__:
+            self._add_class(base)
 
-class _Converter(ast.NodeTransformer):
-    def visit(self, node: ast.AST) -> ast.AST:
-        match self.generic_visit(node):
-            case ast.Set() | ast.SetComp() | ast.Call(ast.Name("set" | "frozenset")) as creation:
-                return _wrap(convert, creation)
-            case ast.Call(ast.Name("all" | "any" | "isinstance" | "len" | "range")):
-                pass  # this and the next two are common calls that can't expose an order
-            case ast.Call(ast.Name(), [ast.GeneratorExp() | ast.ListComp()], []):
-                pass
-            case ast.Call(ast.Attribute(attr=name), []) if name not in ("pop", "__iter__"):
-                pass
-            case ast.Call() as call:
-                call.func = _wrap(adapt, call.func)
-            case ast.For() | ast.comprehension() as loop:
-                loop.iter = _wrap(order_each if isinstance(loop.target, (ast.Tuple, ast.List)) else order, loop.iter)
-            case ast.Starred(ctx=ast.Load()) | ast.YieldFrom() | ast.Assign([ast.Tuple() | ast.List()]) as unpacking:
-                unpacking.value = _wrap(order, unpacking.value)
-            case ast.AugAssign(op=ast.Add()) | ast.Assign([ast.Subscript(slice=ast.Slice())]) as use:
-                use.value = _wrap(convert, use.value)
-            case _:
-                pass
-        return node
-
-
-@lru_cache(maxsize=64)
-def _recompile(source: str, file: str, is_cell: bool) -> dict[CodeType, CodeType]:
-    """Map the code of each function in `source` to code that iterates over sets in order.
-
-    A notebook compiles each statement of a cell separately. That gives different bytecode for calls such as
-    ``heapq.heappush(...)``, because the compiler doesn't see the imports.
-    """
-    try:
-        with warnings.catch_warnings(action="ignore"):  # Python showed them when it first compiled the source
-            tree = ast.parse(source)
-            if is_cell:
-                tree.body = [node for node in tree.body if not isinstance(node, (ast.Import, ast.ImportFrom))]
-            original = compile(tree, file, "exec", dont_inherit=True)
-            _Converter().visit(tree)
-            converted = compile(ast.fix_missing_locations(tree), file, "exec", dont_inherit=True)
-    except (SyntaxError, ValueError, RecursionError):
-        return {}
-    pairs = zip(walk_code(original), walk_code(converted))
-    return {old: _link(new) for old, new in pairs if old.co_qualname == new.co_qualname}
+    def _rewrite(self, function: Any) -> None:
+        """Give a function, or the one in a wrapper, rewritten code until the context exits."""
+        while name := WRAPPERS.get(type(function)):
+            if type(function) is CACHE_TYPE and function not in self._caches and not _is_trusted(function.__module__):
+                self._caches.add(function)
+                function.cache_clear()
+            function = getattr(function, name)
+        if type(function) is not FunctionType:
+            return
+        code = function.__code__
+        if code.co_consts and code.co_consts[-1] is _hook or _is_trusted(function.__globals__.get("__name__")):
+            return
+        if not (pair := _rewritten.get(id(code))):
+            if len(_rewritten) >= MAX_CACHED_FUNCTIONS:
+                _rewritten.clear()
+            pair = _rewritten[id(code)] = code, add_hook(code, _hook)
+        _active.contexts[-1][1].append((function, "__code__", code))
+        function.__code__ = pair[1]
 
 
 def compile_with_sorted_sets(tree: ast.Module, file: str) -> CodeType:
     """Compile a module whose code iterates over sets in the order of the current trial. This changes `tree`."""
-    _Converter().visit(ast.fix_missing_locations(tree))
-    return _link(compile(ast.fix_missing_locations(tree), file, "exec", dont_inherit=True))
+    return add_hook(compile(ast.fix_missing_locations(tree), file, "exec", dont_inherit=True), _hook)
 
 
-def _link(constant: Any) -> Any:
-    """Replace the placeholder in a code object and in the code nested in it."""
-    if isinstance(constant, CodeType):
-        return constant.replace(co_consts=tuple(map(_link, constant.co_consts)))
-    return sys.modules[__name__] if isinstance(constant, str) and constant == PLACEHOLDER else constant
+@cache
+def _is_trusted(module: str | None) -> bool:
+    return str(module).partition(".")[0] in TRUSTED_PACKAGES
+
+
+def _rebase(cls: type) -> None:
+    """Make a subclass of `set` or `frozenset` iterate in order until the context exits."""
+    if not issubclass(cls, SortedIteration):
+        _active.contexts[-1][1].append((cls, "__bases__", cls.__bases__))
+        cls.__bases__ = tuple(new for base in cls.__bases__ for new in _BASES.get(base, [base]))

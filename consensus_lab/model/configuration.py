@@ -10,7 +10,7 @@ from consensus_lab.model.errors import ProtocolError
 from consensus_lab.model.events import Deliver, Envelope, Event
 from consensus_lab.model.local_state import LocalState, Reaction
 from consensus_lab.model.network import InFlight
-from consensus_lab.model.property_call import current_call, thaw_for_property
+from consensus_lab.model.property_call import SnapshotSet, current_call, read_snapshot, thaw_for_property
 from consensus_lab.model.values import Value, show, type_signature
 
 if TYPE_CHECKING:
@@ -90,6 +90,12 @@ class Configuration:
             self.system, self.local_states, network, self.pending, self.proposed, self.remaining_budgets
         )
 
+    def copy_for_property(self) -> Configuration:
+        """Return a copy with its own node objects, for one call of a property."""
+        copy = self.with_network(self.network)
+        copy.proposed = SnapshotSet(self.proposed)
+        return copy
+
     def __repr__(self) -> str:
         return f"<configuration: {self}>"
 
@@ -156,11 +162,11 @@ class Configuration:
         return [self._get_view(i) for i, cls in enumerate(self.system.classes) if issubclass(cls, classes or object)]
 
     def state(self, node: int) -> dict[str, Value]:
-        """Return the fields of `node` by name, including ``decided``, as hashable snapshots rather than copies."""
+        """Return the fields of `node` by name, including ``decided``, as copies in a property, or else read-only."""
         local = self.local_states[self.system.validate_node_id(node)]
         fields = dict(zip(self.system.classes[node].state_defaults, local.fields))
         fields["decided"] = local.decisions[0] if local.decisions else None
-        return fields
+        return {name: read_snapshot(value) for name, value in fields.items()} if current_call.get() else fields
 
     def timers(self, node: int) -> tuple[str, ...]:
         """Return the names of the armed timers of `node`."""
@@ -191,8 +197,8 @@ class Configuration:
 
     @property
     def decisions(self) -> dict[int, Value]:
-        """The first decision of each node that has decided, by node ID, as a hashable snapshot rather than a copy."""
-        return {i: local.decisions[0] for i, local in enumerate(self.local_states) if local.decisions}
+        """The first decision of each node that has decided, by node ID: a copy in a property, or else read-only."""
+        return {i: read_snapshot(local.decisions[0]) for i, local in enumerate(self.local_states) if local.decisions}
 
 
 Trace = list[tuple[Reaction | None, Configuration]]  # the handler result and the configuration at each step of a run

@@ -26,6 +26,7 @@ from consensus_lab.model._set_tracking import SetTracking
 from consensus_lab.model.errors import ProtocolError
 from consensus_lab.model.freezing import FrozenObject, freeze, is_plain_class
 from consensus_lab.model.node import Node
+from consensus_lab.model.ordering import Trial
 from consensus_lab.model.values import ATOMIC_TYPES, Frozen, Value, get_attributes
 
 PACKAGE = __name__.partition(".")[0]
@@ -138,16 +139,18 @@ class Environment:
     def _scan(self) -> None:
         self.classes: list[type] = []
         self.functions: list[FunctionType] = []
+        self.set_tracking = SetTracking()
         self.constants: dict[Value, object] = {}
         self._watches: list[_Watch] = []
         self._assigned: set[str] = set()  # attributes that the code may assign on a class, function or module
         self._pending = self._list_roots()
         seen: dict[int, Any] = {}
-        for name, value in self._pending:
-            if type(value) not in ATOMIC_TYPES and id(value) not in seen:
-                seen[id(value)] = value
-                self._visit(name, value)
-        self.set_tracking = SetTracking(self.functions)
+        with Trial():  # the iterations of a scan must not count as those of a property
+            for name, value in self._pending:
+                if type(value) not in ATOMIC_TYPES and id(value) not in seen:
+                    seen[id(value)] = value
+                    self._visit(name, value)
+        self.set_tracking.functions += self.functions
         for value in seen.values():
             if isinstance(value, Enum) and (names := self._assigned | _get_enum_attributes(value).keys()):
                 self._watch(f"{type(value).__name__}.{value.name}.", value, partial(_copy_names, names=names))
@@ -172,7 +175,8 @@ class Environment:
                     self._visit_function(layer)
         elif issubclass(cls, (dict, list, set, deque, bytearray, tuple, frozenset)):
             if not issubclass(cls, (tuple, frozenset, Frozen)):
-                self._watch(name, value, dict if issubclass(cls, dict) else list)
+                self._watch(name, value, dict if issubclass(cls, dict) else set if issubclass(cls, set) else list)
+            pending.append((name, self.set_tracking.add_constant(value)))
             pending += [
                 (name, item) for item in (value.__class__, *value, *(value.values() if issubclass(cls, dict) else ()))
             ]

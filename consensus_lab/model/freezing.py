@@ -46,7 +46,6 @@ from consensus_lab.model.values import (
     Value,
     get_attributes,
     sort_canonically,
-    stable_repr,
     strict_equal,
     type_signature,
 )
@@ -61,7 +60,7 @@ MAX_CACHED_CLASSES = 1_000
 
 # While this is set, `thaw` returns these objects instead of copies; see `PropertyGuard`.
 originals: ContextVar[dict[Value, object] | None] = ContextVar("originals", default=None)
-# While this is set, `thaw` returns ``on_copy(value, copy)`` for each object that compares by identity.
+# While this is set, `thaw` returns ``on_copy(value, copy)`` for each instance of a user's class that it copies.
 on_copy: ContextVar[Callable[[Value, object], object] | None] = ContextVar("on_copy", default=None)
 
 
@@ -141,8 +140,10 @@ class FrozenMutableSet(Frozen, SortedFrozenSet):
     def __reduce__(self) -> tuple[Any, ...]:
         return FrozenMutableSet, (self.contents(),)
 
-    def __repr__(self) -> str:
-        return stable_repr(set(self))
+    @property
+    def __class__(self) -> type:  # pyright: ignore[reportIncompatibleMethodOverride]  # read-only
+        """The class `set`, so that `isinstance` and ``match`` work."""
+        return set
 
 
 class FrozenObject:
@@ -182,7 +183,7 @@ class FrozenObject:
 
     def __repr__(self) -> str:
         attributes = self.frozen_attributes
-        names = dict.fromkeys([*getattr(self.frozen_class, "__match_args__", ()), *attributes])
+        names = dict.fromkeys([*getattr(self.frozen_class, "__match_args__", ()), *sorted(attributes)])
         parts = [f"{name}={attributes[name]!r}".removeprefix(f"{CONTENTS}=") for name in names if name in attributes]
         return f"{self.frozen_class.__name__}({', '.join(parts)})"
 
@@ -372,6 +373,43 @@ def is_same_value(a: Value, b: Value) -> bool:
     return strict_equal(a, b) or hash(a) == hash(b) and strict_equal(sort_dicts(a), sort_dicts(b))
 
 
+def is_same_decision(a: Value, b: Value) -> bool:
+    """Return whether two frozen values are the same, apart from what the ``__eq__`` of a user's class ignores."""
+    if is_same_value(a, b):
+        return True
+    if _has_own_equality(a.__class__) or _has_own_equality(b.__class__):
+        try:
+            return bool(thaw(a) == thaw(b))
+        except AttributeError:  # it expects another instance
+            return False
+    (kind, own), (other_kind, theirs) = _list_compared_parts(a), _list_compared_parts(b)
+    if kind is not other_kind or len(own) != len(theirs) or not own:
+        return False
+    if kind in (set, SortedFrozenSet, *_SORTED_CLASSES):
+        return all(any(is_same_decision(part, other) for other in theirs) for part in own)
+    return all(map(is_same_decision, own, theirs))
+
+
+def _has_own_equality(cls: Any) -> bool:
+    """Return whether the ``__eq__`` of a class was written by the user."""
+    function = cls.__eq__
+    if type(function) is not FunctionType or function.__code__.co_qualname.startswith("__create_fn__"):
+        return False
+    return not hasattr(cls, "_values_of") and cls.__module__.partition(".")[0] not in IMMUTABLE_MODULES
+
+
+def _list_compared_parts(value: Any) -> tuple[type, Sequence[Value]]:
+    """Return the class that a frozen value stands for, and the parts that matter to its equality."""
+    cls = value.__class__
+    if hasattr(cls, "__dataclass_fields__") and cls.__eq__ is not object.__eq__:
+        return cls, [cls, *(freeze(getattr(value, field.name)) for field in fields(cls) if field.compare)]
+    if type(value) is FrozenObject:
+        return cls, sorted(value.frozen_attributes.items())
+    if isinstance(value, Frozen):
+        return value.origin, [*value.contents()]
+    return cls, [*frozenset(value)] if cls is SortedFrozenSet else (_part_getters[cls] or _get_no_parts)(value)
+
+
 class _Freezer:
     """The recursive part of `freeze`. A `path` holds the id() of each enclosing value."""
 
@@ -488,7 +526,7 @@ class _Freezer:
             frozen[CONTENTS] = self.freeze(tuple(_iter_stored(value, base)), path)
         elif base:
             frozen[CONTENTS] = self.freeze_container(value, base, path)
-        return FrozenObject(cls, FrozenDict(sorted(frozen.items())))
+        return FrozenObject(cls, FrozenDict(frozen.items()))
 
 
 def _iter_stored(value: Any, base: Any) -> Iterable[Any]:
@@ -522,7 +560,7 @@ def thaw(value: Value) -> Any:
         if (known := originals.get()) and value in known:
             return known[value]
         copy = _thaw_object(value.frozen_class, thaw(value.frozen_attributes))
-        return hook(value, copy) if (hook := on_copy.get()) and type(copy).__eq__ is object.__eq__ else copy
+        return hook(value, copy) if (hook := on_copy.get()) else copy
     get_parts = _part_getters[cls]
     if get_parts is None or are_simple(parts := get_parts(value)):
         return value

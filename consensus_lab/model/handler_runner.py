@@ -441,8 +441,9 @@ def _describe_difference(
         return None
     if [*map(Counter, result.options)] != [*map(Counter, repeat.options)]:
         return "it passes different options to self.choose"
-    if first.local.failure != second.local.failure:
-        return "it fails in only one of the calls, or in different ways"
+    if (failure := first.local.failure) != (other := second.local.failure):
+        is_same_line = failure and other and failure[1:] == other[1:]  # the message may show a set or an address
+        return None if is_same_line else "it fails in only one of the calls, or on different lines"
     for name, expected, actual in zip(field_names, first.local.fields, second.local.fields):
         if not strict_equal(expected, actual):
             return f"it sets self.{name} to {show(expected)}, and then to {show(actual)}"

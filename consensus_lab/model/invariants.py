@@ -132,7 +132,6 @@ class AtMostOne(Property):
 class EveryMessage(Property):
     """A condition that holds for every message in flight; see `every_message`."""
 
-    passes_envelopes = True
     vacuous_reason = "no message is ever sent"
 
     def __init__(self, condition: Callable[[Configuration, Envelope], Any], name: str | None) -> None:
@@ -172,7 +171,7 @@ class EveryStep(Property):
         """Return whether the condition holds for a step between two configurations."""
 
         def call(copy: Configuration) -> Any:
-            return evaluate_condition(self._condition, before.with_network(before.network), copy)
+            return evaluate_condition(self._condition, before.copy_for_property(), copy)
 
         return bool(evaluate(self, call, after))
 

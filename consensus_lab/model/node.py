@@ -18,7 +18,7 @@ from typing import Any, ClassVar, NoReturn, Self, TypeVar
 from consensus_lab.model import _class_reload
 from consensus_lab.model._bytecode import find_assigned_attributes
 from consensus_lab.model.errors import ProtocolError
-from consensus_lab.model.freezing import Owners, freeze, is_same_value, make_tuple_getter, thaw
+from consensus_lab.model.freezing import Owners, freeze, is_same_decision, make_tuple_getter, thaw
 from consensus_lab.model.local_state import LocalState, Reaction
 from consensus_lab.model.message import Message, StartSignal
 from consensus_lab.model.property_call import thaw_for_property
@@ -199,7 +199,7 @@ class Node:
         if value is None:
             raise ValueError("decide(None) is not allowed because None means undecided; decide on a value")
         value = freeze(value, "the decision")
-        if not any(is_same_value(value, decision) for decision in self._decisions):
+        if not any(is_same_decision(value, decision) for decision in self._decisions):
             self._decisions += (value,)
 
     def set_timer(self, name: Value, after: float = 1.0) -> None:

@@ -69,6 +69,8 @@ class Trial:
         self.orders = orders
         self.iterations: list[Iteration] = []
         self._seen: dict[int, tuple[object, list[Any], list[Any]]] = {}  # by id: the container, its items, their order
+        self._stand_ins: dict[int, Any] = {}  # by the id() of a built-in set
+        self.originals: dict[int, Any] = {}  # those sets, by the id() of their stand-in
 
     def __enter__(self) -> Self:
         self._outer, _current.trial = _current.trial, self
@@ -85,6 +87,21 @@ class Trial:
             self.iterations.append(Iteration(isinstance(container, dict), len(items), *find_caller()))
             seen = self._seen[id(container)] = container, items, [items[i] for i in order] or items
         return seen[2]
+
+    def get_stand_in(self, items: set[Any] | frozenset[Any]) -> Any:
+        """Return the sorted counterpart of a built-in set. Changing it also changes the original."""
+        stand_in = self._stand_ins.get(id(items))
+        if stand_in is None:
+            stand_in = self._stand_ins[id(items)] = (SortedSet if isinstance(items, set) else SortedFrozenSet)(items)
+            self.originals[id(stand_in)] = items
+        elif stand_in != items:
+            _copy_items(items, stand_in)
+        return stand_in
+
+
+def get_trial() -> Trial:
+    """Return the current trial, or a new one if there is none."""
+    return _current.trial or Trial()
 
 
 def arrange(container: object, items: list[Any]) -> list[Any]:
@@ -130,30 +147,65 @@ def _convert_results(cls: type, base: type, names: Iterable[str]) -> None:
         setattr(cls, name, wrap(getattr(base, name)))
 
 
-class SortedFrozenSet(frozenset[Any]):
+def _copy_items(source: Any, target: Any) -> None:
+    set[Any].clear(target)
+    set[Any].update(target, source)
+
+
+def _write_through(method: Callable[..., Any]) -> Callable[..., Any]:
+    """Wrap a method that changes a set, so that it also changes the set that it stands in for."""
+
+    def wrapper(self: set[Any], *arguments: object) -> Any:
+        result = method(self, *arguments)
+        if (trial := _current.trial) and id(self) in trial.originals:
+            _copy_items(self, trial.originals[id(self)])
+        return result
+
+    return wrapper
+
+
+class _StandIn(type):
+    """The metaclass of the two classes that handlers get in place of `set` and `frozenset`."""
+
+    def __instancecheck__(cls, value: object) -> bool:
+        return type.__instancecheck__(cls.__bases__[-1] if SortedIteration in cls.__bases__ else cls, value)
+
+
+class SortedIteration:
+    """A mixin for a set that iterates and prints in canonical order."""
+
+    __slots__ = ()
+
+    def _sort(self: Any) -> list[Any]:
+        items: list[Any] = [*frozenset(self)]
+        try:
+            return sort_canonically(items)
+        except RecursionError:  # objects that refer to each other have no canonical order
+            return items
+
+    def __iter__(self) -> Iterator[Any]:
+        return iter(arrange(self, self._sort()))
+
+    def __repr__(self) -> str:
+        name, items = self.__class__.__name__, ", ".join(map(stable_repr, self))
+        return f"{name}()" if not items else f"{{{items}}}" if name == "set" else f"{name}({{{items}}})"
+
+
+class SortedFrozenSet(SortedIteration, frozenset[Any], metaclass=_StandIn):
     """A frozenset that iterates in canonical order, as do the results of its operators."""
 
     _order: list[Any] | None = None
 
     def __iter__(self) -> Iterator[Any]:
         if self._order is None:
-            self._order = sort_canonically(super().__iter__())
+            self._order = self._sort()
         return iter(arrange(self, self._order))
 
-    def __repr__(self) -> str:
-        return stable_repr(frozenset(self))
 
-
-class SortedSet(set[Any]):
+class SortedSet(SortedIteration, set[Any], metaclass=_StandIn):
     """A set that iterates in canonical order, as do the results of its operators."""
 
     __slots__ = ()
-
-    def __iter__(self) -> Iterator[Any]:
-        return iter(arrange(self, sort_canonically(super().__iter__())))
-
-    def __repr__(self) -> str:
-        return stable_repr(set(self))
 
     def pop(self) -> Any:
         """Remove and return the first item."""
@@ -167,6 +219,8 @@ _SET_OPERATORS = [f"__{side}{name}__" for side in ("", "r") for name in ("and", 
 _SET_OPERATIONS = [*_SET_OPERATORS, "union", "intersection", "difference", "symmetric_difference", "copy"]
 _convert_results(SortedFrozenSet, frozenset, _SET_OPERATIONS)
 _convert_results(SortedSet, set, _SET_OPERATIONS)
+for _name in vars(set).keys() - vars(frozenset).keys() - {"__init__", "__getattribute__", "pop"}:
+    setattr(SortedSet, _name, _write_through(getattr(set, _name)))
 
 
 # -- Dicts --
@@ -206,4 +260,4 @@ for _cls in SortedDict, SortedCounter, SortedDefaultDict:
     for _name in *ITERATING_METHODS, "popitem":
         setattr(_cls, _name, _with_arranged_keys(getattr(_cls, _name)))
 for _cls in SortedFrozenSet, SortedSet, SortedDict, SortedCounter, SortedDefaultDict:
-    _cls.__name__ = _cls.__mro__[1].__name__  # error messages should name the type that the user wrote
+    _cls.__name__ = _cls.__bases__[-1].__name__  # error messages should name the type that the user wrote

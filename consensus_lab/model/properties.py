@@ -13,7 +13,7 @@ from typing import TYPE_CHECKING, Any, cast
 from consensus_lab.model.configuration import Configuration, explain_missing_field
 from consensus_lab.model.errors import DictOrderError, ProtocolError
 from consensus_lab.model.events import FAULTS, Event, Timeout, without_choices
-from consensus_lab.model.freezing import freeze, is_same_value
+from consensus_lab.model.freezing import freeze, is_same_decision
 from consensus_lab.model.ordering import Trial
 from consensus_lab.model.property_guard import forget_guards, get_guard
 from consensus_lab.model.text import join_words
@@ -197,7 +197,7 @@ class Agreement(_DecisionProperty):
         decisions = list_decisions(configuration)
         for i, value in decisions:
             first, agreed = decisions[0]
-            if not is_same_value(value, agreed):
+            if not is_same_decision(value, agreed):
                 names = configuration.system.names
                 connector = "then" if i == first else f"{names[i]} decided"
                 return (first, i), f"{names[first]} decided {show(agreed)}, {connector} {show(value)}"
@@ -217,10 +217,10 @@ class Validity(_DecisionProperty):
         self.also = freeze(tuple(also))
 
     def check(self, configuration: Configuration) -> CheckResult:
-        proposed = [*configuration.proposed, *self.also]
+        proposed = [*frozenset(configuration.proposed), *self.also]
         proposed += [item for batch in proposed if issubclass(type(batch), tuple) for item in batch]
         for i, value in list_decisions(configuration):
-            if not any(is_same_value(value, proposal) for proposal in proposed):
+            if not any(is_same_decision(value, proposal) for proposal in proposed):
                 return (i,), f"{configuration.system.names[i]} decided {show(value)}, which nobody has proposed"
         return None
 

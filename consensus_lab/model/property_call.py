@@ -2,12 +2,14 @@
 
 from __future__ import annotations
 
+from collections.abc import Iterator
 from contextvars import ContextVar
 from dataclasses import dataclass, field
 from functools import partial
 from typing import Any
 
-from consensus_lab.model.freezing import on_copy, thaw
+from consensus_lab.model.freezing import freeze, on_copy, thaw
+from consensus_lab.model.ordering import SortedFrozenSet
 from consensus_lab.model.values import ATOMIC_TYPES, Value
 
 
@@ -20,8 +22,10 @@ class PropertyCall:
     hashes_messages : bool
         Option: an envelope hashes like its message, so that looking one up by the other compares them, and fails.
     shares_copies : bool
-        Option: copies of an object that has no ``__eq__`` are one object, unless they are in the same field.
-    has_hashed_envelope, has_duplicates : bool
+        Option: copies of an object are one object, unless they are in the same field.
+    uses_snapshots : bool
+        Option: ``c.decisions``, ``c.state(i)`` and ``c.proposed`` hold hashable snapshots instead of copies.
+    has_hashed_envelope, has_duplicates, has_copied_snapshot : bool
         Whether those options could make a difference.
     copies : dict
         The first copy of each such object, by its frozen value and its rank among the equal ones in its field.
@@ -29,6 +33,8 @@ class PropertyCall:
 
     hashes_messages: bool = False
     shares_copies: bool = False
+    uses_snapshots: bool = False
+    has_copied_snapshot: bool = False
     has_hashed_envelope: bool = False
     has_duplicates: bool = False
     copies: dict[tuple[Value, int], object] = field(default_factory=dict[tuple[Value, int], object])
@@ -53,3 +59,25 @@ def thaw_for_property(value: Value) -> Any:
         return thaw(value)
     finally:
         on_copy.reset(token)
+
+
+def read_snapshot(value: Value) -> Any:
+    """Return a frozen value as it is, or a copy if a property is running."""
+    if type(value) in ATOMIC_TYPES or (call := current_call.get()) is None or call.uses_snapshots:
+        return value
+    copy = thaw_for_property(value)
+    call.has_copied_snapshot |= copy is not value
+    return copy
+
+
+class SnapshotSet(SortedFrozenSet):
+    """A set of frozen values that a property can use as if it held the originals."""
+
+    def __iter__(self) -> Iterator[Any]:
+        return map(read_snapshot, super().__iter__())
+
+    def __contains__(self, value: object) -> bool:
+        return super().__contains__(freeze(value))
+
+
+SnapshotSet.__name__ = "frozenset"

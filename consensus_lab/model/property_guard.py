@@ -16,8 +16,9 @@ from consensus_lab.model._bytecode import walk_code
 from consensus_lab.model.configuration import Configuration
 from consensus_lab.model.environment import FORBIDDEN, PACKAGE, Environment, build_constant_error
 from consensus_lab.model.errors import ProtocolError
+from consensus_lab.model.events import Envelope
 from consensus_lab.model.freezing import originals
-from consensus_lab.model.message import ENVELOPE_HINT, Message
+from consensus_lab.model.message import ENVELOPE_HINT
 from consensus_lab.model.property_call import PropertyCall, current_call
 from consensus_lab.model.values import Value, get_attributes
 
@@ -36,15 +37,24 @@ class PropertyGuard(Environment):
     def __init__(self, prop: object) -> None:
         self._prop = prop
         super().__init__([type(prop), *filter(callable, vars(prop).values())])
-        self._reject_type_of_envelope()
+        codes = [code for function in self.functions for code in walk_code(function.__code__)]
+        self._names_envelope = Envelope in self.classes or any("Envelope" in code.co_names for code in codes)
 
     def call(self, function: Callable[[Configuration], Any], configuration: Configuration) -> Any:
         """Call one of the property's functions on a copy of `configuration`, with its own node objects."""
         if not self.functions:  # a property of this package
             return function(configuration.with_network(configuration.network))
         self.refresh()
-        result = self._call_as(call := PropertyCall(), function, configuration)
+        call = PropertyCall()
+        try:
+            result = self._call_as(call, function, configuration)
+        except TypeError as error:  # as in set(c.decisions.values()), if the decisions are lists
+            if not (call.has_copied_snapshot and "unhashable" in str(error)):
+                raise
+            result = self._call_as(call := PropertyCall(uses_snapshots=True), function, configuration)
         self.require_unchanged()
+        if Envelope in self.set_tracking.loaded_classes and not self._names_envelope:  # as in type(envelope) is Vote
+            raise ProtocolError(f"it tests the type of an envelope; {ENVELOPE_HINT}")
         if call.has_hashed_envelope:
             self._repeat(PropertyCall(hashes_messages=True), function, configuration)
         if constants := self.constants | configuration.system.runner.environment.constants:
@@ -54,8 +64,8 @@ class PropertyGuard(Environment):
             if self._repeat(PropertyCall(shares_copies=True), function, configuration) not in (None, bool(result)):
                 names = " or ".join(sorted({type(copy).__name__ for copy in call.copies.values()}))
                 raise ProtocolError(
-                    f"it compares {names} objects by identity, but each field holds a copy of its own; make the class "
-                    "a dataclass or define __eq__, and compare with =="
+                    f"it compares {names} objects by identity, but each field holds a copy of its own; compare with =="
+                    ", which needs a dataclass or an __eq__ method"
                 )
         return result
 
@@ -64,8 +74,8 @@ class PropertyGuard(Environment):
     ) -> Any:
         token = current_call.set(call)
         try:
-            with self.set_tracking, configuration.system.runner.environment.set_tracking:
-                return function(configuration.with_network(configuration.network))
+            with configuration.system.runner.environment.set_tracking, self.set_tracking:
+                return function(configuration.copy_for_property())
         finally:
             current_call.reset(token)
 
@@ -106,17 +116,8 @@ class PropertyGuard(Environment):
             self._pending += [(name, cls), *((f"self.{key}", item) for key, item in _copy_state(value).items())]
             if not cls.__module__.startswith(f"{PACKAGE}."):
                 self._watch("self.", value, _copy_state)
-        elif issubclass(cls, (type, tuple)) or not cls.__module__.startswith(f"{PACKAGE}."):  # a System has caches
-            super()._visit(name, value)
-
-    def _reject_type_of_envelope(self) -> None:
-        """Reject ``type(envelope) is Vote``. Envelopes detect the other ways to mistake them for messages."""
-        codes = [code for function in self.functions for code in walk_code(function.__code__)]
-        names = {name for code in codes for name in code.co_names}
-        gets_envelopes = "in_flight" in names or getattr(self._prop, "passes_envelopes", False)
-        names_a_class = "__name__" in names or any(issubclass(cls, Message) for cls in self.classes)
-        if gets_envelopes and names_a_class and names & {"type", "__class__"} and not names & {"message", "Envelope"}:
-            raise ProtocolError(f"it tests the type of an envelope; {ENVELOPE_HINT}")
+        elif issubclass(cls, (type, tuple, set, frozenset)) or not cls.__module__.startswith(f"{PACKAGE}."):
+            super()._visit(name, value)  # but not a System, which has caches
 
 
 def _copy_state(prop: object) -> dict[str, Any]:

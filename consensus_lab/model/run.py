@@ -65,6 +65,8 @@ class Run(RichDisplayMixin):
         The simulation's partitions and cuts. Figures draw them, and they still apply if the simulation is resumed.
     """
 
+    is_simulated = False  # set by `simulate`, so that ``assert simulate(...)`` can't pass
+
     def __init__(
         self,
         system: System,
@@ -88,7 +90,12 @@ class Run(RichDisplayMixin):
         return len(self.events)
 
     def __bool__(self) -> bool:
-        return True  # even if the run is empty
+        if self.is_simulated:
+            raise ProtocolError(
+                "the result of simulate() is neither true nor false; to require that it has no violation, write "
+                "assert not simulate(...).violations, or assert not simulate(...).check(properties)"
+            )
+        return True  # even if the run is empty, so that ``if result.run`` tests for a counterexample
 
     def __eq__(self, other: object) -> bool:
         return (

@@ -90,7 +90,9 @@ def simulate(
     """
     simulation = Simulation(system, seed, delay=delay, loss=loss, duplication=duplication, faults=faults, after=after)
     simulation.run(until, max_events)
-    return simulation.to_run()
+    run = simulation.to_run()
+    run.is_simulated = True
+    return run
 
 
 class Simulation:
@@ -116,14 +118,14 @@ class Simulation:
         validation.require_options(system, seed, delay, after)
         validation.require_probabilities(system, loss=loss, duplication=duplication)
         timed, partitions = validation.parse_faults(system, faults)
-        if after:
+        if after is not None:
             partitions = [*(Cut(*outage) for outage in after.outages), *partitions]
         self.system = system = system.origin
         self.seed = seed
         self._queue = EventQueue(
             system, random.Random(seed), validation.wrap_delay(delay), loss, duplication, partitions
         )
-        start = after or Run(system)
+        start = Run(system) if after is None else after
         self._events, self._times, self._trace = [*start.events], [*start.times], [*start.trace]
         self._schedule_initial(after, {event.node for _, event in timed if isinstance(event, Propose)})
         for time, event in timed:

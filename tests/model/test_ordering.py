@@ -3,9 +3,10 @@
 import ast
 import copy
 import json
+import sys
 from collections import Counter, OrderedDict, defaultdict
 from dataclasses import dataclass, field
-from functools import reduce
+from functools import cache, partial, reduce
 from itertools import chain, islice, permutations
 
 import pytest
@@ -227,6 +228,7 @@ def test_set_whose_order_does_not_matter_is_conclusive(pick):
 
 LETTERS = {"a", "b", "c"}
 PAIRS = [frozenset("ab")]
+GROUPS = {"first": ({"a", "b"},)}
 
 
 @dataclass
@@ -238,6 +240,25 @@ class Ballot:
 class Words(set):
     def __iter__(self):
         return super().__iter__()
+
+
+class FrozenWords(frozenset):
+    pass
+
+
+@cache
+def pick_and_remember(words):
+    return next(iter(words))
+
+
+def unpack_nested(words):
+    for _, (first, *_) in enumerate([words]):
+        return first
+
+
+def pop_after_assert(words):
+    assert words
+    return {*words}.pop()
 
 
 def fill(empty):
@@ -287,6 +308,14 @@ SET_USES = [
     lambda words: next(delegate(words)),
     unpack,
     add_to_list,
+    unpack_nested,
+    pop_after_assert,
+    lambda words: str(words)[2],
+    lambda words: f"{[words]}"[3],
+    lambda words: ("%s" % frozenset(words))[12],  # noqa: UP031
+    lambda words: partial(list, words)()[0],
+    lambda words: next(map(tuple, map(set, [list(sorted(words))])))[0],  # noqa: C413
+    lambda words: pick_and_remember(frozenset(words)),
 ]
 
 
@@ -296,7 +325,10 @@ SET_USES = [
         *((source, SET_USES[0]) for source in SET_SOURCES),
         *((SET_SOURCES[0], use) for use in SET_USES),
         (lambda: Words("abc"), unpack),
+        (lambda: FrozenWords("abc"), unpack),
         (lambda: LETTERS, unpack),
+        (lambda: GROUPS, lambda groups: str(groups)[13]),
+        (lambda: PAIRS, lambda pairs: next(chain.from_iterable(pairs))),
         (lambda: Ballot.KNOWN, unpack),
         (lambda: PAIRS, lambda pairs: [first for first, _ in pairs][0]),
     ],
@@ -320,6 +352,96 @@ def test_set_order_is_checked_in_a_notebook_cell_that_imports_a_module(tmp_path)
     assert explore(make_picker(None, namespace["pick"]), properties=[Agreement()]).results.status == "inconclusive"
 
 
+WITHOUT_SOURCE = """
+def pick(_):
+    voters = {"b", "a", "c"} - {"c"}
+    assert "a" in voters and len(voters) == 2
+    return %s
+"""
+
+
+@pytest.mark.parametrize(
+    "choice, status",
+    [("voters.pop()", "inconclusive"), ("sorted(voters)[0]", "holds"), ("max(voters, key=ord)", "holds")],
+)
+def test_set_order_is_checked_without_source_code(choice, status):
+    exec(WITHOUT_SOURCE % choice, namespace := {"__name__": "__main__"})
+    result = explore(make_picker(None, namespace["pick"]), properties=[Agreement()]).results["Agreement"]
+    assert result.status == status and (status == "holds" or "line 5" in result.reason)
+
+
+def test_set_order_is_checked_in_a_library_that_a_function_imports(tmp_path, monkeypatch):
+    def pick(words):
+        import order_library
+
+        return order_library.first(words)
+
+    (folder := tmp_path / "site-packages").mkdir()
+    (folder / "order_library.py").write_text("def first(items):\n    return list(set(items))[0]\n")
+    monkeypatch.syspath_prepend(folder)
+    result = explore(make_picker("ab", pick), properties=[Agreement()]).results["Agreement"]
+    assert result.status == "inconclusive" and "order_library.py, line 2" in result.reason
+    del sys.modules["order_library"]
+
+
+def test_set_order_is_checked_in_the_class_of_a_proposal():
+    @dataclass(frozen=True)
+    class Command:
+        @property
+        def winner(self):
+            return {"a", "b"}.pop()
+
+    class Applier(Base):
+        def propose(self, value):
+            self.decide(value.winner)
+
+    assert explore(System(Applier, 1, {0: Command()}), properties=[Agreement()]).results.status == "inconclusive"
+
+
+def test_set_in_a_message_for_people_changes_no_result():
+    def complain(words):
+        print(words)
+        raise ValueError(f"too many: {words}")
+
+    report = explore(make_picker({"a", "b"}, complain), properties=[always(lambda c: True)]).results
+    assert report["Assertion"].status == "violated" and "iteration order" not in str(report)
+
+
+def test_attributes_keep_their_order():
+    class Tracker(Base):
+        seen: Tally = Tally()
+
+        def receive(self, sender, message):
+            setattr(self.seen, f"node{sender}", True)
+            if len(vars(self.seen)) == 2:
+                self.decide(next(iter(vars(self.seen))))
+
+    assert list_decisions(System([Tracker, Voter, Voter])) == {"node1", "node2"}
+
+
+def recognize_sets(_):
+    values = [{1}, frozenset([1]), Words("a"), FrozenWords("a"), LETTERS, {1: 1}.keys() | {2}]
+    mutable = [True, False, True, False, True, True]
+    return [isinstance(each, set) for each in values] == mutable == [not isinstance(v, frozenset) for v in values]
+
+
+def use_most_statements(words):
+    def count():
+        try:
+            yield from range(300)
+        except KeyError:
+            yield -1
+
+    next(numbers := count())
+    try:
+        raise ExceptionGroup("", [KeyError()])
+    except* KeyError:
+        words = [numbers.throw(KeyError), {"set": {1}}]
+    match words:
+        case [-1, {"set": set(items)}] if type(items) is set:
+            return copy.copy(items).pop() == 1 and items == {1}
+
+
 def share_one_set(_):
     words, holders = defaultdict(set)[1], []
     holders.append(words)
@@ -334,9 +456,14 @@ def drain(_):
     return sorted(words.pop() for _ in range(3)) == ["a", "b", "c"] and not words
 
 
-@pytest.mark.parametrize("pick", [share_one_set, drain, lambda _: list(LETTERS) == [word for word in LETTERS]])
+@pytest.mark.parametrize(
+    "pick",
+    [recognize_sets, use_most_statements, share_one_set, drain, lambda _: list(LETTERS) == [word for word in LETTERS]],
+)
 def test_checking_a_plain_set_does_not_change_what_code_does(pick):
+    code = pick.__code__
     assert list_decisions(make_picker(None, pick)) == {True}
+    assert pick.__code__ is code and Words.__bases__ == (set,)
 
 
 def test_property_that_depends_on_set_order_is_inconclusive():

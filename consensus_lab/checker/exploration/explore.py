@@ -103,7 +103,7 @@ def explore(
     except HandlerError:
         system = system.replace(halt_on_error=True)
     start = Run(system)
-    if after:  # replay it, since the code may have been edited
+    if after is not None:  # replay it, since the code may have been edited
         start = Run(system, after.events, after.times, properties=after.properties, outages=after.outages)
     constraints = parse_constraint(system, bound, capacity)
     for constraint in constraints:

@@ -12,7 +12,7 @@ from consensus_lab.model._bytecode import walk_code
 from consensus_lab.model.configuration import STATE_ATTRIBUTES, Configuration, NodeView, create_view
 from consensus_lab.model.local_state import LocalState
 from consensus_lab.model.properties import Property
-from consensus_lab.model.property_call import thaw_for_property
+from consensus_lab.model.property_call import read_snapshot, thaw_for_property
 from consensus_lab.model.system import System
 from consensus_lab.model.values import Value, type_signature
 
@@ -86,6 +86,10 @@ class TrackedConfiguration(Configuration):
     def with_network(self, network: InFlight) -> TrackedConfiguration:
         """Return a copy with different messages in flight, and its own node objects."""
         return TrackedConfiguration(self._original.with_network(network), self._node_reads, self._reads)
+
+    def copy_for_property(self) -> TrackedConfiguration:
+        """Return a copy with its own node objects, for one call of a property."""
+        return TrackedConfiguration(self._original.copy_for_property(), self._node_reads, self._reads)
 
     @cached_property
     def _tracked_nodes(self) -> list[TrackedNode]:
@@ -186,8 +190,8 @@ class _TrackedFields(Mapping):
         if name not in self._names:
             raise KeyError(name)
         if name == "decided":
-            return next(iter(self._state.decisions), None)
-        return self._state.field(self._names.index(name))
+            return read_snapshot(next(iter(self._state.decisions), None))
+        return read_snapshot(self._state.field(self._names.index(name)))
 
     def __iter__(self) -> Iterator[str]:
         return iter(self._names)
