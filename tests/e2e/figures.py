@@ -31,3 +31,15 @@ def build_figures():
         "seven nodes": Figure(seven, show=["Agreement"], **options),
         "two diagrams": Figure({"Left": paxos, "Right": paxos}, view="spacetime", **options),
     }
+
+
+# The largest fraction of a pill in focus that lies on a card or another such pill.
+MEASURE_OVERLAP = """figure => {
+    const boxes = selector => [...figure.querySelectorAll(selector)]
+        .map(part => part.getBoundingClientRect()).filter(({ width }) => width);
+    const pills = boxes(".msg.focus .pill-frame"), obstacles = [...pills, ...boxes(".card-frame")];
+    const shared = (a, b) => Math.max(0, Math.min(a.right, b.right) - Math.max(a.left, b.left))
+        * Math.max(0, Math.min(a.bottom, b.bottom) - Math.max(a.top, b.top));
+    return Math.max(0, ...pills.flatMap(pill =>
+        obstacles.filter(other => other !== pill).map(other => shared(pill, other) / (pill.width * pill.height))));
+}"""

@@ -87,7 +87,9 @@ def test_fork_replaces_the_narration_until_reset(show, name):
 
 def test_fork_keeps_the_partition_and_the_chips(show):
     run = simulate(VOTE.replace(links=[{0, 1, 2, 3}, {0, 1, 2, 4}]), faults=[Partition(0, 20, [{0}, {1, 2, 3, 4}])])
-    page = show(Figure(run, view="ring", moments=MOMENTS[::2], show=[never(lambda c: c.crashed, "Up")]), reduced_motion="reduce")
+    page = show(
+        Figure(run, view="ring", moments=MOMENTS[::2], show=[never(lambda c: c.crashed, "Up")]), reduced_motion="reduce"
+    )
     cuts = page.locator("[data-link]")
     expect(cuts).to_have_count(10)
     page.locator(".node[data-node='1']").click()

@@ -3,9 +3,9 @@
 import pytest
 from ipywidgets import IntSlider, link
 
-from consensus_lab import Crash, Run, System, never, simulate
+from consensus_lab import Crash, Propose, Run, System, never, simulate
 from consensus_lab.protocols import MajorityVote
-from consensus_lab.widgets import Figure, Stage
+from consensus_lab.widgets import Figure, Moment, Stage
 
 SYSTEM = System(MajorityVote, 5, {0: "red", 3: "blue"}, crashes=1)
 CLEAR = simulate(SYSTEM, seed=8)
@@ -55,6 +55,8 @@ def test_each_side_can_have_its_own_condition():
         (["end"], {"view": "table"}, "view must be one of"),
         (["end"], {"show": ["Liveness"]}, "unknown property"),
         (["end"], {"observer": "Z"}, "observer must be one of the nodes A, B, C, D, E, got 'Z'"),
+        (["end"], {"fields": ["vtoe"]}, "fields must be among vote, votes, got 'vtoe'"),
+        (["end"], {"roles": {"Z": "leader"}}, "the keys of roles must be among the nodes A, B, C, D, E, got 'Z'"),
         (["end"], {"still": 1}, "'still' must be"),
         (["end"], {"branches": [(SPLIT, [("end", "")])]}, "diverge"),
     ],
@@ -62,6 +64,38 @@ def test_each_side_can_have_its_own_condition():
 def test_invalid_figure_is_rejected(conditions, options, message):
     with pytest.raises(ValueError, match=message):
         narrate(SPLIT, *conditions, **options)
+
+
+def find_focus(run, *moments):
+    """Return the focus of the last moment, with each message as (sender, receiver, name)."""
+    payload = Figure(run, moments=moments).payload
+    focus, messages = payload["moments"][0][0][-1]["focus"], payload["entries"][0]["seeds"][0][0]["messages"]
+    return focus["nodes"], focus["fields"], [tuple(messages[i][:3]) for i in focus["messages"]]
+
+
+def test_default_focus_is_the_step():
+    assert find_focus(CLEAR, ("A -> B VoteFor", "")) == ([1], [], [(0, 1, "VoteFor")])
+    assert find_focus(CLEAR, ("start", ""))[0] == [0, 3]
+    assert find_focus(SPLIT, ("C crashes", "")) == ([2], [], [])
+
+
+def test_focus_names_nodes_fields_and_messages():
+    moment = Moment("start", "", focus=["A", "D.vote", "D -> E VoteFor"])
+    assert find_focus(CLEAR, moment) == ([0, 3], [[3, "vote"]], [(3, 4, "VoteFor")])
+
+
+def test_focus_excludes_a_message_that_arrived_before_the_previous_moment():
+    message = "A -> B VoteFor"
+    assert find_focus(CLEAR, ("start", ""), ("end", "", message))[2] == [(0, 1, "VoteFor")]
+    with pytest.raises(ValueError, match=r"must be a node, field or message, got 'A -> B VoteFor'; the messages at"):
+        find_focus(CLEAR, (message, ""), ("end", "", message))
+
+
+def test_more_than_five_nodes_need_the_ring():
+    run = Run(System(MajorityVote, 6, {0: "red"})).then(Propose(0, "red"))
+    assert narrate(run, "end").payload["view"] == "ring" and narrate(CLEAR, "end").payload["view"] == "cards"
+    with pytest.raises(ValueError, match="cards show at most 5 nodes, got 6"):
+        narrate(run, "end", view="cards")
 
 
 def test_step_links_to_a_slider():

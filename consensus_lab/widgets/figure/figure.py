@@ -178,9 +178,8 @@ def _parse_moments(moments: Moments, run_count: int) -> list[Moment]:
     if not moments:
         raise ValueError("moments must contain at least one (condition, caption) pair")
     for moment in moments:
-        if not (isinstance(moment, (tuple, list)) and 2 <= len(moment) <= len(Moment._fields)) or not isinstance(
-            moment[1], str
-        ):
+        is_tuple = isinstance(moment, (tuple, list)) and 2 <= len(moment) <= len(Moment._fields)
+        if not is_tuple or not isinstance(moment[1], str):
             raise ValueError(f"a moment must be a Moment or a (condition, caption) pair, got {moment!r:.80}")
         if isinstance(moment[0], tuple) and len(moment[0]) != run_count:
             raise ValueError(f"expected one condition per run ({run_count}), got {moment[0]!r}")

@@ -164,7 +164,7 @@ export function createRouter({ boxes, width, height }, getPillWidth) {
  * @param {number[]} curve
  * @param {{ width: number, height: number, ideal: number }} box
  * @param {Box[]} obstacles
- * @param {{ width: number }} arrangement
+ * @param {{ width: number, height: number }} arrangement
  */
 export function findSpot(curve, { width, height, ideal }, obstacles, arrangement) {
   const tip = square(pointAt(curve, 1), 22);

@@ -45,9 +45,6 @@ const PROGRESS = { blocked: 0.1, sent: 0.3, received: 0.65, ignored: 0.65, rejec
 
 /** @typedef {ReturnType<typeof findSpot> & { note: string, isPill: boolean, isInFocus: boolean }} Spot */
 
-/** @param {Spot} spot */
-const hasNote = ({ isInFocus, isPill }) => isInFocus && isPill;
-
 /** @param {Stage} stage */
 export function createCards(stage) {
   const el = h("div.cl-svg.cl-cards");
@@ -159,10 +156,15 @@ export function createCards(stage) {
       const note = describeProgress(m, k);
       const label = `${m.from} ${m.label} ${chipsText(m.content)} ${note}`;
       if (note === "blocked" && !isInFocus) continue; // a partition piles these up
-      /** @type {(width: number, height: number) => ReturnType<typeof findSpot>} */
-      const place = (width, height) =>
-        findSpot(curve, { width, height, ideal: PROGRESS[note] ?? 0.5 }, obstacles, arrangement);
-      const asPill = place(pill.width, pill.height + (isInFocus ? NOTE_HEIGHT : 0));
+      /** @type {(width: number, height: number, below?: number) => ReturnType<typeof findSpot>} */
+      const place = (width, height, below = 0) =>
+        findSpot(
+          curve.map((coordinate, i) => coordinate + ((i % 2) * below) / 2),
+          { width, height: height + below, ideal: PROGRESS[note] ?? 0.5 },
+          obstacles,
+          arrangement,
+        );
+      const asPill = place(pill.width, pill.height, isInFocus ? NOTE_HEIGHT : 0);
       const isFirst = isInFocus && !labels.has(label);
       const hasRoom = asPill.covered < MAX_COVERED_AREA;
       const isPill = isFirst || (hasRoom && (isInFocus || isQuiet));
@@ -213,7 +215,6 @@ export function createCards(stage) {
       const isStopped = hasEnded && from.note !== "received";
       const f = from.f + (to.f - from.f) * t;
       const { x, y } = pointAt(curve, f);
-      const lift = (NOTE_HEIGHT / 2) * (+hasNote(from) * (1 - t) + +hasNote(to) * t);
       const classes = [
         isInFocus ? "focus" : "recedes",
         !look.isPill && !isPointedAt && "small",
@@ -226,7 +227,7 @@ export function createCards(stage) {
       const text = from.isInFocus && (t < 0.05 || to.note === from.note) ? from.note : "";
       if (note.textContent !== text) note.textContent = text;
       const [dx, dy] = from.shift.map((shift, i) => shift + (to.shift[i] - shift) * t);
-      move(el, x + dx, y + dy - lift);
+      move(el, x + dx, y + dy);
       updateAttribute(el, "class", `msg ${classes}`);
       updateAttribute(route, "class", `card-route ${classes}`);
       for (const part of [el, route]) updateAttribute(part, "opacity", opacity);

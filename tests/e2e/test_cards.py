@@ -1,0 +1,134 @@
+"""Tests for the cards view, with a protocol that the package has never seen."""
+
+import pytest
+
+from consensus_book.runs import deliver
+from consensus_lab import Crash, Message, Node, Partition, Propose, Run, System, simulate
+from consensus_lab.widgets import Figure
+from tests.e2e.figures import MEASURE_OVERLAP
+
+A, B, C = range(3)
+
+
+class Bid(Message):
+    amount: int
+    color: str
+
+
+class Auction(Node):
+    highest: int = 0
+    winner: str | None = None
+    unused: int = 0
+    decides = False
+
+    def propose(self, color):
+        self.send(C, Bid(self.id + 1, color))
+
+    def receive(self, sender, message):
+        match message:
+            case Bid(amount, color) if amount > self.highest:
+                self.highest, self.winner = amount, color
+
+
+START = Run(System(Auction, 3, {A: "red", B: "blue"}, crashes=1)).then(Propose(A, "red"), Propose(B, "blue"))
+LATE_BID = deliver(START, (Bid, B, C), (Bid, A, C)).then(Crash(A))
+MOMENTS = [
+    ("start", "A and B bid."),
+    ("B -> C Bid", "B's bid overtakes A's.", ["C", "Bid"]),
+    ("A -> C Bid", "C ignores A's bid."),
+    ("A crashes", "A crashes."),
+]
+
+
+@pytest.fixture
+def auction(show):
+    def auction(position, **media):
+        page = show(Figure(LATE_BID, moments=MOMENTS, roles={"C": "auctioneer"}), **media)
+        seek(page, position)
+        return page
+
+    return auction
+
+
+def seek(page, position):
+    page.evaluate("position => widget.widget.playback.seek(position)", position)
+
+
+def read(page, selector):
+    return [" ".join(part.locator("text").all_text_contents()).strip() for part in page.locator(selector).all()]
+
+
+def test_card_shows_the_fields_that_change(auction):
+    page = auction(1)
+    assert read(page, ".node[data-node='2']") == ["C auctioneer highest 2 winner blue"]
+    assert read(page, ".field.changed") == ["highest 2", "winner blue"]
+    assert [node.get_attribute("data-node") for node in page.locator(".node.recedes").all()] == ["0", "1"]
+
+
+def test_author_chooses_the_fields(show):
+    page = show(Figure(LATE_BID, moments=MOMENTS, fields={"A": ["unused"], "B": [], "C": ["winner"]}, still=1))
+    assert read(page, ".node") == ["A unused 0", "B", "C winner blue"]
+
+
+def test_slow_message_waits(auction):
+    assert sorted(read(auction(1), ".msg.focus")) == ["Bid 1 red delayed", "Bid 2 blue received"]
+
+
+def test_ignored_message_stops_at_the_field_that_it_failed(auction):
+    page = auction(2)
+    assert read(page, ".msg") == read(page, ".msg.stopped") == ["Bid 1 red ignored"]
+    assert read(page, ".field.read") == ["highest 2"] and not read(page, ".field.changed")
+
+
+def test_crash_is_written_on_the_card(auction):
+    page = auction(3)
+    assert read(page, ".card-event") == ["crashes"]
+    assert page.locator(".node[data-state=crashed]").get_attribute("data-node") == "0"
+
+
+def test_motion_is_a_function_of_time(auction):
+    page, places = auction(1), []
+    for position in (1, 1.5, 2, 1.5, 1):
+        seek(page, position)
+        places.append(page.locator(".msg[data-m='0']").get_attribute("transform"))
+    assert places == places[::-1] and len(set(places)) == 3
+
+
+@pytest.mark.parametrize(("width", "scheme"), [(1280, "light"), (390, "dark"), (320, "light")])
+def test_pills_stay_off_the_cards(auction, axe, width, scheme):
+    page = auction(0, width=width, color_scheme=scheme)
+    for position in range(len(MOMENTS)):
+        seek(page, position)
+        assert page.locator(".cl-fig").evaluate(MEASURE_OVERLAP) == 0
+    assert axe(page, ".cl-fig") == []
+
+
+@pytest.mark.parametrize("scheme", ["light", "dark"])
+def test_receding_text_is_readable(show, scheme):
+    """Axe doesn't measure the contrast of SVG text."""
+    moments = [("end", "Only A is in focus.", ["A"])]
+    runs = {"Red": deliver(START, (Bid, A, C)), "Blue": LATE_BID}
+    page = show(Figure(runs, moments=moments), color_scheme=scheme)
+    ratios = page.evaluate("""() => {
+        const context = document.createElement("canvas").getContext("2d", { willReadFrequently: true });
+        const luminance = element => {
+            context.fillStyle = getComputedStyle(element).fill;
+            context.fillRect(0, 0, 1, 1);
+            const [r, g, b] = [...context.getImageData(0, 0, 1, 1).data].map(c => ((c / 255 + 0.055) / 1.055) ** 2.4);
+            return 0.2126 * r + 0.7152 * g + 0.0722 * b + 0.05;
+        };
+        return [...document.querySelectorAll(".node.recedes text")].map(text => {
+            const box = text.matches(".card-name, .chip > *") && text.previousElementSibling;
+            const pair = [text, box || text.closest(".node").firstChild].map(luminance);
+            return Math.max(...pair) / Math.min(...pair);
+        });
+    }""")
+    assert len(ratios) > 10 and min(ratios) >= 4.5
+
+
+def test_partition_is_fenced_off_and_blocks_messages(show):
+    run = simulate(START.system, faults=[Partition(0, 20, [{A}, {B, C}])])
+    page = show(Figure(run, moments=[("B -> C Bid", "Only B's bid arrives.", ["Bid"]), ("end", "")]))
+    fence, card = page.locator(".fence rect").bounding_box(), page.locator(".card-frame").first.bounding_box()
+    assert 0 < card["x"] - fence["x"] < 12 and 0 < fence["width"] - card["width"] < 24
+    assert "Bid 1 red blocked" in read(page, ".msg")
