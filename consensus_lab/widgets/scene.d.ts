@@ -39,6 +39,8 @@ interface StepOf<Kind extends string, Message extends number | undefined = undef
     msg: Message;
     /** The proposed value. */
     value?: string;
+    /** How to print the proposed value, if that differs. */
+    printed?: string;
     /** The timer that fired. */
     name?: string;
     text: string;

@@ -1,6 +1,8 @@
-"""One sample figure for each view and layout."""
+"""One sample figure for each view and layout, and measurements of figures."""
 
 from functools import cache
+
+import pytest
 
 from consensus_lab import Crash, System, exponential, simulate
 from consensus_lab.protocols import MajorityVote, Raft, Synod, TieBreakVote
@@ -43,3 +45,29 @@ MEASURE_OVERLAP = """figure => {
     return Math.max(0, ...pills.flatMap(pill =>
         obstacles.filter(other => other !== pill).map(other => shared(pill, other) / (pill.width * pill.height))));
 }"""
+
+MAX_CONTROLS = 6
+PAGE_HEADER = 48  # pixels
+every_screen = pytest.mark.parametrize(("width", "height", "limit"), [(1280, 800, 560), (390, 844, 844 - PAGE_HEADER)])
+
+MEASURE_MOMENTS = """figure => {
+    const slider = figure.querySelector(".cl-track input");
+    return [...figure.querySelectorAll(".cl-stops i")].map((_, i) => {
+        slider.value = i;
+        slider.dispatchEvent(new Event("input"));
+        const controls = [...figure.querySelectorAll("button, input, select, a, [role=slider]")];
+        return {
+            height: figure.offsetHeight,
+            overflow: figure.scrollWidth - figure.clientWidth,
+            controls: controls.filter(control => control.checkVisibility()).length,
+        };
+    });
+}"""
+
+
+def assert_fits(figure, limit):
+    name, moments = figure.get_attribute("aria-label"), figure.evaluate(MEASURE_MOMENTS)
+    assert moments
+    for moment in moments:
+        assert 150 < moment["height"] <= limit and moment["overflow"] <= 0, name
+        assert moment["controls"] <= MAX_CONTROLS, name

@@ -51,11 +51,11 @@ def auction(show):
 
 
 def seek(page, position):
-    page.evaluate("position => widget.widget.playback.seek(position)", position)
+    page.locator(".cl-track input").fill(str(position))
 
 
 def read(page, selector):
-    return [" ".join(part.locator("text").all_text_contents()).strip() for part in page.locator(selector).all()]
+    return [" ".join(filter(None, part.locator("text").all_text_contents())) for part in page.locator(selector).all()]
 
 
 def test_card_shows_the_fields_that_change(auction):
@@ -67,6 +67,7 @@ def test_card_shows_the_fields_that_change(auction):
 
 def test_author_chooses_the_fields(show):
     page = show(Figure(LATE_BID, moments=MOMENTS, fields={"A": ["unused"], "B": [], "C": ["winner"]}, still=1))
+    page.locator(".cl-fig").wait_for()
     assert read(page, ".node") == ["A unused 0", "B", "C winner blue"]
 
 

@@ -7,35 +7,9 @@ from playwright.sync_api import expect
 
 from consensus_lab import Partition, never, simulate
 from consensus_lab.widgets import Figure, Stage
-from tests.e2e.figures import MOMENTS, SPLIT, VOTE, build_figures
+from tests.e2e.figures import MOMENTS, SPLIT, VOTE, assert_fits, build_figures, every_screen
 
-CHAPTERS = "consensus", "voting", "flp", "paxos", "replication"
-MAX_CONTROLS = 6
-PAGE_HEADER = 48  # pixels
-every_screen = pytest.mark.parametrize(("width", "height", "limit"), [(1280, 800, 560), (390, 844, 844 - PAGE_HEADER)])
-
-MEASURE_MOMENTS = """figure => {
-    const slider = figure.querySelector(".cl-track input");
-    return [...figure.querySelectorAll(".cl-stops i")].map((_, i) => {
-        slider.value = i;
-        slider.dispatchEvent(new Event("input"));
-        const controls = [...figure.querySelectorAll("button, input, select, a, [role=slider]")];
-        return {
-            height: figure.offsetHeight,
-            overflow: figure.scrollWidth - figure.clientWidth,
-            controls: controls.filter(control => control.checkVisibility()).length,
-        };
-    });
-}"""
 FAILING_PYTHON = "async () => { throw Object.assign(new Error('No Python.'), { again: true }); }"
-
-
-def assert_fits(figure, limit):
-    name, moments = figure.get_attribute("aria-label"), figure.evaluate(MEASURE_MOMENTS)
-    assert moments
-    for moment in moments:
-        assert 150 < moment["height"] <= limit and moment["overflow"] <= 0, name
-        assert moment["controls"] <= MAX_CONTROLS, name
 
 
 def caption(page):
@@ -169,22 +143,6 @@ def test_stage_description_is_dropped_on_a_branch(show):
     page.locator(".cl-about", has_text="A crashes").wait_for()
     press(page, "Undo")
     assert page.locator(".cl-about").inner_text() == "Only C crashes."
-
-
-@every_screen
-@pytest.mark.parametrize("chapter", CHAPTERS)
-def test_chapter_figures_fit(site, new_page, chapter, width, height, limit):
-    page = new_page(width=width, height=height, reduced_motion="reduce")
-    page.goto(f"{site}/book/{chapter}.html")
-    page.add_style_tag(content="html .cl-spoiler { display: block !important }")
-    page.evaluate("for (const details of document.querySelectorAll('details')) details.open = true")
-    assert page.locator("[data-widget=stage]").count() == 0, "chapters use Figure instead of Stage"
-    widgets = page.locator("[data-widget=figure]").all()
-    assert widgets
-    for widget in widgets:
-        widget.evaluate("widget => widget.scrollIntoView({ behavior: 'instant' })")
-        widget.locator(".cl-fig").wait_for()
-        assert_fits(widget.locator(".cl-fig"), limit)
 
 
 @every_screen

@@ -175,6 +175,8 @@ def _encode_step(
     match event:
         case Propose(_, value):
             step["value"] = show(value)
+            if (printed := view_model.format_proposal(value)) != step["value"]:
+                step["printed"] = printed
         case Timeout(_, name):
             step["name"] = show(name)
     step["text"] = caption.label

@@ -177,6 +177,10 @@ class RunViewModel:
             return f"{self.names[event.node]} is told to {self.quote_message(event.value).strip('“”')}"
         return describe(event, self.names)
 
+    def format_proposal(self, value: Value) -> str:
+        """Format a proposed value as it is printed on cards."""
+        return to_text(self.printer.to_chips(value))
+
     def find_message_value(self, message: Message) -> str | None:
         """Return the label of the value that a message carries, preferring its ``value`` field."""
         return self._memoize(int, message, self._find_message_value)

@@ -26,12 +26,17 @@ export function measureCard(stage, node, maxWidth) {
   const fields = (display.fields?.[node] ?? run.shown[node])
     .map((name) => ({ name, values: views.map((view) => getField(view, name)) }))
     .filter(({ name }) => run.nodes[node].fields.some((field) => field[0] === name));
-  const statuses = new Set(views.map((view) => getStatus(stage, node, view)));
+  const headers = new Set(
+    views.map((view) => {
+      const timer = findTimer(stage, view);
+      return `${getStatus(stage, node, view)}${timer ? ` ${timer[0]} ()` : ""}`;
+    }),
+  );
   const widths = [
     ...fields.flatMap(({ name, values }) =>
       values.map((chips) => wrapChips(stage, chips, Infinity, getIndent(name))[0].width),
     ),
-    ...[...statuses].map((text) => getBadgeWidth(stage, node) + 26 + ruler.width(text, 13, 650)),
+    ...[...headers].map((text) => getBadgeWidth(stage, node) + 26 + ruler.width(text, 13, 650)),
   ];
   const widest = widths.reduce((a, b) => Math.max(a, b));
   const width = Math.min(maxWidth, Math.max(MIN_WIDTH, Math.ceil(widest) + 2 * PADDING));
@@ -63,10 +68,20 @@ function getStatus({ display }, node, view) {
   return display.roles?.[node] || (role === "none" ? "" : role);
 }
 
+/**
+ * Return the timer that is due first. A figure leaves out the timers unless one of them fires.
+ *
+ * @type {(stage: Stage, view: View) => Timer | undefined}
+ */
+const findTimer = ({ run, isCompact }, { timers }) =>
+  run.hasTimeouts || !isCompact()
+    ? timers?.toSorted((a, b) => (a[2] ?? 1e9) - (b[2] ?? 1e9))[0]
+    : undefined;
+
 /** @type {(step: Step) => string | undefined} */
-const describeEvent = ({ kind, value, name }) =>
+const describeEvent = ({ kind, value, printed, name }) =>
   ({
-    propose: `proposes ${value}`,
+    propose: `proposes ${printed ?? value}`,
     timeout: `${name} timeout`,
     crash: "crashes",
     restart: "restarts",
@@ -81,7 +96,6 @@ const describeEvent = ({ kind, value, name }) =>
 export function createCard(stage, node, { x, y, width, height, rows }, isOnTop) {
   const { run, ruler } = stage;
   const badgeWidth = getBadgeWidth(stage, node);
-  const showsTimers = run.steps.some(({ kind }) => kind === "timeout") || !stage.isCompact();
   const dial = circle("timer", 3.5, { pathLength: 1, "stroke-dasharray": 1, "stroke-width": 7 });
   const content = g();
   const el = g(
@@ -104,8 +118,8 @@ export function createCard(stage, node, { x, y, width, height, rows }, isOnTop) 
   let timer;
   let drawn = "";
 
-  /** @param {View} view */
-  function drawHeader(view) {
+  /** @type {(view: View, isNew: boolean) => Element[]} */
+  function drawHeader(view, isNew) {
     const left = badgeWidth + 16;
     const space = width - left - PADDING - (timer ? 18 : 0);
     const status = getStatus(stage, node, view);
@@ -115,7 +129,10 @@ export function createCard(stage, node, { x, y, width, height, rows }, isOnTop) 
     const words = drawChips(stage, isOneLine ? chips : chips.slice(1), space);
     const name = timer && ruler.width(timer[0], 12) + 10 < space - words.width && timer[0];
     return [
-      g(attrs({ class: "card-status", transform: translate(left, 9) }), words.el),
+      g(
+        attrs({ class: `card-status${isNew ? " changed" : ""}`, transform: translate(left, 9) }),
+        words.el,
+      ),
       timer &&
         g(
           attrs({ transform: translate(width - PADDING - 7, 19) }),
@@ -169,9 +186,8 @@ export function createCard(stage, node, { x, y, width, height, rows }, isOnTop) 
       const isChanged = chipsText(getField(before, name)) !== chipsText(getField(view, name));
       return `${isChanged ? "changed" : ""} ${read.includes(name) ? "read" : ""}`;
     });
-    timer = showsTimers
-      ? view.timers?.toSorted((a, b) => (a[2] ?? 1e9) - (b[2] ?? 1e9))[0]
-      : undefined;
+    timer = findTimer(stage, view);
+    const hasNewStatus = getStatus(stage, node, before) !== getStatus(stage, node, view);
     const emphasis = isInFocus ? "focus" : nodes.length ? "recedes" : "";
     updateAttribute(
       el,
@@ -179,13 +195,15 @@ export function createCard(stage, node, { x, y, width, height, rows }, isOnTop) 
       `node card-node ${emphasis} ${timer?.[2] === null ? "anytime" : ""} ${timer ? "armed" : ""}`,
     );
     const values = rows.map(({ name }) => `. ${name}: ${chipsText(getField(view, name))}`).join("");
-    const key = `${view.status} ${values} ${marks} ${event} ${timer?.[0]}`;
+    const key = `${view.status} ${values} ${marks} ${hasNewStatus} ${event} ${timer?.[0]}`;
     if (key === drawn) return;
     drawn = key;
     updateAttribute(el, "data-state", view.state);
     updateAttribute(el, "aria-label", `${run.names[node]}: ${view.status}${values}`);
     const fieldRows = rows.map((row, i) => drawRow(view, row, marks[i]));
-    content.replaceChildren(g(drawHeader(view), fieldRows, event && drawEvent(event)));
+    content.replaceChildren(
+      g(drawHeader(view, hasNewStatus), fieldRows, event && drawEvent(event)),
+    );
   }
   /** Show how much of the earliest timer is left at display time u. @param {number} u */
   function tick(u) {

@@ -123,8 +123,10 @@ export function createCards(stage) {
   function describeProgress(m, k) {
     if (m.end !== null && m.end <= k)
       return m.fate === "drop" ? "lost" : (run.steps[m.end - 1].stopped ?? "received");
-    const isCut = findBlockedLinks(run.run, run.T[k]).some(([a, b]) => a === m.from && b === m.to);
-    if (isCut && m.end !== k + 1) return "blocked";
+    /** @param {number} step */
+    const isCut = (step) =>
+      findBlockedLinks(run.run, run.T[step]).some(([a, b]) => a === m.from && b === m.to);
+    if (isCut(k) && !(m.fate === "deliver" && isCut(m.end ?? k))) return "blocked";
     if (m.sent === k) return run.steps[k - 1]?.kind === "duplicate" ? "duplicated" : "sent";
     const isOvertaken = run.steps
       .slice(m.sent, k)

@@ -94,6 +94,7 @@ export function indexScene(scene, { T, U } = buildTimeline(scene.steps)) {
     uEnd: U[N] + TAIL,
     cycleStart: scene.annotation?.cycle ? U[scene.annotation.cycle[0]] : null,
     isCausal: createCausalFilter(scene.annotation?.needed),
+    hasTimeouts: steps.some(({ kind }) => kind === "timeout"),
     stepAt,
     toDisplayTime,
     slot,

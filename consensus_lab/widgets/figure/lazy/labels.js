@@ -64,10 +64,10 @@ export function drawLabels(stage, { toX, toY, bounds, traceArrow, drawArrow }) {
 
   /** @param {number} j */
   function labelEvent(j) {
-    const { kind, node, value, mark, stopped, msg = -1 } = run.steps[j - 1];
+    const { kind, node, value, printed = value, mark, stopped, msg = -1 } = run.steps[j - 1];
     /** @type {Chip[]} */
     const chips = [];
-    if (VERBS[kind]) chips.push({ word: VERBS[kind] }, ...(value ? [value] : []));
+    if (VERBS[kind]) chips.push({ word: VERBS[kind] }, ...(printed ? [printed] : []));
     if (mark === "decide") chips.push({ word: "decides" }, run.states[j][node].value ?? []);
     if (stopped) chips.push({ word: stopped });
     const isFocused = j > focus.since && focus.nodes.includes(node);
