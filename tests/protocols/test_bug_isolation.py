@@ -33,7 +33,7 @@ DIFFERENCES = {
         paxos.ForgetsPromise: {"durable promised"},
         paxos.ForgetsVote: {"durable accepted"},
     },
-    paxos.PromiseAgain: {paxos.SharedBallots: {"reset_proposer"}},
+    paxos.PromiseAgain: {paxos.SharedBallots: {"reset_proposer", "format_field"}},
     protocols.FlexibleSynod: {paxos.HalvesSynod: {"phase_1"}},
     protocols.AllThenOneSynod: {paxos.TwoThenOneSynod: {"phase_1"}},
     protocols.ReplicatedLog: {replication.PicksWhenApplied: {"apply_entry"}, replication.AppliesPastGaps: {"learn"}},

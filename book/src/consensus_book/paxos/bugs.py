@@ -183,6 +183,16 @@ class SharedBallots(PromiseAgain):
         super().reset_proposer(ballot and (ballot[0], 0))
 
 
+def _format_shared_ballot(name, value):
+    """Show a ballot as its round, since it has no node ID."""
+    if value and name in ("ballot", "promised"):
+        return value[0] or None
+    return (value[0][0], value[1]) if value and name == "accepted" else value
+
+
+# Set here to keep it out of the code that readers see.
+SharedBallots.format_field = staticmethod(_format_shared_ballot)  # pyright: ignore[reportAttributeAccessIssue]
+
 # Missing durable state
 
 

@@ -8,7 +8,7 @@ from consensus_lab.model.node import Message, Node
 from consensus_lab.protocols.paxos.synod import Accept, Accepted, Decided, Prepare, Promise
 
 # The type checker cannot tell that `reset_proposer` has set `self.ballot` by the time `start_ballot` sends it.
-# pyright: reportArgumentType=false
+# pyright: reportArgumentType=false, reportAttributeAccessIssue=false
 
 
 class LastVote(Message):
@@ -281,3 +281,8 @@ class PromiseAndAdopt(Node):
                 self.reset_proposer(ballot=None)
                 self.clear_timer("retry")
                 self.decide(value)
+
+
+# Set here to keep them out of the code that readers see.
+OneBallot.card_fields = ManyBallots.card_fields = AskFirst.card_fields = ("accepted", "votes")
+PromiseOnly.card_fields = PromiseAndAdopt.card_fields = ("promised", "accepted")

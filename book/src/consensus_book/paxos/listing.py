@@ -76,6 +76,10 @@ class Paxos(Node):
                 self.decide(value)
 
 
+# Set here because it is not part of the listing.
+Paxos.card_fields = ("promised", "accepted")  # pyright: ignore[reportAttributeAccessIssue]
+
+
 def narrate(run: Run, moments: list[Any]) -> list[Any]:
     """Return a figure's moments, unless the reader has edited the listing so that they no longer describe the run.
 

@@ -24,6 +24,7 @@ from consensus_lab.protocols.paxos.synod import Accept, Accepted, Prepare, Promi
 from consensus_lab.simulation.simulation import simulate
 
 A, B, C, D, E = range(5)
+RETRY_STEP = 17  # where A starts its second ballot in `_build_conflicting_votes`
 
 
 def _build_preempted_ballot() -> Run:
@@ -79,6 +80,7 @@ most_votes_win = Misconception(
     "A hears of two votes for red and one for blue, and picks red. But the two nodes it didn’t hear from also voted "
     "for blue, so blue was already chosen.",
     lambda: _build_conflicting_votes(AdoptMostCommon),
+    step=RETRY_STEP,
 )
 first_vote_wins = Misconception(
     "first-vote-wins",
@@ -140,14 +142,14 @@ QUESTIONS = (
     ),
     PointAndClickQuestion(
         "which-message",
-        "B has finished phase 1 of Paxos and voted for blue. Find a message whose arrival would make blue the chosen "
+        "B has finished phase 1 of Paxos and accepted blue. Find a message whose arrival would make blue the chosen "
         "value.",
         "msg",
         build_pending_accepts,
         (4, 5),
         "Either Accept message will do.",
-        "B has already voted, so one more vote makes a majority. A or C casts that vote when the Accept arrives, "
-        "before B hears anything about it.",
+        "B has already accepted blue, so one more vote makes a majority. A or C casts that vote when the Accept "
+        "arrives, before B hears anything about it.",
         {None: Choice("", wrong=promised_is_chosen)},
     ),
     Question(

@@ -62,7 +62,7 @@ def build_duel_scene(run: Run, clock: bool, manual_steps: Collection[int] = ()) 
     duel = {"standings": rows, "chosen": None, "ends": _list_deciding_deliveries(run) if step is None else []}
     if step is not None:
         duel["chosen"] = {"step": step, "caption": _describe_choice(run, step, scores[step].chosen)}
-    return scene | {"next": enabled, "duel": duel}
+    return scene | {"shown": [["promised", "accepted"]] * run.system.n, "next": enabled, "duel": duel}
 
 
 def _list_deciding_deliveries(run: Run) -> list[JsonObject]:

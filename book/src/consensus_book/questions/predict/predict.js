@@ -192,8 +192,18 @@ export function mount(element, payload, { request = null, load }) {
         const stage = h("div");
         stageHost.append(stage);
         // Stop at every step, so that the timeline doesn't give the answer away.
+        const moments = stopAtEveryStep(scene);
+        if (selection.kind === "msg") {
+          // Any message in flight may be the answer, so none of them recedes.
+          const messages = scene.messages.flatMap(([, , , , , end], i) =>
+            end === null ? [i] : [],
+          );
+          const nodes = scene.names.map((_, i) => i);
+          const since = scene.steps.length;
+          Object.assign(moments[0][0][since], { focus: { nodes, messages, fields: [], since } });
+        }
         const questionPayload = createFigurePayload(`predict-${name}`, scene, {
-          moments: stopAtEveryStep(scene),
+          moments,
           still: selection.step,
           autoplay: false,
         });
