@@ -36,7 +36,7 @@ def finishes(protocol, n, seed):
             coordinator = c[i].round % n
             is_suspected = step < unstable or coordinator not in live or (i, coordinator) in mistakes
             if is_suspected and coordinator != i and c[i].decided is None:
-                events.append(Timeout(i, "coordinator"))
+                events.append(Timeout(i, "retry"))
         if not events:
             return all(c[i].decided for i in live)
         c = system.step(c, rng.choice(events))

@@ -102,9 +102,9 @@ def test_unbounded_prospects_are_unknown_or_bivalent():
 
 def test_rearmed_timer_moves_to_back_of_queue():
     system = System(RotatingCoordinator, 3, PROPOSALS, timeouts=None)
-    run = Run(system).then(Propose(0, "red"), Propose(1, "blue"), Timeout(0, "coordinator"))
+    run = Run(system).then(Propose(0, "red"), Propose(1, "blue"), Timeout(0, "retry"))
     waiting = list(pending_events(run))
-    assert waiting.index(Timeout(0, "coordinator")) > waiting.index(Timeout(1, "coordinator"))
+    assert waiting.index(Timeout(0, "retry")) > waiting.index(Timeout(1, "retry"))
 
 
 def test_zero_rounds_is_rejected():

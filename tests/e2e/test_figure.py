@@ -81,11 +81,11 @@ def test_popup_does_not_cover_its_node(show, width):
         page = show(build_figures()[name], width=width, height=844)
         page.evaluate("waitForModule('inspector')")
         for node in page.locator(".node:visible").all():
-            node.click(force=True)
+            node.dispatch_event("click")
             a, b = node.bounding_box(), page.locator(".cl-inspector:visible").bounding_box()
             overlaps = [min(a[i] + a[n], b[i] + b[n]) - max(a[i], b[i]) for i, n in (("x", "width"), ("y", "height"))]
             assert min(overlaps) <= 0 <= b["x"] <= width - b["width"], name
-            page.locator(".cl-inspector:visible header button").click()
+            page.locator(".cl-inspector:visible header button").dispatch_event("click")
 
 
 def test_two_runs_share_the_timeline(show):

@@ -84,7 +84,7 @@ class RotatingCoordinator(Node):
         """Start a round: send the estimate to its coordinator and set the timer."""
         self.round, self.received, self.choice = round, set(), None
         self.role = "coordinator" if self.coordinator() == self.id else None
-        self.set_timer("coordinator", after=self.retry_timeout)
+        self.set_timer("retry", after=self.retry_timeout)
         self.send(self.coordinator(), Estimate(round, self.value, self.stamp))
 
     def coordinator(self):
@@ -98,7 +98,7 @@ class RotatingCoordinator(Node):
         if isinstance(message, Decision):
             self.decide(message.value)
             self.role = None
-            self.clear_timer("coordinator")
+            self.clear_timer("retry")
         elif self.decided is None:
             self.handle_round_message(sender, message)
 

@@ -29,7 +29,7 @@ from consensus_lab.viz.scene.printer import to_text
 from consensus_lab.viz.scene.scene import build_scene
 
 WIDTH, DISPLAY_WIDTH = 560, 700  # SVG units and CSS pixels; 14-unit text stays legible on a phone
-ROW, MARGIN = 56, 10
+ROW, MARGIN = 62, 10
 MAX_STEPS, STEPS_AFTER_VIOLATION = 90, 12  # longer runs are cropped to a window around the violation
 MIN_GAP, LEAD_IN, TAIL = 0.1, 0.35, 0.5  # virtual time between steps, before the first and after the last
 MARK_RADII = {"vote": 9.5, "decide": 12}

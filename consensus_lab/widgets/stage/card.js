@@ -25,6 +25,7 @@ export function measureCard(stage, node, maxWidth) {
   const views = [run.nodes[node], ...run.steps.flatMap(({ set }) => set?.[node] ?? [])];
   const fields = (display.fields?.[node] ?? run.shown[node])
     .map((name) => ({ name, values: views.map((view) => getField(view, name)) }))
+    .filter(({ name }) => name !== "role") // it is in the header
     .filter(({ name }) => run.nodes[node].fields.some((field) => field[0] === name));
   const headers = new Set(
     views.map((view) => {

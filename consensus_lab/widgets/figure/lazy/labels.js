@@ -31,6 +31,8 @@ const VERBS = { propose: "proposes", timeout: "times out", crash: "crashes", res
 export function drawLabels(stage, { toX, toY, bounds, traceArrow, drawArrow }) {
   const { run, k, display } = stage;
   const focus = stage.getFocus();
+  /** @param {StageMessage} m */
+  const hasEnded = (m) => m.end !== null && m.end <= k;
   const maxWidth = Math.min(MAX_WIDTH, bounds.right - bounds.left);
   const steps = Array.from({ length: Math.min(k, MAX_STEPS) }, (_, i) => k - i).filter(
     (j) => toX(run.U[j]) >= bounds.left,
@@ -114,7 +116,7 @@ export function drawLabels(stage, { toX, toY, bounds, traceArrow, drawArrow }) {
     const { width, height } = pill;
     const { x0, y0, x1, y1 } = traceArrow(m);
     const isSteep = Math.abs(x1 - x0) < width / 2; // a centered pill would hide the arrow
-    const places = (isSteep ? [1, -1, 0] : [0, 1, -1]).flatMap((side) =>
+    const places = (!isSteep ? [0, 1, -1] : hasEnded(m) ? [-1, 1, 0] : [1, -1, 0]).flatMap((side) =>
       FRACTIONS.map((f) =>
         fit(
           pill,
@@ -123,8 +125,7 @@ export function drawLabels(stage, { toX, toY, bounds, traceArrow, drawArrow }) {
         ),
       ),
     );
-    const isStopped =
-      m.end !== null && m.end <= k && (m.fate === "drop" || run.steps[m.end - 1].stopped);
+    const isStopped = hasEnded(m) && (m.fate === "drop" || run.steps[Number(m.end) - 1].stopped);
     const el = g(attrs({ transform: translate(width / 2, height / 2), "data-m": m.id }), pill.el);
     return { el, classes: isStopped ? ".stopped" : "", isFocused: true, places };
   }
@@ -161,9 +162,8 @@ export function drawLabels(stage, { toX, toY, bounds, traceArrow, drawArrow }) {
     ...notes.filter((note) => note.isFocused).flatMap(placeIfFree),
     ...[...pills.values()].slice(0, MAX_PILLS).map((m) => placeAnywhere(labelMessage(m), avoided)),
   ];
-  const arrows = messages.map((m) => {
-    const isAhead = (m.end ?? Infinity) > k;
-    return s(isAhead ? "g.focused.ahead" : "g.focused", drawArrow(m, isAhead));
-  });
+  const arrows = messages.map((m) =>
+    s(hasEnded(m) ? "g.focused" : "g.focused.ahead", drawArrow(m, !hasEnded(m))),
+  );
   return [...rest.flatMap(placeIfFree), ...arrows, ...front];
 }
