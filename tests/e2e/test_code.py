@@ -58,7 +58,7 @@ def test_source_pane_follows_the_run_in_explore(show, axe, width):
     assert axe(page, ".cl-source") == []
     assert page.locator(".cl-explorer > .cl-stage").evaluate("stage => stage.scrollWidth <= stage.clientWidth")
     if width > 1000:
-        for view in ".cl-explorer > .cl-stage", ".cl-explorer .cl-time":
+        for view in ".cl-explorer > .cl-stage", ".cl-explorer .cl-time", ".cl-explorer .cl-ring":
             page.wait_for_function("el => el.scrollHeight <= el.clientHeight", arg=page.query_selector(view))
 
 

@@ -58,7 +58,10 @@ export function createExplorer(panes, { onopen, onclose }) {
     const { stage } = current;
     const cell = stage.picture.el.parentElement;
     const isConstrained = getComputedStyle(cell).overflowY === "auto";
-    const height = isConstrained ? Math.max(MIN_VIEW_HEIGHT, cell.clientHeight - 1) : Infinity;
+    const { outcomes } = stage.verdicts;
+    const taken = getComputedStyle(outcomes).position === "static" ? outcomes.offsetHeight : 0;
+    const free = cell.clientHeight - taken - 1;
+    const height = isConstrained ? Math.max(MIN_VIEW_HEIGHT, free) : Infinity;
     if (height === stage.maxViewHeight) return;
     stage.maxViewHeight = height;
     stage.maxDiagramHeight = isConstrained ? stage.diagram.el.clientHeight - 1 : undefined;

@@ -255,6 +255,11 @@ def test_editor_keeps_its_line_numbers_and_its_source_after_another_submission()
     assert list_lines(scene, 1)["if message.count > self.seen:"] == "2 > 0"
 
 
+def test_editor_code_with_guarded_loops_is_traced():
+    code = ECHO.replace("for to in self.nodes:", "for self.seen in {16, 8, 1}:").replace("send(to,", "send(0,")
+    assert "self.send(0, Ping(2))" in list_lines(propose(load_namespace(code, "playground")["Echo"]), 1)
+
+
 @pytest.mark.parametrize("edited", ["", "def (", ECHO.replace(" > ", " >= ").replace("(2)", "(3)"), "\n" + ECHO])
 def test_missing_or_edited_source_is_left_out(run_cell, edited):
     cls = run_cell(ECHO, "<cell>").Echo

@@ -34,14 +34,14 @@ const highlight = (text) =>
  * @param {number} [margin] the columns of indentation to remove
  */
 export function renderLine(run, [number, text], note, margin = 0) {
-  const code = h("span.text", highlight(text.trimStart()));
-  code.style.setProperty("--indent", getIndent(text) - margin);
-  return h(
+  const el = h(
     note ? "div.cl-line.ran" : "div.cl-line",
     h("span.number", attrs({ "aria-hidden": true }), number ?? ""),
-    code,
+    h("span.text", highlight(text.trimStart())),
     !!note?.length && chipsHtml(run, note),
   );
+  el.style.setProperty("--indent", getIndent(text) - margin);
+  return el;
 }
 
 /**
@@ -96,6 +96,7 @@ export function createStrip(stage) {
       if (rows.at(-1) === key) rows.shift();
       else rows.pop();
     } while (rows.length && el.scrollHeight > el.clientHeight);
+    el.scrollTop = el.scrollHeight; // if even one line is too long, keep its values in view
   }
   return { el, update };
 }
