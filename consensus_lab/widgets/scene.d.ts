@@ -187,6 +187,7 @@ interface StageMessage {
 interface MessageView {
     m: StageMessage;
     shape: string;
+    hasEnded: boolean;
     el: any;
     offset: SVGTransform;
     /** The direction of a dot's tail. */

@@ -2,6 +2,7 @@
 
 import { round } from "../shared/values.js";
 
+const SHORT_ROUTE = 180; // pixels; a pill doesn't fit straight between such close neighbors
 const SIDE_LABEL_WIDTH = 176; // pixels
 
 /** @type {(angle: number) => number} rounds to one decimal place */
@@ -100,10 +101,9 @@ export function messageCurve(m, { n, r, cx, cy, nodes }) {
   const side = (cx - mx) * dy - (cy - my) * dx;
   const sign = Math.abs(side) < len ? (m.from < m.to ? 1 : -1) : Math.sign(side);
   const areNeighbors = n > 2 && [1, n - 1].includes((m.to - m.from + n) % n); // bend inward, away from labels
-  const bend =
-    len *
-    (areNeighbors ? [0.06, 0.22, -0.06, 0.38, 0.5] : [0.06, -0.12, 0.24, -0.28, 0.38])[m.lane % 5] *
-    sign;
+  const inward =
+    n < 8 && len < SHORT_ROUTE ? [0.5, 0.3, 0.1, 0.65, -0.06] : [0.06, 0.22, -0.06, 0.38, 0.5];
+  const bend = len * (areNeighbors ? inward : [0.06, -0.12, 0.24, -0.28, 0.38])[m.lane % 5] * sign;
   const qx = mx + (dy / len) * bend;
   const qy = my - (dx / len) * bend;
   /** @type {(p: { x: number, y: number }, d: number) => number[]} */

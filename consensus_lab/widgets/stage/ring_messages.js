@@ -74,11 +74,12 @@ export function createMessages(stage, listObstacles) {
    * Return a message's view, replacing it if its shape has changed.
    *
    * @param {StageMessage} m
-   * @param {"dot" | "brief" | "pill" | "arrived"} shape
+   * @param {"dot" | "brief" | "pill"} shape
+   * @param {boolean} [hasEnded] a message that is no longer in flight can't be selected
    */
-  function getView(m, shape) {
+  function getView(m, shape, hasEnded = false) {
     const old = m.view;
-    if (old?.shape === shape) return old;
+    if (old?.shape === shape && old.hasEnded === hasEnded) return old;
     const { names } = stage.run;
     const { parts, ...details } = shape === "dot" ? drawDot(m) : drawLabel(m, shape);
     const button = {
@@ -88,16 +89,16 @@ export function createMessages(stage, listObstacles) {
       "aria-label": `Message ${formatMessage(m)}, ${names[m.from]} to ${names[m.to]}`,
     };
     const el = g(attrs({ "data-slot": m.slot, transform: "translate(0 0)" }), parts);
-    if (shape !== "arrived") attrs(button).applyTo(el);
+    if (!hasEnded) attrs(button).applyTo(el);
     /** @type {MessageView} */
-    const view = (m.view = { m, shape, el, offset: el.transform.baseVal[0], ...details });
+    const view = (m.view = { m, shape, hasEnded, el, offset: el.transform.baseVal[0], ...details });
     m.curve ??= messageCurve(m, geometry);
     // Stack pills over dots, and otherwise by ID, so that the playback direction makes no difference.
     insertSorted(layer, el, m.id + (view.pill ? stage.run.messages.length : 0));
     if (view.pill) insertSorted(routes, view.pill.route, m.id);
     el.dataset.m = m.id;
     views.add(view);
-    if (old) removeView(old, shape !== "arrived" && el);
+    if (old) removeView(old, !hasEnded && el);
     return view;
   }
   /**
@@ -149,7 +150,7 @@ export function createMessages(stage, listObstacles) {
     const hasArrived = hasEnded && !isLost;
     const progress = placed.get(m)?.progress ?? 1;
     const stop = isLost ? "lost" : hasArrived && stage.run.steps[(m.end ?? 0) - 1].stopped;
-    const view = getView(m, hasEnded ? "arrived" : isBrief ? "brief" : "pill");
+    const view = getView(m, isBrief ? "brief" : "pill", hasEnded);
     const { width, height, note, route, ahead, behind, end } = /** @type {PillView} */ (view.pill);
     const p = /** @type {number[]} */ (m.curve);
     const noteHeight = stop ? NOTE_HEIGHT : 0;
@@ -187,20 +188,31 @@ export function createMessages(stage, listObstacles) {
     const pills = new Set([...focused, ...pointed.filter((m) => placed.has(m))]);
     const isCrowded = focused.length > (geometry.width * geometry.height) / AREA_PER_NAME;
     const obstacles = pills.size ? PILL_PROGRESS.map(listObstacles) : [];
-    const named = new Set();
-    for (const m of pills) {
-      const broadcast = `${m.sent} ${formatMessage(m)}`;
-      const isBrief = isCrowded && named.has(broadcast) && m.slot !== "none";
-      named.add(broadcast);
-      showPill(m, isBrief && !pointed.includes(m), obstacles);
-    }
+    // Short routes choose their spots first, and the longest of a broadcast carries its name.
+    [...pills]
+      .sort((a, b) => getLength(a) - getLength(b))
+      .forEach((m, j, all) => {
+        const hasSibling = all
+          .slice(j + 1)
+          .some((other) => other.sent === m.sent && formatMessage(other) === formatMessage(m));
+        showPill(
+          m,
+          isCrowded && hasSibling && m.slot !== "none" && !pointed.includes(m),
+          obstacles,
+        );
+      });
     for (const [m, flight] of placed) if (!pills.has(m)) showDot(m, flight);
     for (const view of views) if (!placed.has(view.m) && !pills.has(view.m)) removeView(view);
     updateAttribute(layer, "class", placed.size > MAX_DETAILED_DOTS ? "msgs many" : "msgs");
     placed.clear();
   }
 
-  const listInFlight = () => [...views].filter(({ shape }) => shape !== "arrived");
+  /** @param {StageMessage} m */
+  function getLength({ from, to }) {
+    const [a, b] = [geometry.nodes[from], geometry.nodes[to]];
+    return Math.hypot(b.x - a.x, b.y - a.y);
+  }
+  const listInFlight = () => [...views].filter(({ hasEnded }) => !hasEnded);
   /** @type {(m: StageMessage, progress: number, mode: string, opacity: number) => void} */
   const place = (m, progress, mode, opacity) => void placed.set(m, { progress, mode, opacity });
   /** @param {number | undefined} msg */

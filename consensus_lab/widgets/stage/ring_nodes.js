@@ -6,6 +6,7 @@ import { clamp, isPresent } from "../shared/values.js";
 import { drawChips } from "./chips.js";
 
 const OUTWARD_LEAN = 30; // pixels; keeps labels clear of the messages between neighbors
+const MIN_ROOMY_RADIUS = 90; // pixels; in a flatter ring, a tally is just the counts
 const TALLY_WIDTH = 150; // pixels, with two values
 
 /** @param {Stage} stage */
@@ -165,7 +166,8 @@ export function createNodes(stage) {
     if (item.counts === `${counts}`) return;
     item.counts = `${counts}`;
     const word = geometry.labelWidth < TALLY_WIDTH || counts.length > 2 ? "has" : "counts";
-    const { el, width } = drawChips(stage, counts.length ? [{ word }, ...counts] : []);
+    const hasWord = counts.length && geometry.ry > MIN_ROOMY_RADIUS;
+    const { el, width } = drawChips(stage, hasWord ? [{ word }, ...counts] : counts);
     item.tallyWidth = width;
     const { x, y } = getLineBox(i, 2, width);
     move(el, x - width / 2 - geometry.nodes[i].x, y - 10 - geometry.nodes[i].y);
