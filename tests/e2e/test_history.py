@@ -172,25 +172,8 @@ def test_overlay_escapes_markup(stage):  # noqa: F811
     assert page.locator("img").count() == 0 and page.evaluate("window.injected") is None
 
 
-def test_labels_cover_nothing_and_rows_are_not_truncated(show):
+def test_event_rows_are_not_truncated(show):
     page = show(Stage(simulate(System(Raft, 3, {0: "red", 1: "blue"}), 1, until=20)))
     page.locator(".cl-history").wait_for()
-    labels, overlaps = page.evaluate(
-        """() => {
-          let labels = 0, overlaps = 0;
-          const boxes = selector => [...document.querySelectorAll(selector)].map(e => e.getBoundingClientRect());
-          const gap = (a, b) => Math.hypot(
-            Math.max(0, a.left - b.right + (a.height + b.height) / 2, b.left - a.right + (a.height + b.height) / 2),
-            (a.top + a.bottom - b.top - b.bottom) / 2) - (a.height + b.height) / 2;
-          for (let u = 0; u < 14; u += 0.1) {
-            stage.seek(u);
-            const pills = boxes(".msg:not(.coined) .pill"), all = [...pills, ...boxes(".node .body")];
-            labels += pills.length;
-            overlaps += pills.filter(a => all.some(b => a !== b && gap(a, b) < -3)).length;
-          }
-          return [labels, overlaps];
-        }"""
-    )
-    assert labels > 50 and overlaps == 0
     fits = "e => e.scrollWidth <= e.clientWidth && e.scrollHeight <= e.clientHeight + 2"
     assert page.locator(".cl-list .tx").evaluate_all(f"all => all.length && all.every({fits})")

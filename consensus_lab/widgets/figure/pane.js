@@ -113,11 +113,7 @@ export function createPane(payload, side, modules, options) {
     loadStops() {
       const { run, position } = stage;
       const narration = position.seed === 0 && narrations[position.branch];
-      pane.stops = placeStops(
-        run,
-        narration || chooseMoments(run),
-        view === "cards" && stage.picture !== stage.ring,
-      );
+      pane.stops = placeStops(run, narration || chooseMoments(run), view !== "spacetime");
       header.replaceChildren(status, ...pane.stops.map(({ k }) => h("div", renderStatus(k))));
     },
     /**

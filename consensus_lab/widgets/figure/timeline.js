@@ -11,15 +11,15 @@ const MIN_REST = 1.2; // seconds
 const CHARACTERS_PER_SECOND = 28; // reading speed
 
 /**
- * Give each moment a display time. Cards show a step's messages at once. In the other views, the
- * stop comes slightly later, when the messages have left their sender.
+ * Give each moment a display time. Pills show a step's messages at once. In the space-time
+ * diagram, the stop comes slightly later, when the arrows have left their sender.
  *
- * @type {(run: Run, moments: KeyMoment[], isCards: boolean) => Stop[]}
+ * @type {(run: Run, moments: KeyMoment[], hasPills: boolean) => Stop[]}
  */
-export const placeStops = ({ U, N, uEnd, steps }, moments, isCards) =>
+export const placeStops = ({ U, N, uEnd, steps }, moments, hasPills) =>
   moments.map((moment) => {
     const { k } = moment;
-    const delay = isCards ? 0 : steps[k - 1]?.kind === "deliver" ? 0.25 : 0.5;
+    const delay = hasPills ? 0 : steps[k - 1]?.kind === "deliver" ? 0.25 : 0.5;
     const u = k === N && delay ? uEnd : U[k] + Math.min(delay, 0.8 * ((U[k + 1] ?? uEnd) - U[k]));
     return { ...moment, u };
   });

@@ -174,7 +174,12 @@ export function createRing(stage) {
       const focus = stage.getFocus();
       return stage.playing ? { ...focus, messages: [] } : focus;
     }
-    const here = k === current.k ? current.focus.messages : [];
+    /** @type {(id: number) => boolean} */
+    const arrivesSoon = (id) => {
+      const { end } = run.messages[id];
+      return end !== null && k < end && end <= next.k;
+    };
+    const here = current.focus.messages.filter((id) => k === current.k || arrivesSoon(id));
     const awaited = (u > current.u && next?.focus?.messages) || [];
     return {
       since: k === current.k ? current.focus.since : current.k,

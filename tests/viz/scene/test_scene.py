@@ -252,3 +252,11 @@ def test_message_fields_named_like_templates_are_plain_data():
 
     run = simulate(System(Tagger, 2, {0: "red"}))
     assert "Tagged {number} red 7" in json.dumps(build_scene(run))
+
+
+def test_only_the_second_delivery_of_a_message_is_marked_as_a_duplicate():
+    run = Run(System(MajorityVote, 3, TWO, network="lossy")).then(Propose(0, "red"))
+    delivery = Deliver(next(iter(run.last.in_flight)))
+    scene = build_scene(run.then(delivery, delivery), valencies=False)
+    contents = [scene["messages"][step["msg"]][8] for step in scene["steps"][1:]]
+    assert contents == [["red"], ["red", {"word": "(duplicate)"}]]

@@ -1,0 +1,89 @@
+"""Tests for the ring view of a vote."""
+
+import pytest
+from playwright.sync_api import expect
+
+from consensus_book.voting import vote_in_turn
+from consensus_lab import Crash, Propose, Run, System, Timeout
+from consensus_lab.protocols import TieBreakVote
+from consensus_lab.widgets import Figure
+
+A, B, C, D, E = range(5)
+SYSTEM = System(TieBreakVote, 5, {A: "red", D: "blue"}, crashes=1, timeouts=None)
+START = Run(SYSTEM).then(Propose(A, "red"), Propose(D, "blue"), Crash(C))
+TIE = vote_in_turn(START, {B: A, E: D}).then(Timeout(B, "tie"))
+MOMENTS = [
+    ("A proposes", "A asks for votes.", ["A", "VoteFor"]),
+    ("B vote = red", "B votes.", ["B", "A -> B VoteFor", "B -> D Voted"]),
+    ("D -> B VoteFor", "B ignores the second request."),
+    ("E vote = blue", "E votes.", ["E", "A -> C VoteFor"]),
+    ("end", "B breaks the tie."),
+]
+COUNT_COVERED = """() => {
+    const boxes = selector => [...document.querySelectorAll(selector)].map(e => e.getBoundingClientRect());
+    const overlaps = (a, b) => Math.min(a.right, b.right) - Math.max(a.left, b.left) > 8
+        && Math.min(a.bottom, b.bottom) - Math.max(a.top, b.top) > 8;
+    const pills = boxes(".pill-frame"), all = [...pills, ...boxes(".body, .node-status, .tally")];
+    return pills.filter(a => all.some(b => a !== b && overlaps(a, b))).length;
+}"""
+
+
+@pytest.fixture
+def vote(show):
+    def vote(position, **media):
+        page = show(Figure(TIE, view="ring", moments=MOMENTS), **media)
+        seek(page, position)
+        return page
+
+    return vote
+
+
+def seek(page, position):
+    page.locator(".cl-fig").wait_for()
+    page.evaluate("position => figure.widget.playback.seek(position)", position)
+
+
+def test_only_focused_messages_are_pills_and_only_votes_are_filled(vote):
+    page = vote(1)
+    request, cast = page.locator(".arrived"), page.locator(".msg:not(.dot-message)")
+    expect(request).to_have_text(["VoteForred"])
+    expect(cast).to_have_text(["Votedred"])
+    assert page.locator(".dot-message").count() > 3
+    fills = [pill.locator(".pill-frame").evaluate("e => getComputedStyle(e).fill") for pill in (request, cast)]
+    assert fills[0] == "rgb(255, 255, 255)" != fills[1]
+
+
+def test_ignored_message_stops_at_its_receiver(vote):
+    expect(vote(2).locator(".arrived.stopped")).to_have_text(["VoteForblueignored"])
+
+
+def test_focused_message_to_a_crashed_node_is_not_hidden(vote):
+    expect(vote(3).locator(".msg:not(.dot-message)")).to_have_attribute("aria-label", "Message VoteFor red, A to C")
+
+
+def test_tally_and_timeout_are_written_out(vote):
+    page = vote(4)
+    expect(page.locator(".node[data-focused=true] .node-status")).to_have_text(["decided blue"])
+    expect(page.locator(f".node[data-node='{B}'] .tally .chip")).to_have_text(["2 red", "2 blue"])
+    expect(page.locator(".timeout")).to_have_text("timeout")
+
+
+@pytest.mark.parametrize("width", [390, 790])
+def test_pills_cover_nothing(vote, width):
+    page = vote(0, width=width)
+    for position in range(3):
+        seek(page, position)
+        assert page.locator(".pill-frame").count() and page.evaluate(COUNT_COVERED) == 0
+
+
+def test_frame_is_the_same_in_both_directions(vote):
+    page, frames = vote(0), []
+    for position in (1.5, 4, 1.5):
+        seek(page, position)
+        frames.append(page.locator(".cl-ring").screenshot())
+    assert frames[0] == frames[2] != frames[1]
+
+
+@pytest.mark.parametrize("scheme", ["light", "dark"])
+def test_is_accessible(vote, axe, scheme):
+    assert not axe(vote(1, color_scheme=scheme), "#here")
