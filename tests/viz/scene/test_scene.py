@@ -5,7 +5,7 @@ import json
 import pytest
 from hypothesis import given
 
-from consensus_lab import Crash, Drop, Message, Node, Propose, Restart, Run, System, simulate
+from consensus_lab import Crash, Deliver, Drop, Message, Node, Propose, Restart, Run, System, simulate
 from consensus_lab.model.events import without_choices
 from consensus_lab.model.properties import CONSENSUS, Property
 from consensus_lab.protocols import Coordinator, MajorityVote, TieBreakVote
