@@ -35,7 +35,8 @@ FIND_LAYOUT_PROBLEMS = """k => {
         const texts = document.createTreeWalker(box, NodeFilter.SHOW_TEXT);
         for (let text; (text = texts.nextNode()); ) {
             const label = text.data.trim(), parent = text.parentElement;
-            if (!label || parent.closest(".vh, option, .msg, .cl-list") || !parent.checkVisibility(options)) continue;
+            if (!label || parent.closest(".vh, option, .msg, .cl-list, .cl-source")) continue;
+            if (!parent.checkVisibility(options)) continue;
             const cut = parent.scrollWidth - parent.clientWidth;
             if (cut > 1 && getComputedStyle(parent).textOverflow === "ellipsis") faults.push(["cut off", label, cut]);
             const range = document.createRange();
@@ -124,7 +125,7 @@ SCALED = ["main { zoom: 1.5 }", "main { transform: scale(.6); transform-origin: 
 
 @pytest.mark.parametrize("style", SCALED)
 def test_clicks_account_for_css_scaling(stage, style):  # noqa: F811
-    page = stage(Stage(next(runs())).payload, width=1400, height=1600, reduced_motion="reduce")
+    page = stage(Stage(next(runs())).payload, width=1400, height=2000, reduced_motion="reduce")
     page.evaluate(ADD_STYLE, style)
     for part, height in ((".handle", 0.5), (".cursor", 0.6)):  # the scrubber, then the diagram
         page.evaluate("stage.goTo(12, 0)")

@@ -42,7 +42,7 @@ class Site(NamedTuple):
 
     def encloses(self, other: "Site") -> bool:
         """Return whether another site is in the body of this one."""
-        last = self.node.body[-1] if isinstance(self.node, ast.match_case) else self.node
+        last: Any = self.node.body[-1] if isinstance(self.node, ast.match_case) else self.node
         return self.lines.start < other.lines.start <= last.end_lineno
 
 
@@ -187,7 +187,7 @@ class _Rewriter:
 
     def _add_site(self, node: Any, *header: Any) -> int:
         first = header[0] if isinstance(node, ast.match_case) else node
-        last = [part for part in (node, *header) if part][-1]
+        last: Any = [part for part in (node, *header) if part][-1]
         self.sites.append(Site(node, range(first.lineno, last.end_lineno + 1)))
         return len(self.sites) - 1
 
@@ -238,8 +238,9 @@ class _Rewriter:
 
         def capture(pattern: Any) -> Any:
             if isinstance(pattern, (ast.MatchValue, ast.MatchSingleton)):
-                is_value, name = isinstance(pattern, ast.MatchValue), f"{FRAME}{len(tests)}"
-                operator, value = (ast.Eq(), pattern.value) if is_value else (ast.Is(), ast.Constant(pattern.value))
+                name = f"{FRAME}{len(tests)}"
+                operator = ast.Eq() if isinstance(pattern, ast.MatchValue) else ast.Is()
+                value = pattern.value if isinstance(pattern, ast.MatchValue) else ast.Constant(pattern.value)
                 tests.append(ast.copy_location(ast.Compare(ast.Name(name, ast.Load()), [operator], [value]), pattern))
                 return ast.MatchAs(name=name)
             return capture_parts(pattern)
