@@ -7,6 +7,7 @@ from types import SimpleNamespace
 
 import pytest
 
+from consensus_book.questions import replication as questions
 from consensus_book.replication import (
     BUGS,
     SCENARIOS,
@@ -93,6 +94,12 @@ def test_read_index_prevents_the_stale_read(chapter):
     assert not chapter.stale.check(raft.FIGURE_3)
     fixed = chapter.read_during_partition(with_register(raft.QuorumReadRaft))
     assert len(list_answers(fixed, ALICE)) == len(list_answers(fixed, BOB)) == 1
+
+
+def test_refutations_open_at_their_turning_points():
+    commit, partition = questions.copies_are_enough, questions.leader_knows
+    assert [c[A].commit_index for c in commit.run.configurations[commit.step - 1 : commit.step + 1]] == [0, 2]
+    assert partition.run.times[partition.step - 1] == partition.run.outages[0].start
 
 
 def test_history_shows_every_result(chapter):

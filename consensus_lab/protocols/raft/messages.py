@@ -24,7 +24,7 @@ class RequestVote(InTerm):
     @property
     def label(self) -> str:
         """The template for the message's pill."""
-        return "T{term} " + ("log ends #{last_log_index} T{last_log_term}" if self.last_log_index else "empty log")
+        return "T{term} " + ("log ends #{last_log_index} of T{last_log_term}" if self.last_log_index else "empty log")
 
 
 class RequestVoteReply(InTerm):
@@ -65,11 +65,11 @@ class AppendEntries(InTerm):
     def label(self) -> str:
         """The template for the message's pill."""
         if self.entries:
-            return "T{term} {entries}" + (" after #{prev_log_index}" if self.prev_log_index else "")
+            return "T{term} with {entries}" + (" after #{prev_log_index}" if self.prev_log_index else "")
         if not self.prev_log_index:
             return "T{term} heartbeat"
         commit = " commit {leader_commit}" if self.leader_commit else ""
-        return "T{term} after #{prev_log_index} T{prev_log_term}" + commit
+        return "T{term} after #{prev_log_index} of T{prev_log_term}" + commit
 
 
 class AppendEntriesReply(InTerm):

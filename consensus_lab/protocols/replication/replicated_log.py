@@ -89,7 +89,7 @@ class ReplicatedLog(Replica):
     votes: set = set()  # the acceptors that have accepted it
 
     durable = (*Replica.durable, "ballots", "accepted")
-    card_fields = ("accepted", "log")
+    card_fields = ("log", "state")
     retry_timeout = 8.0  # how long to wait for a ballot before trying the next
 
     @property

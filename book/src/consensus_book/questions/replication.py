@@ -7,23 +7,22 @@ from consensus_book.questions.question import Choice, Misconception, Question
 from consensus_book.replication import (
     AppliesPastGaps,
     CommitsOldTerms,
+    FastReads,
     PicksWhenApplied,
     VotesBlindly,
+    read_during_partition,
 )
 from consensus_book.replication.log_bugs import Pick
 from consensus_book.replication.raft_scenarios import SCENARIOS
 from consensus_book.runs import find_counterexample
 from consensus_lab.checker.exploration.explore import explore
-from consensus_lab.model.events import Propose
 from consensus_lab.model.run import Run
 from consensus_lab.model.system import System
-from consensus_lab.protocols import Client, LocalReads, Raft
+from consensus_lab.protocols import Client, Raft
 from consensus_lab.protocols.paxos.synod import within
 from consensus_lab.protocols.raft.properties import FIGURE_3, with_history
 from consensus_lab.protocols.replication.properties import SameStates
-from consensus_lab.protocols.state_machines import Get, Put
-from consensus_lab.simulation.faults import Partition
-from consensus_lab.simulation.simulation import simulate
+from consensus_lab.protocols.state_machines import Put
 
 raft_misconception = partial(Misconception, properties=FIGURE_3)
 
@@ -31,15 +30,6 @@ raft_misconception = partial(Misconception, properties=FIGURE_3)
 def _defer_scenario(variant: type[Raft]) -> Callable[[], Run]:
     """Return a function that builds the scenario in which a buggy Raft variant violates a property."""
     return lambda: SCENARIOS[variant](with_history(variant))
-
-
-def _simulate_stale_read() -> Run:
-    """Simulate a stale read: D writes 1 and is partitioned with leader A, E writes 2, and then D reads."""
-    faults = [
-        Partition(20.0, 60.0, [{0, 3}, {1, 2, 4}]),
-        (0.0, Propose(3, Put("x", 1))), (21.0, Propose(4, Put("x", 2))), (50.0, Propose(3, Get("x"))),
-    ]  # fmt: skip
-    return simulate(System([LocalReads] * 3 + [Client] * 2, network="lossy"), 0, faults=faults, until=56)
 
 
 same_log_same_state = Misconception(
@@ -63,7 +53,7 @@ leader_knows = Misconception(
     "leader-knows", "The leader always has the latest data, so it can answer reads from memory.",
     "A is cut off by a partition. The others pick a new leader and change the value, but A doesn’t know that and "
     "returns the old one.",
-    _simulate_stale_read, step=44,
+    lambda: read_during_partition(FastReads), step=22,
 )  # fmt: skip
 anybody_may_lead = raft_misconception(
     "anybody-may-lead", "Any Raft server can become the leader and catch up afterward.",
@@ -75,7 +65,7 @@ copies_are_enough = raft_misconception(
     "copies-are-enough", "An entry is committed as soon as a majority has it.",
     "An old entry reaches three of five servers. A server with an entry from a later term still wins the next "
     "election and overwrites it.",
-    _defer_scenario(CommitsOldTerms), step=55,
+    _defer_scenario(CommitsOldTerms), step=101,
 )  # fmt: skip
 
 QUESTIONS = (

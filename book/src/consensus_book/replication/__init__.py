@@ -16,6 +16,7 @@ from consensus_book.replication.raft_bugs import (
     ChangesEarly,
     CommitsOldTerms,
     ElectsByHalf,
+    FastReads,
     ForgetsItsLease,
     ForgetsItsLog,
     ForgetsItsTerm,
@@ -27,7 +28,7 @@ from consensus_book.replication.raft_bugs import (
     VotesAgain,
     VotesBlindly,
 )
-from consensus_book.replication.raft_scenarios import SCENARIOS, figure_7, figure_8, later_term
+from consensus_book.replication.raft_scenarios import SCENARIOS, figure_7, figure_8, later_term, read_during_partition
 from consensus_book.replication.scenario_builder import ScenarioBuilder
 
 __all__ = [
@@ -36,5 +37,5 @@ __all__ = [
     "FourMembers", "LongestLogLeads", "RenumbersRetries", "AcceptsStaleTerms", "OneByOne", "Pick", "PicksWhenApplied",
     "SCENARIOS", "ScenarioBuilder", "SlowClockRaft", "VotesAgain", "VotesBlindly", "draw_history", "figure_7",
     "figure_8", "later_term", "simulate_constrained_election", "simulate_disruptive_server",
-    "simulate_isolated_leader",
+    "simulate_isolated_leader", "FastReads", "read_during_partition",
 ]  # fmt: skip

@@ -6,7 +6,8 @@ Each variant differs from its correct base class only by that bug. Section numbe
 from consensus_lab.protocols.raft.membership import MembershipRaft
 from consensus_lab.protocols.raft.messages import AppendEntries, RequestVote
 from consensus_lab.protocols.raft.raft import Raft
-from consensus_lab.protocols.raft.reads import LeaseReadRaft, QuorumReadRaft
+from consensus_lab.protocols.raft.reads import LeaseReadRaft, LocalReadRaft, QuorumReadRaft
+from consensus_lab.protocols.state_machines import RegisterMachine
 
 # Elections
 
@@ -132,7 +133,13 @@ BUGS = (
 )  # fmt: skip
 
 
-# Lease reads
+# Reads
+
+
+class FastReads(LocalReadRaft):
+    """A register whose leader answers reads from memory, without checking that it still leads (section 8)."""
+
+    machine = RegisterMachine()
 
 
 class SlowClockRaft(LeaseReadRaft):

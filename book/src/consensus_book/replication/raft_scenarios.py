@@ -13,6 +13,8 @@ from consensus_lab.model.run import Run
 from consensus_lab.protocols.raft.membership import AddServer, RemoveServer
 from consensus_lab.protocols.raft.messages import AppendEntries, AppendEntriesReply, NoOp, RequestVote, RequestVoteReply
 from consensus_lab.protocols.raft.raft import Raft
+from consensus_lab.protocols.replication.clients import Client
+from consensus_lab.protocols.state_machines import Read, Write
 
 A, B, C = range(3)
 
@@ -178,6 +180,25 @@ def later_term(protocol: type[Raft] = bugs.OneByOne) -> Run:
     builder.deliver(B, C, AppendEntriesReply)
     builder.replicate(C, B)  # the entry of term 2
     builder.elect(B, A)
+    return builder.run
+
+
+def read_during_partition(protocol: type[Raft]) -> Run:
+    """Cut off Alice and the leader after she writes red. Then Bob writes blue, and Alice reads."""
+    alice, bob = 3, 4
+    builder = ScenarioBuilder([protocol] * 3 + [Client] * 2, [*"ABC", "Alice", "Bob"])
+    builder.elect(A, B, C)
+    builder.settle()
+    builder.propose(alice, Write("red"))
+    builder.settle()
+    builder.heartbeat(A, B, C)
+    builder.partition({A, alice}, {B, C, bob})
+    builder.fire(B, "election")
+    builder.settle()
+    builder.propose(bob, Write("blue"))
+    builder.settle()
+    builder.propose(alice, Read())
+    builder.settle()
     return builder.run
 
 
