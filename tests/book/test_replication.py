@@ -102,6 +102,11 @@ def test_refutations_open_at_their_turning_points():
     assert partition.run.times[partition.step - 1] == partition.run.outages[0].start
 
 
+def test_skipping_a_gap_gives_the_same_log_a_different_state():
+    a, b, _ = questions.skip_the_gap.run.last
+    assert a.log == b.log and (dict(a.state[0]), dict(b.state[0])) == ({"x": 2}, {"x": 1})
+
+
 def test_history_shows_every_result(chapter):
     labels = re.findall(r'class="label"[^>]*>([^<]*)<', draw_history(chapter.history).svg)
     assert labels == ["Write red → red", "Write blue → blue", "Read → red"]

@@ -9,19 +9,20 @@ from consensus_book.replication import (
     CommitsOldTerms,
     FastReads,
     PicksWhenApplied,
+    ScenarioBuilder,
     VotesBlindly,
     read_during_partition,
 )
 from consensus_book.replication.log_bugs import Pick
 from consensus_book.replication.raft_scenarios import SCENARIOS
-from consensus_book.runs import find_counterexample
 from consensus_lab.checker.exploration.explore import explore
 from consensus_lab.model.run import Run
 from consensus_lab.model.system import System
-from consensus_lab.protocols import Client, Raft
+from consensus_lab.protocols import Raft
 from consensus_lab.protocols.paxos.synod import within
 from consensus_lab.protocols.raft.properties import FIGURE_3, with_history
 from consensus_lab.protocols.replication.properties import SameStates
+from consensus_lab.protocols.replication.replicated_log import Accept, Accepted, Chosen, Prepare, Promise
 from consensus_lab.protocols.state_machines import Put
 
 raft_misconception = partial(Misconception, properties=FIGURE_3)
@@ -30,6 +31,22 @@ raft_misconception = partial(Misconception, properties=FIGURE_3)
 def _defer_scenario(variant: type[Raft]) -> Callable[[], Run]:
     """Return a function that builds the scenario in which a buggy Raft variant violates a property."""
     return lambda: SCENARIOS[variant](with_history(variant))
+
+
+def _learn_out_of_order() -> Run:
+    """Let A and C choose a command each, and tell B about the second one first."""
+    a, b, c = range(3)
+    builder = ScenarioBuilder(AppliesPastGaps, "ABC")
+    for slot, (proposer, other) in enumerate([(a, c), (c, a)], 1):
+        builder.propose(proposer, Put("x", slot))
+        for request, reply in (Prepare, Promise), (Accept, Accepted):
+            builder.deliver(proposer, other, request)
+            builder.drop(request)
+            builder.deliver(other, proposer, reply)
+        builder.deliver(proposer, other, Chosen)
+    builder.deliver(c, b, Chosen)
+    builder.deliver(a, b, Chosen)
+    return builder.run
 
 
 same_log_same_state = Misconception(
@@ -44,9 +61,7 @@ skip_the_gap = Misconception(
     "skip-the-gap", "A replica can apply a command as soon as it’s chosen.",
     "The missing command may affect the same data. Here both commands write x, and the replica that skips ahead ends "
     "up in a different state.",
-    lambda: find_counterexample(
-        System([within(AppliesPastGaps, 1)] * 3 + [Client], proposals={3: (Put("x", 1), Put("x", 2))}), SameStates()
-    ),
+    _learn_out_of_order,
     properties=(SameStates(),),
 )  # fmt: skip
 leader_knows = Misconception(

@@ -12,6 +12,8 @@ class Pick(Message):
     key: object
     options: tuple
 
+    label = "pick one of {options}"
+
 
 class PicksWhenApplied(ReplicatedLog):
     """Each replica makes its own random choice when it applies a command, so replicas diverge.
