@@ -187,3 +187,25 @@ def test_destroy_restores_fallback(open_lab):
     page = open_lab()
     page.evaluate("widget.destroy()")
     assert page.locator("#here").inner_text() == "Static fallback"
+
+
+def test_leader_and_replies_are_filled_in(open_lab):
+    page = open_lab()
+    skip(page, 11.6)
+
+    def read_fills(selector):
+        return set(page.locator(selector).evaluate_all("all => all.map(e => getComputedStyle(e).fill)"))
+
+    (hollow,), (leader,) = (read_fills(f'.node[data-role="{role}"] .body') for role in ("follower", "leader"))
+    (request,), (reply,) = (read_fills(f'.msg:has([data-symbol="{symbol}"]) .coin') for symbol in "•✓")
+    assert request == hollow and hollow not in (leader, reply)
+
+
+@pytest.mark.parametrize("width", [390, 900])
+def test_menus_leave_their_server_visible(open_lab, width):
+    page = open_lab(width=width)
+    for node in range(5):
+        page.locator(f'.node[data-node="{node}"] .name').click()
+        menu, body = (page.locator(part).bounding_box() for part in (".cl-popup", f'.node[data-node="{node}"] .body'))
+        assert menu["y"] >= body["y"] + body["height"] or menu["y"] + menu["height"] <= body["y"]
+        page.keyboard.press("Escape")

@@ -67,7 +67,7 @@ def terms(run):
 
 def test_figure_7_matches_paper():
     assert terms(figure_7()) == {
-        "leader": [1, 1, 1, 4, 4, 5, 5, 6, 6, 6],
+        "L": [1, 1, 1, 4, 4, 5, 5, 6, 6, 6],
         "a": [1, 1, 1, 4, 4, 5, 5, 6, 6],
         "b": [1, 1, 1, 4],
         "c": [1, 1, 1, 4, 4, 5, 5, 6, 6, 6, 6],
@@ -79,10 +79,10 @@ def test_figure_7_matches_paper():
 
 def test_figure_7_logs_converge():
     run = figure_7(with_history(Section5)).then(Propose(0, "an entry of its own"))
-    leader_terms = terms(run)["leader"]
+    leader_terms = terms(run)["L"]
     run = simulate(run.system, 1, after=run, until=run.times[-1] + 60)
     assert run.last.state(0)["role"] == "leader" and len(set(map(tuple, terms(run).values()))) == 1
-    assert terms(run)["leader"][: len(leader_terms)] == leader_terms and not run.check(FIGURE_3)
+    assert terms(run)["L"][: len(leader_terms)] == leader_terms and not run.check(FIGURE_3)
 
 
 # -- Figure 8 -------------------------------------------------------------------------------------------------

@@ -50,7 +50,7 @@ export function createMessages(stage, listObstacles) {
   function drawDot({ slot, symbol }) {
     const tail = path("tail", "M-5 0H-15", { transform: "rotate(0)" });
     const face = symbol
-      ? s("text", attrs({ y: 4.5 }), symbol)
+      ? s("text", attrs({ y: 4.5, "data-symbol": symbol }), symbol)
       : path(`bars${getDotsClass(slot)}`, hatchPath(slot, 2.4, 3, 2));
     const parts = [circle("halo", 12), tail, circle("coin", symbol ? 9.5 : 5.5), face];
     return { parts, rotation: tail.transform.baseVal[0] };

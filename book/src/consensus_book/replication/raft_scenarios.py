@@ -45,7 +45,7 @@ def figure_7(protocol: type[Raft] = Section5, repaired: bool = False) -> Run:
         A run of seven servers. The first is the leader.
     """
     leader, a, b, c, d, e, f = range(7)
-    builder = ScenarioBuilder(protocol, ("leader", *"abcdef"))
+    builder = ScenarioBuilder(protocol, "Labcdef")
 
     def append_entries(server: int, *rounds: tuple[int, ...]) -> None:
         """Append one entry per round, and replicate it to that round's followers."""

@@ -58,6 +58,9 @@ export function createCluster(element) {
     if (k !== stage.k) {
       stage.k = k;
       ring.step(k);
+      run.states[k].forEach(({ status }, i) =>
+        ring.node(i)?.setAttribute("data-role", status.split(",")[0]),
+      );
       logs.step(k);
     }
     for (const m of messages) {

@@ -70,7 +70,9 @@ export function createPanel({ servers, rules, missions }, ring, logs) {
       ring,
       h(
         "p.cl-symbols",
-        Object.entries(SYMBOLS).map(([symbol, text]) => h("span", h("i", symbol), text)),
+        Object.entries(SYMBOLS).map(([symbol, text]) =>
+          h("span", h("i", attrs({ "data-symbol": symbol }), symbol), text),
+        ),
       ),
     ),
     h("div.cl-details", logs, h("div.cl-story", violation, status, notes)),
