@@ -66,7 +66,8 @@ def test_missions_two_leaders_and_overwritten_entry(open_lab):
     assert not read_data(page, "[data-done]", "mission")
     skip(page, 20)
     assert read_data(page, "[data-done]", "mission") == {"two-leaders"}
-    assert page.locator(".crown").count() == 2 and page.locator('.e[title*="x=2"]').count() == 1
+    assert page.locator('.node[data-role="leader"]').count() == 2
+    assert page.locator('[role="cell"][title*="x=2"]').count() == 1
     assert page.locator(".cl-network").inner_text() == "A can't reach B, C, D, and E."
     press(page, "Send a command")
     act(page, A, "Reconnect")
@@ -123,8 +124,12 @@ def test_display_matches_run_after_random_actions(open_lab, seed):
                 _, crashed, isolated, blocked = history[-1]
                 press(page, "Send a command")  # discards the later actions
         spec, now, logs = page.evaluate(
-            """() => [widget.live.excerpt.spec, widget.live.time, [...document.querySelectorAll(".server")].map(
-                server => server.parentNode.querySelectorAll(".known, .remote, .open").length)]"""
+            """() => {
+                const [indexes, ...servers] = [...document.querySelector(".cl-history").children].slice(0, -1);
+                const findLast = row => [...row.children].findLastIndex(cell => cell.querySelector(".chip"));
+                const lengths = servers.map(row => +indexes.children[findLast(row)]?.textContent || 0);
+                return [widget.live.excerpt.spec, widget.live.time, lengths];
+            }"""
         )
         history.append((spec["actions"][-1]["time"], crashed, isolated, blocked))
         run, networks = simulate_actions(spec, now + 0.0005)  # displayed times are rounded

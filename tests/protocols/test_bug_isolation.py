@@ -54,6 +54,7 @@ DIFFERENCES = {
         raft.LocalReadRaft: {"submit", "read", "answer_read"},
     },
     replication.OneByOne: {replication.CommitsOldTerms: {"can_commit"}},
+    raft.LocalReadRaft: {replication.FastReads: {"machine", "state"}},
     protocols.MembershipRaft: {replication.FourMembers: {"initial"}},
     replication.FourMembers: {replication.ChangesEarly: {"can_change_members"}},
     raft.LeaseReadRaft: {replication.SlowClockRaft: {"lease"}, replication.ForgetsItsLease: {"restart"}},

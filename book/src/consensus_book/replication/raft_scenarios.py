@@ -51,7 +51,7 @@ def figure_7(protocol: type[Raft] = Section5, repaired: bool = False) -> Run:
         """Append one entry per round, and replicate it to that round's followers."""
         for followers in rounds:
             index = len(builder.run.last.state(server)["log"]) + 1
-            builder.propose(server, f"{builder.run.system.names[server]} {index}")
+            builder.propose(server, f"entry {index} from {builder.run.system.names[server]}")
             builder.replicate(server, *followers)
 
     all_followers = (a, b, c, d, e, f)

@@ -8,7 +8,7 @@ import { createOverlay } from "#widgets/stage/overlays/history/history.js";
 import { createRing } from "#widgets/stage/ring.js";
 
 const NARROW_WIDTH = 620; // pixels, as in raft_lab.css
-const RING_HEIGHT = { narrow: 300, wide: 400 };
+const RING_HEIGHT = { narrow: 286, wide: 400 };
 
 /** @param {HTMLElement} element */
 export function createCluster(element) {
