@@ -106,8 +106,9 @@ def test_committed_entry_is_lost_only_without_its_rule(rule):
 def test_late_excerpt_is_short_and_labels_old_terms():
     spec = make_spec((15, "command"), (25, "timeout", B))
     scene = handle_request({"type": "raft_live", "time": 500} | spec)["excerpt"]["scene"]
-    ((term, text, _),) = scene["logs"]["entries"]
-    assert len(scene["steps"]) < 250 and (scene["tags"]["rows"][term][0], text) == ("T1", "x=1")
+    entries = [chips for _, _, column, chips, *_ in scene["history"]["changes"] if column]
+    assert len(scene["steps"]) < 250 and entries == [[["T1", "x=1"]]] * 6, "five logs, and the committed entries"
+    assert {view["status"] for view in scene["nodes"]} == {"leader, T2", "follower, T2"}
 
 
 def test_continued_run_is_bounded():
@@ -142,4 +143,4 @@ def test_captions_explain_messages():
     captions = " ".join(step["caption"] for step in steps)
     for phrase in ("you have my vote in term 1", "append this entry after entry 0", "up to entry 1"):
         assert phrase in captions
-    assert "A → C heartbeat, term 1" in [step["text"] for step in steps]
+    assert "A → C AppendEntries T1" in [step["text"] for step in steps]
