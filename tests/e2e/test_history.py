@@ -25,9 +25,11 @@ def synod_scene():
     return build_scene(simulate(System(Synod, 3, {0: "red", 1: "blue"}), seed=1))
 
 
-def raft_scene(until=90):
+def raft_scene(until=90, servers=3):
     """Return a scene in which A leads term 1 and crashes, B leads term 2, and a client gets three replies."""
-    system = System([Raft] * 3 + [Client], proposals={3: (Put("x", 1), Put("y", 2), Get("x"))}, **UNLIMITED_FAULTS)
+    system = System(
+        [Raft] * servers + [Client], proposals={servers: (Put("x", 1), Put("y", 2), Get("x"))}, **UNLIMITED_FAULTS
+    )
     faults = [(24.0, Crash(0)), (60.0, Restart(0))]
     return build_scene(simulate(system, seed=1, faults=faults, until=until), valencies=False)
 
@@ -117,13 +119,14 @@ def test_log_rows_show_roles_and_uncommitted_entries(stage, log_scene):  # noqa:
     assert page.locator(".cl-history .new").all_inner_texts() == ["T2 y=2"]
 
 
-def test_messages_wait_at_crashed_receiver(stage, log_scene):  # noqa: F811
+def test_messages_wait_at_crashed_receiver_on_ring(stage):  # noqa: F811
+    log_scene = raft_scene(until=62, servers=5)
     page = show(stage, log_scene)
     restart = next(k for k, step in enumerate(log_scene["steps"]) if step["kind"] == "restart")
     go_to(page, restart)
     waiting = [m for m in log_scene["messages"] if m[1] == 0 and m[4] < restart and m[5] > restart]
     label = page.locator(".node").first.get_attribute("aria-label")
-    count = int(re.fullmatch(r"A: crashed, (\d+) waiting", label)[1])
+    count = int(re.fullmatch(r"A: crashed, (\d+) unread", label)[1])
     assert len(waiting) - 3 <= count <= len(waiting), "all but those that were just sent"
 
 

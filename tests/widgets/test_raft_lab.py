@@ -143,4 +143,4 @@ def test_captions_explain_messages():
     captions = " ".join(step["caption"] for step in steps)
     for phrase in ("you have my vote in term 1", "append this entry after entry 0", "up to entry 1"):
         assert phrase in captions
-    assert "A → C AppendEntries T1" in [step["text"] for step in steps]
+    assert "A → C AppendEntries T1 heartbeat" in [step["text"] for step in steps]

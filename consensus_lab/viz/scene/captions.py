@@ -9,7 +9,7 @@ from consensus_lab.model.properties import omit_delivered
 from consensus_lab.model.text import capitalize
 from consensus_lab.model.values import show
 from consensus_lab.viz._types import JsonObject
-from consensus_lab.viz.scene.printer import NONE, to_text
+from consensus_lab.viz.scene.printer import NONE, Chips, to_text
 from consensus_lab.viz.scene.text import abbreviate, end_sentence, get_field_verbs, humanize_class_name, join_phrases
 from consensus_lab.viz.scene.view_model import RunViewModel
 
@@ -131,7 +131,7 @@ class Narrator:
             if old is new or (chips := view_model.print_field(name, new)) == view_model.print_field(name, old):
                 continue
             kept = [chip for chip in view_model.print_field(name, old) if not isinstance(chip, dict)]
-            added = [chip for chip in chips if chip not in kept and not isinstance(chip, dict)]
+            added: Chips = [chip for chip in chips if chip not in kept and not isinstance(chip, dict)]
             is_collection = isinstance(new, (list, set, frozenset, dict)) or old == ()
             if is_collection and hasattr(old, "__len__") and len(new) - len(old) == len(added) > 0:
                 changes[name] = f"adds {to_text(added, ', ')} to {name}"

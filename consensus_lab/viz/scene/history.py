@@ -24,6 +24,7 @@ from consensus_lab.viz.scene.view_model import RunViewModel
 COMMIT_FIELDS = ("commit_index", "commit", "last_applied", "applied")
 MAX_BALLOTS = 4  # rows visible at once
 MAX_ENTRIES = 16  # columns visible at once
+SNAPSHOT: Chips = [{"word": "snapshot"}]
 
 Cell = tuple[int, int, int, Chips, bool]  # step, row, column, contents, whether it is tentative
 
@@ -80,7 +81,8 @@ def _iter_ballot_cells(view_model: RunViewModel, acceptors: list[int], first_ste
 
     for ballot, k in first_steps.items():
         yield k, rows[ballot], 0, [to_box(view_model.print_field("ballot", ballot))], False
-    promised, promises = {}, set()  # each acceptor's current row, and every (row, acceptor) so far
+    promised: dict[int, int] = {}  # the row of each acceptor's current promise
+    promises = set()  # every (row, acceptor) so far
     voters, chosen = {row: {} for row in rows.values()}, {row: {} for row in rows.values()}
     for k, i, fields in _iter_states(view_model, acceptors):
         column, before, vote = acceptors.index(i) + 1, promised.get(i, -1), fields.get("accepted")
@@ -95,10 +97,12 @@ def _iter_ballot_cells(view_model: RunViewModel, acceptors: list[int], first_ste
             promises.add((promised[i], i))
             yield k, promised[i], column, [{"word": "promised"}], False
         if k and isinstance(event := view_model.run.events[k - 1], Deliver) and (stop := view_model.find_stop(k)):
-            row = rows.get(getattr(event.envelope.message, "ballot", None), before)
-            is_request = row < before and view_model.run.events[first_steps[[*rows][row]] - 1].node != i
+            ballot = getattr(event.envelope.message, "ballot", None)
+            row = rows.get(ballot, before)
+            is_request = row < before and view_model.run.events[first_steps[ballot] - 1].node != i
             if is_request and i not in voters[row]:
-                yield k, row, column, [{"word": "promised,"}] * ((row, i) in promises) + [{"word": stop}], False
+                words = ["promised,", stop] if (row, i) in promises else [stop]
+                yield k, row, column, [{"word": word} for word in words], False
         for row, since in enumerate(first_steps.values()):
             if chosen[row]:
                 yield k, row, len(acceptors) + 1, [*chosen[row].values(), {"word": "chosen"}], False
@@ -155,4 +159,4 @@ def _read_log(view_model: RunViewModel, fields: dict[str, Value], first: int) ->
     else:
         entries = [*enumerate(log, base + 1)][max(0, first - base - 1) :]
         cells = {index: (view_model.print_entry(entry), index > commit) for index, entry in entries}
-    return {index: ([{"word": "snapshot"}], False) for index in range(first, base + 1)} | cells
+    return dict.fromkeys(range(first, base + 1), (SNAPSHOT, False)) | cells

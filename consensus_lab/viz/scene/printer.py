@@ -89,7 +89,7 @@ class Printer:
         if value is None:
             return NONE
         if cls is int and has_nodes and 0 <= value < len(self._names):
-            return [self._names[value]]
+            return [self._names[int(value)]]
         if cls in (str, int, bool, float):
             return [str(value) or '""']
         if cls is tuple and len(value) == 2 and type(value[0]) is type(value[1]) is int and value in self._ballots:
