@@ -210,6 +210,8 @@ interface Ring {
     cy: number;
     /** A node's labels are to its left or right if `side` is -1 or 1, and otherwise above or below. */
     nodes: { x: number; y: number; isUpper: boolean; side: number }[];
+    /** The approximate distance between neighbors. */
+    chord: number;
     /** Whether status labels would overlap neighboring nodes. */
     isCrowded: boolean;
 }

@@ -19,6 +19,7 @@ export const createFigurePayload = (id, run, overrides) => ({
   entries: [{ id, title: run.title, about: "", seeds: [[run]] }],
   height: FIGURE_HEIGHT + (overrides?.code && run.code ? STRIP_HEIGHT : 0),
   moments: run.steps.length <= MAX_STOPS ? stopAtEveryStep(run) : undefined,
+  view: run.names.length > 3 && run.nodes[0].tally ? "ring" : undefined, // as in the chapters' votes
   autoplay: true,
   ...overrides,
 });

@@ -33,7 +33,7 @@ export function ringGeometry(n, width, isNarrow, hasOuterNames, maxHeight = Infi
       : isNarrow
         ? Math.max(0, Math.min(width / 2 - r - 24, 132))
         : 142 + (n > 5 ? 10 : 0) + (n > 9 ? 14 : 0);
-  const maxRx = fullRy * (n < 8 ? 1.75 : 1.32);
+  const maxRx = Math.min(fullRy * (n < 8 ? 1.75 : 1.32), 0.64 * maxHeight);
   const rx = Math.max(0, Math.min(width / 2 - r - (isNarrow ? 22 : 34), maxRx));
   const angles = Array.from(
     { length: n },
@@ -63,7 +63,7 @@ export function ringGeometry(n, width, isNarrow, hasOuterNames, maxHeight = Infi
   }));
   const chord = (2 * Math.PI * Math.hypot(rx, ry) * Math.SQRT1_2) / n; // approximate node spacing
   const isCrowded = chord < (isNarrow && n > 8 ? 110 : 86);
-  return { n, width, height, r, rx, ry, cx, cy, nodes, isCrowded };
+  return { n, width, height, r, rx, ry, cx, cy, nodes, chord, isCrowded };
 }
 
 /**

@@ -3,10 +3,9 @@
 import { attrs, circle, g, move, path, updateAttribute, s, translate } from "../shared/dom.js";
 import { crossPath } from "../shared/glyphs.js";
 import { clamp, isPresent } from "../shared/values.js";
-import { drawChips } from "./chips.js";
+import { drawChips, wrapChips } from "./chips.js";
 
 const OUTWARD_LEAN = 30; // pixels; keeps labels clear of the messages between neighbors
-const MIN_ROOMY_RADIUS = 90; // pixels; in a flatter ring, a tally is just the counts
 const TALLY_WIDTH = 150; // pixels, with two values
 
 /** @param {Stage} stage */
@@ -165,9 +164,15 @@ export function createNodes(stage) {
     const item = nodes[i];
     if (item.counts === `${counts}`) return;
     item.counts = `${counts}`;
-    const word = geometry.labelWidth < TALLY_WIDTH || counts.length > 2 ? "has" : "counts";
-    const hasWord = counts.length && geometry.ry > MIN_ROOMY_RADIUS;
-    const { el, width } = drawChips(stage, hasWord ? [{ word }, ...counts] : counts);
+    // Use the longest wording that fits: "counts 2 red", "has 2 red", "2 red" or "2r".
+    const brief = counts.map(([count, value]) => count + [...value][0]);
+    const words = counts.length ? ["counts", "has"] : [];
+    const wordings = [...words.map((word) => [{ word }, ...counts]), counts];
+    const space = geometry.chord * (run.n > 5 ? 0.8 : 0.9);
+    const chips = wordings.find((chips) => wrapChips(stage, chips, Infinity)[0].width <= space);
+    /** @type {Run["values"]} */
+    const values = counts.map(([, value], j) => [chips ? value : brief[j], +run.slot(value)]);
+    const { el, width } = drawChips({ ...stage, run: { ...run, values } }, chips ?? brief);
     item.tallyWidth = width;
     const { x, y } = getLineBox(i, 2, width);
     move(el, x - width / 2 - geometry.nodes[i].x, y - 10 - geometry.nodes[i].y);

@@ -255,7 +255,7 @@ def test_message_fields_named_like_templates_are_plain_data():
 
 
 def test_only_the_second_delivery_of_a_message_is_marked_as_a_duplicate():
-    run = Run(System(MajorityVote, 3, TWO, network="lossy")).then(Propose(0, "red"))
+    run = Run(System(MajorityVote, 3, {0: "red"}, network="lossy")).then(Propose(0, "red"))
     delivery = Deliver(next(iter(run.last.in_flight)))
     scene = build_scene(run.then(delivery, delivery), valencies=False)
     contents = [scene["messages"][step["msg"]][8] for step in scene["steps"][1:]]
