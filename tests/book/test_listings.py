@@ -7,12 +7,13 @@ import textwrap
 import nbformat
 import pytest
 
+from consensus_book.voting import Failover
 from consensus_lab import protocols
 from consensus_lab.protocols import voting
 from tools.notebooks import BOOK
 
 LISTINGS = {  # page -> the library's versions of the classes that it lists
-    "consensus": [voting.Initialize, voting.Final, protocols.Coordinator],
+    "consensus": [voting.Initialize, voting.Final, protocols.Coordinator, Failover],
     "voting": [voting.VoteFor, voting.Voted, protocols.MajorityVote, protocols.TieBreakVote],
 }
 DISPLAY_ATTRIBUTES = {"caption", "label"}  # these only affect how a run is printed

@@ -21,7 +21,7 @@ from tests.model.small import Spy, catch_interrupt, examples, make_book_systems,
 
 MAX_STATES = 1_500
 REDUCE = True, False
-VOTERS = "Coordinator", "MajorityVote", "TieBreakVote", "BenOr", "RotatingCoordinator", "ImpatientCoordinator"
+VOTERS = "Coordinator", "MajorityVote", "TieBreakVote", "BenOr", "RotatingCoordinator", "Failover"
 SYNODS = "Synod", "AcceptAlways", "PromiseAgain", "SharedRounds", "SharedBallots", "ForgetsPromise", "ForgetsVote"
 DRAFTS = "HalfIsEnough", "GiveUp", "VoteAsBefore", "AskAnyone", "AskEverybody", "AdoptAny", "AdoptEarliest"
 LOGS = "Raft", "ElectsByHalf", "VotesAgain", "ForgetsItsVote", "ForgetsItsLog", "MultiPaxos", "Register"

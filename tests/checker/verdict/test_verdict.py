@@ -4,7 +4,7 @@ import signal
 
 import pytest
 
-from consensus_book.voting import AlwaysRed, FirstHeard, ImpatientCoordinator
+from consensus_book.voting import AlwaysRed, Failover, FirstHeard
 from consensus_lab import (
     Crash,
     Deliver,
@@ -40,7 +40,7 @@ BOOK = {
     "tie-break of 4": (TieBreakVote, 4, {"proposals": PROPOSALS, "max_states": 1_000}, "Agreement"),
     "first heard": (FirstHeard, 3, {}, "Agreement"),
     "constant": (AlwaysRed, 3, {}, "Validity"),
-    "rotating, naive": (ImpatientCoordinator, 3, QUICK, "Agreement"),
+    "failover": (Failover, 3, QUICK, "Agreement"),
     "check then act": ([Memory, CheckThenAct, CheckThenAct], 3, {"crashes": 0}, "Agreement"),
     "lock then act": ([Memory, LockThenAct, LockThenAct], 3, {"crashes": 0, "proposals": CLIENTS}, None),
     "lock then act, a crash": ([Memory, LockThenAct, LockThenAct], 3, {"proposals": CLIENTS}, "Termination"),
@@ -142,7 +142,7 @@ def test_cycle_that_starves_a_message_is_ignored():
 
 
 def test_verdict_is_deterministic():
-    first, second = (verdict(ImpatientCoordinator, max_states=50) for _ in range(2))
+    first, second = (verdict(Failover, max_states=50) for _ in range(2))
     assert first.transcript() == second.transcript() and "random schedules" in first.scope
 
 

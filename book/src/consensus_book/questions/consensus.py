@@ -2,7 +2,7 @@
 
 from consensus_book.questions.question import Choice, Misconception, Question
 from consensus_book.runs import RED_AND_BLUE, find_counterexample, find_run
-from consensus_book.voting import ImpatientCoordinator
+from consensus_book.voting import Failover
 from consensus_lab.model.events import Crash
 from consensus_lab.model.properties import Agreement
 from consensus_lab.model.run import Run
@@ -21,9 +21,9 @@ def _has_late_decision(run: Run) -> bool:
 
 timeout_proves_death = Misconception(
     "timeout-proves-death", "A node that doesn’t answer in time has crashed.",
-    "In this run, A is the coordinator and B is the backup. A is fine, but B times out before hearing from it and "
+    "In this run, C is the coordinator and B is the backup. C is fine, but a timer fires before it answers, so B "
     "picks a different value.",
-    lambda: find_counterexample(System(ImpatientCoordinator, 3, RED_AND_BLUE, timeouts=1), Agreement()),
+    lambda: find_counterexample(System(Failover, 3, RED_AND_BLUE, timeouts=1), Agreement()),
 )  # fmt: skip
 dead_take_it_along = Misconception(
     "dead-take-it-along", "When a node crashes, the messages it has sent disappear too.",
@@ -113,8 +113,8 @@ QUESTIONS = (
             Choice("It’s settled twice, with different results."),
             Choice(
                 "It’s settled twice, with the same result each time.",
-                "The backup can’t repeat an answer that it hasn’t received. In this run, A is the coordinator, and B "
-                "takes over before hearing from it.",
+                "The backup can’t repeat an answer that it hasn’t received. In this run, B takes over before "
+                "hearing from C.",
                 wrong=timeout_proves_death,
             ),
         ),

@@ -119,7 +119,7 @@ QUESTIONS = (
             Choice(
                 "The four wait for C, and all five decide red.",
                 "A timer can’t tell a pause from a crash. It’s the same problem as in this failover run, where B "
-                "gives up on a healthy coordinator, A.",
+                "takes over from a healthy coordinator, C.",
                 wrong=timeout_proves_death,
             ),
         ),

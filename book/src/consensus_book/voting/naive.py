@@ -1,11 +1,12 @@
 """Four deliberately flawed protocols.
 
-`FirstHeard` and `ImpatientCoordinator` let several nodes decide independently, which violates Agreement.
+`FirstHeard` and `Failover` let several nodes decide independently, which violates Agreement.
 `AlwaysRed` satisfies Agreement and Termination but is useless; Validity exists to rule it out.
 `CountsMessages` behaves like majority voting until a message is duplicated.
 """
 
 from consensus_lab.model.node import Message, Node
+from consensus_lab.protocols.voting.coordinator import Coordinator, Initialize
 from consensus_lab.protocols.voting.majority import MajorityVote, Voted, VoteFor
 
 
@@ -38,54 +39,19 @@ class AlwaysRed(Node):
         self.decide("red")
 
 
-class Ask(Message):
-    """A client's proposal, sent to a coordinator."""
+class Failover(Coordinator):
+    """Ask the coordinator. On timeout, ask the backup, even though the coordinator may only be slow."""
 
-    value: object
-
-    caption = "can we use {value}?"
-
-
-class Decision(Message):
-    """A coordinator's decision, broadcast to all nodes."""
-
-    value: object
-
-    caption = "it is {value}"
-
-
-class ImpatientCoordinator(Node):
-    """Ask a coordinator. On timeout, ask the next one, even though the first may only be slow."""
-
-    client_value: object = None
-    coordinator: int = -1  # the node asked last
-    value: object = None
-
-    retry_timeout = 3.0  # in units of virtual time
+    request: object = None
 
     def propose(self, value):
-        self.client_value = value
-        self.ask_next()
-
-    def ask_next(self):
-        """Send the proposal to the next coordinator, and start the timer."""
-        self.coordinator = (self.coordinator + 1) % len(self.nodes)
-        self.set_timer("coordinator", after=self.retry_timeout)
-        self.send(self.coordinator, Ask(self.client_value))
+        self.request = value
+        self.set_timer("no answer", after=5)
+        super().propose(value)
 
     def timeout(self, name):
-        self.ask_next()
-
-    def receive(self, sender, message):
-        match message:
-            case Ask(value):
-                if self.value is None:
-                    self.value = value
-                    self.broadcast(Decision(value))
-            case Decision(value):
-                if self.decided is None:
-                    self.decide(value)
-                self.clear_timer("coordinator")
+        if self.decided is None:
+            self.send(sorted(self.nodes)[-2], Initialize(self.request))
 
 
 class CountsMessages(MajorityVote):
