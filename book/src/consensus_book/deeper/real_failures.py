@@ -115,6 +115,8 @@ def disrupt_leader() -> Run:
     for _ in range(2):
         script.elect(A, B)
         script.settle()
+        script.fire(C, "election")  # This only brings C up to A's term.
+        script.drop()
         script.elect(C, B)
         script.heartbeat(A, B)
     return script.run
