@@ -183,7 +183,7 @@ def _parse_moments(moments: Moments, run_count: int) -> list[Moment]:
             raise ValueError(f"a moment must be a Moment or a (condition, caption) pair, got {moment!r:.80}")
         if isinstance(moment[0], tuple) and len(moment[0]) != run_count:
             raise ValueError(f"expected one condition per run ({run_count}), got {moment[0]!r}")
-    return [Moment(*moment) for moment in moments]
+    return [moment if isinstance(moment, Moment) else Moment(*moment) for moment in moments]
 
 
 def _validate_lines(moments: list[list[Any]], entries: list[dict[str, Any]]) -> None:
