@@ -181,7 +181,7 @@ def _parse_moments(moments: Moments, run_count: int) -> list[Moment]:
         is_tuple = isinstance(moment, (tuple, list)) and 2 <= len(moment) <= len(Moment._fields)
         if not is_tuple or not isinstance(moment[1], str):
             raise ValueError(f"a moment must be a Moment or a (condition, caption) pair, got {moment!r:.80}")
-        if isinstance(moment[0], tuple) and len(moment[0]) != run_count:
+        if isinstance(condition := moment[0], tuple) and len(condition) != run_count:
             raise ValueError(f"expected one condition per run ({run_count}), got {moment[0]!r}")
     return [moment if isinstance(moment, Moment) else Moment(*moment) for moment in moments]
 
