@@ -5,7 +5,8 @@ import { clamp } from "../shared/values.js";
 import { icon, MARK_SHAPES, nodeIcon } from "../shared/glyphs.js";
 
 const ROW_HEIGHT = 36; // long text wraps onto a second line
-const TALL_ROW_HEIGHT = 46; // two lines, for user stylesheets that add letter spacing
+const TALL_ROW_HEIGHT = 46; // puts the effect below the text, if that is long or has letter spacing
+const MAX_SHORT_TEXT = 36;
 const MAX_UNVIRTUALIZED_ROWS = 300;
 export const TEXT_UPDATE_INTERVAL_MS = 80; // throttles text changes during playback
 
@@ -46,8 +47,16 @@ export function createEventList(stage) {
   let lastScrollTime = 0;
   let scrollFrame = 0;
 
+  function chooseRowHeight() {
+    const isLong = run.steps.some(({ text }) => text.length > MAX_SHORT_TEXT);
+    return isLong || getComputedStyle(list).letterSpacing !== "normal"
+      ? TALL_ROW_HEIGHT
+      : ROW_HEIGHT;
+  }
   function load() {
     run = stage.run;
+    rowHeight = chooseRowHeight();
+    stage.box.classList.toggle("spaced", rowHeight === TALL_ROW_HEIGHT);
     first = 1;
     last = 0;
     scrollTarget = null;
@@ -168,12 +177,7 @@ export function createEventList(stage) {
   }
   const resizeObserver = new ResizeObserver(() => {
     if (!run) return;
-    const isSpaced = getComputedStyle(list).letterSpacing !== "normal";
-    if (isSpaced !== (rowHeight === TALL_ROW_HEIGHT)) {
-      rowHeight = isSpaced ? TALL_ROW_HEIGHT : ROW_HEIGHT;
-      stage.box.classList.toggle("spaced", isSpaced);
-      load();
-    }
+    if (chooseRowHeight() !== rowHeight) load();
     if (!list.clientHeight) return;
     height = list.clientHeight;
     renderRows();
