@@ -28,7 +28,7 @@ CPU_SLOWDOWN, BITS_PER_SECOND, LATENCY_MS = 4, 12_000_000, 40
 PHONE = {"viewport": {"width": 390, "height": 844}, "device_scale_factor": 2, "is_mobile": True, "has_touch": True}
 PAGES = ("intro", "raft_playground", "consensus", "voting", "flp", "paxos", "replication")
 ANIMATED = ":is([data-widget=figure], [data-widget=stage], [data-widget=raft_lab])"
-FIGURE = f'{ANIMATED} svg[role="group"] circle'
+FIGURE = f'{ANIMATED} svg[role="group"] :is(circle, .node)'
 SCROLL_TO_FIGURE = f"""addEventListener("DOMContentLoaded", () =>
     [...document.querySelectorAll("{ANIMATED}")].find(figure => figure.checkVisibility())
         .scrollIntoView({{ behavior: "instant", block: "nearest" }}));"""

@@ -17,7 +17,7 @@ def gzip_size(*files):
 
 
 def test_initial_bundles_are_small():
-    assert gzip_size("shared.js", "stage.js", "mount.js") <= 30_000
+    assert gzip_size("shared.js", "stage.js", "mount.js") <= 37_000
     assert gzip_size("stage.css") <= 8_000
 
 

@@ -193,7 +193,7 @@ export function createCard(stage, node, { x, y, width, height, rows }, isOnTop) 
     updateAttribute(
       el,
       "class",
-      `node card-node ${emphasis} ${timer?.[2] === null ? "anytime" : ""} ${timer ? "armed" : ""}`,
+      `node card-node ${emphasis} ${timer?.[2] === null || run.seed === null ? "anytime" : ""} ${timer ? "armed" : ""}`,
     );
     const values = rows.map(({ name }) => `. ${name}: ${chipsText(getField(view, name))}`).join("");
     const key = `${view.status} ${values} ${marks} ${hasNewStatus} ${event} ${timer?.[0]}`;
@@ -206,9 +206,9 @@ export function createCard(stage, node, { x, y, width, height, rows }, isOnTop) 
       g(drawHeader(view, hasNewStatus), fieldRows, event && drawEvent(event)),
     );
   }
-  /** Show how much of the earliest timer is left at display time u. @param {number} u */
+  /** Show how much of the timer is left at display time u. A scripted run has no clock. @param {number} u */
   function tick(u) {
-    if (!timer || timer[2] === null) return;
+    if (!timer || timer[2] === null || run.seed === null) return;
     const [from, due] = [timer[1], timer[2]].map(run.toDisplayTime);
     const elapsed = clamp((u - from) / (due - from || 1), 0, 1);
     updateAttribute(dial, "stroke-dashoffset", elapsed.toFixed(3));
