@@ -163,7 +163,6 @@ export function mount(element, payload, options = {}) {
     const widths = [picture.el, diagram.el].map((el) => (stage.isCompact() ? box : el).clientWidth);
     if (!widths[1]) return; // detached or hidden
     picture.layout(widths[0], isNarrow);
-    picture.layout(widths[0], isNarrow);
     stage.overlays.layout();
     diagram.layout(widths[1], isNarrow);
     const hasOwnLine = stage.width < WIDE_WIDTH || picture === cards;
