@@ -46,7 +46,7 @@ const scene = {
     ],
     messages: [
         [0, 1, "VoteFor", "red", 1, 4, "deliver"],
-        [0, 1, "VoteFor", "green", 1, 5, "drop"],
+        [0, 1, "VoteFor", "green", 1, 5, "drop", [], ["green"]],
         [1, 0, "Ack", null, 4, null, null],
     ],
     properties: [
