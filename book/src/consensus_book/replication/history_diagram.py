@@ -30,7 +30,7 @@ MAX_DRAWN, MAX_IN_ALT_TEXT, MAX_NUMBERED = 60, 24, 30  # operations
 MIN_LABEL_LENGTH = 6  # a label is omitted if fewer characters fit
 HISTORY_CSS = """.span{stroke-width:2}.span.su{stroke:var(--ink-3)}.core .span{stroke-width:5}
 .label{font-size:13px;fill:var(--ink-2)}
-.core .label{fill:var(--ink);font-weight:650}.rest{opacity:.6}.drop{stroke:var(--line-2);stroke-dasharray:1 4}
+.core .label{fill:var(--ink);font-weight:650}.rest .span{opacity:.6}.drop{stroke:var(--line-2);stroke-dasharray:1 4}
 .axis{stroke:var(--ink-2);stroke-width:1.3}.pending{stroke-dasharray:6 5}""".replace("\n", "")
 
 
