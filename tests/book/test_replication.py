@@ -100,6 +100,7 @@ def test_refutations_open_at_their_turning_points():
     commit, partition = questions.copies_are_enough, questions.leader_knows
     assert [c[A].commit_index for c in commit.run.configurations[commit.step - 1 : commit.step + 1]] == [0, 2]
     assert partition.run.times[partition.step - 1] == partition.run.outages[0].start
+    assert (list_answers(partition.run, BOB), list_answers(partition.run, ALICE)) == (["blue"], ["red", "red"])
 
 
 def test_skipping_a_gap_gives_the_same_log_a_different_state():

@@ -13,7 +13,7 @@ MISCONCEPTIONS = {belief.name: belief for question in QUESTIONS.values() for bel
 DECISION_COUNTS = {  # number of nodes that decide, for runs that violate no property
     "concurrent-requests-conflict": 3, "first-sent-wins": 3, "dead-take-it-along": 3, "all-are-needed": 2,
     "late-is-lost": 5, "proposers-matter-most": 6, "early-timeouts-do-damage": 3, "settled-when-decided": 3,
-    "delivered-means-decided": 0, "promised-is-chosen": 1, "one-leader": 3, "leader-knows": 3,
+    "delivered-means-decided": 0, "promised-is-chosen": 1, "one-leader": 3, "leader-knows": 0,
 }  # fmt: skip
 
 
