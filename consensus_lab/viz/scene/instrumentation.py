@@ -60,11 +60,12 @@ def instrument(function: FunctionType) -> Instrumented | None:
     if code.co_flags & (CO_GENERATOR | CO_COROUTINE | CO_ASYNC_GENERATOR):
         return None
     is_cell = "__file__" not in names and names.get("__name__") in ("__main__", COLLECTED_MODULE)
-    return _instrument(code, "".join(linecache.getlines(code.co_filename, names)), is_cell)
+    is_imported = "__file__" in names and names.get("__name__") != "__main__"
+    return _instrument(code, "".join(linecache.getlines(code.co_filename, names)), is_cell or is_imported)
 
 
 @lru_cache(maxsize=1024)
-def _instrument(code: CodeType, source: str, is_cell: bool) -> Instrumented | None:
+def _instrument(code: CodeType, source: str, renumber: bool) -> Instrumented | None:
     try:
         with warnings.catch_warnings(action="ignore"):  # Python showed them when it first compiled the source
             definition, owner = _index_functions(source)[code.co_name, code.co_firstlineno]
@@ -79,7 +80,7 @@ def _instrument(code: CodeType, source: str, is_cell: bool) -> Instrumented | No
             traced = _find_function(compile_with_sorted_sets(_enclose(rewriter.result, owner, code), FILE))
     except (KeyError, SyntaxError, ValueError, RecursionError):
         return None
-    return Instrumented(traced, rewriter.sites, _build_listing(source, owner or definition, is_cell))
+    return Instrumented(traced, rewriter.sites, _build_listing(source, owner or definition, renumber))
 
 
 @lru_cache(maxsize=64)
@@ -126,15 +127,19 @@ def _find_function(module: CodeType) -> CodeType:
 
 
 @lru_cache(maxsize=256)
-def _build_listing(source: str, block: ast.stmt, is_cell: bool) -> Listing:
-    """Return the listing of a definition. In a notebook it starts at line 1, since a page keeps it but not its cell."""
+def _build_listing(source: str, block: ast.stmt, renumber: bool) -> Listing:
+    """Return the listing of a definition.
+
+    With `renumber` it starts at line 1, so that a class has the same numbers in a notebook cell and in a module.
+    Scripts and the page's editor keep their own numbers, which the reader can see.
+    """
     lines, numbers, hidden = LINE_END.split(source), _list_lines(block), set()
     for node in ast.walk(block):
         if isinstance(node, (ast.ClassDef, ast.FunctionDef)) and len(node.body) > 1 and ast.get_docstring(node):
             docstring = _list_lines(node.body[0])
             if node.lineno < docstring.start and docstring.stop <= node.body[1].lineno:
                 hidden.update(docstring, [] if lines[docstring.stop - 1].strip() else [docstring.stop])
-    indent, offset = lines[block.lineno - 1][: block.col_offset], numbers.start - 1 if is_cell else 0
+    indent, offset = lines[block.lineno - 1][: block.col_offset], numbers.start - 1 if renumber else 0
     rows = [(n - offset, lines[n - 1].removeprefix(indent).expandtabs(4).rstrip()) for n in numbers if n not in hidden]
     return Listing(tuple(rows), offset)
 

@@ -41,7 +41,12 @@ export function measureCard(stage, node, maxWidth) {
   ];
   const widest = widths.reduce((a, b) => Math.max(a, b));
   const width = Math.min(maxWidth, Math.max(MIN_WIDTH, Math.ceil(widest) + 2 * PADDING));
-  let top = HEADER_HEIGHT;
+  const headerLines = views.reduce(
+    (most, view) =>
+      Math.max(most, wrapChips(stage, ...layOutStatus(stage, node, view, width)).length),
+    1,
+  );
+  let top = HEADER_HEIGHT + (headerLines - 1) * LINE_HEIGHT;
   const rows = fields.map(({ name, values }) => {
     const lineCount = values.reduce(
       (most, chips) =>
@@ -70,12 +75,25 @@ function getStatus({ display }, node, view) {
 }
 
 /**
- * Return the timer that is due first. A figure leaves out the timers unless one of them fires.
+ * Return the chips in a card's header, and the width that they may take.
+ *
+ * @type {(stage: Stage, node: number, view: View, cardWidth: number) => [Chip[], number]}
+ */
+function layOutStatus(stage, node, view, cardWidth) {
+  const status = getStatus(stage, node, view);
+  const [, verb, value] = status.match(/^(decided) (.*)/s) ?? [];
+  const space = cardWidth - getBadgeWidth(stage, node) - (findTimer(stage, view) ? 40 : 20);
+  return [verb ? [{ word: verb }, value] : [{ word: status }], space];
+}
+
+/**
+ * Return the timer that is due first. A figure leaves out the timers unless one of them fires,
+ * and once the node has decided.
  *
  * @type {(stage: Stage, view: View) => Timer | undefined}
  */
-const findTimer = ({ run, isCompact }, { timers }) =>
-  run.hasTimeouts || !isCompact()
+const findTimer = ({ run, isCompact }, { state, timers }) =>
+  !isCompact() || (run.hasTimeouts && state !== "decided")
     ? timers?.toSorted((a, b) => (a[2] ?? 1e9) - (b[2] ?? 1e9))[0]
     : undefined;
 
@@ -121,13 +139,9 @@ export function createCard(stage, node, { x, y, width, height, rows }, isOnTop) 
 
   /** @type {(view: View, isNew: boolean) => Element[]} */
   function drawHeader(view, isNew) {
-    const left = badgeWidth + 16;
-    const space = width - left - PADDING - (timer ? 18 : 0);
-    const status = getStatus(stage, node, view);
-    const [, verb, value] = status.match(/^(decided) (.*)/s) ?? [];
-    const chips = verb ? [{ word: verb }, value] : [{ word: status }];
-    const isOneLine = wrapChips(stage, chips, space).length === 1;
-    const words = drawChips(stage, isOneLine ? chips : chips.slice(1), space);
+    const left = badgeWidth + 14;
+    const [chips, space] = layOutStatus(stage, node, view, width);
+    const words = drawChips(stage, chips, space);
     const name = timer && ruler.width(timer[0], 12) + 10 < space - words.width && timer[0];
     return [
       g(
