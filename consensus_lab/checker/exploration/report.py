@@ -10,6 +10,7 @@ from consensus_lab.checker.exploration.engine.successors import StateSpace
 from consensus_lab.checker.exploration.liveness import describe_blocked_timers
 from consensus_lab.checker.exploration.reductions.property_reads import get_reads, restrict_view
 from consensus_lab.checker.results import Report, Result
+from consensus_lab.model.events import FAULTS
 from consensus_lab.model.liveness import LeadsTo
 from consensus_lab.model.local_state import LocalState
 from consensus_lab.model.node import Node
@@ -38,7 +39,7 @@ STOP_REASONS = {
 def build_report(graph: StateGraph) -> Report:
     """Build a report with one result for each of the graph's properties."""
     results = tuple(_build_result(graph, prop) for prop in graph.properties)
-    if obstacle := graph._space.system.runner.set_order_dependence:
+    if obstacle := graph._space.system.runner.set_order_dependence or _explain_tight_bound(graph):
         results = tuple(
             result if result.run else Result(result.name, "inconclusive", graph.system, obstacle) for result in results
         )
@@ -59,6 +60,20 @@ def build_report(graph: StateGraph) -> Report:
         coverage += f", starting after step {len(graph._start)}"
     notes = _describe_unused_handlers(graph._space) if graph.complete and not len(graph._start) else ()
     return Report(results, graph.system, coverage, notes, str(graph._search.constraint or ""))
+
+
+def _explain_tight_bound(graph: StateGraph) -> str:
+    """Say whether the bound excludes every first step or a whole class of messages, or return "" if it doesn't."""
+    space, keys, advice = graph._space, graph._parents, "raise capacity or loosen bound"
+    if not space.has_cut or graph._expanded < len(graph):
+        return ""
+    first = [key for event, key in space.steps(next(iter(keys))) if not isinstance(event, FAULTS)]
+    if first and all(map(space.is_cut, first)):
+        return f"every first step leaves the bound; {advice}"
+    for name, mask in sorted(space.group_messages().items()):
+        if all(space.is_cut(key) for key in keys if key & mask) and any(key & mask for key in keys):
+            return f"no {name} message is ever delivered, because sending one leaves the bound; {advice}"
+    return ""
 
 
 def _describe_unused_handlers(space: StateSpace) -> tuple[str, ...]:

@@ -13,6 +13,7 @@ from consensus_lab import (
     RecordingNode,
     System,
     Termination,
+    Validity,
     always,
     every_step,
     explore,
@@ -177,6 +178,41 @@ def test_the_search_of_histories_is_bounded_too():
     assert explore(system, properties=properties, bound=lambda c: c[0].count < 5).violations
 
 
+class Burst(Node):
+    """Sends three frames in one step, `at_once` or after an acknowledgment. Receiving one violates Validity."""
+
+    at_once = True
+
+    def propose(self, value):
+        self.send(self.id if self.at_once else 1, Ack(0))
+
+    def receive(self, sender, message):
+        if isinstance(message, Frame):
+            self.decide("junk")
+        else:
+            for data in DATA:
+                self.send(1 - self.id, Frame(0, data))
+
+
+@every_engine
+@pytest.mark.parametrize("network", ["reliable", "fifo"])
+@pytest.mark.parametrize("at_once, reason", [(True, "every first step"), (False, "no Frame message is ever delivered")])
+def test_a_capacity_that_a_protocol_never_fits_in_proves_nothing(engine, network, at_once, reason):
+    protocol, options = type("Bursts", (Burst,), {"at_once": at_once}), {"network": network, "crashes": 1}
+    system, properties = System(protocol, 2, {0: "red"}, **options), [Validity()]
+    graph = explore(system, properties=properties, capacity=2, engine=engine)
+    for check in graph, verdict(protocol, 2, proposals={0: "red"}, capacity=2, **options):
+        result = check.results["Validity"]
+        assert result.status == "inconclusive" and reason in result.reason and "raise capacity" in result.reason
+    assert explore(system, properties=properties, capacity=3, engine=engine).violations
+
+
+def test_a_bound_that_excludes_every_first_step_still_finds_violations():
+    properties = [always(lambda c: c[0].count < 1), always(lambda c: c[0].count < 2)]
+    graph = explore(COUNTER, properties=properties, bound=lambda c: c[0].count < 1)
+    assert [result.status for result in graph.results] == ["violated", "inconclusive"]
+
+
 def test_verdict_passes_its_bound_on():
     report = verdict(Counter, 1, crashes=0, bound=lambda c: c[0].count < 3)
     assert "bounded by c[0].count < 3" in report.scope and "leave the bound" in report["Termination"].reason
@@ -243,6 +279,10 @@ def check_against_oracle(seed):
     if status == "holds":
         status = naive_status(system, [c for c in inside if c not in backlogs], cut)
     if waiting and not any(map(bound, waiting)):
+        status = "inconclusive"
+    first = [after for event, after in system.successors(system.initial()) if not isinstance(event, FAULTS)]
+    senders = [c for c in depths if c.network]
+    if status == "holds" and any(group and not any(map(bound, group)) for group in (first, senders)):
         status = "inconclusive"
     properties = Termination(), every_step(step, "Step")
     for options in SEARCHES:

@@ -92,6 +92,14 @@ class Encoding:
         }
         return pending, proposed, Budgets(**remaining)
 
+    def group_messages(self) -> dict[str, int]:
+        """Return the bits of the messages of each class, by its name."""
+        masks: dict[str, int] = {}
+        for bit in iter_bits(self.message_mask):
+            name = type(self._items[bit][2]).__name__
+            masks[name] = masks.get(name, 0) | bit
+        return masks
+
     def local(self, node: int, key: int) -> LocalState:
         """Return the local state of `node`."""
         return self._locals[node][key & self.state_masks[node]]
