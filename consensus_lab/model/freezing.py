@@ -374,7 +374,7 @@ def is_same_value(a: Value, b: Value) -> bool:
 
 
 def is_same_decision(a: Value, b: Value) -> bool:
-    """Return whether two frozen values are the same, apart from what the ``__eq__`` of a user's class ignores."""
+    """Return whether two frozen values are the same, apart from what the ``__eq__`` of their class ignores."""
     if is_same_value(a, b):
         return True
     if _has_own_equality(a.__class__) or _has_own_equality(b.__class__):
@@ -406,7 +406,8 @@ def _list_compared_parts(value: Any) -> tuple[type, Sequence[Value]]:
     if type(value) is FrozenObject:
         return cls, sorted(value.frozen_attributes.items())
     if isinstance(value, Frozen):
-        return value.origin, [*value.contents()]
+        items = [item for item in value.contents() if value.origin is not Counter or item[1] != 0]
+        return value.origin, [value.origin, *items]
     return cls, [*frozenset(value)] if cls is SortedFrozenSet else (_part_getters[cls] or _get_no_parts)(value)
 
 

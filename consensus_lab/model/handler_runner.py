@@ -266,7 +266,7 @@ class HandlerRunner:
 
     def _initialize(self, node_id: int, trial: Trial) -> LocalState:
         cls = self.classes[node_id]
-        local = LocalState.create(tuple(cls.state_defaults.values()), (), ())
+        local = LocalState.create(cls._read_defaults(), (), ())  # pyright: ignore[reportPrivateUsage]
         if cls.__init__ is not object.__init__:
             node = self.instantiate(node_id, local, _reject_action)
             arguments, keywords = thaw(cls.init_arguments)

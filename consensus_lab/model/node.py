@@ -78,7 +78,7 @@ class Node:
 
     # Set by `__init_subclass__`.
     state_defaults: ClassVar[dict[str, Value]]
-    _declared: ClassVar[dict[str, Value]]
+    _declared: ClassVar[list[str]]
     _attribute_names: ClassVar[frozenset[str]] = frozenset()  # every attribute an instance may have
     _get_fields: ClassVar[Callable[[Any], tuple[Any, ...]]]
     _field_labels: ClassVar[tuple[str, ...]]  # the fields, as error messages name them
@@ -107,7 +107,8 @@ class Node:
         in_init = _find_created_fields(cls, "__init__", "__post_init__")
         in_start = _find_created_fields(cls, "start")
         created = [name for name in in_init + in_start if name not in (*declared, *IDENTITY)]
-        cls.state_defaults = declared | {name: _freeze_default(cls, name) for name in created}
+        cls.state_defaults = dict.fromkeys(declared + created)
+        cls._read_defaults()
         cls._field_labels = tuple(f"self.{name}" for name in cls.state_defaults)
         cls.created_in_start = frozenset(created).difference(in_init)
         cls._get_fields, cls._variants = staticmethod(make_tuple_getter(list(cls.state_defaults))), {}
@@ -237,6 +238,12 @@ class Node:
     # -- Internal: used by the handler runner --
 
     @classmethod
+    def _read_defaults(cls) -> tuple[Value, ...]:
+        """Update `state_defaults` from the class attributes, which can be edited at any time, and return its values."""
+        cls.state_defaults = {name: _freeze_default(cls, name) for name in cls.state_defaults}
+        return tuple(cls.state_defaults.values())
+
+    @classmethod
     def _instantiate(
         cls, node_id: int, nodes: range, addresses: range, local: LocalState,
         choose: Callable[[tuple[Value, ...]], Value], invoke: Callable[..., object],
@@ -325,19 +332,17 @@ def _validate_methods(cls: type[Node]) -> None:
             )
 
 
-def _collect_fields(cls: type[Node]) -> tuple[dict[str, Value], dict[str, Value]]:
-    """Return the frozen defaults of the class's own fields, and those of all its fields including inherited ones."""
-    inherited: dict[str, Value] = {}
-    for base in reversed(cls.__mro__[1:]):  # same inheritance rules as dataclass fields
-        inherited |= base.__dict__.get("_declared", {})
+def _collect_fields(cls: type[Node]) -> tuple[list[str], list[str]]:
+    """Return the fields that the class declares, and all its declared fields in the order of a dataclass."""
+    inherited = [name for base in reversed(cls.__mro__[1:]) for name in base.__dict__.get("_declared", ())]
     names = [
         name for name, kind in cls.__annotations__.items() if not str(kind).startswith(("ClassVar", "typing.ClassVar"))
     ]
     for name in names:
         if name not in cls.__dict__ and name not in _find_created_fields(cls, "__init__", "__post_init__", "start"):
             raise ProtocolError(f"{cls.__name__}.{name} has no default; add one: {name}: ... = None")
-    declared = {name: _freeze_default(cls, name) for name in (*names, *inherited) if name in cls.__dict__}
-    return declared, inherited | declared
+    declared = [name for name in names if name in cls.__dict__]
+    return declared, inherited + declared
 
 
 def _freeze_default(cls: type[Node], name: str) -> Value:

@@ -88,6 +88,10 @@ class Trial:
             seen = self._seen[id(container)] = container, items, [items[i] for i in order] or items
         return seen[2]
 
+    def forget_order(self, container: object) -> None:
+        """Let a set that has changed take a new order, even if it gets the same items back."""
+        self._seen.pop(id(container), None)
+
     def get_stand_in(self, items: set[Any] | frozenset[Any]) -> Any:
         """Return the sorted counterpart of a built-in set. Changing it also changes the original."""
         stand_in = self._stand_ins.get(id(items))
@@ -156,12 +160,30 @@ def _write_through(method: Callable[..., Any]) -> Callable[..., Any]:
     """Wrap a method that changes a set, so that it also changes the set that it stands in for."""
 
     def wrapper(self: set[Any], *arguments: object) -> Any:
-        result = method(self, *arguments)
-        if (trial := _current.trial) and id(self) in trial.originals:
-            _copy_items(self, trial.originals[id(self)])
+        size, result = len(self), method(self, *arguments)
+        if trial := _current.trial:
+            if len(self) != size:
+                trial.forget_order(self)
+            if id(self) in trial.originals:
+                _copy_items(self, trial.originals[id(self)])
         return result
 
     return wrapper
+
+
+def _iterate_unchanged(current: set[Any], items: list[Any]) -> Iterator[Any]:
+    """Yield the `items` that a set had when the iteration began, and fail as Python does if its size changes."""
+    for item in items:
+        if len(current) != len(items):
+            break
+        yield item
+    if len(current) != len(items):
+        raise RuntimeError("Set changed size during iteration")
+    if not current.issuperset(items):
+        raise ProtocolError(
+            "it replaces an item of a set while looping over it, so Python may or may not visit the new item; loop "
+            "over sorted(...) instead"
+        )
 
 
 class _StandIn(type):
@@ -206,6 +228,9 @@ class SortedSet(SortedIteration, set[Any], metaclass=_StandIn):
     """A set that iterates in canonical order, as do the results of its operators."""
 
     __slots__ = ()
+
+    def __iter__(self) -> Iterator[Any]:
+        return _iterate_unchanged(self, arrange(self, self._sort()))
 
     def pop(self) -> Any:
         """Remove and return the first item."""

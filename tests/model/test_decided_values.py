@@ -1,6 +1,6 @@
 """Properties see and compare decisions as ordinary Python values."""
 
-from collections import Counter, deque
+from collections import Counter, defaultdict, deque
 from dataclasses import dataclass, field
 
 import pytest
@@ -92,6 +92,29 @@ def test_agreement_and_validity_use_the_equality_of_a_class(cls, wrap):
     properties = [Agreement(), Validity(also=[wrap(cls("x", 9))])]
     assert explore(System(Tagger, 2, {0: "x", 1: "x"}), properties=properties).results
     assert len(explore(System(Tagger, 2, {0: "x", 1: "y"}), properties=properties).violations) == 2
+
+
+@pytest.mark.parametrize("wrap", [lambda x: x, lambda x: [(x, 1)], Note])
+@pytest.mark.parametrize(
+    "first, second",
+    [
+        (Counter(a=1), Counter(a=1, b=0)),
+        (Counter(), Counter(b=0)),
+        (Counter(a=1), Counter(a=1, b=-1)),
+        ({"a": 1}, {"a": 1, "b": 0}),
+        (defaultdict(int), defaultdict(list)),
+        (deque(), deque(maxlen=1)),
+    ],
+)
+def test_agreement_compares_containers_as_python_does(first, second, wrap):
+    values = wrap(first), wrap(second)
+
+    class Picker(Decider):
+        def propose(self, value):
+            self.decide(values[self.id])
+
+    system = System(Picker, 2, {0: "go", 1: "go"})
+    assert bool(explore(system, properties=[Agreement()])) == (first == second)
 
 
 def test_comparing_copies_of_a_dataclass_by_identity_is_rejected():

@@ -37,8 +37,10 @@ def pick(value):
 
 
 class Picker(Base):
+    is_selfish: bool = False
+
     def propose(self, value):
-        self.decide(pick(value))
+        self.decide(value if self.is_selfish else pick(value))
 
 
 CHECKS = {
@@ -60,6 +62,34 @@ def test_edited_helper_is_rechecked(name, from_graph, monkeypatch):
     assert "Agreement" not in CHECKS[name](system, run)
     monkeypatch.setitem(globals(), "pick", lambda value: value)
     assert "Agreement" in CHECKS[name](system, run)
+
+
+@pytest.mark.parametrize("name", CHECKS)
+def test_edited_default_is_rechecked(name, monkeypatch):
+    run = simulate(system := System(Picker, 2, {0: "red", 1: "blue"}))
+    assert "Agreement" not in CHECKS[name](system, run)
+    monkeypatch.setattr(Picker, "is_selfish", True)
+    assert "Agreement" in CHECKS[name](system, run)
+
+
+def test_defaults_are_looked_up_like_any_class_attribute():
+    class Parent(Base):
+        quorum: int = 2
+        log: list = []
+
+    class Child(Parent):
+        def __init__(self, extra=0):
+            self.total = self.quorum + extra
+
+    class Mixin:
+        quorum = 7
+
+    system = System([Parent, Child, Child(extra=10), type("Mixed", (Mixin, Parent), {})])
+    Parent.log.append("x")
+    Child.quorum = 1
+    initial = system.initial()
+    assert [(node.quorum, node.log) for node in initial] == [(2, ["x"]), (1, ["x"]), (1, ["x"]), (7, ["x"])]
+    assert initial[2].total == 11
 
 
 def test_widget_runs_the_edited_helper(monkeypatch):

@@ -12,6 +12,7 @@ from itertools import chain, islice, permutations
 import pytest
 
 from consensus_lab import Agreement, Message, Node, Run, System, always, explore, fuzz, never, simulate, verdict
+from consensus_lab.model.errors import ProtocolError
 from consensus_lab.model.ordering import Iteration
 from consensus_lab.protocols import Synod
 from consensus_lab.protocols.paxos import within
@@ -464,6 +465,66 @@ def test_checking_a_plain_set_does_not_change_what_code_does(pick):
     code = pick.__code__
     assert list_decisions(make_picker(None, pick)) == {True}
     assert pick.__code__ is code and Words.__bases__ == (set,)
+
+
+def remove_each(words):
+    for word in words:
+        words.remove(word)
+
+
+def add_after_iter(words):
+    iterator = iter(words)
+    words |= {"z"}
+    next(iterator)
+
+
+@pytest.mark.parametrize("change", [remove_each, add_after_iter, lambda words: words.update(w * 2 for w in words)])
+@pytest.mark.parametrize("source", [lambda words: words, lambda _: {"a"}, *(lambda _, f=f: f() for f in SET_SOURCES)])
+def test_changing_the_size_of_a_set_while_iterating_fails_as_in_python(source, change):
+    with pytest.raises(RuntimeError) as expected:
+        change(source({"a", "b"}))
+    system = make_picker({"a", "b"}, lambda words: change(source(words)) or "done")
+    for check in explore(system), fuzz(system, schedules=1):
+        assert f"RuntimeError: {expected.value} (test_ordering.py" in check.results["Assertion"].reason
+
+
+def test_replacing_an_item_of_a_set_while_iterating_is_rejected():
+    def capitalize(words):
+        for word in words:
+            words ^= {word, word.upper()}
+
+    with pytest.raises(ProtocolError, match=r"replaces an item of a set .* sorted"):
+        explore(make_picker({"a", "b"}, capitalize))
+
+
+def test_set_can_change_in_a_loop_that_stops_or_uses_a_copy():
+    def remove_all(words):
+        for word in words:
+            words.remove(word)
+            break
+        for word in list(words):
+            words.remove(word)
+        return len(words)
+
+    assert list_decisions(make_picker(set("abc"), remove_all)) == {0}
+
+
+def test_set_that_gets_an_item_back_may_have_a_new_order():
+    def pop_twice(words):
+        words.add(first := words.pop())
+        return words.pop() == first
+
+    assert "order of a set" in explore(make_picker(set("abc"), pop_twice)).results["Agreement"].reason
+
+
+def test_choosing_in_a_loop_over_a_set_names_the_line_and_the_fix():
+    class Chooser(Base):
+        def propose(self, value):
+            for peer in {1, 2}:
+                self.send(peer, Note(self.choose([0, 1])))
+
+    reason = explore(System(Chooser, 3, {0: "go"}), properties=[always(len)]).results.rows[0].reason
+    assert "for peer in {1, 2}:" in reason and "loop over sorted(...)" in reason
 
 
 def test_property_that_depends_on_set_order_is_inconclusive():

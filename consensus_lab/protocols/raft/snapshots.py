@@ -39,8 +39,8 @@ class SnapshotRaft(Raft):
     snapshot_threshold = 8  # compact the log when it holds more applied entries than this
 
     def __init_subclass__(cls, **options: object) -> None:
+        cls.snapshot = cls.state
         super().__init_subclass__(**options)
-        cls.state_defaults["snapshot"] = cls.state_defaults["state"]
 
     def restart(self):
         self.restore_snapshot()
