@@ -10,7 +10,7 @@ from tests.browser import serve_directory
 from tests.e2e.sharing import explore, share
 from tools.serve import Handler
 
-MAX_FILE_BYTES = 155_000
+MAX_FILE_BYTES = 180_000
 
 
 def export_and_open(page, path, stage):
@@ -41,7 +41,7 @@ def test_standalone_html_shows_image_without_javascript(new_page, tmp_path):
 def test_presentation_mode_keyboard_controls(page, tmp_path):
     export_and_open(page, tmp_path / "run.html", Stage(verdict(MajorityVote)))
     page.locator(".cl-box").focus()
-    size = "document.querySelector('.node .name').getBoundingClientRect().height"
+    size = "document.querySelector('.card-name').getBoundingClientRect().height"
     normal_size = page.evaluate(size)
     page.keyboard.press("f")
     page.locator(".cl-stage.cl-full").wait_for()

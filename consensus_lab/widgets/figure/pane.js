@@ -41,6 +41,7 @@ export function createPane(payload, side, modules, options) {
   const strip = modules.code && stage.run.code ? modules.code.createStrip(stage) : null;
   if (strip) el.append(strip.el);
   let viewHeight = Infinity;
+  let stopsRun = stage.run; // a fork is drawn once before its stops are loaded
 
   /**
    * A figure has no controls for choosing further events, so simulate the rest of each fork.
@@ -112,6 +113,7 @@ export function createPane(payload, side, modules, options) {
     /** Compute the stops of the current run. Captions apply only to the run they were written for. */
     loadStops() {
       const { run, position } = stage;
+      stopsRun = run;
       const narration = position.seed === 0 && narrations[position.branch];
       pane.stops = placeStops(run, narration || chooseMoments(run), view !== "spacetime");
       header.replaceChildren(status, ...pane.stops.map(({ k }) => h("div", renderStatus(k))));
@@ -123,7 +125,8 @@ export function createPane(payload, side, modules, options) {
      * @param {number} [u] the display time, if it isn't exactly the position's
      */
     seek(position, u = toDisplayTime(pane.stops, position)) {
-      const moments = pane.stops.slice(Math.floor(position), Math.floor(position) + 2);
+      const i = Math.floor(position);
+      const moments = stage.run === stopsRun ? pane.stops.slice(i, i + 2) : [];
       if (moments[0] !== stage.moments[0]) stage.frame.invalidate();
       stage.moments = moments;
       widget.seek(u);

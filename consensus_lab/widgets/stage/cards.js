@@ -105,7 +105,7 @@ export function createCards(stage) {
     const el = g(
       attrs({ role: "button", "data-m": m.id, "data-slot": m.slot, "aria-label": label }),
       g(attrs({ class: "as-pill" }), pill.el, note),
-      g(attrs({ class: "as-dot" }), circle("hit", 12), circle("speck", DOT_SIZE / 2 - 1)),
+      g(attrs({ class: "as-dot" }), circle("hit", 14), circle("speck", DOT_SIZE / 2 - 1)),
     );
     const angle = toDegrees(Math.atan2(curve[5] - curve[3], curve[4] - curve[2]));
     const end = path("end", "", { transform: `${translate(curve[4], curve[5])}rotate(${angle})` });
