@@ -61,10 +61,10 @@ def explore(
         Follow only runs in which this stays true, like a ``CONSTRAINT`` in TLC. A configuration in which it is false is
         counted and its invariants are checked, but no event is applied to it. "Holds" then covers the runs within the
         bound. A liveness property is inconclusive if a run has to leave the bound while the property is waiting,
-        unless that is only because it let messages pile up. Nothing holds if the bound excludes every first step, or
-        every message of some class.
+        unless that is only because it let messages pile up. Nothing holds if the bound excludes every first step.
     capacity : int, optional
-        A bound on the number of messages in flight from any node to any other. Not for lossy networks.
+        A bound on the number of messages in flight from any node to any other. Not for lossy networks. Nothing
+        holds if it excludes every message of some class.
     stop_on_violation : bool
         Stop shortly after finding a violation. The counterexample is still a shortest one.
     after : Run, optional

@@ -70,7 +70,9 @@ def _explain_tight_bound(graph: StateGraph) -> str:
     first = [key for event, key in space.steps(next(iter(keys))) if not isinstance(event, FAULTS)]
     if first and all(map(space.is_cut, first)):
         return f"every first step leaves the bound; {advice}"
-    for name, mask in sorted(space.group_messages().items()):
+    # Only a search with a capacity is sure to keep every message, so that reduction can't change the answer.
+    has_capacity = graph._search.constraint and graph._search.constraint.capacity
+    for name, mask in sorted(space.group_messages().items()) if has_capacity else ():
         if all(space.is_cut(key) for key in keys if key & mask) and any(key & mask for key in keys):
             return f"no {name} message is ever delivered, because sending one leaves the bound; {advice}"
     return ""

@@ -281,8 +281,7 @@ def check_against_oracle(seed):
     if waiting and not any(map(bound, waiting)):
         status = "inconclusive"
     first = [after for event, after in system.successors(system.initial()) if not isinstance(event, FAULTS)]
-    senders = [c for c in depths if c.network]
-    if status == "holds" and any(group and not any(map(bound, group)) for group in (first, senders)):
+    if status == "holds" and first and not any(map(bound, first)):
         status = "inconclusive"
     properties = Termination(), every_step(step, "Step")
     for options in SEARCHES:

@@ -20,17 +20,17 @@ class Constraint(Property):
     name = "bound"
 
     def __init__(self, bound: Condition | None, capacity: int | None) -> None:
-        self._bound, self._capacity = bound, capacity
+        self._bound, self.capacity = bound, capacity
 
     def __str__(self) -> str:
-        parts = [f"at most {format_count(self._capacity, 'message')} per channel"] if self._capacity else []
+        parts = [f"at most {format_count(self.capacity, 'message')} per channel"] if self.capacity else []
         return ", ".join([*parts, *([f"bounded by {describe_function(self._bound)}"] if self._bound else [])])
 
     def check(self, configuration: Configuration) -> CheckResult:
         """Return None if `configuration` is within the bound."""
-        if self._capacity:
+        if self.capacity:
             lengths = Counter((sender, to) for sender, to, _, _ in configuration.network if sender != to)
-            if max(lengths.values(), default=0) > self._capacity:
+            if max(lengths.values(), default=0) > self.capacity:
                 return (), "raise capacity"
         return None if not self._bound or evaluate_condition(self._bound, configuration) else ((), "loosen bound")
 
