@@ -35,7 +35,7 @@ def test_key_moments(site, new_page, name, width, height, limit):
     page.goto(f"{site}/book/{name}.html")
     page.add_style_tag(
         content="""html .cl-spoiler { display: block !important }
-        .cl-pane-head, .cl-code-strip, .cl-narration, .cl-transport > :not(.cl-track) { opacity: 0 }"""
+        .cl-pane-head, .cl-excerpt { opacity: 0 }"""
     )
     page.evaluate("for (const details of document.querySelectorAll('details')) details.open = true")
     assert name not in CHAPTERS or not page.locator("[data-widget=stage]").count(), "chapters use Figure, not Stage"

@@ -70,7 +70,8 @@ export function drawLabels(stage, { toX, toY, bounds, traceArrow, drawArrow }) {
     /** @type {Chip[]} */
     const chips = [];
     if (VERBS[kind]) chips.push({ word: VERBS[kind] }, ...(printed ? [printed] : []));
-    if (mark === "decide") chips.push({ word: "decides" }, run.states[j][node].value ?? []);
+    const decided = mark === "decide" && run.states[j][node].value; // a log server shows no decision
+    if (decided) chips.push({ word: "decides" }, decided);
     if (stopped) chips.push({ word: stopped });
     const isFocused = j > focus.since && focus.nodes.includes(node);
     const style = stopped
