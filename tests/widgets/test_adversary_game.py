@@ -1,6 +1,7 @@
 """Tests for the AdversaryGame widget and its request handlers."""
 
 import json
+import linecache
 from types import SimpleNamespace
 
 import pytest
@@ -179,14 +180,15 @@ def test_adversary_keeps_ben_or_undecided():
         assert (status["state"], status["rounds"], status["kept"]) == ("bivalent", rounds, len(run))
 
 
-def test_page_and_kernel_replies_match_for_custom_protocol():
+def test_page_and_kernel_replies_match_for_custom_protocol(monkeypatch):
     source = (
         "from consensus_lab import Message, Node\n\nclass Say(Message):\n    value: object\n\n"
         "class Loud(Node):\n    def propose(self, value):\n        self.broadcast(Say(value))\n\n"
         "    def receive(self, sender, message):\n        self.decide(message.value)\n"
     )
-    names = {"__name__": "chapter"}
-    exec(source, names)
+    names = {"__name__": "__main__"}
+    monkeypatch.setitem(linecache.cache, "<cell>", (len(source), None, source.splitlines(True), "<cell>"))  # as IPython
+    exec(compile(source, "<cell>", "exec"), names)
     widget = AdversaryGame([names["Loud"]])
     data = widget.payload["opponents"][0]["stage"]["entries"][0]["seeds"][0][0]["run"]
     for action in ("status", "hint", "adversary"):

@@ -5,6 +5,7 @@ import { isPresent } from "../../shared/values.js";
 import { chipsHtml } from "../chips.js";
 
 const STRIP_LINES = 3;
+const RESTART_NOTE = "A restart resets every field that isn’t listed in durable.";
 const KEYWORDS =
   "and as assert break case class continue def del elif else except finally for if in is lambda " +
   "match not or pass raise return try while with";
@@ -83,7 +84,9 @@ export function createStrip(stage) {
     const step = run.steps[k - 1];
     if (!isPresent(step?.line)) {
       const isFault = step && ["crash", "drop", "duplicate"].includes(step.kind);
-      return el.replaceChildren(isFault ? h("p", "No code runs in this step.") : "");
+      const text =
+        step?.kind === "restart" ? RESTART_NOTE : isFault && "No code runs in this step.";
+      return el.replaceChildren(text ? h("p", text) : "");
     }
     const notes = getNotes(run, k);
     const { line = "" } = stage.getFocus();
