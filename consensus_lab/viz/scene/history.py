@@ -82,7 +82,6 @@ def _iter_ballot_cells(view_model: RunViewModel, acceptors: list[int], first_ste
     for ballot, k in first_steps.items():
         yield k, rows[ballot], 0, [to_box(view_model.print_field("ballot", ballot))], False
     promised: dict[int, int] = {}  # the row of each acceptor's current promise
-    promises = set()  # every (row, acceptor) so far
     voters, chosen = {row: {} for row in rows.values()}, {row: {} for row in rows.values()}
     for k, i, fields in _iter_states(view_model, acceptors):
         column, before, vote = acceptors.index(i) + 1, promised.get(i, -1), fields.get("accepted")
@@ -94,15 +93,13 @@ def _iter_ballot_cells(view_model: RunViewModel, acceptors: list[int], first_ste
             if is_quorum({node for node, values in voters[row].items() if vote[1] in values}):
                 chosen[row][vote[1]] = value[0]
         if promised[i] > before and i not in voters[promised[i]]:
-            promises.add((promised[i], i))
             yield k, promised[i], column, [{"word": "promised"}], False
         if k and isinstance(event := view_model.run.events[k - 1], Deliver) and (stop := view_model.find_stop(k)):
             ballot = getattr(event.envelope.message, "ballot", None)
             row = rows.get(ballot, before)
             is_request = row < before and view_model.run.events[first_steps[ballot] - 1].node != i
             if is_request and i not in voters[row]:
-                words = ["promised,", stop] if (row, i) in promises else [stop]
-                yield k, row, column, [{"word": word} for word in words], False
+                yield k, row, column, [{"word": stop}], False
         for row, since in enumerate(first_steps.values()):
             if chosen[row]:
                 yield k, row, len(acceptors) + 1, [*chosen[row].values(), {"word": "chosen"}], False

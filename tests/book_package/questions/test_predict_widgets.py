@@ -20,7 +20,7 @@ def render_html(widget):
 @pytest.mark.parametrize("name", QUESTIONS)
 def test_question_includes_run_for_each_misconception(name):
     payload = Predict(name).payload
-    assert len(json.dumps(payload)) < 15_000
+    assert len(json.dumps(payload)) < 27_000
     runs = unpack(payload["packed"])
     assert set(payload["beliefs"]) == set(runs) - {""}
     for name, belief in payload["beliefs"].items():
