@@ -90,7 +90,7 @@ def test_ballot_is_outbid_once_no_quorum_can_accept_it(protocol, stop):
     run = deliver(deliver(start_ballot(protocol), Prepare, (0, 2)), Promise, (2, 0)).then(Propose(1, "blue"))
     assert 4 not in read_history(run)[0]
     run = deliver(deliver(run, Prepare, (1, 2)), Accept, (0, 2), (0, 1))
-    assert read_history(run)[0] == {0: "1A", 1: "accepted red", 2: stop, 3: f"promised, {stop}", 4: "outbid"}
+    assert read_history(run)[0] == {0: "1A", 1: "accepted red", 2: stop, 3: stop, 4: "outbid"}
     assert build_scene(run, valencies=False)["steps"][-1]["stopped"] == stop
 
 
