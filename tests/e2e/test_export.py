@@ -72,7 +72,7 @@ def test_stage_embeds_cross_origin(site, new_page, tmp_path):
         host_page = new_page(width=900)
         host_page.goto(f"{origin}/mine.html")
         frame = host_page.frame_locator("iframe")
-        frame.locator(".cl-embed .cl-narration > [aria-live]", has_text="A proposes red, votes").wait_for()
+        frame.locator(".cl-embed .cl-narration > [aria-live]", has_text="A proposes red, and asks").wait_for()
         assert frame.get_by_role("heading").count() == 0, "the chapter is hidden"
         link = frame.get_by_role("link", name="Open this run in Consensus Lab")
         assert "embed" not in link.get_attribute("href") and "#run=" in link.get_attribute("href")

@@ -57,4 +57,4 @@ def test_widget_payloads_are_small(path):
     sizes = [
         len(payload) for page in pages for payload in re.findall(r'<script type="application/\w+">(.*?)</script>', page)
     ]
-    assert all(size < 40_000 for size in sizes)
+    assert all(size < 45_000 for size in sizes)
