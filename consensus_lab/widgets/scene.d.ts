@@ -120,7 +120,7 @@ interface Scene extends OverlayParts {
 
 /** A serialized run. JavaScript reads it only to find the common prefix of two runs. */
 interface RunJson {
-    system?: { n: number; links?: number[][] };
+    system?: { n: number; proposals?: unknown[]; links?: number[][] };
     outages?: [start: number, end: number | null, links: number[][]][];
     events?: [unknown, number][];
     [name: string]: unknown;

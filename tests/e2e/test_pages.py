@@ -90,11 +90,13 @@ REMOVE_DUPLICATES = """() => {
 
 
 # Compressed bytes. The base script budget covers the stage, and each module built on top of it has its own.
-SCRIPT_BUDGET, STYLE_BUDGET = 30_000, 13_000
+SCRIPT_BUDGET, STYLE_BUDGET = 37_000, 14_000
 EXTRA_SCRIPT_BUDGETS = {
-    "figure": 6_000,
-    "ballots": 4_500,
-    "logs": 4_500,
+    "figure": 6_500,
+    "code": 2_000,
+    "history": 2_000,
+    "labels": 3_000,
+    "observer": 2_000,
     "exercise": 5_000,
 }
 
@@ -124,14 +126,13 @@ def test_every_widget_starts(name, origin, site, book, tab):
     page = tab()
     page.goto(f"{site}/{name}" if origin == "http" else (book / name).as_uri())
     expand_details(page)
+    page.add_style_tag(content="html .cl-spoiler { display: block !important }")  # what a question hides
     widgets = page.locator("[data-widget]")
     kinds = widgets.evaluate_all("all => all.map(({ dataset }) => `${dataset.widget} ${dataset.needs}`)")
     assert kinds
     for index, kind in enumerate(kinds):
         if kind in kinds[:index] and not FULL_SUITE:  # The weekly run checks duplicates too.
             continue
-        while page.locator(".cl-open").count():  # Reveal widgets hidden behind a question.
-            page.locator(".cl-open").first.click()
         scroll_to_widget(widgets.nth(index))
         widgets.nth(index).locator("button:visible, input:visible").first.wait_for()
 

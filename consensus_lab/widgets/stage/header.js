@@ -46,7 +46,10 @@ export function renderHeader(stage) {
   const parts = [run.protocol, nodes, `${run.network} network`, seed];
   meta.textContent = parts.filter(isPresent).join(", ");
   box.setAttribute("aria-label", `${run.title}: a run of ${run.protocol} on ${nodes}`);
-  dom.playback.newSeed.hidden = seeds.length < 2 && !isPresent(stage.branches()[0].seed);
+  // A scripted run can be simulated afresh if its system says what the nodes propose.
+  const canSimulate = stage.request && !run.annotation && run.run.system?.proposals?.length;
+  dom.playback.newSeed.hidden =
+    seeds.length < 2 && !isPresent(stage.branches()[0].seed) && !canSimulate;
   branches.hidden = stage.branches().length < 2;
   undo.hidden = !requests.undoCount();
   strip.replaceChildren(
