@@ -70,7 +70,7 @@ def test_pyodide_replies_match_cpython(page, site, book, use_snapshot):
     connect_pyodide(page, site, book, use_snapshot)
     run = first_run(book)
     messages = [
-        {"type": "extend", "run": run, "at": 4, "event": {"kind": "deliver", "msg": 2}},
+        {"type": "extend", "run": run, "at": 2, "event": {"kind": "deliver", "msg": 2}},
         {"type": "continue", "run": run, "at": 9, "seed": 5},
         {"type": "seed", "run": run, "seed": 11},
         {"type": "extend", "run": run, "at": 4, "event": {"kind": "crash", "node": 77}},

@@ -4,9 +4,9 @@ import pytest
 from playwright.sync_api import expect
 
 from consensus_book.voting import vote_in_turn
-from consensus_lab import Crash, Propose, Run, System, Timeout
+from consensus_lab import Crash, Propose, Run, System, Timeout, simulate
 from consensus_lab.protocols import TieBreakVote
-from consensus_lab.widgets import Figure
+from consensus_lab.widgets import Figure, Stage
 
 A, B, C, D, E = range(5)
 SYSTEM = System(TieBreakVote, 5, {A: "red", D: "blue"}, crashes=1, timeouts=None)
@@ -87,3 +87,11 @@ def test_frame_is_the_same_in_both_directions(vote):
 @pytest.mark.parametrize("scheme", ["light", "dark"])
 def test_is_accessible(vote, axe, scheme):
     assert not axe(vote(1, color_scheme=scheme), "#here")
+
+
+def test_dot_stays_under_the_pointer_until_it_is_clicked(show):
+    page = show(Stage(simulate(System(TieBreakVote, 7, {A: "red", D: "blue"}), seed=3), step=6))
+    message = page.locator(".dot-message").last.get_attribute("data-m")
+    page.locator(f".msg[data-m='{message}']").hover()
+    page.locator(f".dot-message.hovered[data-m='{message}']").click()
+    assert page.locator(f".msg[data-m='{message}']").get_attribute("aria-pressed") == "true"

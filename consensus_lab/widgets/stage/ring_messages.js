@@ -181,9 +181,9 @@ export function createMessages(stage, listObstacles) {
    * @param {number[]} focus
    */
   function frame(focus) {
-    const { run, hoveredMessage, selected } = stage;
-    /** @type {StageMessage[]} */
-    const pointed = [hoveredMessage, selected?.msg].map((id) => run.messages[id ?? -1]);
+    const { run, selected } = stage;
+    // A hovered dot stays a dot, since its pill would be placed away from the pointer.
+    const pointed = [run.messages[selected?.msg ?? -1]];
     const focused = focus.slice(0, MAX_PILLS).map((id) => run.messages[id]);
     const pills = new Set([...focused, ...pointed.filter((m) => placed.has(m))]);
     const isCrowded = focused.length > (geometry.width * geometry.height) / AREA_PER_NAME;
