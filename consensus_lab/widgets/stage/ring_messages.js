@@ -183,6 +183,7 @@ export function createMessages(stage, listObstacles) {
   function frame(focus) {
     const { run, selected } = stage;
     // A hovered dot stays a dot, since its pill would be placed away from the pointer.
+    /** @type {StageMessage[]} */
     const pointed = [run.messages[selected?.msg ?? -1]];
     const focused = focus.slice(0, MAX_PILLS).map((id) => run.messages[id]);
     const pills = new Set([...focused, ...pointed.filter((m) => placed.has(m))]);

@@ -16,7 +16,7 @@ import { createTemplate } from "./template.js";
 import { drawCounters, drawHighScore, drawStatus } from "./score.js";
 
 const DEBOUNCE_MS = 120; // Delay before requesting the status of a step.
-const RING_HEIGHT = 270; // pixels
+const PICTURE_HEIGHT = 256; // pixels
 const CLASSES = ["cl-stage", "cl-adversary_game"];
 
 /**
@@ -218,7 +218,12 @@ export function mount(element, payload, { request = null, load }) {
       cache.set(JSON.stringify([]), status);
       scene.replaceChildren();
       drawHighScore(highScore, best[opponents[opponentIndex].name]);
-      player = mountStage(scene, stagePayload, { request, load, game, maxViewHeight: RING_HEIGHT });
+      player = mountStage(scene, stagePayload, {
+        request,
+        load,
+        game,
+        maxViewHeight: PICTURE_HEIGHT,
+      });
     }
 
     box.addEventListener(
