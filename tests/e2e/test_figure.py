@@ -7,6 +7,7 @@ from playwright.sync_api import expect
 
 from consensus_lab import Partition, never, simulate
 from consensus_lab.widgets import Figure, Stage
+from consensus_lab.widgets.base import read_bundle
 from tests.e2e.figures import MOMENTS, SPLIT, VOTE, assert_fits, build_figures, every_screen
 
 FAILING_PYTHON = "async () => { throw Object.assign(new Error('No Python.'), { again: true }); }"
@@ -86,6 +87,16 @@ def test_popup_does_not_cover_its_node(show, width):
             overlaps = [min(a[i] + a[n], b[i] + b[n]) - max(a[i], b[i]) for i, n in (("x", "width"), ("y", "height"))]
             assert min(overlaps) <= 0 <= b["x"] <= width - b["width"], name
             page.locator(".cl-inspector:visible header button").dispatch_event("click")
+
+
+def test_figure_hides_the_stages_panels_whichever_stylesheet_is_last(show):
+    """In a notebook, a later widget adds the stage's stylesheet again."""
+    page = show(Figure(SPLIT, moments=MOMENTS))
+    page.locator(".cl-cards").wait_for()
+    style = page.add_style_tag(content=read_bundle("stage.css"))
+    is_hidden = page.locator(".cl-outcomes").is_hidden()
+    style.evaluate("style => style.remove()")
+    assert is_hidden and page.locator(".cl-outcomes").text_content()
 
 
 def test_two_runs_share_the_timeline(show):
