@@ -204,3 +204,11 @@ def test_unknown_server_is_rejected(change, server):
     system = System(MembershipRaft, 5, {1: change(server)})
     with pytest.raises(ProtocolError, match=r"in propose\(.*: server must be a node ID from 0 to 4, got"):
         system.step(system.initial(), Propose(1, change(server)))
+
+
+def test_first_snapshot_is_the_initial_state_of_the_subclass_machine():
+    class Counting(SnapshotRaft):
+        machine = Counter()
+
+    server = System(Counting, 3).initial()[0]
+    assert server.snapshot == server.state != System(SnapshotRaft, 3).initial()[0].state

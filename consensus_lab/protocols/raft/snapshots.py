@@ -15,6 +15,7 @@ section 7 and Figure 13, https://raft.github.io/raft.pdf.
 
 from consensus_lab.protocols.raft.messages import AppendEntriesReply, InTerm
 from consensus_lab.protocols.raft.raft import Raft
+from consensus_lab.protocols.state_machines import ExactlyOnce
 
 
 class InstallSnapshot(InTerm):
@@ -39,7 +40,7 @@ class SnapshotRaft(Raft):
     snapshot_threshold = 8  # compact the log when it holds more applied entries than this
 
     def __init_subclass__(cls, **options: object) -> None:
-        cls.snapshot = cls.state
+        cls.snapshot = ExactlyOnce(cls.machine).initial
         super().__init_subclass__(**options)
 
     def restart(self):
