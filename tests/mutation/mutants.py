@@ -77,6 +77,7 @@ def mutants(
     >>> for mutant in mutants(Coordinator):
     ...     print(mutant)
     propose: self.send(max(self.nodes), Initialize(value))  →  (left out)
+    propose: self.send(max(self.nodes), Initialize(value))  →  self.send(min(self.nodes), Initialize(value))
     receive: case Initialize(value) if self.value is None:  →  case Initialize(value):
     receive: self.value = value  →  (left out)
     receive: self.broadcast(Final(value))  →  (left out)
