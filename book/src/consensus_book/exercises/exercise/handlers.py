@@ -9,7 +9,7 @@ from typing import Any
 from consensus_book.exercises import CATALOG
 from consensus_book.exercises.definition import Case
 from consensus_book.exercises.exercise.user_property import parse_properties
-from consensus_book.exercises.grader import Grader
+from consensus_book.exercises.grader import CaseSearch, Grader
 from consensus_book.exercises.interpreter_state import InterpreterSnapshot
 from consensus_book.exercises.outcome import Outcome
 from consensus_book.exercises.playground import case_from_settings, check_playground, create_playground_grader
@@ -21,6 +21,7 @@ from consensus_book.exercises.submission import (
     load_submission,
     to_submission_error,
 )
+from consensus_book.listings import LISTINGS
 from consensus_lab.model.class_source import register_source
 from consensus_lab.model.errors import ProtocolError
 from consensus_lab.model.properties import require_properties
@@ -44,7 +45,7 @@ def handle_check(request: JsonObject, _context: Context) -> JsonObject:
     Without these options the result is deterministic.
     """
     name, code, seconds = request.get("exercise"), _read_code(request), _read_seconds(request)
-    if not isinstance(name, str) or name != PLAYGROUND and name not in CATALOG:
+    if not isinstance(name, str) or name not in (PLAYGROUND, *CATALOG, *LISTINGS):
         raise ProtocolError(f"unknown exercise {name!r}")
     case = case_from_settings(request.get("system")) if name == PLAYGROUND else None
     key = repr((name, code, request.get("system"), request.get("property")))
@@ -82,7 +83,7 @@ def handle_with(request: JsonObject, _context: Context) -> JsonObject:
 
 def load_namespace(code: str | None, name: str) -> dict[str, Any]:
     """Execute `code` on top of the named exercise's starter code and return its globals."""
-    starter = str(CATALOG[name].starter) if name in CATALOG else ""
+    starter = str(CATALOG[name].starter) if name in CATALOG else LISTINGS[name].context if name in LISTINGS else ""
     namespace = _load_cached(code, starter)
     register_source(starter, STARTER_FILE)  # another submission may have been loaded since
     register_source(code or "", SUBMISSION_FILE)
@@ -90,6 +91,8 @@ def load_namespace(code: str | None, name: str) -> dict[str, Any]:
 
 
 def _create_grader(request: JsonObject, playground_case: Case | None, namespace: dict[str, Any]) -> Grader:
+    if listing := LISTINGS.get(request["exercise"]):
+        return Grader([CaseSearch(case, case.system(namespace[listing.name])) for case in listing.cases])
     if playground_case is None:
         return CATALOG[request["exercise"]].create_grader(find_last_protocol(namespace), namespace)
     declared = require_properties(namespace.get("properties", ()))

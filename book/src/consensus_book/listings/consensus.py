@@ -1,0 +1,3 @@
+"""The listings in the consensus chapter."""
+
+LISTINGS = ()

@@ -1,0 +1,3 @@
+"""The listings in the replication chapter."""
+
+LISTINGS = ()

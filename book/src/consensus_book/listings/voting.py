@@ -1,0 +1,3 @@
+"""The listings in the voting chapter."""
+
+LISTINGS = ()
