@@ -14,7 +14,7 @@ from weakref import WeakKeyDictionary
 
 from consensus_lab.model._bytecode import find_global_names
 
-_MODULE_ATTRIBUTES = ("__builtins__", "__name__", "__package__", "__loader__", "__spec__")
+_MODULE_ATTRIBUTES = ("__builtins__", "__file__", "__name__", "__package__", "__loader__", "__spec__")
 
 # For each Node class in use, the previous versions of the classes redefined since its last use.
 _previous_classes: WeakKeyDictionary[type, dict[str, type]] = WeakKeyDictionary()

@@ -248,6 +248,18 @@ def test_fork_on_a_page_has_the_same_lines_as_the_cell(run_cell):
     assert get_key_line(fork, 2)[1] == "2 > 0"
 
 
+def test_class_in_a_module_is_numbered_from_one_after_it_is_redefined(run_cell, monkeypatch):
+    module = ModuleType("echo")
+    module.__file__ = "<echo>"
+    monkeypatch.setitem(sys.modules, "echo", module)
+    register_source(ECHO, module.__file__)
+    exec(code := compile(ECHO, module.__file__, "exec"), vars(module))
+    old = module.Echo
+    assert propose(old)["code"][0] == [1, "class Echo(Node):"]
+    exec(code, vars(module))
+    assert propose(old)["code"][0] == [1, "class Echo(Node):"]
+
+
 def test_editor_keeps_its_line_numbers_and_its_source_after_another_submission():
     for code in ECHO, ECHO.replace(" > ", " >= "), ECHO:
         scene = propose(load_namespace(code, "playground")["Echo"])
