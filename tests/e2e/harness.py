@@ -39,6 +39,7 @@ PAGE = """<!doctype html><html lang="en"><meta charset="utf-8"><title>Widget har
       return item;
     };
     window.widget = window[kind] = mountAnother(place, payload);
+    await widget.ready;
     await new Promise(done => requestAnimationFrame(() => setTimeout(done)));
   };
   // Wait until a lazy module has loaded and the code awaiting it has run.
