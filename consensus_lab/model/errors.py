@@ -6,7 +6,7 @@ import linecache
 import os
 import re
 import sys
-from collections.abc import Callable
+from collections.abc import Callable, Iterable
 from difflib import get_close_matches
 from functools import wraps
 from opcode import opmap
@@ -58,12 +58,13 @@ class Failure(NamedTuple):
     def from_exception(cls, error: BaseException) -> Failure:
         """Locate an exception in the innermost frame outside the model and the standard library."""
         file, line = "", 0
-        for entry in _list_entries(error):
+        for entry in list_call_sites(error):
             name = entry.tb_frame.f_code.co_filename
             is_generated = name == "<string>" and file  # as in a dataclass
             if not (is_generated or _is_library_frame(entry)):
                 file, line = name, entry.tb_lineno
-        return cls(explain_exception(error), file, line, linecache.getline(file, line).strip())
+        verb = "made an error:" if isinstance(error, ProtocolError) else "raised"
+        return cls(f"{verb} {describe_mistake(error)}", file, line, linecache.getline(file, line).strip())
 
     def __str__(self) -> str:
         is_cell = "ipykernel" in self.file or self.file.startswith("<ipython")  # a temporary name
@@ -146,6 +147,19 @@ def _list_entries(error: BaseException) -> list[TracebackType]:
     return entries
 
 
+def list_call_sites(error: BaseException) -> list[TracebackType]:
+    """Return an exception's traceback entries, up to the first recursive call if the stack overflowed.
+
+    Where it overflows is an accident of how deep the stack was to begin with.
+    """
+    entries, seen = _list_entries(error), set[tuple[str, int]]()
+    for position, entry in enumerate(entries if isinstance(error, RecursionError) else ()):
+        if (site := (entry.tb_frame.f_code.co_filename, entry.tb_lineno)) in seen and not _is_library_frame(entry):
+            return entries[: position + 1]
+        seen.add(site)
+    return entries
+
+
 def _is_library_frame(entry: TracebackType) -> bool:
     return _is_library(entry.tb_frame)
 
@@ -162,18 +176,34 @@ def is_user_interrupt(error: BaseException) -> bool:
     )
 
 
-def explain_exception(error: BaseException) -> str:
-    """Describe a handler's exception, suggesting a fix if it mutated a tuple or frozenset, or misspelled a name."""
-    message = f"raised {format_error(error)}"
+def describe_mistake(error: BaseException) -> str:
+    """Format an exception, suggesting a fix if the code mutated a tuple or frozenset, or misspelled a name."""
+    message = format_error(error)
+    if isinstance(error, RecursionError):  # Python's wording depends on where the stack overflows
+        return "RecursionError: maximum recursion depth exceeded"
+    if isinstance(error, NameError) and error.name and error.__traceback__:
+        frame = _list_entries(error)[-1].tb_frame
+        if hasattr(frame.f_locals.get("self"), error.name):
+            return f"{message}. Did you mean self.{error.name}?"
+        return message + suggest_name(error.name, [*frame.f_locals, *frame.f_globals, *frame.f_builtins])
     if not isinstance(error, AttributeError) or not error.name:
         return message
     type_name = type(error.obj).__name__
     if fix := IMMUTABLE_ALTERNATIVES.get(type_name, {}).get(error.name):
         return f"{message}. A {type_name} is immutable: write field {fix}"
-    names = [name for name in dir(error.obj) if not name.startswith("_") and name != error.name]
-    synonyms = [name for name in names if re.fullmatch(OTHER_NAMES.get(name, ""), error.name, re.IGNORECASE)]
-    matches = synonyms or get_close_matches(error.name, names, n=1, cutoff=0.75)
-    return f"{message}. Did you mean {matches[0]}?" if matches else message
+    return message + suggest_name(error.name, dir(error.obj))
+
+
+def suggest_name(wrong: str, candidates: Iterable[str]) -> str:
+    """Return a sentence to append to an error message if a public name is close to `wrong`, or else "".
+
+    >>> suggest_name("vot", ["vote", "value"])
+    '. Did you mean vote?'
+    """
+    names = [name for name in candidates if not name.startswith("_") and name != wrong]
+    synonyms = [name for name in names if re.fullmatch(OTHER_NAMES.get(name, ""), wrong, re.IGNORECASE)]
+    matches = synonyms or get_close_matches(wrong, names, n=1, cutoff=0.75)
+    return f". Did you mean {matches[0]}?" if matches else ""
 
 
 def format_error(error: BaseException) -> str:

@@ -368,7 +368,7 @@ class HandlerRunner:
             self.environment.require_unchanged()
         except BaseException as error:  # includes SystemExit, which would otherwise look like success
             wrapped = self.wrap_error(node_id, call, error)
-            if not (self.halt_on_error and isinstance(wrapped, HandlerError)):
+            if not (self.halt_on_error and (isinstance(wrapped, HandlerError) or isinstance(error, ProtocolError))):
                 raise wrapped from error
             reaction = Reaction(local.update(timers=(), failure=Failure.from_exception(error)), (), ())
         if output:

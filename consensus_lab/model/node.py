@@ -17,7 +17,7 @@ from typing import Any, ClassVar, NoReturn, Self, TypeVar
 
 from consensus_lab.model import _class_reload
 from consensus_lab.model._bytecode import find_assigned_attributes
-from consensus_lab.model.errors import ProtocolError
+from consensus_lab.model.errors import ProtocolError, suggest_name
 from consensus_lab.model.freezing import Owners, freeze, is_same_decision, make_tuple_getter, thaw
 from consensus_lab.model.local_state import LocalState, Reaction
 from consensus_lab.model.message import Message, StartSignal
@@ -381,6 +381,7 @@ def _validate_attributes(node: Node, allowed: frozenset[str], identity: tuple[in
             raise ProtocolError(f"self.{name} is cached outside the node's fields; use @property instead")
         raise ProtocolError(
             f"self.{name} is not a field; assign it in __init__ or start, or declare it: {name}: ... = None"
+            + suggest_name(name, node.state_defaults)
         )
     if deleted := node.state_defaults.keys() - vars(node).keys():
         raise ProtocolError(f"self.{min(deleted)} cannot be deleted; assign None instead")

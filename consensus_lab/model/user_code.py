@@ -5,7 +5,7 @@ import re
 from collections.abc import Iterator, Mapping
 from typing import Any
 
-from consensus_lab.model.errors import format_error
+from consensus_lab.model.errors import HandlerError, format_error, list_call_sites
 from consensus_lab.model.node import Node
 
 LINE_END = re.compile(r"\r\n|\r|\n")  # Python's line terminators; str.splitlines() accepts more
@@ -20,6 +20,8 @@ def find_protocols(namespace: Mapping[str, Any]) -> list[type[Node]]:
 def find_error_line(error: BaseException, code: str, file: str) -> int | None:
     """Return the line that an exception refers to in `code`, which was compiled as `file`, or None if unknown."""
     lines, line = LINE_END.split(code), _find_traceback_line(error, file)
+    if isinstance(error, HandlerError):  # its message may quote a field on a line of some other file
+        return line
     if line is None or line > len(lines) or lines[line - 1].startswith("class "):
         return _find_field_line(format_error(error), code) or line
     return line
@@ -30,11 +32,9 @@ def _find_traceback_line(error: BaseException | None, file: str) -> int | None:
     line, seen = None, set[int]()
     while error is not None and id(error) not in seen:
         seen.add(id(error))
-        traceback = error.__traceback__
-        while traceback is not None:
-            if traceback.tb_frame.f_code.co_filename == file:
-                line = traceback.tb_lineno
-            traceback = traceback.tb_next
+        for entry in list_call_sites(error):
+            if entry.tb_frame.f_code.co_filename == file:
+                line = entry.tb_lineno
         error = error.__cause__
     return line
 

@@ -81,7 +81,7 @@ def test_page_can_run_protocol_defined_in_chapter(chapter):
 def test_error_is_shown_at_its_line(exercise):
     enter_code(exercise, CATALOG["keep_promise"].starter.replace("self.decide(value)", "self.decid(value)"))
     check(exercise)
-    assert get_headline(exercise) == "Assertion is violated"
+    assert get_headline(exercise).startswith("Error on line")
     assert exercise.locator(".cl-bad-line").inner_text().strip() == "self.decid(value)"
     assert "has no attribute 'decid'" in exercise.locator(".cl-line-error").inner_text()
     enter_code(exercise, "class Promise(:\n    pass")
@@ -173,7 +173,7 @@ def test_textarea_fallback_cancel_and_timeout(site, new_page):
     exercise.get_by_text("Canceled. Your code is unchanged.").wait_for()
     code.fill("class Promise(:\n    pass\n")
     check(exercise)
-    assert get_headline(exercise) == "Line 1 of your code" and editor_requests
+    assert get_headline(exercise) == "Error on line 1" and editor_requests
     selected = "area => area.value.slice(area.selectionStart, area.selectionEnd)"
     assert code.evaluate(selected) == "class Promise(:"
     code.fill(INFINITE_LOOP)

@@ -77,12 +77,12 @@ EVEN = 'return votes.count("red") == votes.count("blue")'
         ("keep_promise", [("self.decide(value)", 'self.decide("shipped")')], "Validity"),
         ("keep_promise", [("Initialize(value) if self.value is None", 'Initialize("shipped" as value)')], "Safe, but"),
         ("off_by_one", [("2 * votes >= len(self.nodes)", "votes >= len(self.nodes)")], "Termination"),
-        ("off_by_one", [(">=", ">"), ("self.decide(value)", "self.decide(self.vote)")], "Assertion"),
+        ("off_by_one", [(">=", ">"), ("self.decide(value)", "self.decide(self.vote)")], "Error on line"),
         ("off_by_one", [(">=", ">"), (VOTE, VOTE.replace("value))", '"red"))'))], "Validity"),
         ("off_by_one", [(">=", ">"), (FIRST, 'VoteFor("red" as value)')], "Safe, but it doesn't make"),
         ("change_a_vote", [(EVEN, "return False")], "Termination"),
         ("change_a_vote", [(EVEN, "return len(votes) >= self.majority")], "Agreement"),
-        ("read_before_decision", [('self.value or "pending"', "self.value")], "Assertion"),
+        ("read_before_decision", [('self.value or "pending"', "self.value")], "Error on line"),
         ("read_before_decision", [("self.send(bully(self.nodes), Ask())", "pass")], "Safe, but it doesn't make"),
         ("compare_and_set", [("pass  # your code here", "self.decide(1)")], "Validity"),
     ],
@@ -135,17 +135,6 @@ DECIDE = "self.decide(value)"
 
 
 @pytest.mark.parametrize(
-    ("line", "expected"),
-    [("self.decid(value)", "has no attribute 'decid'"), ("frozenset().add(value)", "write field |= {x}")],
-)
-def test_exception_reports_line_and_run(line, expected):
-    code = edit_starter("off_by_one", (DECIDE, line))
-    result = check_code(code, "off_by_one")
-    assert result["kind"] == "violated" and expected in result["why"] and result["stage"]
-    assert line in code.splitlines()[result["line"] - 1]
-
-
-@pytest.mark.parametrize(
     ("code", "line", "expected"),
     [
         ("class X(:\n    pass", 1, "Syntax error: invalid syntax."),
@@ -157,10 +146,6 @@ def test_exception_reports_line_and_run(line, expected):
         (7, None, "must be a string"),
         (edit_starter("off_by_one", (VOTED, "vote: str")), VOTED, "has no default"),
         (edit_starter("off_by_one", ("def receive", "def recieve")), None, "must define receive"),
-        (edit_starter("off_by_one", ("self.vote = value", "self.vot = value")), "self.vot =", "is not a field"),
-        (edit_starter("off_by_one", (DECIDE, "self.decided = value")), "self.decided =", "is read-only"),
-        (edit_starter("off_by_one", (DECIDE, "while True: pass")), "while True", "in receive(1, Voted("),
-        (edit_starter("off_by_one", (DECIDE, "for _ in iter(int, 1): pass")), "for _ in", "did not end"),
     ],
 )
 def test_submission_error_reports_line(code, line, expected):

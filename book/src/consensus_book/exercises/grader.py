@@ -5,6 +5,8 @@ from __future__ import annotations
 from collections.abc import Mapping, Sequence
 from typing import TYPE_CHECKING, Any
 
+from consensus_book.exercises.handler_errors import explain_handler_error
+from consensus_book.exercises.loop_guard import InfiniteLoopError
 from consensus_book.exercises.outcome import Outcome
 from consensus_lab.checker.exploration.engine.bounds import MAX_SECONDS, Deadline
 from consensus_lab.checker.exploration.explore import explore
@@ -12,7 +14,8 @@ from consensus_lab.checker.exploration.report import find_blocked_run
 from consensus_lab.checker.exploration.state_graph import StateGraph
 from consensus_lab.checker.fuzzing.fuzz import fuzz
 from consensus_lab.checker.results import Report, Result
-from consensus_lab.model.assertions import add_assertion
+from consensus_lab.model.assertions import Assertion, add_assertion
+from consensus_lab.model.errors import ProtocolError
 from consensus_lab.model.events import Deliver, Timeout
 from consensus_lab.model.invariants import Sometimes, has_happened
 from consensus_lab.model.liveness import LeadsTo
@@ -74,6 +77,9 @@ class CaseSearch:
                 if not hasattr(interrupt, "result"):
                     raise
                 self._graph = vars(interrupt)["result"]
+            except ProtocolError as error:
+                if isinstance(error.__cause__, InfiniteLoopError) or not self._search_for_error(seconds):
+                    raise
         if not (self.graph.complete or self.graph.interrupted or self.results.counterexamples):
             self._fuzz(None if seconds is None else max(deadline.remaining or 0, MIN_FUZZ_FRACTION * seconds))
 
@@ -88,6 +94,13 @@ class CaseSearch:
         elif not self.graph.complete:
             self.graph.resume(seconds=time_limit, max_states=max_states)
         self.seconds += seconds or 0
+
+    def _search_for_error(self, seconds: float | None) -> bool:
+        """Look for a run in which a handler breaks a rule of the model, and return whether there is one."""
+        system = self.system.replace(halt_on_error=True)
+        options = {"seconds": seconds, "max_states": MAX_STATES, "stop_on_violation": True}
+        self._graph = explore(system, properties=[Assertion()], **self._options | options)
+        return bool(self.results.counterexamples)
 
     def _fuzz(self, seconds: float | None) -> None:
         """Fuzz with a new seed, for `seconds` or else for a fixed number of schedules."""
@@ -153,7 +166,7 @@ class Grader:
         if not is_done:
             outcome.lines.append(("inconclusive" if outcome.kind == "inconclusive" else "violated", str(search)))
             outcome.hint = self._hints.get(next(iter(sort_counterexamples(outcome.results)), outcome.kind), "")
-        return outcome
+        return explain_handler_error(outcome)
 
     def _explain_success(self) -> Outcome:
         search = self.searches[-1]

@@ -1,51 +1,60 @@
 """Detect infinite loops by counting iterations, because Python can't be interrupted in the browser."""
 
 import ast
+from collections.abc import Iterator
+from itertools import chain, compress, count, takewhile
+from typing import Any, NoReturn
 
-MAX_ITERATIONS = 1_000_000  # per execution of a loop
-RESET_TEMPLATE = "{counter} = 0"
-GUARD_TEMPLATE = """
-{counter} += 1
-if {counter} > {limit}:
-    from consensus_lab.model.errors import ProtocolError as {counter}_error
-    raise {counter}_error("this loop did not end after {limit:,} iterations")
-"""
+MAX_ITERATIONS = 100_000  # per execution of a loop, including those of the loops that run inside it
+
+_clock = count(1)  # advances with each iteration of any guarded loop
+
+
+class InfiniteLoopError(BaseException):  # not an Exception, so that the code cannot catch it by accident
+    """A loop ran for too long."""
+
+
+def _count_iterations() -> Iterator[int]:
+    """Return true values until the clock has advanced by the limit, and then raise InfiniteLoopError."""
+    return chain(takewhile((next(_clock) + MAX_ITERATIONS).__ge__, _clock), iter(_stop_loop, None))
+
+
+def _stop_loop() -> NoReturn:
+    raise InfiniteLoopError(f"this loop did not end after {MAX_ITERATIONS:,} iterations")
+
+
+# `compress` is written in C, so the loop's own frame still does the iterating, and is blamed for any error.
+GUARD_GLOBALS: dict[str, Any] = {"__count_iterations__": _count_iterations, "__compress__": compress}
 
 
 def add_loop_guards(tree: ast.Module) -> ast.Module:
-    r"""Instrument the loops inside functions, in place, to raise ProtocolError after too many iterations.
-
-    Examples
-    --------
-    >>> names = {}
-    >>> exec(compile(add_loop_guards(ast.parse("def f():\n    while True: pass")), "", "exec"), names)
-    >>> names["f"]()
-    Traceback (most recent call last):
-    consensus_lab.model.errors.ProtocolError: this loop did not end after 1,000,000 iterations
-    """
-    functions = [node for node in ast.walk(tree) if isinstance(node, (ast.FunctionDef, ast.AsyncFunctionDef))]
-    blocks = {
-        id(block): block
-        for function in functions
-        for node in ast.walk(function)
-        for _, block in ast.iter_fields(node)
-        if isinstance(block, list) and any(isinstance(part, (ast.For, ast.While)) for part in block)
-    }
-    for block in blocks.values():
-        block[:] = [part for statement in block for part in _guard_statement(statement)]
-    return tree
+    """Limit every loop and comprehension, in place. The result needs `GUARD_GLOBALS` among its globals."""
+    for node in [*ast.walk(tree)]:
+        if isinstance(node, ast.For) or isinstance(node, ast.comprehension) and not node.is_async:
+            node.iter = _call("__compress__", node.iter, node.iter, _call("__count_iterations__", node.iter))
+        for _, block in ast.iter_fields(node):
+            if isinstance(block, list) and any(isinstance(part, ast.While) for part in block):
+                block[:] = [part for statement in block for part in _guard_while(statement)]
+    return ast.fix_missing_locations(tree)
 
 
-def _guard_statement(statement: ast.stmt) -> list[ast.stmt]:
-    """Add an iteration counter to a loop; return other statements unchanged."""
-    if not isinstance(statement, (ast.For, ast.While)):
+def _guard_while(statement: ast.stmt) -> list[ast.stmt]:
+    """Make the test of a ``while`` loop count its iterations; return other statements unchanged."""
+    if not isinstance(statement, ast.While):
         return [statement]
-    counter = f"_iterations_{statement.lineno}_{statement.col_offset}"
-    reset, guard = (
-        ast.parse(text.format(counter=counter, limit=MAX_ITERATIONS)).body for text in (RESET_TEMPLATE, GUARD_TEMPLATE)
-    )
-    for part in reset + guard:
-        for node in ast.walk(part):
-            ast.copy_location(node, statement)
-    statement.body[:0] = guard
-    return [*reset, statement]
+    name, test = f"__iterations_{statement.lineno}__", statement.test
+    start = ast.Assign([ast.Name(name, ast.Store())], _call("__count_iterations__", test))
+    advance = ast.Call(ast.Attribute(ast.Name(name, ast.Load()), "__next__", ast.Load()), [], [])
+    statement.test = ast.copy_location(ast.BoolOp(ast.And(), [_place(advance, statement), test]), test)
+    return [_place(start, statement), statement]
+
+
+def _call(function: str, location: ast.expr, *arguments: ast.expr) -> ast.expr:
+    return ast.copy_location(ast.Call(ast.Name(function, ast.Load()), [*arguments], []), location)
+
+
+def _place(node: Any, statement: ast.stmt) -> Any:
+    """Locate a node at the start of a statement."""
+    node.lineno = node.end_lineno = statement.lineno
+    node.col_offset = node.end_col_offset = statement.col_offset
+    return node

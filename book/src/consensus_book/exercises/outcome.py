@@ -17,8 +17,9 @@ class Outcome:
 
     Attributes
     ----------
-    kind : {"passed", "violated", "unreachable", "inconclusive"}
-        "violated" means that a property has a counterexample, and "unreachable" that required progress never happens.
+    kind : {"passed", "violated", "unreachable", "inconclusive", "error"}
+        "violated" means that a property has a counterexample, "unreachable" that required progress never happens, and
+        "error" that a handler failed other than by an ``assert``.
     headline, why : str
         A one-line summary and a longer explanation.
     results : Report
@@ -35,9 +36,11 @@ class Outcome:
         The step of the first run that shows the problem, if it isn't the last.
     can_resume : bool
         Whether the grader can continue the search.
+    line : int or None
+        The innermost line of the submitted code that was running when a handler failed.
     """
 
-    kind: Literal["passed", "violated", "unreachable", "inconclusive"]
+    kind: Literal["passed", "violated", "unreachable", "inconclusive", "error"]
     headline: str
     why: str
     results: Report
@@ -47,6 +50,7 @@ class Outcome:
     hint: str = ""
     step: int | None = None
     can_resume: bool = False
+    line: int | None = None
 
     @property
     def passed(self) -> bool:

@@ -9,6 +9,7 @@ from typing import Any
 
 from consensus_book.exercises.definition import SYSTEM_OPTIONS, Case
 from consensus_book.exercises.grader import CaseSearch, Grader, select_runs
+from consensus_book.exercises.handler_errors import explain_handler_error
 from consensus_book.exercises.outcome import Outcome
 from consensus_lab.checker.exploration.state_graph import StateGraph
 from consensus_lab.checker.results import Result
@@ -131,7 +132,7 @@ def check_playground(grader: Grader, seconds: float | None = None, fuzz_only: bo
     outcome.lines.extend((result.status, f"{result.name}: {result.summary}") for result in report)
     outcome.lines.extend(("inconclusive", note) for note in report.notes)
     outcome.can_resume = kind == "inconclusive" and not graph.complete
-    return outcome
+    return explain_handler_error(outcome)
 
 
 class TerminationGivenProposers(Termination):

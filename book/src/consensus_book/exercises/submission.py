@@ -9,9 +9,9 @@ from collections.abc import Mapping
 from typing import Any
 
 from consensus_book.exercises.interpreter_state import InterpreterSnapshot
-from consensus_book.exercises.loop_guard import add_loop_guards
+from consensus_book.exercises.loop_guard import GUARD_GLOBALS, InfiniteLoopError, add_loop_guards
 from consensus_lab.model.class_source import register_source
-from consensus_lab.model.errors import format_error
+from consensus_lab.model.errors import Failure, HandlerError, describe_mistake
 from consensus_lab.model.node import Node
 from consensus_lab.model.user_code import LINE_END, find_error_line, find_protocols
 
@@ -24,9 +24,9 @@ SURROGATE = re.compile("[\ud800-\udfff]")  # JavaScript strings can contain unpa
 class SubmissionError(Exception):
     """Submitted code failed to load or run. `line` is the offending line number, if known."""
 
-    def __init__(self, why: str, line: int | None = None) -> None:
+    def __init__(self, why: str, line: int | None = None, headline: str = "Your code cannot be run yet") -> None:
         super().__init__(why)
-        self.why, self.line = why, line
+        self.why, self.line, self.headline = why, line, f"Error on line {line}" if line else headline
 
 
 def load_submission(code: str | None, starter: str = "") -> dict[str, Any]:
@@ -48,7 +48,7 @@ def load_submission(code: str | None, starter: str = "") -> dict[str, Any]:
         raise SubmissionError(f"The code must be a string of at most {MAX_CODE_LENGTH:,} characters.")
     _validate_source(code)
     module = _make_module_name(code)
-    namespace = {"__name__": module}
+    namespace = {"__name__": module, **GUARD_GLOBALS}
     try:
         tree = ast.parse(code, SUBMISSION_FILE)
         with InterpreterSnapshot():
@@ -151,6 +151,14 @@ def find_last_protocol(namespace: Mapping[str, Any]) -> type[Node]:
     return protocols[-1]
 
 
-def to_submission_error(error: BaseException, code: str) -> SubmissionError:
-    """Convert an exception to a one-line error that points into the submitted code."""
-    return SubmissionError(format_error(error), find_error_line(error, code, SUBMISSION_FILE))
+def to_submission_error(error: BaseException, code: str, file: str = SUBMISSION_FILE) -> SubmissionError:
+    """Convert an exception to a one-line error that points into `code`, which was compiled as `file`."""
+    line, cause = find_error_line(error, code, file), error.__cause__
+    if not (cause and isinstance(error, HandlerError) or isinstance(cause, InfiniteLoopError)):
+        return SubmissionError(describe_mistake(error), line)
+    failure = Failure.from_exception(cause)._replace(description=describe_mistake(cause))
+    if line:
+        is_elsewhere = failure.file != file and not isinstance(cause, InfiniteLoopError)
+        return SubmissionError(str(failure) if is_elsewhere else failure.description, line)
+    why = f"{failure}. None of your lines was running, so check the fields and messages that you gave this code."
+    return SubmissionError(why, headline="Error in the code that yours builds on")

@@ -113,13 +113,12 @@ def _read_seconds(request: JsonObject) -> float | None:
 
 
 def _encode_outcome(outcome: Outcome) -> JsonObject:
-    failures = [local.failure for run in outcome.runs.values() for local in run.last.local_states if local.failure]
     entries = [
         build_entry(f"yours-{number}", title, explain_run(run, title, outcome.properties))
         for number, (title, run) in enumerate(outcome.runs.items(), 1)
     ]
     return {
-        **({"line": failures[0].line} if failures and failures[0].file == SUBMISSION_FILE else {}),
+        "line": outcome.line,
         "kind": outcome.kind,
         "headline": outcome.headline,
         "why": outcome.why,
@@ -131,5 +130,4 @@ def _encode_outcome(outcome: Outcome) -> JsonObject:
 
 
 def _encode_error(error: SubmissionError) -> JsonObject:
-    headline = f"Line {error.line} of your code" if error.line else "Your code cannot be run yet"
-    return {"kind": "error", "headline": headline, "why": error.why, "line": error.line}
+    return {"kind": "error", "headline": error.headline, "why": error.why, "line": error.line}
