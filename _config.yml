@@ -40,6 +40,7 @@ sphinx:
   extra_extensions: [sphinx.ext.autodoc, sphinx.ext.napoleon, notfound.extension, sphinx_sitemap, sphinxext.opengraph]
   local_extensions:
     book_links: book/_extensions
+    book_listings: book/_extensions
     book_lite: book/_extensions
     book_repository: book/_extensions
     book_search: book/_extensions

@@ -34,9 +34,9 @@ logger = logging.getLogger(__name__)
 
 
 def find_modules():
-    """Return the paths of the modules that a page can load, by name."""
+    """Return the source of each bundle that a page can load, by name."""
     files = (path for path in find_bundles().values() if path.suffix == ".js")
-    return {path.stem: path for path in files if path.stem not in ("kernel", "mount")}
+    return {path.stem: read_bundle(path.name) for path in files if path.stem not in ("kernel", "mount")}
 
 
 def write_assets(app):
@@ -48,10 +48,11 @@ def write_assets(app):
 
     if not (find_bundles() and PYODIDE.exists()):
         raise ExtensionError(f"the widgets have not been built; run `pip install .` in {ROOT}")
-    digests = {name: hash_file(path) for name, path in find_modules().items()}
+    sources = find_modules() | app.config.widget_sources
+    digests = {name: hashlib.sha256(source.encode()).hexdigest()[:8] for name, source in sources.items()}
     app.config.widget_modules = {}
-    for name, path in find_modules().items():
-        script = f"(window.consensusLab ??= {{}}).{name} = {json.dumps(path.read_text(encoding='utf-8'))};\n"
+    for name, source in sources.items():
+        script = f"(window.consensusLab ??= {{}}).{name} = {json.dumps(source)};\n"
         url = f"module-{name}-{digests[name]}.js"
         (folder / url).write_text(script, encoding="utf-8")
         app.config.widget_modules[name] = url
@@ -65,10 +66,6 @@ def write_assets(app):
     for path in find_bundles().values():
         if path.suffix == ".css":
             shutil.copy(path, folder)
-
-
-def hash_file(path):
-    return hashlib.sha256(path.read_bytes()).hexdigest()[:8]
 
 
 def write_snapshot(folder, wheel):
@@ -121,6 +118,7 @@ def prioritize_first_widget(context, script):
 
 def setup(app):
     os.environ[PRECOMPUTE_VARIABLE] = "1"  # The kernels that run the pages inherit it.
+    app.add_config_value("widget_sources", {}, "", dict)  # The source of other extensions' modules, by name.
     app.add_config_value("widget_modules", None, "", dict)  # Script file by module name.
     app.add_config_value("widget_assets", None, "", str)  # The folder that `write_assets` fills.
     app.connect("builder-inited", write_assets)

@@ -244,6 +244,8 @@ interface StageOptions {
     /** Called when the selected node or message changes. */
     onselect?: ((selected: Selected | null) => void) | null;
     game?: Game | null;
+    /** Return a function that opens the editor for one of these classes, if the page has one. */
+    findEditor?: (classes: string[]) => (() => void) | "" | undefined;
     /** Return this widget's 1-based index among those on the page that have an entry with this ID. */
     nth?: (id: string) => number;
 }

@@ -2,8 +2,13 @@
 
 /** The book's additions to the modules that can be loaded by name. */
 interface Modules {
+    listing: typeof import("./listings/listing/listing.js");
+    exercise: typeof import("./exercises/exercise/exercise.js");
     editor: { createEditor: CreateEditor };
     pyodide_client: typeof import("./hosts/pyodide_client.js");
+}
+interface Load {
+    (name: `listing_${string}`): Promise<{ default: ExercisePayload }>;
 }
 /** The book's additions to the replies from Python. */
 interface Reply {
@@ -16,18 +21,58 @@ interface Reply {
 }
 
 interface EditorOptions {
-    text: string;
     label: string;
     hint?: string;
+    /** Text that differs from this is highlighted. */
+    original?: string;
     onchange: () => void;
     onsubmit: () => void;
 }
 type CreateEditor = (parent: HTMLElement, options: EditorOptions) => Editor;
 interface Editor {
+    /** Setting it is an edit, which can be undone. */
     text: string;
+    /** Start over with a different document. */
+    load(text: string): void;
+    /** Highlight the lines that ran, until the next edit. */
+    trace(lines: TracedLine[]): void;
     /** Show an error at a line, or clear it if `line` is null. */
     mark(line?: number | null, message?: string): void;
     destroy(): void;
+}
+
+interface TracedLine {
+    line: number;
+    values: HTMLElement | null;
+    /** Whether this line decided what the step did. */
+    isKey: boolean;
+}
+/** Code that a reader can start from. */
+interface Template {
+    /** Identifies its draft. Empty for the starter code. */
+    name: string;
+    title?: string;
+    about?: string;
+    code: string;
+    /** Values for the form. */
+    system?: Record<string, unknown>;
+    /** The recorded result of checking `code`. */
+    result?: CheckResult;
+}
+interface SavedCode {
+    text: string;
+    property: string;
+    /** Earlier versions, oldest first. */
+    backups: string[];
+    /** Whether the last call of `save` worked. */
+    isSaved(): boolean;
+    backUp(code: string | null): void;
+    /** Remove and return the newest backup. The current code goes last in line to be restored. */
+    takeBackup(): string;
+    /** Save, and back up whatever another tab has stored since the last `sync`. */
+    save(): void;
+    /** Adopt another tab's changes. */
+    sync(): void;
 }
 
 /** The outcome of an event in the adversary game, as [kind, value]. */
@@ -66,8 +111,14 @@ interface CheckResult {
     line?: number | null;
     lines?: [Status, string][];
     can_resume?: boolean;
-    stage?: StagePayload | null;
+    stage?: CheckStage | null;
     hint?: string;
+    /** How an edited listing compares with the printed one. */
+    comparison?: string;
+}
+interface CheckStage extends Pick<FigurePayload, "fields" | "roles"> {
+    /** `step` is where things went wrong. */
+    entries: (StagePayload["entries"][number] & { step?: number })[];
 }
 
 interface AdversaryGamePayload {
@@ -108,10 +159,13 @@ interface ExercisePayload {
     name: string;
     title: string;
     task: string;
-    starter: string;
+    /** The starter code comes first. */
+    templates: Template[];
+    /** For a listing, its printed code and a few words on what is checked. */
+    original?: string;
+    scope?: string;
     bounds?: string[];
     solution?: string;
-    templates?: { about: string; code: string }[];
     budgets?: {
         name: string;
         label: string;

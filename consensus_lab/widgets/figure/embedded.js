@@ -4,7 +4,7 @@ const FIGURE_HEIGHT = 410; // pixels
 const STRIP_HEIGHT = 80;
 const MAX_STOPS = 16; // longer runs stop only at major events
 
-/** Return moments that make a figure stop at every step. @param {Scene} run */
+/** Return moments that make a figure stop at every step. @type {(run: Scene) => KeyMoment[][][]} */
 export const stopAtEveryStep = ({ steps }) => [
   [Array.from({ length: steps.length + 1 }, (_, k) => ({ k }))],
 ];

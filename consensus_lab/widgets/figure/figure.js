@@ -99,6 +99,17 @@ function createFigure(element, payload, options, modules) {
     observer = modules.observer.createObserver(panes, Number(payload.observer));
     dom.explore.before(observer.button);
   }
+  const openEditor = options.findEditor?.(panes[0].stage.run.protocol.split(" and "));
+  if (openEditor) {
+    const edit = h(
+      "button.cl-edit",
+      attrs({ title: "Edit code" }),
+      icon("edit"),
+      h("span", "Edit code"),
+    );
+    edit.addEventListener("click", () => (playback.pause(), openEditor()));
+    dom.explore.before(edit);
+  }
   let active = panes[0]; // the pane that the reader last used
   /* A fork has its own timeline, so the other run waits. */
   const movingPanes = () => (panes.some((pane) => pane.isForked()) ? [active] : panes);

@@ -43,6 +43,19 @@ async function request(message, options) {
   return client(message, options);
 }
 
+const services = { request: settings.pyodide && request, load };
+
+/**
+ * Return a function that opens the editor for one of some classes, if the page has their listing.
+ *
+ * @param {string[]} classes
+ */
+function findEditor(classes) {
+  const listings = document.querySelector("meta[name=listings]")?.getAttribute("content");
+  const name = listings?.split(" ").find((name) => classes.includes(name));
+  return name && (async () => (await load("listing")).openEditor(name, services));
+}
+
 /** @type {WeakMap<HTMLElement, Promise<any>>} */
 const payloads = new WeakMap();
 /** @param {HTMLElement} element */
@@ -76,6 +89,7 @@ async function mountWidget(element, extraOptions) {
     const mounted = module.mount(element, payload, {
       request: settings.pyodide && requestWithSource,
       load,
+      findEditor,
       ...extraOptions,
     });
     // Print the static fallback instead of the widget.
@@ -111,13 +125,7 @@ async function mountAll() {
   await Promise.all([waitForPaint(), domReady]);
   document.dispatchEvent(new Event("first-frame"));
   const { mountLazily } = await lazyMount;
-  await mountLazily({
-    getPayload,
-    mountWidget,
-    waitForPaint,
-    load,
-    request: settings.pyodide && request,
-  });
+  await mountLazily({ getPayload, mountWidget, waitForPaint, ...services });
   document.dispatchEvent(new Event("window-drawn"));
 }
 if (new URLSearchParams(location.search).has("embed"))

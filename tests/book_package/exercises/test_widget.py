@@ -283,7 +283,7 @@ def test_rejects_invalid_custom_property(text, expected):
 def test_static_output_includes_task_and_starter(widget):
     data, _ = widget._repr_mimebundle_()
     assert 'data-widget="exercise" data-needs="stage figure"' in data["text/html"]
-    assert widget.payload["starter"].splitlines()[-1].strip() in data["text/html"]
+    assert widget.payload["templates"][0]["code"].splitlines()[-1].strip() in data["text/html"]
     assert widget.payload["title"] in data["image/svg+xml"] and data["text/plain"] == repr(widget)
     assert len({budget["name"] for budget in SETTINGS}) == len(SETTINGS)
 
@@ -306,7 +306,7 @@ def test_custom_exercise(tmp_path):
     custom = replace(CATALOG["keep_promise"], **fields)
     widget = Exercise(custom)
     try:
-        assert widget.payload["starter"] == PROMISE and repr(widget) == "Exercise('Mine')"
+        assert widget.payload["templates"][0]["code"] == PROMISE and repr(widget) == "Exercise('Mine')"
         assert "check" in widget.handle_request({"type": "check", "exercise": "mine", "code": PROMISE})
     finally:
         del CATALOG["mine"]

@@ -1,22 +1,22 @@
 /*
- * Exercise widget: a code editor, a Check button and the grader's result, including a playable
- * counterexample. Grading happens in Python.
+ * The editor for exercises, the playground and the chapters' listings: code, a Check button and
+ * the result, whose run plays beside the code. Checking happens in Python.
  */
 
 import { attrs, getActiveElement, h } from "#widgets/shared/dom.js";
 import { icon } from "#widgets/shared/glyphs.js";
+import { createStore } from "#widgets/shared/store.js";
 import { getErrorMessage } from "#widgets/shared/values.js";
 import { attachWidget, download, noPythonMessage } from "#widgets/shared/widget.js";
-import { createFigurePayload } from "#widgets/figure/embedded.js";
 import { createForm } from "./form.js";
 import { createPlainEditor } from "./plain_editor.js";
 import { renderProse } from "./prose.js";
+import { listTracedLines, mountReplay } from "./replay.js";
 import { createResult } from "./result.js";
-import { openSavedCode } from "./saved_code.js";
+import { isEdited, openSavedCode } from "./saved_code.js";
 
 const PRELOAD_MARGIN = "600px"; // Load CodeMirror this close to the viewport.
-const HINT =
-  "Ctrl+Enter checks the last protocol you define. Press Escape, then Tab, to leave the editor.";
+const HINT = "Press Ctrl+Enter to check. Press Escape, then Tab, to leave the editor.";
 const NOT_SAVED = "This browser can't save your code. Download it before you leave the page.";
 
 let instances = 0;
@@ -27,15 +27,18 @@ let instances = 0;
  * @param {Pick<StageOptions, "request" | "load">} [options]
  */
 export function mount(element, payload, { request = null, load = null } = {}) {
-  const { name, title, starter, solution, templates = [], budgets = [], example } = payload;
+  const { name, title, templates, solution, original, budgets = [], example } = payload;
   const id = `cl-exercise-${++instances}`;
-  const state = openSavedCode(name, [starter, ...templates.map(({ code }) => code)]);
+  const lastChoice = createStore("localStorage", `template ${name}`, (stored) => stored);
+  const lastName = lastChoice.read().name;
+  let template = templates.find(({ name }) => name === lastName) ?? templates[0];
+  let draft = openSavedCode(name, template);
   /** @type {AbortController | null} */
   let activeCheck = null;
-  /** @type {FigureWidget | null} */
+  /** @type {ReturnType<typeof mountReplay> | null} */
   let figure = null;
-  /** @type {string | null} */
-  let checkedCode = null;
+  /** @type {{ outcome: CheckResult, code: string } | null} */
+  let checked = null;
   let isDestroyed = false;
 
   /* -- DOM -- */
@@ -45,38 +48,32 @@ export function mount(element, payload, { request = null, load = null } = {}) {
   const announcer = h("span.vh", attrs({ role: "status" }));
   const checkButton = h("button.cl-go", attrs({ type: "button" }));
   const resetButton = h("button", attrs({ type: "button" }), icon("reset"), "Reset");
-  const restoreButton = h("button", attrs({ type: "button" }), "Restore my code");
+  const restoreButton = h("button", attrs({ type: "button" }), icon("undo"), "Restore my code");
   const downloadButton = h("button", attrs({ type: "button" }), icon("save"), "Download");
   const saveWarning = h("p.cl-save-warning", attrs({ role: "status" }));
   const result = createResult(!!budgets.length);
-  const {
-    systemFields,
-    property,
-    templateSelect,
-    templateDescription,
-    timeSelect,
-    settings,
-    bounds,
-  } = createForm(payload);
-  property.value = state.property;
+  const form = createForm(payload);
+  const { property, templateSelect } = form;
+  const work = h(
+    "div.cl-work",
+    h(
+      "div.cl-left",
+      editorHost,
+      hint,
+      saveWarning,
+      h("div.cl-tools", checkButton, note, restoreButton, downloadButton, resetButton, announcer),
+      payload.scope && h("p.cl-scope", `Checks ${payload.scope}.`),
+    ),
+    result.element,
+    h("div.cl-placeholder", h("p", "Press Check to see the result here.")),
+  );
   const box = h(
     "section.cl-task",
     attrs({ "aria-label": title }),
     h("header.cl-head", h("h3.cl-title", title)),
-    h("div.cl-prose", renderProse(payload.task), bounds),
-    settings,
-    h(
-      "div.cl-work",
-      h(
-        "div.cl-left",
-        editorHost,
-        hint,
-        saveWarning,
-        h("div.cl-tools", checkButton, note, restoreButton, downloadButton, resetButton, announcer),
-      ),
-      result.element,
-      h("p.cl-placeholder", "Press Check to see the result here."),
-    ),
+    h("div.cl-prose", renderProse(payload.task), form.bounds),
+    form.settings,
+    work,
     solution
       ? h(
           "details.cl-disclosure.cl-solution",
@@ -87,32 +84,57 @@ export function mount(element, payload, { request = null, load = null } = {}) {
   );
 
   /* -- Editing -- */
+  /** @type {EditorOptions} */
   const options = {
-    text: state.text,
     label: `Your code: ${title}`,
     hint: hint.id,
+    original,
     onsubmit: () => runCheck(),
     onchange() {
-      state.text = editor.text;
+      if (draft.text === editor.text) return;
+      draft.text = editor.text;
       save();
-      result.staleNotice.hidden = checkedCode === null || checkedCode === state.text;
     },
   };
   let editor = createPlainEditor(editorHost, options);
   function save() {
-    const warning = state.save() ? "" : NOT_SAVED;
+    draft.save();
+    draw();
+  }
+  function draw() {
+    const warning = draft.isSaved() ? "" : NOT_SAVED;
     if (saveWarning.textContent !== warning) saveWarning.textContent = warning;
-    resetButton.disabled = state.text === starter;
-    restoreButton.hidden = state.backups.every((code) => code === state.text);
+    resetButton.disabled = draft.text === template.code;
+    restoreButton.hidden = draft.backups.every((code) => code === draft.text);
+    result.staleNotice.hidden = !checked || checked.code === draft.text;
+    form.markEdited((template) => isEdited(name, template.name));
+    const label = activeCheck ? "Cancel" : "Check";
+    if (checkButton.textContent !== label)
+      checkButton.replaceChildren(icon(activeCheck ? "stop" : "play"), label);
+    box.classList.toggle("checking", activeCheck !== null);
   }
   /**
-   * Replace the reader's code, keeping a backup.
-   * @param {string} text
+   * Switch to a template's draft. If that is a suggested edit as it was recorded, show its result.
+   * @param {Template} chosen
    */
-  function replace(text) {
-    state.backUp(state.text);
-    editor.text = text;
+  function open(chosen) {
+    activeCheck?.abort();
+    activeCheck = null;
     note.textContent = "";
+    template = chosen;
+    draft = openSavedCode(name, template);
+    draft.sync();
+    form.select(template);
+    property.value = draft.property;
+    editor.load(draft.text);
+    hideResult();
+    if (template.result && draft.text === template.code) showResult(template.result, draft.text);
+  }
+  function followOtherTab() {
+    draft.sync();
+    if (editor.text !== draft.text) editor.text = draft.text;
+    property.value = draft.property;
+    draw();
   }
   async function upgradeEditor() {
     // Swap the textarea for CodeMirror once it loses focus. Keep it if loading fails.
@@ -123,19 +145,14 @@ export function mount(element, payload, { request = null, load = null } = {}) {
       );
     if (isDestroyed || !module) return;
     const plain = editor;
-    editor = module.createEditor(editorHost, { ...options, text: state.text });
+    editor = module.createEditor(editorHost, options);
+    editor.load(draft.text);
     plain.destroy();
     editorHost.classList.add("rich");
+    showTrace();
   }
 
   /* -- Checking -- */
-  function draw() {
-    checkButton.replaceChildren(
-      icon(activeCheck ? "stop" : "play"),
-      activeCheck ? "Cancel" : "Check",
-    );
-    box.classList.toggle("checking", activeCheck !== null);
-  }
   /**
    * Check the code. `resume` continues the previous check, and `fuzz` uses only random schedules.
    * @param {boolean} [resume]
@@ -148,119 +165,116 @@ export function mount(element, payload, { request = null, load = null } = {}) {
       return;
     }
     const controller = (activeCheck = new AbortController());
-    const code = state.text;
+    const code = draft.text;
     /** @type {Message} */
-    const message = {
-      type: "check",
-      exercise: name,
-      code,
-      seconds: +timeSelect.value,
-      resume,
-      fuzz_only: fuzz,
-    };
-    if (budgets.length)
-      message.system = Object.fromEntries(
-        systemFields.map(({ name, choices, input }) => [name, choices[+input.value]]),
-      );
+    const message = { type: "check", exercise: name, code, original, resume, fuzz_only: fuzz };
+    message.seconds = form.getSeconds();
+    if (budgets.length) message.system = form.getSystem();
     if (example) message.property = property.value;
     editor.mark(null);
-    note.textContent = fuzz
-      ? "Fuzzing…"
-      : resume
-        ? "Searching further…"
-        : "Checking every schedule…";
+    figure?.widget?.playback.pause();
+    note.textContent = fuzz ? "Fuzzing…" : resume ? "Searching further…" : "Checking…";
     announcer.textContent = "";
     draw();
-    let reply;
+    let outcome;
+    let failure = "";
     try {
-      reply = await request(message, {
+      const reply = await request(message, {
         signal: controller.signal,
         /** @param {string} text */
         progress: (text) => {
           if (activeCheck === controller) note.textContent = `${text}…`;
         },
       });
-      if (!reply?.check) throw new Error(reply?.error ?? "Python did not reply.");
+      outcome = reply?.check;
+      if (!outcome) throw new Error(reply?.error ?? "Python did not reply.");
     } catch (error) {
-      if (activeCheck === controller && !isDestroyed)
-        note.textContent = controller.signal.aborted
-          ? "Canceled. Your code is unchanged."
-          : getErrorMessage(error);
-      if (activeCheck === controller && !controller.signal.aborted) result.hide(); // The old result is for different code.
-      reply = null;
+      const { aborted } = controller.signal;
+      failure = aborted ? "Canceled. Your code is unchanged." : getErrorMessage(error);
     }
     if (isDestroyed || activeCheck !== controller) return;
     activeCheck = null;
+    note.textContent = failure;
+    if (outcome) await showResult(outcome, code);
+    else if (controller.signal.aborted) draw();
+    else hideResult(); // It is for different code.
+  }
+  function hideResult() {
+    figure?.destroy();
+    figure = checked = null;
+    result.hide();
+    editor.trace([]);
     draw();
-    if (!reply?.check) return;
-    note.textContent = "";
-    checkedCode = code;
-    await showResult(reply.check, code);
-    const isWaiting = box.contains(getActiveElement(box)) && code === state.text;
-    if (isWaiting && !reply.check.line) result.element.scrollIntoView({ block: "nearest" });
+  }
+  function showTrace() {
+    const stage = figure?.widget?.stage.stage;
+    if (stage && checked?.code === draft.text)
+      editor.trace(listTracedLines(stage.run, stage.k, draft.text));
   }
   /**
    * @param {CheckResult} outcome
    * @param {string} code
    */
   async function showResult(outcome, code) {
+    hideResult();
+    const shown = (checked = { outcome, code });
     result.show(outcome);
-    result.staleNotice.hidden = checkedCode === state.text;
-    figure?.destroy();
-    figure = null;
-    editor.mark(outcome.line, outcome.why);
-    announcer.textContent = `${outcome.headline}. ${outcome.why}`;
-    if (!outcome.stage || !load || !request) return;
-    const module = await load("figure").catch(() => null);
-    if (isDestroyed || !module || checkedCode !== code) return;
-    /**
-     * @param {Message} message
-     * @param {RequestOptions} [options]
-     */
-    const requestWithCode = (message, options) =>
-      request({ type: "with", exercise: name, code, request: message }, options);
-    const { entries, open } = outcome.stage;
-    const autoplay = result.element.dataset.kind === "violated";
-    await result.showRuns(entries, (index) => {
-      const entry = entries[index];
-      figure?.destroy();
-      figure = module.mount(
-        result.scene,
-        createFigurePayload(entry.id, entry.seeds[0][0], {
-          entries: [entry],
-          open: index ? {} : open,
-          autoplay,
-          code: true,
-        }),
-        { request: requestWithCode, load },
-      );
-      return figure.ready;
-    });
+    draw();
+    if (code === draft.text) editor.mark(outcome.line, outcome.why);
+    announcer.textContent = [`${outcome.headline}.`, outcome.comparison, outcome.why].join(" ");
+    const { stage } = outcome;
+    const module = stage && (await load?.("figure").catch(() => null));
+    if (isDestroyed || checked !== shown) return;
+    if (stage && module && load) {
+      /** @type {SendRequest | null} */
+      const requestWithCode =
+        request &&
+        ((message, options) =>
+          request({ type: "with", exercise: name, code, request: message }, options));
+      await result.showRuns(stage.entries, async (index) => {
+        const isBesideCode = getComputedStyle(work).display === "grid";
+        const run = { stage, index, text: code, isBesideCode };
+        const services = { request: requestWithCode, load, onstep: showTrace };
+        figure?.destroy();
+        figure = mountReplay(module, result.scene, run, services);
+        result.showStep(stage.entries[index].step, figure.goTo);
+        await figure.ready;
+        showTrace();
+      });
+    }
+    const isWaiting = box.contains(getActiveElement(box)) && code === draft.text;
+    if (isWaiting && !outcome.line) result.element.scrollIntoView({ block: "nearest" });
   }
 
-  checkButton.addEventListener("click", () => {
-    if (activeCheck) activeCheck.abort();
-    else runCheck();
-  });
+  checkButton.addEventListener("click", () => (activeCheck ? activeCheck.abort() : runCheck()));
   result.resumeButton.addEventListener("click", () => runCheck(true));
   result.fuzzButton.addEventListener("click", () => runCheck(true, true));
-  resetButton.addEventListener("click", () => replace(starter));
-  restoreButton.addEventListener("click", () => (editor.text = state.takeBackup()));
+  resetButton.addEventListener("click", () => {
+    draft.backUp(draft.text);
+    editor.text = template.code;
+    note.textContent = "";
+    restoreButton.focus();
+  });
+  restoreButton.addEventListener("click", () => (editor.text = draft.takeBackup()));
   downloadButton.addEventListener("click", () =>
-    download(`${name}.py`, "text/x-python", state.text),
+    download(`${name}.py`, "text/x-python", draft.text),
   );
   property.addEventListener("input", () => {
-    state.property = property.value;
+    draft.property = property.value;
     save();
   });
   property.addEventListener("keydown", (/** @type {KeyboardEvent} */ event) => {
     if (event.key === "Enter") runCheck();
   });
   templateSelect.addEventListener("change", () => {
-    const template = templates[templateSelect.value];
-    templateDescription.textContent = template?.about ?? "";
-    if (template) replace(template.code);
+    open(templates[templateSelect.selectedIndex]);
+    if (!original) lastChoice.write({ name: template.name });
   });
+  // A playing run scrolls the editor, so it yields to a reader who starts editing.
+  for (const type of ["pointerdown", "keydown", "wheel"])
+    editorHost.addEventListener(type, () => figure?.widget?.playback.pause(), { passive: true });
+  addEventListener("storage", followOtherTab);
+  addEventListener("pageshow", followOtherTab); // A page in the back/forward cache misses events.
 
   /* -- Mounting -- */
   const fallback = [...element.childNodes];
@@ -273,14 +287,15 @@ export function mount(element, payload, { request = null, load = null } = {}) {
     },
     { rootMargin: PRELOAD_MARGIN },
   );
-  save();
-  draw();
   attachWidget(element, ["cl-stage", "cl-exercise"], box);
+  open(template);
   observer.observe(element);
   function destroy() {
     isDestroyed = true;
     activeCheck?.abort();
     observer.disconnect();
+    removeEventListener("storage", followOtherTab);
+    removeEventListener("pageshow", followOtherTab);
     figure?.destroy();
     editor.destroy();
     element.classList.remove("cl-stage");
@@ -288,8 +303,10 @@ export function mount(element, payload, { request = null, load = null } = {}) {
   }
   return {
     destroy,
+    /** Switch to a template by its index. */
+    open: (/** @type {number} */ index) => open(templates[index]),
     get text() {
-      return state.text;
+      return draft.text;
     },
   };
 }

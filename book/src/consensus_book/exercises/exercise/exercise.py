@@ -1,11 +1,14 @@
 """Widgets that check the reader's protocol and play any counterexample."""
 
+import re
+
 from consensus_book.exercises import CATALOG
 from consensus_book.exercises import Exercise as ExerciseDefinition
 from consensus_book.exercises.exercise.code_picture import draw_code
 from consensus_book.exercises.exercise.handlers import PLAYGROUND
 from consensus_book.exercises.exercise.user_property import EXAMPLE
 from consensus_book.exercises.playground import SETTINGS, TEMPLATES, describe_template, read_template
+from consensus_lab.viz._types import JsonObject
 from consensus_lab.viz.figures.picture import Picture
 from consensus_lab.widgets.base import BaseWidget
 
@@ -18,9 +21,11 @@ class CodeWidget(BaseWidget):
     kind, heading = "exercise", "Task and starter code"
     needs = ("stage", "figure")
 
-    def __init__(self, name: str, title: str, task: str, starter: str, **extra: object) -> None:
-        self._title = title
-        super().__init__(payload={"version": 1, "name": name, "title": title, "task": task, "starter": starter} | extra)
+    def __init__(self, name: str, title: str, task: str, templates: list[JsonObject], **extra: object) -> None:
+        self._title, self._starter = title, templates[0]["code"]
+        super().__init__(
+            payload={"version": 1, "name": name, "title": title, "task": task, "templates": templates} | extra
+        )
 
     def __repr__(self) -> str:
         return f"{type(self).__name__}({self._title!r})"
@@ -28,12 +33,12 @@ class CodeWidget(BaseWidget):
     @property
     def picture(self) -> Picture:
         """An image of the starter code."""
-        return draw_code(self.payload["title"], self.payload["starter"])
+        return draw_code(self._title, self._starter)
 
     @property
     def transcript(self) -> str:
         """The task and the starter code."""
-        return f"{self.payload['task']}\n\n{self.payload['starter']}"
+        return f"{self.payload['task']}\n\n{self._starter}"
 
 
 class Exercise(CodeWidget):
@@ -64,7 +69,9 @@ class Exercise(CodeWidget):
             raise ValueError(f"{exercise.name!r} is a built-in exercise; give yours another name")
         CATALOG[exercise.name] = exercise
         extra = {"bounds": [str(case) for case in exercise.cases], "solution": str(exercise.solution)}
-        super().__init__(exercise.name, exercise.title, exercise.task, str(exercise.starter), **extra)
+        super().__init__(
+            exercise.name, exercise.title, exercise.task, [{"name": "", "code": str(exercise.starter)}], **extra
+        )
 
 
 class YourProtocol(CodeWidget):
@@ -77,10 +84,13 @@ class YourProtocol(CodeWidget):
     """
 
     def __init__(self) -> None:
-        templates = [
-            {"name": name, "about": describe_template(name), "code": read_template(name)} for name in TEMPLATES
-        ]
+        templates = [_encode_template(name) for name in TEMPLATES]
         task = "Write a protocol or start from a template, then press Check."
-        starter = templates[0]["code"]
-        extra = {"templates": templates, "budgets": SETTINGS, "example": EXAMPLE}
-        super().__init__(PLAYGROUND, "Your own protocol", task, starter, **extra)
+        extra = {"budgets": SETTINGS, "example": EXAMPLE}
+        super().__init__(PLAYGROUND, "Your own protocol", task, templates, **extra)
+
+
+def _encode_template(name: str) -> JsonObject:
+    about = str(describe_template(name))
+    title = re.split("[:.]", about)[0]
+    return {"name": "" if name == TEMPLATES[0] else name, "title": title, "about": about, "code": read_template(name)}

@@ -7,7 +7,7 @@ const DEFAULT_TIME_LIMIT = { playground: 10, exercise: 30 }; // A correct soluti
 
 /** @param {ExercisePayload} payload */
 export function createForm(payload) {
-  const { templates = [], budgets = [], example } = payload;
+  const { templates, budgets = [], example } = payload;
   /**
    * @param {string} label
    * @param {Element} input
@@ -42,12 +42,7 @@ export function createForm(payload) {
       placeholder: example,
     }),
   );
-  const templateSelect = createSelect([
-    ["", "Choose one…"],
-    ...templates.map(
-      (template, i) => /** @type {[number, string]} */ ([i, template.about.split(/[:.]/)[0]]),
-    ),
-  ]);
+  const templateSelect = createSelect(templates.map(({ name }) => [name, ""]));
   const templateDescription = h("p.cl-about");
   const timeSelect = createSelect(
     TIME_LIMITS.map((seconds) => /** @type {[number, string]} */ ([seconds, `${seconds} seconds`])),
@@ -65,7 +60,7 @@ export function createForm(payload) {
       ),
     );
   const settings = [
-    templates.length
+    templates.length > 1
       ? h(
           "div.cl-settings",
           createField("Start from", templateSelect),
@@ -83,12 +78,29 @@ export function createForm(payload) {
       : null,
   ];
   return {
-    systemFields,
     property,
     templateSelect,
-    templateDescription,
-    timeSelect,
     settings,
     bounds,
+    getSeconds: () => +timeSelect.value,
+    getSystem: () =>
+      Object.fromEntries(
+        systemFields.map(({ name, choices, input }) => [name, choices[+input.value]]),
+      ),
+    /** @param {Template} template */
+    select(template) {
+      templateSelect.selectedIndex = templates.indexOf(template);
+      templateDescription.textContent = template.about ?? "";
+      for (const { name, choices, input } of systemFields)
+        if (template.system && name in template.system)
+          input.value = choices.indexOf(template.system[name]);
+    },
+    /** @param {(template: Template) => boolean} isEdited */
+    markEdited(isEdited) {
+      templates.forEach((template, i) => {
+        templateSelect.options[i].text =
+          `${template.title}${isEdited(template) ? " (edited)" : ""}`;
+      });
+    },
   };
 }

@@ -4,8 +4,9 @@ import { attrs, h } from "#widgets/shared/dom.js";
  * Create the textarea that is used while CodeMirror is loading or unavailable.
  * @param {HTMLElement} parent
  * @param {EditorOptions} options
+ * @returns {Editor}
  */
-export function createPlainEditor(parent, { text, label, onchange, onsubmit }) {
+export function createPlainEditor(parent, { label, onchange, onsubmit }) {
   const textarea = h(
     "textarea",
     attrs({
@@ -19,7 +20,6 @@ export function createPlainEditor(parent, { text, label, onchange, onsubmit }) {
   const resize = () => {
     textarea.rows = Math.min(Math.max(textarea.value.split("\n").length + 1, 8), 40);
   };
-  textarea.value = text;
   textarea.addEventListener("input", () => {
     resize();
     onchange();
@@ -30,7 +30,6 @@ export function createPlainEditor(parent, { text, label, onchange, onsubmit }) {
     event.stopPropagation(); // Otherwise a notebook would run the cell.
     onsubmit();
   });
-  resize();
   parent.append(textarea);
   return {
     get text() {
@@ -41,11 +40,12 @@ export function createPlainEditor(parent, { text, label, onchange, onsubmit }) {
       resize();
       onchange();
     },
-    /**
-     * @param {number | null} [line]
-     * @param {string} [_message]
-     */
-    mark(line, _message = "") {
+    load(value) {
+      textarea.value = value;
+      resize();
+    },
+    trace() {}, // A textarea can't highlight lines.
+    mark(line) {
       if (!line) return;
       const lines = textarea.value.split("\n");
       const from = lines.slice(0, line - 1).join("\n").length + (line > 1);

@@ -17,6 +17,8 @@ const ICONS = { holds: "check", violated: "cross", inconclusive: "question" };
 export function createResult(isPlayground) {
   const headline = h("h4", attrs({ "aria-level": isPlayground ? 2 : null })); // The playground shows no title.
   const explanation = h("p.cl-why");
+  const comparison = h("p.cl-comparison");
+  const stepButton = h("button.cl-step", attrs({ type: "button", hidden: true }));
   const hintText = h("p");
   const hint = h("details.cl-disclosure", h("summary", icon("right"), "Hint"), hintText);
   const lines = h("ul.cl-lines");
@@ -34,12 +36,13 @@ export function createResult(isPlayground) {
   );
   const scene = h("div");
   const runPicker = h("select", attrs({ "aria-label": "Run", hidden: true }));
-  const sceneFrame = h("div.cl-scene", runPicker, scene);
+  const sceneFrame = h("div.cl-scene", h("div.cl-runs", runPicker, stepButton), scene);
   const staleNotice = h("p.cl-stale", "Your code has changed since this check.");
   const element = h(
     "div.cl-result",
     attrs({ tabindex: -1, "aria-label": "Check result", role: "region", hidden: true }),
     h("header", headline),
+    comparison,
     explanation,
     hint,
     h("div.cl-result-actions", resumeButton, fuzzButton),
@@ -56,6 +59,8 @@ export function createResult(isPlayground) {
     element.dataset.kind = status;
     element.hidden = false;
     headline.replaceChildren(icon(ICONS[status]), outcome.headline);
+    element.scrollTop = 0;
+    comparison.textContent = outcome.comparison ?? "";
     explanation.textContent = outcome.why;
     hintText.textContent = outcome.hint ?? "";
     hint.hidden = !outcome.hint;
@@ -72,7 +77,7 @@ export function createResult(isPlayground) {
   }
   /**
    * Open the first run, and let the reader choose among the others.
-   * @param {StagePayload["entries"]} entries
+   * @param {CheckStage["entries"]} entries
    * @param {(index: number) => Promise<void>} open
    */
   function showRuns(entries, open) {
@@ -81,8 +86,18 @@ export function createResult(isPlayground) {
     runPicker.onchange = () => open(runPicker.selectedIndex);
     return open(0);
   }
+  /**
+   * Offer to return to the step where things went wrong, if there is one.
+   * @param {number | undefined} step
+   * @param {(step: number) => void} goTo
+   */
+  function showStep(step, goTo) {
+    stepButton.hidden = !step;
+    stepButton.textContent = `Where it went wrong: step ${step}`;
+    stepButton.onclick = () => step && goTo(step);
+  }
   function hide() {
     element.hidden = sceneFrame.hidden = true;
   }
-  return { element, resumeButton, fuzzButton, scene, staleNotice, show, showRuns, hide };
+  return { element, resumeButton, fuzzButton, scene, staleNotice, show, showRuns, showStep, hide };
 }

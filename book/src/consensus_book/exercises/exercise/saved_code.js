@@ -1,48 +1,82 @@
-/* The reader's code for one exercise, and the earlier versions that it replaced, in localStorage. */
+/*
+ * The reader's drafts, in localStorage. Each exercise, template and suggested edit has its own, so
+ * looking at one never changes another.
+ */
 
 import { createStore } from "#widgets/shared/store.js";
 
 /** @param {Record<string, any>} stored */
 const sanitize = ({ text, property, backups }) => ({
-  text: typeof text === "string" ? text : null,
+  text: typeof text === "string" ? text : null, // null if the code is unchanged
   property: typeof property === "string" ? property : "",
   backups: Array.isArray(backups) ? backups.filter((code) => typeof code === "string") : [],
 });
 
 /**
- * @param {string} name
- * @param {string[]} provided the starter code followed by any templates, which need no backup
+ * @param {string} name the widget's name
+ * @param {string} template the template's name, which is empty for the starter code
  */
-export function openSavedCode(name, provided) {
-  const store = createStore("localStorage", `exercise ${name}`, sanitize);
-  const [starter] = provided;
+const openStore = (name, template) =>
+  createStore("localStorage", `exercise ${name} ${template}`.trim(), sanitize);
+
+/** @type {(name: string, template: string) => boolean} */
+export const isEdited = (name, template) => openStore(name, template).read().text !== null;
+
+/**
+ * Drafts that could not be saved, by key. They last as long as the page does.
+ *
+ * @type {Map<string, SavedCode>}
+ */
+const unsaved = new Map();
+
+/**
+ * @param {string} name
+ * @param {Pick<Template, "name" | "code">} template
+ * @returns {SavedCode}
+ */
+export function openSavedCode(name, { name: template, code: original }) {
+  const key = `${name} ${template}`;
+  const store = openStore(name, template);
   let stored = store.read();
-  return {
-    text: stored.text ?? starter,
+  /** Return the stored draft if another tab has changed it. */
+  function readChange() {
+    const previous = JSON.stringify(stored);
+    stored = store.read();
+    return JSON.stringify(stored) === previous ? null : stored;
+  }
+  /** @type {SavedCode} */
+  const draft = {
+    text: stored.text ?? original,
     property: stored.property,
-    /** Oldest first. */
     backups: [...stored.backups],
-    /** @param {string | null} code */
+    isSaved: () => !unsaved.has(key),
     backUp(code) {
-      if (code && !provided.includes(code) && !this.backups.includes(code)) this.backups.push(code);
+      if (code && code !== original && !draft.backups.includes(code)) draft.backups.push(code);
     },
-    /** Remove and return the newest backup. The current code goes last in line to be restored. */
     takeBackup() {
-      const others = this.backups.filter((code) => code !== this.text);
-      const newest = others.pop() ?? this.text;
-      this.backups = provided.includes(this.text) ? others : [this.text, ...others];
+      const others = draft.backups.filter((code) => code !== draft.text);
+      const newest = others.pop() ?? draft.text;
+      draft.backups = draft.text === original ? others : [draft.text, ...others];
       return newest;
     },
-    /** Save, keeping whatever another tab has stored since. Return whether it worked. */
     save() {
-      const latest = store.read();
-      if (JSON.stringify(latest) !== JSON.stringify(stored))
-        for (const code of [...latest.backups, latest.text]) this.backUp(code);
-      const { property, backups } = this;
-      const record = { text: this.text === starter ? null : this.text, property, backups };
+      const change = readChange();
+      if (change) [...change.backups, change.text].forEach(draft.backUp);
+      const { text, property, backups } = draft;
+      const record = { text: text === original ? null : text, property, backups };
       store.write(record);
       stored = store.read();
-      return JSON.stringify(stored) === JSON.stringify(record);
+      if (JSON.stringify(stored) === JSON.stringify(record)) unsaved.delete(key);
+      else unsaved.set(key, draft);
+    },
+    sync() {
+      const change = readChange();
+      if (!change) return;
+      // The other tab started from our text, unless we never saved it or storage was cleared.
+      const own = draft.isSaved() && change.text !== null ? [] : [...draft.backups, draft.text];
+      Object.assign(draft, change, { text: change.text ?? original, backups: [...change.backups] });
+      own.forEach(draft.backUp);
     },
   };
+  return unsaved.get(key) ?? draft;
 }
