@@ -75,6 +75,17 @@ function markChanges(original) {
   );
 }
 
+/* Indent the continuation of a wrapped line further than its start. */
+const hangingIndent = EditorView.decorations.compute(["doc"], ({ doc }) =>
+  Decoration.set(
+    Array.from({ length: doc.lines }, (_, i) => {
+      const { from, text } = doc.line(i + 1);
+      const style = `--hang: ${text.length - text.trimStart().length + 4}ch`;
+      return Decoration.line({ attributes: { style } }).range(from);
+    }),
+  ),
+);
+
 /* Create an editor. `label` is its accessible name and `hint` is the ID of its help text. */
 export function createEditor(parent, { label, hint, original, onchange, onsubmit }) {
   const extensions = [
@@ -87,6 +98,7 @@ export function createEditor(parent, { label, hint, original, onchange, onsubmit
     indentUnit.of("    "),
     EditorState.tabSize.of(4),
     EditorView.lineWrapping,
+    hangingIndent,
     new LanguageSupport(pythonLanguage),
     syntaxHighlighting(colors),
     errorMarks.field,

@@ -60,7 +60,7 @@ def add_buttons(app, doctree):
         [block] = [block for block in doctree.findall(nodes.literal_block) if block.astext() == code]
         questions = [suggestion.question for suggestion in listing.suggestions]
         payload = render_payload_script({"name": listing.name, "title": listing.title, "questions": questions})
-        html = f'<div class="cl-listing" data-widget="listing">{payload}</div>'
+        html = f'<div class="cl-listing" data-widget="listing" data-needs="stage figure exercise">{payload}</div>'
         block.parent.parent.append(nodes.raw("", html, format="html"))  # after the cell's input
 
 

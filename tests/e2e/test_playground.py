@@ -25,7 +25,7 @@ def test_custom_protocol_can_be_checked(site, new_page, axe):
     assert options == ["Termination is violated", "Agreement is violated", 'never c[0].decided == "red" is violated']
     assert_accessible(page, axe, within=".cl-exercise")
 
-    page.get_by_role("button", name="Restore my code").click()
+    page.get_by_label("Start from").select_option(index=0)
     assert page.locator(".cm-content").inner_text() == "# mine"
     enter_code(page, "class X(:\n")
     check(page)
@@ -62,19 +62,49 @@ def test_download_saves_the_code(page, harness_url):
     assert download.value.path().read_text(encoding="utf-8") == "# mine, déjà vu"
 
 
-def test_templates_never_erase_the_readers_code(page, harness_url):
+def choose(page, title):
+    """Switch to a template, whose label may say that it is edited, and return its draft."""
+    menu = page.get_by_label("Start from")
+    menu.select_option(menu.locator("option", has_text=title).first.get_attribute("value"))
+    return page.evaluate("widget.text")
+
+
+def test_each_template_keeps_its_own_draft(page, harness_url):
+    enter_code(open_playground(page, harness_url), "# first")
+    assert choose(page, "Gossip") == read_template("gossip_min")
+    enter_code(page, "# second")
+    assert choose(page, "Echo") == read_template("echo")
+    page.get_by_role("textbox", name="Your code").press("Control+z")  # must not bring in another draft
+    page.reload()
+    page.locator(".cm-editor").wait_for()
+    assert page.evaluate("widget.text") == read_template("echo")
+    assert page.locator("option", has_text="(edited)").count() == 2
+    assert [choose(page, title) for title in ("Gossip", "blank slate")] == ["# second", "# first"]
+
+
+def test_every_reset_can_be_undone(page, harness_url):
     open_playground(page, harness_url)
     for code in "# first", "# second":
         enter_code(page, code)
-        for label in "Gossip", "Echo":
-            page.get_by_label("Start from").select_option(label=label)
-    page.reload()
-    page.locator(".cm-editor").wait_for()
+        page.get_by_role("button", name="Reset").click()
     enter_code(page, "# third")
     assert [restore(page) for _ in range(3)] == ["# second", "# first", "# third"]
 
 
-def test_older_tab_keeps_a_backup_of_newer_work(page, harness_url):
+def test_tabs_stay_in_sync(page, harness_url):
+    open_playground(page, harness_url)
+    newer = open_playground(page.context.new_page(), harness_url)
+    enter_code(newer, "# newer")
+    page.locator(".cm-content", has_text="# newer").wait_for()
+    page.get_by_role("textbox", name="Your code").press("Control+End")
+    page.keyboard.type("!")
+    newer.locator(".cm-content", has_text="# newer!").wait_for()
+    newer.evaluate("localStorage.clear()")
+    assert restore(page) == "# newer!"
+
+
+def test_tab_that_missed_a_change_keeps_a_backup_of_it(page, harness_url):
+    page.add_init_script("addEventListener('storage', event => event.stopImmediatePropagation())")
     open_playground(page, harness_url)
     newer = open_playground(page.context.new_page(), harness_url)
     enter_code(newer, "# newer")
@@ -91,6 +121,8 @@ def test_failed_save_is_reported(page, harness_url):
     page.evaluate("() => { Storage.prototype.setItem = () => { throw new Error('full'); }; }")
     enter_code(page, "# not saved")
     assert "can't save your code" in warning.inner_text()
+    choose(page, "Echo")
+    assert choose(page, "blank slate") == "# not saved" and warning.inner_text()
 
 
 def test_code_in_a_link_is_ignored(show):

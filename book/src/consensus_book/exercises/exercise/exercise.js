@@ -24,9 +24,9 @@ let instances = 0;
 /**
  * @param {HTMLElement} element
  * @param {ExercisePayload} payload
- * @param {Pick<StageOptions, "request" | "load">} [options]
+ * @param {Pick<StageOptions, "request" | "load"> & { figureHeight?: number }} [options]
  */
-export function mount(element, payload, { request = null, load = null } = {}) {
+export function mount(element, payload, { request = null, load = null, figureHeight } = {}) {
   const { name, title, templates, solution, original, budgets = [], example } = payload;
   const id = `cl-exercise-${++instances}`;
   const lastChoice = createStore("localStorage", `template ${name}`, (stored) => stored);
@@ -233,7 +233,7 @@ export function mount(element, payload, { request = null, load = null } = {}) {
           request({ type: "with", exercise: name, code, request: message }, options));
       await result.showRuns(stage.entries, async (index) => {
         const isBesideCode = getComputedStyle(work).display === "grid";
-        const run = { stage, index, text: code, isBesideCode };
+        const run = { stage, index, text: code, isBesideCode, height: figureHeight };
         const services = { request: requestWithCode, load, onstep: showTrace };
         figure?.destroy();
         figure = mountReplay(module, result.scene, run, services);

@@ -46,10 +46,11 @@ export function listTracedLines(run, k, text) {
  *
  * @param {Modules["figure"]} module
  * @param {HTMLElement} element
- * @param {{ stage: CheckStage, index: number, text: string, isBesideCode: boolean }} shown
+ * @param {{ stage: CheckStage, index: number, text: string, isBesideCode: boolean, height?: number }} shown
  * @param {WidgetOptions & StageOptions} options
  */
-export function mountReplay(module, element, { stage, index, text, isBesideCode }, options) {
+export function mountReplay(module, element, shown, options) {
+  const { stage, index, text, isBesideCode, height } = shown;
   const { fields, roles } = stage;
   const entry = stage.entries[index];
   const [[run]] = entry.seeds;
@@ -60,7 +61,8 @@ export function mountReplay(module, element, { stage, index, text, isBesideCode 
   if (moments && step) moments[0][0][step].text = run.steps[step - 1].caption; // to rest there longer
   const code = !(isBesideCode && isAllInEditor);
   const overrides = { entries: [entry], moments, fields, roles, code, autoplay: false };
-  const figure = module.mount(element, createFigurePayload(entry.id, run, overrides), options);
+  const payload = createFigurePayload(entry.id, run, overrides);
+  const figure = module.mount(element, { ...payload, height: height ?? payload.height }, options);
   figure.ready.then(() => {
     const isAnimated = isMotionAllowed();
     figure.goTo(isAnimated ? Math.max(step - 1, 0) : step); // let the message arrive

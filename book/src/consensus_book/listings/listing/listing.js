@@ -8,6 +8,7 @@ import { icon } from "#widgets/shared/glyphs.js";
 import { attachWidget } from "#widgets/shared/widget.js";
 import { isEdited } from "../../exercises/exercise/saved_code.js";
 
+const FIGURE_HEIGHT = 550; // pixels
 const CLOSE_EVENT = "editor-close";
 const EDITED_NOTE = "Your changes are saved in the editor. The chapter shows the original code.";
 const LOAD_FAILED = "The editor could not be loaded. Check your connection and try again.";
@@ -40,7 +41,7 @@ export async function openEditor(name, options, template = 0) {
   );
   document.body.append(dialog);
   dialog.showModal();
-  const editor = mount(host, payload, options);
+  const editor = mount(host, payload, { request, load, figureHeight: FIGURE_HEIGHT });
   editor.open(template);
   host.querySelector("select").focus(NO_SCROLL);
 

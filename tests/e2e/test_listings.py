@@ -1,0 +1,158 @@
+"""Browser tests for editing a chapter's listings in the built book."""
+
+import pytest
+from book_listings import read_code
+from playwright.sync_api import expect
+
+from consensus_book.listings import LISTINGS
+from tests.browser import TIMEOUT_MS, load_page, page_factory, scroll_to_widget
+from tests.e2e.sharing import explore
+from tests.e2e.test_exercise import check, enter_code, get_headline
+
+PAXOS = read_code(LISTINGS["Paxos"])
+OLDEST_VOTE = PAXOS.replace("max(reported)", "min(reported)")
+expect.set_options(timeout=TIMEOUT_MS)
+
+
+def find_buttons(page, name):
+    """Mount the buttons under a listing and return them."""
+    listings = [listing.name for listing in LISTINGS.values() if listing.chapter == LISTINGS[name].chapter]
+    element = page.locator("[data-widget=listing]").nth(listings.index(name))
+    scroll_to_widget(element)
+    return element.get_by_role("group", name=f"Edit {LISTINGS[name].title}", exact=True)
+
+
+def open_editor(page, name, button="Edit"):
+    find_buttons(page, name).get_by_role("button", name=button).first.click()
+    editor = page.locator(".cl-listing-dialog")
+    editor.locator(".cm-editor").wait_for()
+    return editor
+
+
+def close_editor(editor):
+    editor.locator(".cl-close").click()
+    editor.wait_for(state="detached")
+
+
+def download_code(editor):
+    with editor.page.expect_download() as download:
+        editor.get_by_role("button", name="Download").click()
+    return download.value.path().read_text(encoding="utf-8")
+
+
+@pytest.fixture(scope="module")
+def _paxos_chapter(chromium, site):
+    """Open one page for the whole module, so that Pyodide starts only once."""
+    with page_factory(chromium) as new_page:
+        page = new_page(height=800, reduced_motion="reduce")
+        load_page(page, f"{site}/book/paxos.html")
+        yield page
+
+
+@pytest.fixture
+def chapter(_paxos_chapter):
+    yield _paxos_chapter
+    _paxos_chapter.evaluate("document.querySelector('.cl-listing-dialog')?.close(); localStorage.clear()")
+    _paxos_chapter.locator(".cl-listing-dialog").wait_for(state="detached")
+
+
+def test_violation_opens_at_the_edited_line(chapter, axe):
+    editor = open_editor(chapter, "Paxos")
+    assert download_code(editor) == PAXOS
+    enter_code(editor, OLDEST_VOTE)
+    check(editor)
+    assert get_headline(editor) == "Agreement is violated"
+    line = editor.locator(".cl-ran", has_text="(reported)[1]")
+    expect(line.locator(".cl-changed")).to_have_text("min")
+    expect(line.locator(".cl-values")).to_have_text("red")
+    expect(line).to_be_in_viewport()
+    expect(editor.locator(".cl-transport")).to_be_in_viewport(ratio=1)
+    assert axe(chapter, ".cl-listing-dialog") == []
+    editor.get_by_role("button", name="Next moment").click()
+    expect(line).to_have_count(0)
+    editor.get_by_role("button", name="Where it went wrong").click()
+    expect(line).to_have_count(1)
+
+    stage = explore(editor)  # forks run the edited code
+    stage.get_by_role("button", name="Simulate from here").click()
+    stage.locator(".cl-branches [data-branch]").nth(1).wait_for()
+    chapter.keyboard.press("Escape")
+    editor.locator(".cl-explorer").wait_for(state="hidden")
+    enter_code(editor, OLDEST_VOTE + "\n")
+    expect(editor.locator(".cl-ran")).to_have_count(0)
+    expect(editor.locator(".cl-stale")).to_be_visible()
+
+
+def test_doing_nothing_is_not_a_success(chapter):
+    editor = open_editor(chapter, "Paxos")
+    enter_code(editor, PAXOS.replace("self.broadcast(Prepare(self.ballot))", "pass"))
+    check(editor)
+    assert editor.locator(".cl-result").get_attribute("data-kind") == "violated"
+    editor.get_by_role("button", name="Reset").click()
+    check(editor)
+    assert editor.locator(".cl-result").get_attribute("data-kind") == "holds"
+    assert "lossy network" in editor.locator(".cl-lines").inner_text()
+    editor.locator(".cl-fig").wait_for()
+
+
+def test_edit_is_kept_and_marked_while_the_chapter_shows_the_original(site, page):
+    load_page(page, f"{site}/book/paxos.html")
+    editor = open_editor(page, "Paxos")
+    enter_code(editor, "# mine")
+    for index in 1, 2:  # Looking at suggestions changes nothing.
+        editor.get_by_label("Start from").select_option(index=index)
+    close_editor(editor)
+    page.reload()
+    buttons = find_buttons(page, "Paxos")
+    expect(buttons.locator("button:has(.cl-edited:visible)")).to_have_text(["EditEdited"])
+    assert page.locator(".cell:has([data-widget=listing]) pre").first.inner_text().strip() == PAXOS
+    editor = open_editor(page, "Paxos")
+    editor.get_by_role("button", name="Reset").click()
+    close_editor(editor)
+    expect(buttons.locator(".cl-edited:visible")).to_have_count(0)
+    editor = open_editor(page, "Paxos")
+    editor.get_by_role("button", name="Restore my code").click()
+    assert download_code(editor) == "# mine"
+
+
+def test_unsaved_edit_survives_closing_the_editor(site, page):
+    load_page(page, f"{site}/book/consensus.html")
+    page.evaluate("() => { Storage.prototype.setItem = () => { throw new Error('full'); }; }")
+    editor = open_editor(page, "Coordinator")
+    enter_code(editor, "# mine")
+    close_editor(editor)
+    editor = open_editor(page, "Coordinator")
+    assert download_code(editor) == "# mine"
+    expect(editor.locator(".cl-save-warning")).to_contain_text("can't save your code")
+
+
+def test_figure_leads_to_the_same_editor(chapter):
+    editor = open_editor(chapter, "Paxos")
+    enter_code(editor, "# mine")
+    chapter.keyboard.press("Escape")  # This leaves the editor, not the dialog.
+    chapter.keyboard.press("Tab")
+    expect(editor.get_by_role("button", name="Check")).to_be_focused()
+    chapter.keyboard.press("Escape")
+    editor.wait_for(state="detached")
+    expect(find_buttons(chapter, "Paxos").get_by_role("button").first).to_be_focused()
+    figure = chapter.locator("#the-complete-algorithm [data-widget=figure]")
+    scroll_to_widget(figure)
+    figure.get_by_role("button", name="Edit code").click()
+    expect(editor.locator(".cm-content")).to_have_text("# mine")
+
+
+@pytest.mark.parametrize("chapter_name", dict.fromkeys(listing.chapter for listing in LISTINGS.values()))
+def test_suggestions_play_on_a_phone_without_python(chapter_name, site, new_page):
+    page, requests = new_page(width=390, height=844, reduced_motion="reduce"), []
+    page.on("request", lambda request: requests.append(request.url))
+    load_page(page, f"{site}/book/{chapter_name}.html")
+    assert not [url for url in requests if "module-listing_" in url or "module-editor" in url]
+    for listing in (listing for listing in LISTINGS.values() if listing.chapter == chapter_name):
+        for suggestion in listing.suggestions:
+            editor = open_editor(page, listing.name, suggestion.question)
+            expect(editor.locator(".cl-fig")).to_be_in_viewport()
+            expect(editor.locator(".cl-result h4")).to_be_in_viewport()
+            editor.locator(".cl-changed").first.wait_for(state="attached")
+            assert editor.evaluate("dialog => dialog.scrollWidth <= dialog.clientWidth")
+            close_editor(editor)
+    assert not [url for url in requests if "pyodide" in url]
