@@ -1,8 +1,8 @@
 """The result of grading a submission."""
 
-from collections.abc import Mapping
+from collections.abc import Callable, Mapping
 from dataclasses import dataclass, field
-from typing import Literal
+from typing import Any, Literal
 
 from consensus_lab.checker.results import Report, Status
 from consensus_lab.model.properties import Property
@@ -33,11 +33,15 @@ class Outcome:
     hint : str
         A guiding question, if the exercise has one for this failure.
     step : int or None
-        The step of the first run that shows the problem, if it isn't the last.
+        The step of the first run that shows the problem, if the grader knows it.
     can_resume : bool
         Whether the grader can continue the search.
     line : int or None
         The innermost line of the submitted code that was running when a handler failed.
+    comparison : str
+        For an edit of a protocol that was already broken, whether it fixed, kept or changed the failure.
+    cards : mapping of str to list
+        The "fields" and "roles" to show on each node's card, as in the payload of a `Figure`.
     """
 
     kind: Literal["passed", "violated", "unreachable", "inconclusive", "error"]
@@ -51,6 +55,8 @@ class Outcome:
     step: int | None = None
     can_resume: bool = False
     line: int | None = None
+    comparison: str = ""
+    cards: Mapping[str, list[Any]] = field(default_factory=dict)
 
     @property
     def passed(self) -> bool:
@@ -65,3 +71,7 @@ class Outcome:
         lines += [f"Hint: {self.hint}"] if self.hint else []
         lines += [] if self.passed else [f"\n{title}:\n{run}" for title, run in self.runs.items()]
         return "\n".join(lines)
+
+
+# Starts or continues a check, given a time limit in seconds and whether to only fuzz.
+Check = Callable[[float | None, bool], Outcome]

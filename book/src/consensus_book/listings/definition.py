@@ -1,8 +1,30 @@
 """Editable listings and their suggested edits."""
 
-from dataclasses import dataclass
+from collections.abc import Callable, Mapping
+from dataclasses import dataclass, replace
+from functools import partial
+from typing import Any, Protocol
 
 from consensus_book.exercises.definition import Case
+from consensus_book.exercises.grader import CaseSearch, Grader
+from consensus_book.exercises.outcome import Check, Outcome
+from consensus_lab.model.configuration import Configuration
+from consensus_lab.model.invariants import Sometimes
+from consensus_lab.model.node import Node
+from consensus_lab.model.properties import Property, Termination
+from consensus_lab.model.run import Run
+from consensus_lab.model.system import System
+
+TERMINATION = (Termination(),)
+
+
+def can_all_decide(*values: str) -> tuple[Sometimes, ...]:
+    """Require, for each value, a schedule in which every live node decides it."""
+
+    def has_decided(value: str, c: Configuration) -> bool:
+        return all(local.decisions == (value,) for local in c.local_states if local.up)
+
+    return tuple(Sometimes(f"every node decides {value}", partial(has_decided, value)) for value in values)
 
 
 @dataclass(frozen=True)
@@ -18,6 +40,66 @@ class Suggestion:
         if (count := code.count(self.old)) != 1:
             raise ValueError(f"{self.old!r} must occur once in the listing, got {count} times; update the suggestion")
         return code.replace(self.old, self.new)
+
+
+class Requirement(Protocol):
+    """One thing that Check verifies. `Exploration` is the usual kind."""
+
+    @property
+    def failure(self) -> str:
+        """A name for the way in which the printed code fails this requirement, or "" if it meets it."""
+        ...
+
+    @property
+    def properties(self) -> tuple[Property, ...]:
+        """The properties that are checked."""
+        ...
+
+    def start(self, protocol: type[Node], namespace: Mapping[str, Any]) -> Check:
+        """Prepare to check `protocol`, whose cell has the globals `namespace`. The outcome's `lines` describe it."""
+        ...
+
+
+@dataclass(frozen=True)
+class Exploration:
+    """A requirement that the properties of a case hold in every schedule.
+
+    Attributes
+    ----------
+    about : str
+        The properties and the system, in plain words.
+    case : Case
+        The system and its properties. If they hold, the run shown is the shortest that meets its first `sometimes`.
+    failure : str
+        A name for the way in which the printed code fails, such as "the split vote", if it does. The case must then
+        have a single property, so that the known failure can't hide another.
+    opening : callable, optional
+        Returns the run of a system that every schedule starts with.
+    """
+
+    about: str
+    case: Case
+    failure: str = ""
+    opening: Callable[[System], Run] | None = None
+
+    @property
+    def properties(self) -> tuple[Property, ...]:
+        """The properties that must hold."""
+        return self.case.properties
+
+    def start(self, protocol: type[Node], namespace: Mapping[str, Any]) -> Check:
+        """Prepare to check `protocol`, whose cell has the globals `namespace`."""
+        system = self.case.system(protocol, namespace)
+        search = CaseSearch(self.case, system, stop_on_violation=True, after=self.opening and self.opening(system))
+        grader = Grader([search])
+
+        def check(seconds: float | None, fuzz_only: bool) -> Outcome:
+            outcome = grader.grade(seconds, fuzz_only)
+            if outcome.passed and self.case.sometimes:
+                outcome.runs = {"A run of this code": search.graph.witnesses[self.case.sometimes[0].name]}
+            return replace(outcome, lines=[(status, self.about) for status, _ in outcome.lines])
+
+        return check
 
 
 @dataclass(frozen=True)
@@ -36,10 +118,14 @@ class Listing:
         A few words on what Check verifies, shown beside the button.
     context : str
         Code that defines the names which the cell takes from earlier cells.
-    cases : tuple of Case
-        The systems and properties to check.
+    requirements : tuple of Requirement
+        What Check verifies, with the most serious failures first. If all are met, it shows the run of the first.
     suggestions : tuple of Suggestion
         Edits that take one click.
+    fields : tuple of str
+        The fields to show on the card of each node that has all of them. Defaults to those that change.
+    roles : tuple of str
+        A word for each of the first nodes.
     """
 
     name: str
@@ -47,5 +133,12 @@ class Listing:
     title: str
     scope: str
     context: str
-    cases: tuple[Case, ...]
+    requirements: tuple[Requirement, ...]
     suggestions: tuple[Suggestion, ...]
+    fields: tuple[str, ...] = ()
+    roles: tuple[str, ...] = ()
+
+    @property
+    def properties(self) -> tuple[Property, ...]:
+        """The properties of all the requirements."""
+        return tuple({prop.name: prop for item in self.requirements for prop in item.properties}.values())

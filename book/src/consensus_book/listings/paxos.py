@@ -1,17 +1,95 @@
 """The listings in the Paxos chapter."""
 
 from consensus_book.exercises.definition import SAFETY, Case
-from consensus_book.listings.definition import Listing, Suggestion
+from consensus_book.listings.definition import TERMINATION, Exploration, Listing, Suggestion, can_all_decide
+from consensus_lab.model.events import Crash, Deliver, Propose
+from consensus_lab.model.properties import CONSENSUS
+from consensus_lab.model.run import Run
+from consensus_lab.model.system import System
 
-LISTINGS = (
-    Listing(
-        name="Paxos",
-        chapter="paxos",
-        title="Paxos",
-        scope="Agreement and Validity: 3 nodes, lossy network, 1 retry",
-        context="from consensus_lab import Node\n"
-        "from consensus_lab.protocols.paxos import Accept, Accepted, Decided, Prepare, Promise",
-        cases=(Case(network="lossy", timeouts=1, properties=SAFETY),),
-        suggestions=(Suggestion("What if a proposer adopts the oldest vote?", "max(reported)", "min(reported)"),),
-    ),
+A, B, C = range(3)
+IMPORTS = (
+    "from consensus_lab import Message, Node\n"
+    "from consensus_lab.protocols.paxos import Accept, Accepted, Decided, Prepare, Promise\n"
 )
+FIELDS = "promised", "accepted", "proposal"
+THROUGH_C = frozenset({(A, C), (C, A), (B, C), (C, B)})
+
+
+def _deliver_all(run: Run, sender: int, receiver: int) -> Run:
+    """Deliver whatever an edited protocol has in flight from one node to another."""
+    return run.then(*(Deliver(e) for e in run.last.in_flight if (e.sender, e.receiver) == (sender, receiver)))
+
+
+def _interrupt_and_crash(system: System) -> Run:
+    """Let B's ballot overtake A's, and then crash B."""
+    return _deliver_all(Run(system).then(Propose(A, "red"), Propose(B, "blue")), B, C).then(Crash(B))
+
+
+def _crash_in_phase_2(system: System) -> Run:
+    """Let A finish phase 1 and send Accept, and then crash it."""
+    return _deliver_all(_deliver_all(Run(system).then(Propose(A, "red")), A, B), B, A).then(Crash(A))
+
+
+PAXOS = Listing(
+    name="Paxos",
+    chapter="paxos",
+    title="Paxos",
+    scope="3 nodes, lossy network, 1 retry or 1 restart",
+    context=IMPORTS,
+    requirements=(
+        Exploration(
+            "Agreement and Validity with two proposers, a lossy network and one retry",
+            Case(network="lossy", timeouts=1, properties=SAFETY, sometimes=can_all_decide("blue", "red")),
+        ),
+        Exploration(
+            "Agreement and Validity if a node crashes and restarts",
+            Case(network="lossy", crashes=1, restarts=1, properties=SAFETY, sometimes=()),
+        ),
+        Exploration("Termination when nothing fails and no timer fires", Case(properties=TERMINATION, sometimes=())),
+        Exploration(
+            "Termination with one retry, after B interrupts A's ballot and crashes",
+            Case(crashes=1, timeouts=1, properties=TERMINATION, sometimes=()),
+            opening=_interrupt_and_crash,
+        ),
+    ),
+    suggestions=(
+        Suggestion("What if a proposer adopts the oldest vote?", "max(reported)", "min(reported)"),
+        Suggestion("What if an acceptor forgets its promise?", '("promised", "accepted")', '("accepted",)'),
+        Suggestion("What if it promises the same ballot twice?", "ballot > self.promised", "ballot >= self.promised"),
+    ),
+    fields=FIELDS,
+    roles=("proposer", "proposer", "acceptor"),
+)
+
+TAKES_OVER = Listing(
+    name="TakesOver",
+    chapter="paxos",
+    title="Taking over from a crashed proposer",
+    scope="3 nodes, a crashed proposer, 1 retry",
+    context=IMPORTS + "from consensus_book.paxos import Paxos",
+    requirements=(
+        Exploration(
+            "Agreement, Validity and Termination if the only proposer crashes after sending Accept",
+            Case(proposals=((A, "red"),), crashes=1, timeouts=1, properties=CONSENSUS, sometimes=can_all_decide("red")),
+            opening=_crash_in_phase_2,
+        ),
+        Exploration(
+            "Agreement and Validity with two proposers, a lossy network and one retry",
+            Case(network="lossy", timeouts=1, properties=SAFETY, sometimes=can_all_decide("blue", "red")),
+        ),
+    ),
+    suggestions=(
+        Suggestion("What if B and C take over at once?", "after=6", "after=0.1"),
+        Suggestion(
+            "What if they just decide what they're asked?",
+            'self.set_timer("retry", after=6)',
+            "self.decide(message.value)",
+        ),
+        Suggestion("What if they propose a value of their own?", "= message.value", '= "amber"'),
+    ),
+    fields=FIELDS,
+    roles=("proposer",),
+)
+
+LISTINGS = PAXOS, TAKES_OVER

@@ -1,17 +1,16 @@
-"""Grade the code in an exercise editor or the playground.
+"""Grade the code in the editor of an exercise, a listing or the playground.
 
 The code always comes from the reader's own editor, never from a link or a file, and it is not sandboxed.
 """
 
-from functools import lru_cache
-from typing import Any
+from collections.abc import Callable, Sequence
+from functools import lru_cache, partial
+from typing import Any, NamedTuple
 
 from consensus_book.exercises import CATALOG
-from consensus_book.exercises.definition import Case
 from consensus_book.exercises.exercise.user_property import parse_properties
-from consensus_book.exercises.grader import CaseSearch, Grader
 from consensus_book.exercises.interpreter_state import InterpreterSnapshot
-from consensus_book.exercises.outcome import Outcome
+from consensus_book.exercises.outcome import Check, Outcome
 from consensus_book.exercises.playground import case_from_settings, check_playground, create_playground_grader
 from consensus_book.exercises.submission import (
     STARTER_FILE,
@@ -22,19 +21,30 @@ from consensus_book.exercises.submission import (
     to_submission_error,
 )
 from consensus_book.listings import LISTINGS
+from consensus_book.listings.grader import ListingGrader, is_same_code
 from consensus_lab.model.class_source import register_source
 from consensus_lab.model.errors import ProtocolError
-from consensus_lab.model.properties import require_properties
-from consensus_lab.model.user_code import find_protocols
+from consensus_lab.model.properties import Property, require_properties
+from consensus_lab.model.run import Run
+from consensus_lab.model.validation import is_protocol
 from consensus_lab.viz._types import JsonObject
+from consensus_lab.viz.scene.scene import build_scene
 from consensus_lab.widgets.dispatch import Context, dispatch, handler
 from consensus_lab.widgets.stage.findings import build_entry, explain_run
 
 PLAYGROUND = "playground"  # exercise ID for checking any protocol in a system that the reader configures
 MAX_SECONDS = 30  # the page times out after a minute
 
-_paused_graders: dict[str, Grader] = {}  # at most one entry, because a paused search can hold a lot of memory
+_paused_checks: dict[str, Check] = {}  # at most one entry, because a paused search can hold a lot of memory
 _load_cached = lru_cache(maxsize=2)(load_submission)
+
+
+class Task(NamedTuple):
+    """What an editor is for: the code that the reader's code builds on, its check, and the properties of a fork."""
+
+    starter: str
+    start_check: Callable[[str, JsonObject], Check]
+    properties: Sequence[Property] = ()
 
 
 @handler("check")
@@ -42,22 +52,21 @@ def handle_check(request: JsonObject, _context: Context) -> JsonObject:
     """Grade a submission, or report the error that it raised.
 
     "seconds" sets a time budget, "resume" continues the previous check, and "fuzz_only" restricts it to fuzzing.
-    Without these options the result is deterministic.
+    Without these options the result is deterministic. For a listing, "original" is the code that the book prints.
     """
     name, code, seconds = request.get("exercise"), _read_code(request), _read_seconds(request)
     if not isinstance(name, str) or name not in (PLAYGROUND, *CATALOG, *LISTINGS):
         raise ProtocolError(f"unknown exercise {name!r}")
-    case = case_from_settings(request.get("system")) if name == PLAYGROUND else None
+    case_from_settings(request.get("system"))  # invalid settings are the request's fault, not the code's
     key = repr((name, code, request.get("system"), request.get("property")))
-    grader = _paused_graders.get(key) if request.get("resume") is True else None
-    _paused_graders.clear()
+    check = _paused_checks.get(key) if request.get("resume") is True else None
+    _paused_checks.clear()
     try:
         with InterpreterSnapshot():
-            grader = grader or _create_grader(request, case, load_namespace(code, name))
-            check = check_playground if name == PLAYGROUND else Grader.grade
-            outcome = check(grader, seconds, request.get("fuzz_only") is True)
+            check = check or _find_task(name).start_check(name, request)
+            outcome = check(seconds, request.get("fuzz_only") is True)
             if outcome.can_resume:
-                _paused_graders[key] = grader
+                _paused_checks[key] = check
             return {"check": _encode_outcome(outcome)}
     except SubmissionError as error:
         return {"check": _encode_error(error)}
@@ -75,33 +84,54 @@ def handle_with(request: JsonObject, _context: Context) -> JsonObject:
         raise ProtocolError('"with" requests cannot be nested')
     with InterpreterSnapshot():
         try:
-            namespace = load_namespace(_read_code(request), name if isinstance(name, str) else PLAYGROUND)
+            namespace = load_namespace(_read_code(request), name)
         except SubmissionError as error:
             raise ProtocolError(error.why) from None
-        return dispatch(inner, Context(find_protocols(namespace)))
+        protocols = [value for value in namespace.values() if is_protocol(value)]
+        protocols.sort(key=lambda cls: cls.__module__ == namespace["__name__"])  # the last one with a name wins
+        return dispatch(inner, Context(protocols, _find_task(name).properties))
 
 
-def load_namespace(code: str | None, name: str) -> dict[str, Any]:
+def load_namespace(code: str | None, name: object) -> dict[str, Any]:
     """Execute `code` on top of the named exercise's starter code and return its globals."""
-    starter = str(CATALOG[name].starter) if name in CATALOG else LISTINGS[name].context if name in LISTINGS else ""
+    starter = _find_task(name).starter
     namespace = _load_cached(code, starter)
     register_source(starter, STARTER_FILE)  # another submission may have been loaded since
     register_source(code or "", SUBMISSION_FILE)
     return namespace
 
 
-def _create_grader(request: JsonObject, playground_case: Case | None, namespace: dict[str, Any]) -> Grader:
-    if listing := LISTINGS.get(request["exercise"]):
-        return Grader([CaseSearch(case, case.system(namespace[listing.name])) for case in listing.cases])
-    if playground_case is None:
-        return CATALOG[request["exercise"]].create_grader(find_last_protocol(namespace), namespace)
+def _find_task(name: object) -> Task:
+    """Return the exercise or listing with this name, or else the playground."""
+    if isinstance(name, str) and name in CATALOG:
+        return Task(str(CATALOG[name].starter), _start_exercise)
+    if isinstance(name, str) and name in LISTINGS:
+        return Task(LISTINGS[name].context, _start_listing, LISTINGS[name].properties)
+    return Task("", _start_playground)
+
+
+def _start_exercise(name: str, request: JsonObject) -> Check:
+    namespace = load_namespace(_read_code(request), name)
+    return CATALOG[name].create_grader(find_last_protocol(namespace), namespace).grade
+
+
+def _start_listing(name: str, request: JsonObject) -> Check:
+    code, original = _read_code(request), _read_code(request, "original")
+    printed = load_namespace(original, name)  # first, so that the reader's source is the one that stays registered
+    namespace = load_namespace(code, name)
+    return ListingGrader(LISTINGS[name], namespace, printed, is_edited=not is_same_code(code, original)).grade
+
+
+def _start_playground(name: str, request: JsonObject) -> Check:
+    namespace, case = load_namespace(_read_code(request), name), case_from_settings(request.get("system"))
     declared = require_properties(namespace.get("properties", ()))
     typed = parse_properties(request.get("property", ""), namespace)
-    return create_playground_grader(find_last_protocol(namespace), playground_case, (*declared, *typed))
+    grader = create_playground_grader(find_last_protocol(namespace), case, (*declared, *typed))
+    return partial(check_playground, grader)
 
 
-def _read_code(request: JsonObject) -> str | None:
-    code = request.get("code")
+def _read_code(request: JsonObject, key: str = "code") -> str | None:
+    code = request.get(key)
     return code if isinstance(code, str) else None
 
 
@@ -114,7 +144,7 @@ def _read_seconds(request: JsonObject) -> float | None:
 
 def _encode_outcome(outcome: Outcome) -> JsonObject:
     entries = [
-        build_entry(f"yours-{number}", title, explain_run(run, title, outcome.properties))
+        _encode_run(f"yours-{number}", title, run, outcome.properties, outcome.step if number == 1 else None)
         for number, (title, run) in enumerate(outcome.runs.items(), 1)
     ]
     return {
@@ -125,8 +155,21 @@ def _encode_outcome(outcome: Outcome) -> JsonObject:
         "hint": outcome.hint,
         "lines": [list(line) for line in outcome.lines],
         "can_resume": outcome.can_resume,
-        "stage": {"version": 1, "open": {"step": outcome.step or 0}, "entries": entries} if entries else None,
+        "comparison": outcome.comparison,
+        "stage": {"version": 1, "open": {"step": entries[0]["step"]}, "entries": entries, **outcome.cards}
+        if entries
+        else None,
     }
+
+
+def _encode_run(name: str, title: str, run: Run, properties: tuple[Property, ...], step: int | None) -> JsonObject:
+    """Build a stage entry that opens at `step`. If that is unknown, analyze the run to find where it went wrong."""
+    if step is not None:
+        return build_entry(name, title, [build_scene(run, title, properties=properties)]) | {"step": step}
+    scenes = explain_run(run, title, properties)
+    too_late = [k for k, mark in scenes[0].get("annotation", {}).get("marks", ()) if mark == "too late"]
+    violated = [prop["violated"] for prop in scenes[0]["properties"] if prop["violated"] is not None]
+    return build_entry(name, title, scenes) | {"step": min([*too_late, *violated], default=0)}
 
 
 def _encode_error(error: SubmissionError) -> JsonObject:

@@ -1,0 +1,152 @@
+"""Check an edited listing, and compare it with the code that the book prints."""
+
+import ast
+from collections.abc import Mapping, Sequence
+from dataclasses import replace
+from typing import Any
+
+from consensus_book.exercises.outcome import Check, Outcome
+from consensus_book.exercises.submission import SubmissionError
+from consensus_book.listings.definition import Listing
+from consensus_lab.checker.exploration.engine.bounds import Deadline
+from consensus_lab.model.assertions import add_assertion
+from consensus_lab.model.errors import ProtocolError
+from consensus_lab.model.events import Deliver, Drop, Duplicate
+from consensus_lab.model.run import Run
+from consensus_lab.model.system import System
+from consensus_lab.model.text import capitalize
+from consensus_lab.model.validation import is_protocol
+from consensus_lab.model.values import stable_repr
+
+MIN_TIME_FRACTION = 0.1  # of the time limit, for a requirement whose predecessors used it all
+FAILED = ("violated", "unreachable")
+
+
+class ListingGrader:
+    """A resumable grader for a listing, given the globals of the reader's code and of the printed code."""
+
+    def __init__(
+        self, listing: Listing, namespace: Mapping[str, Any], printed: Mapping[str, Any], is_edited: bool
+    ) -> None:
+        protocol: Any = namespace.get(listing.name)
+        if not is_protocol(protocol):
+            raise SubmissionError(f"Check needs a Node subclass named {listing.name}. Restore that name, or Reset.")
+        self._listing, self._protocol, self._namespace, self._is_edited = listing, protocol, namespace, is_edited
+        self._originals = {
+            cls: printed[name] for name, cls in namespace.items() if is_protocol(cls) and name in printed
+        }
+        self._checks: dict[int, Check] = {}
+        self._outcomes: dict[int, Outcome] = {}
+
+    def grade(self, seconds: float | None = None, fuzz_only: bool = False) -> Outcome:
+        """Check the requirements, and report a new failure, or else the known ones, or else an incomplete search."""
+        self._search(seconds, fuzz_only)
+        results = [(self._listing.requirements[i].failure, outcome) for i, outcome in sorted(self._outcomes.items())]
+        outcomes = [outcome for _, outcome in results]
+        new = [outcome for failure, outcome in results if outcome.kind in FAILED and not failure]
+        known = [outcome for failure, outcome in results if outcome.kind in FAILED and failure]
+        if new:
+            shown = self._blame_edit(_shorten(new[0]))
+        elif known:
+            shown = _shorten(known[0])
+        else:
+            passed = replace(outcomes[0], headline="No violation", why="The code passes every check below.", step=0)
+            shown = next((outcome for outcome in outcomes if not outcome.passed), passed)
+        return replace(
+            shown,
+            lines=[line for outcome in outcomes for line in outcome.lines],
+            can_resume=not new and any(outcome.can_resume for outcome in outcomes),
+            comparison=self._compare([pair for pair in results if pair[0]], has_new_failure=bool(new)),
+            cards=self._describe_cards(next(iter(shown.runs.values())).system) if shown.runs else {},
+        )
+
+    def _search(self, seconds: float | None, fuzz_only: bool) -> None:
+        """Start or continue each check. After a new failure, only look at what became of the known ones."""
+        deadline, has_new_failure = Deadline(seconds), False
+        for i, requirement in enumerate(self._listing.requirements):
+            if has_new_failure and not requirement.failure:
+                continue
+            if i not in self._checks:
+                self._checks[i] = requirement.start(self._protocol, self._namespace)
+            if i not in self._outcomes or self._outcomes[i].can_resume:
+                limit = seconds and max(deadline.remaining or 0, MIN_TIME_FRACTION * seconds)
+                self._outcomes[i] = self._checks[i](limit, fuzz_only)
+            has_new_failure |= self._outcomes[i].kind in FAILED and not requirement.failure
+
+    def _blame_edit(self, outcome: Outcome) -> Outcome:
+        """Point to the step of a counterexample at which the printed code would have done something else."""
+        run = next(iter(outcome.runs.values()), None)
+        if run is None or run.system.halt_on_error or not outcome.results.counterexamples:
+            return outcome
+        printed = run.system.replace(protocol=[self._originals.get(cls, cls) for cls in run.system.classes])
+        if (step := find_divergence(run, printed)) is None:
+            return outcome
+        return replace(outcome, why=f"{outcome.why} Your edit first matters at step {step}.", step=step)
+
+    def _compare(self, results: Sequence[tuple[str, Outcome]], has_new_failure: bool) -> str:
+        """Say what became of the failures of the printed code."""
+        fixed = " and ".join(failure for failure, outcome in results if outcome.passed)
+        kept = " and ".join(failure for failure, outcome in results if _is_known_failure(outcome))
+        if results and has_new_failure:
+            ending = f"it avoids {fixed}, but this one is new" if fixed else "the printed code doesn't have this one"
+            return f"Your edit changed the failure: {ending}."
+        if not self._is_edited:
+            return kept and f"This is what the text describes: {kept}."
+        if fixed:
+            return f"Your edit fixed {fixed}" + (f", but kept {kept}." if kept else " in the systems checked.")
+        return kept and f"Your edit kept {kept}."
+
+    def _describe_cards(self, system: System) -> dict[str, list[Any]]:
+        fields, roles = self._listing.fields, self._listing.roles
+        return {
+            "fields": [[*fields] if fields and {*fields} <= {*cls.state_defaults} else None for cls in system.classes],
+            "roles": [roles[i] if i < len(roles) else "" for i in system.nodes],
+        }
+
+
+def _is_known_failure(outcome: Outcome) -> bool:
+    """Return whether a requirement that the printed code fails still fails, other than by raising an exception."""
+    return outcome.kind == "violated" and "Assertion" not in outcome.results.counterexamples
+
+
+def _shorten(outcome: Outcome) -> Outcome:
+    """Reduce the explanation of a counterexample to its reason."""
+    if outcome.kind != "violated" or not outcome.results.counterexamples:
+        return outcome
+    name, run = min(outcome.results.counterexamples.items(), key=lambda item: len(item[1]))
+    reason = run.check(add_assertion(run.system, outcome.properties))[name].reason
+    return replace(outcome, why=f"{capitalize(reason)}.")
+
+
+def is_same_code(code: str | None, other: str | None) -> bool:
+    """Return whether two valid programs differ only in comments and layout."""
+    return ast.dump(ast.parse(code or "")) == ast.dump(ast.parse(other or ""))
+
+
+def find_divergence(run: Run, other: System) -> int | None:
+    """Replay a run's schedule in a system with other code, and return the first step that has a different effect.
+
+    Each version of the code has its own message classes, so values are compared as text. A field counts only if both
+    versions have it.
+    """
+    configuration = other.initial()
+    for step, event in enumerate(run.events, 1):
+        if isinstance(event, (Deliver, Drop, Duplicate)):
+            envelopes = {repr(envelope): envelope for envelope in configuration.in_flight}
+            event = replace(event, envelope=envelopes.get(repr(event.envelope), event.envelope))
+        try:
+            reaction, configuration = other.react(configuration, event, within_budget=False)
+        except ProtocolError:  # the other code can't take this step
+            return step
+        own = run.reaction(step)
+        states = run.configurations[step].state(event.node), configuration.state(event.node)
+        shared = [name for name in states[0] if name in states[1]]
+        own_effect, other_effect = (
+            stable_repr(
+                ([state[name] for name in shared], sorted(map(repr, r.sent)), r.local.decisions, r.local.timers)
+            )
+            for r, state in zip((own, reaction), states)
+        )
+        if own_effect != other_effect:
+            return step
+    return None

@@ -1,0 +1,44 @@
+"""What every listing must do, checked against the cells of the notebooks."""
+
+import pytest
+
+from consensus_book.listings import LISTINGS
+from tests.book_package.listings.cells import check_listing, edit_listing, read_listing, send
+
+every_listing = pytest.mark.parametrize("name", LISTINGS)
+
+
+@every_listing
+def test_the_printed_code_fails_exactly_the_requirements_that_name_a_failure(name):
+    result, failures = check_listing(name), [requirement.failure for requirement in LISTINGS[name].requirements]
+    assert [status == "violated" for status, _ in result["lines"]] == list(map(bool, failures))
+    assert (result["kind"] == "violated") == any(failures)
+    assert result["comparison"].startswith("This is what the text describes") == any(failures)
+    assert all(failure in result["comparison"] for failure in failures)
+
+
+@every_listing
+def test_the_run_shows_the_code_and_can_be_forked(name):
+    stage = check_listing(name)["stage"]
+    assert stage["open"]["step"] == stage["entries"][0]["step"]
+    scene = stage["entries"][0]["seeds"][0][0]
+    assert scene["code"] and len(stage["fields"]) == len(stage["roles"]) == len(scene["names"])
+    inner = {"type": "continue", "run": scene["run"], "at": len(scene["steps"]) - 1, "seed": 1, "limit": 5}
+    fork = send({"type": "with", "exercise": name, "code": read_listing(name), "request": inner})["scene"]
+    assert fork["run"]["events"][: inner["at"]] == scene["run"]["events"][:-1]
+    assert {prop["name"] for prop in fork["properties"]} >= {prop["name"] for prop in scene["properties"]}
+
+
+@every_listing
+def test_a_renamed_class_is_an_error_that_names_it(name):
+    result = check_listing(name, f"class {name}(", "class Mine(")
+    assert result["kind"] == "error" and f"named {name}" in result["why"]
+
+
+@every_listing
+def test_suggestions_are_short_questions_that_change_the_code(name):
+    suggestions = LISTINGS[name].suggestions
+    assert 2 <= len(suggestions) <= 3
+    for suggestion in suggestions:
+        assert suggestion.question.endswith("?") and len(suggestion.question) <= 60
+        assert edit_listing(name, suggestion.old, suggestion.new) != read_listing(name)
