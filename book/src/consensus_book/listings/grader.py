@@ -1,7 +1,7 @@
 """Check an edited listing, and compare it with the code that the book prints."""
 
 import ast
-from collections.abc import Mapping, Sequence
+from collections.abc import Iterator, Mapping, Sequence
 from dataclasses import replace
 from typing import Any
 
@@ -9,7 +9,7 @@ from consensus_book.exercises.outcome import Check, Outcome
 from consensus_book.exercises.submission import SubmissionError
 from consensus_book.listings.definition import Listing
 from consensus_lab.checker.exploration.engine.bounds import Deadline
-from consensus_lab.model.assertions import add_assertion
+from consensus_lab.model.assertions import Assertion, add_assertion
 from consensus_lab.model.errors import ProtocolError
 from consensus_lab.model.events import Deliver, Drop, Duplicate
 from consensus_lab.model.run import Run
@@ -39,29 +39,34 @@ class ListingGrader:
         self._outcomes: dict[int, Outcome] = {}
 
     def grade(self, seconds: float | None = None, fuzz_only: bool = False) -> Outcome:
-        """Check the requirements, and report a new failure, or else the known ones, or else an incomplete search."""
-        self._search(seconds, fuzz_only)
-        results = [(self._listing.requirements[i].failure, outcome) for i, outcome in sorted(self._outcomes.items())]
+        """Report an exception, or else a new failure, or else a known one, or else an incomplete search."""
+        results = list(self._search(seconds, fuzz_only))
         outcomes = [outcome for _, outcome in results]
-        new = [outcome for failure, outcome in results if outcome.kind in FAILED and not failure]
-        known = [outcome for failure, outcome in results if outcome.kind in FAILED and failure]
-        if new:
-            shown = self._blame_edit(_shorten(new[0]))
-        elif known:
-            shown = _shorten(known[0])
+        new = next((outcome for failure, outcome in results if outcome.kind in FAILED and not failure), None)
+        known = next((outcome for failure, outcome in results if outcome.kind in FAILED and failure), None)
+        comparison = self._compare([pair for pair in results if pair[0]], has_new_failure=new is not None)
+        if _has_raised(outcomes[-1]):
+            shown, comparison = _shorten(outcomes[-1]), ""
+        elif new is not None:
+            shown = self._blame_edit(_shorten(new))
+        elif known is not None:
+            shown = _shorten(known)
         else:
             passed = replace(outcomes[0], headline="No violation", why="The code passes every check below.", step=0)
             shown = next((outcome for outcome in outcomes if not outcome.passed), passed)
         return replace(
             shown,
             lines=[line for outcome in outcomes for line in outcome.lines],
-            can_resume=not new and any(outcome.can_resume for outcome in outcomes),
-            comparison=self._compare([pair for pair in results if pair[0]], has_new_failure=bool(new)),
+            can_resume=new is None and any(outcome.can_resume for outcome in outcomes),
+            comparison=comparison,
             cards=self._describe_cards(next(iter(shown.runs.values())).system) if shown.runs else {},
         )
 
-    def _search(self, seconds: float | None, fuzz_only: bool) -> None:
-        """Start or continue each check. After a new failure, only look at what became of the known ones."""
+    def _search(self, seconds: float | None, fuzz_only: bool) -> Iterator[tuple[str, Outcome]]:
+        """Start or continue each check, and yield its requirement's known failure and its outcome.
+
+        After a new failure, only the known ones are checked, to see what became of them.
+        """
         deadline, has_new_failure = Deadline(seconds), False
         for i, requirement in enumerate(self._listing.requirements):
             if has_new_failure and not requirement.failure:
@@ -71,12 +76,15 @@ class ListingGrader:
             if i not in self._outcomes or self._outcomes[i].can_resume:
                 limit = seconds and max(deadline.remaining or 0, MIN_TIME_FRACTION * seconds)
                 self._outcomes[i] = self._checks[i](limit, fuzz_only)
-            has_new_failure |= self._outcomes[i].kind in FAILED and not requirement.failure
+            yield requirement.failure, (outcome := self._outcomes[i])
+            if _has_raised(outcome):
+                return
+            has_new_failure |= outcome.kind in FAILED and not requirement.failure
 
     def _blame_edit(self, outcome: Outcome) -> Outcome:
         """Point to the step of a counterexample at which the printed code would have done something else."""
         run = next(iter(outcome.runs.values()), None)
-        if run is None or run.system.halt_on_error or not outcome.results.counterexamples:
+        if run is None or not outcome.results.counterexamples:
             return outcome
         printed = run.system.replace(protocol=[self._originals.get(cls, cls) for cls in run.system.classes])
         if (step := find_divergence(run, printed)) is None:
@@ -86,7 +94,7 @@ class ListingGrader:
     def _compare(self, results: Sequence[tuple[str, Outcome]], has_new_failure: bool) -> str:
         """Say what became of the failures of the printed code."""
         fixed = " and ".join(failure for failure, outcome in results if outcome.passed)
-        kept = " and ".join(failure for failure, outcome in results if _is_known_failure(outcome))
+        kept = " and ".join(failure for failure, outcome in results if outcome.kind in FAILED)
         if results and has_new_failure:
             ending = f"it avoids {fixed}, but this one is new" if fixed else "the printed code doesn't have this one"
             return f"Your edit changed the failure: {ending}."
@@ -104,9 +112,9 @@ class ListingGrader:
         }
 
 
-def _is_known_failure(outcome: Outcome) -> bool:
-    """Return whether a requirement that the printed code fails still fails, other than by raising an exception."""
-    return outcome.kind == "violated" and "Assertion" not in outcome.results.counterexamples
+def _has_raised(outcome: Outcome) -> bool:
+    """Return whether a handler raised an exception, which may be a failed ``assert``."""
+    return outcome.kind == "error" or Assertion.name in outcome.results.counterexamples
 
 
 def _shorten(outcome: Outcome) -> Outcome:
