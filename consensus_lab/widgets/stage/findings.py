@@ -70,7 +70,7 @@ def explain_run(
     if len(run) > max_events:
         return [data]
     if earliest is None:
-        if Termination.name not in run.check(properties):  # with no stuck state to blame, it ends in a cycle
+        if Termination.name not in run.check(properties) or not describe_fair_cycle(run):
             return [data]
         return add_branch(data | {"annotation": _annotate_cycle(run)}, run, find_terminating_branch(run), properties)
     prop = explainable[earliest[0]]

@@ -1,9 +1,22 @@
-"""The playground: infinite state spaces, and proposals other than those that the reader chose."""
+"""The playground: templates, infinite state spaces, and proposals other than those that the reader chose."""
+
+import inspect
+import re
 
 import pytest
 
-from consensus_book.exercises.playground import case_from_settings, check_playground, create_playground_grader
+from consensus_book.exercises.playground import (
+    case_from_settings,
+    check_playground,
+    create_playground_grader,
+    read_template,
+)
+from consensus_book.exercises.submission import find_last_protocol, load_submission
+from consensus_book.paxos.listing import Paxos
+from consensus_book.widgets import YourProtocol
 from consensus_lab import Message, Node
+from consensus_lab.protocols import Raft
+from tests.book_package.exercises.test_widget import check_code
 
 
 class Number(Message):
@@ -78,3 +91,33 @@ def test_violation_with_other_proposals_is_reported(protocol, name):
 def test_protocol_may_wait_for_the_chosen_proposers():
     assert check(WaitsForEveryone, proposals="all").passed
     assert check(WaitsForEveryone, proposals="two").headline == "Termination is violated"
+
+
+def test_paxos_template_is_the_listing():
+    assert read_template("paxos").endswith(inspect.getsource(Paxos))  # which another test compares with the chapter
+
+
+@pytest.mark.parametrize("method", ["on_request_vote", "is_up_to_date", "on_append_entries", "store"])
+def test_raft_template_has_the_librarys_rules(method):
+    assert re.sub(r' *""".*"""\n', "", inspect.getsource(getattr(Raft, method))) in read_template("raft")
+
+
+@pytest.mark.parametrize(
+    ("name", "old", "new", "headline"),
+    [
+        ("paxos", "", "", "All properties hold"),
+        ("paxos", "max(reported)", "min(reported)", "Agreement is violated"),
+        ("raft", "", "", "All properties hold"),
+        ("raft", ">= self.majority", "> len(self.nodes)", "Agreement, Validity and Termination are inconclusive"),
+    ],
+)
+def test_template_is_searched_completely_with_its_settings(name, old, new, headline):
+    (template,) = [entry for entry in YourProtocol().payload["templates"] if entry["name"] == name]
+    protocol = find_last_protocol(load_submission(template["code"].replace(old, new)))
+    search = create_playground_grader(protocol, case_from_settings(template["system"])).search()
+    assert search.graph.complete and search.results.headline == headline
+
+
+def test_run_that_is_stuck_after_a_loss_can_be_shown():
+    result = check_code(read_template("paxos"), "playground", system={"network": "lossy", "timeouts": 1})
+    assert result["headline"] == "Termination is violated" and result["stage"]["entries"]

@@ -9,6 +9,7 @@ import pytest
 from consensus_book.exercises import CATALOG, grader
 from consensus_book.exercises.playground import (
     SETTINGS,
+    TEMPLATE_SETTINGS,
     TEMPLATES,
     case_from_settings,
     describe_template,
@@ -210,7 +211,7 @@ VERDICTS = {  # the property that each template violates without faults, if any
 }  # fmt: skip
 
 
-@pytest.mark.parametrize("name", TEMPLATES)
+@pytest.mark.parametrize("name", [name for name in TEMPLATES if name not in TEMPLATE_SETTINGS])
 def test_template_verdicts(name):
     def find_violations(**settings):
         system = case_from_settings(settings).system(find_last_protocol(load_submission(read_template(name))))
@@ -223,6 +224,10 @@ def test_template_verdicts(name):
             if name == "tie_break"
             else find_violations(crashes=1) == ["Termination"]
         )
+
+
+@pytest.mark.parametrize("name", TEMPLATES)
+def test_template_description_is_one_line(name):
     assert describe_template(name).count("\n") == 0 and len(describe_template(name)) < 106
 
 

@@ -62,8 +62,9 @@ SETTINGS = (
 )
 TEMPLATES = (
     "empty", "first_heard", "constant", "unanimous", "coordinator", "two_phase_commit", "majority", "tie_break",
-    "gossip_min", "ring", "echo",
+    "gossip_min", "ring", "echo", "paxos", "raft",
 )  # fmt: skip
+TEMPLATE_SETTINGS = {"paxos": {"timeouts": 1}, "raft": {"timeouts": 1}}  # where the defaults don't suit a template
 
 
 def read_template(name: str) -> str:

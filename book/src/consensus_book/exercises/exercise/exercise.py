@@ -7,7 +7,7 @@ from consensus_book.exercises import Exercise as ExerciseDefinition
 from consensus_book.exercises.exercise.code_picture import draw_code
 from consensus_book.exercises.exercise.handlers import PLAYGROUND
 from consensus_book.exercises.exercise.user_property import EXAMPLE
-from consensus_book.exercises.playground import SETTINGS, TEMPLATES, describe_template, read_template
+from consensus_book.exercises.playground import SETTINGS, TEMPLATE_SETTINGS, TEMPLATES, describe_template, read_template
 from consensus_lab.viz._types import JsonObject
 from consensus_lab.viz.figures.picture import Picture
 from consensus_lab.widgets.base import BaseWidget
@@ -93,4 +93,6 @@ class YourProtocol(CodeWidget):
 def _encode_template(name: str) -> JsonObject:
     about = str(describe_template(name))
     title = re.split("[:.]", about)[0]
-    return {"name": "" if name == TEMPLATES[0] else name, "title": title, "about": about, "code": read_template(name)}
+
+    entry = {"name": "" if name == TEMPLATES[0] else name, "title": title, "about": about, "code": read_template(name)}
+    return entry | {"system": TEMPLATE_SETTINGS.get(name, {})}
