@@ -35,7 +35,7 @@ ACCESSIBILITY_FIXES = {
 }
 CODE_BLOCK = re.compile(r'<div class="highlight"><pre>.*?</pre>', re.DOTALL)
 # book.css gives these tokens no color, and they would make up half of a chapter's elements.
-UNSTYLED_TOKEN = re.compile(r'<span class="(?:n|nb|nn|bp|mi|mf|o|p|w)">([^<]*)</span>')
+UNSTYLED_TOKEN = re.compile(r'<span class="(?:n|nb|nc|nd|nf|nn|bp|fm|kc|mi|mf|o|p|w)">([^<]*)</span>')
 EAGER_SVG = re.compile(r'<img (?![^<>]*loading=)([^<>]*)src="data:image/svg\+xml;base64,([\w+/=\s]+)"')
 
 

@@ -3,13 +3,10 @@
 import { attrs, h } from "../../shared/dom.js";
 import { isPresent } from "../../shared/values.js";
 import { chipsHtml } from "../chips.js";
+import { highlight } from "../highlight.js";
 
 const STRIP_LINES = 3;
 const RESTART_NOTE = "A restart resets every field that isn’t listed in durable.";
-const KEYWORDS =
-  "and as assert break case class continue def del elif else except finally for if in is lambda " +
-  "match not or pass raise return try while with";
-const TOKENS = new RegExp(`(#.*|"[^"]*"|'[^']*')|\\b(${KEYWORDS.replaceAll(" ", "|")})\\b`);
 const BOUNDARY = /^\s*(def |class |match |@|#|$)/; // the strip doesn't extend across these lines
 
 /** @param {string} text */
@@ -18,13 +15,6 @@ const getIndent = (text) => text.length - text.trimStart().length;
 /** Return the rows of `run.code` that ran in step k, with their notes. */
 const getNotes = (/** @type {Run} */ run, /** @type {number} */ k) =>
   new Map(run.steps[k - 1]?.lines?.map(([row, note]) => [row, note ?? []]));
-
-/** Color the keywords and comments in a line of Python. @param {string} text */
-const highlight = (text) =>
-  text.split(TOKENS).map((part = "", i) => {
-    if (part && i % 3 === 2) return h("span.keyword", part);
-    return part.startsWith("#") ? h("span.comment", part) : part;
-  });
 
 /**
  * Render a line of code. A line with a note, even an empty one, is marked as having run.

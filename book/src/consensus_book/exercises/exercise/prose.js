@@ -1,4 +1,5 @@
 import { attrs, h } from "#widgets/shared/dom.js";
+import { highlight } from "#widgets/stage/highlight.js";
 
 const CODE_BLOCK = /^```\w*\n([^]*?)\n```$/m;
 const INLINE_MARKUP = /(`[^`]+`|\*\*[^*]+\*\*|\*[^*]+\*|\[[^[\]]+\]\(https:[^)]+\))/;
@@ -24,6 +25,6 @@ function renderParagraph(text) {
  */
 export const renderProse = (text) =>
   text.split(CODE_BLOCK).flatMap((part, index) => {
-    if (index % 2) return h("pre", attrs({ tabindex: 0 }), part);
+    if (index % 2) return h("pre", attrs({ tabindex: 0 }), highlight(part));
     return part.trim().split("\n\n").filter(Boolean).map(renderParagraph);
   });

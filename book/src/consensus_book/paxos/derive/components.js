@@ -3,6 +3,7 @@
 import { attrs, h } from "#widgets/shared/dom.js";
 import { icon, signIcon } from "#widgets/shared/glyphs.js";
 import { pluralize } from "#widgets/shared/text.js";
+import { highlight } from "#widgets/stage/highlight.js";
 
 export const VERDICTS = {
   holds: "It works",
@@ -16,13 +17,6 @@ const VERDICT_ICONS = { holds: "check", disagrees: "ne", stuck: "none" };
  * @type {Record<string, string>}
  */
 const DIFF_CLASSES = { "+": ".add", "-": ".del" };
-const TOKEN =
-  /(#.*|""".*|"[^"]*"|\b(?:and|case|class|def|elif|else|for|if|in|is|match|not|or|return|False|None|True)\b)/;
-/**
- * The element for a token, by its first character. Other tokens are keywords.
- * @type {Record<string, string>}
- */
-const TOKEN_TAGS = { "#": "i.comment", '"': "i.string" };
 const GUESSES = [
   ["holds", "It works"],
   ["disagrees", "Two nodes can disagree"],
@@ -39,10 +33,6 @@ export const renderVerdictIcon = (kind) =>
  */
 export const createButton = (selector, attributes, ...children) =>
   h(`button${selector}`, attrs({ type: "button", ...attributes }), ...children);
-
-/** Highlight one line of Python. @param {string} line */
-const highlight = (line) =>
-  line.split(TOKEN).map((text, i) => (i % 2 ? h(TOKEN_TAGS[text[0]] ?? "b", text) : text));
 
 /**
  * Render source code or a unified diff.
