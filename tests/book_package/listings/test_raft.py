@@ -1,0 +1,66 @@
+"""What Check says about edits of the three Raft listings."""
+
+import pytest
+
+from consensus_book.listings import LISTINGS, raft
+from consensus_lab.protocols import Raft
+from tests.book_package.listings.cells import check_listing, edit_listing, send
+from tests.book_package.listings.raft_edits import EDITS, HEADLINES
+
+INCOMPLETE_LEADER = "LeaderCompleteness is violated"
+SUGGESTIONS = {  # the headline, the number of servers in the run, and how the comparison starts
+    ("Voter", 0): ("ElectionSafety is violated", 3, ""),
+    ("Voter", 1): (INCOMPLETE_LEADER, 3, ""),
+    ("Voter", 2): ("No violation", 3, ""),
+    ("Follower", 0): (INCOMPLETE_LEADER, 3, ""),
+    ("Follower", 1): ("LogMatching is violated", 3, ""),
+    ("Follower", 2): ("No violation", 3, ""),
+    ("CountsCopies", 0): ("No violation", 3, "Your edit fixed Figure 8"),
+    ("CountsCopies", 1): (INCOMPLETE_LEADER, 5, "Your edit kept Figure 8"),
+    ("CountsCopies", 2): ("No violation", 3, "Your edit fixed Figure 8"),
+}
+
+
+def get_scene(result):
+    return result["stage"]["entries"][0]["seeds"][0][0]
+
+
+@pytest.mark.parametrize(
+    ("name", "i"), [(item.name, i) for item in raft.LISTINGS for i in range(len(item.suggestions))]
+)
+def test_each_suggestion_has_its_outcome(name, i):
+    suggestion, (headline, servers, comparison) = LISTINGS[name].suggestions[i], SUGGESTIONS[name, i]
+    result = check_listing(name, suggestion.old, suggestion.new)
+    assert (result["headline"], len(get_scene(result)["names"])) == (headline, servers)
+    assert result["comparison"].startswith(comparison)
+    assert len(get_scene(result)["steps"]) <= 40
+
+
+@pytest.mark.parametrize("edit", EDITS, ids=[f"{name}: {new}" for name, _, new in EDITS])
+def test_a_mistake_is_caught(edit):
+    result = check_listing(*edit)
+    assert result["headline"] == HEADLINES[edit]
+    violated = [f"{prop['name']} is violated" for prop in get_scene(result)["properties"] if prop["violated"]]
+    assert result["kind"] != "violated" or result["headline"] in violated
+
+
+def test_a_pass_says_that_it_is_not_a_proof():
+    result = check_listing("Voter")
+    text = " ".join([result["why"], *(line for _, line in result["lines"])])
+    assert result["kind"] == "passed" and "not a proof" in text and "every schedule" not in text
+
+
+def test_a_search_that_hits_its_limit_does_not_pass(monkeypatch):
+    monkeypatch.setattr(raft, "MAX_STATES", 10)
+    outcome = raft.VOTER.requirements[2].start(Raft, {})(None, False)
+    assert (outcome.kind, outcome.lines[0][0]) == ("inconclusive", "inconclusive")
+
+
+def test_a_fork_runs_the_edited_code():
+    suggestion = raft.VOTER.suggestions[0]
+    edit = "Voter", suggestion.old, suggestion.new
+    scene = get_scene(check_listing(*edit))
+    inner = {"type": "extend", "run": scene["run"], "at": len(scene["steps"]), "event": {"kind": "crash", "node": 2}}
+    fork = send({"type": "with", "exercise": "Voter", "code": edit_listing(*edit), "request": inner})["scene"]
+    assert len(fork["steps"]) == len(scene["steps"]) + 1
+    assert [prop["name"] for prop in fork["properties"] if prop["violated"]] == ["ElectionSafety"]
