@@ -31,11 +31,27 @@ def test_icons_menus_and_tooltips_render(name, site, page):
     page.locator(".tooltip.show").wait_for()
 
 
-def test_code_uses_theme_line_height(site, page):
-    load_page(page, f"{site}/book/your_protocol.html")
-    code = page.locator(".cell_input pre").first
-    height, size = code.evaluate("code => { const s = getComputedStyle(code); return [s.lineHeight, s.fontSize] }")
-    assert float(height[:-2]) == pytest.approx(1.25 * float(size[:-2]), abs=0.1)
+# Return the style of a listing and its tokens, and that of the same markup as the widgets would render it.
+READ_CODE_STYLES = """() => {
+    const read = element => {
+        const { font, color, backgroundColor } = getComputedStyle(element);
+        return [font, color, backgroundColor];
+    };
+    const add = (parent, className) => parent.appendChild(Object.assign(document.createElement("div"), { className }));
+    const code = add(add(document.querySelector(".bd-article"), "cl-stage"), "cl-code");
+    return [
+        ["pre", ".k", ".c1", ".s2"].map(selector => read(document.querySelector(`.cell_input ${selector}`))),
+        [code, ...["cl-keyword", "cl-comment", "cl-string"].map(name => add(code, name))].map(read),
+    ];
+}"""
+
+
+@pytest.mark.parametrize("scheme", ["light", "dark"])
+def test_listings_and_widgets_share_a_code_style(scheme, site, new_page):
+    page = new_page(color_scheme=scheme)
+    load_page(page, f"{site}/book/paxos.html")
+    listing, widget = page.evaluate(READ_CODE_STYLES)
+    assert listing == widget and len({color for _, color, _ in listing}) == 4
 
 
 @pytest.mark.parametrize("width", [1280, 390])
