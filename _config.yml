@@ -42,6 +42,7 @@ sphinx:
     book_links: book/_extensions
     book_listings: book/_extensions
     book_lite: book/_extensions
+    book_policy: book/_extensions
     book_repository: book/_extensions
     book_search: book/_extensions
     book_theme: book/_extensions

@@ -11,7 +11,7 @@ from pathlib import Path
 from urllib.parse import urlsplit
 
 import pytest
-from playwright.sync_api import sync_playwright
+from playwright.sync_api import Frame, Page, sync_playwright
 
 from tests.prerequisites import NO_BROWSER, skip_or_fail
 from tools.install_browser import find_chromium
@@ -29,6 +29,19 @@ CHROMIUM_FLAGS = (
     "--host-resolver-rules=MAP * ~NOTFOUND, EXCLUDE 127.0.0.1",
 )
 SHARED_MEMORY = Path("/dev/shm")
+
+
+def _avoid_eval(wait):
+    """Make `wait_for_function` work under the book's Content-Security-Policy, which forbids `eval`.
+
+    Playwright is exempt only for its first attempt. After that it calls a function, but would evaluate an expression.
+    """
+    template = "arg => (result => typeof result === 'function' ? result(arg) : result)({}\n)"
+    return lambda target, expression, **options: wait(target, template.format(expression), **options)
+
+
+Page.wait_for_function = _avoid_eval(Page.wait_for_function)
+Frame.wait_for_function = _avoid_eval(Frame.wait_for_function)
 
 
 @pytest.hookimpl(tryfirst=True)
@@ -211,15 +224,14 @@ RUN_AXE = "async within => (await axe.run(within, { preload: false, resultTypes:
 
 @pytest.fixture(scope="session")
 def axe():
-    """Yield a function that lists axe-core's violations for a page, optionally within a selector."""
-    seen = []
+    """Return a function that lists axe-core's violations for a page, optionally within a selector."""
+    seen, source = [], (files("axe_playwright_python") / "axe.min.js").read_text(encoding="utf-8")
 
     def find_violations(page, within="html"):
         if not page.evaluate("'axe' in window"):
-            page.add_script_tag(url=f"{url}/axe.min.js")
+            page.evaluate(f"() => {{ {source}\n}}")  # The book's policy would block a script element.
         seen[:] = page.evaluate(MARK_DISTINCT_STYLES, [within, seen])
         rules = page.evaluate(RUN_AXE, within)
         return [f"{rule['id']}: {rule['help']}: {node['html'][:200]}" for rule in rules for node in rule["nodes"]]
 
-    with serve_directory(files("axe_playwright_python"), Handler) as url:
-        yield find_violations
+    return find_violations

@@ -180,6 +180,10 @@ def test_textarea_fallback_cancel_and_timeout(site, new_page):
     page.evaluate("window.timeout = 300")
     check(exercise)
     assert "more than 60 seconds, so it was stopped" in exercise.locator(".cl-note").inner_text()
+    page.evaluate("delete window.timeout")
+    code.fill("while True:\n    pass\n")  # A new worker answers, and this time the loop guard is enough.
+    check(exercise)
+    exercise.locator(".cl-why", has_text="this loop did not end").wait_for()
 
 
 def test_hint_is_offered_only_for_a_failure(show, axe):

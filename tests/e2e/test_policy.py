@@ -1,0 +1,78 @@
+"""The built book's Content-Security-Policy blocks other origins, for the page and for the reader's code."""
+
+import pytest
+
+from tests.browser import load_page, serve_directory
+from tests.e2e.test_exercise import check, enter_code
+from tools.serve import Handler
+
+REQUEST_FROM_PAGE = """async url => {
+    const load = element => new Promise(resolve => {
+        const handlers = { onload: () => resolve(true), onerror: () => resolve(false) };
+        document.body.append(Object.assign(document.createElement(element), handlers, { src: url }));
+    });
+    return [await fetch(url).then(() => true, () => false), await load("script"), await load("img")];
+}"""
+REQUEST_FROM_PYTHON = """import js
+request = js.XMLHttpRequest.new()
+request.open("GET", {url!r}, False)
+request.send()
+raise ValueError(f"got status {{request.status}}")
+"""
+
+
+@pytest.fixture
+def other_origin(tmp_path):
+    """Yield a URL on a second server that welcomes requests from any origin, and the requests that it received."""
+    received = []
+
+    class Recorder(Handler):
+        def end_headers(self):
+            received.append(self.path)
+            self.send_header("Access-Control-Allow-Origin", "*")
+            super().end_headers()
+
+    (tmp_path / "empty.js").touch()
+    with serve_directory(tmp_path, Recorder) as url:
+        yield f"{url}/empty.js", received
+
+
+def test_policy_comes_before_every_script_and_style(book):
+    pages = [*book.glob("*.html"), *(book / "book").rglob("*.html")]
+    assert len(pages) > 30
+    for path in pages:
+        before, *after = path.read_text(encoding="utf-8").split('<meta http-equiv="Content-Security-Policy"')
+        assert len(after) == 1 and "<script" not in before and "<link" not in before, path
+
+
+def test_page_cannot_reach_another_origin(site, new_page, other_origin):
+    url, received = other_origin
+    page = new_page(logs=())
+    load_page(page, f"{site}/book/glossary.html")
+    assert page.evaluate(REQUEST_FROM_PAGE, url) == [False, False, False] and not received
+    page.goto(f"{site}/_static/")  # a directory listing, which has no policy
+    assert page.evaluate(REQUEST_FROM_PAGE, url)[:2] == [True, True] and len(received) == 3
+
+
+def test_only_the_pages_own_inline_scripts_run(site, new_page):
+    page = new_page(logs=())
+    load_page(page, f"{site}/book/glossary.html")
+    page.evaluate("""() => {
+        window.ran = [];
+        window.print = () => ran.push("print");
+        document.body.append(Object.assign(document.createElement("script"), { text: "ran.push('injected')" }));
+        document.querySelector("[onclick*=print]").click();
+    }""")
+    assert page.evaluate("ran") == ["print"]
+
+
+def test_readers_code_cannot_reach_another_origin(site, new_page, other_origin):
+    url, received = other_origin
+    page = new_page(logs=(), reduced_motion="reduce")
+    page.goto(f"{site}/book/your_protocol.html")
+    page.locator(".cm-content").wait_for()
+    for address, expected in (f"{site}/index.html", "got status 200"), (url, "NetworkError"):
+        enter_code(page, REQUEST_FROM_PYTHON.format(url=address))
+        check(page)
+        page.locator(".cl-why", has_text=expected).wait_for()
+    assert not received
