@@ -69,7 +69,7 @@ class Exploration:
     about : str
         The properties and the system, in plain words.
     case : Case
-        The system and its properties. If they hold, the run shown is the shortest that meets its first `sometimes`.
+        The system and its properties. If they hold, it offers the shortest run that meets its first `sometimes`.
     failure : str
         A name for the way in which the printed code fails, such as "the split vote", if it does. The case must then
         have a single property, so that the known failure can't hide another.
@@ -95,8 +95,9 @@ class Exploration:
 
         def check(seconds: float | None, fuzz_only: bool) -> Outcome:
             outcome = grader.grade(seconds, fuzz_only)
-            if outcome.passed and self.case.sometimes:
-                outcome.runs = {"A run of this code": search.graph.witnesses[self.case.sometimes[0].name]}
+            if outcome.passed:
+                goals = self.case.sometimes[:1]
+                outcome.runs = {"A run of this code": search.graph.witnesses[goal.name] for goal in goals}
             return replace(outcome, lines=[(status, self.about) for status, _ in outcome.lines])
 
         return check
@@ -119,7 +120,7 @@ class Listing:
     context : str
         Code that defines the names which the cell takes from earlier cells.
     requirements : tuple of Requirement
-        What Check verifies, with the most serious failures first. If all are met, it shows the run of the first.
+        What Check verifies, with the most serious failures first. If all are met, it shows the first run offered.
     suggestions : tuple of Suggestion
         Edits that take one click.
     fields : tuple of str

@@ -19,6 +19,7 @@ from consensus_lab.model.validation import is_protocol
 from consensus_lab.model.values import stable_repr
 
 MIN_TIME_FRACTION = 0.1  # of the time limit, for a requirement whose predecessors used it all
+MAX_STALLED_EVENTS = 20  # to show after a run has stopped making progress
 FAILED = ("violated", "unreachable")
 
 
@@ -52,7 +53,8 @@ class ListingGrader:
         elif known is not None:
             shown = _shorten(known)
         else:
-            passed = replace(outcomes[0], headline="No violation", why="The code passes every check below.", step=0)
+            sample = next((outcome for outcome in outcomes if outcome.runs), outcomes[0])
+            passed = replace(sample, headline="No violation", why="The code passes every check below.", step=0)
             shown = next((outcome for outcome in outcomes if not outcome.passed), passed)
         return replace(
             shown,
@@ -82,9 +84,9 @@ class ListingGrader:
             has_new_failure |= outcome.kind in FAILED and not requirement.failure
 
     def _blame_edit(self, outcome: Outcome) -> Outcome:
-        """Point to the step of a counterexample at which the printed code would have done something else."""
+        """Point to the step of a failing run at which the printed code would have done something else."""
         run = next(iter(outcome.runs.values()), None)
-        if run is None or not outcome.results.counterexamples:
+        if run is None:
             return outcome
         printed = run.system.replace(protocol=[self._originals.get(cls, cls) for cls in run.system.classes])
         if (step := find_divergence(run, printed)) is None:
@@ -118,7 +120,12 @@ def _has_raised(outcome: Outcome) -> bool:
 
 
 def _shorten(outcome: Outcome) -> Outcome:
-    """Reduce the explanation of a counterexample to its reason."""
+    """Reduce the explanation of a failure to its reason, and a run that retries forever to its beginning."""
+    goals = [result.name for result in outcome.results if result.status == "violated" and not result.run]
+    if outcome.kind == "unreachable" and goals:
+        end = (outcome.step or 0) + MAX_STALLED_EVENTS
+        runs = {title: run.rewind(min(len(run), end)) for title, run in outcome.runs.items()}
+        return replace(outcome, why=f"There is no schedule in which {goals[0]}.", runs=runs)
     if outcome.kind != "violated" or not outcome.results.counterexamples:
         return outcome
     name, run = min(outcome.results.counterexamples.items(), key=lambda item: len(item[1]))

@@ -1,7 +1,11 @@
 """The listings in the Paxos chapter."""
 
+from contextlib import suppress
+
 from consensus_book.exercises.definition import SAFETY, Case
 from consensus_book.listings.definition import TERMINATION, Exploration, Listing, Suggestion, can_all_decide
+from consensus_lab.checker.exploration.explore import explore
+from consensus_lab.model.errors import ProtocolError
 from consensus_lab.model.events import Crash, Deliver, Propose
 from consensus_lab.model.properties import CONSENSUS
 from consensus_lab.model.run import Run
@@ -13,7 +17,21 @@ IMPORTS = (
     "from consensus_lab.protocols.paxos import Accept, Accepted, Decided, Prepare, Promise\n"
 )
 FIELDS = "promised", "accepted", "proposal"
+MAX_QUICK_STATES = 1_000
 THROUGH_C = frozenset({(A, C), (C, A), (B, C), (C, B)})
+
+
+def _try_through_c(system: System) -> Run:
+    """Return a counterexample in which A and B talk only to C, or else the empty run.
+
+    Most mistakes show up in these few schedules, long before a full search would reach them.
+    """
+    with suppress(ProtocolError):  # the full search reports it
+        graph = explore(system.replace(links=THROUGH_C), properties=SAFETY, max_states=MAX_QUICK_STATES)
+        for found in graph.violations.values():
+            if (run := Run(system, found.events)).check(SAFETY):
+                return run
+    return Run(system)
 
 
 def _deliver_all(run: Run, sender: int, receiver: int) -> Run:
@@ -41,6 +59,7 @@ PAXOS = Listing(
         Exploration(
             "Agreement and Validity with two proposers, a lossy network and one retry",
             Case(network="lossy", timeouts=1, properties=SAFETY, sometimes=can_all_decide("blue", "red")),
+            opening=_try_through_c,
         ),
         Exploration(
             "Agreement and Validity if a node crashes and restarts",
@@ -75,8 +94,8 @@ TAKES_OVER = Listing(
             opening=_crash_in_phase_2,
         ),
         Exploration(
-            "Agreement and Validity with two proposers, a lossy network and one retry",
-            Case(network="lossy", timeouts=1, properties=SAFETY, sometimes=can_all_decide("blue", "red")),
+            "Agreement and Validity with one retry, if A and B both propose and can only reach C",
+            Case(links=THROUGH_C, timeouts=1, properties=SAFETY, sometimes=can_all_decide("blue", "red")),
         ),
     ),
     suggestions=(

@@ -1,3 +1,104 @@
-"""The listings in the replication chapter."""
+"""The fenced storage in the replication chapter. Raft's listings are in `raft`."""
 
-LISTINGS = ()
+from dataclasses import replace
+
+from consensus_book.exercises.definition import Case
+from consensus_book.listings.definition import Exploration, Listing, Suggestion
+from consensus_lab.model.configuration import Configuration
+from consensus_lab.model.invariants import EveryStep, Sometimes
+from consensus_lab.model.properties import CheckResult, Property, Violation
+from consensus_lab.model.run import Run
+
+WORKERS, STORAGE = (0, 1), 3
+TOKENS = {"old": 1, "new": 2, "newer": 2}  # the token that each text is written with
+
+# A worker sends the listing's own Save, so it has to be defined next to it.
+CONTEXT = """\
+from consensus_book.replication import Acquire, LockService
+from consensus_lab import Message, Node
+
+
+class Worker(Node):
+    token: int | None = None
+    decides = False
+
+    def start(self):
+        self.send(2, Acquire())
+
+    def receive(self, sender, message):
+        self.token = message.token
+        for text in ["old"] if self.token == 1 else ["new", "newer"]:
+            self.send(3, Save(self.token, text))
+"""
+
+
+def _read_text(c: Configuration) -> str | None:
+    """Return the write that the storage server holds, whatever its field is called."""
+    return next((value for value in c.local_states[STORAGE].fields if isinstance(value, str) and value in TOKENS), None)
+
+
+def _keeps_newer_write(before: Configuration, after: Configuration) -> bool:
+    return TOKENS.get(_read_text(after) or "", 0) >= TOKENS.get(_read_text(before) or "", 0)
+
+
+class Fencing(EveryStep):
+    """A stored write is only ever replaced by one whose token is at least as high."""
+
+    def __init__(self) -> None:
+        super().__init__(_keeps_newer_write, "Fencing")
+
+    def violation(self, run: Run) -> Violation | None:
+        if (violation := super().violation(run)) is None:
+            return None
+        before, after = map(_read_text, run.configurations[violation.step - 1 : violation.step + 1])
+        fate = f"replaced by one with token {TOKENS[after]}" if after else "lost"
+        return Violation(violation.step, (STORAGE,), f"a write with token {TOKENS[before or '']} was {fate}")
+
+
+class Progress(Property):
+    """Once every message has arrived, the storage server holds the last write of the last lock holder."""
+
+    eventual = True
+
+    def check(self, configuration: Configuration) -> CheckResult:
+        last = "newer" if all(configuration.state(i)["token"] for i in WORKERS) else "old"
+        if configuration.system.is_quiescent(configuration) and _read_text(configuration) != last:
+            return (STORAGE,), f"every message has arrived, but the lock holder's last write, “{last}”, isn't stored"
+        return None
+
+    def is_satisfied(self, configuration: Configuration) -> bool:
+        return _read_text(configuration) == "newer"
+
+
+def _has_late_write_arrived(c: Configuration) -> bool:
+    return _read_text(c) == "newer" and not c.network
+
+
+def _create_case(*properties: Property, **options: object) -> Case:
+    classes, names = ("Worker", "Worker", "LockService", "FencedStorage"), ("A", "B", "Lock", "Storage")
+    case = Case(4, (), "fifo", timeouts=None, names=names, properties=properties, sometimes=(), classes=classes)
+    return replace(case, **options)
+
+
+FENCED_STORAGE = Listing(
+    name="FencedStorage",
+    chapter="replication",
+    title="Fenced storage",
+    scope="2 workers, a lock that expires, 1 restart",
+    context=CONTEXT,
+    requirements=(
+        Exploration("Fencing: a write never replaces one with a higher token", _create_case(Fencing())),
+        Exploration(
+            "Progress: the last write of the last lock holder is stored",
+            _create_case(Progress(), sometimes=(Sometimes("every write arrives", _has_late_write_arrived),)),
+        ),
+        Exploration("Fencing, even if a node crashes and restarts", _create_case(Fencing(), crashes=1, restarts=1)),
+    ),
+    suggestions=(
+        Suggestion("What if the server accepts any token?", " if token >= self.highest_token:", ":"),
+        Suggestion("What if a token has to be strictly higher?", "token >= self", "token > self"),
+        Suggestion("What if only the text is on disk?", '("highest_token", "text")', '("text",)'),
+    ),
+)
+
+LISTINGS = (FENCED_STORAGE,)

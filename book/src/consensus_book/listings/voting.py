@@ -29,7 +29,7 @@ MAJORITY_VOTE = Listing(
         Exploration(
             "Termination with 3 nodes if one crashes",
             Case(crashes=1, timeouts=None, properties=TERMINATION, sometimes=()),
-            failure="the missing vote",
+            failure="the stall after a crash",
         ),
     ),
     suggestions=(
@@ -59,7 +59,7 @@ TIE_BREAK_VOTE = Listing(
         Exploration(
             "Agreement when a timer fires although nothing has failed",
             Case(timeouts=None, properties=(Agreement(),), sometimes=()),
-            failure="the disagreement with a slow node",
+            failure="the disagreement after a timeout",
         ),
     ),
     suggestions=(
