@@ -29,7 +29,7 @@ class SubmissionError(Exception):
         self.why, self.line, self.headline = why, line, f"Error on line {line}" if line else headline
 
 
-def load_submission(code: str | None, starter: str = "") -> dict[str, Any]:
+def load_submission(code: str | None, starter: str = "", needs_starter: bool = False) -> dict[str, Any]:
     """Execute submitted code and return its global namespace.
 
     The code is not sandboxed. If it uses a name that only `starter` defines, the starter is executed first. Every
@@ -52,7 +52,7 @@ def load_submission(code: str | None, starter: str = "") -> dict[str, Any]:
     try:
         tree = ast.parse(code, SUBMISSION_FILE)
         with InterpreterSnapshot():
-            if _needs_starter(tree, starter):
+            if needs_starter or _needs_starter(tree, starter):
                 namespace["__name__"] = f"{module}_starter"
                 _execute(starter, STARTER_FILE, namespace)
                 namespace["__name__"] = module

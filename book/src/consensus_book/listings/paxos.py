@@ -99,7 +99,7 @@ TAKES_OVER = Listing(
         ),
     ),
     suggestions=(
-        Suggestion("What if B and C take over at once?", "after=6", "after=0.1"),
+        Suggestion("What if a node drops its own client's value?", " and self.client_value is None", ""),
         Suggestion(
             "What if they just decide what they're asked?",
             'self.set_timer("retry", after=6)',

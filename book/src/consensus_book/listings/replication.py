@@ -66,8 +66,8 @@ class Progress(Property):
             return (STORAGE,), f"every message has arrived, but the lock holder's last write, “{last}”, isn't stored"
         return None
 
-    def is_satisfied(self, configuration: Configuration) -> bool:
-        return _read_text(configuration) == "newer"
+    def is_waiting(self, configuration: Configuration) -> bool:
+        return _read_text(configuration) != "newer"
 
 
 def _has_late_write_arrived(c: Configuration) -> bool:

@@ -45,6 +45,7 @@ class Task(NamedTuple):
     starter: str
     start_check: Callable[[str, JsonObject], Check]
     properties: Sequence[Property] = ()
+    needs_starter: bool = False  # even if the reader's code uses none of its names
 
 
 @handler("check")
@@ -93,10 +94,10 @@ def handle_with(request: JsonObject, _context: Context) -> JsonObject:
 
 
 def load_namespace(code: str | None, name: object) -> dict[str, Any]:
-    """Execute `code` on top of the named exercise's starter code and return its globals."""
-    starter = _find_task(name).starter
-    namespace = _load_cached(code, starter)
-    register_source(starter, STARTER_FILE)  # another submission may have been loaded since
+    """Execute `code` on top of the starter code of the named exercise or listing, and return its globals."""
+    task = _find_task(name)
+    namespace = _load_cached(code, task.starter, task.needs_starter)
+    register_source(task.starter, STARTER_FILE)  # another submission may have been loaded since
     register_source(code or "", SUBMISSION_FILE)
     return namespace
 
@@ -106,7 +107,7 @@ def _find_task(name: object) -> Task:
     if isinstance(name, str) and name in CATALOG:
         return Task(str(CATALOG[name].starter), _start_exercise)
     if isinstance(name, str) and name in LISTINGS:
-        return Task(LISTINGS[name].context, _start_listing, LISTINGS[name].properties)
+        return Task(LISTINGS[name].context, _start_listing, LISTINGS[name].properties, needs_starter=True)
     return Task("", _start_playground)
 
 

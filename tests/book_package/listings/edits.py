@@ -1,0 +1,51 @@
+"""One-line edits that a curious reader might make, and what Check answers. Raft's listings have their own table."""
+
+AGREEMENT, VALIDITY, TERMINATION = (f"{name} is violated" for name in ("Agreement", "Validity", "Termination"))
+NO_PROGRESS, PASSED = "Safe, but it doesn't make enough progress", "No violation"
+DECIDE = "self.decide(value)"
+
+# (listing, old, new): (the start of the headline, the verb of the comparison)
+ANSWERS = {
+    ("Coordinator", "self.value is None", "self.value is not None"): (NO_PROGRESS, "changed"),
+    ("Coordinator", "self.value = value", "pass"): (AGREEMENT, "changed"),
+    ("Coordinator", "self.value = value", "self.valeu = value"): ("Error on line", ""),
+    ("Coordinator", DECIDE, 'self.decide("shipped")'): (VALIDITY, "changed"),
+    ("Coordinator", "self.broadcast(Final(value))", "self.send(sender, Final(value))"): (NO_PROGRESS, "changed"),
+    ("Coordinator", "max(self.nodes)", "1"): (TERMINATION, "kept"),
+    ("Coordinator", "case Final(value):", "case Final(value)"): ("Error on line", ""),
+    ("Failover", "[-2]", "[0]"): (AGREEMENT, "kept"),
+    ("Failover", "self.request = value", "pass"): (VALIDITY, "changed"),
+    ("Failover", "self.decided is None", "self.decided is not None"): (TERMINATION, "changed"),
+    ("Failover", "super().propose(value)", "pass"): (TERMINATION, "changed"),
+    ("MajorityVote", ">= self.majority", ">= 1"): (AGREEMENT, "changed"),
+    ("MajorityVote", ">= self.majority", "> self.majority"): (TERMINATION, "changed"),
+    ("MajorityVote", "self.votes[sender]", "self.votes[len(self.votes) % 3]"): (AGREEMENT, "changed"),
+    ("MajorityVote", "self.broadcast(Voted(value))", "self.broadcast(Vote(value))"): ("Error on line", ""),
+    ("MajorityVote", "if self.vote is None:", 'if self.vote is None and value == "red":'): (NO_PROGRESS, "changed"),
+    ("TieBreakVote", "return max(", "return min("): (AGREEMENT, "changed"),
+    ("TieBreakVote", 'self.clear_timer("tie")', "pass"): (AGREEMENT, "kept"),
+    ("TieBreakVote", "missing == 1", "missing >= 1"): (AGREEMENT, "kept"),
+    ("TieBreakVote", "return max(votes, key=votes.count)", 'return "amber"'): (VALIDITY, "changed"),
+    ("Paxos", "max(reported)[1] if reported else self.client_value", "self.client_value"): (AGREEMENT, ""),
+    ("Paxos", "max(reported)[1]", "max(reported)[0]"): (VALIDITY, ""),
+    ("Paxos", "max(reported)", "max(reproted)"): ("Error on line", ""),
+    ("Paxos", " if ballot >= self.promised:", ":"): (AGREEMENT, ""),
+    ("Paxos", "ballot >= self.promised", "ballot > self.promised"): (NO_PROGRESS, ""),
+    ("Paxos", "len(self.votes) >= self.majority", "len(self.votes) >= 1"): (AGREEMENT, ""),
+    ("Paxos", "self.broadcast(Prepare(self.ballot))", "pass"): (NO_PROGRESS, ""),
+    ("Paxos", "self.client_value = value", 'self.client_value = "red"'): (VALIDITY, ""),
+    ("Paxos", "self.broadcast(Decided(self.proposal))", "self.decide(self.proposal)"): (NO_PROGRESS, ""),
+    ("Paxos", 'self.set_timer("retry", after=6)', "pass"): (TERMINATION, ""),
+    ("Paxos", "self.promised[0] + 1", "1"): (NO_PROGRESS, ""),
+    ("Paxos", "    promised: tuple", "    promise: tuple"): ("Error on line", ""),
+    ("TakesOver", "after=6", "after=60"): (PASSED, ""),
+    ("TakesOver", "message, Accept)", "message, Decided)"): (TERMINATION, ""),
+    ("TakesOver", "message, Accept)", "message, Prepare)"): ("Error on line", ""),
+    ("TakesOver", "super().receive(sender, message)", "pass"): (TERMINATION, ""),
+    ("FencedStorage", "token >= self", "token <= self"): ("Progress is violated", ""),
+    ("FencedStorage", "self.highest_token, self.text = token, text", "self.text = text"): ("Fencing is violated", ""),
+    ("FencedStorage", '("highest_token", "text")', '("highest_token",)'): ("Fencing is violated", ""),
+    ("FencedStorage", "int = 0", "int = 1"): (PASSED, ""),
+    ("FencedStorage", "class Save(", "from consensus_lab import Message, Node\nclass Save("): (PASSED, ""),
+}
+EDITS = list(ANSWERS)
