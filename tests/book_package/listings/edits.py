@@ -2,27 +2,25 @@
 
 AGREEMENT, VALIDITY, TERMINATION = (f"{name} is violated" for name in ("Agreement", "Validity", "Termination"))
 NO_PROGRESS, PASSED = "Safe, but it doesn't make enough progress", "No violation"
-DECIDE = "self.decide(value)"
 
 # (listing, old, new): (the start of the headline, the verb of the comparison)
 ANSWERS = {
     ("Coordinator", "self.value is None", "self.value is not None"): (NO_PROGRESS, "changed"),
     ("Coordinator", "self.value = value", "pass"): (AGREEMENT, "changed"),
     ("Coordinator", "self.value = value", "self.valeu = value"): ("Error on line", ""),
-    ("Coordinator", DECIDE, 'self.decide("shipped")'): (VALIDITY, "changed"),
+    ("Coordinator", "self.decide(value)", 'self.decide("shipped")'): (VALIDITY, "changed"),
     ("Coordinator", "self.broadcast(Final(value))", "self.send(sender, Final(value))"): (NO_PROGRESS, "changed"),
     ("Coordinator", "max(self.nodes)", "1"): (TERMINATION, "kept"),
     ("Coordinator", "case Final(value):", "case Final(value)"): ("Error on line", ""),
     ("Failover", "[-2]", "[0]"): (AGREEMENT, "kept"),
-    ("Failover", "self.request = value", "pass"): (VALIDITY, "changed"),
+    ("Failover", "self.request = value", "pass"): ("Error in the code", ""),
     ("Failover", "self.decided is None", "self.decided is not None"): (TERMINATION, "changed"),
-    ("Failover", "super().propose(value)", "pass"): (TERMINATION, "changed"),
-    ("MajorityVote", ">= self.majority", ">= 1"): (AGREEMENT, "changed"),
+    ("Failover", "super().propose(value)", "pass"): (NO_PROGRESS, "changed"),
     ("MajorityVote", ">= self.majority", "> self.majority"): (TERMINATION, "changed"),
     ("MajorityVote", "self.votes[sender]", "self.votes[len(self.votes) % 3]"): (AGREEMENT, "changed"),
     ("MajorityVote", "self.broadcast(Voted(value))", "self.broadcast(Vote(value))"): ("Error on line", ""),
     ("MajorityVote", "if self.vote is None:", 'if self.vote is None and value == "red":'): (NO_PROGRESS, "changed"),
-    ("TieBreakVote", "return max(", "return min("): (AGREEMENT, "changed"),
+    ("TieBreakVote", "return max(", "return min("): (AGREEMENT, "kept"),
     ("TieBreakVote", 'self.clear_timer("tie")', "pass"): (AGREEMENT, "kept"),
     ("TieBreakVote", "missing == 1", "missing >= 1"): (AGREEMENT, "kept"),
     ("TieBreakVote", "return max(votes, key=votes.count)", 'return "amber"'): (VALIDITY, "changed"),

@@ -99,6 +99,8 @@ class CaseSearch:
         """Look for a run in which a handler breaks a rule of the model, and return whether there is one."""
         system = self.system.replace(halt_on_error=True)
         options = {"seconds": seconds, "max_states": MAX_STATES, "stop_on_violation": True}
+        if after := self._options.get("after"):
+            options["after"] = Run(system, after.events)
         self._graph = explore(system, properties=[Assertion()], **self._options | options)
         return bool(self.results.counterexamples)
 

@@ -32,8 +32,8 @@ class SubmissionError(Exception):
 def load_submission(code: str | None, starter: str = "", needs_starter: bool = False) -> dict[str, Any]:
     """Execute submitted code and return its global namespace.
 
-    The code is not sandboxed. If it uses a name that only `starter` defines, the starter is executed first. Every
-    exception except KeyboardInterrupt is converted to a SubmissionError.
+    The code is not sandboxed. The starter is executed first if `needs_starter` is true, or if the code uses a name
+    that only `starter` defines. Every exception except KeyboardInterrupt is converted to a SubmissionError.
 
     Examples
     --------

@@ -1,6 +1,7 @@
 """Editable listings and their suggested edits."""
 
-from collections.abc import Callable, Mapping
+from collections.abc import Callable, Iterable, Mapping
+from contextlib import suppress
 from dataclasses import dataclass, replace
 from functools import partial
 from typing import Any, Protocol
@@ -9,6 +10,7 @@ from consensus_book.exercises.definition import Case
 from consensus_book.exercises.grader import CaseSearch, Grader
 from consensus_book.exercises.outcome import Check, Outcome
 from consensus_lab.model.configuration import Configuration
+from consensus_lab.model.errors import ProtocolError
 from consensus_lab.model.invariants import Sometimes
 from consensus_lab.model.node import Node
 from consensus_lab.model.properties import Property, Termination
@@ -75,12 +77,15 @@ class Exploration:
         have a single property, so that the known failure can't hide another.
     opening : callable, optional
         Returns the run of a system that every schedule starts with.
+    shortcut : callable, optional
+        Returns likely counterexamples for a system. If one of them is real, it saves a slow search.
     """
 
     about: str
     case: Case
     failure: str = ""
-    opening: Callable[[System], Run] | None = None
+    opening: Callable[[System], Run] = Run
+    shortcut: Callable[[System], Iterable[Run]] = lambda system: ()
 
     @property
     def properties(self) -> tuple[Property, ...]:
@@ -90,17 +95,24 @@ class Exploration:
     def start(self, protocol: type[Node], namespace: Mapping[str, Any]) -> Check:
         """Prepare to check `protocol`, whose cell has the globals `namespace`."""
         system = self.case.system(protocol, namespace)
-        search = CaseSearch(self.case, system, stop_on_violation=True, after=self.opening and self.opening(system))
+        search = CaseSearch(self.case, system, stop_on_violation=True, after=self._find_start(system))
         grader = Grader([search])
 
         def check(seconds: float | None, fuzz_only: bool) -> Outcome:
             outcome = grader.grade(seconds, fuzz_only)
             if outcome.passed:
-                goals = self.case.sometimes[:1]
-                outcome.runs = {"A run of this code": search.graph.witnesses[goal.name] for goal in goals}
+                witnesses = [search.graph.witnesses[goal.name] for goal in self.case.sometimes]
+                outcome.runs = {"A run of this code": witnesses[0]} if witnesses else {}
             return replace(outcome, lines=[(status, self.about) for status, _ in outcome.lines])
 
         return check
+
+    def _find_start(self, system: System) -> Run:
+        with suppress(ProtocolError):  # the search will report it
+            for candidate in self.shortcut(system):
+                if (run := Run(system, candidate.events)).check(self.properties):
+                    return run
+        return self.opening(system)
 
 
 @dataclass(frozen=True)

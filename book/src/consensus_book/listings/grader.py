@@ -19,6 +19,7 @@ from consensus_lab.model.validation import is_protocol
 from consensus_lab.model.values import stable_repr
 
 MIN_TIME_FRACTION = 0.1  # of the time limit, for a requirement whose predecessors used it all
+COMPARISON_SECONDS = 1  # for each known failure, while a new one is waiting to be shown
 MAX_STALLED_EVENTS = 20  # to show after a run has stopped making progress
 FAILED = ("violated", "unreachable")
 
@@ -54,7 +55,8 @@ class ListingGrader:
             shown = _shorten(known)
         else:
             sample = next((outcome for outcome in outcomes if outcome.runs), outcomes[0])
-            passed = replace(sample, headline="No violation", why="The code passes every check below.", step=0)
+            why, properties = "The code passes every check below.", self._listing.properties
+            passed = replace(sample, headline="No violation", why=why, properties=properties, step=0)
             shown = next((outcome for outcome in outcomes if not outcome.passed), passed)
         return replace(
             shown,
@@ -77,6 +79,7 @@ class ListingGrader:
                 self._checks[i] = requirement.start(self._protocol, self._namespace)
             if i not in self._outcomes or self._outcomes[i].can_resume:
                 limit = seconds and max(deadline.remaining or 0, MIN_TIME_FRACTION * seconds)
+                limit = limit and min(limit, COMPARISON_SECONDS) if has_new_failure else limit
                 self._outcomes[i] = self._checks[i](limit, fuzz_only)
             yield requirement.failure, (outcome := self._outcomes[i])
             if _has_raised(outcome):
@@ -120,7 +123,7 @@ def _has_raised(outcome: Outcome) -> bool:
 
 
 def _shorten(outcome: Outcome) -> Outcome:
-    """Reduce the explanation of a failure to its reason, and a run that retries forever to its beginning."""
+    """Reduce the explanation of a failure to its reason and one run, cutting off endless retries."""
     goals = [result.name for result in outcome.results if result.status == "violated" and not result.run]
     if outcome.kind == "unreachable" and goals:
         end = (outcome.step or 0) + MAX_STALLED_EVENTS
@@ -130,7 +133,7 @@ def _shorten(outcome: Outcome) -> Outcome:
         return outcome
     name, run = min(outcome.results.counterexamples.items(), key=lambda item: len(item[1]))
     reason = run.check(add_assertion(run.system, outcome.properties))[name].reason
-    return replace(outcome, why=f"{capitalize(reason)}.")
+    return replace(outcome, why=f"{capitalize(reason)}.", runs=dict([*outcome.runs.items()][:1]))
 
 
 def is_same_code(code: str | None, other: str | None) -> bool:

@@ -1,11 +1,8 @@
 """The listings in the Paxos chapter."""
 
-from contextlib import suppress
-
 from consensus_book.exercises.definition import SAFETY, Case
 from consensus_book.listings.definition import TERMINATION, Exploration, Listing, Suggestion, can_all_decide
 from consensus_lab.checker.exploration.explore import explore
-from consensus_lab.model.errors import ProtocolError
 from consensus_lab.model.events import Crash, Deliver, Propose
 from consensus_lab.model.properties import CONSENSUS
 from consensus_lab.model.run import Run
@@ -17,21 +14,14 @@ IMPORTS = (
     "from consensus_lab.protocols.paxos import Accept, Accepted, Decided, Prepare, Promise\n"
 )
 FIELDS = "promised", "accepted", "proposal"
-MAX_QUICK_STATES = 1_000
+MAX_SHORTCUT_STATES = 1_000  # the printed code needs 219
 THROUGH_C = frozenset({(A, C), (C, A), (B, C), (C, B)})
 
 
-def _try_through_c(system: System) -> Run:
-    """Return a counterexample in which A and B talk only to C, or else the empty run.
-
-    Most mistakes show up in these few schedules, long before a full search would reach them.
-    """
-    with suppress(ProtocolError):  # the full search reports it
-        graph = explore(system.replace(links=THROUGH_C), properties=SAFETY, max_states=MAX_QUICK_STATES)
-        for found in graph.violations.values():
-            if (run := Run(system, found.events)).check(SAFETY):
-                return run
-    return Run(system)
+def _search_through_c(system: System) -> list[Run]:
+    """Return the counterexamples in which A and B talk only to C. Most mistakes show up in these few schedules."""
+    graph = explore(system.replace(links=THROUGH_C), properties=SAFETY, max_states=MAX_SHORTCUT_STATES)
+    return sorted(graph.violations.values(), key=len)
 
 
 def _deliver_all(run: Run, sender: int, receiver: int) -> Run:
@@ -59,7 +49,7 @@ PAXOS = Listing(
         Exploration(
             "Agreement and Validity with two proposers, a lossy network and one retry",
             Case(network="lossy", timeouts=1, properties=SAFETY, sometimes=can_all_decide("blue", "red")),
-            opening=_try_through_c,
+            shortcut=_search_through_c,
         ),
         Exploration(
             "Agreement and Validity if a node crashes and restarts",

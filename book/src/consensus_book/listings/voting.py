@@ -1,26 +1,11 @@
 """The listings in the voting chapter."""
 
-from contextlib import suppress
-
 from consensus_book.exercises.definition import SAFETY, Case
 from consensus_book.listings.definition import TERMINATION, Exploration, Listing, Suggestion, can_all_decide
-from consensus_lab.model.errors import ProtocolError
 from consensus_lab.model.properties import Agreement, Validity
-from consensus_lab.model.run import Run
-from consensus_lab.model.system import System
 from consensus_lab.simulation.simulation import simulate
 
 OUTCOMES = can_all_decide("red", "blue")
-
-
-def _try_simulations(system: System) -> Run:
-    """Return a simulated run that gets stuck, or else the empty run. Finding one by a full search takes seconds."""
-    with suppress(ProtocolError):  # the full search reports it
-        for seed in range(10):
-            if (run := simulate(system, seed, max_events=50)).check(TERMINATION):
-                return Run(system, run.events)
-    return Run(system)
-
 
 MAJORITY_VOTE = Listing(
     name="MajorityVote",
@@ -41,7 +26,7 @@ MAJORITY_VOTE = Listing(
             "Termination with 4 nodes",
             Case(n=4, timeouts=None, properties=TERMINATION, sometimes=()),
             failure="the split vote",
-            opening=_try_simulations,
+            shortcut=lambda system: (simulate(system, seed, max_events=50) for seed in range(10)),
         ),
         Exploration(
             "Termination with 3 nodes if one crashes",

@@ -23,12 +23,12 @@ class LockService(Node):
     durable = ("last_token",)
     decides = False
 
-    def receive(self, sender, message):
+    def receive(self, sender: int, message: Message) -> None:
         if self.holder is None:
             self.holder = sender
             self.last_token += 1
             self.set_timer("expiry")
             self.send(sender, Grant(self.last_token))
 
-    def timeout(self, name):
+    def timeout(self, name: str) -> None:
         self.holder = None

@@ -1,0 +1,147 @@
+"""Check's answers to edits: the suggested ones, and a table that is compared with a plain `explore`."""
+
+import pytest
+
+from consensus_book.exercises import grader, read_template
+from consensus_book.listings import LISTINGS, consensus, paxos, replication, voting
+from consensus_lab import ProtocolError, explore
+from tests.book_package.listings.cells import check_listing, edit_listing, read_listing, send
+from tests.book_package.listings.edits import AGREEMENT, ANSWERS, EDITS, PASSED, TERMINATION, VALIDITY
+from tools.cells import run_cell
+
+SUGGESTED = {
+    "Coordinator": [(AGREEMENT, "changed"), (TERMINATION, "kept"), (AGREEMENT, "changed")],
+    "Failover": [(AGREEMENT, "kept"), (TERMINATION, "changed")],
+    "MajorityVote": [(AGREEMENT, "changed"), (AGREEMENT, "changed"), (TERMINATION, "kept")],
+    "TieBreakVote": [(AGREEMENT, "kept"), (AGREEMENT, "kept"), (TERMINATION, "changed")],
+    "Paxos": [(AGREEMENT, ""), (AGREEMENT, ""), (PASSED, "")],
+    "TakesOver": [(PASSED, ""), (AGREEMENT, ""), (VALIDITY, "")],
+    "FencedStorage": [("Fencing is violated", ""), ("Progress is violated", ""), ("Fencing is violated", "")],
+}
+
+
+def assert_answer(result, headline, verb):
+    assert result["headline"].startswith(headline)
+    assert result.get("comparison", "").split()[:3] == (["Your", "edit", verb] if verb else [])
+    assert ("Your edit first matters" in result["why"]) == (
+        result["kind"] not in ("passed", "error") and verb != "kept"
+    )
+
+
+def explore_plainly(name, code, requirement):
+    """Return "holds", "violated" or "error" for one requirement, without the grader, its loader or its shortcuts."""
+    namespace, case = {"__name__": "plain"}, requirement.case
+    try:
+        run_cell(f"{LISTINGS[name].context}\n{code}", "plain", namespace)
+        system = case.system(namespace[name], namespace)
+        properties = *case.properties, *case.sometimes
+        report = explore(
+            system, properties=properties, after=requirement.opening(system), stop_on_violation=True
+        ).results
+    except (SyntaxError, ProtocolError):
+        return "error"
+    return "error" if "Assertion" in report.counterexamples else report.status
+
+
+def get_scene(result):
+    return result["stage"]["entries"][0]["seeds"][0][0]
+
+
+@pytest.mark.parametrize(
+    "name", [listing.name for module in (consensus, voting, paxos, replication) for listing in module.LISTINGS]
+)
+def test_suggestions_have_the_intended_outcome(name):
+    for suggestion, answer in zip(LISTINGS[name].suggestions, SUGGESTED[name], strict=True):
+        assert_answer(check_listing(name, suggestion.old, suggestion.new), *answer)
+
+
+@pytest.mark.parametrize("edit", EDITS, ids=lambda edit: f"{edit[0]}: {edit[2][:40]}")
+def test_an_edit_gets_the_same_answer_as_from_explore(edit):
+    result, code = check_listing(*edit), edit_listing(*edit)
+    assert_answer(result, *ANSWERS[edit])
+    statuses = {about: status for status, about in result.get("lines", ())}
+    unmet = [item for item in LISTINGS[edit[0]].requirements if statuses.get(item.about) != "holds"]
+    if not unmet:
+        assert {explore_plainly(edit[0], code, item) for item in LISTINGS[edit[0]].requirements} == {"holds"}
+    else:  # Running out of timeouts is inconclusive for `explore`, but these requirements include their budget.
+        expected = "inconclusive" if "waiting for a timer" in result["why"] else result["kind"]
+        assert explore_plainly(edit[0], code, unmet[0]) == expected.replace("unreachable", "violated")
+
+
+def test_max_to_min_opens_where_the_proposer_picks_the_wrong_value():
+    result = check_listing("Paxos", "max(reported)", "min(reported)")
+    scene, step = get_scene(result), result["stage"]["open"]["step"]
+    assert result["why"] == f"A decided red, B decided blue. Your edit first matters at step {step}."
+    assert any("min(reported)" in scene["code"][row][1] for row, *_ in scene["steps"][step - 1]["lines"])
+    assert "2A" in scene["steps"][step - 1]["caption"] and step < len(scene["steps"]) == 13
+    assert not scene["run"]["system"].get("links")
+    assert result["stage"]["fields"] == [["promised", "accepted", "proposal"]] * 3
+
+
+def test_a_forgotten_promise_opens_at_the_crash():
+    result = check_listing("Paxos", '("promised", "accepted")', '("accepted",)')
+    assert get_scene(result)["steps"][result["stage"]["open"]["step"] - 1]["kind"] == "crash"
+
+
+def test_renaming_a_field_does_not_count_as_a_different_behavior():
+    original = read_listing("Paxos")
+    code = original.replace("max(reported)", "min(reported)").replace("promised", "highest")
+    stage = send({"type": "check", "exercise": "Paxos", "code": code, "original": original})["check"]["stage"]
+    assert stage["open"] == check_listing("Paxos", "max(reported)", "min(reported)")["stage"]["open"]
+    assert stage["fields"] == [None] * 3
+
+
+def test_a_passing_check_shows_a_short_run_in_which_everybody_decides():
+    scene = get_scene(check_listing("Paxos"))
+    assert len(scene["steps"]) <= 10 and scene["steps"][-1]["caption"].endswith("Now every node has decided.")
+
+
+def test_an_edit_can_fix_one_failure_and_keep_the_other():
+    last_resort = """
+                elif sorted(self.votes.values()) == ["blue", "blue", "red", "red"]:
+                    self.decide("blue")"""
+    result = check_listing("MajorityVote", "self.decide(value)", "self.decide(value)" + last_resort)
+    assert result["comparison"] == "Your edit fixed the split vote, but kept the stall after a crash."
+
+
+def test_a_comment_is_not_an_edit_and_other_classes_are_ignored():
+    assert check_listing("Failover", "after=5)", "after=5)  # slow")["comparison"].startswith("This is what the text")
+    result = check_listing("Failover", "self.request))", "self.request))\nclass Other(Node): pass")
+    assert result["headline"] == AGREEMENT and get_scene(result)["protocol"] == "Failover"
+
+
+def test_an_incomplete_search_does_not_pass_and_can_be_resumed(monkeypatch):
+    code = read_listing("TakesOver")
+    request = {"type": "check", "exercise": "TakesOver", "code": code, "original": code}
+    with monkeypatch.context() as patch:
+        patch.setattr(grader, "MAX_STATES", 200)
+        result = send(request)["check"]
+    assert result["kind"] == "inconclusive" and result["can_resume"]
+    assert send(request | {"resume": True})["check"]["kind"] == "passed"
+
+
+def test_a_fork_runs_the_edited_class_and_not_its_namesake():
+    original = read_listing("Failover")
+    code = original.replace("[-2]", "[0]")
+    code += "\nclass Failover(Failover):\n    pass"
+    scene = get_scene(send({"type": "check", "exercise": "Failover", "code": code, "original": original})["check"])
+    at, step = next((k, step) for k, step in enumerate(scene["steps"]) if step["kind"] == "timeout")
+    check_listing.__wrapped__("Failover")  # the printed class is now the latest with this name
+    inner = {
+        "type": "extend",
+        "run": scene["run"],
+        "at": at,
+        "event": {key: step[key] for key in ("kind", "node", "name")},
+    }
+    fork = send({"type": "with", "exercise": "Failover", "code": code, "request": inner})["scene"]
+    assert fork["steps"][-1]["caption"] == step["caption"]
+
+
+def test_without_an_edit_to_blame_a_run_opens_where_it_went_wrong():
+    stalled = check_listing("MajorityVote")
+    scene, step = get_scene(stalled), stalled["stage"]["open"]["step"]
+    assert scene["valency"][-1] == [step, []] and step < len(scene["steps"])
+
+    request = {"type": "check", "exercise": "playground", "code": read_template("first_heard")}
+    (entry,) = send(request)["check"]["stage"]["entries"]
+    assert 0 < entry["step"] <= entry["seeds"][0][0]["properties"][0]["violated"]
