@@ -38,3 +38,10 @@ def deliver(run: Run, *deliveries: tuple[type[Message], int, int]) -> Run:
         matches = (e for e in run.last.in_flight if (type(e.message), e.sender, e.receiver) == delivery)
         run = run.then(Deliver(next(matches)))
     return run
+
+
+def deliver_all(run: Run, *channels: tuple[int, int]) -> Run:
+    """Extend a run by delivering whatever is in flight on each (sender, receiver) channel in turn."""
+    for channel in channels:
+        run = run.then(*(Deliver(e) for e in run.last.in_flight if (e.sender, e.receiver) == channel))
+    return run

@@ -37,6 +37,7 @@ COORDINATOR = Listing(
             "self.broadcast(Initialize(value))",
         ),
     ),
+    fields=("value",),
 )
 
 FAILOVER = Listing(
@@ -65,6 +66,7 @@ FAILOVER = Listing(
         Suggestion("What if nodes wait much longer?", "after=5", "after=5000"),
         Suggestion("What if they ask C again instead?", "sorted(self.nodes)[-2]", "max(self.nodes)"),
     ),
+    fields=("value",),
 )
 
 LISTINGS = COORDINATOR, FAILOVER

@@ -2,8 +2,9 @@
 
 from consensus_book.exercises.definition import SAFETY, Case
 from consensus_book.listings.definition import TERMINATION, Exploration, Listing, Suggestion, can_all_decide
+from consensus_book.runs import deliver_all
 from consensus_lab.checker.exploration.explore import explore
-from consensus_lab.model.events import Crash, Deliver, Propose
+from consensus_lab.model.events import Crash, Propose
 from consensus_lab.model.properties import CONSENSUS
 from consensus_lab.model.run import Run
 from consensus_lab.model.system import System
@@ -24,19 +25,14 @@ def _search_through_c(system: System) -> list[Run]:
     return sorted(graph.violations.values(), key=len)
 
 
-def _deliver_all(run: Run, sender: int, receiver: int) -> Run:
-    """Deliver whatever an edited protocol has in flight from one node to another."""
-    return run.then(*(Deliver(e) for e in run.last.in_flight if (e.sender, e.receiver) == (sender, receiver)))
-
-
 def _interrupt_and_crash(system: System) -> Run:
     """Let B's ballot overtake A's, and then crash B."""
-    return _deliver_all(Run(system).then(Propose(A, "red"), Propose(B, "blue")), B, C).then(Crash(B))
+    return deliver_all(Run(system).then(Propose(A, "red"), Propose(B, "blue")), (B, C)).then(Crash(B))
 
 
 def _crash_in_phase_2(system: System) -> Run:
     """Let A finish phase 1 and send Accept, and then crash it."""
-    return _deliver_all(_deliver_all(Run(system).then(Propose(A, "red")), A, B), B, A).then(Crash(A))
+    return deliver_all(Run(system).then(Propose(A, "red")), (A, B), (B, A)).then(Crash(A))
 
 
 PAXOS = Listing(

@@ -4,12 +4,15 @@ from dataclasses import replace
 
 from consensus_book.exercises.definition import Case
 from consensus_book.listings.definition import Exploration, Listing, Suggestion
+from consensus_book.runs import deliver_all
 from consensus_lab.model.configuration import Configuration
+from consensus_lab.model.events import Timeout
 from consensus_lab.model.invariants import EveryStep, Sometimes
 from consensus_lab.model.properties import CheckResult, Property, Violation
 from consensus_lab.model.run import Run
+from consensus_lab.model.system import System
 
-WORKERS, STORAGE = (0, 1), 3
+A, B, LOCK, STORAGE = range(4)
 TOKENS = {"old": 1, "new": 2, "newer": 2}  # the token that each text is written with
 
 # A worker sends the listing's own Save, so it has to be defined next to it.
@@ -61,7 +64,7 @@ class Progress(Property):
     eventual = True
 
     def check(self, configuration: Configuration) -> CheckResult:
-        last = "newer" if all(configuration.state(i)["token"] for i in WORKERS) else "old"
+        last = "newer" if all(configuration.state(i)["token"] for i in (A, B)) else "old"
         if configuration.system.is_quiescent(configuration) and _read_text(configuration) != last:
             return (STORAGE,), f"every message has arrived, but the lock holder's last write, “{last}”, isn't stored"
         return None
@@ -70,8 +73,10 @@ class Progress(Property):
         return _read_text(configuration) != "newer"
 
 
-def _has_late_write_arrived(c: Configuration) -> bool:
-    return _read_text(c) == "newer" and not c.network
+def _delay_first_write(system: System) -> Run:
+    """Let A's lock expire, and B's writes overtake A's, as in the chapter's figure."""
+    run = deliver_all(Run(system), (A, LOCK), (LOCK, A)).then(Timeout(LOCK, "expiry"))
+    return deliver_all(run, (B, LOCK), (LOCK, B), (B, STORAGE))
 
 
 def _create_case(*properties: Property, **options: object) -> Case:
@@ -87,11 +92,13 @@ FENCED_STORAGE = Listing(
     scope="2 workers, a lock that expires, 1 restart",
     context=CONTEXT,
     requirements=(
-        Exploration("Fencing: a write never replaces one with a higher token", _create_case(Fencing())),
         Exploration(
-            "Progress: the last write of the last lock holder is stored",
-            _create_case(Progress(), sometimes=(Sometimes("every write arrives", _has_late_write_arrived),)),
+            "A late write is ignored",
+            _create_case(Fencing(), sometimes=(Sometimes("every write arrives", lambda c: not c.network),)),
+            opening=_delay_first_write,
         ),
+        Exploration("Fencing: no write ever replaces one with a higher token", _create_case(Fencing())),
+        Exploration("Progress: the last write of the last lock holder is stored", _create_case(Progress())),
         Exploration("Fencing, even if a node crashes and restarts", _create_case(Fencing(), crashes=1, restarts=1)),
     ),
     suggestions=(
