@@ -168,7 +168,7 @@ class Narrator:
         for verdict in self.verdicts:
             if verdict["violated"] == step:
                 yield self._describe_violation(verdict, step, node)
-            elif verdict["met"] == step:
+            elif verdict["met"] == step and verdict["name"] == "Termination":
                 yield self._describe_termination(step)
 
     def _describe_violation(self, verdict: JsonObject, step: int, node: int) -> str:

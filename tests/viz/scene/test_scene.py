@@ -260,3 +260,17 @@ def test_only_the_second_delivery_of_a_message_is_marked_as_a_duplicate():
     scene = build_scene(run.then(delivery, delivery), valencies=False)
     contents = [scene["messages"][step["msg"]][8] for step in scene["steps"][1:]]
     assert contents == [["red"], ["red", {"word": "(duplicate)"}]]
+
+
+def test_only_termination_is_captioned_as_everyone_deciding():
+    class Voted(Property):
+        name, eventual = "Voted", True
+
+        def check(self, configuration):
+            return None
+
+        def is_satisfied(self, configuration):
+            return configuration[0].vote is not None
+
+    scene = build_scene(simulate(System(MajorityVote, 3, {0: "red"}), seed=1), properties=[Voted()])
+    assert scene["properties"][0]["met"] == 1 and "has decided" not in scene["steps"][0]["caption"]
