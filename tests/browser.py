@@ -11,7 +11,7 @@ from pathlib import Path
 from urllib.parse import urlsplit
 
 import pytest
-from playwright.sync_api import Frame, Page, sync_playwright
+from playwright.sync_api import Frame, Page, expect, sync_playwright
 
 from tests.prerequisites import NO_BROWSER, skip_or_fail
 from tools.install_browser import find_chromium
@@ -107,6 +107,7 @@ def chromium():
 
 TIMEOUT_MS = int(os.environ.get("BROWSER_TIMEOUT_MS", 360_000))  # Generous, because only failures wait this long.
 POLL_INTERVAL_MS = 100  # For long waits. Playwright's default polling forces the page to render every frame.
+expect.set_options(timeout=TIMEOUT_MS)
 
 
 def is_local(url):

@@ -41,7 +41,11 @@ def build_payload(listing):
             raise ExtensionError(f"{question!r} could not be checked: {reply['error']}")
         templates.append({"name": question, "title": question, "code": code, "result": reply["check"]})
     about = {"name": listing.name, "title": listing.title, "task": "", "scope": listing.scope}
-    return about | {"original": original, "templates": templates}
+    return about | {
+        "bounds": [item.about for item in listing.requirements],
+        "original": original,
+        "templates": templates,
+    }
 
 
 def add_modules(app):

@@ -7,9 +7,11 @@ import textwrap
 import nbformat
 import pytest
 
+from consensus_book import listings
 from consensus_book.voting import Failover
 from consensus_lab import protocols
 from consensus_lab.protocols import voting
+from tools.cells import find_globals
 from tools.notebooks import BOOK
 
 LISTINGS = {  # page -> the library's versions of the classes that it lists
@@ -55,3 +57,15 @@ def test_listed_methods_match_raft(name):
     methods = {item.name: item for item in library.body if isinstance(item, ast.FunctionDef)}
     library.bases, library.body = listing.bases, [methods[item.name] for item in listing.body]
     assert normalize(listing) == normalize(library)
+
+
+@pytest.mark.parametrize("page", ["consensus", "voting", "flp", "paxos", "replication"])
+def test_every_protocol_is_editable_and_later_cells_use_it(page):
+    cells = [cell for cell in nbformat.read(BOOK / f"{page}.ipynb", as_version=4).cells if cell.cell_type == "code"]
+    node_classes, listed = {"Node", "Raft"}, set()
+    for index, cell in enumerate(cells):
+        for item in [] if cell.metadata.get("tags") else ast.parse(cell.source).body:
+            if isinstance(item, ast.ClassDef) and {*map(ast.unparse, item.bases)} & (node_classes | listed):
+                listed.add(item.name)
+                assert not [later for later in cells[index + 1 :] if item.name in find_globals(later.source)[1]]
+    assert listed == {name for name, listing in listings.LISTINGS.items() if listing.chapter == page}

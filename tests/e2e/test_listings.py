@@ -5,13 +5,12 @@ from book_listings import read_code
 from playwright.sync_api import expect
 
 from consensus_book.listings import LISTINGS
-from tests.browser import TIMEOUT_MS, load_page, page_factory, scroll_to_widget
+from tests.browser import load_page, page_factory, scroll_to_widget
 from tests.e2e.sharing import explore
 from tests.e2e.test_exercise import check, enter_code, get_headline
 
 PAXOS = read_code(LISTINGS["Paxos"])
 OLDEST_VOTE = PAXOS.replace("max(reported)", "min(reported)")
-expect.set_options(timeout=TIMEOUT_MS)
 
 
 def find_buttons(page, name):

@@ -139,7 +139,8 @@ def test_every_widget_starts(name, origin, site, book, tab):
 
 # Return [details text, alt text, whether the image is visible, transcript] for each widget.
 # Questions and lists have only the details text, and a listing's buttons need no fallback.
-READ_FALLBACKS = """() => Promise.all([...document.querySelectorAll("[data-widget]:not(.cl-listing)")].map(async widget => {
+READ_FALLBACKS = """() => Promise.all([...document.querySelectorAll("[data-widget]:not(.cl-listing)")]
+    .map(async widget => {
     const readText = selector => widget.querySelector(selector).innerText.trim();
     if (widget.querySelector(".admonition, :scope > ul, :scope > ol")) return [readText("details")];
     const picture = widget.querySelector("figure img");

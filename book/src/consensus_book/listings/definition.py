@@ -48,6 +48,11 @@ class Requirement(Protocol):
     """One thing that Check verifies. `Exploration` is the usual kind."""
 
     @property
+    def about(self) -> str:
+        """The properties and the system, in plain words."""
+        ...
+
+    @property
     def failure(self) -> str:
         """A name for the way in which the printed code fails this requirement, or "" if it meets it."""
         ...

@@ -62,10 +62,21 @@ export function mount(element, payload, { request = null, load = null, figureHei
       hint,
       saveWarning,
       h("div.cl-tools", checkButton, note, restoreButton, downloadButton, resetButton, announcer),
-      payload.scope && h("p.cl-scope", `Checks ${payload.scope}.`),
+      payload.scope && h("p.cl-scope", payload.scope),
     ),
     result.element,
-    h("div.cl-placeholder", h("p", "Press Check to see the result here.")),
+    h(
+      "div.cl-placeholder",
+      payload.bounds
+        ? [
+            "Press Check to test:",
+            h(
+              "ul",
+              payload.bounds.map((text) => h("li", text)),
+            ),
+          ]
+        : "Press Check to see the result here.",
+    ),
   );
   const box = h(
     "section.cl-task",
