@@ -66,6 +66,8 @@ interface KeyMoment {
 /** A key moment at its display time. */
 interface Stop extends KeyMoment {
     u: number;
+    /** The messages in focus at this stop or an earlier one. */
+    mentioned: number[];
 }
 
 /** The author's choices for the picture. `fields` and `roles` are by node. */
@@ -276,6 +278,9 @@ interface Stage {
     /** Whether a figure has reduced the stage to a single view. */
     isCompact: () => boolean;
     /** Return the labels of a figure's diagram at the current step. */
+    /** Whether the ring or cards, and the space-time diagram, are shown. A figure has only one. */
+    hasPicture: () => boolean;
+    hasDiagram: () => boolean;
     drawLabels?: (stage: Stage, options: LabelOptions) => Element[];
     run: Run;
     /** The current display time (see timeline.js). */

@@ -166,7 +166,12 @@ function createFigure(element, payload, options, modules) {
         icon(playing ? "pause" : isAtEnd ? "reset" : "play"),
         h("span", label),
       );
-    observer?.follow(!!active.stops[Math.floor(position)]?.observed, position % 1 === 0);
+    const around = active.stops.slice(Math.floor(position), Math.ceil(position) + 1);
+    observer?.follow(
+      around.every(({ observed }) => observed),
+      around.length === 1,
+    );
+    dom.caption.classList.toggle("past", around.length > 1 && !!around[0].text);
     updateAttribute(dom.play, "aria-label", label);
     updateAttribute(dom.caption, "aria-live", playing ? "off" : "polite");
     if (dom.caption.textContent !== caption) dom.caption.replaceChildren(h("span", caption));

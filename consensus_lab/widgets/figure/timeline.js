@@ -17,11 +17,12 @@ const CHARACTERS_PER_SECOND = 28; // reading speed
  * @type {(run: Run, moments: KeyMoment[], hasPills: boolean) => Stop[]}
  */
 export const placeStops = ({ U, N, uEnd, steps }, moments, hasPills) =>
-  moments.map((moment) => {
+  moments.map((moment, i) => {
     const { k } = moment;
     const delay = hasPills ? 0 : steps[k - 1]?.kind === "deliver" ? 0.25 : 0.5;
     const u = k === N && delay ? uEnd : U[k] + Math.min(delay, 0.8 * ((U[k + 1] ?? uEnd) - U[k]));
-    return { ...moment, u };
+    const mentioned = moments.slice(0, i + 1).flatMap(({ focus }) => focus?.messages ?? []);
+    return { ...moment, u, mentioned };
   });
 
 /**

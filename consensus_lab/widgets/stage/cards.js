@@ -40,6 +40,7 @@ const MAX_PILL_WIDTH = 380;
 const MAX_COVERED_AREA = 300; // square pixels, by a pill that could be a dot instead
 const NOTE_HEIGHT = 18;
 const DOT_SIZE = 12;
+const HANDOVER = 0.25; // the part of a step after which old pills are gone and new ones appear
 /** @type {Record<string, number>} how far along its route a message would like to be */
 const PROGRESS = { blocked: 0.1, sent: 0.3, received: 0.65, ignored: 0.65, rejected: 0.65 };
 
@@ -190,9 +191,12 @@ export function createCards(stage) {
       route.remove();
       messages.delete(id);
     }
-    // Stack the messages in focus on top. Moving an element would take the keyboard focus from it.
+    // Stack pills over dots, and those in focus on top. Moving an element would take the keyboard focus from it.
     const focused = stage.focused();
-    const shown = [...keyframes[0].keys()].reverse().map(getMessage);
+    /** @param {number} id */
+    const isPill = (id) => +keyframes.some((spots) => spots.get(id)?.isPill);
+    const ids = [...keyframes[0].keys()].reverse().sort((a, b) => isPill(a) - isPill(b));
+    const shown = ids.map(getMessage);
     routeLayer.replaceChildren(...shown.map(({ route }) => route));
     messageLayer.replaceChildren(...shown.map(({ el }) => el));
     if (messageLayer.contains(focused)) focused.focus(NO_SCROLL);
@@ -207,10 +211,13 @@ export function createCards(stage) {
     const t = elapsed * elapsed * (3 - 2 * elapsed); // ease in and out
     for (const card of cards) card.tick(u);
     for (const [id, from] of keyframes[0]) {
-      const to = keyframes[1].get(id) ?? from;
+      // A message that the next step delivers out of focus travels to its receiver as a dot.
+      const isDue = run.messages[id].end === k + 1 && run.messages[id].fate === "deliver";
+      const arrival = isDue && { ...from, f: 1, shift: [0, 0], isPill: false, note: "" };
+      const to = keyframes[1].get(id) || arrival || from;
       const { el, route, curve, note, behind, ahead, end } = getMessage(id);
       const isPointedAt = id === stage.hoveredMessage || id === stage.selected?.msg;
-      const look = t > (to.isInFocus ? 0.05 : 0.5) ? to : from;
+      const look = t > HANDOVER ? to : from;
       const isInFocus = look.isInFocus || isPointedAt;
       const hasEnded = !isInFlight(run.messages[id], k);
       const isLost = from.note === "lost";
@@ -225,7 +232,7 @@ export function createCards(stage) {
       ]
         .filter(Boolean)
         .join(" ");
-      const opacity = k === run.N || keyframes[1].has(id) ? 1 : Math.max(0, 1 - 3 * t).toFixed(2);
+      const opacity = to === from ? Math.max(0, 1 - t / HANDOVER).toFixed(2) : 1;
       const text = from.isInFocus && (t < 0.05 || to.note === from.note) ? from.note : "";
       if (note.textContent !== text) note.textContent = text;
       const [dx, dy] = from.shift.map((shift, i) => shift + (to.shift[i] - shift) * t);

@@ -53,7 +53,6 @@ export function createDiagram(stage) {
   let pinnedStart = null;
   let windowOffset = 0; // distance from the centered position, after a drag
 
-  const isHidden = () => stage.isCompact() && stage.element.dataset.view !== "spacetime";
   /** @param {number} u */
   const toX = (u) => round((u - run.uStart) * shape.pixelsPerUnit);
   /** @param {number} i */
@@ -256,7 +255,6 @@ export function createDiagram(stage) {
    */
   function drawCrossing(m, f) {
     // Mark where a message's arrow crosses the cursor.
-    if (isHidden()) return;
     const d = (crossings[crossingCount] ??= parts.dots.appendChild(circle("cdot", 3.5)));
     setColors(d, m);
     move(d, 0, toY(m.from) + (toY(m.to) - toY(m.from)) * f);
@@ -264,7 +262,6 @@ export function createDiagram(stage) {
     crossingCount++;
   }
   function frame() {
-    if (isHidden()) return;
     for (; crossingCount < crossings.length; crossingCount++)
       updateAttribute(crossings[crossingCount], "display", "none");
     crossingCount = 0;
@@ -300,7 +297,6 @@ export function createDiagram(stage) {
   }
   /** @param {number} k */
   function step(k) {
-    if (isHidden()) return;
     run.states[k].forEach((view, i) => {
       const old = parts.views[i];
       parts.views[i] = view;

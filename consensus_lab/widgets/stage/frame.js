@@ -35,10 +35,12 @@ export function createFrame(stage) {
       (!stage.playing || performance.now() - textUpdateTime > TEXT_UPDATE_INTERVAL_MS)
     )
       updateText(k);
-    parked.fill(0);
-    for (const m of visible) place(m, u, run.states[k]);
-    stage.picture.frame(parked);
-    diagram.frame();
+    if (stage.hasPicture()) {
+      parked.fill(0);
+      for (const m of visible) place(m, u, run.states[k]);
+      stage.picture.frame(parked);
+    }
+    if (stage.hasDiagram()) diagram.frame();
   }
 
   /**
@@ -65,7 +67,8 @@ export function createFrame(stage) {
       opacity = clamp((m.u1 + DROP_DURATION - u) / 0.3, 0, 1);
     }
     stage.picture.place?.(m, f, mode, opacity);
-    if (visible.length <= MAX_CROSSING_DOTS && !mode) diagram.drawCrossing(m, f);
+    if (visible.length <= MAX_CROSSING_DOTS && !mode && !stage.isCompact())
+      diagram.drawCrossing(m, f);
   }
 
   /** @param {number} k */
@@ -87,9 +90,14 @@ export function createFrame(stage) {
         (m) => m.fate !== "drop" && m.end !== k + 1 && isBlocked(m, m.sent) && isBlocked(m, k),
       ),
     );
-    stage.picture.showCuts([...findMissingLinks(run.run), ...findBlockedLinks(run.run, run.T[k])]);
-    stage.picture.step(k);
-    diagram.step(k);
+    if (stage.hasPicture()) {
+      stage.picture.showCuts([
+        ...findMissingLinks(run.run),
+        ...findBlockedLinks(run.run, run.T[k]),
+      ]);
+      stage.picture.step(k);
+    }
+    if (stage.hasDiagram()) diagram.step(k);
     stage.overlays.step(k);
   }
 
@@ -108,7 +116,7 @@ export function createFrame(stage) {
     playback.time.textContent = `t ${run.T[k].toFixed(2)}`;
     for (const button of playback.backward) setDisabled(button, k === 0);
     for (const button of playback.forward) setDisabled(button, k === run.N);
-    diagram.updateText(k, event);
+    if (stage.hasDiagram()) diagram.updateText(k, event);
     events.updateText(k, Math.max(textStep, 0));
     verdicts.update();
     stage.source?.update();

@@ -4,6 +4,7 @@ import { attrs, g, h, path, s, translate } from "../shared/dom.js";
 import { signDisc } from "../shared/glyphs.js";
 import { overlapArea } from "./card_layout.js";
 import { drawCut } from "./cuts.js";
+import { getNarration } from "./focus.js";
 import { curveToPath, maxLabelWidth, nodeRadius, ringGeometry } from "./geometry.js";
 import { createMessages } from "./ring_messages.js";
 import { createNodes } from "./ring_nodes.js";
@@ -169,8 +170,8 @@ export function createRing(stage) {
   function getEmphasis() {
     const { k, u } = stage;
     if (!stage.getFocus) return { nodes: [], messages: [], since: k }; // a live cluster
-    const [current, next] = stage.isCompact() ? stage.moments : [];
-    if (!current?.focus || k < current.k || k > (next ?? current).k) {
+    const [current, next] = getNarration(stage);
+    if (!current?.focus) {
       const focus = stage.getFocus();
       return stage.playing ? { ...focus, messages: [] } : focus;
     }
@@ -180,12 +181,28 @@ export function createRing(stage) {
       return end !== null && k < end && end <= next.k;
     };
     const here = current.focus.messages.filter((id) => k === current.k || arrivesSoon(id));
-    const awaited = (u > current.u && next?.focus?.messages) || [];
+    const awaited = (u > current.u && next.focus?.messages) || [];
     return {
       since: k === current.k ? current.focus.since : current.k,
-      nodes: k === current.k ? current.focus.nodes : (next?.focus?.nodes ?? []),
+      nodes: k === current.k ? current.focus.nodes : (next.focus?.nodes ?? []),
       messages: [...new Set([...here, ...awaited.filter((id) => run.messages[id].sent <= k)])],
     };
+  }
+  /**
+   * Put a message on the ring. A figure at rest shows only those that its captions have mentioned.
+   * Any other that has an effect makes its whole trip on the way to the next moment.
+   *
+   * @type {typeof messages.place}
+   */
+  function place(m, progress, ...style) {
+    const [current, next] = getNarration(stage);
+    if (!current) return messages.place(m, progress, ...style);
+    const isMoving = stage.u > current.u;
+    if ((isMoving ? next : current).mentioned.includes(m.id) || m.id === stage.selected?.msg)
+      return messages.place(m, progress, ...style);
+    if (!isMoving || !m.end || m.end > next.k || run.steps[m.end - 1].stopped) return;
+    const start = Math.max(m.u0, current.u);
+    messages.place(m, Math.min((stage.u - start) / (run.U[m.end] - start), progress), ...style);
   }
   /** @param {number[]} parked */
   function frame(parked) {
@@ -216,7 +233,7 @@ export function createRing(stage) {
     frame,
     showCuts,
     updateSelection,
-    place: messages.place,
+    place,
     updateTabStops: messages.updateTabStops,
     size: messages.size,
     highlight: nodes.highlight,

@@ -116,7 +116,13 @@ export function createNodes(stage) {
     const status = item.view.status + note;
     const weight = item.isFocused ? 650 : 400;
     const visibleText = status === run.names[i] ? "" : status; // don't repeat a name like "leader"
-    const text = stage.ruler.truncate(visibleText, geometry.labelWidth, 13, weight);
+    const isTooLong = !item.parked && stage.ruler.width(status, 13, 650) > geometry.labelWidth;
+    const text = stage.ruler.truncate(
+      isTooLong ? item.view.status : visibleText,
+      geometry.labelWidth,
+      13,
+      weight,
+    );
     const voteCount = tally?.filter(isPresent).length;
     item.status.textContent = text;
     moveText(item.status, getLineBox(i, 1, stage.ruler.width(text, 13, weight)), i);

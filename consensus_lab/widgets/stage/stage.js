@@ -71,6 +71,8 @@ export function mount(element, payload, options = {}) {
     onlink: options.onlink,
     maxViewHeight: options.maxViewHeight ?? Infinity,
     isCompact: () => element.classList.contains("cl-compact"),
+    hasPicture: () => !stage.isCompact() || stage.display.view !== "spacetime",
+    hasDiagram: () => !stage.isCompact() || !stage.hasPicture(),
     u: 0,
     k: -1,
     playing: false,
@@ -162,14 +164,16 @@ export function mount(element, payload, options = {}) {
     // Batch reads before writes. A figure hides all views but one, which takes the full width.
     const widths = [picture.el, diagram.el].map((el) => (stage.isCompact() ? box : el).clientWidth);
     if (!widths[1]) return; // detached or hidden
-    picture.layout(widths[0], isNarrow);
+    if (stage.hasPicture()) picture.layout(widths[0], isNarrow);
     stage.overlays.layout();
-    diagram.layout(widths[1], isNarrow);
-    const hasOwnLine = stage.width < WIDE_WIDTH || picture === cards;
-    verdicts.outcomes.style.maxWidth = hasOwnLine
-      ? ""
-      : `${Math.max(80, stage.ring.cornerWidth() - 20)}px`;
-    dom.caption.el.style.setProperty("--lines", countCaptionLines(stage, isNarrow)); // avoid layout shift
+    if (stage.hasDiagram()) diagram.layout(widths[1], isNarrow);
+    if (!stage.isCompact()) {
+      const hasOwnLine = stage.width < WIDE_WIDTH || picture === cards;
+      verdicts.outcomes.style.maxWidth = hasOwnLine
+        ? ""
+        : `${Math.max(80, stage.ring.cornerWidth() - 20)}px`;
+      dom.caption.el.style.setProperty("--lines", countCaptionLines(stage, isNarrow)); // avoid layout shift
+    }
     frame.reset(run.n);
     frame.draw();
     stage.picture.updateSelection();

@@ -6,6 +6,7 @@
 import { attrs, g, s, translate } from "../../shared/dom.js";
 import { clamp } from "../../shared/values.js";
 import { CHIP_HEIGHT, chipsText, drawChips, drawPill } from "../../stage/chips.js";
+import { getNarration } from "../../stage/focus.js";
 import { measureOverlap } from "../popup.js";
 
 const MAX_STEPS = 60; // earlier steps aren't labeled
@@ -30,9 +31,13 @@ const VERBS = { propose: "proposes", timeout: "times out", crash: "crashes", res
  */
 export function drawLabels(stage, { toX, toY, bounds, traceArrow, drawArrow }) {
   const { run, k, display } = stage;
-  const focus = stage.getFocus();
+  // On the way to a caption, only its messages get pills, and on the side where they will stay.
+  const [current, next] = getNarration(stage);
+  const horizon = next && k > current.k ? next.k : k;
+  const awaited = stage.getFocus(horizon).messages.filter((id) => run.messages[id].sent <= k);
+  const focus = { ...stage.getFocus(), messages: awaited };
   /** @param {StageMessage} m */
-  const hasEnded = (m) => m.end !== null && m.end <= k;
+  const hasEnded = (m, step = k) => m.end !== null && m.end <= step;
   const maxWidth = Math.min(MAX_WIDTH, bounds.right - bounds.left);
   const steps = Array.from({ length: Math.min(k, MAX_STEPS) }, (_, i) => k - i).filter(
     (j) => toX(run.U[j]) >= bounds.left,
@@ -57,8 +62,14 @@ export function drawLabels(stage, { toX, toY, bounds, traceArrow, drawArrow }) {
     const drawn = drawChips(stage, chips, maxWidth);
     const { width, height } = drawn;
     const [x, y] = [toX(run.U[j]), toY(run.steps[j - 1].node)];
+    // Avoid all the arrows at this step, in focus or not, so that the label stays where it is.
+    const arrows = run.visibleMessages(j, j).map(traceArrow);
+    /** @param {Box} box */
+    const isCrossed = (box) => +arrows.some((arrow) => crosses(arrow, box));
     const places = offsets.flatMap((dy) =>
-      sides.map((side) => fit(drawn, x - width / 2 + side * (width / 2 - 2), y + dy)),
+      sides
+        .map((side) => fit(drawn, x - width / 2 + side * (width / 2 - 2), y + dy))
+        .sort((a, b) => isCrossed(a) - isCrossed(b)),
     );
     const box = { x: -2, y: -1, width: width + 5, height: height + 2, rx: 6 };
     return { el: g(s("rect.backing", attrs(box)), drawn.el), classes, isFocused, places };
@@ -72,13 +83,13 @@ export function drawLabels(stage, { toX, toY, bounds, traceArrow, drawArrow }) {
     if (VERBS[kind]) chips.push({ word: VERBS[kind] }, ...(printed ? [printed] : []));
     const decided = mark === "decide" && run.states[j][node].value; // a log server shows no decision
     if (decided) chips.push({ word: "decides" }, decided);
-    if (stopped) chips.push({ word: stopped });
+    if (stopped && (!next || next.mentioned.includes(msg))) chips.push({ word: stopped });
     const isFocused = j > focus.since && focus.nodes.includes(node);
     const style = stopped
       ? { isFocused: focus.messages.includes(msg), classes: ".stop-label", sides: [1, 0, -1] }
       : { isFocused };
-    const next = run.steps[j]; // a burst of stopped messages needs only one label
-    const isRepeated = stopped && j < k && next.stopped === stopped && next.node === node;
+    const after = run.steps[j]; // a burst of stopped messages needs only one label
+    const isRepeated = stopped && j < k && after.stopped === stopped && after.node === node;
     if (!chips.length || (isRepeated && toX(run.U[j + 1]) - toX(run.U[j]) < 40)) return [];
     return [createLabel(j, chips, { offsets: [ABOVE], ...style })];
   }
@@ -117,7 +128,8 @@ export function drawLabels(stage, { toX, toY, bounds, traceArrow, drawArrow }) {
     const { width, height } = pill;
     const { x0, y0, x1, y1 } = traceArrow(m);
     const isSteep = Math.abs(x1 - x0) < width / 2; // a centered pill would hide the arrow
-    const places = (!isSteep ? [0, 1, -1] : hasEnded(m) ? [-1, 1, 0] : [1, -1, 0]).flatMap((side) =>
+    const sides = !isSteep ? [0, 1, -1] : hasEnded(m, horizon) ? [-1, 1, 0] : [1, -1, 0];
+    const places = sides.flatMap((side) =>
       FRACTIONS.map((f) =>
         fit(
           pill,
@@ -166,5 +178,12 @@ export function drawLabels(stage, { toX, toY, bounds, traceArrow, drawArrow }) {
   const arrows = messages.map((m) =>
     s(hasEnded(m) ? "g.focused" : "g.focused.ahead", drawArrow(m, !hasEnded(m))),
   );
-  return [...rest.flatMap(placeIfFree), ...arrows, ...front];
+  return [...arrows, ...rest.flatMap(placeIfFree), ...front];
+}
+
+/** @type {(arrow: ReturnType<LabelOptions["traceArrow"]>, box: Box) => boolean} */
+function crosses({ x0, y0, x1, y1 }, { x, y, width, height }) {
+  const [a, b] = [y, y + height].map((edge) => clamp((edge - y0) / (y1 - y0), 0, 1));
+  const ends = [a, b].map((f) => x0 + (x1 - x0) * f);
+  return a !== b && Math.max(...ends) > x && Math.min(...ends) < x + width;
 }
