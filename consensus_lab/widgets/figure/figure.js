@@ -201,7 +201,7 @@ function createFigure(element, payload, options, modules) {
     const isNarrow = getComputedStyle(dom.views).flexDirection === "column";
     const rows = isNarrow ? panes.length : 1;
     const height =
-      payload.height ?? (rows > 1 ? MAX_STACKED_HEIGHT : MAX_HEIGHT + (isNarrow ? 84 : 0));
+      payload.height ?? (rows > 1 ? MAX_STACKED_HEIGHT : MAX_HEIGHT + (isNarrow ? 124 : 0));
     const paneHeight = Math.floor((height - dom.footer.offsetHeight) / rows);
     for (const pane of panes) drive(() => pane.fit(paneHeight));
   }

@@ -59,7 +59,7 @@ export function arrangeCards({ n, hasClients, width: realWidth, maxHeight }, mea
     );
     const taken = heights.reduce((sum, height) => sum + height, 2 * MARGIN.y);
     // Three wide cards leave their bottom corners free, and three rows leave the sides free.
-    const [least, ideal] = isWide && n === 3 ? [24, 124] : rowCount > 2 ? [52, 84] : [80, 124];
+    const [least, ideal] = isWide && n === 3 ? [24, 124] : rowCount > 2 ? [64, 84] : [80, 124];
     const gaps = Math.max(rowCount - 1, 1);
     const gap = clamp((maxHeight / scale - taken) / gaps, least, ideal);
     const height = Math.floor(taken + gap * gaps);

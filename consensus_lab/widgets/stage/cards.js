@@ -36,8 +36,9 @@ import { isInFlight } from "./model.js";
 export const MAX_CARDS = 5;
 const MAX_BACKGROUND_MESSAGES = 24; // the latest of those that aren't in focus
 const MAX_BACKGROUND_PILLS = 3; // with more messages than this, they all shrink to dots
-const MAX_PILL_WIDTH = 380;
+const MAX_PILL_WIDTH = 420;
 const MAX_COVERED_AREA = 300; // square pixels, by a pill that could be a dot instead
+const MAX_COVERED_SHARE = 0.15; // of a moving pill; with more, it passes as a dot
 const NOTE_HEIGHT = 18;
 const DOT_SIZE = 12;
 const HANDOVER = 0.25; // the part of a step after which old pills are gone and new ones appear
@@ -152,6 +153,7 @@ export function createCards(stage) {
     // A narrated figure labels only the messages that its captions are about.
     const isNarrated = stage.isCompact() && !!stage.moments[0]?.text;
     const isQuiet = !isNarrated && others.length <= MAX_BACKGROUND_PILLS;
+    const isPassing = isNarrated && stage.moments.every((moment) => moment.k !== k);
     const obstacles = [...arrangement.boxes];
     for (const m of [...focus.map((id) => run.messages[id]), ...others]) {
       const { curve, pill } = getMessage(m.id);
@@ -168,7 +170,7 @@ export function createCards(stage) {
           arrangement,
         );
       const asPill = place(pill.width, pill.height, isInFocus ? NOTE_HEIGHT : 0);
-      const isFirst = isInFocus && !labels.has(label);
+      const isFirst = isInFocus && !labels.has(label) && !isPassing;
       const hasRoom = asPill.covered < MAX_COVERED_AREA;
       const isPill = isFirst || (hasRoom && (isInFocus || isQuiet));
       labels.add(label);
@@ -210,12 +212,13 @@ export function createCards(stage) {
     const elapsed = isMoving ? clamp((u - run.U[k]) / (run.U[k + 1] - run.U[k]), 0, 1) : 0;
     const t = elapsed * elapsed * (3 - 2 * elapsed); // ease in and out
     for (const card of cards) card.tick(u);
+    const obstacles = [...arrangement.boxes];
     for (const [id, from] of keyframes[0]) {
       // A message that the next step delivers out of focus travels to its receiver as a dot.
       const isDue = run.messages[id].end === k + 1 && run.messages[id].fate === "deliver";
       const arrival = isDue && { ...from, f: 1, shift: [0, 0], isPill: false, note: "" };
       const to = keyframes[1].get(id) || arrival || from;
-      const { el, route, curve, note, behind, ahead, end } = getMessage(id);
+      const { el, route, curve, pill, note, behind, ahead, end } = getMessage(id);
       const isPointedAt = id === stage.hoveredMessage || id === stage.selected?.msg;
       const look = t > HANDOVER ? to : from;
       const isInFocus = look.isInFocus || isPointedAt;
@@ -224,9 +227,22 @@ export function createCards(stage) {
       const isStopped = hasEnded && from.note !== "received";
       const f = from.f + (to.f - from.f) * t;
       const { x, y } = pointAt(curve, f);
+      const [dx, dy] = from.shift.map((shift, i) => shift + (to.shift[i] - shift) * t);
+      const { width, height } = pill;
+      const margin = width / 2 + 4;
+      const box = {
+        x: clamp(x + dx, margin, arrangement.width - margin),
+        y: y + dy,
+        width,
+        height,
+      };
+      const covered = obstacles.reduce((sum, other) => sum + overlapArea(box, other), 0);
+      const isBlocked = t > 0.05 && t < 0.95 && covered > MAX_COVERED_SHARE * width * height;
+      const isPill = isPointedAt || (look.isPill && !isBlocked);
+      if (isPill && (to !== from || t < HANDOVER)) obstacles.push(box);
       const classes = [
         isInFocus ? "focus" : "recedes",
-        !look.isPill && !isPointedAt && "small",
+        !isPill && "small",
         isStopped && "stopped",
         id === stage.hoveredMessage && "hovered",
       ]
@@ -235,8 +251,8 @@ export function createCards(stage) {
       const opacity = to === from ? Math.max(0, 1 - t / HANDOVER).toFixed(2) : 1;
       const text = from.isInFocus && (t < 0.05 || to.note === from.note) ? from.note : "";
       if (note.textContent !== text) note.textContent = text;
-      const [dx, dy] = from.shift.map((shift, i) => shift + (to.shift[i] - shift) * t);
-      move(el, x + dx, y + dy);
+      if (!look.isPill) move(el, x + dx, y + dy);
+      else move(el, isPill ? box.x : x, isPill ? box.y : y);
       updateAttribute(el, "class", `msg ${classes}`);
       updateAttribute(route, "class", `card-route ${classes}`);
       for (const part of [el, route]) updateAttribute(part, "opacity", opacity);

@@ -178,7 +178,7 @@ export function createRing(stage) {
     /** @type {(id: number) => boolean} */
     const arrivesSoon = (id) => {
       const { end } = run.messages[id];
-      return end !== null && k < end && end <= next.k;
+      return end !== null && k < end && end <= next.k && !run.steps[end - 1].stopped;
     };
     const here = current.focus.messages.filter((id) => k === current.k || arrivesSoon(id));
     const awaited = (u > current.u && next.focus?.messages) || [];
