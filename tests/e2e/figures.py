@@ -35,11 +35,12 @@ def build_figures():
     }
 
 
-# The largest fraction of a pill in focus that lies on a card or another such pill.
+# The largest fraction of a pill in focus that lies on a card, a node of the ring or another such pill.
 MEASURE_OVERLAP = """figure => {
     const boxes = selector => [...figure.querySelectorAll(selector)]
         .map(part => part.getBoundingClientRect()).filter(({ width }) => width);
-    const pills = boxes(".msg.focus .pill-frame"), obstacles = [...pills, ...boxes(".card-frame")];
+    const pills = boxes(".msg.focus .pill-frame, .msgs > * > * > .pill-frame");
+    const obstacles = [...pills, ...boxes(".card-frame, .node .body")];
     const shared = (a, b) => Math.max(0, Math.min(a.right, b.right) - Math.max(a.left, b.left))
         * Math.max(0, Math.min(a.bottom, b.bottom) - Math.max(a.top, b.top));
     return Math.max(0, ...pills.flatMap(pill =>

@@ -8,7 +8,7 @@ from playwright.sync_api import expect
 from consensus_lab import Partition, never, simulate
 from consensus_lab.widgets import Figure, Stage
 from consensus_lab.widgets.base import read_bundle
-from tests.e2e.figures import MOMENTS, SPLIT, VOTE, assert_fits, build_figures, every_screen
+from tests.e2e.figures import MEASURE_OVERLAP, MOMENTS, SPLIT, VOTE, assert_fits, build_figures, every_screen
 
 FAILING_PYTHON = "async () => { throw Object.assign(new Error('No Python.'), { again: true }); }"
 
@@ -27,6 +27,53 @@ def test_every_view_fits(show, axe, width, height, limit):
         page = show(figure, width=width, height=height)
         assert_fits(page.locator(".cl-fig"), limit)
         assert axe(page, ".cl-fig") == []
+
+
+def seek(page, position):
+    page.locator(".cl-track input").fill(f"{position:g}")
+
+
+def test_ring_at_rest_shows_only_messages_that_a_caption_has_mentioned(show):
+    moments = [("A proposes", "A asks.", ["A -> B VoteFor"]), ("D proposes", "So does D.", ["D"]), ("end", "It ends.")]
+    page = show(Figure(SPLIT, view="ring", moments=moments))
+    seek(page, 1)
+    expect(page.locator(".msg")).to_have_count(1)
+    expect(page.locator(".dot-message")).to_have_attribute("aria-label", re.compile("VoteFor.*A to B"))
+    seek(page, 1.2)
+    expect(page.locator(".dot-message.vote").first).to_be_attached()
+
+
+def test_moving_pills_stay_off_cards_and_inside_the_picture(show):
+    page = show(build_figures()["logs"], width=390)
+    measure = f"""figure => {{
+        const slider = figure.querySelector(".cl-track input"), frame = figure.getBoundingClientRect();
+        return Array.from({{ length: 160 }}, (_, i) => {{
+            slider.value = 0.1 + i / 200;
+            slider.dispatchEvent(new Event("input"));
+            const pills = [...figure.querySelectorAll(".msg:not(.small) .pill-frame")];
+            const boxes = pills.map(pill => pill.getBoundingClientRect());
+            const isClipped = boxes.some(({{ left, right }}) => left < frame.left || right > frame.right);
+            return {{ count: pills.length, isClipped, overlap: ({MEASURE_OVERLAP})(figure) }};
+        }});
+    }}"""
+    frames = page.locator(".cl-fig").evaluate(measure)
+    assert any(frame["count"] for frame in frames)
+    assert not [frame for frame in frames if frame["isClipped"] or frame["overlap"] > 0.25]
+
+
+def test_arrows_pass_behind_labels(show):
+    page = show(build_figures()["two diagrams"])
+    expect(page.locator(".focused ~ .note.recedes").first).to_be_attached()
+    expect(page.locator(".note ~ .focused")).to_have_count(0)
+
+
+@pytest.mark.parametrize(("name", "hidden"), [("ring", ".cl-time svg"), ("spacetime", ".cl-svg svg")])
+def test_hidden_view_is_drawn_only_in_explore(show, name, hidden):
+    page = show(build_figures()[name])
+    expect(caption(page)).not_to_be_empty()
+    expect(page.locator(hidden)).to_have_count(0)
+    press(page, "Explore")
+    expect(page.locator(hidden).first).to_be_visible()
 
 
 def test_arrows_move_between_moments_and_play_reaches_the_end(show):

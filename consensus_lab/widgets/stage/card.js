@@ -186,7 +186,7 @@ export function createCard(stage, node, { x, y, width, height, rows }, isOnTop) 
    * @param {number} k
    * @param {Focus} focus
    */
-  function show(k, { nodes, fields, since }) {
+  function show(k, { nodes, messages, fields, since }) {
     const view = run.states[k][node];
     const isInFocus = nodes.includes(node);
     const steps = isInFocus ? run.steps.slice(since, k) : [];
@@ -203,7 +203,7 @@ export function createCard(stage, node, { x, y, width, height, rows }, isOnTop) 
     });
     timer = findTimer(stage, view);
     const hasNewStatus = getStatus(stage, node, before) !== getStatus(stage, node, view);
-    const emphasis = isInFocus ? "focus" : nodes.length ? "recedes" : "";
+    const emphasis = isInFocus ? "focus" : nodes.length || messages.length ? "recedes" : "";
     updateAttribute(
       el,
       "class",

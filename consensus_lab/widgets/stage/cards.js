@@ -196,8 +196,9 @@ export function createCards(stage) {
     // Stack pills over dots, and those in focus on top. Moving an element would take the keyboard focus from it.
     const focused = stage.focused();
     /** @param {number} id */
-    const isPill = (id) => +keyframes.some((spots) => spots.get(id)?.isPill);
-    const ids = [...keyframes[0].keys()].reverse().sort((a, b) => isPill(a) - isPill(b));
+    const rank = (id) =>
+      keyframes.reduce((sum, spots, i) => sum + (spots.get(id)?.isPill ? i + 1 : 0), 0);
+    const ids = [...keyframes[0].keys()].reverse().sort((a, b) => rank(a) - rank(b));
     const shown = ids.map(getMessage);
     routeLayer.replaceChildren(...shown.map(({ route }) => route));
     messageLayer.replaceChildren(...shown.map(({ el }) => el));
@@ -251,7 +252,7 @@ export function createCards(stage) {
       const opacity = to === from ? Math.max(0, 1 - t / HANDOVER).toFixed(2) : 1;
       const text = from.isInFocus && (t < 0.05 || to.note === from.note) ? from.note : "";
       if (note.textContent !== text) note.textContent = text;
-      if (!look.isPill) move(el, x + dx, y + dy);
+      if (!look.isPill) move(el, x + look.shift[0], y + look.shift[1]);
       else move(el, isPill ? box.x : x, isPill ? box.y : y);
       updateAttribute(el, "class", `msg ${classes}`);
       updateAttribute(route, "class", `card-route ${classes}`);

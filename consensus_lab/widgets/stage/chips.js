@@ -58,7 +58,17 @@ export function wrapChips({ ruler }, chips, maxWidth, indent = 0) {
     const text = ruler.truncate(chipText(chip), maxWidth - 2 * padding, FONT_SIZE, weight);
     const width = Math.ceil(ruler.width(text, FONT_SIZE, weight)) + 2 * padding;
     const taken = lines[lines.length - 1].width;
-    if (taken && taken + GAP + width > maxWidth) lines.push({ width: 0, boxes: [] });
+    if (taken && taken + GAP + width > maxWidth) {
+      // Keep a word with the value that it introduces.
+      const full = lines[lines.length - 1];
+      const word = full.boxes[full.boxes.length - 1];
+      const isCarried =
+        full.boxes.length > 1 && isWord(word.chip) && word.width + GAP + width <= maxWidth;
+      if (isCarried) Object.assign(full, { width: word.x - GAP, boxes: full.boxes.slice(0, -1) });
+      lines.push(
+        isCarried ? { width: word.width, boxes: [{ ...word, x: 0 }] } : { width: 0, boxes: [] },
+      );
+    }
     const line = lines[lines.length - 1];
     const x = line.width && line.width + GAP;
     line.boxes.push({ chip, text, x, width });

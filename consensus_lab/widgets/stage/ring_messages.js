@@ -12,6 +12,8 @@ import { formatMessage } from "./model.js";
 
 const START_OFFSET = 22; // pixels from the sender, so that a new message is clickable
 const PILL_PROGRESS = [0.4, 0.7]; // a pill travels between free spots near these
+const LIFTS = [0, 12, -12, 24, -24, 34, -34]; // pixels off its route, for a pill that has no room on it
+const MAX_COVERED_AREA = 100; // square pixels
 const NOTE_HEIGHT = 18;
 const MAX_DETAILED_DOTS = 48; // above this many messages, dots lose their tails and stripes
 const MAX_PILLS = 12;
@@ -156,7 +158,7 @@ export function createMessages(stage, listObstacles) {
     const noteHeight = stop ? NOTE_HEIGHT : 0;
     const [from, to] = obstacles.map((boxes, j) => {
       const ideal = PILL_PROGRESS[isLost ? 0 : placed.has(m) ? j : 1];
-      const spot = findSpot(p, { width, height: height + noteHeight, ideal }, boxes, geometry);
+      const spot = findRoom(p, { width, height: height + noteHeight, ideal }, boxes, geometry);
       boxes.push(spot.box);
       return spot;
     });
@@ -165,7 +167,10 @@ export function createMessages(stage, listObstacles) {
     const f = mix(from.f, to.f);
     const stopped = stop ? " stopped" : "";
     updateAttribute(view.el, "class", getClasses(m, `${hasEnded ? "arrived" : "msg"}${stopped}`));
-    view.offset.setTranslate(mix(from.box.x, to.box.x), pointAt(p, f).y - noteHeight / 2);
+    view.offset.setTranslate(
+      mix(from.box.x, to.box.x),
+      pointAt(p, f).y + mix(from.lift, to.lift) - noteHeight / 2,
+    );
     if (note.textContent !== (stop || "")) note.textContent = stop || "";
     updateAttribute(route, "class", `card-route${stopped}`);
     updateAttribute(behind, "d", curveToPath(hasArrived ? p : sliceCurve(p, 0, f)));
@@ -226,6 +231,21 @@ export function createMessages(stage, listObstacles) {
     );
 
   return { layout, place, frame, select, updateTabStops, size: () => listInFlight().length };
+}
+
+/**
+ * Return a free spot on a curve, or else as little above or below it as possible.
+ *
+ * @param {Parameters<typeof findSpot>} parameters
+ */
+function findRoom(...[curve, ...rest]) {
+  const spots = [];
+  for (const lift of LIFTS) {
+    const lifted = curve.map((coordinate, i) => coordinate + (i % 2) * lift);
+    spots.push({ ...findSpot(lifted, ...rest), lift });
+    if (spots[spots.length - 1].covered <= MAX_COVERED_AREA) break;
+  }
+  return spots.reduce((a, b) => (b.covered < a.covered ? b : a));
 }
 
 /** @type {(p: number[], f: number) => number} the direction of a curve, in degrees */
