@@ -64,6 +64,7 @@ interface KeyMoment {
     observed?: boolean;
 }
 /** A key moment at its display time. */
+type Emphasis = Pick<Focus, "nodes" | "messages" | "since">;
 interface Stop extends KeyMoment {
     u: number;
     /** The messages in focus at this stop or an earlier one. */
@@ -281,6 +282,9 @@ interface Stage {
     /** Whether the ring or cards, and the space-time diagram, are shown. A figure has only one. */
     hasPicture: () => boolean;
     hasDiagram: () => boolean;
+    /** Set by a figure (see figure/narration.js). */
+    getRingEmphasis?: (stage: Stage) => Emphasis | undefined;
+    getRingProgress?: (stage: Stage, m: StageMessage, progress: number) => number | null;
     drawLabels?: (stage: Stage, options: LabelOptions) => Element[];
     run: Run;
     /** The current display time (see timeline.js). */

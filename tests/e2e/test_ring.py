@@ -48,7 +48,7 @@ def test_only_focused_messages_are_pills_and_only_votes_are_filled(vote):
     request, cast = page.locator(".arrived"), page.locator(".msg:not(.dot-message)")
     expect(request).to_have_text(["VoteForred"])
     expect(cast).to_have_text(["Votedred"])
-    assert page.locator(".dot-message").count() > 3
+    expect(page.locator(".dot-message")).to_have_attribute("aria-label", "Message VoteFor red, A to E")
     fills = [pill.locator(".pill-frame").evaluate("e => getComputedStyle(e).fill") for pill in (request, cast)]
     assert fills[0] == "rgb(255, 255, 255)" != fills[1]
 

@@ -4,6 +4,7 @@ import { attrs, h } from "../shared/dom.js";
 import { icon, signIcon } from "../shared/glyphs.js";
 import { splitCamelCase } from "../shared/text.js";
 import { describeOutcome, getDecided, getStatus } from "../stage/verdicts.js";
+import { getRingEmphasis, getRingProgress } from "./narration.js";
 import { chooseMoments, placeStops, toDisplayTime } from "./timeline.js";
 
 const MAX_FORK_EVENTS = 120; // some protocols never stop
@@ -37,6 +38,7 @@ export function createPane(payload, side, modules, options) {
     },
   );
   const { stage } = widget;
+  Object.assign(stage, { getRingEmphasis, getRingProgress });
   if (modules.labels) stage.drawLabels = modules.labels.drawLabels;
   const strip = modules.code && stage.run.code ? modules.code.createStrip(stage) : null;
   if (strip) el.append(strip.el);

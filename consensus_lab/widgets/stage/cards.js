@@ -239,8 +239,9 @@ export function createCards(stage) {
       };
       const covered = obstacles.reduce((sum, other) => sum + overlapArea(box, other), 0);
       const isBlocked = t > 0.05 && t < 0.95 && covered > MAX_COVERED_SHARE * width * height;
-      const isPill = isPointedAt || (look.isPill && !isBlocked);
-      if (isPill && (to !== from || t < HANDOVER)) obstacles.push(box);
+      const isGone = to === from && t > HANDOVER;
+      const isPill = isPointedAt || (look.isPill && !isBlocked && !isGone);
+      if (isPill) obstacles.push(box);
       const classes = [
         isInFocus ? "focus" : "recedes",
         !isPill && "small",

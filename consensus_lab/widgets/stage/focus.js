@@ -1,16 +1,6 @@
 /* Decides which nodes, fields and messages a picture emphasizes. Everything else recedes. */
 
 /**
- * Return the narrated stops of a figure before and after the current step, or nothing elsewhere.
- *
- * @type {(stage: Pick<Stage, "k" | "moments" | "isCompact">) => Stop[]}
- */
-export function getNarration({ k, moments, isCompact }) {
-  const [current, next = current] = moments?.length && isCompact() ? moments : [];
-  return current?.focus && current.k <= k && k <= next.k ? [current, next] : [];
-}
-
-/**
  * Return the focus at step k: that of the figure's moment at k, if there is one, or else the node
  * that took the step and the messages that it handled. The messages that the next moment is about
  * stay in focus on the way there.

@@ -4,7 +4,6 @@ import { attrs, g, h, path, s, translate } from "../shared/dom.js";
 import { signDisc } from "../shared/glyphs.js";
 import { overlapArea } from "./card_layout.js";
 import { drawCut } from "./cuts.js";
-import { getNarration } from "./focus.js";
 import { curveToPath, maxLabelWidth, nodeRadius, ringGeometry } from "./geometry.js";
 import { createMessages } from "./ring_messages.js";
 import { createNodes } from "./ring_nodes.js";
@@ -162,51 +161,23 @@ export function createRing(stage) {
 
   /* -- per-frame updates -- */
   /**
-   * Return the nodes and messages to emphasize. A vote has too many steps to emphasize each one, so
-   * a figure keeps to what its moments are about, and playback emphasizes no messages.
+   * Return the nodes and messages to emphasize. Playback is too fast to emphasize any messages.
    *
-   * @returns {Pick<Focus, "nodes" | "messages" | "since">}
+   * @returns {Emphasis}
    */
   function getEmphasis() {
-    const { k, u } = stage;
-    if (!stage.getFocus) return { nodes: [], messages: [], since: k }; // a live cluster
-    const [current, next] = getNarration(stage);
-    if (!current?.focus) {
-      const focus = stage.getFocus();
-      return stage.playing ? { ...focus, messages: [] } : focus;
-    }
-    /** @type {(id: number) => boolean} */
-    const arrivesSoon = (id) => {
-      const { end } = run.messages[id];
-      return end !== null && k < end && end <= next.k && !run.steps[end - 1].stopped;
-    };
-    const here = current.focus.messages.filter((id) => k === current.k || arrivesSoon(id));
-    const awaited = (u > current.u && next.focus?.messages) || [];
-    return {
-      since: k === current.k ? current.focus.since : current.k,
-      nodes: k === current.k ? current.focus.nodes : (next.focus?.nodes ?? []),
-      messages: [...new Set([...here, ...awaited.filter((id) => run.messages[id].sent <= k)])],
-    };
+    if (!stage.getFocus) return { nodes: [], messages: [], since: stage.k }; // a live cluster
+    const focus = stage.getFocus();
+    return stage.playing ? { ...focus, messages: [] } : focus;
   }
-  /**
-   * Put a message on the ring. A figure at rest shows only those that its captions have mentioned.
-   * Any other that has an effect makes its whole trip on the way to the next moment.
-   *
-   * @type {typeof messages.place}
-   */
+  /** @type {typeof messages.place} */
   function place(m, progress, ...style) {
-    const [current, next] = getNarration(stage);
-    if (!current) return messages.place(m, progress, ...style);
-    const isMoving = stage.u > current.u;
-    if ((isMoving ? next : current).mentioned.includes(m.id) || m.id === stage.selected?.msg)
-      return messages.place(m, progress, ...style);
-    if (!isMoving || !m.end || m.end > next.k || run.steps[m.end - 1].stopped) return;
-    const start = Math.max(m.u0, current.u);
-    messages.place(m, Math.min((stage.u - start) / (run.U[m.end] - start), progress), ...style);
+    const shown = stage.getRingProgress ? stage.getRingProgress(stage, m, progress) : progress;
+    if (shown !== null) messages.place(m, shown, ...style);
   }
   /** @param {number[]} parked */
   function frame(parked) {
-    const emphasis = getEmphasis();
+    const emphasis = stage.getRingEmphasis?.(stage) ?? getEmphasis();
     const fired = run.steps
       .slice(emphasis.since, stage.k)
       .flatMap(({ kind, node }) =>

@@ -6,7 +6,7 @@
 import { attrs, g, s, translate } from "../../shared/dom.js";
 import { clamp } from "../../shared/values.js";
 import { CHIP_HEIGHT, chipsText, drawChips, drawPill } from "../../stage/chips.js";
-import { getNarration } from "../../stage/focus.js";
+import { getNarration } from "../narration.js";
 import { measureOverlap } from "../popup.js";
 
 const MAX_STEPS = 60; // earlier steps aren't labeled
