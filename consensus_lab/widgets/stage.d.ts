@@ -63,8 +63,8 @@ interface KeyMoment {
     /** Whether to show only what the observer sees. */
     observed?: boolean;
 }
-/** A key moment at its display time. */
 type Emphasis = Pick<Focus, "nodes" | "messages" | "since">;
+/** A key moment at its display time. */
 interface Stop extends KeyMoment {
     u: number;
     /** The messages in focus at this stop or an earlier one. */
