@@ -198,9 +198,9 @@ export function createCards(stage) {
     /** @param {number} id */
     const rank = (id) =>
       keyframes.reduce((sum, spots, i) => sum + (spots.get(id)?.isPill ? i + 1 : 0), 0);
-    const ids = [...keyframes[0].keys()].reverse().sort((a, b) => rank(a) - rank(b));
-    const shown = ids.map(getMessage);
-    routeLayer.replaceChildren(...shown.map(({ route }) => route));
+    const ids = [...keyframes[0].keys()].reverse();
+    const shown = ids.toSorted((a, b) => rank(a) - rank(b)).map(getMessage);
+    routeLayer.replaceChildren(...ids.map((id) => getMessage(id).route));
     messageLayer.replaceChildren(...shown.map(({ el }) => el));
     if (messageLayer.contains(focused)) focused.focus(NO_SCROLL);
     updateSelection();
