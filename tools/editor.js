@@ -75,16 +75,16 @@ function markChanges(original) {
   );
 }
 
-/* Indent the continuation of a wrapped line further than its start. */
-const hangingIndent = EditorView.decorations.compute(["doc"], ({ doc }) =>
-  Decoration.set(
-    Array.from({ length: doc.lines }, (_, i) => {
-      const { from, text } = doc.line(i + 1);
-      const style = `--hang: ${text.length - text.trimStart().length + 4}ch`;
-      return Decoration.line({ attributes: { style } }).range(from);
-    }),
-  ),
-);
+/* Expose each line's indentation to CSS, which narrows it on a phone and aligns wrapped lines. */
+const indentation = EditorView.decorations.compute(["doc"], ({ doc }) => {
+  const marks = Array.from({ length: doc.lines }, (_, i) => {
+    const { from, text } = doc.line(i + 1);
+    const width = text.length - text.trimStart().length;
+    const line = Decoration.line({ attributes: { style: `--indent: ${width}` } }).range(from);
+    return width ? [line, Decoration.mark({ class: "cl-indent" }).range(from, from + width)] : line;
+  });
+  return Decoration.set(marks.flat(), true);
+});
 
 /* Create an editor. `label` is its accessible name and `hint` is the ID of its help text. */
 export function createEditor(parent, { label, hint, original, onchange, onsubmit }) {
@@ -98,7 +98,7 @@ export function createEditor(parent, { label, hint, original, onchange, onsubmit
     indentUnit.of("    "),
     EditorState.tabSize.of(4),
     EditorView.lineWrapping,
-    hangingIndent,
+    indentation,
     new LanguageSupport(pythonLanguage),
     syntaxHighlighting(colors),
     errorMarks.field,

@@ -151,7 +151,8 @@ def test_suggestions_play_on_a_phone_without_python(chapter_name, site, new_page
             editor = open_editor(page, listing.name, suggestion.question)
             expect(editor.locator(".cl-fig")).to_be_in_viewport()
             expect(editor.locator(".cl-result h4")).to_be_in_viewport()
-            editor.locator(".cl-changed").first.wait_for(state="attached")
+            editor.evaluate("dialog => dialog.scrollTo(0, 0)")
+            expect(editor.locator(".cl-changed, .cl-ran").locator("visible=true").first).to_be_attached()
             assert editor.evaluate("dialog => dialog.scrollWidth <= dialog.clientWidth")
             close_editor(editor)
     assert not [url for url in requests if "pyodide" in url]

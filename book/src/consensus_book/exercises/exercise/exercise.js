@@ -244,7 +244,7 @@ export function mount(element, payload, { request = null, load = null, figureHei
           request({ type: "with", exercise: name, code, request: message }, options));
       await result.showRuns(stage.entries, async (index) => {
         const isBesideCode = getComputedStyle(work).display === "grid";
-        const run = { stage, index, text: code, isBesideCode, height: figureHeight };
+        const run = { stage, index, text: code, original, isBesideCode, height: figureHeight };
         const services = { request: requestWithCode, load, onstep: showTrace };
         figure?.destroy();
         figure = mountReplay(module, result.scene, run, services);

@@ -42,26 +42,52 @@ export function listTracedLines(run, k, text) {
 }
 
 /**
+ * Return a run in which each step that ran an edited line is about that line.
+ *
+ * @type {(run: Scene, own: Set<number>, original: string) => Scene}
+ */
+function emphasizeEdits(run, own, original) {
+  const printed = new Set(original.split("\n").map((line) => line.trim()));
+  /** @param {number} row */
+  const isEdited = (row) => own.has(row) && !printed.has(run.code?.[row][1].trim() ?? "");
+  const steps = run.steps.map((step) => ({
+    ...step,
+    line: step.lines?.find(([row]) => isEdited(row))?.[0] ?? step.line,
+  }));
+  return { ...run, steps };
+}
+
+/**
  * Mount a figure for one of a result's runs, and play it from the step where things went wrong.
  *
  * @param {Modules["figure"]} module
  * @param {HTMLElement} element
- * @param {{ stage: CheckStage, index: number, text: string, isBesideCode: boolean, height?: number }} shown
+ * @param {object} shown
+ * @param {CheckStage} shown.stage
+ * @param {number} shown.index which of the stage's entries to play
+ * @param {string} shown.text the code that was checked
+ * @param {string} [shown.original] the listing that it was edited from
+ * @param {boolean} shown.isBesideCode whether the editor is in view, and so can replace the strip
+ * @param {number} [shown.height] in pixels
  * @param {WidgetOptions & StageOptions} options
  */
 export function mountReplay(module, element, shown, options) {
-  const { stage, index, text, isBesideCode, height } = shown;
-  const { fields, roles } = stage;
-  const entry = stage.entries[index];
-  const [[run]] = entry.seeds;
-  const step = entry.step ?? 0;
-  const own = findOwnRows(run.code ?? [], text);
+  const { stage, index, text, original = text, isBesideCode, height } = shown;
+  const { step = 0, ...entry } = stage.entries[index];
+  const [[scene, ...branches]] = entry.seeds;
+  const own = findOwnRows(scene.code ?? [], text);
+  const run = emphasizeEdits(scene, own, original);
   const isAllInEditor = run.steps.every(({ lines = [] }) => lines.every(([row]) => own.has(row)));
   const moments = run.steps.length <= MAX_STOPS ? stopAtEveryStep(run) : undefined;
   if (moments && step) moments[0][0][step].text = run.steps[step - 1].caption; // to rest there longer
-  const code = !(isBesideCode && isAllInEditor);
-  const overrides = { entries: [entry], moments, fields, roles, code, autoplay: false };
-  const payload = createFigurePayload(entry.id, run, overrides);
+  const payload = createFigurePayload(entry.id, run, {
+    entries: [{ ...entry, seeds: [[run, ...branches]] }],
+    fields: stage.fields,
+    roles: stage.roles,
+    moments,
+    code: !(isBesideCode && isAllInEditor),
+    autoplay: false,
+  });
   const figure = module.mount(element, { ...payload, height: height ?? payload.height }, options);
   figure.ready.then(() => {
     const isAnimated = isMotionAllowed();
