@@ -7,6 +7,7 @@ import { attrs, h, NO_SCROLL } from "#widgets/shared/dom.js";
 import { icon } from "#widgets/shared/glyphs.js";
 import { attachWidget } from "#widgets/shared/widget.js";
 import { isEdited } from "../../exercises/exercise/saved_code.js";
+import styles from "./dialog.css";
 
 const FIGURE_HEIGHT = 550; // pixels
 const CLOSE_EVENT = "editor-close";
@@ -39,6 +40,7 @@ export async function openEditor(name, options, template = 0) {
     close,
     host,
   );
+  dialog.append(h("style", styles));
   document.body.append(dialog);
   dialog.showModal();
   const editor = mount(host, payload, { request, load, figureHeight: FIGURE_HEIGHT });
