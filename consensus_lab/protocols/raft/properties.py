@@ -196,10 +196,10 @@ class StateMachineSafety(RaftProperty):
                 first, other = applied.setdefault(index, (node, item))
                 if other != item:
                     a, b = (configuration.system.names[i] for i in (first, node))
-                    return (
-                        first,
-                        node,
-                    ), f"at index {index}, {a} applied {_format_item(other)} and {b} {_format_item(item)}"
+                    x, y = _format_item(other), _format_item(item)
+                    if x == y:
+                        x, y = f"{x} from term {other[0]}", f"{y} from term {item[0]}"
+                    return (first, node), f"at index {index}, {a} applied {x} and {b} {y}"
         return None
 
 

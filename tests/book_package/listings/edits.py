@@ -1,7 +1,7 @@
 """One-line edits that a curious reader might make, and what Check answers. Raft's listings have their own table."""
 
 AGREEMENT, VALIDITY, TERMINATION = (f"{name} is violated" for name in ("Agreement", "Validity", "Termination"))
-NO_PROGRESS, PASSED = "Safe, but it doesn't make enough progress", "No violation"
+NO_PROGRESS, PASSED = "Not enough progress", "No violation"
 
 # (listing, old, new): (the start of the headline, the verb of the comparison)
 ANSWERS = {
@@ -13,6 +13,7 @@ ANSWERS = {
     ("Coordinator", "max(self.nodes)", "1"): (TERMINATION, "kept"),
     ("Coordinator", "case Final(value):", "case Final(value)"): ("Error on line", ""),
     ("Failover", "[-2]", "[0]"): (AGREEMENT, "kept"),
+    ("Failover", "[-2]", "[-1]"): (TERMINATION, "changed"),
     ("Failover", "self.request = value", "pass"): ("Error in the code", ""),
     ("Failover", "self.decided is None", "self.decided is not None"): (TERMINATION, "changed"),
     ("Failover", "super().propose(value)", "pass"): (NO_PROGRESS, "changed"),
@@ -36,6 +37,10 @@ ANSWERS = {
     ("Paxos", 'self.set_timer("retry", after=6)', "pass"): (TERMINATION, ""),
     ("Paxos", "self.promised[0] + 1", "1"): (NO_PROGRESS, ""),
     ("Paxos", "    promised: tuple", "    promise: tuple"): ("Error on line", ""),
+    ("Paxos", "Accepted(self.ballot) if", "Accepted(_) if"): (AGREEMENT, ""),  # takes two retries
+    ("Paxos", "self.promises, self.votes = {}, set()", "self.promises = {}"): (AGREEMENT, ""),  # so does this
+    ("Paxos", "self.promises, self.votes = {}, set()", "self.votes = set()"): (AGREEMENT, ""),  # takes five nodes
+    ("TakesOver", "self.client_value = message.value", "pass"): ("VoteValidity is violated", ""),
     ("TakesOver", "after=6", "after=60"): (PASSED, ""),
     ("TakesOver", "message, Accept)", "message, Decided)"): (TERMINATION, ""),
     ("TakesOver", "message, Accept)", "message, Prepare)"): ("Error on line", ""),

@@ -1,5 +1,7 @@
 """Check's answers to edits: the suggested ones, and a table that is compared with a plain `explore`."""
 
+import re
+
 import pytest
 
 from consensus_book.exercises import grader, read_template
@@ -61,11 +63,27 @@ def test_an_edit_gets_the_same_answer_as_from_explore(edit):
     assert_answer(result, *ANSWERS[edit])
     statuses = {about: status for status, about in result.get("lines", ())}
     unmet = [item for item in LISTINGS[edit[0]].requirements if statuses.get(item.about) != "holds"]
-    if not unmet:
+    if result["kind"] == "error":
+        assert not statuses and any(explore_plainly(edit[0], code, item) == "error" for item in unmet)
+    elif not unmet:
         assert {explore_plainly(edit[0], code, item) for item in LISTINGS[edit[0]].requirements} == {"holds"}
     else:  # Running out of timeouts is inconclusive for `explore`, but these requirements include their budget.
         expected = "inconclusive" if "waiting for a timer" in result["why"] else result["kind"]
         assert explore_plainly(edit[0], code, unmet[0]) == expected.replace("unreachable", "violated")
+
+
+@pytest.mark.parametrize("edit", EDITS, ids=lambda edit: f"{edit[0]}: {edit[2][:40]}")
+def test_a_failed_row_names_only_what_failed(edit):
+    result = check_listing(*edit)
+    if failed := [line for status, line in result.get("lines", ()) if status == "violated"]:
+        names = ("Progress", "Termination") if result["kind"] == "unreachable" else result["headline"].split()[:1]
+        subjects = [re.match(r"\w+(?:(?:, | and )[A-Z]\w+)*", line)[0] for line in failed]
+        assert {*names} & {*subjects} or failed == ["A late write is ignored"]
+
+
+def test_a_stall_says_how_many_retries_were_allowed():
+    why = check_listing("Paxos", "self.promised[0] + 1", "1")["why"]
+    assert why.startswith("Every live node should decide after 1 retry, but")
 
 
 def test_max_to_min_opens_where_the_proposer_picks_the_wrong_value():
@@ -78,9 +96,9 @@ def test_max_to_min_opens_where_the_proposer_picks_the_wrong_value():
     assert result["stage"]["fields"] == [["promised", "accepted", "proposal"]] * 3
 
 
-def test_a_forgotten_promise_opens_at_the_crash():
+def test_a_forgotten_promise_opens_at_the_restart():
     result = check_listing("Paxos", '("promised", "accepted")', '("accepted",)')
-    assert get_scene(result)["steps"][result["stage"]["open"]["step"] - 1]["kind"] == "crash"
+    assert get_scene(result)["steps"][result["stage"]["open"]["step"] - 1]["kind"] == "restart"
 
 
 def test_renaming_a_field_does_not_count_as_a_different_behavior():
@@ -101,7 +119,10 @@ def test_an_edit_can_fix_one_failure_and_keep_the_other():
                 elif sorted(self.votes.values()) == ["blue", "blue", "red", "red"]:
                     self.decide("blue")"""
     result = check_listing("MajorityVote", "self.decide(value)", "self.decide(value)" + last_resort)
-    assert result["comparison"] == "Your edit fixed the split vote, but kept the stall after a crash."
+    assert (
+        result["comparison"]
+        == "Your edit fixed the split vote in the schedules checked, but kept the stall after a crash."
+    )
 
 
 def test_a_comment_is_not_an_edit_and_other_classes_are_ignored():

@@ -42,6 +42,19 @@ def test_a_mistake_is_caught(edit):
     assert result["headline"] == HEADLINES[edit]
     violated = [f"{prop['name']} is violated" for prop in get_scene(result)["properties"] if prop["violated"]]
     assert result["kind"] != "violated" or result["headline"] in violated
+    failed = [line.split()[0] for status, line in result["lines"] if status == "violated"]
+    assert result["kind"] != "violated" or result["headline"].split()[0] in failed
+    assert (result["kind"] == "error") == (not result["lines"])
+
+
+def test_a_stall_does_not_hide_figure_8():
+    result = check_listing("CountsCopies", ">= self.majority", "> self.majority")
+    assert result["comparison"] == "Your edit kept Figure 8. It also stalls where the printed code doesn't."
+
+
+def test_entries_that_look_alike_are_told_apart_by_their_terms():
+    result = check_listing("Follower", "min(request.leader_commit, index)", "request.leader_commit")
+    assert result["why"].startswith("At index 3, A applied NoOp from term 3 and C NoOp from term 2.")
 
 
 def test_a_pass_says_that_it_is_not_a_proof():

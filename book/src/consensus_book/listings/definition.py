@@ -16,8 +16,11 @@ from consensus_lab.model.node import Node
 from consensus_lab.model.properties import Property, Termination
 from consensus_lab.model.run import Run
 from consensus_lab.model.system import System
+from consensus_lab.model.text import format_count, join_words
 
 TERMINATION = (Termination(),)
+NO_PROGRESS = "Not enough progress"
+MAX_STALLED_EVENTS = 20  # to show after a run has stopped making progress
 
 
 def can_all_decide(*values: str) -> tuple[Sometimes, ...]:
@@ -74,7 +77,7 @@ class Exploration:
     Attributes
     ----------
     about : str
-        The properties and the system, in plain words.
+        The properties and the system, in plain words. If there are several properties, it starts with their names.
     case : Case
         The system and its properties. If they hold, it offers the shortest run that meets its first `sometimes`.
     failure : str
@@ -108,9 +111,26 @@ class Exploration:
             if outcome.passed:
                 witnesses = [search.graph.witnesses[goal.name] for goal in self.case.sometimes]
                 outcome.runs = {"A run of this code": witnesses[0]} if witnesses else {}
-            return replace(outcome, lines=[(status, self.about) for status, _ in outcome.lines])
+            if outcome.kind == "unreachable":
+                return self._explain_stall(outcome)
+            names = [prop.name for prop in self.properties]
+            failed = [name for name in names if name in outcome.results.counterexamples]
+            about = self.about.replace(join_words(names), join_words(failed or names), 1)
+            return replace(outcome, lines=[(status, about) for status, _ in outcome.lines])
 
         return check
+
+    def _explain_stall(self, outcome: Outcome) -> Outcome:
+        """Explain a lack of progress without calling the code safe, and cut off endless retries."""
+        if goal := next((goal.name for goal in self.case.sometimes if not outcome.results[goal.name]), None):
+            end = (outcome.step or 0) + MAX_STALLED_EVENTS
+            outcome.runs = {title: run.rewind(min(len(run), end)) for title, run in outcome.runs.items()}
+            why, about = f"There is no schedule in which {goal}.", f"Progress: a schedule in which {goal}"
+        else:
+            limit = f"after {format_count(n, 'retry', 'retries')}" if (n := self.case.timeouts) else "without a retry"
+            why = f"Every live node should decide {limit}, but this run ends with one still waiting for a timer."
+            about = self.about.replace(join_words(prop.name for prop in self.properties), Termination.name, 1)
+        return replace(outcome, headline=NO_PROGRESS, why=why, lines=[("violated", about)])
 
     def _find_start(self, system: System) -> Run:
         with suppress(ProtocolError):  # the search will report it

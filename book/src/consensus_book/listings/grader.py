@@ -11,7 +11,7 @@ from consensus_book.listings.definition import Listing
 from consensus_lab.checker.exploration.engine.bounds import Deadline
 from consensus_lab.model.assertions import Assertion, add_assertion
 from consensus_lab.model.errors import ProtocolError
-from consensus_lab.model.events import Deliver, Drop, Duplicate
+from consensus_lab.model.events import Crash, Deliver, Drop, Duplicate
 from consensus_lab.model.run import Run
 from consensus_lab.model.system import System
 from consensus_lab.model.text import capitalize
@@ -20,7 +20,6 @@ from consensus_lab.model.values import stable_repr
 
 MIN_TIME_FRACTION = 0.1  # of the time limit, for a requirement whose predecessors used it all
 COMPARISON_SECONDS = 1  # for each known failure, while a new one is waiting to be shown
-MAX_STALLED_EVENTS = 20  # to show after a run has stopped making progress
 FAILED = ("violated", "unreachable")
 
 
@@ -41,18 +40,24 @@ class ListingGrader:
         self._outcomes: dict[int, Outcome] = {}
 
     def grade(self, seconds: float | None = None, fuzz_only: bool = False) -> Outcome:
-        """Report an exception, or else a new failure, or else a known one, or else an incomplete search."""
+        """Report an exception, or else a new failure, or else a known one, or else an incomplete search.
+
+        A known violation of safety comes before a new stall.
+        """
         results = list(self._search(seconds, fuzz_only))
         outcomes = [outcome for _, outcome in results]
         new = next((outcome for failure, outcome in results if outcome.kind in FAILED and not failure), None)
         known = next((outcome for failure, outcome in results if outcome.kind in FAILED and failure), None)
-        comparison = self._compare([pair for pair in results if pair[0]], has_new_failure=new is not None)
+        shows_new = new is not None and not (new.kind == "unreachable" and known is not None and _is_unsafe(known))
+        comparison = self._compare([pair for pair in results if pair[0]], shows_new)
+        lines = [line for outcome in outcomes for line in outcome.lines]
         if _has_raised(outcomes[-1]):
-            shown, comparison = _shorten(outcomes[-1]), ""
-        elif new is not None:
+            shown, comparison, lines = _shorten(outcomes[-1]), "", []
+        elif new is not None and shows_new:
             shown = self._blame_edit(_shorten(new))
         elif known is not None:
             shown = _shorten(known)
+            comparison += "" if new is None else " It also stalls where the printed code doesn't."
         else:
             sample = next((outcome for outcome in outcomes if outcome.runs), outcomes[0])
             why, properties = "The code passes every check below.", self._listing.properties
@@ -60,7 +65,7 @@ class ListingGrader:
             shown = next((outcome for outcome in outcomes if not outcome.passed), passed)
         return replace(
             shown,
-            lines=[line for outcome in outcomes for line in outcome.lines],
+            lines=lines,
             can_resume=new is None and any(outcome.can_resume for outcome in outcomes),
             comparison=comparison,
             cards=self._describe_cards(next(iter(shown.runs.values())).system) if shown.runs else {},
@@ -96,17 +101,17 @@ class ListingGrader:
             return outcome
         return replace(outcome, why=f"{outcome.why} Your edit first matters at step {step}.", step=step)
 
-    def _compare(self, results: Sequence[tuple[str, Outcome]], has_new_failure: bool) -> str:
+    def _compare(self, results: Sequence[tuple[str, Outcome]], shows_new: bool) -> str:
         """Say what became of the failures of the printed code."""
         fixed = " and ".join(failure for failure, outcome in results if outcome.passed)
         kept = " and ".join(failure for failure, outcome in results if outcome.kind in FAILED)
-        if results and has_new_failure:
-            ending = f"it avoids {fixed}, but this one is new" if fixed else "the printed code doesn't have this one"
-            return f"Your edit changed the failure: {ending}."
+        if results and shows_new:
+            ending = f", and Check no longer finds {fixed}" if fixed else ""
+            return f"Your edit changed the failure: the printed code doesn't have this one{ending}."
         if not self._is_edited:
             return kept and f"This is what the text describes: {kept}."
         if fixed:
-            return f"Your edit fixed {fixed}" + (f", but kept {kept}." if kept else " in the systems checked.")
+            return f"Your edit fixed {fixed} in the schedules checked" + (f", but kept {kept}." if kept else ".")
         return kept and f"Your edit kept {kept}."
 
     def _describe_cards(self, system: System) -> dict[str, list[Any]]:
@@ -122,13 +127,12 @@ def _has_raised(outcome: Outcome) -> bool:
     return outcome.kind == "error" or Assertion.name in outcome.results.counterexamples
 
 
+def _is_unsafe(outcome: Outcome) -> bool:
+    return any(prop.name in outcome.results.counterexamples and not prop.eventual for prop in outcome.properties)
+
+
 def _shorten(outcome: Outcome) -> Outcome:
-    """Reduce the explanation of a failure to its reason and one run, cutting off endless retries."""
-    goals = [result.name for result in outcome.results if result.status == "violated" and not result.run]
-    if outcome.kind == "unreachable" and goals:
-        end = (outcome.step or 0) + MAX_STALLED_EVENTS
-        runs = {title: run.rewind(min(len(run), end)) for title, run in outcome.runs.items()}
-        return replace(outcome, why=f"There is no schedule in which {goals[0]}.", runs=runs)
+    """Reduce the explanation of a violation to its reason and one run."""
     if outcome.kind != "violated" or not outcome.results.counterexamples:
         return outcome
     name, run = min(outcome.results.counterexamples.items(), key=lambda item: len(item[1]))
@@ -145,7 +149,7 @@ def find_divergence(run: Run, other: System) -> int | None:
     """Replay a run's schedule in a system with other code, and return the first step that has a different effect.
 
     Each version of the code has its own message classes, so values are compared as text. A field counts only if both
-    versions have it.
+    versions have it, and what a crash erases counts at the restart, which is where the reader sees it.
     """
     configuration = other.initial()
     for step, event in enumerate(run.events, 1):
@@ -165,6 +169,6 @@ def find_divergence(run: Run, other: System) -> int | None:
             )
             for r, state in zip((own, reaction), states)
         )
-        if own_effect != other_effect:
+        if own_effect != other_effect and not isinstance(event, Crash):
             return step
     return None

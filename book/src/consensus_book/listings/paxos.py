@@ -4,12 +4,13 @@ from consensus_book.exercises.definition import SAFETY, Case
 from consensus_book.listings.definition import TERMINATION, Exploration, Listing, Suggestion, can_all_decide
 from consensus_book.runs import deliver_all
 from consensus_lab.checker.exploration.explore import explore
+from consensus_lab.model.configuration import Configuration
 from consensus_lab.model.events import Crash, Propose
-from consensus_lab.model.properties import CONSENSUS
+from consensus_lab.model.properties import CONSENSUS, CheckResult, Property
 from consensus_lab.model.run import Run
 from consensus_lab.model.system import System
 
-A, B, C = range(3)
+A, B, C, D, E = range(5)
 IMPORTS = (
     "from consensus_lab import Message, Node\n"
     "from consensus_lab.protocols.paxos import Accept, Accepted, Decided, Prepare, Promise\n"
@@ -17,6 +18,17 @@ IMPORTS = (
 FIELDS = "promised", "accepted", "proposal"
 MAX_SHORTCUT_STATES = 1_000  # the printed code needs 219
 THROUGH_C = frozenset({(A, C), (C, A), (B, C), (C, B)})
+OVERLAP_AT_C = THROUGH_C | {(A, D), (D, A), (B, E), (E, B)}
+
+
+class VoteValidity(Property):
+    """Acceptors only vote for values that were proposed. Validity would miss a chosen None, which nobody can decide."""
+
+    def check(self, configuration: Configuration) -> CheckResult:
+        for i, name in enumerate(configuration.system.names):
+            if (vote := configuration[i].accepted) and vote[1] not in configuration.proposed:
+                return (i,), f"{name} voted for {vote[1]}, which no client asked for"
+        return None
 
 
 def _search_through_c(system: System) -> list[Run]:
@@ -25,9 +37,14 @@ def _search_through_c(system: System) -> list[Run]:
     return sorted(graph.violations.values(), key=len)
 
 
+def _propose_both(system: System, *channels: tuple[int, int]) -> Run:
+    """Let A and B propose, and then deliver what is in flight on each channel in turn."""
+    return deliver_all(Run(system).then(Propose(A, "red"), Propose(B, "blue")), *channels)
+
+
 def _interrupt_and_crash(system: System) -> Run:
     """Let B's ballot overtake A's, and then crash B."""
-    return deliver_all(Run(system).then(Propose(A, "red"), Propose(B, "blue")), (B, C)).then(Crash(B))
+    return _propose_both(system, (B, C)).then(Crash(B))
 
 
 def _crash_in_phase_2(system: System) -> Run:
@@ -39,7 +56,7 @@ PAXOS = Listing(
     name="Paxos",
     chapter="paxos",
     title="Paxos",
-    scope="3 nodes, lossy network, 1 retry or 1 restart",
+    scope="3 or 5 nodes, lossy network, retries or a restart",
     context=IMPORTS,
     requirements=(
         Exploration(
@@ -50,6 +67,16 @@ PAXOS = Listing(
         Exploration(
             "Agreement and Validity if a node crashes and restarts",
             Case(network="lossy", crashes=1, restarts=1, properties=SAFETY, sometimes=()),
+        ),
+        Exploration(
+            "Agreement and Validity with two retries, after A and B get a vote each for different values",
+            Case(network="lossy", timeouts=2, properties=SAFETY, sometimes=()),
+            opening=lambda system: _propose_both(system, (A, C), (B, A), (A, B), (C, A), (A, C)),
+        ),
+        Exploration(
+            "Agreement and Validity with 5 nodes and one retry, after B overtakes A at the only acceptor they share",
+            Case(n=5, network="lossy", links=OVERLAP_AT_C, timeouts=1, properties=SAFETY, sometimes=()),
+            opening=lambda system: _propose_both(system, (A, C), (C, A), (B, C), (C, B), (B, E), (E, B)),
         ),
         Exploration("Termination when nothing fails and no timer fires", Case(properties=TERMINATION, sometimes=())),
         Exploration(
@@ -82,6 +109,10 @@ TAKES_OVER = Listing(
         Exploration(
             "Agreement and Validity with one retry, if A and B both propose and can only reach C",
             Case(links=THROUGH_C, timeouts=1, properties=SAFETY, sometimes=can_all_decide("blue", "red")),
+        ),
+        Exploration(
+            "VoteValidity in the same system: every vote is for a value that a client asked for",
+            Case(links=THROUGH_C, timeouts=1, properties=(VoteValidity(),), sometimes=()),
         ),
     ),
     suggestions=(

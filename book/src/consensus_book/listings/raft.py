@@ -13,8 +13,17 @@ from typing import Any
 
 from consensus_book.exercises.handler_errors import explain_handler_error
 from consensus_book.exercises.outcome import Check, Outcome
-from consensus_book.listings.definition import Listing, Suggestion
-from consensus_book.listings.raft_schedules import FAULTS, FIGURE_8, ORDINARY, SCRIPTS, Adversary, play_each, vary
+from consensus_book.listings.definition import NO_PROGRESS, Listing, Suggestion
+from consensus_book.listings.raft_schedules import (
+    FAULTS,
+    FIGURE_8,
+    LATE_FIGURE_8,
+    ORDINARY,
+    SCRIPTS,
+    Adversary,
+    play_each,
+    vary,
+)
 from consensus_lab.checker.exploration.explore import explore
 from consensus_lab.checker.results import Report, Result
 from consensus_lab.model.assertions import Assertion
@@ -29,26 +38,37 @@ from consensus_lab.simulation.simulation import simulate
 
 MAX_STATES = 50_000  # correct Raft needs 8,000
 SCRIPTED = [script for scripts in SCRIPTS.values() for script in scripts]
+BEFORE_RECOVERY = ["", "crash C", *SCRIPTED]
 VARIED = vary([*SCRIPTED, *FIGURE_8], 50, random.Random(0))
 
 
 @dataclass(frozen=True)
 class RaftRequirement:
-    """A requirement that `find_problem` returns None for a subclass of `Raft`. `about` says what it covers."""
+    """A requirement that `find_problem` returns None for a subclass of `Raft`.
 
-    about: str
+    `subject` and `scope` say what it covers. If a property is violated, its name takes the place of `subject`.
+    """
+
+    subject: str
+    scope: str
     find_problem: Callable[[type[Node]], Outcome | None]
     failure: str = ""
     properties: tuple[Property, ...] = FIGURE_3
+
+    @property
+    def about(self) -> str:
+        """The properties and the schedules, in plain words."""
+        return f"{self.subject} {self.scope}"
 
     def start(self, protocol: type[Node], namespace: Mapping[str, Any]) -> Check:
         """Prepare to check `protocol`."""
 
         def check(seconds: float | None, fuzz_only: bool) -> Outcome:
-            if (outcome := self.find_problem(protocol)) is not None:
-                status = "inconclusive" if outcome.kind == "inconclusive" else "violated"
-                return replace(outcome, lines=[(status, self.about)])
-            return replace(_conclude("passed", "", "", _run_ordinarily(protocol)), lines=[("holds", self.about)])
+            if (outcome := self.find_problem(protocol)) is None:
+                outcome = _conclude("passed", "", "", _run_ordinarily(protocol))
+            status = "holds" if outcome else "inconclusive" if outcome.kind == "inconclusive" else "violated"
+            subject = next(iter(outcome.results.counterexamples), self.subject)
+            return replace(outcome, lines=[(status, f"{subject} {self.scope}")])
 
         return check
 
@@ -75,10 +95,8 @@ def _search(candidates: tuple[set[int], ...], proposals: dict[int, str], protoco
 
 
 def _find_stall(protocol: type[Node]) -> Outcome | None:
-    for adversary in play_each(protocol, ["", "crash C", *SCRIPTED]):
+    for adversary in play_each(protocol, BEFORE_RECOVERY):
         start, problem = len(adversary.events), adversary.recover()
-        if adversary.violated:
-            return _explain_violation(protocol, adversary)
         if problem:
             return _explain_stall(_replay(protocol, adversary), problem, start)
     # Scripts ignore the clock, and give commands only to leaders.
@@ -109,7 +127,7 @@ def _explain_violation(protocol: type[Node], adversary: Adversary) -> Outcome:
 
 def _explain_stall(run: Run, problem: str, start: int = 0) -> Outcome:
     why = f"No message is lost and no server crashes{f' after step {start}' if start else ''}, and yet {problem}."
-    return replace(_conclude("unreachable", "Not enough progress", why, run), step=start)
+    return replace(_conclude("unreachable", NO_PROGRESS, why, run), step=start)
 
 
 def _conclude(kind: Any, headline: str, why: str, run: Run) -> Outcome:
@@ -121,22 +139,25 @@ def _conclude(kind: Any, headline: str, why: str, run: Run) -> Outcome:
 def _list_requirements(failure: str = "") -> tuple[RaftRequirement, ...]:
     return (
         RaftRequirement(
-            f"Raft's five safety properties in {len(SCRIPTED)} scripted schedules: {join_words(SCRIPTS)}",
-            partial(_find_violation, SCRIPTED),
+            "Raft's five safety properties",
+            f"in {len(SCRIPTED)} scripted schedules: {join_words(SCRIPTS)}",
+            partial(_find_violation, [*SCRIPTED, *(f"{script};recover" for script in BEFORE_RECOVERY)]),
         ),
         RaftRequirement(
-            f"The same in Figure 8, on 3 and 5 servers, and in {len(VARIED)} random schedules (a sample, not a proof)",
-            partial(_find_violation, [*FIGURE_8, *VARIED]),
+            "All five",
+            f"in Figure 8, on 3 and 5 servers, and in {len(VARIED)} random schedules (a sample, not a proof)",
+            partial(_find_violation, [*FIGURE_8, *LATE_FIGURE_8, *VARIED]),
             failure,
         ),
         RaftRequirement(
-            "The same in a complete search of one election among 3 servers", partial(_search, ({0, 1, 2},), {})
+            "All five", "in a complete search of one election among 3 servers", partial(_search, ({0, 1, 2},), {})
         ),
         RaftRequirement(
-            "The same in a complete search of one command and two terms, with A and then B as the candidate",
+            "All five",
+            "in a complete search of one command and two terms, with A and then B as the candidate",
             partial(_search, ({0}, {1}), {0: "x"}),
         ),
-        RaftRequirement("Progress after each scripted schedule, and with one server down", _find_stall),
+        RaftRequirement("Progress", "after each scripted schedule, and with one server down", _find_stall),
     )
 
 

@@ -64,6 +64,11 @@ FIGURE_8 = (
     f"{_OLD_ENTRY}; elect E B D",
     f"{_OLD_ENTRY} D D; elect E B D",  # even four copies out of five aren't enough
 )
+LATE_FIGURE_8 = tuple(  # the same, after some entries have been committed
+    f"elect A {others}; propose A; propose A; sync A {others}; {script}"
+    for script in FIGURE_8
+    for others in ["B C D E" if "E" in script else "B C"]
+)
 
 
 class Adversary:
