@@ -38,8 +38,6 @@ ANSWERS = {
     ("Paxos", "self.promised[0] + 1", "1"): (NO_PROGRESS, ""),
     ("Paxos", "    promised: tuple", "    promise: tuple"): ("Error on line", ""),
     ("Paxos", "Accepted(self.ballot) if", "Accepted(_) if"): (AGREEMENT, ""),  # takes two retries
-    ("Paxos", "self.promises, self.votes = {}, set()", "self.promises = {}"): (AGREEMENT, ""),  # so does this
-    ("Paxos", "self.promises, self.votes = {}, set()", "self.votes = set()"): (AGREEMENT, ""),  # takes five nodes
     ("TakesOver", "self.client_value = message.value", "pass"): ("VoteValidity is violated", ""),
     ("TakesOver", "after=6", "after=60"): (PASSED, ""),
     ("TakesOver", "message, Accept)", "message, Decided)"): (TERMINATION, ""),

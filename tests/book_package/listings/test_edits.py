@@ -5,6 +5,7 @@ import re
 import pytest
 
 from consensus_book.exercises import grader, read_template
+from consensus_book.exercises.exercise.handlers import load_namespace
 from consensus_book.listings import LISTINGS, consensus, paxos, replication, voting
 from consensus_lab import ProtocolError, explore
 from tests.book_package.listings.cells import check_listing, edit_listing, read_listing, send
@@ -79,6 +80,20 @@ def test_a_failed_row_names_only_what_failed(edit):
         names = ("Progress", "Termination") if result["kind"] == "unreachable" else result["headline"].split()[:1]
         subjects = [re.match(r"\w+(?:(?:, | and )[A-Z]\w+)*", line)[0] for line in failed]
         assert {*names} & {*subjects} or failed == ["A late write is ignored"]
+
+
+@pytest.mark.parametrize(
+    ("old", "new", "about"),
+    [
+        ("self.promises, self.votes = {}, set()", "self.promises = {}", "two retries"),
+        ("self.promises, self.votes = {}, set()", "self.votes = set()", "5 nodes"),
+        ("self.ballot, self.proposal = ballot, None", "self.ballot = ballot", "Termination with one retry"),
+    ],
+)
+def test_a_proposer_must_forget_its_previous_ballot(old, new, about):
+    (requirement,) = (item for item in paxos.PAXOS.requirements if about in item.about)
+    namespace = load_namespace(edit_listing("Paxos", old, new), "Paxos")
+    assert requirement.start(namespace["Paxos"], namespace)(None, False).kind in ("violated", "unreachable")
 
 
 def test_a_stall_says_how_many_retries_were_allowed():

@@ -149,9 +149,9 @@ def find_divergence(run: Run, other: System) -> int | None:
     """Replay a run's schedule in a system with other code, and return the first step that has a different effect.
 
     Each version of the code has its own message classes, so values are compared as text. A field counts only if both
-    versions have it, and what a crash erases counts at the restart, which is where the reader sees it.
+    versions have it, and what a crash erases counts at the restart, where the reader sees it, if there is one.
     """
-    configuration = other.initial()
+    configuration, crash = other.initial(), None
     for step, event in enumerate(run.events, 1):
         if isinstance(event, (Deliver, Drop, Duplicate)):
             envelopes = {repr(envelope): envelope for envelope in configuration.in_flight}
@@ -169,6 +169,8 @@ def find_divergence(run: Run, other: System) -> int | None:
             )
             for r, state in zip((own, reaction), states)
         )
-        if own_effect != other_effect and not isinstance(event, Crash):
-            return step
-    return None
+        if own_effect != other_effect:
+            if not isinstance(event, Crash):
+                return step
+            crash = crash or step
+    return crash

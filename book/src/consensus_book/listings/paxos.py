@@ -43,8 +43,8 @@ def _propose_both(system: System, *channels: tuple[int, int]) -> Run:
 
 
 def _interrupt_and_crash(system: System) -> Run:
-    """Let B's ballot overtake A's, and then crash B."""
-    return _propose_both(system, (B, C)).then(Crash(B))
+    """Let B's ballot overtake A's between its two phases, and then crash B."""
+    return _propose_both(system, (A, C), (C, A), (B, C)).then(Crash(B))
 
 
 def _crash_in_phase_2(system: System) -> Run:
