@@ -78,7 +78,7 @@ def test_a_failed_row_names_only_what_failed(edit):
     result = check_listing(*edit)
     if failed := [line for status, line in result.get("lines", ()) if status == "violated"]:
         names = ("Progress", "Termination") if result["kind"] == "unreachable" else result["headline"].split()[:1]
-        subjects = [re.match(r"\w+(?:(?:, | and )[A-Z]\w+)*", line)[0] for line in failed]
+        subjects = [re.findall(r"\w+(?:(?:, | and )[A-Z]\w+)*", line)[0] for line in failed]
         assert {*names} & {*subjects} or failed == ["A late write is ignored"]
 
 
