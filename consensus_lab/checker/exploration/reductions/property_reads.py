@@ -61,7 +61,7 @@ def restrict_view(prop: Property, configuration: Configuration) -> Configuration
 
 
 def require_known_reads(prop: Property, configuration: Configuration) -> None:
-    """Raise ReadsMessages if the property reads the messages of this configuration, and isn't marked yet."""
+    """Evaluate a property with the network hidden, raising ReadsMessages the first time that it reads a message."""
     if type(prop) in (Agreement, Validity, Termination) or MARK in vars(prop):
         return
     view = restrict_view(prop, configuration)
