@@ -6,7 +6,7 @@ from pathlib import Path
 import nbformat
 import pytest
 
-from consensus_book.paxos import ForgetsVote, Paxos, PromiseAndAdopt, narrate, round_trip
+from consensus_book.paxos import ForgetsVote, Paxos, PromiseAndAdopt, round_trip
 from consensus_book.runs import deliver
 from consensus_lab import Agreement, Crash, Propose, Run, System, Timeout, Validity, explore, fuzz, never, simulate
 from consensus_lab.protocols import Synod
@@ -23,17 +23,12 @@ LISTING = next(cell for cell in CELLS if cell.startswith("class Paxos"))
 PROPOSALS = {0: "red", 1: "blue"}
 
 
-def run_listing(old, new):
-    """Run the chapter's imports and its listing with one edit, and return the variables."""
+def load_paxos(old="", new=""):
+    """Return the chapter's Paxos class, optionally with one edit."""
     assert old in LISTING
     namespace = {"__name__": "__main__"}
     exec(f"{CELLS[0]}\n{CELLS[1]}\n{LISTING.replace(old, new)}", namespace)
-    return namespace
-
-
-def load_paxos(old="", new=""):
-    """Return the chapter's Paxos class, optionally with one edit."""
-    return run_listing(old, new)["Paxos"]
+    return namespace["Paxos"]
 
 
 def check_agreement(protocol, rounds, **faults):
@@ -44,32 +39,6 @@ def check_agreement(protocol, rounds, **faults):
 def test_figures_before_the_listing_run_the_same_lines():
     assert inspect.getsource(Paxos).strip() == LISTING.strip()
     assert inspect.getsource(PromiseAndAdopt).partition("# Proposer state")[2].strip() in LISTING
-
-
-@pytest.mark.parametrize(
-    ("old", "new"),
-    [
-        ("ballot >= self.promised", "ballot > self.promised"),
-        (" if ballot >= self.promised", ""),
-        (">= self.majority", ">= 1"),
-        (">= self.majority", "> self.majority"),
-        ("self.promised[0] + 1", "self.promised[0] + 2"),
-    ],
-)
-def test_figures_after_the_listing_follow_an_edit(old, new):
-    namespace = run_listing(old, new)
-    cells = [cell for cell in CELLS[CELLS.index(LISTING) :] if "Figure(" in cell]
-    captions = []
-    for cell in cells:
-        exec(cell.replace("Figure(", "figure = Figure("), namespace)
-        assert set(namespace["run"].system.classes) == {namespace["Paxos"]}
-        captions.append(namespace["figure"].fallback_html)
-    assert len(cells) == 3 and any("Your edit changes this run" in caption for caption in captions)
-
-
-def test_unedited_listing_keeps_its_captions():
-    moments = [("end", "A decides.")]
-    assert narrate(simulate(System(load_paxos(), 3, PROPOSALS)), moments) == moments
 
 
 @pytest.mark.parametrize("seed", range(10))

@@ -5,6 +5,7 @@ from pathlib import Path
 import consensus_book.handlers  # noqa: F401  registers the requests that the widgets send
 from consensus_book.exercises.exercise.exercise import Exercise, YourProtocol
 from consensus_book.flp.adversary_game.adversary_game import AdversaryGame
+from consensus_book.listings.figure import ChapterFigure
 from consensus_book.paxos.derive.derive import Derive
 from consensus_book.paxos.duel.duel import Duel
 from consensus_book.questions.predict.predict import Predict, Quiz, Review
@@ -14,6 +15,7 @@ from consensus_lab.widgets.base import BUNDLE_FOLDERS
 
 __all__ = [
     "AdversaryGame",
+    "ChapterFigure",
     "Derive",
     "Duel",
     "Exercise",

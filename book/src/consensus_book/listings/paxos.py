@@ -55,6 +55,7 @@ def _crash_in_phase_2(system: System) -> Run:
 PAXOS = Listing(
     name="Paxos",
     chapter="paxos",
+    checksum="36901229",
     title="Paxos",
     scope="3 or 5 nodes, lossy network, retries or a restart",
     context=IMPORTS,
@@ -97,6 +98,7 @@ PAXOS = Listing(
 TAKES_OVER = Listing(
     name="TakesOver",
     chapter="paxos",
+    checksum="13021188",
     title="Taking over from a crashed proposer",
     scope="3 nodes, a crashed proposer, 1 retry",
     context=IMPORTS + "from consensus_book.paxos import Paxos",

@@ -20,12 +20,12 @@ from consensus_book.paxos.bugs import (
 )
 from consensus_book.paxos.derivation import DETOURS, DRAFTS
 from consensus_book.paxos.drafts import AskFirst, LastVote, ManyBallots, OneBallot, PromiseAndAdopt, PromiseOnly
-from consensus_book.paxos.listing import Paxos, narrate
+from consensus_book.paxos.listing import Paxos
 from consensus_book.paxos.proposer_duel import build_duel, compute_standings, round_trip, simulate_duel
 
 __all__ = [
     "AcceptAlways", "AdoptAny", "AdoptEarliest", "AdoptMostCommon", "AskAnyone", "AskEverybody", "AskFirst", "DETOURS",
     "DRAFTS", "ForgetsPromise", "ForgetsVote", "GiveUp", "HalfIsEnough", "HalvesSynod", "LastVote", "ManyBallots",
     "OneBallot", "Paxos", "PromiseAgain", "PromiseAndAdopt", "PromiseOnly", "SharedBallots", "SharedRounds",
-    "TwoThenOneSynod", "VoteAsBefore", "build_duel", "compute_standings", "narrate", "round_trip", "simulate_duel",
+    "TwoThenOneSynod", "VoteAsBefore", "build_duel", "compute_standings", "round_trip", "simulate_duel",
 ]  # fmt: skip

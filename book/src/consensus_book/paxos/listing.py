@@ -4,11 +4,7 @@ The class is a verbatim copy of the notebook cell, and a test compares the two. 
 library's `Synod`, which has extra methods for subclasses to override.
 """
 
-from typing import Any
-
-from consensus_lab.model.errors import ProtocolError
 from consensus_lab.model.node import Node
-from consensus_lab.model.run import Run
 from consensus_lab.protocols.paxos.synod import Accept, Accepted, Decided, Prepare, Promise
 
 # The type checker cannot tell that `reset_proposer` has set `self.ballot` by the time `start_ballot` sends it.
@@ -78,27 +74,3 @@ class Paxos(Node):
 
 # Set here because it is not part of the listing.
 Paxos.card_fields = ("promised", "accepted")  # pyright: ignore[reportAttributeAccessIssue]
-
-
-def narrate(run: Run, moments: list[Any]) -> list[Any]:
-    """Return a figure's moments, unless the reader has edited the listing so that they no longer describe the run.
-
-    Parameters
-    ----------
-    run : Run
-        A run of the chapter's `Paxos` class, which may have been edited.
-    moments : list
-        The moments that describe the run of the original class.
-
-    Returns
-    -------
-    list
-        `moments`, or a start and an end that fit any run.
-    """
-    original = run.system.replace(protocol=[Paxos] * run.system.n)
-    try:
-        is_unchanged = str(Run(original, run.events, run.times)) == str(run)
-    except ProtocolError:  # the original class cannot take these steps
-        is_unchanged = False
-    note = "Your edit changes this run, so the original captions no longer apply."
-    return moments if is_unchanged else [("start", note), ("end", "This is how the run ends with your code.")]

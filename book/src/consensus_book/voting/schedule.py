@@ -24,8 +24,7 @@ def vote_in_turn(run: Run, first_heard: Mapping[int, int]) -> Run:
     for voter, proposer in first_heard.items():
         if voter not in run.last.crashed:
             run = _deliver_without_voting(run)
-            (request,) = (e for e in run.last.in_flight if (e.sender, e.receiver) == (proposer, voter))
-            run = run.then(Deliver(request))
+            run = run.then(*(Deliver(e) for e in run.last.in_flight if (e.sender, e.receiver) == (proposer, voter)))
     return _deliver_without_voting(run)
 
 
