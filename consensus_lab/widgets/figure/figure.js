@@ -100,7 +100,8 @@ function createFigure(element, payload, options, modules) {
     dom.explore.before(observer.button);
   }
   const openEditor = options.findEditor?.(panes[0].stage.run.protocol.split(" and "));
-  if (openEditor) {
+  // The controls have room for only one extra button.
+  if (openEditor && !observer) {
     const edit = h(
       "button.cl-edit",
       attrs({ title: "Edit code" }),
