@@ -96,7 +96,7 @@ def test_escapes_markup_in_submission(exercise):
     enter_code(exercise, FIXED.replace("self.decide(value)", f"self.decide({evil!r})").replace("Promise", "Évil"))
     check(exercise)
     assert get_headline(exercise) == "Validity is violated" and evil in exercise.locator(".cl-why").inner_text()
-    assert exercise.locator("img").count() == 0
+    assert exercise.locator("img[src]").count() == 0  # CodeMirror uses empty images as spacers.
 
 
 def test_keyboard_can_leave_editor(exercise):

@@ -219,8 +219,10 @@ export function mount(element, payload, { request = null, load = null, figureHei
   }
   function showTrace() {
     const stage = figure?.widget?.stage.stage;
-    if (stage && checked?.code === draft.text)
-      editor.trace(listTracedLines(stage.run, stage.k, draft.text));
+    if (!stage || checked?.code !== draft.text) return;
+    const errorLine = checked.outcome.line; // It has its own mark.
+    const lines = listTracedLines(stage.run, stage.k, draft.text);
+    editor.trace(lines.filter(({ line }) => line !== errorLine));
   }
   /**
    * @param {CheckResult} outcome
