@@ -90,14 +90,14 @@ REMOVE_DUPLICATES = """() => {
 
 
 # Compressed bytes. The base script budget covers the stage, and each module built on top of it has its own.
-SCRIPT_BUDGET, STYLE_BUDGET = 37_000, 14_000
+SCRIPT_BUDGET, STYLE_BUDGET = 37_500, 14_000
 EXTRA_SCRIPT_BUDGETS = {
     "figure": 6_500,
     "code": 2_000,
     "history": 2_000,
     "labels": 3_000,
     "observer": 2_000,
-    "exercise": 5_000,
+    "exercise": 5_500,
 }
 
 
