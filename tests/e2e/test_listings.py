@@ -87,10 +87,13 @@ def test_doing_nothing_is_not_a_success(chapter):
     enter_code(editor, PAXOS.replace("self.broadcast(Prepare(self.ballot))", "pass"))
     check(editor)
     assert editor.locator(".cl-result").get_attribute("data-kind") == "violated"
-    editor.get_by_role("button", name="Reset").click()
+
+
+def test_correct_code_shows_what_was_checked_and_a_run(chapter):
+    editor = open_editor(chapter, "TakesOver")
     check(editor)
     assert editor.locator(".cl-result").get_attribute("data-kind") == "holds"
-    assert "lossy network" in editor.locator(".cl-lines").inner_text()
+    expect(editor.locator(".cl-lines li")).to_have_text([item.about for item in LISTINGS["TakesOver"].requirements])
     editor.locator(".cl-fig").wait_for()
 
 
