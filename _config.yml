@@ -7,8 +7,7 @@ only_build_toc_files: true
 exclude_patterns: [".*", ".*/**", "**/.*/**", _build, node_modules, book/src]
 
 execute:
-  execute_notebooks: cache
-  timeout: 600
+  execute_notebooks: "off"  # `make notebooks` stores the outputs, and nbval checks them.
   stderr_output: error
 
 html:
@@ -39,6 +38,7 @@ sphinx:
   recursive_update: true
   extra_extensions: [sphinx.ext.autodoc, sphinx.ext.napoleon, notfound.extension, sphinx_sitemap, sphinxext.opengraph]
   local_extensions:
+    book_incremental: book/_extensions
     book_links: book/_extensions
     book_listings: book/_extensions
     book_lite: book/_extensions

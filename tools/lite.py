@@ -1,8 +1,5 @@
 """Build JupyterLite with the book's notebooks and both packages preinstalled.
 
-lite.py download-args    print the `pip download` arguments for the wheels that the kernel needs
-lite.py build FOLDER     build JupyterLite into a subdirectory of the built book
-
 The kernel and the widgets are served as wheels, listed in a Pyodide lock file so that cells can import them without
 installing anything. Compiled packages, such as matplotlib, come from Pyodide's CDN.
 """
@@ -18,10 +15,11 @@ import zipfile
 from importlib.metadata import version
 from pathlib import Path
 
-from pyodide_wheel import write_wheel
+from tools.bootstrap import VENV, run_pip
+from tools.cache import ROOT, run_if_changed
+from tools.pyodide_wheel import write_wheel
 
-ROOT = Path(__file__).resolve().parent.parent
-VENV = ROOT / ".venv"
+REQUIREMENTS = ROOT / "requirements-lite.txt"
 PYODIDE, PROGRAM, WHEELS = ROOT / "node_modules" / "pyodide", VENV / "lite" / "program", VENV / "lite" / "wheels"
 EXTENSIONS, KERNEL = PROGRAM / "share/jupyter/labextensions", "@jupyterlite/pyodide-kernel-extension"
 CDN = "https://cdn.jsdelivr.net/pyodide/v{}/full/"
@@ -36,16 +34,25 @@ PAGE_SUFFIXES = (".bib", ".ipynb", ".md")
 KERNEL_PACKAGES = ("ipykernel", "piplite", "pyodide_kernel")
 
 
-def print_download_args():
+def install():
+    """Install JupyterLite's builder and download the kernel's wheels, unless they are up to date."""
     lock = read_lock()
     locked, python = lock["packages"], lock["info"]["python"].rpartition(".")[0]
     pins = [f"{name}=={locked[name]['version'] if name in locked else version(name)}" for name in PACKAGES]
     pure = ["--only-binary=:all:", "--implementation=py", "--abi=none", "--platform=any", f"--python-version={python}"]
-    print(*pure, *pins)
+
+    def download():
+        shutil.rmtree(VENV / "lite", ignore_errors=True)
+        run_pip("install JupyterLite", "install", "--no-deps", "--target", PROGRAM, "--requirement", REQUIREMENTS)
+        run_pip("download JupyterLite's packages", "download", "--no-deps", "--dest", WHEELS, *pure, *pins)
+
+    run_if_changed(download, [REQUIREMENTS.read_text(encoding="utf-8"), *pure, *pins], VENV / "lite" / "stamp")
 
 
 def build(folder):
-    folder = Path(folder).resolve()
+    """Replace `folder` with a JupyterLite site, which must be served from a subdirectory of the built book."""
+    install()
+    shutil.rmtree(folder, ignore_errors=True)
     with tempfile.TemporaryDirectory() as temporary:
         wheels = Path(temporary) / "packages"
         wheels.mkdir()
@@ -78,7 +85,8 @@ def configure(source, packages):
             copy.parent.mkdir(parents=True, exist_ok=True)
             text = path.read_text(encoding="utf-8")
             copy.write_text(clear_outputs(text) if path.suffix == ".ipynb" else text, encoding="utf-8")
-    shutil.copytree(ROOT / "book" / "recorded", source / "files" / "book" / "recorded")
+    recorded = Path("book", "recorded")
+    shutil.copytree(ROOT / recorded, source / "files" / recorded, ignore=shutil.ignore_patterns("suggestions"))
     options = {"lockFileURL": "./packages/pyodide-lock.json", "packages": packages}
     settings = {"pyodideUrl": "./../_static/pyodide/pyodide.mjs", "loadPyodideOptions": options}
     write_json(
@@ -141,13 +149,3 @@ def read_lock():
 
 def write_json(path, data):
     path.write_text(json.dumps(data, indent=1), encoding="utf-8")
-
-
-if __name__ == "__main__":
-    match sys.argv[1:]:
-        case ["download-args"]:
-            print_download_args()
-        case ["build", folder]:
-            build(folder)
-        case _:
-            sys.exit(__doc__)

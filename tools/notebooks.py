@@ -1,10 +1,18 @@
-"""Run notebooks and store their outputs in a reproducible form: ``notebooks.py [NOTEBOOK ...]``."""
+"""Store what the book is built from: ``python -m tools.notebooks [NOTEBOOK ...]``.
+
+This runs notebooks and stores their outputs in a reproducible form, along with the results of their suggested edits.
+"""
 
 import sys
+from concurrent.futures import ProcessPoolExecutor
 from pathlib import Path
 
 import nbformat
 from nbclient import NotebookClient
+
+from book._extensions.book_listings import check_suggestions, write_results
+from consensus_book.listings import LISTINGS
+from tools.kernels import BookKernelManager
 
 BOOK = Path(__file__).resolve().parent.parent / "book"
 NOTEBOOKS = sorted(path for path in BOOK.rglob("*.ipynb") if ".ipynb_checkpoints" not in path.parts)
@@ -21,6 +29,7 @@ def run(notebook, folder):
     """Execute all cells in a fresh kernel."""
     client = NotebookClient(
         notebook,
+        kernel_manager_class=BookKernelManager,
         timeout=600,
         coalesce_streams=True,
         record_timing=False,
@@ -48,11 +57,15 @@ def normalize(notebook, stem):
 
 
 def store(path):
-    """Run a notebook and store its outputs."""
+    """Run a notebook and store its outputs, and the results of its suggested edits."""
+    print(f"Running {path.name}", flush=True)
     notebook = nbformat.read(path, as_version=4)
     run(notebook, path.parent)
     normalize(notebook, path.stem)
     path.write_text(serialize(notebook), encoding="utf-8")
+    for listing in LISTINGS.values():
+        if path == BOOK / f"{listing.chapter}.ipynb":
+            write_results(listing, check_suggestions(listing))
 
 
 def serialize(notebook):
@@ -75,9 +88,8 @@ def find_problems(path):
 
 
 def main():
-    for path in [Path(argument) for argument in sys.argv[1:]] or NOTEBOOKS:
-        print(f"Running {path.name}", flush=True)
-        store(path)
+    with ProcessPoolExecutor() as pool:
+        list(pool.map(store, [Path(argument).resolve() for argument in sys.argv[1:]] or NOTEBOOKS))
 
 
 if __name__ == "__main__":

@@ -1,12 +1,8 @@
-"""Serve a directory on localhost: ``serve.py DIRECTORY PORT``.
-
-Text is compressed, as on GitHub Pages. If the port is in use, the server picks a free one.
-"""
+"""A server for the built book that listens on localhost, and compresses text as GitHub Pages does."""
 
 import gzip
 import io
 import os
-import sys
 from functools import lru_cache, partial
 from http import HTTPStatus
 from http.server import SimpleHTTPRequestHandler, ThreadingHTTPServer
@@ -18,10 +14,8 @@ MIN_GZIP_BYTES = 500  # Smaller files fit in one packet anyway.
 
 
 @lru_cache(maxsize=256)
-def compress_file(path, mtime, size):
-    """Return a file's gzipped contents. `mtime` and `size` serve only as cache keys."""
-    with open(path, "rb") as file:
-        return gzip.compress(file.read(), compresslevel=6, mtime=0)  # gzip's own default
+def compress(data):
+    return gzip.compress(data, compresslevel=6, mtime=0)  # gzip's own default
 
 
 def is_local(host):
@@ -78,31 +72,32 @@ class Handler(SimpleHTTPRequestHandler):
             and "If-Modified-Since" not in self.headers  # The base class handles conditional requests.
         )
 
+    def read_text(self, path):
+        """Return the bytes to compress and send for a text file."""
+        with open(path, "rb") as file:
+            return file.read()
+
     def send_compressed(self, path, stat):
-        data = compress_file(path, stat.st_mtime_ns, stat.st_size)
+        headers = {
+            "Content-Type": self.guess_type(path),
+            "Content-Encoding": "gzip",
+            "Last-Modified": self.date_time_string(stat.st_mtime),
+            "Vary": "Accept-Encoding",
+        }
+        return self.send_bytes(compress(self.read_text(path)), headers)
+
+    def send_bytes(self, data, headers):
         self.send_response(HTTPStatus.OK)
-        self.send_header("Content-Type", self.guess_type(path))
-        self.send_header("Content-Encoding", "gzip")
-        self.send_header("Content-Length", str(len(data)))
-        self.send_header("Last-Modified", self.date_time_string(stat.st_mtime))
-        self.send_header("Vary", "Accept-Encoding")
+        for name, value in (headers | {"Content-Length": str(len(data))}).items():
+            self.send_header(name, value)
         self.end_headers()
         return io.BytesIO(data)
 
 
-def create_server(directory, port=0):
-    handler = partial(Handler, directory=directory)
+def create_server(directory, port=0, handler=Handler):
+    """Return a server on `port`, or on a free port if that one is in use."""
+    handler = partial(handler, directory=directory)
     try:
         return ThreadingHTTPServer(("127.0.0.1", port), handler)
     except OSError:
         return ThreadingHTTPServer(("127.0.0.1", 0), handler)
-
-
-if __name__ == "__main__":
-    folder, port = sys.argv[1], int(sys.argv[2])
-    with create_server(folder, port) as book:
-        print(f"Consensus Lab is at http://127.0.0.1:{book.server_port}/ (press Ctrl-C to stop)", flush=True)
-        try:
-            book.serve_forever()
-        except KeyboardInterrupt:
-            print()

@@ -1,45 +1,82 @@
 """Make the chapters' protocol listings editable.
 
-Each listing gets an element for its buttons. The editor's payload, which holds the recorded result of each suggested
-edit, is a module of its own that the page loads on demand.
+Each listing gets an element for its buttons. The editor's payload, which holds the result of each suggested edit, is
+a module of its own that the page loads on demand. ``make notebooks`` records those results, and a test checks them.
 """
 
+import hashlib
 import json
 import re
 from pathlib import Path
 
-import nbformat
 from docutils import nodes
 from sphinx.errors import ExtensionError
 
-import consensus_book.handlers  # noqa: F401  registers the "check" request
 from consensus_book.listings import LISTINGS
+from consensus_lab.viz.scene.compression import pack, unpack
 from consensus_lab.widgets.base import render_payload_script
-from consensus_lab.widgets.dispatch import handle_request
 
 BOOK = Path(__file__).resolve().parent.parent
+RECORDED = BOOK / "recorded" / "suggestions"
 
 
 def read_code(listing):
     """Return the source of the cell that defines a listing's class."""
-    cells = nbformat.read(BOOK / f"{listing.chapter}.ipynb", as_version=4).cells
+    cells = json.loads((BOOK / f"{listing.chapter}.ipynb").read_bytes())["cells"]
     definition = re.compile(rf"^class {listing.name}\(", re.MULTILINE)
-    sources = [cell.source for cell in cells if cell.cell_type == "code" and definition.search(cell.source)]
+    sources = list(filter(definition.search, ("".join(c["source"]) for c in cells if c["cell_type"] == "code")))
     if len(sources) != 1:
         raise ExtensionError(f"one cell of {listing.chapter}.ipynb must define {listing.name}, got {len(sources)}")
     return sources[0]
 
 
+def compute_key(original, code):
+    """Return the key of an edit's result, so that a result is never shown for code that didn't produce it."""
+    return hashlib.sha256(json.dumps([original, code]).encode()).hexdigest()[:12]
+
+
+def check_suggestions(listing):
+    """Check each suggested edit as the page would, and return the results by key."""
+    from consensus_book.handlers import handle_request_json  # slow to import, and not needed to build the book
+
+    original, results = read_code(listing), {}
+    for suggestion in listing.suggestions:
+        code = suggestion.apply(original)
+        request = {"type": "check", "exercise": listing.name, "code": code, "original": original}
+        reply = json.loads(handle_request_json(json.dumps(request)))
+        if "check" not in reply:
+            raise ValueError(f"{suggestion.question!r} could not be checked: {reply['error']}")
+        results[compute_key(original, code)] = {"question": suggestion.question, "result": reply["check"]}
+    return results
+
+
+def write_results(listing, results):
+    """Store what `check_suggestions` returns. The verdicts stay readable in a diff, and the runs are compressed."""
+    packed = {
+        key: entry | {"result": entry["result"] | {"stage": pack(entry["result"].get("stage"))}}
+        for key, entry in results.items()
+    }
+    text = json.dumps(packed, ensure_ascii=False, indent=1)
+    (RECORDED / f"{listing.name}.json").write_text(f"{text}\n", encoding="utf-8")
+
+
+def read_results(listing):
+    """Return the results that `write_results` stored, if any."""
+    path = RECORDED / f"{listing.name}.json"
+    results = json.loads(path.read_bytes()) if path.exists() else {}
+    for entry in results.values():
+        entry["result"]["stage"] = unpack(entry["result"]["stage"])
+    return results
+
+
 def build_payload(listing):
-    """Return the editor's payload, after checking each suggested edit as the page would."""
-    original = read_code(listing)
+    """Return the editor's payload. A suggestion whose result isn't recorded waits for the reader to press Check."""
+    original, results = read_code(listing), read_results(listing)
     templates = [{"name": "", "title": f"{listing.title}, as in the chapter", "code": original}]
     for suggestion in listing.suggestions:
         code, question = suggestion.apply(original), suggestion.question
-        reply = handle_request({"type": "check", "exercise": listing.name, "code": code, "original": original})
-        if "check" not in reply:
-            raise ExtensionError(f"{question!r} could not be checked: {reply['error']}")
-        templates.append({"name": question, "title": question, "code": code, "result": reply["check"]})
+        result = results.get(compute_key(original, code), {}).get("result")
+        templates.append({"name": question, "title": question, "code": code, "result": result})
     about = {"name": listing.name, "title": listing.title, "task": "", "scope": listing.scope}
     return about | {
         "bounds": [item.about for item in listing.requirements],
@@ -58,8 +95,8 @@ def list_listings(docname):
     return [listing for listing in LISTINGS.values() if docname == f"book/{listing.chapter}"]
 
 
-def add_buttons(app, doctree):
-    for listing in list_listings(app.env.docname):
+def add_buttons(app, doctree, docname):
+    for listing in list_listings(docname):
         code = read_code(listing)
         [block] = [block for block in doctree.findall(nodes.literal_block) if block.astext() == code]
         questions = [suggestion.question for suggestion in listing.suggestions]
@@ -76,6 +113,6 @@ def name_listings(app, pagename, templatename, context, doctree):
 
 def setup(app):
     app.connect("builder-inited", add_modules, priority=400)  # before book_widgets writes them
-    app.connect("doctree-read", add_buttons)
+    app.connect("doctree-resolved", add_buttons)  # not "doctree-read", whose result is cached
     app.connect("html-page-context", name_listings)
     return {"parallel_read_safe": True, "parallel_write_safe": True}

@@ -1,14 +1,9 @@
-"""Build JupyterLite next to the pages and point the launch button at it.
+"""Point the launch button at the JupyterLite site that ``tools/build.py`` adds to the book.
 
-``make html`` installs the builder into ``.venv/lite``. A plain ``jupyter-book build`` without it omits the button.
+A plain ``jupyter-book build`` has no JupyterLite, and omits the button.
 """
 
-import subprocess
-import sys
-from pathlib import Path
-
-ROOT = Path(__file__).resolve().parent.parent.parent
-TOOL, READY = ROOT / "tools" / "lite.py", ROOT / ".venv" / "lite" / "ready"
+import os
 
 
 def fix_launch_button(app, pagename, templatename, context, doctree):
@@ -16,19 +11,13 @@ def fix_launch_button(app, pagename, templatename, context, doctree):
     for group in context.get("header_buttons", ()):
         for button in list(group.get("buttons", ())):
             if button.get("text") == "JupyterLite":
-                if READY.exists():
+                if os.environ.get("BOOK_HAS_LITE"):
                     address, _, chapter = button["url"].partition("?")
                     button["url"] = f"{context['pathto'](address, resource=True)}?{chapter}"
                 else:
                     group["buttons"].remove(button)
 
 
-def build(app, exception):
-    if READY.exists() and not exception and app.builder.name == "html":
-        subprocess.run([sys.executable, TOOL, "build", Path(app.outdir) / "lite"], check=True)
-
-
 def setup(app):
     app.connect("html-page-context", fix_launch_button, priority=900)
-    app.connect("build-finished", build)
     return {"parallel_read_safe": True, "parallel_write_safe": True}

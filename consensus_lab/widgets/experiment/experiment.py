@@ -33,8 +33,8 @@ Setting = tuple[Any, ...]  # the value of each slider
 class Experiment(ipywidgets.VBox):
     """Sliders that rerun a function, with a plot of its measurements against the first slider.
 
-    If the environment variable ``CONSENSUS_LAB_PRECOMPUTE`` is set, as it is while the book is built, the HTML output
-    includes the result of every setting, so that the sliders work without Python.
+    If the environment variable ``CONSENSUS_LAB_PRECOMPUTE`` is set, as it is when the book's outputs are stored, the
+    HTML output includes the result of every setting, so that the sliders work without Python.
 
     Parameters
     ----------
@@ -94,9 +94,10 @@ class Experiment(ipywidgets.VBox):
 
     def _repr_mimebundle_(self, **options: Any) -> dict[str, Any]:
         script = render_payload_script(self._precompute()) if os.environ.get(PRECOMPUTE_VARIABLE) else ""
+        kind = ' data-widget="experiment"' if script else ""  # without a payload, a page keeps the still picture
         setting = _format_row({slider.description: slider.value for slider in self.sliders.values()})
         html = (
-            f'<div class="cl-experiment" data-widget="experiment">{script}<p>{escape(setting)}</p>{self._render()}'
+            f'<div class="cl-experiment"{kind}>{script}<p>{escape(setting)}</p>{self._render()}'
             f"<details><summary>Measurements</summary><pre>{escape(repr(self))}</pre></details></div>"
         )
         return {**(super()._repr_mimebundle_(**options) or {}), "text/plain": repr(self), "text/html": html}

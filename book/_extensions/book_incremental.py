@@ -1,0 +1,36 @@
+"""Make an incremental build produce the same pages as a clean one.
+
+Sphinx reads a page again if its file is newer than the last build, and writes only the pages that it has read. That
+misses the sidebar, the digests of the scripts, and docstrings. So this extension compares contents to decide what to
+read, and has every page written.
+"""
+
+import runpy
+from pathlib import Path
+
+ROOT = Path(__file__).resolve().parents[2]
+SETTINGS = "_config.yml", "_toc.yml", "book/references.bib", "requirements.txt"
+
+cache = runpy.run_path(str(ROOT / "tools" / "cache.py"))
+compute_digest, list_files = cache["compute_digest"], cache["list_files"]
+
+
+def list_changed_pages(app, env, added, changed, removed):
+    settings = compute_digest([*(ROOT / name for name in SETTINGS), *list_files(Path(__file__).parent)])
+    packages = compute_digest(list_files(*cache["PACKAGES"], suffixes=[".py"]))
+    previous, env.page_digests = getattr(env, "page_digests", {}), {}
+    for docname in env.found_docs:
+        source = Path(env.doc2path(docname)).read_text(encoding="utf-8")
+        uses_autodoc = ".. auto" in source
+        env.page_digests[docname] = compute_digest([source, settings, packages if uses_autodoc else ""])
+    return [docname for docname, digest in env.page_digests.items() if digest != previous.get(docname)]
+
+
+def list_all_pages(app, env):
+    return env.found_docs
+
+
+def setup(app):
+    app.connect("env-get-outdated", list_changed_pages)
+    app.connect("env-updated", list_all_pages)
+    return {"parallel_read_safe": True, "parallel_write_safe": True}

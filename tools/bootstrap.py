@@ -1,0 +1,97 @@
+"""Create or update the virtual environment in ``.venv``: ``python -m tools.bootstrap [--dev]``.
+
+Packages are installed with uv, or with pip if uv fails. This module needs only the standard library.
+"""
+
+import argparse
+import os
+import re
+import shlex
+import shutil
+import subprocess
+import sys
+from functools import partial
+
+from tools.cache import ROOT, run_if_changed
+
+VENV = ROOT / ".venv"
+PYTHON = VENV / "bin" / "python"
+PIP = [PYTHON, "-m", "pip", "--disable-pip-version-check"]
+UV, UV_REQUIREMENT = VENV / "bin" / "uv", "uv==0.13.15"
+ENGINE = ROOT / "consensus_lab" / "checker" / "exploration" / "engine" / "engine.wasm"
+
+
+def run(command, **options):
+    """Run a command in the repository's root, and capture its output."""
+    return subprocess.run(command, cwd=ROOT, stdin=subprocess.DEVNULL, capture_output=True, text=True, **options)
+
+
+def run_pip(purpose, *arguments):
+    """Run pip, and exit with a short message if it fails."""
+    command = [*PIP, *arguments]
+    if run(command).returncode:
+        sys.exit(
+            f"Could not {purpose}. This needs PyPI, so check your connection and pip's index-url setting.\n"
+            f"To see why it failed, run: {shlex.join(map(str, command))}"
+        )
+
+
+def is_environment_usable():
+    """Return whether ``.venv`` has pip and was made by the version of Python that is running."""
+    return PYTHON.exists() and run([PYTHON, "-c", "import pip, sys; print(sys.version)"]).stdout == f"{sys.version}\n"
+
+
+def create_environment():
+    print(f"Creating .venv with Python {sys.version.split()[0]}...", flush=True)
+    shutil.rmtree(VENV, ignore_errors=True)
+    if subprocess.run([sys.executable, "-m", "venv", VENV]).returncode:
+        sys.exit("Could not create .venv. This needs Python's venv module, which Debian packages as python3-venv.")
+
+
+def install_with_uv(arguments):
+    """Try to install packages with uv, and return whether that worked."""
+    if not UV.exists() and run([*PIP, "install", "--retries=1", UV_REQUIREMENT]).returncode:
+        return False
+    # uv ignores pip's settings, and must not bypass a mirror.
+    indexes = re.findall(r"\.index-url='(.+)'", run([*PIP, "config", "list"]).stdout)
+    environment = {"UV_DEFAULT_INDEX": indexes[0]} if indexes else {}  # The environment's setting is listed first.
+    return run([UV, "pip", "install", "--python", PYTHON, *arguments], env=environment | os.environ).returncode == 0
+
+
+def install(description, *arguments):
+    print(f"Installing {description}...", flush=True)
+    if not install_with_uv(arguments):
+        print("uv didn't work here, so using pip, which takes longer...", flush=True)
+        run_pip(f"install {description}", "install", *arguments)
+
+
+def install_development_tools():
+    install("the development tools", "--requirement", "requirements-dev.txt")
+    # Build matplotlib's font cache now. If that takes long, it prints a warning, which would change a cell's output.
+    run([PYTHON, "-c", "import matplotlib.font_manager"])
+
+
+def run_tool(name):
+    if status := subprocess.run([PYTHON, "-m", f"tools.{name}"], cwd=ROOT).returncode:
+        sys.exit(status)
+
+
+def main():
+    parser = argparse.ArgumentParser(description=__doc__)
+    parser.add_argument("--dev", action="store_true", help="also install the tools for testing and linting")
+    is_dev = parser.parse_args().dev
+
+    if not is_environment_usable():
+        create_environment()
+    install_requirements = partial(install, "the Python packages", "--requirement", "requirements.txt")
+    run_if_changed(install_requirements, [ROOT / "requirements.txt"], VENV / "requirements.stamp")
+    run_tool("build_scripts")
+    install_project = partial(install, "Consensus Lab", "--editable", ".")  # This compiles the engine.
+    sources = ROOT / "pyproject.toml", ROOT / "tools" / "build_engine.py", ENGINE.with_suffix(".c")
+    run_if_changed(install_project, sources, VENV / "project.stamp", [ENGINE])
+    if is_dev:
+        run_if_changed(install_development_tools, [ROOT / "requirements-dev.txt"], VENV / "dev.stamp")
+
+
+if __name__ == "__main__":
+    main()
