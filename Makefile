@@ -21,7 +21,7 @@ MAKEFLAGS += --no-builtin-rules --no-print-directory
 book: setup-book
 	@$(BIN)/python -m tools.preview $(PORT)
 
-watch: setup
+watch: setup-book
 	@$(BIN)/python -m tools.preview $(PORT) --watch
 
 html: setup-book

@@ -3,16 +3,19 @@
 import gc
 import signal
 
+import nbval.kernel
 import pytest
 
 import consensus_book.widgets  # noqa: F401  registers the book's requests and bundles
+from tools.kernels import BookKernelManager
 
-pytest_plugins = ["tests.prerequisites", "tests.browser"]
+pytest_plugins = ["tests.prerequisites", "tests.browser", "tests.sampling"]
 
 
 def pytest_configure():
     # Background jobs inherit an ignored SIGINT, which would break the Ctrl-C tests.
     signal.signal(signal.SIGINT, signal.default_int_handler)
+    nbval.kernel.KernelManager = BookKernelManager  # nbval has no option for this.
 
 
 def pytest_ignore_collect(collection_path):

@@ -34,7 +34,7 @@ def list_tracked_files():
 @pytest.mark.parametrize("name", ["README.md", "CONTRIBUTING.md"])
 def test_documented_make_targets_exist(name):
     targets = set(re.findall(r"^([\w-]+):", read("Makefile"), re.MULTILINE))
-    mentioned = set(re.findall(r"\bmake ([a-z]+)\b(?=[`\n]|  )", read(name)))
+    mentioned = set(re.findall(r"\bmake ([a-z-]+)\b(?=[`\n]|  )", read(name)))
     assert mentioned and mentioned <= targets
 
 
@@ -44,10 +44,23 @@ def test_relative_links_resolve(name):
     assert links and [path for pair in links for path in pair if path and not (ROOT / path).exists()] == []
 
 
-@pytest.mark.parametrize("name", ["requirements.txt", "requirements-dev.txt", "requirements-lite.txt"])
+def read_requirements(name):
+    """Return the lines of a requirements file, without comments, markers and included files."""
+    lines = {re.split("[#;]", line)[0].strip() for line in read(name).splitlines()}
+    return {line for line in lines if line and not line.startswith("-r ")}
+
+
+@pytest.mark.parametrize("name", sorted(path.name for path in ROOT.glob("requirements*")))
 def test_requirements_are_pinned(name):
-    lines = [line for line in read(name).splitlines() if line and not line.startswith(("#", "-r "))]
-    assert lines and [line for line in lines if not re.fullmatch(r"[\w-]+==[\w.]+(  # .+)?", line)] == []
+    lines = read_requirements(name)
+    assert lines and [line for line in lines if not re.fullmatch(r"[\w-]+==[\w.]+", line)] == []
+
+
+def test_lock_files_are_current():
+    locked, locked_for_development = map(read_requirements, ["requirements.txt", "requirements-dev.txt"])
+    assert read_requirements("requirements.in") <= locked, "run `make lock`"
+    assert read_requirements("requirements-dev.in") | locked <= locked_for_development, "run `make lock`"
+    assert set(PYPROJECT["build-system"]["requires"]) <= locked_for_development
 
 
 def test_actions_are_pinned():
@@ -63,6 +76,11 @@ def test_only_the_deploy_job_can_write():
         for job in workflow["jobs"].values():
             if "write" in job.get("permissions", {}).values():
                 assert [step.get("uses", "").partition("@")[0] for step in job["steps"]] == ["actions/deploy-pages"]
+
+
+def test_deployment_waits_for_all_the_tests():
+    jobs = yaml.safe_load(read(".github/workflows/book.yml"))["jobs"]
+    assert "make test-all" in [step.get("run") for step in jobs[jobs["deploy"]["needs"]]["steps"]]
 
 
 def test_nothing_says_to_install_from_pypi():

@@ -4,14 +4,15 @@ import argparse
 import subprocess
 import sys
 import threading
+import time
 from contextlib import suppress
 
-from tools.build import SETTINGS, SITE, build
+from tools.build import SITE, build, list_sources
 from tools.cache import ROOT
 from tools.serve import Handler, create_server
 
-WATCHED = {"book", "consensus_lab", "tools", *SETTINGS}
-GENERATED = {"__pycache__", "bundles", "engine.wasm"}
+STEPS = "tools.bootstrap", "tools.build"
+POLL_SECONDS = 0.5
 RELOAD_URL = "/_reload.js"  # The pages' policy blocks inline scripts.
 RELOAD_SCRIPT = b"""\
 setInterval(async () => {
@@ -35,14 +36,17 @@ class ReloadingHandler(Handler):
         return super().read_text(path) + (f'<script src="{RELOAD_URL}"></script>'.encode() if is_page else b"")
 
 
-def is_source(change, path):
-    parts = ROOT.joinpath(path).relative_to(ROOT).parts
-    return parts[0] in WATCHED and not any(part.startswith(".") or part in GENERATED for part in parts)
+def read_modification_times():
+    """Return when each source last changed. The bundles are left out, since the build writes them."""
+    try:
+        return {path: path.stat().st_ctime_ns for path in list_sources() if path.parent.name != "bundles"}
+    except FileNotFoundError:  # An editor is replacing a file.
+        return {}
 
 
 def rebuild():
     """Build in new processes, so that edits to the tools also take effect."""
-    for module in "tools.bootstrap", "tools.build":
+    for module in STEPS:
         if subprocess.run([sys.executable, "-m", module], cwd=ROOT).returncode:
             return print("The build failed, so the browser doesn't show your edit.", flush=True)
 
@@ -61,16 +65,17 @@ def main():
         serving.start()
         print(address, flush=True)
 
+    built = read_modification_times()
     try:
         build(start_serving)
     except SystemExit as error:
         if not serving.is_alive():
             raise
         print(f"{error}\nThe pages work, but JupyterLite doesn't.\n{address}", flush=True)
-    if options.watch:
-        from watchfiles import watch  # a development tool, which `make book` doesn't install
-
-        for _ in watch(ROOT, watch_filter=is_source):
+    while options.watch:
+        time.sleep(POLL_SECONDS)
+        if (current := read_modification_times()) != built:
+            built = current
             rebuild()
             print(address, flush=True)
     serving.join()

@@ -17,13 +17,11 @@ jobs:
       - uses: actions/setup-python@a26af69be951a213d495a4c3e4e4022e16d87065  # v5.6.0
         with:
           python-version: "3.13"
-          cache: pip
-          cache-dependency-path: requirements*.txt
       - run: make setup
       - run: .venv/bin/pytest -n 4 --timeout=0 -k "agree_on_random or agree_on_book or reduced_search_matches or preserves_stuck_states or against_naive_search" tests/checker/exploration tests/checker/verdict/test_against_naive_search.py
         env:
           EXAMPLES: "20000"
-      - run: make test  # Setting EXAMPLES also enables the exhaustive tests.
+      - run: make test-all  # Setting EXAMPLES also enables the exhaustive tests.
         env:
           EXAMPLES: "500"
           PYTEST_ADDOPTS: --timeout=0
@@ -36,6 +34,4 @@ jobs:
       - uses: actions/setup-python@a26af69be951a213d495a4c3e4e4022e16d87065  # v5.6.0
         with:
           python-version: "3.13"
-          cache: pip
-          cache-dependency-path: requirements*.txt
       - run: make soak

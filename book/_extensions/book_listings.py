@@ -75,8 +75,9 @@ def build_payload(listing):
     templates = [{"name": "", "title": f"{listing.title}, as in the chapter", "code": original}]
     for suggestion in listing.suggestions:
         code, question = suggestion.apply(original), suggestion.question
-        result = results.get(compute_key(original, code), {}).get("result")
-        templates.append({"name": question, "title": question, "code": code, "result": result})
+        templates.append({"name": question, "title": question, "code": code})
+        if recorded := results.get(compute_key(original, code)):
+            templates[-1]["result"] = recorded["result"]
     about = {"name": listing.name, "title": listing.title, "task": "", "scope": listing.scope}
     return about | {
         "bounds": [item.about for item in listing.requirements],

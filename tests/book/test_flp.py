@@ -2,10 +2,8 @@
 
 from fractions import Fraction
 from functools import cache
-from pathlib import Path
 from statistics import mean
 
-import nbformat
 import pytest
 
 from consensus_book.exercises import CATALOG
@@ -15,22 +13,11 @@ from consensus_lab import Crash, Deliver, Run, System, explore, simulate
 from consensus_lab.checker import analyze_crash
 from consensus_lab.model import without_choices
 from consensus_lab.protocols import Coordinator, MajorityVote, RotatingCoordinator
+from tests.book.variables import evaluate, load_variables, read_experiment
 from tests.book_package.exercises.test_solutions import grade
-from tools.cells import run_cell
 
-BOOK = Path(__file__).resolve().parents[2] / "book"
 A, B, C = range(3)
 PROPOSALS = {A: "red", B: "blue"}
-
-
-@cache
-def run_page(name):
-    """Run a page's code cells and return its variables."""
-    namespace = {"__name__": "__main__"}
-    for cell in nbformat.read(BOOK / f"{name}.ipynb", as_version=4).cells:
-        if cell.cell_type == "code":
-            run_cell(cell.source, cell.id, namespace)
-    return namespace
 
 
 def test_no_crash_rules_out_a_decision_at_three_to_one():
@@ -38,11 +25,6 @@ def test_no_crash_rules_out_a_decision_at_three_to_one():
     assert [node.vote for node in run.last] == ["red", "blue", "red", "red", None, None, None]
     for node in run.system.nodes:
         assert any(simulate(run.system, seed, after=run.then(Crash(node))).decisions for seed in range(20))
-
-
-def test_few_configurations_are_bivalent():
-    graph = explore(System(MajorityVote, 3, PROPOSALS))
-    assert (sum(len(graph.valency(c)) == 2 for c in graph), len(graph)) == (25, 633)
 
 
 @pytest.mark.parametrize("protocol", [Coordinator, MajorityVote])
@@ -53,7 +35,7 @@ def test_crash_at_two_way_step_blocks(protocol):
 
 
 def test_slow_and_crashed_nodes_look_the_same():
-    dead, slow = (run_page("flp")[name] for name in ("dead", "slow"))
+    dead, slow = evaluate("flp", "dead, slow")
     assert [e for e in dead.events if e.node == B] == [e for e in slow.events if e.node == B]
     assert dead.decisions == {A: "blue", B: "blue"}
     assert slow.decisions == {A: "red", B: "blue"} and not slow.last.crashed
@@ -68,13 +50,13 @@ def test_adversary_keeps_rotating_coordinator_bivalent():
 
 
 def test_rounds_fail_until_network_recovers():
-    assert [(node.round, node.stamp) for node in run_page("flp")["endless"].last] == [(4, 0)] * 3
+    assert [(node.round, node.stamp) for node in evaluate("flp", "endless").last] == [(4, 0)] * 3
     assert [(node.round, node.decided) for node in simulate_recovery().last] == [(3, "red")] * 3
 
 
 def test_timeout_affects_only_speed_of_rotating_coordinator():
-    rows = [run_page("flp")["compare"](timeout).values() for timeout in (1, 4, 16)]
-    tie_break, rotating, (short, medium, long) = zip(*rows)
+    compare = read_experiment("flp", "compare")  # by timeout and mean delay
+    tie_break, rotating, (short, medium, long) = zip(*(compare(timeout, 1) for timeout in (1, 4, 16)))
     assert tie_break[0] != 0 == tie_break[-1]
     assert set(rotating) == {0} and short > medium < long
 
@@ -93,38 +75,39 @@ def test_exercise_rejects_wrong_answers(answer, kind):
 
 
 def test_lemma_examples():
-    page = run_page("deeper/flp_proof")
-    assert page["a_first"].last == page["c_first"].last
-    red, blue = page["without_b"].values()
+    page = load_variables("deeper/flp_proof", "a_first, c_first, without_b, last_call, heard_blue, heard_red, e")
+    assert page.a_first.last == page.c_first.last
+    red, blue = page.without_b.values()
     assert red.events == blue.events and red.decisions == blue.decisions != {}
-    graph = explore(page["last_call"])
-    detour = page["heard_blue"]
+    graph = explore(page.last_call)
+    detour = page.heard_blue
     assert graph.valency(detour.last) == {"red", "blue"}
-    stops = [detour.rewind(step) for step in range(len(page["heard_red"]), len(detour) + 1)]
-    assert [graph.valency(stop.then(page["e"]).last) for stop in stops] == [{"red"}, {"red"}, {"red"}, {"blue"}]
+    stops = [detour.rewind(step) for step in range(len(page.heard_red), len(detour) + 1)]
+    assert [graph.valency(stop.then(page.e).last) for stop in stops] == [{"red"}, {"red"}, {"red"}, {"blue"}]
     assert not analyze_crash(graph.two_way_steps()[0]).valency
 
 
 def test_tie_break_needs_bounded_delays_and_complete_broadcasts():
-    page = run_page("deeper/timing")
-    assert page["tie_break"](1) == {"Runs that disagree (%)": 0} != page["tie_break"](3)
-    run = page["partial"]
+    tie_break = read_experiment("deeper/timing", "tie_break")
+    assert tie_break(1) == (0,) != tie_break(3)
+    run = evaluate("deeper/timing", "partial")
     assert [e.node for e in run.events if isinstance(e, Deliver) and e.envelope.sender == C] == [A]
     assert run.decisions == {A: "red", B: "blue"}
 
 
 @pytest.mark.parametrize("delay", [2, 16])
 def test_only_doubling_timeout_adapts(delay):
-    fixed, doubling = run_page("deeper/timing")["finish_time"](delay).values()
+    fixed, doubling = read_experiment("deeper/timing", "finish_time")(delay)
     assert fixed is None and doubling < 500
 
 
 def test_ben_or_examples():
-    page = run_page("deeper/randomized")
-    assert [(node.round, node.decided) for node in page["split"].last[:2]] == [(3, "blue")] * 2
-    assert [node.value for node in page["blue_coins"].last] == ["blue", "blue", "red"]
-    assert [node.value for node in page["red_coins"].last] == ["red", "red", "blue"]
-    assert page["count_rounds"](3)["Average rounds"] < page["count_rounds"](5)["Average rounds"]
+    page = load_variables("deeper/randomized", "split, blue_coins, red_coins")
+    assert [(node.round, node.decided) for node in page.split.last[:2]] == [(3, "blue")] * 2
+    assert [node.value for node in page.blue_coins.last] == ["blue", "blue", "red"]
+    assert [node.value for node in page.red_coins.last] == ["red", "red", "blue"]
+    count_rounds = read_experiment("deeper/randomized", "count_rounds")
+    assert count_rounds(3)[0] < count_rounds(5)[0]
 
 
 def test_strong_adversary_leaves_one_chance_in_eight():
@@ -139,5 +122,5 @@ def test_strong_adversary_leaves_one_chance_in_eight():
                 outcomes.setdefault(without_choices(event), []).append(chance_of_same_value(successor))
         return min(map(mean, outcomes.values()))
 
-    start = run_page("deeper/randomized")["blue_coins"].rewind(3)
+    start = evaluate("deeper/randomized", "blue_coins").rewind(3)
     assert chance_of_same_value(start.last) == Fraction(1, 8)

@@ -1,9 +1,6 @@
 """The runs in the replication chapter and its deeper pages do what the text says."""
 
-import json
 import re
-from pathlib import Path
-from types import SimpleNamespace
 
 import pytest
 
@@ -29,19 +26,9 @@ from consensus_lab.protocols import (
     Ship,
     raft,
 )
+from tests.book.variables import load_variables, read_experiment
 
-BOOK = Path(__file__).resolve().parents[2] / "book"
 A, B, C, ALICE, BOB = range(5)
-
-
-def run_page(page):
-    """Run a notebook's code without its widgets, and return its variables."""
-    names = {"__name__": __name__}
-    for cell in json.loads((BOOK / f"{page}.ipynb").read_text(encoding="utf-8"))["cells"]:
-        if cell["cell_type"] == "code":
-            names |= dict.fromkeys(["Exercise", "Experiment", "Figure", "Predict", "Review"], lambda *_, **__: None)
-            exec("".join(cell["source"]), names)
-    return SimpleNamespace(**names)
 
 
 def list_answers(run, client):
@@ -54,7 +41,8 @@ def with_register(protocol):
 
 @pytest.fixture(scope="module")
 def chapter():
-    return run_page("replication")
+    runs = "orders, multi, write, failover, repair, overwritten, stale, fenced, runs, history, read_during_partition"
+    return load_variables("replication", runs)
 
 
 def test_cancel_wins_on_every_replica(chapter):
@@ -125,13 +113,14 @@ def test_figures_run_the_listings(chapter):
     assert chapter.fenced.system.classes[chapter.STORAGE] is chapter.FencedStorage
 
 
-def test_timeout_trades_elections_for_failover_time(chapter):
-    (many, fast), (few, slow) = (chapter.tune(timeout).values() for timeout in (2, 40))
+def test_timeout_trades_elections_for_failover_time():
+    tune = read_experiment("replication", "tune")  # by timeout and percentage lost
+    (many, fast), (few, slow) = tune(2, 0), tune(40, 0)
     assert many > 3 and few == 1 and slow > 2 * fast
 
 
 def test_raft_safety_page():
-    page = run_page("deeper/raft_safety")
+    page = load_variables("deeper/raft_safety", "graph, endings, repair, second_case")
     assert page.graph.results
     _, *followers = figure_7().last
     assert [name for name, server in zip("abcdef", followers) if server.is_up_to_date(6, 10)] == list("abef")
@@ -140,7 +129,7 @@ def test_raft_safety_page():
 
 
 def test_raft_production_page():
-    page = run_page("deeper/raft_production")
+    page = load_variables("deeper/raft_production", "snapshot, slow_clock, read_with_lease")
     assert [server.state[0] for server in page.snapshot.last] == [40, 40, 40]
     runs = page.slow_clock, page.read_with_lease(with_register(raft.LeaseReadRaft))
     assert [linearize(extract_history(run), RegisterMachine()).status for run in runs] == ["violated", "holds"]
@@ -155,6 +144,7 @@ def test_only_multi_paxos_elects_an_outdated_server(protocol):
 
 
 def test_caspaxos_page():
-    page = run_page("deeper/caspaxos")
+    page = load_variables("deeper/caspaxos", "run")
     assert list_answers(page.run, 3) == [1, 6]
-    assert list(page.latency(1).values()) == [2, 4, 4, 6] and page.latency(3)["CASPaxos"] > 6
+    latency = read_experiment("deeper/caspaxos", "latency")  # CASPaxos is the last measurement.
+    assert latency(1) == (2, 4, 4, 6) and latency(3)[-1] > 6

@@ -5,7 +5,7 @@ import pytest
 from consensus_book.runs import deliver
 from consensus_lab import Crash, System, Timeout, explore, simulate
 from consensus_lab.protocols import MajorityVote
-from tests.book.variables import evaluate
+from tests.book.variables import evaluate, read_experiment
 
 A, B, C, D, E = range(5)
 
@@ -60,14 +60,14 @@ def test_tie_break_terminates_despite_a_crash():
 
 
 def test_longer_timeout_only_hides_the_bug():
-    try_timeout = evaluate("voting", "try_timeout")
-    (short, short_wait), (long, long_wait) = try_timeout(1).values(), try_timeout(8).values()
-    assert long == 0 != short == try_timeout(8, mean_delay=8)["Disagreements (%)"]
+    try_timeout = read_experiment("voting", "try_timeout")  # by timeout and mean delay
+    (short, short_wait), (long, long_wait) = try_timeout(1, 1), try_timeout(8, 1)
+    assert long == 0 != short == try_timeout(8, 8)[0]
     assert long_wait - short_wait == pytest.approx(7)
 
 
 def test_bigger_clusters_still_split():
-    count_splits = evaluate("voting", "count_splits")
-    two_colors = {nodes: list(count_splits(nodes).values()) for nodes in (3, 5, 7, 9)}
+    count_splits = read_experiment("voting", "count_splits")  # by nodes and colors
+    two_colors = {nodes: count_splits(nodes, 2) for nodes in (3, 5, 7, 9)}
     assert all(all_up == 0 for all_up, _ in two_colors.values()) and 15 <= two_colors[9][1] <= 25
-    assert all(percent > 50 for nodes in range(3, 10) for percent in count_splits(nodes, colors=3).values())
+    assert all(percent > 50 for nodes in range(3, 10) for percent in count_splits(nodes, 3))

@@ -1,14 +1,56 @@
-"""Access to the variables that the book's notebooks define."""
+"""Access to what the book's notebooks compute, without running them again in full."""
+
+import json
+import re
+from types import SimpleNamespace
 
 import nbformat
 
+from consensus_lab.viz.scene.compression import unpack
 from tools.cells import find_dependencies, run_cell
 from tools.notebooks import BOOK
 
+PAYLOAD = re.compile(r'data-widget="(\w+)"[^>]*><script type="application/(\w+)">(.*?)</script>')
+WIDGETS = "Exercise", "Experiment", "Figure", "Predict", "Review"
+
+
+def read_cells(page):
+    return nbformat.read(BOOK / f"{page}.ipynb", as_version=4).cells
+
+
+def load_variables(page, names):
+    """Return a notebook's variables after running only the cells that `names` depend on, without their widgets."""
+    namespace = {"__name__": "__main__"}
+    for cell in find_dependencies(names, read_cells(page)):
+        namespace |= dict.fromkeys(WIDGETS, lambda *args, **options: None)
+        run_cell(cell.source, cell.id, namespace)
+    return SimpleNamespace(**namespace)
+
 
 def evaluate(page, expression):
-    """Evaluate an expression in a notebook, running only the cells that it depends on."""
-    namespace = {"__name__": "__main__"}
-    for cell in find_dependencies(expression, nbformat.read(BOOK / f"{page}.ipynb", as_version=4).cells):
-        run_cell(cell.source, cell.id, namespace)
-    return eval(expression, namespace)
+    """Evaluate an expression in a notebook."""
+    return eval(expression, vars(load_variables(page, expression)))
+
+
+def read_payloads(cells, widget):
+    """Yield the stored payloads of one kind of widget. nbval checks that they are up to date."""
+    for cell in cells:
+        for output in cell.get("outputs", ()):
+            for kind, encoding, text in PAYLOAD.findall(output.get("data", {}).get("text/html", "")):
+                if kind == widget:
+                    yield json.loads(text) if encoding == "json" else unpack(text)
+
+
+def read_experiment(page, function):
+    """Return a stand-in for an experiment's function that looks up the stored measurements, which are rounded."""
+    cells = [cell for cell in read_cells(page) if f"Experiment({function}," in cell.source]
+    (payload,) = read_payloads(cells, "experiment")
+
+    def measure(*setting):
+        index = 0
+        for slider, value in zip(payload["sliders"], setting, strict=True):
+            index = index * len(slider["options"]) + slider["options"].index(str(value))
+        texts = (text for _, text in payload["frames"][index]["measurements"])
+        return tuple(None if text == "none" else float(text.replace(",", "")) for text in texts)
+
+    return measure

@@ -135,7 +135,7 @@ def test_rerun_matches_recorded_result(derive):
     page.get_by_text("Code and search details").click()
     page.get_by_role("button", name="Rerun the search").click()
     page.get_by_text("the same as recorded").wait_for()
-    assert page.locator(".cl-details .cl-note").inner_text().startswith("492 configurations in ")
+    assert page.locator(".cl-details .cl-note").inner_text().startswith(f"{len(DRAFTS[0].graph):,} configurations in ")
 
 
 def test_rerun_without_python_shows_notice(derive):

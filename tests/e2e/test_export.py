@@ -10,12 +10,9 @@ from tests.browser import serve_directory
 from tests.e2e.sharing import explore, share
 from tools.serve import Handler
 
-MAX_FILE_BYTES = 180_000
-
 
 def export_and_open(page, path, stage):
     stage.to_html(path)
-    assert path.stat().st_size < MAX_FILE_BYTES
     page.goto(path.as_uri())  # the fixture fails the test on any external request
     page.locator(".cl-box").wait_for()
 

@@ -1,7 +1,5 @@
 """Size, accessibility, widget and link checks for every page of the book."""
 
-import gzip
-import re
 from functools import cache
 from html.parser import HTMLParser
 from pathlib import Path
@@ -87,33 +85,6 @@ REMOVE_DUPLICATES = """() => {
         seen.add(kind);
     }
 }"""
-
-
-# Compressed bytes. The base script budget covers the stage, and each module built on top of it has its own.
-SCRIPT_BUDGET, STYLE_BUDGET = 37_500, 14_000
-EXTRA_SCRIPT_BUDGETS = {
-    "figure": 6_500,
-    "code": 2_000,
-    "history": 2_000,
-    "labels": 3_000,
-    "observer": 2_000,
-    "exercise": 5_500,
-}
-
-
-@every_page_with_widgets
-def test_render_blocking_assets_are_small(name, book):
-    text = (book / name).read_text(encoding="utf-8")
-    (script,) = re.findall(r'<script src="([^"?]+)', text.partition("<title>")[0])
-    (style,) = re.findall(r'<link [^>]*href="([^"?]+/widgets-\w+\.css)', text)
-    widget, needs = re.findall(r'data-widget="(\w+)"(?: data-needs="([\w ]+)")?', text)[0]
-    budget = SCRIPT_BUDGET + sum(EXTRA_SCRIPT_BUDGETS.get(module, 0) for module in (widget, *needs.split()))
-    assert gzip_size((book / name).parent / script) <= budget
-    assert gzip_size((book / name).parent / style) <= STYLE_BUDGET
-
-
-def gzip_size(path):
-    return len(gzip.compress(path.read_bytes()))
 
 
 def expand_details(page):

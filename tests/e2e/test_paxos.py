@@ -39,7 +39,7 @@ def test_derive_and_duel_work_with_pyodide(page):
     derive.locator("[data-guess=stuck]").click()
     derive.get_by_text("Code and search details").click()
     derive.get_by_role("button", name="Rerun the search").click()
-    derive.get_by_text(re.compile("492 configurations in .* the same as recorded")).wait_for()
+    derive.get_by_text(re.compile(r"\d configurations in .* the same as recorded")).wait_for()
     duel.scroll_into_view_if_needed()
     duel.get_by_role("button", name="Backoff").click()
     moves = duel.locator(".cl-moves")

@@ -152,7 +152,7 @@ def test_destroy_restores_fallback(graph):
 )  # fmt: skip
 def test_large_graph_is_accessible_and_fits_viewport(graph, axe, vote, options):
     page = graph(vote.payload, **options)
-    page.get_by_role("button", name="Show all 633").click()
+    page.get_by_role("button", name="Show all").click()
     page.locator(".plot").press("ArrowDown")
     assert page.evaluate("document.documentElement.scrollWidth <= innerWidth")
     assert page.evaluate("Math.max(...widget.positions.x) < document.querySelector('.plot').clientWidth")

@@ -33,7 +33,7 @@ SWITCH_NOTEBOOK = """async path => {
 
 
 def test_installed_versions_match_binder_requirements():
-    pins = re.findall(r"^([\w-]+)==(\S+)$", (ROOT / "requirements.txt").read_text(encoding="utf-8"), re.MULTILINE)
+    pins = re.findall(r"^([\w-]+)==(\S+) +# via", (ROOT / "requirements.txt").read_text(encoding="utf-8"), re.MULTILINE)
     assert pins and {name: version(name) for name, _ in pins} == dict(pins)
 
 

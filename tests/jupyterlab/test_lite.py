@@ -3,11 +3,10 @@
 Pyodide is served locally, but its compiled packages aren't, so these notebooks can't use numpy or matplotlib.
 """
 
-import importlib
 import json
-from pathlib import Path
 
 import pytest
+from book_lite import fix_launch_button
 
 from tests.browser import POLL_INTERVAL_MS, page_factory
 from tests.e2e.sharing import explore
@@ -22,7 +21,6 @@ from tests.jupyterlab.chapter import (
     wait_for_kernel,
 )
 
-ROOT = Path(__file__).resolve().parent.parent.parent
 CHAPTERS = "consensus", "voting", "flp", "paxos", "replication"
 
 
@@ -38,13 +36,11 @@ def has_lite_link(book, page):
 
 
 @pytest.mark.parametrize("ready", [True, False])
-def test_launch_button_is_relative_or_removed(ready, tmp_path, monkeypatch):
-    monkeypatch.syspath_prepend(ROOT / "book" / "_extensions")
-    extension = importlib.import_module("book_lite")
-    monkeypatch.setattr(extension, "READY", tmp_path if ready else tmp_path / "nothing")
+def test_launch_button_is_relative_or_removed(ready, monkeypatch):
+    monkeypatch.setenv("BOOK_HAS_LITE", "1" * ready)
     buttons = [{"text": name, "url": "lite/lab/index.html?path=a/b/c.ipynb"} for name in ("Binder", "JupyterLite")]
     context = {"header_buttons": [{"buttons": buttons}, {}], "pathto": lambda path, resource: f"../../{path}"}
-    extension.fix_launch_button(None, "a/b/c", "page.html", context, None)
+    fix_launch_button(None, "a/b/c", "page.html", context, None)
     urls = [button["url"] for button in buttons if button["text"] == "JupyterLite"]
     assert urls == ["../../lite/lab/index.html?path=a/b/c.ipynb"] * ready and len(buttons) == 1 + ready
 
@@ -109,6 +105,7 @@ def test_introduction_runs_and_stage_forks(lite):
     lite.wait_for_function(f"{NOTEBOOK}?.sessionContext", polling=POLL_INTERVAL_MS)
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize("chapter", CHAPTERS)
 def test_every_cell_runs(lite, chapter):
     *_, experiment = (cell for cell in assert_every_cell_runs(lite, chapter) if "\nExperiment(" in cell["source"])

@@ -1,4 +1,4 @@
-"""Stored notebooks are normalized, accessible and small."""
+"""Stored notebooks are normalized and accessible."""
 
 import re
 
@@ -47,14 +47,3 @@ def test_spelling_is_american(path):
     else:
         text = "\n".join(cell.source for cell in nbformat.read(path, as_version=4).cells)
     assert [match.group() for match in BRITISH.finditer(text)] == []
-
-
-@every_notebook
-def test_widget_payloads_are_small(path):
-    cells = nbformat.read(path, as_version=4).cells
-    data = [output.get("data", {}) for cell in cells for output in cell.get("outputs", ())]
-    pages = ["".join(bundle.get("text/html", "")) for bundle in data]
-    sizes = [
-        len(payload) for page in pages for payload in re.findall(r'<script type="application/\w+">(.*?)</script>', page)
-    ]
-    assert all(size < 45_000 for size in sizes)

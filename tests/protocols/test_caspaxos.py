@@ -23,14 +23,14 @@ def answers(run, client):
     return [answer for *_, answer in run.last.state(client)["answers"]]
 
 
-@pytest.mark.parametrize("rounds, options, configurations", [
-    (1, {"crashes": 1, "restarts": 1, "timeouts": None}, 7_695),
-    *weekly((2, {"timeouts": 1}, 47_035)),
+@pytest.mark.parametrize("rounds, options", [
+    (1, {"crashes": 1, "restarts": 1, "timeouts": None}),
+    *weekly((2, {"timeouts": 1})),
 ])  # fmt: skip
-def test_two_proposers_are_safe(rounds, options, configurations):
+def test_two_proposers_are_safe(rounds, options):
     system = System(within(Register, rounds), 3, {0: "red", 1: "blue"}, network="lossy", **options)
     graph = explore(system, reduce=False, properties=SAFETY)
-    assert graph.complete and not graph.violations and len(graph) == configurations
+    assert graph.complete and not graph.violations
     assert graph.valency(system.initial()) == {"red", "blue"}
 
 

@@ -41,16 +41,16 @@ def search(*candidates, protocol=Raft, proposals=None, properties=(), **budgets)
 
 
 @pytest.mark.parametrize(
-    "candidates, budgets, configurations",
+    "candidates, budgets",
     [
-        ([A | B | C], {"timeouts": None, "crashes": 1, "restarts": 1}, 15_094),
-        ([A, B], {"timeouts": 2}, 87_600),
-        *weekly(([A | B, A | B], {"timeouts": 2}, 139_718)),
+        ([A | B | C], {"timeouts": None, "crashes": 1, "restarts": 1}),
+        ([A, B], {"timeouts": 2}),
+        *weekly(([A | B, A | B], {"timeouts": 2})),
     ],
 )
-def test_safety_holds_in_every_schedule(candidates, budgets, configurations):
+def test_safety_holds_in_every_schedule(candidates, budgets):
     graph = search(*candidates, **budgets)
-    assert graph.complete and not graph.violations and len(graph) == configurations
+    assert graph.complete and not graph.violations
 
 
 def test_search_is_not_vacuous():

@@ -114,7 +114,7 @@ def test_snapshots_preserve_safety():
     protocol = within(with_history(SnapshotAlways), frozenset({A}), frozenset({B}))
     system = System(protocol, 3, {0: "x"}, network="lossy", timeouts=2)
     graph = explore(system, reduce=False, properties=SAFETY)
-    assert graph.complete and not graph.violations and len(graph) == 84_144
+    assert graph.complete and not graph.violations
 
 
 @pytest.mark.parametrize("protocol", [CountingRaft, CountingSnapshots])

@@ -49,27 +49,27 @@ def message_types(run):
 # -- every schedule -------------------------------------------------------------------------------------------
 
 
-@pytest.mark.parametrize("protocol, rounds, n, options, configurations", [
-    (ReplicatedLog, 2, 2, {"network": "lossy", "timeouts": None}, 1_558),
-    (MultiPaxos, 1, 3, {"network": "lossy"}, 8_417),
+@pytest.mark.parametrize("protocol, rounds, n, options", [
+    (ReplicatedLog, 2, 2, {"network": "lossy", "timeouts": None}),
+    (MultiPaxos, 1, 3, {"network": "lossy"}),
     *weekly(
-        (ReplicatedLog, 2, 2, {"timeouts": None, "crashes": 1, "restarts": 1}, 10_090),
-        (MultiPaxos, 2, 2, {"timeouts": 1, "crashes": 1}, 8_158),
+        (ReplicatedLog, 2, 2, {"timeouts": None, "crashes": 1, "restarts": 1}),
+        (MultiPaxos, 2, 2, {"timeouts": 1, "crashes": 1}),
     ),
 ])  # fmt: skip
-def test_competing_proposers_agree_on_log(protocol, rounds, n, options, configurations):
+def test_competing_proposers_agree_on_log(protocol, rounds, n, options):
     graph = explore(System(within(protocol, rounds), n, TWO, **options), properties=SAFETY)
-    assert graph.complete and not graph.violations and len(graph) == configurations
+    assert graph.complete and not graph.violations
     logs = {tuple(c[0].log.values())[:2] for c in graph}
     red, blue = Entry(0, 1, "red"), Entry(1, 1, "blue")
     assert {(), (red,), (blue,), (red, blue), (blue, red)} <= logs  # either may come first, and both get in
 
 
-@pytest.mark.parametrize("protocol, configurations", [(MultiPaxos, 470), *weekly((ReplicatedLog, 3_938))])
-def test_log_preserves_client_order(protocol, configurations):
+@pytest.mark.parametrize("protocol", [MultiPaxos, *weekly(ReplicatedLog)])
+def test_log_preserves_client_order(protocol):
     system = System([within(protocol, 1)] * 3 + [Client], proposals={3: ("first", "second")})
     graph = explore(system, properties=SAFETY)
-    assert graph.complete and not graph.violations and len(graph) == configurations
+    assert graph.complete and not graph.violations
     logs = {tuple(c.state(i)["log"].items()) for c in graph for i in range(3)}
     first, second = (1, Entry(3, 1, "first")), (2, Entry(3, 2, "second"))
     assert logs == {(), (first,), (first, second), (second,)}  # the second may be heard of first

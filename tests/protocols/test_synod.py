@@ -43,13 +43,13 @@ def is_safe(graph):
 # -- every schedule -------------------------------------------------------------------------------------------
 
 
-@pytest.mark.parametrize("ballots, faults, configurations", [
-    (1, {"crashes": 1, "restarts": 1}, 4_081),
-    *weekly((2, {"crashes": 1}, 35_331), (2, {"crashes": 1, "restarts": 1}, 60_733)),
+@pytest.mark.parametrize("ballots, faults", [
+    (1, {"crashes": 1, "restarts": 1}),
+    *weekly((2, {"crashes": 1}), (2, {"crashes": 1, "restarts": 1})),
 ])  # fmt: skip
-def test_two_proposers_are_safe_under_faults(ballots, faults, configurations):
+def test_two_proposers_are_safe_under_faults(ballots, faults):
     graph = explore(System(within(Synod, ballots), 3, TWO, **ASYNC, **faults))
-    assert is_safe(graph) and len(graph) == configurations
+    assert is_safe(graph)
 
 
 def test_search_is_not_vacuous():

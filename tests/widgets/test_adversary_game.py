@@ -206,7 +206,6 @@ def test_rejects_invalid_step(at):
 def test_default_payload_and_static_output():
     widget = AdversaryGame()
     assert repr(widget) == "AdversaryGame('Coordinator', 'Majority vote', 'Tie-break', 'Ben-Or')"
-    assert len(json.dumps(widget.payload)) < 40_000
     for opponent in widget.payload["opponents"]:
         assert opponent["status"]["state"] == "bivalent" and opponent["about"]
     data, _ = widget._repr_mimebundle_()

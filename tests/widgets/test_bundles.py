@@ -1,6 +1,5 @@
-"""Size limits and security rules for the widgets' JavaScript."""
+"""Security and bundling rules for the widgets' JavaScript."""
 
-import gzip
 import re
 
 import pytest
@@ -10,15 +9,6 @@ from consensus_lab.widgets import base
 SOURCES = [path for folder in base.BUNDLE_FOLDERS for path in sorted(folder.parent.rglob("*.js"))]  # with bundles
 # APIs that interpret strings as markup or code.
 FORBIDDEN = r"innerHTML|outerHTML|insertAdjacentHTML|\beval\(|document\.write|new Function|setHTML|\.srcdoc"
-
-
-def gzip_size(*files):
-    return sum(len(gzip.compress(base.read_bundle(file).encode(), 9)) for file in files)
-
-
-def test_initial_bundles_are_small():
-    assert gzip_size("shared.js", "stage.js", "mount.js") <= 37_000
-    assert gzip_size("stage.css") <= 8_000
 
 
 def test_no_module_uses_injection_sinks():

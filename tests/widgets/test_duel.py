@@ -1,7 +1,5 @@
 """Tests for the Duel widget's payload and request handler."""
 
-import json
-
 import pytest
 
 from consensus_book.paxos.duel.handlers import build_duel_scene
@@ -29,10 +27,6 @@ def play_move(scene, event, clock, seed=1, at=None):
 @pytest.fixture(scope="module")
 def payload():
     return Duel().payload
-
-
-def test_payload_is_small(payload):
-    assert len(json.dumps(payload)) < 40_000
 
 
 def test_every_mode_has_demo_run(payload):

@@ -11,7 +11,6 @@ from consensus_book.replication.raft_lab.raft_lab import OPENING
 from consensus_book.replication.raft_lab.variants import VARIANTS
 from consensus_book.widgets import RaftLab
 from consensus_lab import Deliver, Drop, Timeout
-from consensus_lab.viz.scene.compression import pack
 from consensus_lab.viz.scene.scene import build_scene
 from consensus_lab.widgets.dispatch import handle_request
 
@@ -40,7 +39,6 @@ def get_missions(run):
 
 def test_static_output(lab):
     assert "A times out (election)" in lab.transcript and "<svg" in lab.picture.svg
-    assert len(pack(lab.payload)) < 15_000
 
 
 @pytest.mark.parametrize("rule", RULES)

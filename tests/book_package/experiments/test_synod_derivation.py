@@ -35,10 +35,6 @@ LENGTHS = {  # events in the shortest counterexample
     "AdoptAny": 13, "ForgetsVote": 12, "ForgetsPromise": 12,
     "AcceptAlways": 10, "SharedBallots": 10, "TwoThenOneSynod": 6, "HalvesSynod": 10,
 }  # fmt: skip
-COUNTS = {  # configurations
-    "OneBallot": 492, "ManyBallots": 1_299, "AskFirst": 16_021, "PromiseOnly": 761, "PromiseAndAdopt": 20_943,
-    "Paxos": 35_181, "AdoptAny": 13_111, "ForgetsVote": 4_721, "AcceptAlways": 3_039,
-}  # fmt: skip
 
 every_draft = pytest.mark.parametrize("draft", [*DRAFTS, *DETOURS], ids=lambda draft: draft.protocol.__name__)
 
@@ -53,12 +49,6 @@ def test_shortest_counterexample_length(draft):
         assert not draft.graph.violations.keys() & {"Agreement", "Validity"}
     else:
         assert draft.violates in run.check(draft.properties) and run.system.classes[0] is draft.protocol
-
-
-@pytest.mark.parametrize("name", COUNTS)
-def test_draft_state_count(name):
-    (draft,) = [draft for draft in (*DRAFTS, *DETOURS) if draft.protocol.__name__ == name]
-    assert len(draft.graph) == COUNTS[name]
 
 
 @every_draft

@@ -1,24 +1,22 @@
 """Read the listings from the notebooks, and check them as the page does."""
 
 import json
-import re
 from functools import cache
-from pathlib import Path
 
-import nbformat
+from book_listings import build_payload, read_code
 
 from consensus_book.handlers import handle_request_json
 from consensus_book.listings import LISTINGS, Suggestion
 
-BOOK = Path(__file__).parents[3] / "book"
-
 
 @cache
 def read_listing(name):
-    """Return the source of the cell that defines a listing's class."""
-    cells = nbformat.read(BOOK / f"{LISTINGS[name].chapter}.ipynb", as_version=4).cells
-    (source,) = (c.source for c in cells if c.cell_type == "code" and re.search(rf"^class {name}\(", c.source, re.M))
-    return source
+    return read_code(LISTINGS[name])
+
+
+def read_suggested_results(name):
+    """Return the recorded result of each of a listing's suggested edits, which another test checks."""
+    return [template["result"] for template in build_payload(LISTINGS[name])["templates"][1:]]
 
 
 def edit_listing(name, old="", new=""):

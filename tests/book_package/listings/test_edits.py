@@ -8,7 +8,7 @@ from consensus_book.exercises import grader, read_template
 from consensus_book.exercises.exercise.handlers import load_namespace
 from consensus_book.listings import LISTINGS, consensus, paxos, replication, voting
 from consensus_lab import ProtocolError, explore
-from tests.book_package.listings.cells import check_listing, edit_listing, read_listing, send
+from tests.book_package.listings.cells import check_listing, edit_listing, read_listing, read_suggested_results, send
 from tests.book_package.listings.edits import AGREEMENT, ANSWERS, EDITS, PASSED, TERMINATION, VALIDITY
 from tools.cells import run_cell
 
@@ -54,8 +54,8 @@ def get_scene(result):
     "name", [listing.name for module in (consensus, voting, paxos, replication) for listing in module.LISTINGS]
 )
 def test_suggestions_have_the_intended_outcome(name):
-    for suggestion, answer in zip(LISTINGS[name].suggestions, SUGGESTED[name], strict=True):
-        assert_answer(check_listing(name, suggestion.old, suggestion.new), *answer)
+    for result, answer in zip(read_suggested_results(name), SUGGESTED[name], strict=True):
+        assert_answer(result, *answer)
 
 
 @pytest.mark.parametrize("edit", EDITS, ids=lambda edit: f"{edit[0]}: {edit[2][:40]}")

@@ -2,9 +2,9 @@
 
 import pytest
 
-from consensus_book.listings import LISTINGS, raft
+from consensus_book.listings import raft
 from consensus_lab.protocols import Raft
-from tests.book_package.listings.cells import check_listing, edit_listing, send
+from tests.book_package.listings.cells import check_listing, edit_listing, read_suggested_results, send
 from tests.book_package.listings.raft_edits import EDITS, HEADLINES
 
 INCOMPLETE_LEADER = "Leader Completeness is violated"
@@ -29,8 +29,7 @@ def get_scene(result):
     ("name", "i"), [(item.name, i) for item in raft.LISTINGS for i in range(len(item.suggestions))]
 )
 def test_each_suggestion_has_its_outcome(name, i):
-    suggestion, (headline, servers, comparison) = LISTINGS[name].suggestions[i], SUGGESTIONS[name, i]
-    result = check_listing(name, suggestion.old, suggestion.new)
+    result, (headline, servers, comparison) = read_suggested_results(name)[i], SUGGESTIONS[name, i]
     assert (result["headline"], len(get_scene(result)["names"])) == (headline, servers)
     assert result["comparison"].startswith(comparison)
     assert len(get_scene(result)["steps"]) <= 40

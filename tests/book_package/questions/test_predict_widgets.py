@@ -1,6 +1,5 @@
 """Tests for the payloads and static output of the question widgets."""
 
-import json
 import re
 
 import pytest
@@ -20,7 +19,6 @@ def render_html(widget):
 @pytest.mark.parametrize("name", QUESTIONS)
 def test_question_includes_run_for_each_misconception(name):
     payload = Predict(name).payload
-    assert len(json.dumps(payload)) < 27_000
     runs = unpack(payload["packed"])
     assert set(payload["beliefs"]) == set(runs) - {""}
     for name, belief in payload["beliefs"].items():

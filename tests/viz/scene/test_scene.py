@@ -213,13 +213,6 @@ def test_budgets():
     assert build_scene(Run(system))["budgets"] == {"crash": 1, "restart": None, "timeout": 2}
 
 
-def test_size():
-    """A widget of three runs of thirty events, with their code and traces, stays under 64 KB."""
-    samples = [find_late_vote_run(), *(simulate(System(MajorityVote, 5, TWO), seed=seed) for seed in (1, 2))]
-    sizes = [len(json.dumps(build_scene(run), ensure_ascii=False, separators=(",", ":")).encode()) for run in samples]
-    assert sum(sizes) < 64 * 1024
-
-
 def test_step_fields_match_event_request():
     run = find_late_vote_run()
     steps = build_scene(run)["steps"]

@@ -1,0 +1,91 @@
+"""Setting up the environment, with stand-ins for the installers."""
+
+import os
+import shutil
+import socket
+import subprocess
+import sys
+
+import pytest
+
+from tools import bootstrap
+from tools.cache import ROOT, list_files, run_if_changed
+
+
+@pytest.fixture
+def write_program(tmp_path, monkeypatch):
+    """Return a function that replaces the environment's python, pip or uv with a shell script."""
+    monkeypatch.setattr(bootstrap, "PYTHON", tmp_path / "python")
+    monkeypatch.setattr(bootstrap, "PIP", [tmp_path / "pip"])
+    monkeypatch.setattr(bootstrap, "UV", tmp_path / "uv")
+    monkeypatch.delenv("UV_DEFAULT_INDEX", raising=False)
+
+    def write_program(name, script):
+        (tmp_path / name).write_text(f'#!/bin/sh\necho {name} "$1" $UV_DEFAULT_INDEX >> "{tmp_path}/log"\n{script}\n')
+        (tmp_path / name).chmod(0o755)
+
+    return write_program
+
+
+@pytest.mark.parametrize(
+    ("script", "is_usable"),
+    [(f'exec "{sys.executable}" "$@"', True), ("echo 3.9.18", False), ("exit 1", False), (None, False)],
+    ids=["same Python", "other Python", "no pip", "missing"],
+)
+def test_only_a_working_environment_of_the_same_python_is_reused(script, is_usable, write_program):
+    if script:
+        write_program("python", script)
+    assert bootstrap.is_environment_usable() == is_usable
+
+
+@pytest.mark.parametrize(("status", "fallback"), [(0, []), (1, ["pip install"])])
+def test_uv_uses_the_index_of_pip_which_takes_over_if_it_fails(status, fallback, write_program, tmp_path):
+    write_program("pip", "echo \"global.extra-index-url='extra'\"; echo \"global.index-url='mirror'\"")
+    write_program("uv", f"exit {status}")
+    bootstrap.install("a package", "package")
+    assert (tmp_path / "log").read_text().splitlines() == ["pip config", "uv pip mirror", *fallback]
+
+
+def test_unreachable_pypi_is_explained(write_program):
+    write_program("pip", "echo Traceback >&2; exit 1")
+    with pytest.raises(SystemExit, match=r"^Could not install a package. This needs PyPI.*\n.*pip install package$"):
+        bootstrap.install("a package", "package")
+
+
+def test_unreachable_npm_registry_is_explained(tmp_path):
+    shutil.copytree(ROOT / "tools", tmp_path / "tools")
+    for name in "package.json", "package-lock.json":
+        shutil.copy(ROOT / name, tmp_path)
+    with socket.socket() as closed:  # A port that is bound, but not listening, refuses connections.
+        closed.bind(("127.0.0.1", 0))
+        settings = {"registry": f"http://127.0.0.1:{closed.getsockname()[1]}", "cache": tmp_path, "fetch_retries": 0}
+        environment = os.environ | {f"npm_config_{name}": str(value) for name, value in settings.items()}
+        command = [sys.executable, "-m", "tools.build_scripts"]
+        result = subprocess.run(command, cwd=tmp_path, env=environment, capture_output=True, text=True)
+    assert result.returncode and "This needs the npm registry" in result.stderr and "Traceback" not in result.stderr
+
+
+def test_old_python_is_rejected_before_anything_is_created(tmp_path):
+    shutil.copy(ROOT / "Makefile", tmp_path)
+    result = subprocess.run(["make", "book", "PYTHON=false"], cwd=tmp_path, capture_output=True, text=True)
+    assert result.returncode and "Try: make PYTHON=python3.12 book" in result.stdout
+    assert os.listdir(tmp_path) == ["Makefile"]
+
+
+def test_step_runs_again_only_after_a_change_or_a_failure(tmp_path):
+    source, output, calls = tmp_path / "sources" / "a", tmp_path / "output", []
+
+    def update(action=output.touch):
+        calls.clear()
+        run_if_changed(lambda: calls.append(action()), list_files(source.parent), tmp_path / "stamp", [output])
+        return bool(calls)
+
+    source.parent.mkdir()
+    for change in source.touch, output.unlink, lambda: source.write_text("b"), lambda: source.rename(f"{source}2"):
+        change()
+        assert [update(), update()] == [True, False]
+    source.touch()
+    with pytest.raises(SystemExit):
+        update(sys.exit)
+    source.unlink()  # The inputs are those of the last success, but the failure may have damaged its output.
+    assert update()

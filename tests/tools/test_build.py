@@ -1,0 +1,146 @@
+"""An incremental build produces the same site as a clean one. The tests edit and build a copy of the repository."""
+
+import os
+import re
+import shutil
+import subprocess
+import sys
+from contextlib import contextmanager
+from hashlib import sha256
+
+import pytest
+from playwright.sync_api import expect
+
+from tests.browser import load_page
+from tests.e2e.test_exercise import check, get_headline
+from tests.e2e.test_listings import open_editor
+from tools.build import SETTINGS
+from tools.cache import ROOT
+
+pytestmark = pytest.mark.e2e
+
+EDITS = {  # the file, its old and new text, and a built file that must show the edit
+    "prose": ("book/voting.ipynb", '"# Voting', '"# Edited voting', "book/paxos.html"),  # in the sidebar
+    "cell": ("book/paxos.ipynb", "Paxos(Node):", "Paxos(Node):  # Edited", "_static/module-listing_Paxos-*"),
+    "library": ("consensus_lab/model/node.py", "One node of a protocol", "Edited", "book/reference/api/model.html"),
+    "javascript": ("consensus_lab/widgets/experiment/experiment.js", '"Experiment"', '"Edited"', "*/module-exper*"),
+    "style": ("book/_static/book.css", "*/", "Edited */", "_static/book.css"),
+}
+
+
+class Checkout:
+    """A copy of the sources that shares the repository's installed packages."""
+
+    def __init__(self, root):
+        self.root, self.site = root, root / "_build" / "html"
+        for name in "book", "consensus_lab", "tools":
+            shutil.copytree(ROOT / name, root / name)
+        for name in *SETTINGS, "package.json", "requirements-lite.txt":
+            shutil.copy(ROOT / name, root)
+        (root / ".venv").symlink_to(ROOT / ".venv")
+        (root / "node_modules").symlink_to(ROOT / "node_modules")
+        self.environment = os.environ | {"PYTHONPATH": os.pathsep.join(map(str, [root, root / "book" / "src"]))}
+
+    def edit(self, name, old, new):
+        """Edit a file but keep its modification time, as restoring a backup does."""
+        path = self.root / name
+        text, stat = path.read_text(encoding="utf-8"), path.stat()
+        assert old in text
+        path.write_text(text.replace(old, new, 1), encoding="utf-8")
+        os.utime(path, ns=(stat.st_atime_ns, stat.st_mtime_ns))
+
+    def start(self, *arguments):
+        options = {"cwd": self.root, "env": self.environment, "stdout": subprocess.PIPE, "stderr": subprocess.STDOUT}
+        return subprocess.Popen([sys.executable, *arguments], text=True, **options)
+
+    def build(self, status=0):
+        process = self.start("-c", "from tools import build, build_scripts; build_scripts.bundle(); build.build()")
+        output, _ = process.communicate()
+        assert process.returncode == status, output
+        return output
+
+    @contextmanager
+    def preview(self, patch, *options):
+        """Serve the book as `make book` does, after running the code `patch`, and yield its URL."""
+        script = f"from tools import build, preview\n{patch}\npreview.main()"
+        with self.start("-c", script, "0", *options) as process:
+            try:
+                yield next(url[0] for line in process.stdout if (url := re.search(r"http://\S+", line)))
+            finally:
+                process.kill()
+
+    def read_site(self):
+        """Return a digest of each built file, by path."""
+        files = [path for path in self.site.rglob("*") if path.is_file()]
+        return {str(path.relative_to(self.site)): sha256(read_reproducible_part(path)).hexdigest() for path in files}
+
+
+def read_reproducible_part(path):
+    if path.suffix == ".memory":  # It holds the time and a random seed. Its name has the wheel's digest.
+        return b""
+    return re.sub(rb'"(created|last_modified)": "[^"]*"', b"", path.read_bytes())  # JupyterLite's file listings
+
+
+@pytest.fixture(scope="module")
+def checkout(book, tmp_path_factory):
+    checkout = Checkout(tmp_path_factory.mktemp("checkout"))
+    checkout.build()
+    return checkout
+
+
+@pytest.mark.sample("library")
+@pytest.mark.parametrize("kind", EDITS)
+def test_incremental_build_equals_clean_build(kind, checkout):
+    *edit, pattern = EDITS[kind]
+    checkout.edit(*edit)
+    checkout.build()
+    (path,) = checkout.site.glob(pattern)
+    assert "Edited" in path.read_text(encoding="utf-8")
+    incremental = checkout.read_site()
+    shutil.rmtree(checkout.root / "_build")
+    checkout.build()
+    assert incremental == checkout.read_site()
+
+
+def test_unchanged_pages_are_not_built_again(checkout):
+    before = checkout.read_site()
+    assert "Building the pages" not in checkout.build()
+    assert checkout.read_site() == before
+
+
+@pytest.mark.slow
+def test_warning_fails_every_build_until_it_is_fixed(checkout):
+    before, edit = checkout.read_site(), ["\n\n", "\n\n{unknown}`role`\n\n"]
+    checkout.edit("book/reference/environments.md", *edit)
+    for _ in range(2):
+        assert "unknown" in checkout.build(status=1)
+    assert checkout.read_site() == before
+    checkout.edit("book/reference/environments.md", *reversed(edit))
+    checkout.build()
+    assert checkout.read_site() == before
+
+
+@pytest.mark.slow
+def test_pages_work_before_the_extras_are_ready(checkout, new_page):
+    release = checkout.root / "release"
+    os.mkfifo(release)
+    hold_extras = "real = build.build_extras; build.build_extras = lambda *args: (open('release'), real(*args))"
+    with checkout.preview(hold_extras) as url:
+        page = new_page(logs=(), reduced_motion="reduce")  # The browser logs that the snapshot is missing.
+        load_page(page, f"{url}book/consensus.html")
+        editor = open_editor(page, "Coordinator")
+        check(editor)
+        assert get_headline(editor) == "Termination is violated" and not list(checkout.site.glob("*/*.memory"))
+        page.goto(f"{url}lite/lab/index.html?path=book/intro.ipynb")
+        page.get_by_text("JupyterLite is still being built").wait_for()
+        release.write_bytes(b"")
+        page.locator(".jp-Notebook").wait_for()
+
+
+@pytest.mark.slow
+def test_watch_reloads_the_page_after_an_edit(checkout, new_page):
+    with checkout.preview("preview.STEPS = ['tools.build']", "--watch") as url:  # The environment is shared.
+        page = new_page()
+        load_page(page, f"{url}book/reference/environments.html")
+        checkout.edit("book/reference/environments.md", "# Supported", "# Watched")
+        expect(page.locator("article h1")).to_contain_text("Watched environments")
