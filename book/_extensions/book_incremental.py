@@ -5,6 +5,7 @@ misses the sidebar, the digests of the scripts, and docstrings. So this extensio
 read, and has every page written.
 """
 
+import gc
 import runpy
 from pathlib import Path
 
@@ -31,6 +32,7 @@ def list_all_pages(app, env):
 
 
 def setup(app):
+    gc.set_threshold(200_000)  # Collections would take a sixth of the time.
     app.connect("env-get-outdated", list_changed_pages)
     app.connect("env-updated", list_all_pages)
     return {"parallel_read_safe": True, "parallel_write_safe": True}

@@ -12,8 +12,10 @@ This extension rewrites them to MyST as Sphinx reads each page.
 
 import json
 import re
+from functools import cache
 from pathlib import Path
 
+import pybtex.plugin
 import yaml
 from pybtex.database import parse_file
 from sphinx.errors import ExtensionError
@@ -79,6 +81,7 @@ def convert_page(app, docname, source):
 
 
 def setup(app):
+    pybtex.plugin.entry_points = cache(pybtex.plugin.entry_points)  # Each citation would scan all installed packages.
     app.add_config_value("book_links", (read_citation_keys(), read_terms()), "env")
     app.connect("source-read", convert_page)
     return {"parallel_read_safe": True, "parallel_write_safe": True}

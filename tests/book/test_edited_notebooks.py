@@ -45,6 +45,7 @@ def test_printed_listings_keep_their_captions(chapter):
     assert "captions no longer apply" not in (BOOK / f"{chapter}.ipynb").read_text(encoding="utf-8")
 
 
+@pytest.mark.sample("Coordinator", "Paxos: no messages", "FencedStorage")
 @pytest.mark.parametrize(("name", "edit"), EDITS, ids=[f"{name}: {edit.question}" for name, edit in EDITS])
 def test_figures_follow_an_edit_without_their_captions(name, edit):
     code = edit.apply(read_code(LISTINGS[name]))

@@ -54,6 +54,7 @@ def test_printed_code_behaves_like_the_library(seed):
     assert printed.decisions and printed.decisions == packaged.decisions
 
 
+@pytest.mark.sample("earliest vote", "no adoption")
 @pytest.mark.parametrize(
     ("old", "new"),
     [
@@ -89,6 +90,7 @@ def test_who_decides_when_the_proposer_crashes(crash_time, without, with_takeove
         assert run.decisions == dict.fromkeys(deciders, "red")
 
 
+@pytest.mark.slow
 def test_takeover_is_safe():
     protocol = evaluate("paxos", "TakesOver")
     assert check_agreement(protocol, 2, timeouts=1) == "holds"

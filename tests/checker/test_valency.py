@@ -40,6 +40,7 @@ def test_small_systems_have_known_valencies(system):
         assert None not in compute_valencies(simulate(system, seed=seed))
 
 
+@pytest.mark.slow
 @settings(max_examples=20, deadline=None)
 @given(runs())
 def test_valency_shrinks_and_includes_decisions(run):
@@ -50,6 +51,7 @@ def test_valency_shrinks_and_includes_decisions(run):
             later = values
 
 
+@pytest.mark.slow
 def test_five_node_valencies_are_known_and_deterministic():
     system = System(TieBreakVote, 5, {0: "red", 4: "blue"}, network="lossy", crashes=1)
     found = [compute_valencies(simulate(system, seed=seed, faults=[(1.2, Crash(2))], loss=0.1)) for seed in range(4)]

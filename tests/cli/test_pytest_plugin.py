@@ -88,6 +88,7 @@ def test_report():
     assert output.count("Termination is violated at step 6") == output.count("Replay: ") == 1
 
 
+@pytest.mark.slow
 def test_failure_report_summarizes_long_run(tmp_path):
     source = """
 from consensus_lab import Crash, Restart, Run, System

@@ -48,6 +48,7 @@ def get_score(page):
     return [page.locator(f".cl-number.{counter} b").inner_text() for counter in ("events", "rounds")]
 
 
+@pytest.mark.slow
 def test_outcomes_are_shown_only_as_a_hint_for_one_move(game):
     page, moves = game(Coordinator)
     assert moves.locator("[data-lead], .cl-outcome").count() == 0
@@ -128,6 +129,7 @@ def test_hint_highlights_and_explains_move(game):
     assert page.locator(".cl-number.best span").inner_text() == "stuck forever after 2 events, 1 round"
 
 
+@pytest.mark.slow
 def test_autoplay_finishes_without_setting_high_score(game):
     page, _ = game(Coordinator)
     get_button(page, "Autoplay").click()
@@ -137,6 +139,7 @@ def test_autoplay_finishes_without_setting_high_score(game):
     assert get_button(page, "Autoplay").count() == 1
 
 
+@pytest.mark.slow
 def test_autoplay_continues_until_stopped(game):
     page, moves = game({"Ben-Or": System(BenOr, 3, {0: "red", 1: "blue"})})
     page.locator(".cl-speed input").fill("3")
@@ -150,6 +153,7 @@ def test_autoplay_continues_until_stopped(game):
     wait_for_step(page, k + 1, known=False)
 
 
+@pytest.mark.slow
 def test_moves_follow_autoplay(game):
     page, moves = game({"Ben-Or": System(BenOr, 3, {0: "red", 1: "blue"})})
     page.locator(".cl-speed input").fill("3")
@@ -213,6 +217,7 @@ def test_destroy_restores_fallback(game):
     assert page.locator("#here").inner_text() == "Static fallback"
 
 
+@pytest.mark.sample("320")
 @pytest.mark.parametrize("options", [{}, {"width": 320, "color_scheme": "dark"}], ids=str)
 def test_accessible_and_fits_viewport(game, axe, options):
     page, moves = game({"Coordinator": Coordinator} | VOTE, **options)

@@ -45,6 +45,7 @@ def test_each_raft_step_starts_from_the_one_before(challenges):
     expect(last.locator(".cm-content")).to_have_text("# two")
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize("name", ["write_paxos", "write_raft"])
 def test_solution_passes_and_progress_is_shown(challenges, name):
     task, count = open_task(challenges, name), len(CATALOG[name].cases)
@@ -60,6 +61,7 @@ def test_solution_passes_and_progress_is_shown(challenges, name):
     expect(task.locator(".cl-cards").get_by_text("StartSignal")).to_have_count(0)
 
 
+@pytest.mark.slow
 def test_counterexample_plays_beside_the_code_with_a_hint(challenges):
     task = open_task(challenges, "write_raft")
     enter_code(task, read_solution("write_raft").replace('"voted_for", ', ""))  # It forgets its vote.

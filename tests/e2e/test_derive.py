@@ -44,6 +44,7 @@ def has_counterexample(page, draft):
     return count.startswith(f"{events} / {events}")
 
 
+@pytest.mark.slow
 def test_counterexamples_play_without_python(derive, widget):
     page, drafts = derive(), {draft["name"]: draft for draft in widget.payload["drafts"]}
     for name, right in zip(STEPS, [*STEPS[1:], None]):

@@ -144,6 +144,7 @@ def test_code_survives_reload_and_reset_is_undoable(page, harness_url):
     assert code.inner_text() == "# mine"
 
 
+@pytest.mark.slow
 def test_textarea_fallback_cancel_and_timeout(site, new_page):
     editor_requests = []
 

@@ -36,6 +36,7 @@ def test_every_chapter_has_an_experiment():
     assert {"consensus", "voting", "flp", "paxos", "replication"} <= {str(page) for page in PAGES}
 
 
+@pytest.mark.sample("consensus")
 @pytest.mark.parametrize("name", PAGES, ids=str)
 def test_every_slider_changes_the_plot(name, open_experiments):
     plots = []

@@ -2,6 +2,8 @@
 
 import re
 
+import pytest
+
 from consensus_lab import System, simulate, verdict
 from consensus_lab.protocols import MajorityVote
 from consensus_lab.protocols.raft.raft import Raft
@@ -35,6 +37,7 @@ def test_standalone_html_shows_image_without_javascript(new_page, tmp_path):
     assert page.locator("b").count() == 0
 
 
+@pytest.mark.slow
 def test_presentation_mode_keyboard_controls(page, tmp_path):
     export_and_open(page, tmp_path / "run.html", Stage(verdict(MajorityVote)))
     page.locator(".cl-box").focus()
@@ -51,6 +54,7 @@ def test_presentation_mode_keyboard_controls(page, tmp_path):
     page.wait_for_function("!document.querySelector('.cl-full')")
 
 
+@pytest.mark.slow
 def test_stage_embeds_cross_origin(site, new_page, tmp_path):
     page = new_page()
     page.add_init_script("navigator.clipboard.writeText = async text => { window.copied = text; }")

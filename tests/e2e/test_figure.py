@@ -21,6 +21,7 @@ def press(page, name):
     page.get_by_role("button", name=name, exact=True).click()
 
 
+@pytest.mark.sample("390")
 @every_screen
 def test_every_view_fits(show, axe, width, height, limit):
     for figure in build_figures().values():
@@ -91,6 +92,7 @@ def test_arrows_move_between_moments_and_play_reaches_the_end(show):
     caption(page).get_by_text(MOMENTS[1][1]).wait_for()
 
 
+@pytest.mark.sample(every=5)
 @pytest.mark.parametrize("name", ["ring", "spacetime", "ballots", "logs", "two rings"])
 def test_fork_replaces_the_narration_until_reset(show, name):
     page = show(build_figures()[name], reduced_motion="reduce")
@@ -123,6 +125,7 @@ def test_fork_keeps_the_partition_and_the_chips(show):
     expect(cuts).to_have_count(2)  # D and E never have a link.
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize("width", [1280, 390])
 def test_popup_does_not_cover_its_node(show, width):
     for name in ("ring", "ballots", "two logs"):
@@ -157,6 +160,7 @@ def test_run_without_narration_uses_step_captions(show):
     expect(caption(page)).to_contain_text("D proposes blue")
 
 
+@pytest.mark.sample("ring")
 @pytest.mark.parametrize("name", ["ring", "logs"])
 def test_explore_fills_the_window_and_escape_returns(show, axe, name):
     figure = build_figures()[name]
@@ -203,6 +207,7 @@ def test_stage_description_is_dropped_on_a_branch(show):
     assert page.locator(".cl-about").inner_text() == "Only C crashes."
 
 
+@pytest.mark.sample("1280")
 @every_screen
 def test_first_screen_moves_and_crashes_without_python(site, new_page, width, height, limit):
     page = new_page(width=width, height=height)

@@ -150,6 +150,7 @@ def test_overlay_causes_no_layout_shift(stage, log_scene, name):  # noqa: F811
     assert len(positions) == 1
 
 
+@pytest.mark.sample(every=4)
 @pytest.mark.parametrize("width, scheme", [(320, "dark"), (1280, "light")])
 @pytest.mark.parametrize("name", ["synod", "raft"])
 def test_overlay_is_accessible_and_fits_viewport(stage, log_scene, axe, name, width, scheme):  # noqa: F811

@@ -79,6 +79,7 @@ def runs():
     yield simulate(System(BenOr, 5, {i: "shipped" if i % 2 else "canceled" for i in range(5)}), seed=3).rewind(40)
 
 
+@pytest.mark.slow
 def test_text_does_not_overlap_or_clip(stage):  # noqa: F811
     first, *others = (Stage(run).payload for run in runs())
     page = stage(first, request="async () => ({})", width=1600, reduced_motion="reduce")

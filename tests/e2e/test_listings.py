@@ -55,6 +55,7 @@ def chapter(_paxos_chapter):
     _paxos_chapter.locator(".cl-listing-dialog").wait_for(state="detached")
 
 
+@pytest.mark.slow
 def test_violation_opens_at_the_edited_line(chapter, axe):
     editor = open_editor(chapter, "Paxos")
     assert download_code(editor) == PAXOS
@@ -82,6 +83,7 @@ def test_violation_opens_at_the_edited_line(chapter, axe):
     expect(editor.locator(".cl-stale")).to_be_visible()
 
 
+@pytest.mark.slow
 def test_doing_nothing_is_not_a_success(chapter):
     editor = open_editor(chapter, "Paxos")
     enter_code(editor, PAXOS.replace("self.broadcast(Prepare(self.ballot))", "pass"))
@@ -89,6 +91,7 @@ def test_doing_nothing_is_not_a_success(chapter):
     assert editor.locator(".cl-result").get_attribute("data-kind") == "violated"
 
 
+@pytest.mark.slow
 def test_correct_code_shows_what_was_checked_and_a_run(chapter):
     editor = open_editor(chapter, "TakesOver")
     check(editor)
@@ -128,6 +131,7 @@ def test_unsaved_edit_survives_closing_the_editor(site, page):
     expect(editor.locator(".cl-save-warning")).to_contain_text("can't save your code")
 
 
+@pytest.mark.slow
 def test_figure_leads_to_the_same_editor(chapter):
     editor = open_editor(chapter, "Paxos")
     enter_code(editor, "# mine")
@@ -143,6 +147,7 @@ def test_figure_leads_to_the_same_editor(chapter):
     expect(editor.locator(".cm-content")).to_have_text("# mine")
 
 
+@pytest.mark.sample("consensus")
 @pytest.mark.parametrize("chapter_name", dict.fromkeys(listing.chapter for listing in LISTINGS.values()))
 def test_suggestions_play_on_a_phone_without_python(chapter_name, site, new_page):
     page, requests = new_page(width=390, height=844, reduced_motion="reduce"), []

@@ -92,6 +92,7 @@ def expand_details(page):
 
 
 # The widgets' own tests cover HTTP. Browsers restrict file URLs more, so check every page that way.
+@pytest.mark.sample("http", "flp.html", "paxos.html", "raft_playground")
 @pytest.mark.parametrize(("origin", "name"), [("http", WIDGET_PAGES[0]), *(("file", name) for name in WIDGET_PAGES)])
 def test_every_widget_starts(name, origin, site, book, tab):
     page = tab()
@@ -120,6 +121,7 @@ READ_FALLBACKS = """() => Promise.all([...document.querySelectorAll("[data-widge
 }))"""
 
 
+@pytest.mark.sample(every=5)
 @every_page_with_widgets
 def test_fallbacks_render_without_javascript(name, site, tab):
     page = tab(java_script_enabled=False)

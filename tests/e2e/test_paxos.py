@@ -19,6 +19,7 @@ def page(chromium, site):
         yield page
 
 
+@pytest.mark.slow
 def test_wrong_answer_shows_counterexample(page):
     exercise = page.locator("[data-widget=exercise]").last
     scroll_to_widget(exercise)
@@ -33,6 +34,7 @@ def test_wrong_answer_shows_counterexample(page):
     exercise.get_by_role("button", name="Back to the text").click()  # the next test shares this page
 
 
+@pytest.mark.slow
 def test_derive_and_duel_work_with_pyodide(page):
     derive, duel = page.locator(".cl-derive"), page.locator(".cl-duel")
     derive.scroll_into_view_if_needed()

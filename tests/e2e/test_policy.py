@@ -66,6 +66,7 @@ def test_only_the_pages_own_inline_scripts_run(site, new_page):
     assert page.evaluate("ran") == ["print"]
 
 
+@pytest.mark.slow
 def test_readers_code_cannot_reach_another_origin(site, new_page, other_origin):
     url, received = other_origin
     page = new_page(logs=(), reduced_motion="reduce")

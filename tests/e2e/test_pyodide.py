@@ -65,6 +65,7 @@ def connect_pyodide(page, site, book, use_snapshot=True):
     )
 
 
+@pytest.mark.sample("True")
 @pytest.mark.parametrize("use_snapshot", [True, False])
 def test_pyodide_replies_match_cpython(page, site, book, use_snapshot):
     connect_pyodide(page, site, book, use_snapshot)
@@ -98,6 +99,7 @@ SPY_ON_WORKER = """{
 }"""
 
 
+@pytest.mark.slow
 def test_pyodide_warms_up_and_creates_branches(site, new_page, link):
     page = new_page(save_data=False, reduced_motion="reduce")
     page.add_init_script(SPY_ON_WORKER)

@@ -92,6 +92,7 @@ def test_mission_lost_entry(open_lab):
     assert "Leader completeness is violated" in page.locator(".cl-violation").inner_text()
 
 
+@pytest.mark.sample("2")
 @pytest.mark.parametrize("seed", range(3))
 def test_display_matches_run_after_random_actions(open_lab, seed):
     page, rng = open_lab(), random.Random(seed)
@@ -154,6 +155,7 @@ def test_failed_action_changes_nothing_and_reports_at_the_click(open_lab, python
     assert "None" in page.get_by_label("Rule turned off").input_value()
 
 
+@pytest.mark.sample("3")
 @pytest.mark.parametrize("servers", [3, 5])
 def test_search_keeps_cluster_size(open_lab, servers):
     page = open_lab()

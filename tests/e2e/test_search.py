@@ -2,6 +2,8 @@
 
 from urllib.parse import quote
 
+import pytest
+
 VOCABULARY = {  # query -> words from its definition
     "safety": "something bad never happens",
     "liveness": "something good eventually happens",
@@ -23,6 +25,7 @@ VOCABULARY = {  # query -> words from its definition
 }
 
 
+@pytest.mark.slow
 def test_terms_find_their_definitions_first(site, new_page):
     page = new_page()
     for query, words in VOCABULARY.items():

@@ -178,6 +178,7 @@ def test_list_is_hidden_without_data_or_python(stage):
     assert page.get_by_role("button", name="Can happen next").count() == 0
 
 
+@pytest.mark.slow
 def test_list_is_requested_on_user_branch(stage):
     page = stage(LOSSY)
     moves = expand_moves(page)
@@ -216,6 +217,7 @@ def fork(page, k=4):
     page.evaluate("stage.pause()")
 
 
+@pytest.mark.sample("button")
 @pytest.mark.parametrize("trigger", ["button", "Backspace", "Control+z"])
 def test_undo_reverts_changes_in_order(stage, trigger):
     page = stage()
@@ -421,6 +423,7 @@ def test_invalid_file_shows_error(stage):
         assert count_branches(page) == 1 and page.locator("main img").count() == 0
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize("width, scheme", [(320, "dark"), (892, "light")])
 def test_expanded_list_is_accessible(stage, axe, width, scheme):
     page = stage(LOSSY, width=width, color_scheme=scheme)

@@ -54,6 +54,7 @@ def test_listings_and_widgets_share_a_code_style(scheme, site, new_page):
     assert listing == widget and len({color for _, color, _ in listing}) == 4
 
 
+@pytest.mark.sample("1280")
 @pytest.mark.parametrize("width", [1280, 390])
 def test_search_opens_by_keyboard_and_finds_results(width, site, new_page):
     page = new_page(width=width)
@@ -82,6 +83,7 @@ def assert_buttons_work(frame):
     frame.locator("#pst-search-dialog[open] input").wait_for()
 
 
+@pytest.mark.sample("blocked")
 @pytest.mark.parametrize(
     "name, storage",
     [("book/glossary.html", ""), (WIDGET_PAGES[0], STORAGE_BLOCKED), (WIDGET_PAGES[0], STORAGE_FULL)],
@@ -133,6 +135,7 @@ REMOVE_DUPLICATE_WIDGETS = """document.addEventListener("first-frame", () => {
 })"""
 
 
+@pytest.mark.slow
 def test_widgets_print_as_static_content_without_answers(site, page):
     page.add_init_script(REMOVE_DUPLICATE_WIDGETS)
     load_page(page, f"{site}/book/flp.html")

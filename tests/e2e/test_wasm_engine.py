@@ -68,6 +68,7 @@ def python(site, book, page):
     return run
 
 
+@pytest.mark.slow
 def test_compiled_engine_matches_python_fallback(python):
     without, error_message, auto, compiled = python(SEARCH)
     assert [engine for engine, *_ in (without, auto, compiled)] == ["python", "compiled", "compiled"]

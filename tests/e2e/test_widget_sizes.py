@@ -24,6 +24,7 @@ def assert_fits(page, selector="#here"):
     assert page.evaluate("document.documentElement.scrollWidth <= innerWidth")
 
 
+@pytest.mark.slow
 def test_derive(screen):
     widget = Derive()
     page = screen(widget)
@@ -33,6 +34,7 @@ def test_derive(screen):
             assert_fits(page)
 
 
+@pytest.mark.slow
 def test_state_graph(screen):
     page = screen(GraphView(explore(System(MajorityVote, 3, {0: "red", 1: "blue"}))))
     assert_fits(page)
@@ -45,6 +47,7 @@ def test_state_graph(screen):
     assert page.locator(".plot").is_visible() and page.locator(".cl-fig").count() == 0
 
 
+@pytest.mark.slow
 def test_adversary_game(screen):
     page = screen(AdversaryGame([Coordinator, MajorityVote, TieBreakVote, BenOr]))
     for opponent in page.locator("[data-opponent]").all():

@@ -62,6 +62,7 @@ def run_chapter(page, path):
     assert find_errors(cells) == [] and all(cell["execution_count"] for cell in cells)
 
 
+@pytest.mark.slow
 def test_stage_produces_same_runs_as_in_book(book_runs, page):
     run_chapter(page, "book/intro.ipynb")
     assert run_session(page) == book_runs
@@ -102,6 +103,7 @@ def test_course_widgets_work_in_jupyterlab(page):
     exercise.get_by_role("button", name="Back to the text").click()
 
 
+@pytest.mark.slow
 def test_widgets_share_a_row_and_link_their_traits(page):
     run_chapter(page, "linked.ipynb")
     stage, figure = (page.locator(".widget-hbox > .cl-stage").nth(i) for i in range(2))

@@ -76,7 +76,7 @@ CALLS = {  # functions with valid arguments, which are replaced one at a time
     "StateGraph.valency": (explore(SMALL).valency, {"configuration": SMALL.initial()}),
     "StateGraph.run_to": (GRAPH.run_to, {"configuration": START}),
     "fuzz": (fuzz, {"system": SYSTEM, "schedules": 2, "seconds": 0.1}),
-    "verdict": (verdict, {"protocol": MajorityVote, "n": 2, "max_states": 50}),
+    "verdict": (verdict, {"protocol": MajorityVote, "n": 2, "max_states": 50, "schedules": 2}),
 }  # fmt: skip
 ARGUMENTS = [
     (call, name) for call, (function, _) in CALLS.items()

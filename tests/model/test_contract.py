@@ -72,6 +72,7 @@ def graph(namespace):
     return namespace["graph"]
 
 
+@pytest.mark.slow
 def test_some_seeds_decide_and_others_split(system, namespace):
     runs = [simulate(system, seed) for seed in range(20)]
     assert namespace["run"] == runs[7]

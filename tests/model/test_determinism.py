@@ -102,6 +102,7 @@ def test_output_is_independent_of_hash_seed(expected):
     assert text == expected
 
 
+@pytest.mark.slow
 def test_output_is_identical_in_pyodide(expected):
     text = run_in_pyodide(SCRIPT)
     assert find_first_difference(text, expected) is None

@@ -208,6 +208,7 @@ def test_from_json_rejects_invalid_time(time):
         Run.from_json(json.dumps(data))
 
 
+@pytest.mark.slow
 def test_from_json_does_linear_work(monkeypatch):
     class Ball(Message):
         number: int

@@ -163,6 +163,7 @@ def test_simulator_keeps_order_of_dicts_created_by_earlier_handlers():
     assert simulation.decided(0) == simulation.to_run().decisions[0] == ["b", "a"]
 
 
+@pytest.mark.slow
 def test_mutable_and_immutable_spellings_agree_under_every_hash_seed():
     outputs = {
         subprocess.check_output(

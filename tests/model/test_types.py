@@ -100,6 +100,7 @@ def test_type_error_is_reported(diagnostics, snippet):
     assert severity == "error" and TYPE_ERRORS[snippet] in message
 
 
+@pytest.mark.slow
 def test_completion_shows_message_fields():
     typed = f"{PROTOCOL}\nReply"
     (completion,) = jedi.Script(typed).complete()

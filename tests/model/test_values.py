@@ -168,6 +168,7 @@ def test_proposals_differing_only_in_type_are_rejected():
     assert type(Run(first).then(Propose(0, 1)).decisions[0]) is int
 
 
+@pytest.mark.slow
 def test_nan_and_deep_nesting_are_rejected():
     def make_deep():
         deep = ()

@@ -10,6 +10,7 @@ from tests.mutation.targets import load_targets
 TARGETS = load_targets()
 
 
+@pytest.mark.sample("change_a_vote", "hand_over", "pay_once")
 @pytest.mark.parametrize("name", [name for name, target in TARGETS.items() if FULL_SUITE or not target.is_slow])
 def test_only_harmless_mutants_pass(name):
     mutants = generate_mutants(read_solution(name))
@@ -17,6 +18,7 @@ def test_only_harmless_mutants_pass(name):
     assert mutants and passed == TARGETS[name].survivors.keys()
 
 
+@pytest.mark.sample(every=3)
 @pytest.mark.parametrize("name", TARGETS)
 def test_listed_survivors_are_mutants(name):
     assert TARGETS[name].survivors.keys() <= generate_mutants(read_solution(name)).keys()

@@ -35,6 +35,7 @@ def test_lower_ballot_can_be_chosen_after_majority_promised():
     assert builder.run.last[B].proposal == "red"
 
 
+@pytest.mark.slow
 def test_catching_all_paxos_bugs_takes_both_searches():
     def search(protocol, rounds, **faults):
         system = System(

@@ -47,11 +47,13 @@ def fuzz_consensus(protocol, restarts=3, schedules=100):
     return fuzz(system, properties=[Agreement(), Validity()], schedules=schedules * EFFORT, seconds=3600).property
 
 
+@pytest.mark.sample(every=3)
 @pytest.mark.parametrize("protocol", SYNODS)
 def test_synods_are_safe(protocol):
     assert fuzz_consensus(protocol) is None
 
 
+@pytest.mark.sample(every=5)
 @pytest.mark.parametrize("protocol", CRASH_STOP)
 def test_crash_stop_protocols_need_durable_state_to_restart(protocol):
     assert fuzz_consensus(protocol, restarts=0) is None
@@ -82,6 +84,7 @@ def simulate_register(protocol, seed):
     return simulate(system, seed, delay=constant(0.3), loss=0.02, faults=faults, until=END, max_events=20_000)
 
 
+@pytest.mark.sample(every=3)
 @pytest.mark.parametrize("protocol", STATE_MACHINES)
 def test_state_machines_are_linearizable(protocol):
     for seed in range(EFFORT):

@@ -96,6 +96,7 @@ def test_all_nodes_decide(n):
 FIVE = System(with_history(Raft), 5, {i: f"x{i}" for i in range(5)}, network="lossy")
 
 
+@pytest.mark.sample(every=4)
 @pytest.mark.parametrize("seed", range(20))
 def test_safety_holds_under_crashes_and_loss(seed):
     faults = [

@@ -28,6 +28,7 @@ BOTH = {"proposals": {0: "x", 1: "y"}}
 RESTART = {"crashes": 1, "restarts": 1}
 
 
+@pytest.mark.sample(every=3)
 @pytest.mark.parametrize(
     "protocol, candidates, faults, expected, max_states",
     [

@@ -49,6 +49,7 @@ def message_types(run):
 # -- every schedule -------------------------------------------------------------------------------------------
 
 
+@pytest.mark.sample("ReplicatedLog")
 @pytest.mark.parametrize("protocol, rounds, n, options", [
     (ReplicatedLog, 2, 2, {"network": "lossy", "timeouts": None}),
     (MultiPaxos, 1, 3, {"network": "lossy"}),

@@ -9,6 +9,7 @@ from consensus_lab.protocols import BenOr, RotatingCoordinator
 ROUNDS = (BenOr, RotatingCoordinator)
 
 
+@pytest.mark.sample("proposals0")
 @pytest.mark.parametrize("protocol", ROUNDS)
 @pytest.mark.parametrize("n, proposals", [
     (3, {0: "red", 1: "blue"}), (3, {0: "red", 1: "blue", 2: "red"}), (4, {0: "red", 2: "blue"}), (3, {1: "red"}),
@@ -30,6 +31,7 @@ def test_ben_or_decides_unanimous_value_in_first_round():
     assert all(c.state(i)["round"] <= 2 for c in graph for i in range(3))
 
 
+@pytest.mark.slow
 def test_ben_or_reaches_both_outcomes():
     graph = explore(System(BenOr, 3, {0: "red", 1: "blue"}), max_states=20_000)
     assert not graph.complete and not graph.violations

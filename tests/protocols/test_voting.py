@@ -104,6 +104,7 @@ def test_two_nodes_split_the_vote_in_six_events():
     assert votes == ["red", "blue"]
 
 
+@pytest.mark.slow
 def test_four_nodes_split_two_against_two():
     assert violated_properties(explore(System(MajorityVote, 4, TWO, network="lossy"))) == {"Termination"}
     graph = explore(System(MajorityVote, 4, TWO))  # without losses, a tie is the only way to get stuck

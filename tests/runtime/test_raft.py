@@ -69,6 +69,7 @@ def restart_all_servers(cluster):
         cluster.restart(node)
 
 
+@pytest.mark.sample("Raft-saved")
 @pytest.mark.parametrize("protocol, expected", [(Raft, "saved"), (ForgetsItsLog, None)])
 def test_write_survives_total_outage_only_with_durable_log(protocol, expected):
     writer, reader = 3, 4
@@ -79,6 +80,7 @@ def test_write_survives_total_outage_only_with_durable_log(protocol, expected):
         assert cluster.ask(reader, Get("x")).result(TIMEOUT) == expected
 
 
+@pytest.mark.slow
 def test_acknowledged_commands_survive_random_kills():
     rng, clock, history = random.Random(0), count(), []
     clients, kills = range(3, 3 + min(12, COMMANDS // 75)), 5 + COMMANDS // 10_000

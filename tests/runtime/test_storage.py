@@ -83,6 +83,7 @@ def decided_cluster(tmp_path_factory):
         yield cluster, directory, old, newest
 
 
+@pytest.mark.sample(every=5)
 @pytest.mark.parametrize("is_running", [False, True], ids=["down", "running"])
 @pytest.mark.parametrize("damage", EXPECTED_ERRORS, ids=lambda damage: damage.__name__)
 def test_restart_rejects_damaged_files(damage, is_running, decided_cluster):
@@ -102,6 +103,7 @@ def test_restart_rejects_damaged_files(damage, is_running, decided_cluster):
     copy_files(newest, directory)
 
 
+@pytest.mark.slow
 def test_storage_is_locked_against_other_processes(tmp_path):
     path = tmp_path / "x.sqlite"
     program = f"""

@@ -395,6 +395,7 @@ def test_max_events_limits_length():
     assert simulate(system, max_events=17) == simulate(system).rewind(17)
 
 
+@pytest.mark.slow
 def test_repeated_simulations_free_memory():
     alive = weakref.WeakSet()
     for seed in range(2_000):

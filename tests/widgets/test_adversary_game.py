@@ -53,6 +53,7 @@ def play_events(run, *indices):
     return run
 
 
+@pytest.mark.sample("Coordinator", "MajorityVote")
 @pytest.mark.parametrize("cls", PROTOCOLS)
 def test_moves_cover_exactly_the_enabled_events(cls):
     run = play_round(Run(make_system(cls)))
@@ -163,6 +164,7 @@ def test_hint_is_enabled_event():
     assert send_request("hint", run)["hint"] is None
 
 
+@pytest.mark.sample("Coordinator")
 @pytest.mark.parametrize("cls", [Coordinator, MajorityVote, TieBreakVote])
 def test_game_ends_against_deterministic_protocol(cls):
     run = Run(make_system(cls))

@@ -41,6 +41,7 @@ def test_static_output(lab):
     assert "A times out (election)" in lab.transcript and "<svg" in lab.picture.svg
 
 
+@pytest.mark.sample(every=3)
 @pytest.mark.parametrize("rule", RULES)
 def test_every_rule_runs_and_has_a_counterexample(rule):
     scene = build_excerpt(make_spec(rule=rule), 0, 15)["scene"]

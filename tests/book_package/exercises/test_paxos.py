@@ -219,6 +219,7 @@ def edit(name, *edits):
     return f"{CATALOG[name].starter}\n\n{code}"
 
 
+@pytest.mark.sample(every=5)
 @pytest.mark.parametrize(
     ("name", "mistake"), [(name, mistake) for mistake, (names, *_) in (UNSAFE | STALLING).items() for name in names]
 )
@@ -230,6 +231,7 @@ def test_mistake_fails_with_a_short_run_and_its_rule(name, mistake):
     assert all(len(run) <= 35 for run in outcome.runs.values())
 
 
+@pytest.mark.sample("IntegerBallots")
 @pytest.mark.parametrize(
     "protocol", [Paxos, paxos_styles.IntegerBallots, paxos_styles.EveryoneLearns, paxos_styles.RoleObjects]
 )
@@ -238,6 +240,7 @@ def test_correct_paxos_passes_in_any_style(protocol):
     assert outcome.passed, outcome
 
 
+@pytest.mark.sample(every=4)
 @pytest.mark.parametrize(
     ("style", "old", "new", "rule"),
     [
@@ -292,6 +295,7 @@ def test_wrong_quorums_fail(quorums, kind, hint):
     assert outcome.kind == kind and hint in outcome.hint, outcome
 
 
+@pytest.mark.sample("stale Accepted")
 @pytest.mark.parametrize("mistake", ["stale Accepted", "reuses a ballot after a restart", "can't outbid a higher node"])
 def test_failure_is_encoded_for_the_page(mistake):
     _, rule, *edits = (UNSAFE | STALLING)[mistake]

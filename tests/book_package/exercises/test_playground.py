@@ -119,6 +119,7 @@ def test_template_is_searched_completely_with_its_settings(name, old, new, headl
     assert search.graph.complete and search.results.headline == headline
 
 
+@pytest.mark.slow
 def test_run_that_is_stuck_after_a_loss_can_be_shown():
     result = check_code(read_template("paxos"), "playground", system={"network": "lossy", "timeouts": 1})
     assert result["headline"] == "Termination is violated" and result["stage"]["entries"]

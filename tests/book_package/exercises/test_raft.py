@@ -71,6 +71,7 @@ def test_run_opens_at_the_cause_and_a_permanent_crash_is_not_blamed():
     assert re.match(f"At step {outcome.step}, . stepped down with no election timer", outcome.hint), outcome
 
 
+@pytest.mark.sample("raft_election")
 @pytest.mark.parametrize("name", STEPS[:-1])
 def test_later_solutions_pass(name):
     later = STEPS[STEPS.index(name) + 1 :] if FULL_SUITE else STEPS[-1:]
@@ -78,17 +79,20 @@ def test_later_solutions_pass(name):
         assert (outcome := grade(name, read_solution(other))), outcome
 
 
+@pytest.mark.sample("Broadcaster")
 @pytest.mark.parametrize("name", STEPS if FULL_SUITE else STEPS[-1:])
 @pytest.mark.parametrize("protocol", STYLES)
 def test_other_styles_pass(protocol, name):
     assert (outcome := CATALOG[name].check(protocol)), outcome
 
 
+@pytest.mark.sample(every=4)
 @pytest.mark.parametrize("edits", [EMPTY_HEARTBEATS, ONE_ENTRY, SEPARATE_HEARTBEATS, LOYAL_VOTERS])
 def test_correct_variations_pass(edits):
     assert (outcome := grade("raft_commit", edit(edits))), outcome
 
 
+@pytest.mark.sample(every=5)
 @pytest.mark.parametrize("name", MISTAKES)
 def test_a_mistake_fails_with_its_rule(name):
     task, hint, edits = MISTAKES[name]
@@ -127,6 +131,7 @@ def test_breaking_the_contract_is_an_error_with_a_fix(edits, fix):
     assert result["kind"] == "error" and fix in result["why"] and "With" not in result["why"], result["why"]
 
 
+@pytest.mark.sample("heartbeats")
 @pytest.mark.parametrize("mistake", ["commits old entries", "isn't reset by heartbeats"])
 def test_a_failure_plays_and_forks_with_the_readers_class(mistake):
     task, hint, edits = MISTAKES[mistake]

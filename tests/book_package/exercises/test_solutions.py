@@ -63,6 +63,7 @@ def test_doing_nothing_fails(name):
     assert grade_protocol(name, Idle, names).kind in ("violated", "unreachable")
 
 
+@pytest.mark.slow
 def test_homework_example_grades_a_downloaded_file(tmp_path):
     (page,) = (path for path in NOTEBOOKS if path.stem == "teach_a_class")
     test = CODE.search("\n".join(cell.source for cell in nbformat.read(page, as_version=4).cells))[1]

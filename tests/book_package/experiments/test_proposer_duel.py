@@ -35,6 +35,7 @@ def test_initial_standing_is_empty():
     assert compute_standings(Run(System(Synod, 3, {0: "red"}))) == [Standing(0, 0, 0, None)]
 
 
+@pytest.mark.slow
 def test_bounded_delay_alone_does_not_end_duel():
     run = simulate_duel(EagerSynod, max_events=150)
     assert len(run) >= 150 and compute_standings(run)[-1].chosen is None and compute_standings(run)[-1].outbid >= 15

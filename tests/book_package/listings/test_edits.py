@@ -58,6 +58,7 @@ def test_suggestions_have_the_intended_outcome(name):
         assert_answer(result, *answer)
 
 
+@pytest.mark.sample(every=5)
 @pytest.mark.parametrize("edit", EDITS, ids=lambda edit: f"{edit[0]}: {edit[2][:40]}")
 def test_an_edit_gets_the_same_answer_as_from_explore(edit):
     result, code = check_listing(*edit), edit_listing(*edit)
@@ -73,6 +74,7 @@ def test_an_edit_gets_the_same_answer_as_from_explore(edit):
         assert explore_plainly(edit[0], code, unmet[0]) == expected.replace("unreachable", "violated")
 
 
+@pytest.mark.sample(every=5)
 @pytest.mark.parametrize("edit", EDITS, ids=lambda edit: f"{edit[0]}: {edit[2][:40]}")
 def test_a_failed_row_names_only_what_failed(edit):
     result = check_listing(*edit)
@@ -124,11 +126,13 @@ def test_renaming_a_field_does_not_count_as_a_different_behavior():
     assert stage["fields"] == [None] * 3
 
 
+@pytest.mark.slow
 def test_a_passing_check_shows_a_short_run_in_which_everybody_decides():
     scene = get_scene(check_listing("Paxos"))
     assert len(scene["steps"]) <= 10 and scene["steps"][-1]["caption"].endswith("Now every node has decided.")
 
 
+@pytest.mark.slow
 def test_an_edit_can_fix_one_failure_and_keep_the_other():
     last_resort = """
                 elif sorted(self.votes.values()) == ["blue", "blue", "red", "red"]:
@@ -173,6 +177,7 @@ def test_a_fork_runs_the_edited_class_and_not_its_namesake():
     assert fork["steps"][-1]["caption"] == step["caption"]
 
 
+@pytest.mark.slow
 def test_without_an_edit_to_blame_a_run_opens_where_it_went_wrong():
     stalled = check_listing("MajorityVote")
     scene, step = get_scene(stalled), stalled["stage"]["open"]["step"]

@@ -16,6 +16,7 @@ def render_html(widget):
     return data["text/html"]
 
 
+@pytest.mark.sample(every=5)
 @pytest.mark.parametrize("name", QUESTIONS)
 def test_question_includes_run_for_each_misconception(name):
     payload = Predict(name).payload

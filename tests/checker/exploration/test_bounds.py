@@ -23,6 +23,7 @@ def clock(monkeypatch):
     monkeypatch.setattr(bounds, "monotonic", count().__next__)
 
 
+@pytest.mark.slow
 @given(systems(), st.sampled_from((True, False)), st.sampled_from(ENGINES), st.integers(1, 60))
 @settings(max_examples=60)
 def test_resumed_search_matches_uninterrupted_search(system, reduce, engine, step):

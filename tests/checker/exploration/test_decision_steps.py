@@ -60,6 +60,7 @@ def test_tie_break_has_timer_race_at_every_node():
     assert {step.node for step in by_timer} == {0, 1, 2}
 
 
+@pytest.mark.slow
 def test_ben_or_has_no_two_way_step():
     graph = explore(System(BenOr, 3, PROPOSALS), max_states=20_000)
     assert graph.two_way_steps() == ()  # as far as the search went

@@ -60,9 +60,11 @@ def valency(graph, c):
         return None
 
 
+@pytest.mark.sample(every=4)
+@pytest.mark.parametrize("batch", range(4))  # Hypothesis draws other examples for each.
 @given(st.one_of(systems(), gossip_systems()), st.sampled_from(REDUCE), st.sampled_from((MAX_STATES, 40)))
-@settings(max_examples=examples(120))
-def test_engines_agree_on_random_systems(system, reduce, max_states):
+@settings(max_examples=examples(120) // 4)
+def test_engines_agree_on_random_systems(batch, system, reduce, max_states):
     assert_engines_agree(system, reduce=reduce, max_states=max_states)
 
 
@@ -77,6 +79,7 @@ ALL_CASES = [*product(NAMES, NETWORK_NAMES, REDUCE)]
 SAMPLE_CASES = [(name, NETWORK_NAMES[i % 3], REDUCE[i % 2]) for i, name in enumerate(NAMES)]
 
 
+@pytest.mark.sample(every=3)
 @pytest.mark.parametrize("name, network, reduce", weekly(*ALL_CASES) or SAMPLE_CASES)
 def test_engines_agree_on_book_protocols(name, network, reduce):
     assert_engines_agree(make_book_system(name).replace(network=network), reduce=reduce, max_states=300)

@@ -152,6 +152,7 @@ def test_reduced_search_matches_naive_search(system):
         assert graph.valency(c) == values
 
 
+@pytest.mark.sample(every=4)
 @pytest.mark.parametrize("name, network", [
     (name, network) for name in BOOK for network in NETWORK_NAMES
     if (name, network) != ("LockThenAct", "lossy")  # its queue is unbounded

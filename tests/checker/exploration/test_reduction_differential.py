@@ -191,6 +191,7 @@ def _compare_searches(start, rng):
     return len(python) < len(full), bool(reduction and reduction._kept)
 
 
+@pytest.mark.sample("20")
 @pytest.mark.parametrize("first", range(0, examples(40), BATCH_SIZE))
 def test_reduction_changes_no_answer(first, monkeypatch):
     monkeypatch.setattr(ignored_messages, "FIRST_CHECKPOINT", 10)

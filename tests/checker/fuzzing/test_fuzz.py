@@ -34,6 +34,7 @@ def test_fuzz_finds_synod_bugs(protocol):
     assert result.property == "Agreement" and result.run.violations["Agreement"].step == len(result.run)
 
 
+@pytest.mark.sample("ElectsByHalf")
 @pytest.mark.parametrize("protocol, seed", [(ElectsByHalf, 2), (VotesBlindly, 0), (AppendsBlindly, 2)])
 def test_fuzz_finds_raft_bugs(protocol, seed):
     faults = {"network": "lossy", "crashes": 2, "restarts": 2, "timeouts": None}
@@ -87,6 +88,7 @@ def test_result_is_independent_of_executor():
     assert fuzz(TIE, seed=1, **options) != serial, "the statistics differ even if the shrunk run is the same"
 
 
+@pytest.mark.slow
 def test_dask_result_matches_serial_result():
     from distributed import Client  # slow to import, so not done during collection
 
@@ -167,6 +169,7 @@ def test_proposal_that_changes_no_node_is_checked():
     assert len(fuzz(System(Deaf, 1, {0: "red"}), properties=[always(lambda c: not c.proposed)], schedules=5).run) == 1
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize("seed", range(5 if FULL_SUITE else 1))
 def test_fuzz_finds_view_change_bug(seed):
     result = fuzz(build_system(LongestLog), properties=[COMMITS_AGREE], schedules=10_000, seconds=600, seed=seed)

@@ -21,6 +21,7 @@ def test_abd_is_linearizable():
     assert graph.resume(max_states=20_000).results
 
 
+@pytest.mark.slow
 def test_every_search_finds_missing_write_back():
     system = build_system(QuorumClient)
     run = explore(system, properties=PROPERTIES, max_states=5_000, stop_on_violation=True).violations["Linearizable"]

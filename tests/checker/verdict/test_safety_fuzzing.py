@@ -18,6 +18,7 @@ NAMES = """
 """.split()
 
 
+@pytest.mark.sample(every=5)
 @pytest.mark.parametrize("protocol, options, max_steps", [
     (AdoptsOldest, {}, 12), (FastPaxosMajorities, {}, 12), (LowestStamp, {}, 12), (PROTOCOLS["AdoptAny"], {}, 16),
     (PROTOCOLS["ForgetsPromise"], {"restarts": 1}, 16),
@@ -53,6 +54,7 @@ def list_mutants(names):
     return list(cases.values())
 
 
+@pytest.mark.slow
 def test_verdict_finds_shallow_violations_in_mutants():
     cases = list_mutants(NAMES if FULL_SUITE else NAMES[:2])
     unsafe = [(mutant, n) for mutant, n in cases if has_shallow_violation(mutant.protocol, n)]

@@ -62,6 +62,7 @@ def test_verdicts_of_book_protocols(name):
     assert_first_violation(verdict(protocol, n, **options), violated, options.get("crashes", 1))
 
 
+@pytest.mark.sample(every=3)
 @pytest.mark.parametrize("protocol", INVENTED, ids=lambda protocol: protocol.__name__)
 def test_verdicts_of_flawed_protocols(protocol):
     assert_first_violation(verdict(protocol, **QUICK), protocol.violates, 1)

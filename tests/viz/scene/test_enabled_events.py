@@ -2,6 +2,7 @@
 
 import json
 
+import pytest
 from hypothesis import given
 
 from consensus_lab import Crash, Deliver, Propose, Restart, Run, System, Timeout, simulate
@@ -54,6 +55,7 @@ def test_offered_events_match_enabled_events(run):
         assert all(run.message_records[n].sent <= k for kind, n, _ in offers if kind == "deliver")
 
 
+@pytest.mark.slow
 def test_every_offered_event_can_be_applied():
     for run in (simulate(VOTE, seed=3), simulate(SPLIT, seed=1)):
         data = build_scene(run)
