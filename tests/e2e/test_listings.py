@@ -55,7 +55,6 @@ def chapter(_paxos_chapter):
     _paxos_chapter.locator(".cl-listing-dialog").wait_for(state="detached")
 
 
-@pytest.mark.slow
 def test_violation_opens_at_the_edited_line(chapter, axe):
     editor = open_editor(chapter, "Paxos")
     assert download_code(editor) == PAXOS

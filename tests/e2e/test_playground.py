@@ -1,7 +1,5 @@
 """Browser tests for the protocol playground."""
 
-import pytest
-
 from consensus_book.exercises import read_template
 from consensus_book.widgets import YourProtocol
 from tests.browser import resize
@@ -10,7 +8,6 @@ from tests.e2e.sharing import encode_link, explore
 from tests.e2e.test_exercise import check, enter_code, get_headline
 
 
-@pytest.mark.slow
 def test_custom_protocol_can_be_checked(site, new_page, axe):
     page = new_page()
     page.goto(f"{site}/book/your_protocol.html")
