@@ -41,6 +41,7 @@ def test_slow_and_crashed_nodes_look_the_same():
     assert slow.decisions == {A: "red", B: "blue"} and not slow.last.crashed
 
 
+@pytest.mark.slow
 def test_adversary_keeps_rotating_coordinator_bivalent():
     run = Run(System(RotatingCoordinator, 3, PROPOSALS, crashes=1, timeouts=None))
     for _ in range(10):
@@ -110,6 +111,7 @@ def test_ben_or_examples():
     assert count_rounds(3)[0] < count_rounds(5)[0]
 
 
+@pytest.mark.slow
 def test_strong_adversary_leaves_one_chance_in_eight():
     @cache
     def chance_of_same_value(c):

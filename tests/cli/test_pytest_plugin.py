@@ -72,6 +72,7 @@ def test_failure_report_includes_run_and_replay(tmp_path):
     assert all(str(page.relative_to(tmp_path)) in output for page in pages)
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize("body", ["assert explore(system).results", "report = explore(system).results; assert report"])
 def test_failure_report_shows_checker_report_once(tmp_path, body):
     source = f"""

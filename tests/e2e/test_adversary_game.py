@@ -102,6 +102,7 @@ def test_clicking_message_delivers_it(game):
     assert page.locator(".cl-inspector").is_hidden() and get_state(page) == "decided"
 
 
+@pytest.mark.slow
 def test_deciding_step_is_named_and_freezes_score(game):
     page, moves = game(VOTE)
     play_move(page, moves, 1, "A proposes red")

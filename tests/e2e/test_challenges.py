@@ -29,6 +29,7 @@ def open_task(page, name):
     return widget
 
 
+@pytest.mark.slow
 def test_each_raft_step_starts_from_the_one_before(challenges):
     first, second, third, last = (open_task(challenges, name) for name in RAFT_STEPS)
     enter_code(first, "# one")

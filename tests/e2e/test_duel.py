@@ -150,6 +150,7 @@ def test_destroy_restores_fallback(game):
     assert page.locator("#here").inner_text() == "Static fallback"
 
 
+@pytest.mark.sample("320")
 @pytest.mark.parametrize("options", [{}, {"width": 320, "color_scheme": "dark"}], ids=str)
 def test_accessible_and_fits_viewport(game, axe, options):
     page, moves = game(**options)

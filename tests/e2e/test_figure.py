@@ -21,7 +21,7 @@ def press(page, name):
     page.get_by_role("button", name=name, exact=True).click()
 
 
-@pytest.mark.sample("390")
+@pytest.mark.slow
 @every_screen
 def test_every_view_fits(show, axe, width, height, limit):
     for figure in build_figures().values():

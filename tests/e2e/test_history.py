@@ -94,6 +94,7 @@ def test_short_logs_show_full_commands(stage, log_scene, width):  # noqa: F811
     assert page.locator(".cl-history .chip").evaluate_all("all => all.every(e => e.scrollWidth <= e.clientWidth)")
 
 
+@pytest.mark.slow
 def test_long_logs_show_their_latest_terms_on_a_phone(stage):  # noqa: F811
     run = figure_7()
     page = show(stage, build_scene(run, valencies=False), width=390)

@@ -124,6 +124,7 @@ def test_touch_targets_are_at_least_24px(stage):  # noqa: F811
 SCALED = ["main { zoom: 1.5 }", "main { transform: scale(.6); transform-origin: 0 0 }"]
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize("style", SCALED)
 def test_clicks_account_for_css_scaling(stage, style):  # noqa: F811
     page = stage(Stage(next(runs())).payload, width=1400, height=2000, reduced_motion="reduce")

@@ -1,5 +1,6 @@
 """Tests for lazy mounting of widgets in long chapters."""
 
+import pytest
 from bs4 import BeautifulSoup
 from playwright.sync_api import expect
 
@@ -61,6 +62,7 @@ def test_visible_figure_mounts_before_theme_and_later_payloads(site, page):
     assert observed["drawn"] and 0 < observed["parsed"] < page.locator("[data-widget]").count() / 2
 
 
+@pytest.mark.slow
 def test_link_selects_widget_by_occurrence(book, site, page):
     """Four copies of a figure share a run ID."""
     html = BeautifulSoup((book / LONG_CHAPTER).read_text(encoding="utf-8"), "html.parser")
@@ -77,6 +79,7 @@ def test_link_selects_widget_by_occurrence(book, site, page):
     expect(page.locator("[data-widget=figure]").nth(3)).to_be_in_viewport(ratio=0.9)
 
 
+@pytest.mark.slow
 def test_invalid_fragment_and_payload_do_not_block_other_widgets(site, new_page):
     page = new_page(logs=())
     damage = "document.querySelectorAll('[data-widget] > script')[1].textContent = '!'"

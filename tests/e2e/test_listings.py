@@ -99,6 +99,7 @@ def test_correct_code_shows_what_was_checked_and_a_run(chapter):
     editor.locator(".cl-fig").wait_for()
 
 
+@pytest.mark.slow
 def test_edit_is_kept_and_marked_while_the_chapter_shows_the_original(site, page):
     load_page(page, f"{site}/book/paxos.html")
     editor = open_editor(page, "Paxos")

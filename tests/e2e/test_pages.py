@@ -50,12 +50,9 @@ LAZY_ASSETS = ("fontawesome.js", "searchtools", "searchindex", "language_data", 
 IS_WIDGET_MOUNTED = "!document.querySelector('[data-widget]').querySelector(':scope > script')"
 
 
-# The desktop layout is the same on every page, and the widgets' own tests cover light mode.
-@pytest.mark.parametrize(
-    ("name", "width", "scheme"), [(PAGES[0], 1280, "light"), *((name, 390, "dark") for name in PAGES)]
-)
-def test_page_is_small_responsive_and_accessible(name, width, scheme, site, tab, axe):
-    page = tab(width=width, color_scheme=scheme, reduced_motion="reduce")
+@every_page
+def test_page_loads_within_its_size_limit(name, site, tab):
+    page = tab(width=390, color_scheme="dark", reduced_motion="reduce")
     client, urls, sizes = page.context.new_cdp_session(page), [], []
     client.send("Network.enable")
     client.send("Network.setCacheDisabled", {"cacheDisabled": True})
@@ -65,13 +62,23 @@ def test_page_is_small_responsive_and_accessible(name, width, scheme, site, tab,
         load_page(page, f"{site}/{name}")
     if name in WIDGET_PAGES:  # Deferred assets load only after the first widget is mounted.
         assert page.evaluate("window.drawn")
+    assert [name for name in urls if any(part in name for part in LAZY_ASSETS)] == []
+    assert len(sizes) > 5 and sum(sizes) < MAX_PAGE_BYTES
+    client.detach()
+
+
+# The desktop layout is the same on every page, and the widgets' own tests cover light mode.
+@pytest.mark.sample("intro.html-390", "voting", "api/model")
+@pytest.mark.parametrize(
+    ("name", "width", "scheme"), [(PAGES[0], 1280, "light"), *((name, 390, "dark") for name in PAGES)]
+)
+def test_page_is_responsive_and_accessible(name, width, scheme, site, tab, axe):
+    page = tab(width=width, color_scheme=scheme, reduced_motion="reduce")
+    load_page(page, f"{site}/{name}")
     assert page.locator("html").get_attribute("data-theme") == scheme
     for viewport_width in (width, 320, width):
         resize(page, viewport_width)
         assert page.evaluate("document.documentElement.scrollWidth") == viewport_width
-    assert [name for name in urls if any(part in name for part in LAZY_ASSETS)] == []
-    assert len(sizes) > 5 and sum(sizes) < MAX_PAGE_BYTES
-    client.detach()
     page.evaluate(REMOVE_DUPLICATES)
     assert axe(page) == []
 

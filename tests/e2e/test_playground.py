@@ -1,5 +1,7 @@
 """Browser tests for the protocol playground."""
 
+import pytest
+
 from consensus_book.exercises import read_template
 from consensus_book.widgets import YourProtocol
 from tests.browser import resize
@@ -103,6 +105,7 @@ def test_tabs_stay_in_sync(page, harness_url):
     assert restore(page) == "# newer!"
 
 
+@pytest.mark.slow
 def test_tab_that_missed_a_change_keeps_a_backup_of_it(page, harness_url):
     page.add_init_script("addEventListener('storage', event => event.stopImmediatePropagation())")
     open_playground(page, harness_url)

@@ -150,6 +150,7 @@ def branch_from_start(stage):
     assert stage.locator("img").count() == 0
 
 
+@pytest.mark.slow
 def test_file_url_shows_advice_and_keeps_playback(book, page, link):
     page.goto((book / "book" / "intro.html").as_uri() + link)
     stage = page.locator(".cl-stage:has(> .cl-box)").first
@@ -162,6 +163,7 @@ def test_file_url_shows_advice_and_keeps_playback(book, page, link):
     stage.locator(".cl-count b", has_text="5").wait_for()
 
 
+@pytest.mark.slow
 def test_load_failure_keeps_playback(site, new_page):
     page = new_page()
     page.route("**/pyodide/**", lambda route: route.fulfill(status=404, body=""))

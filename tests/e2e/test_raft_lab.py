@@ -76,6 +76,7 @@ def test_missions_two_leaders_and_overwritten_entry(open_lab):
     assert not page.locator(".cl-violation").inner_text()
 
 
+@pytest.mark.slow
 def test_mission_lost_entry(open_lab):
     page = open_lab()
     choose(page, "Rule turned off", "Check the candidate's log")

@@ -48,6 +48,7 @@ def test_search_resumes_where_it_stopped(start_check):
     assert "configurations in 2 s, covering all schedules of up to" in why.inner_text()
 
 
+@pytest.mark.slow
 def test_fuzzing_does_not_extend_exhaustive_search(start_check, axe):
     page = start_check(width=390, color_scheme="dark")
     assert page.evaluate("document.documentElement.scrollWidth <= innerWidth")

@@ -345,6 +345,7 @@ INVALID_LINKS = {
 }
 
 
+@pytest.mark.slow
 def test_invalid_link_shows_error_and_keeps_run(stage):
     page = stage(fragment=INVALID_LINKS["truncated"][0])
     for name, (fragment, line) in INVALID_LINKS.items():
@@ -393,6 +394,7 @@ def upload(page, name, content):
     page.locator("input[type=file]").set_input_files({"name": name, "mimeType": "application/json", "buffer": content})
 
 
+@pytest.mark.slow
 def test_downloaded_run_can_be_reopened(stage):
     page = stage()
     fork(page)
@@ -415,6 +417,7 @@ INVALID_FILES = [
 ]  # fmt: skip
 
 
+@pytest.mark.slow
 def test_invalid_file_shows_error(stage):
     page = stage()
     for content, line in INVALID_FILES:

@@ -76,6 +76,7 @@ def test_play_advances_and_stops_at_end(stage):
     assert page.get_by_role("button", name="Play").is_visible()
 
 
+@pytest.mark.slow
 def test_playback_follows_latest_intersection_entry(page, harness_url):
     stub_observer = """window.IntersectionObserver = class extends IntersectionObserver {
         constructor(callback, options) { super(() => {}, options); window.notify = callback; }
@@ -108,6 +109,7 @@ COUNT_FRAME_REQUESTS = """async () => {
 }"""
 
 
+@pytest.mark.slow
 def test_pause_stops_animation_frames(stage):
     page = stage(sample_payload(), **ANIMATED)
     page.evaluate("stage.goTo(2, 0); stage.play()")

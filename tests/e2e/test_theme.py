@@ -16,6 +16,7 @@ STORAGE_BLOCKED = """
 STORAGE_FULL = "Storage.prototype.setItem = () => { throw new DOMException('full', 'QuotaExceededError') };"
 
 
+@pytest.mark.sample("glossary")
 @pytest.mark.parametrize("name", [WIDGET_PAGES[0], "book/glossary.html"])
 def test_icons_menus_and_tooltips_render(name, site, page):
     load_page(page, f"{site}/{name}")
@@ -46,6 +47,7 @@ READ_CODE_STYLES = """() => {
 }"""
 
 
+@pytest.mark.sample("dark")
 @pytest.mark.parametrize("scheme", ["light", "dark"])
 def test_listings_and_widgets_share_a_code_style(scheme, site, new_page):
     page = new_page(color_scheme=scheme)
@@ -161,6 +163,7 @@ def test_widgets_print_as_static_content_without_answers(site, page):
         assert "IMG" not in visible and (kind == "experiment" or "BUTTON" in visible)
 
 
+@pytest.mark.slow
 def test_layout_below_first_widget_is_deferred_except_on_reload(site, page):
     page.add_init_script("""document.addEventListener("first-widget", () => {
         window.layoutDeferred =

@@ -57,6 +57,7 @@ def test_adversary_game(screen):
         assert_fits(page)
 
 
+@pytest.mark.slow
 def test_duel(screen):
     page = screen(Duel())
     for mode in page.locator("[data-bid]").all():
@@ -67,6 +68,7 @@ def test_duel(screen):
         assert_fits(page)
 
 
+@pytest.mark.sample("phone")
 def test_exercise_result(screen):
     page = screen(Exercise("hand_over"))
     page.get_by_role("button", name="Check").click()
@@ -74,6 +76,7 @@ def test_exercise_result(screen):
     assert_fits(page, ".cl-result")
 
 
+@pytest.mark.sample("phone")
 def test_refutation(screen):
     widget = Predict("a-winner")
     page = screen(widget)

@@ -84,6 +84,7 @@ def test_some_seeds_decide_and_others_split(system, namespace):
         assert run.violations.keys() == (set() if run.decisions else {"Termination"})
 
 
+@pytest.mark.slow
 def test_search_is_complete(graph):
     assert graph.complete
     assert len(graph) > 1000

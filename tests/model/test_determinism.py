@@ -96,6 +96,7 @@ def find_first_difference(text, expected):
     return next(((line, expected_line) for line, expected_line in pairs if line != expected_line), None)
 
 
+@pytest.mark.slow
 def test_output_is_independent_of_hash_seed(expected):
     text = run_script(sys.executable, 4242)
     assert find_first_difference(text, expected) is None

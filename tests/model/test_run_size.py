@@ -50,6 +50,7 @@ def test_unclosed_string_is_scanned_once(ending):
         parse(text)
 
 
+@pytest.mark.slow
 def test_many_nodes_need_little_memory(get_peak_megabytes):
     run = Run.from_json(write_run(Shouter, 1_000, [["crash", 0, i] for i in range(1_000)]))
     assert get_peak_megabytes() < 15

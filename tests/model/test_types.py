@@ -85,6 +85,7 @@ def diagnostics(tmp_path_factory):
     return by_script
 
 
+@pytest.mark.slow
 def test_correct_protocol_has_no_diagnostics(diagnostics):
     assert diagnostics["contract"] == []
     assert [line for line, *_ in diagnostics["protocol"] if line < PROTOCOL.count("\n")] == []

@@ -111,6 +111,7 @@ def test_safety_holds_under_crashes_and_loss(seed):
 TIMES = st.floats(1, 100).map(lambda time: round(time, 1))
 
 
+@pytest.mark.slow
 @settings(max_examples=20)
 @given(
     st.integers(0, 10**6),

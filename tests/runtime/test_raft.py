@@ -34,6 +34,7 @@ def wait_for_leader(cluster):
     return leader
 
 
+@pytest.mark.slow
 def test_order_survives_leader_crash():
     with Cluster([Raft] * 3 + [Client] * 2, result_timeout=TIMEOUT) as cluster:
         at_warehouse, at_home = (Order(cluster.write_once(client, key="order 7")) for client in (3, 4))

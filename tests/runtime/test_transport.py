@@ -89,6 +89,7 @@ def test_hostile_connections_do_not_affect_nodes():
         assert cluster.processes == before
 
 
+@pytest.mark.slow
 def test_connection_flood_does_not_block_peers():
     with Cluster(Synod, n=3) as cluster, ExitStack() as connections:
         cluster.kill(1)

@@ -17,7 +17,7 @@ from tests.e2e.test_listings import open_editor
 from tools.build import SETTINGS
 from tools.cache import ROOT
 
-pytestmark = pytest.mark.e2e
+pytestmark = pytest.mark.slow
 
 EDITS = {  # the file, its old and new text, and a built file that must show the edit
     "prose": ("book/voting.ipynb", '"# Voting', '"# Edited voting', "book/paxos.html"),  # in the sidebar
@@ -88,7 +88,6 @@ def checkout(book, tmp_path_factory):
     return checkout
 
 
-@pytest.mark.sample("library")
 @pytest.mark.parametrize("kind", EDITS)
 def test_incremental_build_equals_clean_build(kind, checkout):
     *edit, pattern = EDITS[kind]
@@ -108,7 +107,6 @@ def test_unchanged_pages_are_not_built_again(checkout):
     assert checkout.read_site() == before
 
 
-@pytest.mark.slow
 def test_warning_fails_every_build_until_it_is_fixed(checkout):
     before, edit = checkout.read_site(), ["\n\n", "\n\n{unknown}`role`\n\n"]
     checkout.edit("book/reference/environments.md", *edit)
@@ -120,7 +118,6 @@ def test_warning_fails_every_build_until_it_is_fixed(checkout):
     assert checkout.read_site() == before
 
 
-@pytest.mark.slow
 def test_pages_work_before_the_extras_are_ready(checkout, new_page):
     release = checkout.root / "release"
     os.mkfifo(release)
@@ -137,7 +134,6 @@ def test_pages_work_before_the_extras_are_ready(checkout, new_page):
         page.locator(".jp-Notebook").wait_for()
 
 
-@pytest.mark.slow
 def test_watch_reloads_the_page_after_an_edit(checkout, new_page):
     with checkout.preview("preview.STEPS = ['tools.build']", "--watch") as url:  # The environment is shared.
         page = new_page()

@@ -174,6 +174,7 @@ def test_game_ends_against_deterministic_protocol(cls):
     assert reply["status"]["state"] in ("stuck", "decided")
 
 
+@pytest.mark.slow
 def test_adversary_keeps_ben_or_undecided():
     run = Run(make_system(BenOr, crashes=0))
     for rounds in (1, 2, 3):

@@ -77,6 +77,7 @@ def test_forced_timeout_fires_at_once():
     assert isinstance(run.events[-1], Timeout) and run.last[C].role == "candidate"
 
 
+@pytest.mark.sample(every=3)
 @pytest.mark.parametrize("seed", range(10))
 def test_random_actions_preserve_the_past_and_respect_cuts(seed):
     rng = random.Random(seed)

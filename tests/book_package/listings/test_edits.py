@@ -113,6 +113,7 @@ def test_max_to_min_opens_where_the_proposer_picks_the_wrong_value():
     assert result["stage"]["fields"] == [["promised", "accepted", "proposal"]] * 3
 
 
+@pytest.mark.slow
 def test_a_forgotten_promise_opens_at_the_restart():
     result = check_listing("Paxos", '("promised", "accepted")', '("accepted",)')
     assert get_scene(result)["steps"][result["stage"]["open"]["step"] - 1]["kind"] == "restart"

@@ -48,6 +48,7 @@ def test_a_mistake_is_caught(edit):
     assert (result["kind"] == "error") == (not result["lines"])
 
 
+@pytest.mark.slow
 def test_a_stall_does_not_hide_figure_8():
     result = check_listing("CountsCopies", ">= self.majority", "> self.majority")
     assert result["comparison"] == "Your edit kept Figure 8. It also stalls where the printed code doesn't."

@@ -60,10 +60,10 @@ def valency(graph, c):
         return None
 
 
-@pytest.mark.sample(every=4)
-@pytest.mark.parametrize("batch", range(4))  # Hypothesis draws other examples for each.
+@pytest.mark.sample(every=8)
+@pytest.mark.parametrize("batch", range(8))  # Hypothesis draws other examples for each.
 @given(st.one_of(systems(), gossip_systems()), st.sampled_from(REDUCE), st.sampled_from((MAX_STATES, 40)))
-@settings(max_examples=examples(120) // 4)
+@settings(max_examples=examples(120) // 8 or 1)
 def test_engines_agree_on_random_systems(batch, system, reduce, max_states):
     assert_engines_agree(system, reduce=reduce, max_states=max_states)
 

@@ -250,6 +250,7 @@ def test_bounded_search_is_sound_and_reported_incomplete(system, max_states):
         assert graph.complete or (system.proposals and valency >= set(system.proposals.values()))
 
 
+@pytest.mark.slow
 @given(systems())
 @settings(max_examples=20)
 def test_search_is_deterministic(system):

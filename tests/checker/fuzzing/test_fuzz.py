@@ -194,6 +194,7 @@ def test_novelty_search_exhausts_small_system():
     assert search.events == sum(len(system.enabled_events(c)) for c in configurations)
 
 
+@pytest.mark.slow
 def test_rival_leaders_expose_figure_8():
     system = plain_raft.build_system(plain_raft.Figure8)
     result, _, _ = check_schedules(system, plain_raft.PROPERTIES, 1, range(500, 600))

@@ -325,6 +325,7 @@ def test_conflict_is_minimal(name, clients):
     assert "".join(op.client for op in linearize(history, machine).conflict) == clients
 
 
+@pytest.mark.sample("map")
 @pytest.mark.parametrize("name", ["compare and set", "map"])
 def test_long_history_needs_few_states_per_operation(name, monkeypatch):
     machine, command = WORKLOADS[name]

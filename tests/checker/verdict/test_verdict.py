@@ -56,6 +56,7 @@ def assert_first_violation(report, name, crashes):
         assert sum(isinstance(event, Crash) for event in run.events) <= crashes
 
 
+@pytest.mark.sample(every=2)
 @pytest.mark.parametrize("name", BOOK)
 def test_verdicts_of_book_protocols(name):
     protocol, n, options, violated = BOOK[name]

@@ -94,6 +94,7 @@ print(hashlib.sha256(picture.svg.encode()).hexdigest())
 """
 
 
+@pytest.mark.slow
 def test_plots_are_reproducible():
     """Compare this process with a subprocess."""
     with redirect_stdout(io.StringIO()) as local:

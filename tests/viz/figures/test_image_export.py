@@ -15,6 +15,7 @@ SYSTEM = System(MajorityVote, 4, {0: "red", 3: "blue"}, crashes=1)
 RUN = simulate(SYSTEM, seed=7).rewind(8).then(Crash(1))
 
 
+@pytest.mark.slow
 def test_image_export_is_deterministic():
     stage = Stage(RUN, title="A <vote>")
     text = stage.to_svg(9)

@@ -78,6 +78,7 @@ def test_scene_is_valid_for_arbitrary_runs(run):
     assert Run.from_json(json.dumps(data["run"]), Coin) == run
 
 
+@pytest.mark.sample(every=3)
 @pytest.mark.parametrize("system", list(systems()), ids=str)
 def test_scene_is_valid_for_simulations(system):
     for seed in range(2):

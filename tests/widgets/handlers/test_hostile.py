@@ -229,6 +229,7 @@ def test_invalid_json_returns_error(text):
     assert set(json.loads(handle_request_json(text))) == {"error"}
 
 
+@pytest.mark.slow
 def test_mutated_requests_do_not_crash_handlers(assert_unaffected):
     rng = random.Random(17)
     run = VALID_REQUEST["run"]

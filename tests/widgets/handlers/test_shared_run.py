@@ -102,6 +102,7 @@ def test_open_run_handles_arbitrary_json(value):
     open_run(value)
 
 
+@pytest.mark.slow
 def test_message_flood_is_rejected_before_building_scene(monkeypatch):
     flood = [["propose", 0.0, k % 30, "red"] for k in range(666)]
     system = encode_run(simulate(System(MajorityVote, 30, {0: "red"}), max_events=0))["system"]
