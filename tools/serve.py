@@ -29,6 +29,8 @@ def is_local(host):
 class Handler(SimpleHTTPRequestHandler):
     """A static file handler that compresses text and rejects symlinks out of its root."""
 
+    etag = None
+
     def log_message(self, *args):
         pass
 
@@ -40,6 +42,8 @@ class Handler(SimpleHTTPRequestHandler):
 
     def end_headers(self):
         self.send_header("Cache-Control", "no-cache")
+        if self.etag:
+            self.send_header("ETag", self.etag)
         super().end_headers()
 
     def send_head(self):
@@ -54,6 +58,12 @@ class Handler(SimpleHTTPRequestHandler):
             return self.send_error(HTTPStatus.BAD_REQUEST, "Invalid path")
         if stat is None:
             return self.send_error(HTTPStatus.NOT_FOUND, "File not found")
+        # A build can replace a file with an older one, so a date doesn't say whether the browser's copy is current.
+        del self.headers["If-Modified-Since"]
+        self.etag = f'W/"{stat.st_mtime_ns}-{stat.st_size}"' if os.path.isfile(path) else None
+        if self.etag and self.headers.get("If-None-Match") == self.etag:
+            self.send_response(HTTPStatus.NOT_MODIFIED)
+            return self.end_headers()
         if self.should_compress(path, stat):
             return self.send_compressed(path, stat)
         return super().send_head()
@@ -69,7 +79,6 @@ class Handler(SimpleHTTPRequestHandler):
             path.endswith(TEXT_SUFFIXES)
             and stat.st_size > MIN_GZIP_BYTES
             and "gzip" in self.headers.get("Accept-Encoding", "")
-            and "If-Modified-Since" not in self.headers  # The base class handles conditional requests.
         )
 
     def read_text(self, path):

@@ -2,6 +2,7 @@
 
 import gzip
 import http.client
+import os
 from contextlib import contextmanager
 from urllib.parse import urlsplit
 
@@ -57,13 +58,18 @@ def test_text_is_compressed_if_client_accepts_gzip(folder):
         assert head.status == 200 and body == b""
 
 
-def test_modified_file_invalidates_cache(folder):
+@pytest.mark.parametrize("seconds", [-1000, 1000], ids=["older", "newer"])
+@pytest.mark.parametrize("path", ["/", "/index.html"])
+def test_replaced_file_invalidates_cache(folder, path, seconds):
+    page = folder / "index.html"
+    modified = page.stat().st_mtime + seconds
     with http_client(folder) as fetch:
-        first, _ = fetch("/index.html", Accept_Encoding="gzip")
-        cached, body = fetch("/index.html", Accept_Encoding="gzip", If_Modified_Since=first.headers["Last-Modified"])
-        assert cached.status == 304 and body == b""
-        (folder / "index.html").write_text(TEXT.upper(), encoding="utf-8")
-        assert gzip.decompress(fetch("/index.html", Accept_Encoding="gzip")[1]).decode() == TEXT.upper()
+        first = fetch(path)[0].headers
+        validators = {"If_Modified_Since": first["Last-Modified"], "If_None_Match": first.get("ETag", "")}
+        assert fetch(path, **validators)[0].status == (304 if path == "/index.html" else 200)
+        page.write_text(TEXT.upper(), encoding="utf-8")
+        os.utime(page, (modified, modified))
+        assert fetch(path, **validators)[1].decode() == TEXT.upper()
 
 
 @pytest.mark.parametrize("encoding", ["gzip", "identity"])
