@@ -9,6 +9,7 @@ from tests.book.variables import read_payloads
 from tests.pyodide import run_in_pyodide
 from tools.notebooks import NOTEBOOKS
 
+FIGURE_NOTEBOOKS = [path for path in NOTEBOOKS if r"data-widget=\"figure" in path.read_text(encoding="utf-8")]
 # One Pyodide serves all the pages. It imports the packages anew for each, so that no page sees another's classes.
 REPLAY = """
 import importlib, json, sys
@@ -28,9 +29,9 @@ for page, payloads in json.loads(PAGES).items():
 
 
 @pytest.mark.sample("book")
-@pytest.mark.parametrize("folder", sorted({path.parent for path in NOTEBOOKS}), ids=lambda folder: folder.name)
+@pytest.mark.parametrize("folder", sorted({path.parent for path in FIGURE_NOTEBOOKS}), ids=lambda folder: folder.name)
 def test_figures_replay_in_pyodide(folder):
-    notebooks = {path.stem: nbformat.read(path, as_version=4) for path in NOTEBOOKS if path.parent == folder}
-    pages = {name: payloads for name in notebooks if (payloads := [*read_payloads(notebooks[name].cells, "figure")])}
-    assert pages
+    notebooks = {path.stem: nbformat.read(path, as_version=4) for path in FIGURE_NOTEBOOKS if path.parent == folder}
+    pages = {name: [*read_payloads(notebook.cells, "figure")] for name, notebook in notebooks.items()}
+    assert all(pages.values())
     assert run_in_pyodide(f"PAGES = {json.dumps(pages)!r}{REPLAY}") == ""

@@ -21,7 +21,7 @@ pytestmark = pytest.mark.slow
 
 EDITS = {  # the file, its old and new text, and a built file that must show the edit
     "prose": ("book/voting.ipynb", '"# Voting', '"# Edited voting', "book/paxos.html"),  # in the sidebar
-    "cell": ("book/paxos.ipynb", "Paxos(Node):", "Paxos(Node):  # Edited", "_static/module-listing_Paxos-*"),
+    "cell": ("book/paxos.ipynb", ' "class Paxos(Node):', ' "class Paxos(Node):  # Edited', "*/*-listing_Paxos-*"),
     "library": ("consensus_lab/model/node.py", "One node of a protocol", "Edited", "book/reference/api/model.html"),
     "javascript": ("consensus_lab/widgets/experiment/experiment.js", '"Experiment"', '"Edited"', "*/module-exper*"),
     "style": ("book/_static/book.css", "*/", "Edited */", "_static/book.css"),
@@ -134,9 +134,10 @@ def test_pages_work_before_the_extras_are_ready(checkout, new_page):
         page.locator(".jp-Notebook").wait_for()
 
 
-def test_watch_reloads_the_page_after_an_edit(checkout, new_page):
+def test_watch_reloads_the_page_after_each_edit(checkout, new_page):
     with checkout.preview("preview.STEPS = ['tools.build']", "--watch") as url:  # The environment is shared.
         page = new_page()
         load_page(page, f"{url}book/reference/environments.html")
-        checkout.edit("book/reference/environments.md", "# Supported", "# Watched")
-        expect(page.locator("article h1")).to_contain_text("Watched environments")
+        for old, new in ("Supported", "Edited"), ("Edited", "Watched"):
+            checkout.edit("book/reference/environments.md", f"# {old}", f"# {new}")
+            expect(page.locator("article h1")).to_contain_text(f"{new} environments")
