@@ -54,8 +54,9 @@ def test_buggy_protocol_fails_and_fixed_one_passes(exercise):
     check(exercise)
     assert get_headline(exercise) == "Agreement is violated"
     assert exercise.locator(".cl-lines .violated").inner_text().endswith("a move at any time")
+    enter_code(exercise, "class Unfinished(")
     stage = explore(exercise)
-    stage.get_by_role("button", name="Simulate from here").click()  # creates a branch using the reader's code
+    stage.get_by_role("button", name="Simulate from here").click()  # creates a branch using the code that was checked
     stage.locator(".cl-branches [data-branch]").nth(1).wait_for()
     exercise.get_by_role("button", name="Back to the text").click()
     enter_code(exercise, FIXED)

@@ -105,7 +105,6 @@ def grade_variant(name, old, new):
     return grade(name, f"{CATALOG[name].starter}\n\n{solution.replace(old, new)}")
 
 
-@pytest.mark.sample(every=4)
 @pytest.mark.parametrize(("name", "bug"), [(name, bug) for name, bugs in WRONG_ANSWERS.items() for bug in bugs])
 def test_wrong_answer_fails_with_relevant_hint(name, bug):
     old, new, hint = WRONG_ANSWERS[name][bug]

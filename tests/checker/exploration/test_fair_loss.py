@@ -244,9 +244,15 @@ def test_a_finite_timeout_budget_cannot_outlast_the_losses():
     assert result.status == "inconclusive" and "timeouts=None" in result.reason
 
 
-def test_the_signal_that_starts_a_node_is_never_lost():
-    class Undecided(SendOnce):
+@pytest.mark.parametrize("has_timer", [False, True])
+def test_the_signal_that_starts_a_node_is_never_lost(has_timer):
+    class Undecided(Node):
         def start(self):
             self.decide(self.choose(["red", "blue"]))
+            self.timeout("tick")
 
-    assert explore(System(Undecided, 2, network="lossy"), properties=[Termination()]).results
+        def timeout(self, name):
+            if has_timer:  # One node can now cycle while the other waits to start.
+                self.set_timer(name)
+
+    assert explore(System(Undecided, 2, network="lossy", timeouts=None), properties=[Termination()]).results

@@ -106,6 +106,12 @@ KNOWN = {
         ("B", Read(), None, "     |--|      "),
         ("C", Read(), 1, "           |--| "),
     )),
+    "a pending write may take effect after a later one": (True, RegisterMachine(), timeline(
+        ("A", Write(1), None, "|-------------------"),
+        ("B", Write(2), 2, " |--------------|   "),
+        ("C", Read(), 2, "   |-|              "),
+        ("C", Read(), 1, "         |-|        "),
+    )),
     "a pending write cannot take effect twice": (False, RegisterMachine(), timeline(
         ("A", Write(1), None, "|-------------------"),
         ("B", Read(), 1, "  |-|              "),
