@@ -26,3 +26,11 @@ def explore(page):
     stage.locator(".grip").press("Home")
     stage.locator("[data-do=start]:disabled").wait_for()
     return stage
+
+
+def simulate_branch(stage):
+    """Press "Simulate from here" and wait for a new branch. A counterexample already has two."""
+    branches = stage.locator(".cl-branches [data-branch]")
+    count = max(branches.count(), 1)
+    stage.get_by_role("button", name="Simulate from here").click()
+    branches.nth(count).wait_for()

@@ -9,7 +9,7 @@ from consensus_book.widgets import Exercise, YourProtocol
 from tests.book_package.exercises.test_solutions import read_solution
 from tests.browser import page_factory, scroll_to_widget
 from tests.e2e.harness import open_widget
-from tests.e2e.sharing import explore
+from tests.e2e.sharing import explore, simulate_branch
 from tests.test_front_ends import TABLE
 
 FIXED = f"{CATALOG['hand_over'].starter}\n\n{read_solution('hand_over')}"
@@ -56,8 +56,7 @@ def test_buggy_protocol_fails_and_fixed_one_passes(exercise):
     assert exercise.locator(".cl-lines .violated").inner_text().endswith("a move at any time")
     enter_code(exercise, "class Unfinished(")
     stage = explore(exercise)
-    stage.get_by_role("button", name="Simulate from here").click()  # creates a branch using the code that was checked
-    stage.locator(".cl-branches [data-branch]").nth(1).wait_for()
+    simulate_branch(stage)  # creates a branch using the code that was checked
     exercise.get_by_role("button", name="Back to the text").click()
     enter_code(exercise, FIXED)
     assert exercise.locator(".cl-stale").is_visible()
@@ -74,8 +73,7 @@ def test_page_can_run_protocol_defined_in_chapter(chapter):
     while chapter.locator(".cl-open").count():  # reveal outputs hidden by questions
         chapter.locator(".cl-open").first.click()
     stage = explore(figure)
-    stage.get_by_role("button", name="Simulate from here").click()
-    stage.locator(".cl-branches [data-branch]").nth(1).wait_for()
+    simulate_branch(stage)
     figure.get_by_role("button", name="Back to the text").click()
 
 

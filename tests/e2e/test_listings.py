@@ -6,7 +6,7 @@ from playwright.sync_api import expect
 
 from consensus_book.listings import LISTINGS
 from tests.browser import load_page, page_factory, scroll_to_widget
-from tests.e2e.sharing import explore
+from tests.e2e.sharing import explore, simulate_branch
 from tests.e2e.test_exercise import check, enter_code, get_headline
 
 PAXOS = read_code(LISTINGS["Paxos"])
@@ -73,8 +73,7 @@ def test_violation_opens_at_the_edited_line(chapter, axe):
     expect(line).to_have_count(1)
 
     stage = explore(editor)  # forks run the edited code
-    stage.get_by_role("button", name="Simulate from here").click()
-    stage.locator(".cl-branches [data-branch]").nth(1).wait_for()
+    simulate_branch(stage)
     chapter.keyboard.press("Escape")
     editor.locator(".cl-explorer").wait_for(state="hidden")
     enter_code(editor, OLDEST_VOTE + "\n")

@@ -11,7 +11,7 @@ import yaml
 from playwright.sync_api import expect
 
 from tests.browser import page_factory
-from tests.e2e.sharing import explore
+from tests.e2e.sharing import explore, simulate_branch
 from tests.jupyterlab.chapter import (
     NOTEBOOK,
     find_errors,
@@ -98,8 +98,7 @@ def test_course_widgets_work_in_jupyterlab(page):
     exercise.get_by_role("button", name="Check").click()
     exercise.locator(".cl-result h4", has_text="Agreement is violated").wait_for()
     stage = explore(exercise)
-    stage.get_by_role("button", name="Simulate from here").click()  # The kernel runs the reader's protocol.
-    stage.locator(".cl-branches [data-branch]").nth(1).wait_for()
+    simulate_branch(stage)  # The kernel runs the reader's protocol.
     exercise.get_by_role("button", name="Back to the text").click()
 
 
