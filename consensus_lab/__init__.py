@@ -6,17 +6,29 @@ from consensus_lab.checker.exploration.explore import StateGraph, explore
 from consensus_lab.checker.fuzzing.fuzz import FuzzResult, fuzz
 from consensus_lab.checker.results import Report, Result
 from consensus_lab.checker.verdicts import verdict
-from consensus_lab.model._display import set_renderer
-from consensus_lab.model.assertions import Assertion
 from consensus_lab.model.configuration import Configuration
 from consensus_lab.model.errors import HandlerError, ProtocolError
 from consensus_lab.model.events import Crash, Deliver, Drop, Duplicate, Envelope, Propose, Restart, Timeout
-from consensus_lab.model.invariants import Sometimes, always, at_most_one, every_message, every_step, never, sometimes
-from consensus_lab.model.liveness import leads_to
 from consensus_lab.model.node import Message, Node
-from consensus_lab.model.properties import Agreement, Property, Termination, Validity, Violation
-from consensus_lab.model.recording import RecordingNode
+from consensus_lab.model.properties import (
+    Agreement,
+    Assertion,
+    Property,
+    Sometimes,
+    Termination,
+    Validity,
+    Violation,
+    always,
+    at_most_one,
+    every_message,
+    every_step,
+    leads_to,
+    never,
+    sometimes,
+)
 from consensus_lab.model.run import Run
+from consensus_lab.model.support.display import set_renderer
+from consensus_lab.model.support.recording import RecordingNode
 from consensus_lab.model.system import System
 from consensus_lab.simulation.delays import constant, exponential, uniform
 from consensus_lab.simulation.faults import Cut, Partition

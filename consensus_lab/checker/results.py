@@ -11,13 +11,12 @@ from dataclasses import dataclass, replace
 from importlib import import_module
 from typing import Any, Literal
 
-from consensus_lab.model._display import RichDisplayMixin
-from consensus_lab.model.assertions import Assertion
 from consensus_lab.model.node import Node
-from consensus_lab.model.properties import Property
+from consensus_lab.model.properties import Assertion, Property
 from consensus_lab.model.run import Run
+from consensus_lab.model.support.display import RichDisplayMixin
+from consensus_lab.model.support.text import format_count, join_words
 from consensus_lab.model.system import System
-from consensus_lab.model.text import format_count, join_words
 
 Status = Literal["violated", "inconclusive", "holds"]
 NO_PROPERTIES = "Inconclusive: there are no properties to check"

@@ -21,8 +21,7 @@ from consensus_lab.checker.random_walk import RandomWalk
 from consensus_lab.model.configuration import Configuration
 from consensus_lab.model.errors import ProtocolError
 from consensus_lab.model.events import Event, Timeout
-from consensus_lab.model.invariants import Sometimes
-from consensus_lab.model.properties import CONSENSUS, Property, check_property
+from consensus_lab.model.properties import CONSENSUS, Property, Sometimes, check_property
 from consensus_lab.model.run import Run
 
 SAMPLE_SIZE = 6  # random continuations to try before an exhaustive search

@@ -18,13 +18,13 @@ from typing import cast
 
 from consensus_lab.checker.exploration.labeled_graph import LabeledGraph
 from consensus_lab.checker.exploration.reductions.ignored_messages import create_crash_stop_space
+from consensus_lab.checker.probing import Probe
 from consensus_lab.checker.random_walk import RandomWalk
-from consensus_lab.model.budgets import Budgets
 from consensus_lab.model.configuration import Configuration
 from consensus_lab.model.errors import ProtocolError
 from consensus_lab.model.events import HandlerCall
+from consensus_lab.model.faults import Budgets
 from consensus_lab.model.local_state import LocalState
-from consensus_lab.model.probing import Probe
 from consensus_lab.model.properties import Termination, list_decisions
 from consensus_lab.model.run import Run
 from consensus_lab.model.system import System

@@ -11,16 +11,22 @@ from consensus_lab.checker.exploration.engine.constraint import parse_constraint
 from consensus_lab.checker.exploration.explore import explore
 from consensus_lab.checker.fuzzing.fuzz import fuzz
 from consensus_lab.checker.results import Report, Result, build_interrupt
-from consensus_lab.model.assertions import Assertion, add_assertion
 from consensus_lab.model.errors import ProtocolError, hide_library_frames
-from consensus_lab.model.freezing import freeze
-from consensus_lab.model.invariants import Condition
 from consensus_lab.model.node import Node
-from consensus_lab.model.properties import CONSENSUS, Agreement, Property, Validity, require_properties
+from consensus_lab.model.properties import (
+    CONSENSUS,
+    Agreement,
+    Assertion,
+    Condition,
+    Property,
+    Validity,
+    add_assertion,
+    require_properties,
+)
 from consensus_lab.model.serialization.values import short_repr
+from consensus_lab.model.support.text import format_count
 from consensus_lab.model.system import System
-from consensus_lab.model.text import format_count
-from consensus_lab.model.values import Value
+from consensus_lab.model.values import Value, freeze
 
 DEFAULT_MAX_STATES = 100_000
 MAX_ASSIGNMENTS = 80  # enough for four proposers and two values

@@ -15,7 +15,7 @@ from consensus_lab.cli.arg_types import parse_limit, parse_proposal, parse_value
 from consensus_lab.cli.target import format_with_location, load_target
 from consensus_lab.model.errors import ProtocolError
 from consensus_lab.model.network import NETWORKS
-from consensus_lab.model.text import capitalize
+from consensus_lab.model.support.text import capitalize
 
 ASCII_FALLBACK = "consensus_lab.ascii"  # the name of a codec error handler
 ASCII_SYMBOLS = {"→": "->", "–": "-", "“": '"', "”": '"', "…": "..."}

@@ -7,12 +7,11 @@ from pathlib import Path
 from types import ModuleType
 from typing import Any, NamedTuple
 
-from consensus_lab.model.assertions import Assertion, uses_assert
 from consensus_lab.model.errors import ProtocolError, format_error
 from consensus_lab.model.node import Node
-from consensus_lab.model.properties import CONSENSUS, Property, require_properties
+from consensus_lab.model.properties import CONSENSUS, Assertion, Property, require_properties, uses_assert
+from consensus_lab.model.support.user_code import find_error_line, find_protocols
 from consensus_lab.model.system import System
-from consensus_lab.model.user_code import find_error_line, find_protocols
 
 
 class Target(NamedTuple):

@@ -20,7 +20,6 @@ fields and arguments.
 provide validation, serialization and notebook support, and you can skip them.
 """
 
-from consensus_lab.model.assertions import Assertion
 from consensus_lab.model.configuration import Configuration
 from consensus_lab.model.errors import HandlerError, ProtocolError
 from consensus_lab.model.events import (
@@ -35,12 +34,26 @@ from consensus_lab.model.events import (
     Timeout,
     without_choices,
 )
-from consensus_lab.model.invariants import Sometimes, always, at_most_one, every_message, every_step, never, sometimes
-from consensus_lab.model.liveness import leads_to
 from consensus_lab.model.node import Message, Node
-from consensus_lab.model.properties import CONSENSUS, Agreement, Property, Termination, Validity, Violation
-from consensus_lab.model.recording import RecordingNode
+from consensus_lab.model.properties import (
+    CONSENSUS,
+    Agreement,
+    Assertion,
+    Property,
+    Sometimes,
+    Termination,
+    Validity,
+    Violation,
+    always,
+    at_most_one,
+    every_message,
+    every_step,
+    leads_to,
+    never,
+    sometimes,
+)
 from consensus_lab.model.run import Run
+from consensus_lab.model.support.recording import RecordingNode
 from consensus_lab.model.system import System
 
 __all__ = [

@@ -1,4 +1,4 @@
-"""Make every set that a function uses iterate like the sets in fields; see `consensus_lab.model.ordering`.
+"""Make every set that a function uses iterate like the sets in fields; see `consensus_lab.model.values.ordering`.
 
 Python has no hook for iterating over a built-in set. So while a handler or property runs, its bytecode passes every
 value through `SetTracking.replace`, which substitutes a `SortedSet` for a set, and that class for the class `set`. Each
@@ -20,8 +20,8 @@ from types import BuiltinFunctionType, CodeType, FunctionType, MethodType
 from typing import Any
 
 from consensus_lab.model._load_hook import add_hook
-from consensus_lab.model.freezing import SortedFrozenDict
-from consensus_lab.model.ordering import (
+from consensus_lab.model.values import ATOMIC_TYPES, SortedFrozenDict
+from consensus_lab.model.values.ordering import (
     ITERATING_METHODS,
     SortedCounter,
     SortedDefaultDict,
@@ -31,7 +31,6 @@ from consensus_lab.model.ordering import (
     SortedSet,
     get_trial,
 )
-from consensus_lab.model.values import ATOMIC_TYPES
 
 MAX_CACHED_FUNCTIONS = 4_096
 TRUSTED_PACKAGES = sys.stdlib_module_names | {__name__.partition(".")[0], "_pytest"}  # pytest explains failed asserts

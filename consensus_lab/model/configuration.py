@@ -5,9 +5,9 @@ from __future__ import annotations
 from collections.abc import Iterator
 from typing import TYPE_CHECKING, Any
 
-from consensus_lab.model.budgets import Budgets
 from consensus_lab.model.errors import ProtocolError
 from consensus_lab.model.events import Deliver, Envelope, Event
+from consensus_lab.model.faults import Budgets
 from consensus_lab.model.local_state import LocalState, Reaction
 from consensus_lab.model.network import InFlight
 from consensus_lab.model.property_call import SnapshotSet, current_call, read_snapshot, thaw_for_property

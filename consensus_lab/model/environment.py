@@ -24,10 +24,9 @@ from typing import Any, NamedTuple, NoReturn, cast
 from consensus_lab.model._bytecode import disassemble, unwrap
 from consensus_lab.model._set_tracking import SetTracking
 from consensus_lab.model.errors import ProtocolError
-from consensus_lab.model.freezing import FrozenObject, freeze, is_plain_class
 from consensus_lab.model.node import Node
-from consensus_lab.model.ordering import Trial
-from consensus_lab.model.values import ATOMIC_TYPES, Frozen, Value, get_attributes
+from consensus_lab.model.values import ATOMIC_TYPES, Frozen, FrozenObject, Value, freeze, get_attributes, is_plain_class
+from consensus_lab.model.values.ordering import Trial
 
 PACKAGE = __name__.partition(".")[0]
 SHARED = "which all nodes and schedules share; keep it in a field instead (name: type = default)"

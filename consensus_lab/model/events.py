@@ -11,10 +11,9 @@ from dataclasses import dataclass, replace
 from operator import attrgetter
 from typing import cast, get_args
 
-from consensus_lab.model.freezing import freeze
 from consensus_lab.model.message import Message, MessageHolder, StartSignal
 from consensus_lab.model.property_call import current_call
-from consensus_lab.model.values import Value, show, strict_equal
+from consensus_lab.model.values import Value, freeze, show, strict_equal
 
 # A handler's name and arguments, or just the event's name if it has no handler.
 HandlerCall = tuple[str, *tuple[Value, ...]]

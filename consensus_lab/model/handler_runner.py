@@ -6,7 +6,7 @@ restarting node as up.
 
 Memoization and reproducible seeds both require that a handler depend only on its node's fields and its arguments, so a
 sample of handler calls is repeated. In an exhaustive search, every call that iterates over a sorted dict or set is also
-repeated in other orders; see `consensus_lab.model.ordering`.
+repeated in other orders; see `consensus_lab.model.values.ordering`.
 
 Code can be edited at any time in a notebook, so results are kept only until the next run or check starts.
 """
@@ -22,8 +22,6 @@ from functools import cached_property
 from itertools import islice, zip_longest
 from typing import Any, Literal, NamedTuple, NoReturn
 
-from consensus_lab.model import _class_reload
-from consensus_lab.model._output import CapturedOutput
 from consensus_lab.model.environment import Environment, build_constant_error
 from consensus_lab.model.errors import (
     DictOrderError,
@@ -34,14 +32,15 @@ from consensus_lab.model.errors import (
     is_user_interrupt,
 )
 from consensus_lab.model.events import HandlerCall
-from consensus_lab.model.freezing import originals, thaw
+from consensus_lab.model.faults import Links
 from consensus_lab.model.local_state import LocalState, Reaction
 from consensus_lab.model.message import StartSignal
 from consensus_lab.model.network import Copy
 from consensus_lab.model.node import Node
-from consensus_lab.model.ordering import Trial, find_dependence
-from consensus_lab.model.topology import Links
-from consensus_lab.model.values import Value, canonical_key, show, strict_equal, type_signature
+from consensus_lab.model.support import class_reload
+from consensus_lab.model.support.output import CapturedOutput
+from consensus_lab.model.values import Value, canonical_key, originals, show, strict_equal, thaw, type_signature
+from consensus_lab.model.values.ordering import Trial, find_dependence
 
 Choices = tuple[Value, ...]
 OrderChecks = Literal["none", "some", "all"]
@@ -136,7 +135,7 @@ class HandlerRunner:
         self.invoke: Callable[..., object] = operator.call
         self.reset()
         for cls in classes:
-            _class_reload.record_use(cls)
+            class_reload.record_use(cls)
 
     def reset(self) -> None:
         """Forget everything that was learned about the protocol's code, unless a check is using it."""

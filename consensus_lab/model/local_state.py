@@ -6,9 +6,8 @@ from collections.abc import Hashable
 from typing import Any, NamedTuple
 
 from consensus_lab.model.errors import Failure
-from consensus_lab.model.freezing import sort_dicts
 from consensus_lab.model.message import Message
-from consensus_lab.model.values import UNAMBIGUOUS_TYPES, Value, type_signature, update_signature
+from consensus_lab.model.values import UNAMBIGUOUS_TYPES, Value, sort_dicts, type_signature, update_signature
 
 
 class LocalState(NamedTuple):
@@ -25,11 +24,11 @@ class LocalState(NamedTuple):
     up : bool
         False while the node is crashed.
     signature : tuple or None
-        Distinguishes equal values of different types; see `consensus_lab.model.values`.
+        Distinguishes equal values of different types; see `consensus_lab.model.values.comparison`.
     started : bool
         False while the node waits for its `StartSignal`. The fields then show the first option of each choice.
     failure : Failure or None
-        The exception that halted the node; see `consensus_lab.model.assertions`.
+        The exception that halted the node; see `consensus_lab.model.properties.assertions`.
     """
 
     fields: tuple[Value, ...]

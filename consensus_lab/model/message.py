@@ -9,10 +9,17 @@ from functools import partial
 from operator import is_
 from typing import TYPE_CHECKING, Any, ClassVar, NoReturn, dataclass_transform
 
-from consensus_lab.model import _class_reload
 from consensus_lab.model.errors import ProtocolError
-from consensus_lab.model.freezing import freeze, is_same_value, make_tuple_getter
-from consensus_lab.model.values import Value, show, stable_repr, type_signature
+from consensus_lab.model.support import class_reload
+from consensus_lab.model.values import (
+    Value,
+    freeze,
+    is_same_value,
+    make_tuple_getter,
+    show,
+    stable_repr,
+    type_signature,
+)
 
 ENVELOPE_HINT = "an Envelope has a sender, a receiver and a message, so test envelope.message instead"
 
@@ -50,7 +57,7 @@ class MessageMeta(type):
             cls._values_of = staticmethod(make_tuple_getter(cls._fields))
             # Equality identifies configurations, so it must cover every field, whatever the class defines.
             cls.__eq__, cls.__hash__ = _are_equal, _compute_hash
-            _class_reload.record_definition(cls)
+            class_reload.record_definition(cls)
         return cls
 
     def __instancecheck__(cls, value: object) -> bool:

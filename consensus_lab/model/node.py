@@ -15,18 +15,22 @@ from operator import is_
 from types import CodeType
 from typing import Any, ClassVar, NoReturn, Self, TypeVar
 
-from consensus_lab.model import _class_reload
 from consensus_lab.model._bytecode import find_assigned_attributes
 from consensus_lab.model.errors import ProtocolError, suggest_name
-from consensus_lab.model.freezing import Owners, freeze, is_same_decision, make_tuple_getter, thaw
 from consensus_lab.model.local_state import LocalState, Reaction
 from consensus_lab.model.message import Message, StartSignal
 from consensus_lab.model.property_call import thaw_for_property
+from consensus_lab.model.support import class_reload
 from consensus_lab.model.values import (
     ATOMIC_TYPES,
+    Owners,
     Value,
+    freeze,
+    is_same_decision,
+    make_tuple_getter,
     sort_canonically,
     strict_equal,
+    thaw,
     type_signature,
 )
 
@@ -117,7 +121,7 @@ class Node:
             cls.durable = tuple(dict.fromkeys(name for base in cls.__bases__ for name in getattr(base, "durable", ())))
         _validate_fields(cls)
         cls.handles_proposals = cls.propose is not Node.propose
-        _class_reload.record_definition(cls)
+        class_reload.record_definition(cls)
 
     def __new__(cls, /, *arguments: Any, **keywords: Any) -> Any:
         """Return a subclass whose nodes pass these arguments to ``__init__``."""

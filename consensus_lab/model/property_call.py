@@ -8,9 +8,8 @@ from dataclasses import dataclass, field
 from functools import partial
 from typing import Any
 
-from consensus_lab.model.freezing import freeze, on_copy, thaw
-from consensus_lab.model.ordering import SortedFrozenSet
-from consensus_lab.model.values import ATOMIC_TYPES, Value
+from consensus_lab.model.values import ATOMIC_TYPES, Value, freeze, on_copy, thaw
+from consensus_lab.model.values.ordering import SortedFrozenSet
 
 
 @dataclass

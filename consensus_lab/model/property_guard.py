@@ -17,10 +17,9 @@ from consensus_lab.model.configuration import Configuration
 from consensus_lab.model.environment import FORBIDDEN, PACKAGE, Environment, build_constant_error
 from consensus_lab.model.errors import ProtocolError
 from consensus_lab.model.events import Envelope
-from consensus_lab.model.freezing import originals
 from consensus_lab.model.message import ENVELOPE_HINT
 from consensus_lab.model.property_call import PropertyCall, current_call
-from consensus_lab.model.values import Value, get_attributes
+from consensus_lab.model.values import Value, get_attributes, originals
 
 MAX_GUARDS = 100
 PURE = (

@@ -7,18 +7,17 @@ from functools import cached_property
 from itertools import accumulate
 from typing import Literal, NamedTuple
 
-from consensus_lab.model import validation
-from consensus_lab.model._display import RichDisplayMixin
-from consensus_lab.model.assertions import add_assertion
 from consensus_lab.model.configuration import Configuration, Trace
 from consensus_lab.model.errors import ProtocolError, hide_library_frames
 from consensus_lab.model.events import Deliver, Drop, Duplicate, Envelope, Event, Timeout, describe, get_choices
+from consensus_lab.model.faults import Outage
 from consensus_lab.model.local_state import Reaction
-from consensus_lab.model.properties import CONSENSUS, Property, Violation, require_properties
+from consensus_lab.model.properties import CONSENSUS, Property, Violation, add_assertion, require_properties
 from consensus_lab.model.serialization.run import DecodedRun, decode_run, dump_run, load_run
 from consensus_lab.model.serialization.values import Json, Protocols
+from consensus_lab.model.support import validation
+from consensus_lab.model.support.display import RichDisplayMixin
 from consensus_lab.model.system import System
-from consensus_lab.model.topology import Outage
 from consensus_lab.model.values import Value, show, strict_equal
 
 DEFAULT_TIME_STEP = 0.5  # virtual time between events that have no timestamps

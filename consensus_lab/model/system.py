@@ -11,9 +11,6 @@ from collections.abc import Callable, Iterator, Mapping, Sequence
 from types import EllipsisType
 from typing import Any, NoReturn
 
-from consensus_lab.model import validation
-from consensus_lab.model._display import RichDisplayMixin
-from consensus_lab.model.budgets import BUDGET_BY_EVENT
 from consensus_lab.model.configuration import Configuration
 from consensus_lab.model.errors import ProtocolError, hide_library_frames
 from consensus_lab.model.events import (
@@ -33,14 +30,15 @@ from consensus_lab.model.events import (
     to_handler_call,
     with_choices,
 )
-from consensus_lab.model.freezing import freeze, is_same_value
+from consensus_lab.model.faults import BUDGET_BY_EVENT, Links
 from consensus_lab.model.handler_runner import HandlerRunner
 from consensus_lab.model.local_state import LocalState, Reaction
 from consensus_lab.model.message import Message, StartSignal
 from consensus_lab.model.network import Copy, InFlight, Network, get_network
 from consensus_lab.model.node import Node
-from consensus_lab.model.topology import Links
-from consensus_lab.model.values import Value, show, strict_equal
+from consensus_lab.model.support import validation
+from consensus_lab.model.support.display import RichDisplayMixin
+from consensus_lab.model.values import Value, freeze, is_same_value, show, strict_equal
 
 OPTIONS = ("network", "links", "atomic_broadcast", "halt_on_error")  # arguments stored as attributes
 
@@ -69,7 +67,7 @@ class System(RichDisplayMixin):
         How many messages a reliable or FIFO network may drop per run. FIFO channels drop only their oldest message.
     atomic_broadcast : bool
         If False, a crashed node's undelivered messages can be lost, so a broadcast may reach only some nodes. See
-        `consensus_lab.model.budgets`.
+        `consensus_lab.model.faults`.
     names : sequence of str, optional
         One name per node. Defaults to A, B, C and so on.
     halt_on_error : bool

@@ -11,9 +11,8 @@ from operator import is_
 from pathlib import Path
 
 from consensus_lab.model.errors import ProtocolError
-from consensus_lab.model.freezing import FrozenList, freeze
 from consensus_lab.model.serialization.values import MessageClasses, decode_value, encode_value
-from consensus_lab.model.values import Value, strict_equal
+from consensus_lab.model.values import FrozenList, Value, freeze, strict_equal
 
 SCHEMA = """
 CREATE TABLE marker (owner TEXT, saves INTEGER);

@@ -4,7 +4,7 @@ from collections.abc import Collection, Sequence
 from dataclasses import dataclass
 from itertools import permutations
 
-from consensus_lab.model.topology import Outage
+from consensus_lab.model.faults import Outage
 
 
 @dataclass(frozen=True)

@@ -13,11 +13,10 @@ from math import inf
 from consensus_lab.model.configuration import Configuration
 from consensus_lab.model.errors import HandlerError, ProtocolError, hide_library_frames
 from consensus_lab.model.events import Crash, Deliver, Event, Propose, Restart, with_choices
-from consensus_lab.model.freezing import thaw
 from consensus_lab.model.message import StartSignal
 from consensus_lab.model.run import Run
 from consensus_lab.model.system import System
-from consensus_lab.model.values import Value
+from consensus_lab.model.values import Value, thaw
 from consensus_lab.simulation import validation
 from consensus_lab.simulation.delays import Delay, uniform
 from consensus_lab.simulation.event_queue import EventQueue

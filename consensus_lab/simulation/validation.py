@@ -10,8 +10,8 @@ from typing import Any
 from consensus_lab.model.errors import ProtocolError
 from consensus_lab.model.events import Crash, Propose, Restart
 from consensus_lab.model.run import Run
+from consensus_lab.model.support.validation import as_tuple, require_seed
 from consensus_lab.model.system import System
-from consensus_lab.model.validation import as_tuple, require_seed
 from consensus_lab.simulation.delays import Delay
 from consensus_lab.simulation.faults import Cut, Partition
 

@@ -5,7 +5,7 @@ import json
 import pytest
 
 from consensus_book.handlers import handle_request_json
-from consensus_lab.model.class_source import collect_source
+from consensus_lab.model.support.class_source import collect_source
 from consensus_lab.protocols import MajorityVote
 from tests.kernels import run_cells
 
@@ -29,7 +29,7 @@ CELLS = [
                 self.decide(first(self.heard))""",
     """import json
 from consensus_lab.model.serialization.run import encode_run
-from consensus_lab.model.class_source import collect_source
+from consensus_lab.model.support.class_source import collect_source
 run = encode_run(simulate(System(Loud, 3, {0: "yes"}), seed=1))
 print(json.dumps({"source": collect_source([Loud]), "run": run}))""",
 ]

@@ -32,8 +32,7 @@ from consensus_lab import (
     simulate,
     verdict,
 )
-from consensus_lab.model.freezing import freeze, thaw
-from consensus_lab.model.values import canonical_key, show, strict_equal
+from consensus_lab.model.values import canonical_key, freeze, show, strict_equal, thaw
 from consensus_lab.viz.scene.scene import build_scene
 from tests.model.mutable import VALUES, Box, CoinCourier, Courier, Parcel
 from tests.model.small import explore_naively

@@ -13,7 +13,7 @@ import pytest
 
 from consensus_lab import Agreement, Message, Node, Run, System, always, explore, fuzz, never, simulate, verdict
 from consensus_lab.model.errors import ProtocolError
-from consensus_lab.model.ordering import Iteration
+from consensus_lab.model.values.ordering import Iteration
 from consensus_lab.protocols import Synod
 from consensus_lab.protocols.paxos import within
 

@@ -9,8 +9,8 @@ from hypothesis import given, settings
 from hypothesis import strategies as st
 
 from consensus_lab import Crash, Message, Node, ProtocolError, Run, System, simulate
-from consensus_lab.model.freezing import freeze
 from consensus_lab.model.serialization.run import encode_run
+from consensus_lab.model.values import freeze
 from consensus_lab.protocols import MajorityVote, Raft
 from tests.model.small import examples
 from tests.widgets.schedules import Coin, runs, systems

@@ -20,7 +20,8 @@ RUNS = {
     "choices": simulate(System(BenOr, 3, {0: 0, 1: 1, 2: 1}), 5, max_events=200),
     "raft": simulate(System(Raft, 3, {0: "x"}, links=[{0, 1, 2}]), 2, until=20),
 }
-SCHEMA = Draft202012Validator(json.loads(files("consensus_lab.model").joinpath("run.schema.json").read_text("utf-8")))
+SCHEMA_FILE = files("consensus_lab.model.serialization") / "run.schema.json"
+SCHEMA = Draft202012Validator(json.loads(SCHEMA_FILE.read_text("utf-8")))
 
 
 @pytest.mark.parametrize("run", RUNS.values(), ids=RUNS)

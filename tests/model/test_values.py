@@ -6,11 +6,11 @@ from itertools import product
 import pytest
 
 from consensus_lab import Message, Node, Propose, ProtocolError, Run, Simulation, System, explore, simulate
-from consensus_lab.model.freezing import freeze
 from consensus_lab.model.values import (
     MAX_DEPTH,
     MIN_LOG_LENGTH,
     canonical_key,
+    freeze,
     strict_equal,
     type_signature,
     update_signature,

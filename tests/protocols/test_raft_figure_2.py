@@ -6,7 +6,7 @@ https://raft.github.io/raft.pdf. Each docstring quotes the sentence, shortened.
 
 from consensus_book.replication.scenario_builder import ScenarioBuilder
 from consensus_lab import Deliver, Envelope
-from consensus_lab.model.freezing import freeze
+from consensus_lab.model.values import freeze
 from consensus_lab.protocols import Raft
 from consensus_lab.protocols.raft.messages import AppendEntries, AppendEntriesReply, NoOp, RequestVote, RequestVoteReply
 from consensus_lab.protocols.replication.clients import Answer, Client, Request

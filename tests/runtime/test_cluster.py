@@ -8,8 +8,7 @@ from types import ModuleType
 import pytest
 
 from consensus_lab import Propose, ProtocolError, Run
-from consensus_lab.model.freezing import freeze
-from consensus_lab.model.values import strict_equal
+from consensus_lab.model.values import freeze, strict_equal
 from consensus_lab.protocols import Coordinator, Synod
 from consensus_lab.protocols.paxos.synod import NO_BALLOT
 from consensus_lab.runtime import Cluster

@@ -20,10 +20,10 @@ import consensus_lab.widgets.stage.findings
 import consensus_lab.widgets.stage.handlers
 import consensus_lab.widgets.state_graph.handlers
 from consensus_book import deeper, paxos, replication, voting
-from consensus_lab.model.class_source import COLLECTED_MODULE, register_source
 from consensus_lab.model.node import Node
 from consensus_lab.model.serialization.safe_json import parse
 from consensus_lab.model.serialization.values import register_protocols
+from consensus_lab.model.support.class_source import COLLECTED_MODULE, register_source
 from consensus_lab.viz._types import JsonObject
 from consensus_lab.widgets.dispatch import build_error_reply, handle_request
 

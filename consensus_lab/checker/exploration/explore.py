@@ -9,9 +9,8 @@ from consensus_lab.checker.exploration.engine.selection import ENGINES
 from consensus_lab.checker.exploration.state_graph import StateGraph
 from consensus_lab.checker.results import build_interrupt
 from consensus_lab.model.errors import HandlerError, ProtocolError, hide_library_frames
-from consensus_lab.model.invariants import Condition
 from consensus_lab.model.node import Node
-from consensus_lab.model.properties import CONSENSUS, Property, check_property, require_properties
+from consensus_lab.model.properties import CONSENSUS, Condition, Property, check_property, require_properties
 from consensus_lab.model.run import Run
 from consensus_lab.model.system import System
 

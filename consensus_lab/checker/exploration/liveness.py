@@ -24,8 +24,7 @@ from consensus_lab.checker.exploration.quiescence import drain, list_losses
 from consensus_lab.checker.exploration.reductions.property_reads import get_reads, restrict_view
 from consensus_lab.checker.results import Result
 from consensus_lab.model.events import Deliver, Event
-from consensus_lab.model.liveness import LeadsTo
-from consensus_lab.model.properties import Property, evaluate, is_repeat
+from consensus_lab.model.properties import LeadsTo, Property, evaluate, is_repeat
 from consensus_lab.model.run import Run
 from consensus_lab.model.system import System
 

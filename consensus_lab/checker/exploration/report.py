@@ -9,16 +9,15 @@ from consensus_lab.checker.exploration.engine.bounds import OUT_OF_TIME, OutOfTi
 from consensus_lab.checker.exploration.engine.successors import StateSpace
 from consensus_lab.checker.exploration.liveness import describe_blocked_timers
 from consensus_lab.checker.exploration.reductions.property_reads import get_reads, restrict_view
+from consensus_lab.checker.probing import Probe
 from consensus_lab.checker.results import Report, Result
 from consensus_lab.model.events import FAULTS
-from consensus_lab.model.liveness import LeadsTo
 from consensus_lab.model.local_state import LocalState
 from consensus_lab.model.node import Node
-from consensus_lab.model.probing import Probe
-from consensus_lab.model.properties import Property, evaluate
+from consensus_lab.model.properties import LeadsTo, Property, evaluate
 from consensus_lab.model.run import Run
+from consensus_lab.model.support.text import format_count
 from consensus_lab.model.system import System
-from consensus_lab.model.text import format_count
 
 if TYPE_CHECKING:
     from consensus_lab.checker.exploration.state_graph import StateGraph

@@ -30,12 +30,10 @@ from consensus_lab.checker.results import Report, ReportDisplayMixin, Result, bu
 from consensus_lab.model.configuration import Configuration
 from consensus_lab.model.errors import DictOrderError, ProtocolError, TooManyChoices, hide_library_frames
 from consensus_lab.model.events import Event, describe
-from consensus_lab.model.invariants import EveryStep
-from consensus_lab.model.liveness import LeadsTo
-from consensus_lab.model.properties import Property, check_property
+from consensus_lab.model.properties import EveryStep, LeadsTo, Property, check_property
 from consensus_lab.model.run import Run
-from consensus_lab.model.text import format_count
-from consensus_lab.model.validation import require_type
+from consensus_lab.model.support.text import format_count
+from consensus_lab.model.support.validation import require_type
 
 if TYPE_CHECKING:
     import networkx

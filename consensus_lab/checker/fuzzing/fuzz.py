@@ -19,16 +19,15 @@ from consensus_lab.checker.fuzzing.novelty_search import Counterexample, Novelty
 from consensus_lab.checker.fuzzing.random_scheduler import MAX_EVENTS, RandomScheduler
 from consensus_lab.checker.fuzzing.shrinking import is_state_property, shrink
 from consensus_lab.checker.results import Report, ReportDisplayMixin, Result, build_interrupt
-from consensus_lab.model.assertions import add_assertion
 from consensus_lab.model.configuration import Configuration
 from consensus_lab.model.errors import HandlerError, ProtocolError, hide_library_frames
 from consensus_lab.model.events import Event
 from consensus_lab.model.node import Node
-from consensus_lab.model.properties import CONSENSUS, Property, check_property, require_properties
+from consensus_lab.model.properties import CONSENSUS, Property, add_assertion, check_property, require_properties
 from consensus_lab.model.run import Run
+from consensus_lab.model.support.text import format_count
+from consensus_lab.model.support.validation import as_tuple, require_seed
 from consensus_lab.model.system import System
-from consensus_lab.model.text import format_count
-from consensus_lab.model.validation import as_tuple, require_seed
 
 if TYPE_CHECKING:
     from concurrent.futures import Executor

@@ -15,8 +15,7 @@ from consensus_lab.checker.exploration.quiescence import stall
 from consensus_lab.model.configuration import Configuration
 from consensus_lab.model.errors import ProtocolError
 from consensus_lab.model.events import Event, without_choices
-from consensus_lab.model.invariants import EveryStep
-from consensus_lab.model.properties import Property
+from consensus_lab.model.properties import EveryStep, Property
 from consensus_lab.model.run import Run
 from consensus_lab.model.system import System
 

@@ -34,8 +34,8 @@ from consensus_lab.checker.results import Result
 from consensus_lab.model.configuration import Configuration
 from consensus_lab.model.errors import ProtocolError
 from consensus_lab.model.properties import Property, Violation
-from consensus_lab.model.recording import Record
 from consensus_lab.model.run import Run
+from consensus_lab.model.support.recording import Record
 from consensus_lab.model.system import System
 
 NO_OPERATIONS = "no operation ever returned; check the proposals and the calls to record_return()"

@@ -19,13 +19,12 @@ from typing import Any, Protocol
 from consensus_lab.checker.linearizability.wing_gong import LinearizationSearch, find_minimal_conflict
 from consensus_lab.checker.results import Result
 from consensus_lab.model.errors import ProtocolError
-from consensus_lab.model.freezing import freeze, thaw
 from consensus_lab.model.local_state import LocalState
-from consensus_lab.model.recording import Record
 from consensus_lab.model.run import Run
+from consensus_lab.model.support.recording import Record
+from consensus_lab.model.support.text import format_count
 from consensus_lab.model.system import System
-from consensus_lab.model.text import format_count
-from consensus_lab.model.values import show
+from consensus_lab.model.values import freeze, show, thaw
 
 MAX_STATES = 1_000_000  # per object, before the search gives up
 MAX_PRINTED = 20  # operations of a conflict

@@ -27,7 +27,7 @@ starts with its maximum length, and a defaultdict with its default. The tags ``c
 ``object`` start with a class name, followed by the value, the items or (attribute, value) tuples. Unknown keys are
 ignored.
 
-``model/run.schema.json`` defines the same format as a JSON Schema.
+``model/serialization/run.schema.json`` defines the same format as a JSON Schema.
 
 Input is untrusted. Names resolve only to existing classes, and nothing in the input is imported or executed. Every
 event is replayed, so a loaded run is always valid in the model. A run is refused if replaying it would cost far more
@@ -41,7 +41,6 @@ from collections.abc import Iterable
 from math import inf, isfinite
 from typing import Any, NamedTuple, Protocol
 
-from consensus_lab.model.budgets import Budgets
 from consensus_lab.model.configuration import Configuration, Trace
 from consensus_lab.model.errors import ProtocolError
 from consensus_lab.model.events import (
@@ -57,6 +56,7 @@ from consensus_lab.model.events import (
     get_choices,
     without_choices,
 )
+from consensus_lab.model.faults import Budgets, Outage, parse_links
 from consensus_lab.model.message import Message
 from consensus_lab.model.serialization.safe_json import parse
 from consensus_lab.model.serialization.values import (
@@ -73,7 +73,6 @@ from consensus_lab.model.serialization.values import (
     short_repr,
 )
 from consensus_lab.model.system import System
-from consensus_lab.model.topology import Outage, parse_links
 from consensus_lab.model.values import Value
 
 FORMAT, VERSION = "consensus-lab run", 1

@@ -17,10 +17,21 @@ from weakref import WeakValueDictionary
 from consensus_lab.model._bytecode import unwrap
 from consensus_lab.model.environment import Environment
 from consensus_lab.model.errors import ProtocolError
-from consensus_lab.model.freezing import CONTENTS, DefaultFactory, FrozenDict, FrozenObject, freeze, thaw
 from consensus_lab.model.node import Message, Node, split_arguments
-from consensus_lab.model.validation import as_tuple, is_protocol
-from consensus_lab.model.values import ATOMIC_TYPES, Frozen, Value, canonical_key, get_attributes
+from consensus_lab.model.support.validation import as_tuple, is_protocol
+from consensus_lab.model.values import (
+    ATOMIC_TYPES,
+    CONTENTS,
+    DefaultFactory,
+    Frozen,
+    FrozenDict,
+    FrozenObject,
+    Value,
+    canonical_key,
+    freeze,
+    get_attributes,
+    thaw,
+)
 
 Json: TypeAlias = "None | bool | int | float | str | list[Json] | dict[str, Json]"
 Protocols = type[Node] | Sequence[type[Node]]  # classes that take precedence in name lookup

@@ -6,7 +6,7 @@ from typing import NamedTuple
 
 from consensus_lab.model.events import Crash, Deliver, Drop, Duplicate, Event, Propose, Restart, Timeout
 from consensus_lab.model.properties import omit_delivered
-from consensus_lab.model.text import capitalize
+from consensus_lab.model.support.text import capitalize
 from consensus_lab.model.values import show
 from consensus_lab.viz._types import JsonObject
 from consensus_lab.viz.scene.printer import NONE, Chips, to_text

@@ -17,7 +17,7 @@ from consensus_lab.model.errors import ProtocolError
 from consensus_lab.model.events import Event, describe
 from consensus_lab.model.local_state import LocalState
 from consensus_lab.model.run import Run
-from consensus_lab.model.text import capitalize, format_count
+from consensus_lab.model.support.text import capitalize, format_count
 from consensus_lab.model.values import Value, show
 from consensus_lab.viz.scene.text import get_field_verbs, join_phrases
 from consensus_lab.viz.scene.view_model import RunViewModel, assign_color_slots

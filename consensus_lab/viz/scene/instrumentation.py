@@ -17,8 +17,8 @@ from typing import Any, NamedTuple
 
 from consensus_lab.model._bytecode import disassemble, walk_code
 from consensus_lab.model._set_tracking import compile_with_sorted_sets
-from consensus_lab.model.class_source import COLLECTED_MODULE
-from consensus_lab.model.user_code import LINE_END
+from consensus_lab.model.support.class_source import COLLECTED_MODULE
+from consensus_lab.model.support.user_code import LINE_END
 
 FRAME = "_frame_"  # the free variable through which a copy reaches its Frame
 FILE = "<traced>"  # so that debuggers and coverage don't mistake a copy for the original

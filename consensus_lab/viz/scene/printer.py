@@ -10,10 +10,9 @@ from contextlib import suppress
 from enum import Enum
 
 from consensus_lab.model.events import Deliver
-from consensus_lab.model.freezing import thaw
 from consensus_lab.model.message import Message
 from consensus_lab.model.run import Run
-from consensus_lab.model.values import Value, get_attributes, show, sort_canonically, sort_items
+from consensus_lab.model.values import Value, get_attributes, show, sort_canonically, sort_items, thaw
 
 Chip = str | list[str] | dict[str, str]  # a box, a box with several parts, or {"word": unboxed text}
 Chips = list[Chip]

@@ -7,10 +7,9 @@ from collections.abc import Collection, Iterable
 from typing import Any
 
 from consensus_lab.checker.valency import compute_valencies
-from consensus_lab.model.assertions import add_assertion
-from consensus_lab.model.budgets import BUDGET_BY_EVENT
 from consensus_lab.model.events import Drop, Duplicate, Propose, Timeout
-from consensus_lab.model.properties import CONSENSUS, Property
+from consensus_lab.model.faults import BUDGET_BY_EVENT
+from consensus_lab.model.properties import CONSENSUS, Property, add_assertion
 from consensus_lab.model.run import MessageRecord, Run, TimerRecord
 from consensus_lab.model.serialization.run import encode_run
 from consensus_lab.model.system import System

@@ -14,9 +14,8 @@ from typing import Any, NamedTuple
 
 from consensus_lab.model.errors import ProtocolError
 from consensus_lab.model.events import Crash, Drop, Duplicate, get_choices, to_handler_call
-from consensus_lab.model.freezing import freeze
 from consensus_lab.model.node import Node
-from consensus_lab.model.values import ATOMIC_TYPES, Value
+from consensus_lab.model.values import ATOMIC_TYPES, Value, freeze
 from consensus_lab.viz._types import JsonObject
 from consensus_lab.viz.scene.instrumentation import (
     FRAME,

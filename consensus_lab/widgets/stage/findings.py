@@ -9,7 +9,7 @@ from consensus_lab.model.errors import ProtocolError
 from consensus_lab.model.events import Deliver
 from consensus_lab.model.properties import CONSENSUS, Property, Termination, describe_fair_cycle, is_repeat
 from consensus_lab.model.run import Run
-from consensus_lab.model.text import capitalize, format_count, join_words
+from consensus_lab.model.support.text import capitalize, format_count, join_words
 from consensus_lab.simulation.simulation import simulate
 from consensus_lab.viz._types import JsonObject
 from consensus_lab.viz.scene.scene import build_scene, default_properties

@@ -10,10 +10,10 @@ import traitlets
 
 import consensus_lab.widgets.stage.handlers  # noqa: F401  registers the widget's requests
 from consensus_lab.checker.results import Report
-from consensus_lab.model.class_source import collect_source
 from consensus_lab.model.properties import Property
 from consensus_lab.model.run import Run
-from consensus_lab.model.text import format_count
+from consensus_lab.model.support.class_source import collect_source
+from consensus_lab.model.support.text import format_count
 from consensus_lab.viz.figures.image_export import render_gif, render_image
 from consensus_lab.viz.figures.picture import Picture
 from consensus_lab.viz.figures.spacetime import draw_scene

@@ -5,14 +5,14 @@ from typing import Any
 
 import consensus_lab.widgets.state_graph.handlers  # noqa: F401  registers the widget's requests
 from consensus_lab.checker.exploration.state_graph import StateGraph
-from consensus_lab.model.class_source import collect_source
 from consensus_lab.model.errors import ProtocolError
 from consensus_lab.model.events import Event
 from consensus_lab.model.node import Node
 from consensus_lab.model.run import Run
 from consensus_lab.model.serialization.run import encode_run
+from consensus_lab.model.support.class_source import collect_source
+from consensus_lab.model.support.text import format_count
 from consensus_lab.model.system import System
-from consensus_lab.model.text import format_count
 from consensus_lab.viz.figures.graph_map import draw_graph_map
 from consensus_lab.viz.figures.picture import Picture
 from consensus_lab.viz.scene.graph_map import Category, GraphMap, describe_category, label_category

@@ -11,7 +11,7 @@ from consensus_book.exercises.exercise.handlers import load_namespace
 from consensus_book.handlers import handle_request_json
 from consensus_book.runs import deliver
 from consensus_lab import Message, Node, Propose, Run, System, explore, simulate
-from consensus_lab.model.class_source import collect_source, register_source
+from consensus_lab.model.support.class_source import collect_source, register_source
 from consensus_lab.protocols import BenOr, MajorityVote, MultiPaxos, Raft, Synod
 from consensus_lab.protocols.paxos.synod import Accept, Prepare, Promise
 from consensus_lab.viz.scene import tracing

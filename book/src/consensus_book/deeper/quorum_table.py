@@ -2,7 +2,7 @@
 
 from collections.abc import Sequence
 
-from consensus_lab.model.text import format_count
+from consensus_lab.model.support.text import format_count
 from consensus_lab.viz.figures import style
 from consensus_lab.viz.figures.glyphs import SIGNS, draw_text
 from consensus_lab.viz.figures.picture import Picture

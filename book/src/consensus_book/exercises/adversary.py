@@ -12,14 +12,13 @@ from typing import Any, Self
 from consensus_book.exercises.handler_errors import explain_handler_error
 from consensus_book.exercises.outcome import Check, Outcome
 from consensus_lab.checker.results import Report, Result
-from consensus_lab.model.assertions import Assertion
 from consensus_lab.model.events import Crash, Deliver, Envelope, Event, Propose, Restart, Timeout, without_choices
 from consensus_lab.model.message import Message
 from consensus_lab.model.node import Node
-from consensus_lab.model.properties import Property
+from consensus_lab.model.properties import Assertion, Property
 from consensus_lab.model.run import Run
+from consensus_lab.model.support.text import capitalize
 from consensus_lab.model.system import System
-from consensus_lab.model.text import capitalize
 
 NAMES = "ABCDE"
 MAX_DELIVERIES = 200  # the submitted nodes may never stop sending

@@ -8,13 +8,12 @@ from typing import Any
 
 from consensus_book.exercises.grader import CaseSearch, Grader, sort_counterexamples
 from consensus_book.exercises.outcome import Check, Outcome, Requirement
-from consensus_lab.model.invariants import Sometimes
+from consensus_lab.model.faults import Links
 from consensus_lab.model.node import Node
-from consensus_lab.model.properties import CONSENSUS, Agreement, Property, Validity
+from consensus_lab.model.properties import CONSENSUS, Agreement, Property, Sometimes, Validity
 from consensus_lab.model.run import Run
+from consensus_lab.model.support.text import format_count, join_words
 from consensus_lab.model.system import System
-from consensus_lab.model.text import format_count, join_words
-from consensus_lab.model.topology import Links
 from consensus_lab.model.values import show
 
 SYSTEM_OPTIONS = ("network", "links", "crashes", "restarts", "timeouts", "losses", "names")

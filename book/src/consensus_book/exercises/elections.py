@@ -9,8 +9,8 @@ from consensus_book.exercises.adversary import Adversary, Schedules
 from consensus_book.exercises.definition import SAFETY
 from consensus_lab.model.events import Crash, Deliver, Propose, Timeout
 from consensus_lab.model.node import Node
+from consensus_lab.model.support.text import join_words
 from consensus_lab.model.system import System
-from consensus_lab.model.text import join_words
 
 SIZES = range(2, 8)  # a quorum that is capped at three first fails with six nodes
 

@@ -16,16 +16,20 @@ from consensus_lab.checker.exploration.report import find_blocked_run
 from consensus_lab.checker.exploration.state_graph import StateGraph
 from consensus_lab.checker.fuzzing.fuzz import fuzz
 from consensus_lab.checker.results import Report, Result
-from consensus_lab.model.assertions import Assertion, add_assertion
 from consensus_lab.model.errors import ProtocolError
 from consensus_lab.model.events import Deliver, Timeout
-from consensus_lab.model.invariants import Sometimes, has_happened
-from consensus_lab.model.liveness import LeadsTo
 from consensus_lab.model.node import Node
-from consensus_lab.model.properties import describe_fair_cycle
+from consensus_lab.model.properties import (
+    Assertion,
+    LeadsTo,
+    Sometimes,
+    add_assertion,
+    describe_fair_cycle,
+    has_happened,
+)
 from consensus_lab.model.run import Run
+from consensus_lab.model.support.text import capitalize, format_count
 from consensus_lab.model.system import System
-from consensus_lab.model.text import capitalize, format_count
 from consensus_lab.simulation.delays import constant
 from consensus_lab.simulation.simulation import simulate
 from consensus_lab.viz.scene.view_model import RunViewModel

@@ -12,7 +12,7 @@ from typing import Any, NamedTuple
 from consensus_book.exercises.outcome import Outcome
 from consensus_lab.model.events import Deliver, Propose, Restart, Timeout
 from consensus_lab.model.run import Run
-from consensus_lab.model.text import join_words
+from consensus_lab.model.support.text import join_words
 from consensus_lab.model.values import canonical_key, show
 from consensus_lab.protocols.paxos.synod import Accept, Accepted, Decided, Prepare, Promise
 

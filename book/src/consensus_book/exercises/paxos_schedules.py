@@ -14,8 +14,8 @@ from consensus_book.exercises.definition import SAFETY
 from consensus_lab.model.events import Deliver, Drop, Envelope, Propose, Timeout
 from consensus_lab.model.node import Node
 from consensus_lab.model.run import Run
+from consensus_lab.model.support.text import join_words
 from consensus_lab.model.system import System
-from consensus_lab.model.text import join_words
 from consensus_lab.model.values import canonical_key
 from consensus_lab.protocols.paxos.synod import Accept, Accepted, Decided, Prepare, Promise
 

@@ -19,7 +19,7 @@ from consensus_lab.model.errors import ProtocolError
 from consensus_lab.model.network import NETWORKS
 from consensus_lab.model.node import Node
 from consensus_lab.model.properties import CONSENSUS, Property, Termination
-from consensus_lab.model.text import join_words
+from consensus_lab.model.support.text import join_words
 from consensus_lab.model.values import show
 
 MAX_VERDICT_STATES = 20_000  # keeps the verdict from dominating the running time

@@ -5,9 +5,7 @@ from typing import Any
 
 from consensus_book.exercises.definition import Case, Exercise
 from consensus_lab.model.configuration import Configuration
-from consensus_lab.model.invariants import Sometimes
-from consensus_lab.model.liveness import leads_to
-from consensus_lab.model.properties import Property
+from consensus_lab.model.properties import Property, Sometimes, leads_to
 from consensus_lab.model.values import show
 
 CUSTOMER = 1

@@ -7,9 +7,8 @@ from consensus_book.exercises.definition import SAFETY, Case, Exercise, can_deci
 from consensus_book.exercises.paxos_schedules import COLORS, PaxosAdversary, permute
 from consensus_lab.model.configuration import Configuration
 from consensus_lab.model.events import Envelope, Propose, Timeout
-from consensus_lab.model.invariants import Sometimes, every_step
 from consensus_lab.model.node import Node
-from consensus_lab.model.properties import CheckResult, Property
+from consensus_lab.model.properties import CheckResult, Property, Sometimes, every_step
 from consensus_lab.model.system import System
 from consensus_lab.model.values import show
 from consensus_lab.protocols.paxos.synod import Accept, Prepare

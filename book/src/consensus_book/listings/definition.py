@@ -11,12 +11,11 @@ from consensus_book.exercises.grader import CaseSearch
 from consensus_book.exercises.outcome import Check, Outcome, Requirement
 from consensus_lab.model.configuration import Configuration
 from consensus_lab.model.errors import ProtocolError
-from consensus_lab.model.invariants import Sometimes
 from consensus_lab.model.node import Node
-from consensus_lab.model.properties import Property, Termination
+from consensus_lab.model.properties import Property, Sometimes, Termination
 from consensus_lab.model.run import Run
+from consensus_lab.model.support.text import format_count, join_words
 from consensus_lab.model.system import System
-from consensus_lab.model.text import format_count, join_words
 
 TERMINATION = (Termination(),)
 NO_PROGRESS = "Not enough progress"

@@ -9,13 +9,13 @@ from consensus_book.exercises.outcome import Check, Outcome
 from consensus_book.exercises.submission import SubmissionError
 from consensus_book.listings.definition import Listing
 from consensus_lab.checker.exploration.engine.bounds import Deadline
-from consensus_lab.model.assertions import Assertion, add_assertion
 from consensus_lab.model.errors import ProtocolError
 from consensus_lab.model.events import Crash, Deliver, Drop, Duplicate
+from consensus_lab.model.properties import Assertion, add_assertion
 from consensus_lab.model.run import Run
+from consensus_lab.model.support.text import capitalize
+from consensus_lab.model.support.validation import is_protocol
 from consensus_lab.model.system import System
-from consensus_lab.model.text import capitalize
-from consensus_lab.model.validation import is_protocol
 from consensus_lab.model.values import stable_repr
 
 MIN_TIME_FRACTION = 0.1  # of the time limit, for a requirement whose predecessors used it all

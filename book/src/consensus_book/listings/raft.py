@@ -25,8 +25,8 @@ from consensus_book.listings.definition import NO_PROGRESS, Listing, Suggestion
 from consensus_lab.checker.exploration.explore import explore
 from consensus_lab.model.node import Node
 from consensus_lab.model.properties import Property
+from consensus_lab.model.support.text import join_words
 from consensus_lab.model.system import System
-from consensus_lab.model.text import join_words
 from consensus_lab.protocols.raft.properties import FIGURE_3, with_history
 from consensus_lab.protocols.raft.raft import within
 from consensus_lab.simulation.simulation import simulate

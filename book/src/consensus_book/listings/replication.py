@@ -7,8 +7,7 @@ from consensus_book.listings.definition import Exploration, Listing, Suggestion
 from consensus_book.runs import deliver_all
 from consensus_lab.model.configuration import Configuration
 from consensus_lab.model.events import Timeout
-from consensus_lab.model.invariants import EveryStep, Sometimes
-from consensus_lab.model.properties import CheckResult, Property, Violation
+from consensus_lab.model.properties import CheckResult, EveryStep, Property, Sometimes, Violation
 from consensus_lab.model.run import Run
 from consensus_lab.model.system import System
 

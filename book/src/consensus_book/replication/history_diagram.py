@@ -10,7 +10,7 @@ from dataclasses import replace
 from html import escape
 
 from consensus_lab.checker.linearizability.linearization import Linearization, Operation
-from consensus_lab.model.text import format_count
+from consensus_lab.model.support.text import format_count
 from consensus_lab.model.values import canonical_key, show
 from consensus_lab.viz.figures import style
 from consensus_lab.viz.figures.glyphs import (

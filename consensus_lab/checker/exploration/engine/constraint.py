@@ -8,10 +8,9 @@ from collections import Counter
 
 from consensus_lab.model.configuration import Configuration
 from consensus_lab.model.errors import ProtocolError
-from consensus_lab.model.invariants import Condition, describe_function, evaluate_condition
-from consensus_lab.model.properties import CheckResult, Property
+from consensus_lab.model.properties import CheckResult, Condition, Property, describe_function, evaluate_condition
+from consensus_lab.model.support.text import format_count
 from consensus_lab.model.system import System
-from consensus_lab.model.text import format_count
 
 
 class Constraint(Property):

@@ -13,8 +13,8 @@ A node's *inbox* is its part of the encoded state: its local state and the messa
 from collections.abc import Iterable, Iterator
 from typing import Any
 
-from consensus_lab.model.budgets import BUDGET_BY_EVENT, Budgets
 from consensus_lab.model.configuration import Configuration
+from consensus_lab.model.faults import BUDGET_BY_EVENT, Budgets
 from consensus_lab.model.local_state import LocalState
 from consensus_lab.model.message import Message
 from consensus_lab.model.system import System

@@ -16,9 +16,8 @@ from consensus_lab.checker.exploration.engine.successors import Memo, StateSpace
 from consensus_lab.checker.exploration.reductions.property_reads import ReadsMessages, get_reads, restrict_view
 from consensus_lab.model.configuration import Configuration
 from consensus_lab.model.errors import ProtocolError
-from consensus_lab.model.invariants import EveryStep, Sometimes, has_happened
 from consensus_lab.model.local_state import LocalState
-from consensus_lab.model.properties import Property, check_property
+from consensus_lab.model.properties import EveryStep, Property, Sometimes, check_property, has_happened
 
 DECODE_CACHE_SIZE = 128  # decoded configurations, shared between properties
 

@@ -28,9 +28,8 @@ from consensus_lab.checker.exploration.reductions.property_reads import (
     require_known_reads,
     retry_on_message_read,
 )
-from consensus_lab.model.assertions import Assertion, add_assertion
 from consensus_lab.model.errors import DictOrderError, HandlerError
-from consensus_lab.model.properties import Property
+from consensus_lab.model.properties import Assertion, Property, add_assertion
 from consensus_lab.model.run import Run
 from consensus_lab.model.system import System
 

@@ -11,9 +11,9 @@ from typing import TYPE_CHECKING, Any, NamedTuple
 
 from consensus_lab.checker.exploration.engine.bounds import NO_DEADLINE
 from consensus_lab.checker.exploration.engine.encoding import Encoding, iter_bits
-from consensus_lab.model.budgets import BUDGET_BY_EVENT
 from consensus_lab.model.configuration import Configuration
 from consensus_lab.model.events import Crash, Deliver, Drop, Envelope, Event, HandlerCall, Propose, Restart, Timeout
+from consensus_lab.model.faults import BUDGET_BY_EVENT
 from consensus_lab.model.handler_runner import Choices
 from consensus_lab.model.local_state import LocalState
 from consensus_lab.model.system import System

@@ -15,11 +15,11 @@ from functools import cached_property
 
 from consensus_lab.checker.exploration.engine.encoding import iter_bits
 from consensus_lab.checker.exploration.engine.successors import RESTART, Memo, StateSpace
+from consensus_lab.checker.probing import MAX_OUTCOMES, Probe
 from consensus_lab.model.errors import HandlerError, TooManyChoices
 from consensus_lab.model.events import HandlerCall
 from consensus_lab.model.handler_runner import Outcomes
 from consensus_lab.model.local_state import LocalState
-from consensus_lab.model.probing import MAX_OUTCOMES, Probe
 from consensus_lab.model.system import System
 
 FIRST_CHECKPOINT, CHECKPOINT_FACTOR = 750, 4

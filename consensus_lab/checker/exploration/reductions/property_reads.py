@@ -13,9 +13,17 @@ from typing import Any, Literal, NoReturn, TypeVar, cast, get_args
 
 from consensus_lab.model.configuration import Configuration
 from consensus_lab.model.errors import ProtocolError
-from consensus_lab.model.invariants import Sometimes, has_happened
-from consensus_lab.model.liveness import LeadsTo
-from consensus_lab.model.properties import Agreement, Property, Termination, Validity, check_property, evaluate
+from consensus_lab.model.properties import (
+    Agreement,
+    LeadsTo,
+    Property,
+    Sometimes,
+    Termination,
+    Validity,
+    check_property,
+    evaluate,
+    has_happened,
+)
 
 Reads = Literal["decisions", "nodes", "messages"]  # the decided and proposed values; also the nodes; everything
 READS: tuple[Reads, ...] = get_args(Reads)

@@ -22,11 +22,11 @@ from consensus_book.exercises.submission import (
 )
 from consensus_book.listings import LISTINGS
 from consensus_book.listings.grader import ListingGrader, is_same_code
-from consensus_lab.model.class_source import register_source
 from consensus_lab.model.errors import ProtocolError
 from consensus_lab.model.properties import Agreement, Property, require_properties
 from consensus_lab.model.run import Run
-from consensus_lab.model.validation import is_protocol
+from consensus_lab.model.support.class_source import register_source
+from consensus_lab.model.support.validation import is_protocol
 from consensus_lab.viz._types import JsonObject
 from consensus_lab.viz.scene.scene import build_scene
 from consensus_lab.widgets.dispatch import Context, dispatch, handler

@@ -5,9 +5,7 @@ from typing import Any
 
 from consensus_book.exercises.submission import SubmissionError
 from consensus_lab.model.errors import format_error
-from consensus_lab.model.invariants import always, at_most_one, never, sometimes
-from consensus_lab.model.liveness import leads_to
-from consensus_lab.model.properties import Property
+from consensus_lab.model.properties import Property, always, at_most_one, leads_to, never, sometimes
 
 FILENAME = "<your property>"
 MAX_LENGTH = 1_000  # characters

@@ -26,8 +26,8 @@ from consensus_lab.model.message import Message
 from consensus_lab.model.node import Node
 from consensus_lab.model.properties import Property
 from consensus_lab.model.run import Run
+from consensus_lab.model.support.text import capitalize, format_count, join_words
 from consensus_lab.model.system import System
-from consensus_lab.model.text import capitalize, format_count, join_words
 from consensus_lab.protocols.raft.messages import AppendEntries, AppendEntriesReply
 from consensus_lab.protocols.raft.properties import FIGURE_3, with_history
 

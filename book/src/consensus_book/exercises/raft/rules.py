@@ -11,7 +11,7 @@ from consensus_book.exercises.outcome import Outcome
 from consensus_lab.model.events import Crash, Deliver, Propose, Restart, Timeout
 from consensus_lab.model.message import StartSignal
 from consensus_lab.model.run import Run
-from consensus_lab.model.text import format_count, join_words
+from consensus_lab.model.support.text import format_count, join_words
 from consensus_lab.protocols.raft.messages import AppendEntries, AppendEntriesReply, RequestVote, RequestVoteReply
 
 SAFETY, PROGRESS, MINOR = range(3)  # breaking a minor rule is often harmless, so it is blamed last

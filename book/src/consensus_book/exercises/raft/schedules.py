@@ -11,9 +11,9 @@ from typing import TypeVar
 
 from consensus_book.exercises.adversary import FAULTS, NAMES, Adversary
 from consensus_book.exercises.outcome import Outcome
-from consensus_lab.model.assertions import Assertion
 from consensus_lab.model.events import Deliver, Envelope, Propose, Timeout
 from consensus_lab.model.node import Node
+from consensus_lab.model.properties import Assertion
 from consensus_lab.model.run import Run
 from consensus_lab.model.system import System
 from consensus_lab.protocols.raft.messages import AppendEntries, InTerm, RequestVote

@@ -6,9 +6,9 @@ from typing import Any
 
 from consensus_book.exercises.outcome import Outcome
 from consensus_book.exercises.raft.schedules import COMMANDS, RaftAdversary
-from consensus_lab.model.assertions import Assertion
 from consensus_lab.model.events import Crash, Drop, Event, Propose, Restart
 from consensus_lab.model.node import Node
+from consensus_lab.model.properties import Assertion
 from consensus_lab.model.run import Run
 from consensus_lab.model.system import System
 from consensus_lab.simulation.faults import Cut

@@ -5,10 +5,10 @@ from collections.abc import Mapping
 from typing import Any
 
 from consensus_book.flp.adversary_game.handlers import compute_status, play_round
-from consensus_lab.model.class_source import collect_source
 from consensus_lab.model.errors import ProtocolError
 from consensus_lab.model.node import Node
 from consensus_lab.model.run import Run
+from consensus_lab.model.support.class_source import collect_source
 from consensus_lab.model.system import System
 from consensus_lab.protocols import BenOr, Coordinator, MajorityVote, TieBreakVote
 from consensus_lab.viz.figures.picture import Picture

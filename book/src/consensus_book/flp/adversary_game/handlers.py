@@ -15,7 +15,7 @@ from consensus_lab.model.errors import ProtocolError
 from consensus_lab.model.events import Crash, describe, without_choices
 from consensus_lab.model.properties import list_decisions
 from consensus_lab.model.run import Run
-from consensus_lab.model.text import capitalize
+from consensus_lab.model.support.text import capitalize
 from consensus_lab.model.values import Value, show
 from consensus_lab.viz._types import JsonObject
 from consensus_lab.viz.scene.enabled_events import event_to_request, tabulate_enabled_events

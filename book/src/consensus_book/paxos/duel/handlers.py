@@ -7,7 +7,7 @@ from consensus_book.paxos.proposer_duel import compute_standings
 from consensus_lab.model.errors import ProtocolError
 from consensus_lab.model.events import Event, without_choices
 from consensus_lab.model.run import Run
-from consensus_lab.model.text import capitalize
+from consensus_lab.model.support.text import capitalize
 from consensus_lab.model.values import Value, show
 from consensus_lab.protocols.paxos.synod import Synod
 from consensus_lab.viz._types import JsonObject

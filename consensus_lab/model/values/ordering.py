@@ -18,7 +18,7 @@ from math import factorial, prod
 from typing import Any, NamedTuple, Self
 
 from consensus_lab.model.errors import ProtocolError, find_caller
-from consensus_lab.model.values import sort_canonically, stable_repr
+from consensus_lab.model.values.comparison import sort_canonically, stable_repr
 
 Order = tuple[int, ...]  # a permutation of positions; empty for the sorted order
 

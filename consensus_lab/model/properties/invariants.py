@@ -12,16 +12,18 @@ import linecache
 from collections.abc import Awaitable, Callable, Iterator
 from itertools import pairwise
 from types import CodeType, FunctionType
-from typing import Any
+from typing import TYPE_CHECKING, Any
 
 from consensus_lab.model._bytecode import returns_value
 from consensus_lab.model.configuration import Configuration, NodeView
 from consensus_lab.model.errors import ProtocolError
 from consensus_lab.model.events import Envelope
 from consensus_lab.model.node import Node
-from consensus_lab.model.properties import Property, Violation, evaluate
-from consensus_lab.model.run import Run
-from consensus_lab.model.text import join_words
+from consensus_lab.model.properties.base import Property, Violation, evaluate
+from consensus_lab.model.support.text import join_words
+
+if TYPE_CHECKING:
+    from consensus_lab.model.run import Run
 
 Condition = Callable[[Configuration], Any]
 

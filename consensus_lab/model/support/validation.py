@@ -6,11 +6,11 @@ import re
 from collections.abc import Iterable, Mapping, Sequence
 from typing import Any, TypeGuard
 
-from consensus_lab.model.budgets import Budgets
 from consensus_lab.model.errors import ProtocolError
-from consensus_lab.model.freezing import is_same_value
+from consensus_lab.model.faults import Budgets
 from consensus_lab.model.network import Network
 from consensus_lab.model.node import Node
+from consensus_lab.model.values import is_same_value
 
 MAX_NODES = 100_000
 SURROGATE = re.compile("[\ud800-\udfff]")  # cannot be encoded as UTF-8

@@ -29,15 +29,7 @@ from typing import Any, NamedTuple, NoReturn
 
 from consensus_lab.model._bytecode import unwrap
 from consensus_lab.model.errors import ProtocolError
-from consensus_lab.model.ordering import (
-    ITERATING_METHODS,
-    SortedCounter,
-    SortedDefaultDict,
-    SortedDict,
-    SortedFrozenSet,
-    SortedSet,
-)
-from consensus_lab.model.values import (
+from consensus_lab.model.values.comparison import (
     ATOMIC_TYPES,
     IMMUTABLE_MODULES,
     MAX_DEPTH,
@@ -48,6 +40,14 @@ from consensus_lab.model.values import (
     sort_canonically,
     strict_equal,
     type_signature,
+)
+from consensus_lab.model.values.ordering import (
+    ITERATING_METHODS,
+    SortedCounter,
+    SortedDefaultDict,
+    SortedDict,
+    SortedFrozenSet,
+    SortedSet,
 )
 
 Owners = dict[int, str]  # the field that holds each mutable object, by id()
@@ -112,7 +112,7 @@ class FrozenDict(Frozen, dict[Any, Any]):
 
 
 class SortedFrozenDict(FrozenDict):
-    """A frozen dict whose keys have lost their insertion order; see `consensus_lab.model.ordering`."""
+    """A frozen dict whose keys have lost their insertion order; see `consensus_lab.model.values.ordering`."""
 
 
 def _iterate_copy(name: str) -> Callable[[Any], Any]:

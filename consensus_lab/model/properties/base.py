@@ -13,12 +13,11 @@ from typing import TYPE_CHECKING, Any, cast
 from consensus_lab.model.configuration import Configuration, explain_missing_field
 from consensus_lab.model.errors import DictOrderError, ProtocolError
 from consensus_lab.model.events import FAULTS, Event, Timeout, without_choices
-from consensus_lab.model.freezing import freeze, is_same_decision
-from consensus_lab.model.ordering import Trial
 from consensus_lab.model.property_guard import forget_guards, get_guard
-from consensus_lab.model.text import join_words
-from consensus_lab.model.validation import as_tuple
-from consensus_lab.model.values import Value, show
+from consensus_lab.model.support.text import join_words
+from consensus_lab.model.support.validation import as_tuple
+from consensus_lab.model.values import Value, freeze, is_same_decision, show
+from consensus_lab.model.values.ordering import Trial
 
 if TYPE_CHECKING:
     from consensus_lab.model.run import Run

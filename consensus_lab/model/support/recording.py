@@ -4,8 +4,8 @@ from collections.abc import Iterable, Mapping
 from typing import Any
 
 from consensus_lab.model.errors import ProtocolError
-from consensus_lab.model.freezing import freeze
 from consensus_lab.model.node import Node
+from consensus_lab.model.values import freeze
 
 Record = tuple[str, int, Any]
 """Either ``("call", number, command)`` or ``("return", number, result)``. Each node numbers its own calls."""

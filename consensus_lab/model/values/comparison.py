@@ -32,7 +32,7 @@ TOO_DEEP = f"is nested more than {MAX_DEPTH} levels deep; use a flatter structur
 
 
 class Frozen:
-    """Base class of the read-only containers in `consensus_lab.model.freezing`."""
+    """Base class of the read-only containers in `consensus_lab.model.values.freezing`."""
 
     origin: type  # the mutable class
     option: Value = None  # a deque's maximum length, or a 1-tuple with a defaultdict's default value

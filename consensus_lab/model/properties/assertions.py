@@ -13,7 +13,7 @@ from typing import Any
 
 from consensus_lab.model._bytecode import has_assert
 from consensus_lab.model.configuration import Configuration
-from consensus_lab.model.properties import CheckResult, Property
+from consensus_lab.model.properties.base import CheckResult, Property
 from consensus_lab.model.system import System
 
 

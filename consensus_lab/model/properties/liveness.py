@@ -11,12 +11,15 @@ be delivered.
 from __future__ import annotations
 
 from functools import partial
+from typing import TYPE_CHECKING
 
 from consensus_lab.model.configuration import Configuration
 from consensus_lab.model.errors import ProtocolError
-from consensus_lab.model.invariants import Condition, describe_function, evaluate_condition
-from consensus_lab.model.properties import Property, Violation, describe_fair_cycle, evaluate, omit_delivered
-from consensus_lab.model.run import Run
+from consensus_lab.model.properties.base import Property, Violation, describe_fair_cycle, evaluate, omit_delivered
+from consensus_lab.model.properties.invariants import Condition, describe_function, evaluate_condition
+
+if TYPE_CHECKING:
+    from consensus_lab.model.run import Run
 
 
 class LeadsTo(Property):
