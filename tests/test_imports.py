@@ -24,14 +24,13 @@ def test_no_runtime_import_cycle(graph):
     TopologicalSorter(imports).prepare()  # Raises CycleError.
 
 
-def test_model_has_only_two_small_cycles_counting_type_imports():
+def test_model_has_only_one_small_cycle_counting_type_imports():
     graph = grimp.build_graph("consensus_lab", cache_dir=None)
     cycles = set()
     for module in graph.find_descendants("consensus_lab.model"):
         if cycle := graph.find_upstream_modules(module) & graph.find_downstream_modules(module):
             cycles.add(tuple(sorted(name.removeprefix("consensus_lab.model.") for name in {module, *cycle})))
-    # A configuration knows its system, and a property checks a run.
-    assert cycles == {("configuration", "system"), ("assertions", "properties", "run")}
+    assert cycles == {("configuration", "system")}  # a configuration knows its system
 
 
 def test_exports_exist_and_do_not_shadow_submodules(graph):

@@ -14,6 +14,7 @@ from consensus_lab.model.errors import ProtocolError, TooManyChoices
 from consensus_lab.model.events import HandlerCall
 from consensus_lab.model.handler_runner import Outcomes
 from consensus_lab.model.local_state import LocalState
+from consensus_lab.model.support.output import ignore_breakpoints
 from consensus_lab.model.system import System
 
 MAX_OUTCOMES = 16
@@ -28,19 +29,17 @@ class Probe:
     """Calls the handlers of `system` speculatively."""
 
     def __init__(self, system: System) -> None:
-        self._options = system.runner.sorts_dicts, system.runner.order_checks
-        self._runner = system.replace(halt_on_error=False).runner.copy_for_search(*self._options)
+        options = system.runner.sorts_dicts, system.runner.checks_order
+        self._runner = system.replace(halt_on_error=False).runner.copy_for_search(*options)
         self._steps = 0
 
     def __call__(self, node: int, local: LocalState, call: HandlerCall) -> Outcomes | None:
         """Return the outcomes of a call, or None if it fails, takes too long, has too many or depends on order."""
         self._steps, self._runner.invoke = 0, self._invoke
         try:
-            outcomes = self._runner(node, local, call, MAX_OUTCOMES)
+            with ignore_breakpoints():
+                outcomes = self._runner(node, local, call, MAX_OUTCOMES)
         except (ProtocolError, TooManyChoices, _TooManySteps):
-            return None
-        if self._runner.set_order_dependence:  # it checks no more sets, and has cached a doubtful result
-            self._runner = self._runner.copy_for_search(*self._options)
             return None
         return outcomes if self._steps <= MAX_STEPS else None
 
@@ -54,7 +53,7 @@ class Probe:
 
     def _trace_call(self, frame: FrameType, event: str, _: object) -> Any:
         """Count a call of a function outside the model, and return a trace function that counts its iterations."""
-        if frame.f_globals.get("__package__") == __package__:
+        if str(frame.f_globals.get("__name__")).startswith("consensus_lab.model."):
             return None
         position = -1
 

@@ -11,6 +11,7 @@ from dataclasses import dataclass, replace
 from importlib import import_module
 from typing import Any, Literal
 
+from consensus_lab.model.errors import REPLAY_HINT
 from consensus_lab.model.node import Node
 from consensus_lab.model.properties import Assertion, Property
 from consensus_lab.model.run import Run
@@ -56,7 +57,7 @@ class Result:
         replay = Run(run.system, run.events, run.times, properties=(prop,))
         violation = prop.violation(replay)
         if violation is None:
-            reason = "a counterexample failed to replay; make sure that the property depends only on its argument"
+            reason = f"a counterexample failed to replay; a property must depend only on its argument. {REPLAY_HINT}"
             return cls(prop.name, "inconclusive", run.system, reason)
         return cls(prop.name, "violated", run.system, violation.reason, replay)
 

@@ -162,7 +162,7 @@ def compute_valencies(run: Run) -> tuple[frozenset[Value] | None, ...]:
     system = run.system.replace(**TIMEOUTS_ONLY._asdict(), atomic_broadcast=True)
     # Trying other orders would cost too much here, so only the library's protocols, which need none, lose dict order.
     sorts = all(cls.__module__.startswith("consensus_lab.protocols.") for cls in system.classes)
-    system.runner = system.runner.copy_for_search(sort_dicts=sorts, order_checks="none")
+    system.runner = system.runner.copy_for_search(sort_dicts=sorts, checks_order=False)
 
     @cache  # most of a long run is never needed
     def get_config(step: int) -> Configuration:

@@ -11,13 +11,10 @@ The core modules, in reading order:
 7. `handler_runner`: calls handlers and memoizes the results.
 8. `system`: the enabled events and the transition function.
 9. `run`: a schedule and the configurations it passes through.
-10. `properties`: Agreement, Validity and Termination.
+10. `properties`: Agreement, Validity, Termination and your own.
 
-`freezing` lets handlers use mutable values. `environment` and `ordering` check that they depend on nothing but their
-fields and arguments.
-
-`invariants` and `liveness` build custom properties. `budgets` and `topology` implement fault options. The other modules
-provide validation, serialization and notebook support, and you can skip them.
+`errors` has the exceptions, and `faults` the limits on crashes, losses and links. You can skip the other subpackages
+at first: `values` lets handlers use mutable values, `serialization` saves runs as JSON, and `support` has helpers.
 """
 
 from consensus_lab.model.configuration import Configuration

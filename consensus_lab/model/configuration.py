@@ -10,8 +10,8 @@ from consensus_lab.model.events import Deliver, Envelope, Event
 from consensus_lab.model.faults import Budgets
 from consensus_lab.model.local_state import LocalState, Reaction
 from consensus_lab.model.network import InFlight
-from consensus_lab.model.property_call import SnapshotSet, current_call, read_snapshot, thaw_for_property
-from consensus_lab.model.values import Value, show, type_signature
+from consensus_lab.model.values import Value, freeze, show, thaw, type_signature
+from consensus_lab.model.values.ordering import SortedFrozenSet
 
 if TYPE_CHECKING:
     from consensus_lab.model.system import System
@@ -44,7 +44,8 @@ class Configuration:
         How many more faults and timeouts are allowed.
     """
 
-    __slots__ = ("system", "local_states", "network", "pending", "proposed", "remaining_budgets", "_hash", "_views")
+    __slots__ = ("system", "local_states", "network", "pending", "proposed", "remaining_budgets")
+    __slots__ += ("_hash", "_views", "_thaws")
 
     def __init__(
         self,
@@ -59,6 +60,7 @@ class Configuration:
         self.pending, self.proposed, self.remaining_budgets = pending, proposed, remaining_budgets
         self._hash: int | None = None
         self._views: dict[int, NodeView] | None = None
+        self._thaws = False
 
     def __hash__(self) -> int:
         if self._hash is None:  # computed lazily, since many configurations are never hashed
@@ -91,10 +93,13 @@ class Configuration:
         )
 
     def copy_for_property(self) -> Configuration:
-        """Return a copy with its own node objects, for one call of a property."""
+        """Return a copy for one call of a property, whose values are mutable copies like those that a handler gets."""
         copy = self.with_network(self.network)
-        copy.proposed = SnapshotSet(self.proposed)
+        copy.proposed, copy._thaws = _ThawingSet(self.proposed), True
         return copy
+
+    def _read(self, value: Value) -> Any:
+        return thaw(value) if self._thaws else value
 
     def __repr__(self) -> str:
         return f"<configuration: {self}>"
@@ -166,7 +171,7 @@ class Configuration:
         local = self.local_states[self.system.validate_node_id(node)]
         fields = dict(zip(self.system.classes[node].state_defaults, local.fields))
         fields["decided"] = local.decisions[0] if local.decisions else None
-        return {name: read_snapshot(value) for name, value in fields.items()} if current_call.get() else fields
+        return {name: thaw(value) for name, value in fields.items()} if self._thaws else fields
 
     def timers(self, node: int) -> tuple[str, ...]:
         """Return the names of the armed timers of `node`."""
@@ -186,9 +191,7 @@ class Configuration:
         A property gets copies of the messages, as a handler does. Elsewhere, they are read-only.
         """
         ordered = sorted(self.network, key=self.system.sort_key)
-        if current_call.get():
-            return tuple(Envelope(sender, to, thaw_for_property(message)) for sender, to, message, _ in ordered)
-        return tuple(Envelope(*copy[:3]) for copy in ordered)
+        return tuple(Envelope(sender, to, self._read(message)) for sender, to, message, _ in ordered)
 
     @property
     def crashed(self) -> frozenset[int]:
@@ -198,10 +201,20 @@ class Configuration:
     @property
     def decisions(self) -> dict[int, Value]:
         """The first decision of each node that has decided, by node ID: a copy in a property, or else read-only."""
-        return {i: read_snapshot(local.decisions[0]) for i, local in enumerate(self.local_states) if local.decisions}
+        return {i: self._read(local.decisions[0]) for i, local in enumerate(self.local_states) if local.decisions}
 
 
 Trace = list[tuple[Reaction | None, Configuration]]  # the handler result and the configuration at each step of a run
+
+
+class _ThawingSet(SortedFrozenSet):
+    """A set of frozen values that a property can use as if it held the originals."""
+
+    def __iter__(self) -> Iterator[Any]:
+        return map(thaw, super().__iter__())
+
+    def __contains__(self, value: object) -> bool:
+        return super().__contains__(freeze(value))
 
 
 def create_view(system: System, node_id: int, local: LocalState) -> NodeView:
@@ -216,9 +229,7 @@ def create_view(system: System, node_id: int, local: LocalState) -> NodeView:
     }
     node = object.__new__(cls)
     vars(node).update({name: value for name, value in attributes.items() if not hasattr(cls, name)})
-    vars(node).update(
-        zip(cls.state_defaults, map(thaw_for_property, local.fields) if local.signature else local.fields)
-    )
+    vars(node).update(zip(cls.state_defaults, map(thaw, local.fields) if local.signature else local.fields))
     return node
 
 

@@ -6,18 +6,22 @@ import linecache
 import os
 import re
 import sys
+from bdb import BdbQuit
 from collections.abc import Callable, Iterable
 from difflib import get_close_matches
 from functools import wraps
-from opcode import opmap
-from types import FrameType, TracebackType
+from types import TracebackType
 from typing import NamedTuple, ParamSpec, TypeVar
 
 P = ParamSpec("P")
 T = TypeVar("T")
 
-RAISE = opmap["RAISE_VARARGS"]
 ENGINE_MODULES = tuple(f"consensus_lab.{name}." for name in ("model", "checker", "simulation", "runtime"))
+INTERRUPTS = (KeyboardInterrupt, BdbQuit)  # Ctrl-C and quitting the debugger, which are not the protocol's fault
+REPLAY_HINT = (
+    "If the protocol has not changed since the run was recorded, the likely cause is a loop over a set that a handler "
+    "builds, whose order varies between processes; loop over sorted(...)"
+)
 
 
 class ProtocolError(ValueError):
@@ -34,16 +38,12 @@ class HandlerError(ProtocolError):
     """
 
 
+class DisabledEventError(ProtocolError):
+    """Raised when an event can't happen in a configuration, for example because its message was never sent."""
+
+
 class DictOrderError(ProtocolError):
     """Raised when a search has sorted a dict whose order may matter. The search starts over and keeps the order."""
-
-
-def find_caller() -> tuple[str, int]:
-    """Return the file and line of the innermost running frame outside the model and the standard library."""
-    frame = sys._getframe(1)  # pyright: ignore[reportPrivateUsage]
-    while frame.f_back and _is_library(frame):
-        frame = frame.f_back
-    return frame.f_code.co_filename, frame.f_lineno
 
 
 class Failure(NamedTuple):
@@ -113,7 +113,7 @@ def hide_library_frames(function: Callable[P, T]) -> Callable[P, T]:
         except BaseException as error:
             last = _list_entries(error)[-1]
             is_users = not (_is_library_frame(last) or "site-packages" in last.tb_frame.f_code.co_filename)
-            if is_users or isinstance(error, (ProtocolError, KeyboardInterrupt)):
+            if is_users or isinstance(error, (ProtocolError, *INTERRUPTS)):
                 _trim_tracebacks(error)
             raise
 
@@ -161,19 +161,8 @@ def list_call_sites(error: BaseException) -> list[TracebackType]:
 
 
 def _is_library_frame(entry: TracebackType) -> bool:
-    return _is_library(entry.tb_frame)
-
-
-def _is_library(frame: FrameType) -> bool:
-    module = str(frame.f_globals.get("__name__"))
+    module = str(entry.tb_frame.f_globals.get("__name__"))
     return module.startswith(ENGINE_MODULES) or module.partition(".")[0] in sys.stdlib_module_names
-
-
-def is_user_interrupt(error: BaseException) -> bool:
-    """Return whether an error comes from Ctrl-C rather than from a `raise` statement."""
-    return isinstance(error, KeyboardInterrupt) and not any(
-        entry.tb_frame.f_code.co_code[entry.tb_lasti] == RAISE for entry in _list_entries(error)[-1:]
-    )
 
 
 def describe_mistake(error: BaseException) -> str:

@@ -9,10 +9,9 @@ from __future__ import annotations
 from collections.abc import Sequence
 from dataclasses import dataclass, replace
 from operator import attrgetter
-from typing import cast, get_args
+from typing import Literal, NamedTuple, cast, get_args
 
 from consensus_lab.model.message import Message, MessageHolder, StartSignal
-from consensus_lab.model.property_call import current_call
 from consensus_lab.model.values import Value, freeze, show, strict_equal
 
 # A handler's name and arguments, or just the event's name if it has no handler.
@@ -37,19 +36,14 @@ class Envelope(MessageHolder):
 
     _values_of = attrgetter("sender", "receiver", "message")  # tells `freeze` that equality is structural
 
-    def __eq__(self, other: object) -> bool:
-        if not isinstance(other, Envelope):
-            return NotImplemented
-        if self.sender != other.sender or self.receiver != other.receiver:
-            return False
-        own, theirs = self.message, other.message  # in a property they are copies, which may compare by identity
-        return own is theirs or own == theirs or current_call.get() is not None and freeze(own) == freeze(theirs)
 
-    def __hash__(self) -> int:
-        if (call := current_call.get()) is None:
-            return hash((self.sender, self.receiver, self.message))
-        call.has_hashed_envelope, message = True, freeze(self.message)
-        return hash(message if call.hashes_messages else (self.sender, self.receiver, message))
+class MessageRecord(NamedTuple):
+    """A message's lifetime: the steps at which it was sent and delivered or dropped. `end` is None while in flight."""
+
+    envelope: Envelope
+    sent: int
+    end: int | None
+    outcome: Literal["deliver", "drop"] | None
 
 
 @dataclass(frozen=True)

@@ -5,7 +5,7 @@ A `HandlerCall` is a tuple of a handler's name and arguments, such as ``("receiv
 restarting node as up.
 
 Memoization and reproducible seeds both require that a handler depend only on its node's fields and its arguments, so a
-sample of handler calls is repeated. In an exhaustive search, every call that iterates over a sorted dict or set is also
+sample of handler calls is repeated. In an exhaustive search, every call that iterates over a sorted dict is also
 repeated in other orders; see `consensus_lab.model.values.ordering`.
 
 Code can be edited at any time in a notebook, so results are kept only until the next run or check starts.
@@ -13,40 +13,37 @@ Code can be edited at any time in a notebook, so results are kept only until the
 
 from __future__ import annotations
 
-import linecache
 import operator
 from collections import Counter
 from collections.abc import Callable, Generator, Hashable, Iterable, Iterator, Sequence
-from contextlib import contextmanager, suppress
+from contextlib import contextmanager
 from functools import cached_property
 from itertools import islice, zip_longest
-from typing import Any, Literal, NamedTuple, NoReturn
+from typing import Any, NamedTuple, NoReturn
 
-from consensus_lab.model.environment import Environment, build_constant_error
 from consensus_lab.model.errors import (
-    DictOrderError,
+    INTERRUPTS,
     Failure,
     HandlerError,
     ProtocolError,
     TooManyChoices,
-    is_user_interrupt,
 )
 from consensus_lab.model.events import HandlerCall
 from consensus_lab.model.faults import Links
 from consensus_lab.model.local_state import LocalState, Reaction
 from consensus_lab.model.message import StartSignal
 from consensus_lab.model.network import Copy
-from consensus_lab.model.node import Node
+from consensus_lab.model.node import MAX_CHOICES, Node
 from consensus_lab.model.support import class_reload
-from consensus_lab.model.support.output import CapturedOutput
-from consensus_lab.model.values import Value, canonical_key, originals, show, strict_equal, thaw, type_signature
-from consensus_lab.model.values.ordering import Trial, find_dependence
+from consensus_lab.model.support.created_fields import add_created_fields
+from consensus_lab.model.support.output import CapturedOutput, ignore_breakpoints
+from consensus_lab.model.values import Value, canonical_key, show, strict_equal, thaw, type_signature
+from consensus_lab.model.values.ordering import Trial, require_any_order
+from consensus_lab.model.values.purity import Guard
 
 Choices = tuple[Value, ...]
-OrderChecks = Literal["none", "some", "all"]
 Outcomes = tuple[tuple[Choices, Reaction], ...]  # every possible handler result, with its choices
 
-MAX_CHOICES = 100  # per step; more is treated as an infinite loop
 MAX_OUTPUT = 2_000  # characters of printed text kept per step
 MAX_CACHE_SIZE = 200_000  # entries; a larger cache costs more than it saves
 INITIAL_CHECKS = 100  # this many calls are always checked
@@ -55,7 +52,6 @@ DETERMINISM_HINT = (
     "a handler must depend only on its fields and arguments: use self.choose(...) for randomness and "
     "self.set_timer(...) for time"
 )
-SET_ORDER_HINT = "loop over sorted(...) to fix the order, or use self.choose(...) to try every item"
 
 
 class HandlerResult(NamedTuple):
@@ -70,7 +66,7 @@ class HandlerResult(NamedTuple):
     reaction : Reaction
         The new state and the effects.
     trial : Trial
-        The dicts and sets that the handler iterated over.
+        The sorted dicts that the handler iterated over.
     node : Node
         Kept alive so that a repeated call gets an instance with a different ``id()``.
     """
@@ -107,12 +103,10 @@ class HandlerRunner:
 
     Attributes
     ----------
-    order_checks : {"none", "some", "all"}
-        Which calls are repeated with their sorted dicts and sets in other orders.
     sorts_dicts : bool
-        Whether the dicts in fields are sorted. A call whose result depends on that raises `DictOrderError`.
-    set_order_dependence : str
-        The line that was first found to depend on the order of a set, with advice, or "" if there is none.
+        Whether the dicts in fields are sorted.
+    checks_order : bool
+        Whether a call whose result depends on that raises `DictOrderError`.
     called : set of (int, str)
         The node and name of every handler that has run.
     invoke : callable
@@ -131,11 +125,16 @@ class HandlerRunner:
         self.classes, self.names, self.servers, self.links = classes, names, servers, links
         self.is_fifo, self.halt_on_error = is_fifo, halt_on_error
         self.sorts_dicts = self.is_retained = False
-        self.order_checks: OrderChecks = "none"
+        self.checks_order = True
         self.invoke: Callable[..., object] = operator.call
         self.reset()
         for cls in classes:
             class_reload.record_use(cls)
+        add_created_fields(self.classes, self.servers)
+
+    def __setstate__(self, state: dict[str, Any]) -> None:
+        vars(self).update(state)
+        add_created_fields(self.classes, self.servers)  # another process has its own copy of each class
 
     def reset(self) -> None:
         """Forget everything that was learned about the protocol's code, unless a check is using it."""
@@ -148,25 +147,23 @@ class HandlerRunner:
         self._call_count = self._cache_size = 0
         self._defaults: dict[int, LocalState] = {}
         self._search_runners: dict[bool, HandlerRunner] = {}
-        self.set_order_dependence = ""
         self.called: set[tuple[int, str]] = set()
-        vars(self).pop("environment", None)
+        vars(self).pop("guard", None)
 
     @contextmanager
     def retain(self) -> Generator[None]:
         """Keep results across all the runs and searches of one check."""
         self.reset()
-        before = self.is_retained, self.order_checks
-        self.is_retained, self.order_checks = True, "some"
+        before, self.is_retained = self.is_retained, True
         try:
             yield
         finally:
-            self.is_retained, self.order_checks = before
+            self.is_retained = before
 
-    def copy_for_search(self, sort_dicts: bool, order_checks: OrderChecks = "all") -> HandlerRunner:
+    def copy_for_search(self, sort_dicts: bool, checks_order: bool = True) -> HandlerRunner:
         """Return a new runner for an exhaustive search, which keeps its results."""
         runner = HandlerRunner(self.classes, self.names, self.servers, self.links, self.is_fifo, self.halt_on_error)
-        runner.is_retained, runner.sorts_dicts, runner.order_checks = True, sort_dicts, order_checks
+        runner.is_retained, runner.sorts_dicts, runner.checks_order = True, sort_dicts, checks_order
         return runner
 
     def get_search_runner(self, sort_dicts: bool) -> HandlerRunner:
@@ -200,9 +197,9 @@ class HandlerRunner:
         return cached
 
     @cached_property
-    def environment(self) -> Environment:
-        """The objects outside the nodes that handlers can reach but must not change."""
-        return Environment(self.classes)
+    def guard(self) -> Guard:
+        """The context in which handlers are called, which checks that they are pure."""
+        return Guard(self.classes)
 
     def get_ignored(self, node: int, local: LocalState) -> set[Copy]:
         """Return the in-flight messages known to have no effect on `node` in state `local`; callers add to the set.
@@ -257,29 +254,25 @@ class HandlerRunner:
     def default_state(self, node_id: int) -> LocalState:
         """Return the local state of node `node_id` after ``__init__`` and before `start`."""
         if node_id not in self._defaults:
-            local = self._initialize(node_id, first := Trial())
-            name = f"{self.classes[node_id].__name__}.__init__"
-            self.check_order(name, first, lambda trial: self._initialize(node_id, trial) != local, is_sample=True)
-            self._defaults[node_id] = local
+            local = self._initialize(node_id)
+            self._defaults[node_id] = local.sort_dicts() if self.sorts_dicts else local
         return self._defaults[node_id]
 
-    def _initialize(self, node_id: int, trial: Trial) -> LocalState:
+    def _initialize(self, node_id: int) -> LocalState:
         cls = self.classes[node_id]
         local = LocalState.create(cls._read_defaults(), (), ())  # pyright: ignore[reportPrivateUsage]
         if cls.__init__ is not object.__init__:
             node = self.instantiate(node_id, local, _reject_action)
             arguments, keywords = thaw(cls.init_arguments)
-            self.environment.refresh()
             try:
-                with trial, self.environment.set_tracking:
+                with self.guard:
                     node.__init__(*arguments, **keywords)
-                self.environment.require_unchanged()
                 if node._outbox or node._to_self or node._timer_updates or node._decisions:
                     _reject_action()
                 local = node._snapshot(sort=False)
             except BaseException as error:
                 raise self.wrap_error(node_id, ("__init__", *arguments), error) from error
-        return local.sort_dicts() if self.sorts_dicts else local
+        return local
 
     def start(self, node: int) -> Reaction:
         """Run the `start` handler of `node`, or send it a `StartSignal` if that handler makes choices."""
@@ -307,7 +300,7 @@ class HandlerRunner:
 
     def wrap_error(self, node: int, call: HandlerCall, error: BaseException) -> ProtocolError:
         """Wrap a handler's exception in a ProtocolError that names the class, node and call; re-raise Ctrl-C."""
-        if is_user_interrupt(error):
+        if isinstance(error, INTERRUPTS):
             raise error
         handler, *arguments = call
         cls, name = self.classes[node].__name__, self.names[node]
@@ -345,7 +338,7 @@ class HandlerRunner:
         pick: Callable[[Choices], Value],
         trial: Trial | None = None,
     ) -> HandlerResult:
-        """Call a handler once; `pick(options)` makes each choice, and `trial` orders the dicts and sets."""
+        """Call a handler once; `pick(options)` makes each choice, and `trial` orders the sorted dicts."""
         choices: list[Value] = []
         offered: list[Choices] = []
 
@@ -356,15 +349,13 @@ class HandlerRunner:
             choices.append(pick(options))
             return choices[-1]
 
-        self.environment.refresh()
         node = self.instantiate(node_id, local if local.started else self.default_state(node_id), choose)
         handler, *arguments = call
         output, trial, reaction = CapturedOutput(), trial or Trial(), Reaction(local, (), ())
         try:
             if not local.failure:
-                with output, trial, self.environment.set_tracking:
+                with output, trial, self.guard:
                     reaction = node._react(handler, arguments, local, self.sorts_dicts)
-            self.environment.require_unchanged()
         except BaseException as error:  # includes SystemExit, which would otherwise look like success
             wrapped = self.wrap_error(node_id, call, error)
             if not (self.halt_on_error and (isinstance(wrapped, HandlerError) or isinstance(error, ProtocolError))):
@@ -382,7 +373,8 @@ class HandlerRunner:
         """Repeat a new handler call if a determinism check is due, or if a search must try it in other orders."""
 
         def repeat(trial: Trial) -> str | None:
-            repeated = self._replay(node, local, call, result.choices, trial)
+            with ignore_breakpoints():
+                repeated = self._replay(node, local, call, result.choices, trial)
             return _describe_difference(self.classes[node].state_defaults, result, repeated, self.is_fifo)
 
         self._call_count += 1
@@ -392,34 +384,8 @@ class HandlerRunner:
             raise self.wrap_error(
                 node, call, ProtocolError(f"when called twice in the same state, {difference}; {DETERMINISM_HINT}")
             )
-        if constants := self.environment.constants:
-            token, difference = originals.set(constants), None
-            halt_on_error, self.halt_on_error = self.halt_on_error, False  # halting would look like a difference
-            try:
-                with suppress(ProtocolError):  # the handler changes its copy of a constant, or holds two copies
-                    difference = repeat(Trial())
-            finally:
-                originals.reset(token)
-                self.halt_on_error = halt_on_error
-                self.environment.undo_changes()
-            if difference:
-                raise self.wrap_error(node, call, build_constant_error(constants))
-        if result.trial.iterations:
-            self.check_order(f"{self.classes[node].__name__}.{call[0]}", result.trial, repeat, is_due)
-
-    def check_order(self, name: str, trial: Trial, differs: Callable[[Trial], object], is_sample: bool = False) -> None:
-        """Find out whether the handler or property `name` depends on the orders it saw in `trial`.
-
-        `differs` repeats the call in another trial, and returns whether the result has changed.
-        """
-        if self.order_checks != "all" and not (self.order_checks == "some" and is_sample):
-            return
-        while found := find_dependence(trial, differs, vary_sets=not self.set_order_dependence):
-            description = f"{name} depends on the iteration order of a {'dict' if found.is_dict else 'set'}"
-            place = Failure(description, found.file, found.line, linecache.getline(found.file, found.line).strip())
-            if found.is_dict:
-                raise DictOrderError(f"{place}, which this graph doesn't record; call resume() to search again")
-            self.set_order_dependence = f"{place}; {SET_ORDER_HINT}"
+        if result.trial.sizes and self.checks_order:
+            require_any_order(f"{self.classes[node].__name__}.{call[0]}", result.trial, repeat)
 
     def _crash(self, node: int, local: LocalState) -> Reaction:
         """Return the result of a crash, which clears the timers and resets non-durable fields."""

@@ -17,6 +17,7 @@ from consensus_lab.model.values import (
     is_same_value,
     make_tuple_getter,
     show,
+    sort_dicts,
     stable_repr,
     type_signature,
 )
@@ -85,10 +86,16 @@ def _are_equal(message: Any, other: Any) -> bool:
 
 
 def _compute_hash(message: Any) -> int:
+    """Hash everything that tells two messages apart, including the order of a frozen dict."""
     try:
-        return hash(message._values_of(message))
-    except TypeError:  # a field is mutable
-        return hash(freeze(message))
+        return message._hash
+    except AttributeError:
+        values = message._values_of(message)
+    try:
+        object.__setattr__(message, "_hash", hash((hash(values), type_signature(values))))
+    except TypeError:  # a field is mutable, so this is a handler's copy
+        return hash(sort_dicts(freeze(message)))
+    return message._hash
 
 
 class Message(metaclass=MessageMeta):
@@ -114,7 +121,7 @@ class Message(metaclass=MessageMeta):
     (Voted('red'), 'Voted red', True)
     """
 
-    __slots__ = ()
+    __slots__ = ("_hash",)
 
     _fields: ClassVar[tuple[str, ...]] = ()
     _values_of: ClassVar[Callable[[Any], tuple[Value, ...]]]
@@ -123,6 +130,9 @@ class Message(metaclass=MessageMeta):
         if name not in self._fields or hasattr(self, name):  # each field is set once, by __init__
             raise FrozenInstanceError(f"cannot assign to field {name!r}")
         object.__setattr__(self, name, value)
+
+    def __getstate__(self) -> object:
+        return None, dict(zip(self._fields, self._values()))  # without the cached hash, which varies between processes
 
     def __delattr__(self, name: str) -> None:
         raise FrozenInstanceError(f"cannot delete field {name!r}")

@@ -7,7 +7,7 @@ reacts to one event at a time, and in one atomic step it changes its state and s
 
 from __future__ import annotations
 
-from collections.abc import AsyncGenerator, Callable, Coroutine, Generator, Iterable, Sequence
+from collections.abc import AsyncGenerator, Callable, Collection, Coroutine, Generator, Iterable, Sequence
 from dataclasses import MISSING, Field
 from functools import cached_property
 from inspect import signature
@@ -15,27 +15,26 @@ from operator import is_
 from types import CodeType
 from typing import Any, ClassVar, NoReturn, Self, TypeVar
 
-from consensus_lab.model._bytecode import find_assigned_attributes
 from consensus_lab.model.errors import ProtocolError, suggest_name
 from consensus_lab.model.local_state import LocalState, Reaction
 from consensus_lab.model.message import Message, StartSignal
-from consensus_lab.model.property_call import thaw_for_property
 from consensus_lab.model.support import class_reload
+from consensus_lab.model.support.introspection import list_names
 from consensus_lab.model.values import (
     ATOMIC_TYPES,
-    Owners,
     Value,
     freeze,
-    is_same_decision,
     make_tuple_getter,
     sort_canonically,
     strict_equal,
     thaw,
     type_signature,
 )
+from consensus_lab.model.values.decisions import is_same_decision
 
-MAX_SELF_MESSAGES = 10_000  # per step; more is treated as an infinite loop
+MAX_SELF_MESSAGES, MAX_CHOICES = 10_000, 100  # per step; more is treated as an infinite loop
 HANDLERS = ("start", "propose", "receive", "timeout", "restart")
+SETUP_METHODS = ("__init__", "__post_init__", "start")  # they can create fields
 IDENTITY = ("id", "nodes", "majority")
 GENERATOR_OR_ASYNC_FLAGS = 0x20 | 0x80 | 0x200  # CO_GENERATOR, CO_COROUTINE, CO_ASYNC_GENERATOR
 MAX_TIMER_DELAY = 1e15  # larger floats are too coarse to order events
@@ -47,9 +46,16 @@ class Node:
     """One node of a protocol: its state and its event handlers.
 
     Declare fields as annotated class attributes, or assign them in ``__init__`` or ``start``. They can hold lists,
-    dicts, sets, dataclasses and plain objects, and each node gets its own copy.
-    Then define ``receive`` and any other handlers you need. A crash resets every field that is not listed in
-    ``durable``. The decision always survives. Handlers return nothing, and sets iterate in sorted order.
+    dicts, sets, enums, dataclasses and plain objects, and each node gets its own copy. A set in a field or a message
+    iterates in sorted order. A crash resets every field that is not listed in ``durable``; the decision survives.
+
+    Then define the handlers that you need: `start`, `propose`, `receive`, `timeout` and `restart`. A handler returns
+    nothing. It changes the node's fields, and takes these actions:
+
+    - ``self.send(to, message)`` sends a message to one node, and ``self.broadcast(message)`` to all, including itself.
+    - ``self.set_timer(name, after)`` arms or resets a timer, and ``self.clear_timer(name)`` disarms it.
+    - ``self.choose(options)`` returns one option: a random one in a simulation, and each in turn in a search.
+    - ``self.decide(value)`` records the node's decision.
 
     Calling the class, as in ``Store(fencing=True)``, returns a protocol with those arguments bound. ``__init__`` runs
     later, once for each node of a system, so it can read ``self.id`` and ``self.nodes``.
@@ -80,13 +86,14 @@ class Node:
     decides: ClassVar[bool] = True  # False exempts a passive node, such as a storage server, from Termination
     client: ClassVar[bool] = False  # True excludes the node from `nodes` and `majority`
 
-    # Set by `__init_subclass__`.
+    # Set by `__init_subclass__`. A system adds the fields that `__init__` and `start` create.
     state_defaults: ClassVar[dict[str, Value]]
     _declared: ClassVar[list[str]]
     _attribute_names: ClassVar[frozenset[str]] = frozenset()  # every attribute an instance may have
     _get_fields: ClassVar[Callable[[Any], tuple[Any, ...]]]
     _field_labels: ClassVar[tuple[str, ...]]  # the fields, as error messages name them
     _variants: ClassVar[dict[Value, type[Node]]]  # the subclasses made by `__new__`
+    _scanned_for: ClassVar[set[tuple[int, range, int]]]  # see `consensus_lab.model.support.created_fields`
     handles_proposals: ClassVar[bool]
     created_in_start: ClassVar[frozenset[str]]
     init_arguments: ClassVar[tuple[tuple[Value, ...], dict[str, Value]]] = freeze(((), {}))
@@ -107,19 +114,16 @@ class Node:
     def __init_subclass__(cls, **options: Any) -> None:
         super().__init_subclass__(**options)
         _validate_methods(cls)
-        cls._declared, declared = _collect_fields(cls)
-        in_init = _find_created_fields(cls, "__init__", "__post_init__")
-        in_start = _find_created_fields(cls, "start")
-        created = [name for name in in_init + in_start if name not in (*declared, *IDENTITY)]
-        cls.state_defaults = dict.fromkeys(declared + created)
-        cls._read_defaults()
-        cls._field_labels = tuple(f"self.{name}" for name in cls.state_defaults)
-        cls.created_in_start = frozenset(created).difference(in_init)
-        cls._get_fields, cls._variants = staticmethod(make_tuple_getter(list(cls.state_defaults))), {}
-        cls._attribute_names = _ATTRIBUTES.union(cls.state_defaults)
+        cls._declared = [name for name in _list_annotated(cls) if name in vars(cls)]
+        cls.state_defaults, cls.created_in_start, cls._variants, cls._scanned_for = {}, frozenset(), {}, set()
+        cls._add_fields([name for base in reversed(cls.__mro__) for name in vars(base).get("_declared", ())])
         if "durable" not in cls.__dict__:
             cls.durable = tuple(dict.fromkeys(name for base in cls.__bases__ for name in getattr(base, "durable", ())))
-        _validate_fields(cls)
+        if isinstance(cls.durable, str):
+            fix = f'write durable = ("{cls.durable}",)'
+            raise ProtocolError(f"{cls.__name__}.durable must be a tuple, got a string; {fix}")
+        if not can_create_fields(cls):
+            require_fields(cls)
         cls.handles_proposals = cls.propose is not Node.propose
         class_reload.record_definition(cls)
 
@@ -173,7 +177,7 @@ class Node:
     @property
     def decided(self) -> Value:
         """The node's decision, or None."""
-        return thaw_for_property(self._decisions[0]) if self._decisions else None
+        return thaw(self._decisions[0]) if self._decisions else None
 
     @decided.setter
     def decided(self, value: Value) -> None:
@@ -242,6 +246,18 @@ class Node:
     # -- Internal: used by the handler runner --
 
     @classmethod
+    def _add_fields(cls, names: Collection[str]) -> None:
+        """Append fields to the class."""
+        for name in names:
+            if hasattr(Node, name) or name in _ATTRIBUTES:
+                raise ProtocolError(f"{cls.__name__}.{name} shadows an attribute of Node; choose another name")
+        cls.state_defaults = dict.fromkeys([*cls.state_defaults, *names])
+        cls._read_defaults()
+        cls._field_labels = tuple(f"self.{name}" for name in cls.state_defaults)
+        cls._get_fields = staticmethod(make_tuple_getter(list(cls.state_defaults)))
+        cls._attribute_names = _ATTRIBUTES.union(cls.state_defaults)
+
+    @classmethod
     def _read_defaults(cls) -> tuple[Value, ...]:
         """Update `state_defaults` from the class attributes, which can be edited at any time, and return its values."""
         cls.state_defaults = {name: _freeze_default(cls, name) for name in cls.state_defaults}
@@ -300,7 +316,7 @@ class Node:
         attributes = self.__dict__
         if attributes.keys() != self._attribute_names or (self.id, self.nodes, self.majority) != self._identity:
             _validate_attributes(self, self._attribute_names, self._identity)
-        owners: Owners = {}
+        owners: dict[int, str] = {}
         fields = tuple([
             value if value is old or type(value) in ATOMIC_TYPES else freeze(value, label, owners, old, sort)
             for label, value, old in zip(self._field_labels, type(self)._get_fields(self), self._frozen)
@@ -321,7 +337,9 @@ def split_arguments(cls: type[Node]) -> tuple[type[Node], Value]:
 
 def _validate_methods(cls: type[Node]) -> None:
     """Reject methods that would never run, or that would replace one of the internals of `Node`."""
-    if shadowed := _PRIVATE_NAMES.intersection(vars(cls)):
+    setup = [vars(cls)[name].__code__ for name in SETUP_METHODS if hasattr(vars(cls).get(name), "__code__")]
+    used = {name for code in setup for name in list_names(code)} & _ATTRIBUTES
+    if shadowed := _PRIVATE_NAMES.intersection([*vars(cls), *used]):
         raise ProtocolError(f"{cls.__name__}.{min(shadowed)} shadows an attribute of Node; choose another name")
     if "__new__" in cls.__dict__:
         raise ProtocolError(f"{cls.__name__}.__new__ would never be called; move the setup to __init__ or start")
@@ -336,17 +354,10 @@ def _validate_methods(cls: type[Node]) -> None:
             )
 
 
-def _collect_fields(cls: type[Node]) -> tuple[list[str], list[str]]:
-    """Return the fields that the class declares, and all its declared fields in the order of a dataclass."""
-    inherited = [name for base in reversed(cls.__mro__[1:]) for name in base.__dict__.get("_declared", ())]
-    names = [
-        name for name, kind in cls.__annotations__.items() if not str(kind).startswith(("ClassVar", "typing.ClassVar"))
-    ]
-    for name in names:
-        if name not in cls.__dict__ and name not in _find_created_fields(cls, "__init__", "__post_init__", "start"):
-            raise ProtocolError(f"{cls.__name__}.{name} has no default; add one: {name}: ... = None")
-    declared = [name for name in names if name in cls.__dict__]
-    return declared, inherited + declared
+def _list_annotated(cls: type) -> list[str]:
+    """Return the annotated attributes of the class itself, other than class variables."""
+    annotations = cls.__annotations__.items()
+    return [name for name, kind in annotations if not str(kind).startswith(("ClassVar", "typing.ClassVar"))]
 
 
 def _freeze_default(cls: type[Node], name: str) -> Value:
@@ -357,21 +368,16 @@ def _freeze_default(cls: type[Node], name: str) -> Value:
     return freeze(value, f"{cls.__name__}.{name}", {})
 
 
-def _find_created_fields(cls: type[Node], *methods: str) -> list[str]:
-    """Return the attributes that the given methods assign, other than properties."""
-    classes = [base for base in reversed(cls.__mro__) if base is not Node]
-    names = (name for method in methods for name in find_assigned_attributes(classes, method))
-    return [name for name in names if not isinstance(getattr(cls, name, None), property)]
+def can_create_fields(cls: type[Node]) -> bool:
+    """Return whether a protocol has a method that may assign fields without declaring them."""
+    return any(getattr(cls, name, None) is not getattr(Node, name, None) for name in SETUP_METHODS)
 
 
-def _validate_fields(cls: type[Node]) -> None:
-    """Reject reserved field names and an invalid `durable`."""
-    for name in cls.state_defaults:
-        if hasattr(Node, name) or name in _ATTRIBUTES:
-            raise ProtocolError(f"{cls.__name__}.{name} shadows an attribute of Node; choose another name")
-
-    if isinstance(cls.durable, str):
-        raise ProtocolError(f'{cls.__name__}.durable must be a tuple, got a string; write durable = ("{cls.durable}",)')
+def require_fields(cls: type[Node]) -> None:
+    """Raise ProtocolError if a name that is annotated or listed in `durable` is not a field."""
+    for name in [name for base in cls.__mro__ if "_declared" in vars(base) for name in _list_annotated(base)]:
+        if name not in cls.state_defaults:
+            raise ProtocolError(f"{cls.__name__}.{name} has no default; add one: {name}: ... = None")
     for name in cls.durable:
         if name not in cls.state_defaults:
             raise ProtocolError(f"{cls.__name__}.durable must list declared fields, got {name!r}")

@@ -5,11 +5,21 @@ from __future__ import annotations
 from collections.abc import Iterable
 from functools import cached_property
 from itertools import accumulate
-from typing import Literal, NamedTuple
+from typing import NamedTuple
 
 from consensus_lab.model.configuration import Configuration, Trace
-from consensus_lab.model.errors import ProtocolError, hide_library_frames
-from consensus_lab.model.events import Deliver, Drop, Duplicate, Envelope, Event, Timeout, describe, get_choices
+from consensus_lab.model.errors import REPLAY_HINT, DisabledEventError, ProtocolError, hide_library_frames
+from consensus_lab.model.events import (
+    Deliver,
+    Drop,
+    Duplicate,
+    Envelope,
+    Event,
+    MessageRecord,
+    Timeout,
+    describe,
+    get_choices,
+)
 from consensus_lab.model.faults import Outage
 from consensus_lab.model.local_state import Reaction
 from consensus_lab.model.properties import CONSENSUS, Property, Violation, add_assertion, require_properties
@@ -22,15 +32,6 @@ from consensus_lab.model.values import Value, show, strict_equal
 
 DEFAULT_TIME_STEP = 0.5  # virtual time between events that have no timestamps
 OUTPUT_PREFIX = " " * 15 + "| "  # aligns printed text with the events of a transcript
-
-
-class MessageRecord(NamedTuple):
-    """A message's lifetime: the steps at which it was sent and delivered or dropped. `end` is None while in flight."""
-
-    envelope: Envelope
-    sent: int
-    end: int | None
-    outcome: Literal["deliver", "drop"] | None
 
 
 class TimerRecord(NamedTuple):
@@ -123,8 +124,11 @@ class Run(RichDisplayMixin):
     def trace(self) -> Trace:
         """The (handler result, configuration) pair at each step; the handler result at step 0 is None."""
         trace: Trace = [(None, self.system.initial())]
-        for event in self.events:
-            trace.append(self.system.react(trace[-1][1], event, within_budget=False))
+        try:
+            for event in self.events:
+                trace.append(self.system.react(trace[-1][1], event, within_budget=False))
+        except DisabledEventError as error:
+            raise DisabledEventError(f"{error}. {REPLAY_HINT}") from None
         return trace
 
     def reaction(self, step: int) -> Reaction:

@@ -12,7 +12,7 @@ from types import EllipsisType
 from typing import Any, NoReturn
 
 from consensus_lab.model.configuration import Configuration
-from consensus_lab.model.errors import ProtocolError, hide_library_frames
+from consensus_lab.model.errors import DisabledEventError, ProtocolError, hide_library_frames
 from consensus_lab.model.events import (
     EVENTS,
     Crash,
@@ -402,7 +402,7 @@ class System(RichDisplayMixin):
         return None
 
     def _reject(self, event: Event, reason: str) -> NoReturn:
-        raise ProtocolError(f"{self}: {describe(event, self.names)}: event is not enabled: {reason}") from None
+        raise DisabledEventError(f"{self}: {describe(event, self.names)}: event is not enabled: {reason}") from None
 
     def delivery(self, copy: Copy) -> Deliver:
         """Return the cached `Deliver` event for the in-flight message `copy`."""

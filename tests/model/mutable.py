@@ -32,14 +32,10 @@ class Box:
         self.item = item
 
 
-class VectorClock(dict):
-    pass
-
-
 VALUES = [
-    [1], [True], (1,), {1}, frozenset({1}), deque([1]), deque([1], 2), bytearray(b"1"), {"a": 1}, Counter("a"),
+    [1], [True], (1,), {1}, frozenset({1}), deque([1]), deque([1], 2), b"1", {"a": 1}, Counter("a"),
     defaultdict(int, a=1), defaultdict(lambda: [0], a=1), OrderedDict(a=1, b=2), OrderedDict(b=2, a=1), Color.RED,
-    Tag(1, []), Slot({1}), Entry(1), Entry([1]), Box(1), Box(True), VectorClock(a=1),
+    Tag(1, []), Slot({1}), Entry(1), Entry([1]), Box(1), Box(True),
     {Color.BLUE: [Box({Tag(1, None): Slot()})], Entry(2): {frozenset("ab")}},
 ]  # fmt: skip
 

@@ -40,6 +40,9 @@ class Spy(list):
     def __iter__(self):
         return iter(())
 
+    def copy(self):
+        return self
+
 
 def catch_interrupt(search, *arguments, **options):
     """Call a search that Ctrl-C will stop, and return its partial result."""

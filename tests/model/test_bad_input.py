@@ -210,7 +210,6 @@ def test_handler_error_shows_arguments():
     ("error", "expected"),
     [
         (SystemExit, "SystemExit"),
-        (KeyboardInterrupt, "KeyboardInterrupt"),
         (BaseException("odd"), "BaseException: odd"),
     ],
 )

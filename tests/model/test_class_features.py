@@ -109,24 +109,16 @@ class Token:
     number: int
 
 
-class Clock(dict):
-    pass
-
-
-@pytest.mark.parametrize(
-    "value, condition", [(Token(1), lambda token: token < Token(2)), (Clock(a=[1]), lambda clock: clock["a"] == [1])]
-)
-def test_helper_objects_in_configurations_pass_isinstance(value, condition):
-    system = System(Counting, 2, {0: value})
+def test_helper_objects_in_configurations_pass_isinstance():
+    system = System(Counting, 2, {0: Token(1)})
     c = simulate(system).configurations[1]
     for frozen in c.in_flight[0].message.payload, c.decisions[0], *c.proposed:
-        assert isinstance(frozen, type(value)) and condition(frozen)
+        assert isinstance(frozen, Token) and frozen < Token(2)
         assert pickle.loads(pickle.dumps(frozen)) in {frozen}
 
 
-@pytest.mark.parametrize("base", [str, int, namedtuple("Pair", "first")])
-def test_attribute_of_immutable_value_is_rejected(base):
-    value = type("Tagged", (base,), {})(1)
+def test_attribute_of_named_tuple_is_rejected():
+    value = type("Tagged", (namedtuple("Pair", "first"),), {})(1)
     value.acks = 0
     with pytest.raises(ProtocolError, match="Tagged.acks .* use a dataclass"):
         System(Counting, 2, {0: value})

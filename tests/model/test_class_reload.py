@@ -84,9 +84,9 @@ def test_edited_protocol_does_not_affect_old_run(cell):
 
 
 def test_old_class_does_not_retain_unreferenced_globals(cell):
-    module = cell(CELL + "vote = set(range(1000))")  # the handlers use this name only as an attribute
-    system, large_value = System(module.Vote, 3, PROPOSALS), weakref.ref(module.vote)
-    cell(CELL + "del vote")
+    module = cell(CELL + "table = set(range(1000))")
+    system, large_value = System(module.Vote, 3, PROPOSALS), weakref.ref(module.table)
+    cell(CELL + "del table")
     gc.collect()
     assert large_value() is None
     assert simulate(system).decisions

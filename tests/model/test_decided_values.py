@@ -1,6 +1,6 @@
 """Properties see and compare decisions as ordinary Python values."""
 
-from collections import Counter, defaultdict, deque
+from collections import Counter, OrderedDict, defaultdict, deque
 from dataclasses import dataclass, field
 
 import pytest
@@ -48,12 +48,12 @@ class FrozenCommand:
     via: int = field(default=0, compare=False)
 
 
-class Handwritten:
-    def __init__(self, name, via=0):
-        self.name, self.via = name, via
+def check_agreement(*values):
+    class Picker(Decider):
+        def propose(self, value):
+            self.decide(values[self.id])
 
-    def __eq__(self, other):
-        return isinstance(other, Handwritten) and self.name == other.name
+    return explore(System(Picker, 2, {0: "go", 1: "go"}), properties=[Agreement()]).results["Agreement"]
 
 
 READS = [lambda c: c.decisions[0], lambda c: c.state(0)["kept"], lambda c: next(iter(c.proposed))]
@@ -82,7 +82,7 @@ def test_property_can_hash_mutable_decisions(other, status):
     assert explore(System(Decider, 2, {0: [1], 1: other}), properties=[agreement]).results.status == status
 
 
-@pytest.mark.parametrize("cls", [Command, FrozenCommand, Handwritten])
+@pytest.mark.parametrize("cls", [Command, FrozenCommand])
 @pytest.mark.parametrize("wrap", [lambda x: x, lambda x: [(x, 1)], lambda x: {"key": x}, Note])
 def test_agreement_and_validity_use_the_equality_of_a_class(cls, wrap):
     class Tagger(Decider):
@@ -104,23 +104,42 @@ def test_agreement_and_validity_use_the_equality_of_a_class(cls, wrap):
         ({"a": 1}, {"a": 1, "b": 0}),
         (defaultdict(int), defaultdict(list)),
         (deque(), deque(maxlen=1)),
+        ({1, 2}, frozenset({1, 2})),
+        (set(), frozenset()),
+        ({1, 2}, frozenset({1, 3})),
+        ({"a": {frozenset({1})}}, defaultdict(set, a=frozenset({frozenset({1})}))),
+        (Command({1}), Command(frozenset({1}))),
+        ([1], deque([1])),
+        (OrderedDict(a=1, b=2), OrderedDict(b=2, a=1)),
     ],
 )
 def test_agreement_compares_containers_as_python_does(first, second, wrap):
-    values = wrap(first), wrap(second)
+    assert bool(check_agreement(wrap(first), wrap(second))) == (first == second)
 
-    class Picker(Decider):
+
+@pytest.mark.parametrize(
+    "first, second, expected",
+    [
+        (1, 2, "A decided 1, B decided 2"),
+        (1, "1", "A decided 1 (int), B decided 1 (str)"),
+        (1, True, "A decided 1 (int), B decided True (bool)"),
+        ([1], deque([1]), "A decided [1] (list[int]), B decided [1] (deque[int])"),
+        ({1}, frozenset("1"), "A decided {1} (set[int]), B decided {1} (set[str])"),
+        ({"a": [1]}, {"a": ["1"]}, "(dict[str, list[int]]), B decided {a: [1]} (dict[str, list[str]])"),
+        (Note(1), Note("1"), "(Note[str])"),
+    ],
+)
+def test_agreement_names_the_types_of_values_that_look_alike(first, second, expected):
+    assert check_agreement(first, second).reason.endswith(expected)
+
+
+def test_validity_compares_and_names_types_as_agreement_does():
+    class Converter(Decider):
         def propose(self, value):
-            self.decide(values[self.id])
+            self.decide(frozenset(value) if isinstance(value, set) else str(value))
 
-    system = System(Picker, 2, {0: "go", 1: "go"})
-    assert bool(explore(system, properties=[Agreement()])) == (first == second)
-
-
-def test_comparing_copies_of_a_dataclass_by_identity_is_rejected():
-    same = never(lambda c: c[0].kept and c[0].kept is c[1].kept)
-    with pytest.raises(ProtocolError, match="compares Command objects by identity"):
-        explore(System(Decider, 2, {0: Command("x"), 1: Command("x")}), properties=[same])
+    assert explore(System(Converter, 2, {0: {1, 2}}), properties=[Validity()])
+    assert "decided 1 (str), which" in explore(System(Converter, 2, {0: 1})).results["Validity"].reason
 
 
 def test_type_of_an_envelope_is_rejected_even_if_its_message_is_read():

@@ -125,26 +125,12 @@ def test_handler_must_return_none(handler, make, error):
         explore(System(type("Returns", (Base,), handlers), 1, {0: "red"}, timeouts=1, crashes=1, restarts=1))
 
 
-class Caseless(str):
-    def __eq__(self, other):
-        return self.lower() == other.lower()
-
-    def __hash__(self):
-        return hash(self.lower())
-
-
-class Meters(float):
-    pass
-
-
 NOON = dt.datetime(2000, 1, 1, 12, tzinfo=dt.UTC)
 LOOKALIKES = [
     (1, True),
     (1, 1.0),
     (0.0, -0.0),
-    (Meters(0.0), Meters(-0.0)),
     (0j, -0j),
-    (Caseless("a"), Caseless("A")),
     (Decimal("1.0"), Decimal("1.00")),
     (range(0), range(1, 1)),
     (NOON, NOON.astimezone(dt.timezone(dt.timedelta(hours=1)))),
@@ -226,27 +212,6 @@ def test_handler_that_ignores_its_message_has_run():
             self.send(1 - self.id, Note(None))
 
     assert explore(System(Sender, 2)).results.notes == ()
-
-
-class Role:
-    def __init__(self, name):
-        self.name = name
-
-
-LEADER = Role("leader")
-
-
-def test_handler_cannot_compare_a_field_with_a_constant_by_identity():
-    class Leader(Base):
-        def start(self):
-            self.role = LEADER
-
-        def propose(self, value):
-            if self.role == LEADER:
-                self.decide(value)
-
-    with pytest.raises(ProtocolError, match="constant Role by identity"):
-        explore(System(Leader, 2, {0: "red", 1: "blue"}), properties=[Agreement()])
 
 
 @pytest.mark.parametrize("halt_on_error", [False, True])

@@ -61,19 +61,15 @@ def test_different_values_stay_different():
         assert (canonical_key(a) < canonical_key(b)) != (canonical_key(b) < canonical_key(a))
 
 
-def test_user_equality_is_ignored():
+def test_field_that_equality_ignores_still_tells_states_apart():
     @dataclass(frozen=True)
     class Ranked:
         note: int = field(compare=False)
 
-    class Careless(Box):
-        def __eq__(self, other):
-            return True
-
     class Partial(Message):
         note: int = field(compare=False)
 
-    for cls in Ranked, Careless, Partial:
+    for cls in Ranked, Partial:
         assert len({freeze(cls(1)), freeze(cls(1)), freeze(cls(2))}) == 2
 
 
@@ -89,7 +85,25 @@ def make_cycle(node):
     return items
 
 
-LOCK = threading.Lock()
+class Careless(Box):
+    def __eq__(self, other):
+        return True
+
+
+@dataclass(frozen=True)
+class FrozenCareless:
+    item: int
+
+    def __eq__(self, other):
+        return True
+
+
+class Missing:
+    pass
+
+
+BASES = list, dict, set, frozenset, tuple, defaultdict, str, int, float
+LOCK, MISSING = threading.Lock(), Missing()
 
 
 @pytest.mark.parametrize(
@@ -103,7 +117,14 @@ LOCK = threading.Lock()
         (lambda node: Box(LOCK), "holds a lock"),
         (lambda node: iter([1]), "holds a list_iterator"),
         (Box, "refers to a node"),
-        (lambda node: node.receive, "refers to self"),
+        (lambda node: node.receive, "holds a method"),
+        (lambda node: [make_cycle], "holds a function"),
+        (lambda node: bytearray(), "holds a bytearray"),
+        *((lambda node, base=base: type("Mine", (base,), {})(), f"a subclass of {base.__name__}") for base in BASES),
+        (lambda node: object(), "sentinel"),
+        (lambda node: MISSING, "sentinel"),
+        (lambda node: Careless(1), "__eq__"),
+        (lambda node: {FrozenCareless(1)}, "__eq__"),
         (lambda node: defaultdict(lambda: node.log), "refers to self"),
         (lambda node: {Box(1)}, "compares by identity"),
     ],

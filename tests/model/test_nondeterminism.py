@@ -2,13 +2,15 @@
 
 import datetime
 import itertools
+import logging
 import random
-import threading
+import sys
 import time
+import uuid
 from enum import Enum
 from random import choice
 from time import monotonic
-from types import SimpleNamespace
+from types import ModuleType, SimpleNamespace
 
 import pytest
 
@@ -18,6 +20,7 @@ from tests.pyodide import run_in_pyodide
 
 TOOLS = [explore, lambda system: simulate(system).last, lambda system: verdict(system.classes[0], 2)]
 DISK, SETTINGS, TICKETS, COUNT = {"logs": [[]]}, SimpleNamespace(last=None), itertools.count(), 0
+GENERATOR, settings = random.Random(0), ModuleType("settings")
 
 
 class Words(Message):
@@ -56,6 +59,21 @@ def assign_global(self, value):
     COUNT = 1
 
 
+def create_global(self, value):
+    global NEW
+    NEW = 1
+
+
+def assign_module_attribute(self, value):
+    settings.retries = 1
+
+
+def import_and_flip(self, value):
+    from random import randrange
+
+    self.decide(randrange(1))
+
+
 def assign_class_attribute(self, value):
     type(self).total += 1
 
@@ -79,8 +97,10 @@ def write_to_disk(value):
 
 
 REJECTED = {
-    r"assign_global \(line \d+\) assigns the global COUNT.*field": assign_global,
-    "assigns the nonlocal count": make_closures()[0],
+    "changes COUNT.*field": assign_global,
+    "changes NEW": create_global,
+    "changes retries": assign_module_attribute,
+    "changes count": make_closures()[0],
     "changes seen": make_closures()[1],
     "changes DISK": lambda self, value: write_to_disk(value),
     "changes SETTINGS.last": assign_global_attribute,
@@ -90,14 +110,15 @@ REJECTED = {
     "changes Phase.OPEN.log": lambda self, value: Phase.OPEN.log.append(value),
     "changes Phase.OPEN.last": assign_enum_attribute,
     "changes a default argument": lambda self, value, seen=[]: seen.append(value),
-    r"line \d+\) uses random.random.*self.choose": lambda self, value: random.random() < 1e-9 and self.decide(1),
-    "uses choice": lambda self, value: self.decide(choice([1])),
-    "uses time.time.*set_timer": lambda self, value: self.decide(time.time() > 0),
-    "uses monotonic": lambda self, value: self.decide(monotonic() > 0),
-    "uses datetime.datetime.now": lambda self, value: self.decide(datetime.datetime.now().year),
-    "uses open.*durable": lambda self, value: open(value).close(),
-    "uses threading.Thread": lambda self, value: threading.Thread().start(),
-    "uses hash.*crc32": lambda self, value: sorted([value], key=lambda word: hash(word)),
+    "uses random numbers.*self.choose": lambda self, value: random.random() < 1e-9 and self.decide(1),
+    "uses random numbers": lambda self, value: self.decide(choice([1])),
+    "uses random": lambda self, value: self.decide(GENERATOR.randrange(1)),
+    "random numbers": import_and_flip,
+    "can't control": lambda self, value: self.decide(uuid.uuid4() is None),
+    "calls time.*set_timer": lambda self, value: self.decide(time.time() > 0),
+    "calls monotonic": lambda self, value: self.decide(monotonic() > 0),
+    "calls datetime.now": lambda self, value: self.decide(datetime.datetime.now().year),
+    "calls hash.*crc32": lambda self, value: self.decide(hash(value) is None),
     "called twice.*decides": lambda self, value: self.decide(id(self)),
     "called twice.*sets self.taken": lambda self, value: setattr(self, "taken", random.Random().random()),
     "called twice.*sends": lambda self, value: self.send(1 - self.id, Words(next(TICKETS))),
@@ -119,6 +140,25 @@ def test_constants_can_be_read_and_changed_between_calls():
     system.initial()
     weights["blue"] = 2
     assert simulate(system).decisions == {0: 1}
+
+
+def test_field_can_share_a_name_with_a_module_or_a_function():
+    class Clock(Base):
+        def start(self):
+            self.time, self.random, self.hash = 0, 0, 0
+
+        def propose(self, value):
+            logging.getLogger(__name__).warning("logging reads the clock")
+            self.decide((self.time + self.random + self.hash, len({Words(value)}), str(datetime.timedelta(1))))
+
+    assert explore(System(Clock, 1, {0: "red"})).results["Agreement"] and sys.getprofile() is None
+
+
+def test_write_in_start_is_rejected_even_if_repeating_it_changes_nothing():
+    registry = {}
+    with pytest.raises(ProtocolError, match="changes registry"):
+        explore(System(type("Early", (Base,), {"start": lambda self: registry.update({self.id: 0})}), 2))
+    assert not registry
 
 
 def test_submitted_code_is_checked():

@@ -1,19 +1,19 @@
-"""The order of a dict or set never hides a bug, and code that doesn't depend on it is checked as usual."""
+"""The order of a dict never hides a bug, and the sets in fields and messages iterate in sorted order."""
 
-import ast
 import copy
 import json
-import sys
+import pickle
 from collections import Counter, OrderedDict, defaultdict
-from dataclasses import dataclass, field
-from functools import cache, partial, reduce
-from itertools import chain, islice, permutations
+from dataclasses import dataclass
+from itertools import permutations
+from types import SimpleNamespace
 
 import pytest
 
-from consensus_lab import Agreement, Message, Node, Run, System, always, explore, fuzz, never, simulate, verdict
+from consensus_lab import Agreement, Message, Node, Run, System, explore, fuzz, never, simulate
 from consensus_lab.model.errors import ProtocolError
-from consensus_lab.model.values.ordering import Iteration
+from consensus_lab.model.local_state import LocalState
+from consensus_lab.model.values import freeze
 from consensus_lab.protocols import Synod
 from consensus_lab.protocols.paxos import within
 
@@ -34,24 +34,19 @@ class Voter(Base):
         self.send(0, Note(self.id))
 
 
-class Collector(Node):
-    """Store one vote per voter, and then decide ``pick(votes)``."""
-
-    def __init__(self, votes, pick):
-        self.votes, self.pick = votes, pick
-
-    def receive(self, sender, message):
-        self.votes[sender] = 1
-        if len(self.votes) == len(self.nodes) - 1:
-            self.decide(self.pick(self.votes))
-
-
-class Tally(dict):
-    pass
-
-
 def elect(pick, votes=None, voters=3):
-    return System([Collector({} if votes is None else votes, pick), *[Voter] * voters])
+    class Collector(Node):
+        """Store one vote per voter, and then decide ``pick(votes)``."""
+
+        def __init__(self, votes):
+            self.votes = votes
+
+        def receive(self, sender, message):
+            self.votes[sender] = 1
+            if len(self.votes) == len(self.nodes) - 1:
+                self.decide(pick(self.votes))
+
+    return System([Collector({} if votes is None else votes), *[Voter] * voters])
 
 
 def list_decisions(system, **options):
@@ -81,8 +76,6 @@ PICKS = [
     lambda votes: tuple(votes | {}),
     lambda votes: tuple(copy.deepcopy(votes)),
     lambda votes: str(votes).partition("{")[2],
-    lambda votes: tuple(dict.keys(votes)),
-    lambda votes: tuple(dict.items(votes)),
     json.dumps,
     find_first_odd,
 ]
@@ -94,7 +87,7 @@ def test_search_finds_what_python_would_do(pick):
     assert len(expected) > 1 and list_decisions(elect(pick)) == expected
 
 
-@pytest.mark.parametrize("votes", [Counter(), defaultdict(list), OrderedDict(), Tally()])
+@pytest.mark.parametrize("votes", [Counter(), defaultdict(list), OrderedDict()])
 @pytest.mark.parametrize("engine", ["python", "compiled"])
 def test_every_kind_of_dict_keeps_its_order(votes, engine):
     assert list_decisions(elect(tuple, votes), engine=engine) == set(permutations([1, 2, 3]))
@@ -184,7 +177,80 @@ def test_paxos_can_pick_the_highest_ballot_with_max():
     )
 
 
+def test_attributes_keep_their_order():
+    class Tracker(Base):
+        seen: SimpleNamespace = SimpleNamespace()
+
+        def receive(self, sender, message):
+            setattr(self.seen, f"node{sender}", True)
+            if len(vars(self.seen)) == 2:
+                self.decide(next(iter(vars(self.seen))))
+
+    assert list_decisions(System([Tracker, Voter, Voter])) == {"node1", "node2"}
+
+
+def test_message_is_not_discarded_if_only_the_sorted_order_ignores_it():
+    class Sleeper(Node):
+        words: object = None
+
+        def start(self):
+            self.send(1 - self.id, Note(None))
+
+        def propose(self, value):
+            self.words = dict.fromkeys("ba")
+
+        def receive(self, sender, message):
+            assert not self.words or next(iter(self.words)) == "a"
+
+    report = explore(System(Sleeper, 2, {0: "go"}, network="lossy"), properties=[]).results
+    assert report["Assertion"].status == "violated"
+
+
+@pytest.mark.parametrize("handler", ["__init__", "start"])
+def test_order_is_kept_before_the_first_event(handler):
+    def pick_first(self):
+        self.first = next(iter(self.words))
+
+    def propose(self, value):
+        self.decide(self.first)
+
+    members = {"__annotations__": {"words": dict}, "words": {"b": 1, "a": 1}, handler: pick_first, "propose": propose}
+    assert list_decisions(System(type("Early", (Base,), members), 1, {0: "go"})) == {"b"}
+
+
+@dataclass
+class Holder:
+    content: object
+
+
+@dataclass(frozen=True)
+class FrozenHolder:
+    content: object
+
+
+@pytest.mark.parametrize(
+    "wrap", [dict, Counter, OrderedDict, Holder, FrozenHolder, Note, lambda votes: [(1, {"nested": votes})]]
+)
+def test_values_that_differ_only_in_order_have_different_hashes(wrap):
+    """They are distinct to a search, so sharing a hash would make it quadratic."""
+    values = [freeze(wrap(dict.fromkeys(order, 1))) for order in permutations(range(4))]
+    assert len({hash(Note(value)) for value in values}) == 24
+    assert len({hash(LocalState.create((value,), (), ())) for value in values}) == 24
+
+
+def test_handler_can_look_up_a_message_whatever_the_order_of_its_dict():
+    assert Note({2: 1, 1: 1}) in {Note({1: 1, 2: 1})}
+
+
+def test_cached_hash_is_not_pickled():
+    message = Note("red")
+    before = pickle.dumps(message)
+    assert hash(message) == hash(copy.copy(message)) and pickle.dumps(message) == before
+
+
 # -- Sets --
+
+WORDS = {*"qwertyuiopasdfgh"}
 
 
 def make_picker(words, pick):
@@ -198,408 +264,61 @@ def make_picker(words, pick):
     return System(Picker, 1, {0: "go"})
 
 
-SET_PICKS = [
-    ({"b", "a"}, lambda words: words.pop()),
-    (frozenset("cb"), lambda words: next(iter(words | {"a"}))),
-    ({"x": {"b", "a"}}, lambda words: [*words["x"]][0]),
-    (set("cAa"), lambda words: list(words)[1]),
-    (set("ABCaefg"), lambda words: list(words)[3]),
-    (["b", "a"], lambda words: max(set(words), key=words.count)),
-    (["B", "A"], lambda words: {word.lower() for word in words}.pop()),
-    (OrderedDict(c=1, b=1, a=1), lambda words: list(words.keys() - {"c"})[0]),
-]
-
-
-@pytest.mark.parametrize("words, pick", SET_PICKS)
-def test_dependence_on_set_order_is_inconclusive_and_names_the_line(words, pick):
-    system, properties = make_picker(words, pick), [Agreement()]
-    assert simulate(system).decisions == {0: "a"}
-    for check in explore(system), fuzz(system, properties=properties, schedules=1), verdict(system.classes):
-        result = check.results["Agreement"]
-        assert result.status == "inconclusive" and "iteration order of a set" in result.reason
-        assert f"test_ordering.py, line {pick.__code__.co_firstlineno}" in result.reason
-
-
 @pytest.mark.parametrize(
-    "pick", [max, len, lambda words: sorted(words)[0], lambda words: {len(w) for w in words}.pop()]
-)
-def test_set_whose_order_does_not_matter_is_conclusive(pick):
-    assert explore(make_picker(set("abcdefg"), pick), properties=[Agreement()]).results
-
-
-LETTERS = {"a", "b", "c"}
-PAIRS = [frozenset("ab")]
-GROUPS = {"first": ({"a", "b"},)}
-
-
-@dataclass
-class Ballot:
-    words: set = field(default_factory=set)
-    KNOWN = frozenset("abc")
-
-
-class Words(set):
-    def __iter__(self):
-        return super().__iter__()
-
-
-class FrozenWords(frozenset):
-    pass
-
-
-@cache
-def pick_and_remember(words):
-    return next(iter(words))
-
-
-def unpack_nested(words):
-    for _, (first, *_) in enumerate([words]):
-        return first
-
-
-def pop_after_assert(words):
-    assert words
-    return {*words}.pop()
-
-
-def fill(empty):
-    empty.update("abc")
-    return empty
-
-
-def unpack(words):
-    first, *_ = words
-    return first
-
-
-def add_to_list(words):
-    items = []
-    items += words
-    return items[0]
-
-
-def delegate(words):
-    yield from words
-
-
-SET_SOURCES = [
-    lambda: fill(defaultdict(set)[1]),
-    lambda: fill(Ballot().words),
-    lambda: set.intersection(*map(set, ["abc", "abcd"])),
-    lambda: dict.fromkeys("abcd").keys() & "abc",
-    lambda: LETTERS.copy(),
-    lambda: Words("abc"),
-]
-SET_USES = [
-    lambda words: words.pop(),
-    lambda words: set.pop(words),
-    lambda words: next(iter(words)),
-    lambda words: next(words.__iter__()),
-    lambda words: next(word for word in words),
-    lambda words: [*words][0],
-    lambda words: "".join(words)[0],
-    lambda words: max(words, key=len),
-    lambda words: sorted(words, key=len)[0],
-    lambda words: Counter(words).most_common(1)[0][0],
-    lambda words: next(islice(words, 1)),
-    lambda words: reduce(lambda first, _: first, words),
-    lambda words: next(zip(*[words]))[0],
-    lambda words: next(map(list, [words]))[0],
-    lambda words: next(chain.from_iterable([words])),
-    lambda words: next(delegate(words)),
-    unpack,
-    add_to_list,
-    unpack_nested,
-    pop_after_assert,
-    lambda words: str(words)[2],
-    lambda words: f"{[words]}"[3],
-    lambda words: ("%s" % frozenset(words))[12],  # noqa: UP031
-    lambda words: partial(list, words)()[0],
-    lambda words: next(map(tuple, map(set, [list(sorted(words))])))[0],  # noqa: C413
-    lambda words: pick_and_remember(frozenset(words)),
-]
-
-
-@pytest.mark.parametrize(
-    "source, use",
+    "words, pick",
     [
-        *((source, SET_USES[0]) for source in SET_SOURCES),
-        *((SET_SOURCES[0], use) for use in SET_USES),
-        (lambda: Words("abc"), unpack),
-        (lambda: FrozenWords("abc"), unpack),
-        (lambda: LETTERS, unpack),
-        (lambda: GROUPS, lambda groups: str(groups)[13]),
-        (lambda: PAIRS, lambda pairs: next(chain.from_iterable(pairs))),
-        (lambda: Ballot.KNOWN, unpack),
-        (lambda: PAIRS, lambda pairs: [first for first, _ in pairs][0]),
+        (WORDS, lambda words: words.pop()),
+        (WORDS, lambda words: str(words)[2]),
+        (WORDS, lambda words: max(words - {"q"}, key=len)),
+        (frozenset(WORDS) - {"a"}, lambda words: next(iter(words | {"a"}))),
+        ({"x": [Holder(WORDS)]}, lambda words: [*words["x"][0].content][0]),
+        (Note(WORDS), lambda note: [*note.content][0]),
     ],
 )
-def test_order_of_a_set_is_checked_however_it_was_made(source, use):
-    class Picker(Base):
+def test_stored_set_iterates_in_sorted_order(words, pick):
+    system = make_picker(words, pick)
+    assert {*simulate(system).decisions.values()} == list_decisions(system) == {"a"}
+
+
+@pytest.mark.parametrize("to", [0, 1])
+def test_set_in_a_message_iterates_in_sorted_order(to):
+    class Sender(Node):
         def propose(self, value):
-            self.decide(use(source()))
-
-    system = System(Picker, 1, {0: "go"})
-    assert simulate(system).decisions == {0: "a"}
-    result = explore(system, properties=[Agreement()]).results["Agreement"]
-    assert result.status == "inconclusive" and "iteration order of a set" in result.reason
-
-
-def test_set_order_is_checked_in_a_notebook_cell_that_imports_a_module(tmp_path):
-    cell, namespace = tmp_path / "cell.py", {"__name__": "__main__"}
-    cell.write_text("import itertools\ndef pick(_):\n    return next(itertools.chain({'a', 'b'}))\n")
-    for statement in ast.parse(cell.read_text()).body:
-        exec(compile(ast.Module([statement], []), cell, "exec"), namespace)
-    assert explore(make_picker(None, namespace["pick"]), properties=[Agreement()]).results.status == "inconclusive"
-
-
-WITHOUT_SOURCE = """
-def pick(_):
-    voters = {"b", "a", "c"} - {"c"}
-    assert "a" in voters and len(voters) == 2
-    return %s
-"""
-
-
-@pytest.mark.parametrize(
-    "choice, status",
-    [("voters.pop()", "inconclusive"), ("sorted(voters)[0]", "holds"), ("max(voters, key=ord)", "holds")],
-)
-def test_set_order_is_checked_without_source_code(choice, status):
-    exec(WITHOUT_SOURCE % choice, namespace := {"__name__": "__main__"})
-    result = explore(make_picker(None, namespace["pick"]), properties=[Agreement()]).results["Agreement"]
-    assert result.status == status and (status == "holds" or "line 5" in result.reason)
-
-
-def test_set_order_is_checked_in_a_library_that_a_function_imports(tmp_path, monkeypatch):
-    def pick(words):
-        import order_library
-
-        return order_library.first(words)
-
-    (folder := tmp_path / "site-packages").mkdir()
-    (folder / "order_library.py").write_text("def first(items):\n    return list(set(items))[0]\n")
-    monkeypatch.syspath_prepend(folder)
-    result = explore(make_picker("ab", pick), properties=[Agreement()]).results["Agreement"]
-    assert result.status == "inconclusive" and "order_library.py, line 2" in result.reason
-    del sys.modules["order_library"]
-
-
-def test_set_order_is_checked_in_the_class_of_a_proposal():
-    @dataclass(frozen=True)
-    class Command:
-        @property
-        def winner(self):
-            return {"a", "b"}.pop()
-
-    class Applier(Base):
-        def propose(self, value):
-            self.decide(value.winner)
-
-    assert explore(System(Applier, 1, {0: Command()}), properties=[Agreement()]).results.status == "inconclusive"
-
-
-def test_set_in_a_message_for_people_changes_no_result():
-    def complain(words):
-        print(words)
-        raise ValueError(f"too many: {words}")
-
-    report = explore(make_picker({"a", "b"}, complain), properties=[always(lambda c: True)]).results
-    assert report["Assertion"].status == "violated" and "iteration order" not in str(report)
-
-
-def test_attributes_keep_their_order():
-    class Tracker(Base):
-        seen: Tally = Tally()
+            self.send(to, Note({*WORDS}))
 
         def receive(self, sender, message):
-            setattr(self.seen, f"node{sender}", True)
-            if len(vars(self.seen)) == 2:
-                self.decide(next(iter(vars(self.seen))))
+            self.decide([*message.content])
 
-    assert list_decisions(System([Tracker, Voter, Voter])) == {"node1", "node2"}
+    assert simulate(System(Sender, 2, {0: "go"})).decisions == {to: sorted(WORDS)}
 
 
-def recognize_sets(_):
-    values = [{1}, frozenset([1]), Words("a"), FrozenWords("a"), LETTERS, {1: 1}.keys() | {2}]
-    mutable = [True, False, True, False, True, True]
-    return [isinstance(each, set) for each in values] == mutable == [not isinstance(v, frozenset) for v in values]
-
-
-def use_most_statements(words):
-    def count():
-        try:
-            yield from range(300)
-        except KeyError:
-            yield -1
-
-    next(numbers := count())
-    try:
-        raise ExceptionGroup("", [KeyError()])
-    except* KeyError:
-        words = [numbers.throw(KeyError), {"set": {1}}]
-    match words:
-        case [-1, {"set": set(items)}] if type(items) is set:
-            return copy.copy(items).pop() == 1 and items == {1}
-
-
-def share_one_set(_):
-    words, holders = defaultdict(set)[1], []
-    holders.append(words)
-    holders += [max(words, words), min([], default=words), dict.fromkeys("a", words)["a"], dict(key=words)["key"]]
-    holders.append(reduce(max, [], words))
-    set.update(words, LETTERS)
-    return all(holder is words for holder in holders) and words == LETTERS
-
-
-def drain(_):
-    words = fill(Ballot().words)
-    return sorted(words.pop() for _ in range(3)) == ["a", "b", "c"] and not words
-
-
-@pytest.mark.parametrize(
-    "pick",
-    [recognize_sets, use_most_statements, share_one_set, drain, lambda _: list(LETTERS) == [word for word in LETTERS]],
-)
-def test_checking_a_plain_set_does_not_change_what_code_does(pick):
-    code = pick.__code__
-    assert list_decisions(make_picker(None, pick)) == {True}
-    assert pick.__code__ is code and Words.__bases__ == (set,)
-
-
-def remove_each(words):
-    for word in words:
-        words.remove(word)
-
-
-def add_after_iter(words):
-    iterator = iter(words)
-    words |= {"z"}
-    next(iterator)
-
-
-@pytest.mark.parametrize("change", [remove_each, add_after_iter, lambda words: words.update(w * 2 for w in words)])
-@pytest.mark.parametrize("source", [lambda words: words, lambda _: {"a"}, *(lambda _, f=f: f() for f in SET_SOURCES)])
-def test_changing_the_size_of_a_set_while_iterating_fails_as_in_python(source, change):
-    with pytest.raises(RuntimeError) as expected:
-        change(source({"a", "b"}))
-    system = make_picker({"a", "b"}, lambda words: change(source(words)) or "done")
-    for check in explore(system), fuzz(system, schedules=1):
-        assert f"RuntimeError: {expected.value} (test_ordering.py" in check.results["Assertion"].reason
-
-
-def test_replacing_an_item_of_a_set_while_iterating_is_rejected():
-    def capitalize(words):
-        for word in words:
-            words ^= {word, word.upper()}
-
-    with pytest.raises(ProtocolError, match=r"replaces an item of a set .* sorted"):
-        explore(make_picker({"a", "b"}, capitalize))
-
-
-def test_set_can_change_in_a_loop_that_stops_or_uses_a_copy():
-    def remove_all(words):
-        for word in words:
-            words.remove(word)
-            break
-        for word in list(words):
-            words.remove(word)
-        return len(words)
-
-    assert list_decisions(make_picker(set("abc"), remove_all)) == {0}
-
-
-def test_set_that_gets_an_item_back_may_have_a_new_order():
-    def pop_twice(words):
-        words.add(first := words.pop())
-        return words.pop() == first
-
-    assert "order of a set" in explore(make_picker(set("abc"), pop_twice)).results["Agreement"].reason
-
-
-def test_choosing_in_a_loop_over_a_set_names_the_line_and_the_fix():
+def test_choose_tries_every_item_of_a_set():
     class Chooser(Base):
         def propose(self, value):
-            for peer in {1, 2}:
-                self.send(peer, Note(self.choose([0, 1])))
+            self.decide(self.choose({*WORDS}))
 
-    reason = explore(System(Chooser, 3, {0: "go"}), properties=[always(len)]).results.rows[0].reason
-    assert "for peer in {1, 2}:" in reason and "loop over sorted(...)" in reason
+    assert list_decisions(System(Chooser, 1, {0: "go"})) == WORDS
 
 
-def test_property_that_depends_on_set_order_is_inconclusive():
-    system = make_picker({"a", "b"}, len)
-    stored, temporary = always(lambda c: list(c[0].words)[0] == "a"), always(lambda c: {c[0].id, 1}.pop() == 0)
-    for prop in stored, temporary:
-        assert "order of a set" in explore(system, properties=[prop]).results[prop.name].reason
-    assert explore(system, properties=[Agreement()]).results
+def test_changing_the_size_of_a_set_while_iterating_fails_as_in_python():
+    def remove_each(words):
+        for word in words:
+            words.remove(word)
+
+    with pytest.raises(RuntimeError) as expected:
+        remove_each({"a"})
+    assert f"RuntimeError: {expected.value}" in explore(make_picker({"a"}, remove_each)).results["Assertion"].reason
 
 
-@pytest.mark.parametrize("network, status", [("reliable", "holds"), ("fifo", "inconclusive")])
-def test_order_of_sends_matters_only_in_a_fifo_channel(network, status):
+def test_replay_that_diverges_names_set_order():
+    first = ["red"]  # stands for the item that a loop over a set visits first, which varies between processes
+
     class Sender(Base):
         def propose(self, value):
-            for word in {"a", "b"}:
-                self.send(1, Note(word))
-            self.decide(value)
+            self.send(1, Note(first[0]))
 
-    assert explore(System(Sender, 2, {0: "go"}, network=network), properties=[Agreement()]).results.status == status
-
-
-@pytest.mark.parametrize("kind, status", [(dict.fromkeys, "violated"), (set, "inconclusive")])
-def test_message_is_not_discarded_if_only_the_sorted_order_ignores_it(kind, status):
-    class Sleeper(Node):
-        words: object = None
-
-        def start(self):
-            self.send(1 - self.id, Note(None))
-
-        def propose(self, value):
-            self.words = kind("ba")
-
-        def receive(self, sender, message):
-            assert not self.words or next(iter(self.words)) == "a"
-
-    report = explore(System(Sleeper, 2, {0: "go"}, network="lossy"), properties=[]).results
-    assert report["Assertion"].status == status
-
-
-@pytest.mark.parametrize("handler", ["__init__", "start"])
-@pytest.mark.parametrize("words, status", [({"b": 1, "a": 1}, "holds"), ({"b", "a"}, "inconclusive")])
-def test_order_is_checked_before_the_first_event(handler, words, status):
-    def pick_first(self):
-        self.first = next(iter(self.words))
-
-    def propose(self, value):
-        assert self.first == "b" or isinstance(self.words, set)
-        self.decide(value)
-
-    members = {"__annotations__": {"words": object}, "words": words, handler: pick_first, "propose": propose}
-    system = System(type("Early", (Base,), members), 1, {0: "go"})
-    assert explore(system, properties=[Agreement()]).results.status == status
-
-
-def test_set_order_is_checked_in_a_single_late_call():
-    class Late(Node):
-        taken: object = None
-
-        def start(self):
-            self.set_timer(0)
-
-        def timeout(self, name):
-            self.taken = {name + 1, name + 2} if name < 203 else self.taken.pop()
-            if name < 203:
-                self.set_timer(name + 1)
-
-    report = explore(System(Late, 1, timeouts=None), properties=[always(lambda c: True, name="true")]).results
-    assert "Late.timeout depends on the iteration order of a set" in report["true"].reason
-
-
-@pytest.mark.parametrize("size", range(2, 9))
-def test_set_orders_cover_every_position_and_every_order_of_three_items(size):
-    iteration = Iteration(False, size, "", 0)
-    orders = [tuple(range(size)), *iteration.list_other_orders()]
-    assert len(set(orders)) == iteration.count_orders()
-    assert len({pair for order in orders for pair in enumerate(order)}) == size**2
-    for items in permutations(range(size), 3):
-        assert any(tuple(item for item in order if item in items) == items for order in orders)
+    run = simulate(System(Sender, 2, {0: "go"}))
+    first[0] = "blue"
+    for replay in lambda: Run.from_json(run.to_json(), Sender), lambda: Run(run.system, run.events).last:
+        with pytest.raises(ProtocolError, match=r"in flight.*loop over a set.*sorted"):
+            replay()

@@ -17,7 +17,6 @@ from consensus_lab import (
     ProtocolError,
     System,
     always,
-    at_most_one,
     every_message,
     every_step,
     explore,
@@ -31,11 +30,6 @@ from consensus_lab import (
 from consensus_lab.cli.main import main
 
 
-class Role:
-    def __init__(self, name):
-        self.name = name
-
-
 @dataclass
 class Mode:
     name: str
@@ -45,7 +39,7 @@ class Color(Enum):
     RED = 1
 
 
-FOLLOWER, LEADER, BUSY = Role("follower"), Role("leader"), Mode("busy")
+BUSY = Mode("busy")
 
 
 class Term(Message):
@@ -56,7 +50,7 @@ class Peer(Node):
     decides = False
 
     def __init__(self):
-        self.role, self.mode, self.color, self.term = FOLLOWER, None, None, 0
+        self.mode, self.color, self.term = None, None, 0
 
     def start(self):
         if self.id == 0:
@@ -65,10 +59,7 @@ class Peer(Node):
             self.send(2, Term(1))
 
     def receive(self, sender, message):
-        self.role, self.mode, self.color, self.term = LEADER, BUSY, Color.RED, message.number
-
-    def is_leader(self):
-        return self.role == LEADER
+        self.mode, self.color, self.term = BUSY, Color.RED, message.number
 
 
 SYSTEM = System(Peer, 3)
@@ -117,7 +108,7 @@ def matches_envelopes(c):
 
 
 followers = iter([1, 2])
-STATE, ENVELOPE, IDENTITY = "must depend only on its argument", "test envelope.message", "field holds a copy"
+STATE, ENVELOPE = "must depend only on its argument", "test envelope.message"
 TRAPS = {
     "dict": (always(remembers_in_a_dict), f"changes previous, but a property {STATE}"),
     "global": (always(remembers_in_a_global), STATE),
@@ -131,21 +122,12 @@ TRAPS = {
     "isinstance": (never(lambda c: any(isinstance(m, Term) for m in c.in_flight)), ENVELOPE),
     "match": (never(matches_envelopes), ENVELOPE),
     "in": (never(lambda c: Term(1) in c.in_flight), ENVELOPE),
-    "in a set": (never(lambda c: Term(1) in set(c.in_flight)), ENVELOPE),
-    "counted": (never(lambda c: Counter(c.in_flight)[Term(1)]), ENVELOPE),
-    "among messages": (every_message(lambda c, m: m not in {Term(1), Term(2)}), ENVELOPE),
     "type": (never(lambda c: any(type(m) is Term for m in c.in_flight)), ENVELOPE),
     "type name": (every_message(lambda c, m: type(m).__name__ != "Term"), ENVELOPE),
     "getattr": (never(lambda c: any(getattr(m, "number", 0) for m in c.in_flight)), ENVELOPE),
     "every_message": (every_message(lambda c, m: m != Term(1)), ENVELOPE),
-    "==": (never(lambda c: c[1].role == LEADER), IDENTITY),
-    "is": (never(lambda c: c[1].mode is BUSY), IDENTITY),
-    "among": (at_most_one(lambda node: node.role in {LEADER}), IDENTITY),
-    "method": (never(lambda c: c[1].is_leader()), IDENTITY),
     "step with memory": (every_step(lambda before, after: remembers_in_a_dict(after)), STATE),
     "step on envelopes": (every_step(lambda before, after: Term(1) not in before.in_flight), ENVELOPE),
-    "step on a constant": (every_step(lambda before, after: before[1].role != LEADER), IDENTITY),
-    "two copies": (always(lambda c: c[1].role != c[2].role), IDENTITY),
 }
 FRONT_ENDS = {
     "explore": lambda prop: explore(SYSTEM, properties=[prop]).violations,
@@ -169,7 +151,6 @@ def test_trap_is_rejected(check, prop, message):
     [
         (remembers_in_a_dict, STATE),
         (lambda c: c[1].term == 0 or Term(2) not in c.in_flight, ENVELOPE),
-        (lambda c: c[1].role != LEADER, IDENTITY),
     ],
 )
 def test_bound_is_checked_like_a_property(bound, message):
@@ -178,8 +159,8 @@ def test_bound_is_checked_like_a_property(bound, message):
 
 
 def test_reachability_property_is_checked_too():
-    with pytest.raises(ProtocolError, match=IDENTITY):
-        explore(SYSTEM, properties=[sometimes(lambda c: c[1].role == LEADER)])
+    with pytest.raises(ProtocolError, match=STATE):
+        explore(SYSTEM, properties=[sometimes(lambda c: not remembers_in_a_dict(c))])
 
 
 class Limited(Property):
@@ -192,7 +173,6 @@ class Limited(Property):
 
 
 VALID = {
-    "attribute of a constant": never(lambda c: c[1].role.name == LEADER.name),
     "dataclass": never(lambda c: c[1].mode == BUSY),
     "enum": never(lambda c: c[1].color is Color.RED),
     "message": never(lambda c: any(type(e.message) is Term for e in c.in_flight)),
@@ -216,7 +196,7 @@ class Parcel(Message):
     content: object
 
 
-@pytest.mark.parametrize("value", [{1}, deque([1]), Counter(a=1), OrderedDict(a=1), bytearray(b"a"), [{1}]], ids=repr)
+@pytest.mark.parametrize("value", [{1}, deque([1]), Counter(a=1), OrderedDict(a=1), [{1}]], ids=repr)
 def test_property_sees_the_message_that_a_handler_would(value):
     class Sender(Node):
         def start(self):
@@ -263,27 +243,11 @@ def increments_its_copies(c):
 
 
 LOGS = System(Log, 2)
-COMPARISONS = {
-    "step": every_step(lambda a, b: b[0].log[: len(a[0].log)] == a[0].log),
-    "is": every_step(lambda a, b: all(x is y for x, y in zip(a[0].log, b[0].log))),
-    "nodes": always(lambda c: all(x == y for x, y in zip(c[0].log, c[1].log))),
-    "decided": always(lambda c: len({node.decided for node in c} - {None}) < 2),
-    "sets": never(lambda c: set(c[0].log) & set(c[1].log)),
-    "messages": always(lambda c: len({e.message for e in c.in_flight}) < 2),
-}
 
 
-@pytest.mark.parametrize("prop", COMPARISONS.values(), ids=COMPARISONS)
-def test_comparing_copies_of_a_plain_object_is_rejected(prop):
-    for check in explore, partial(fuzz, schedules=10), lambda system, properties: simulate(system).check(properties):
-        with pytest.raises(ProtocolError, match="compares Entry objects by identity.*dataclass"):
-            check(LOGS, properties=[prop])
-
-
-def test_plain_objects_can_be_compared_in_other_ways():
+def test_property_gets_its_own_copies_of_plain_objects():
     properties = [
         every_step(lambda a, b: all(x.number == y.number for x, y in zip(a[0].log, b[0].log))),
-        every_step(lambda a, b: set(b.in_flight) <= set(a.in_flight)),
         always(lambda c: len(set(c[0].log)) == len(c[0].log) and len(c[1].log) < 3),
         always(increments_its_copies),
     ]

@@ -54,7 +54,7 @@ def test_message_value_round_trips():
     assert Run.from_json(run.to_json()) == run
 
 
-@pytest.mark.parametrize("value", [10**1_000, object(), 1j])
+@pytest.mark.parametrize("value", [10**1_000, 1j])
 def test_unserializable_value_raises(value):
     with pytest.raises(ProtocolError, match="cannot be written as JSON"):
         simulate(System(MajorityVote, 2, {0: value}), seed=1).to_json()

@@ -7,14 +7,13 @@ import pytest
 
 from consensus_lab import Message, Node, Propose, ProtocolError, Run, Simulation, System, explore, simulate
 from consensus_lab.model.values import (
-    MAX_DEPTH,
-    MIN_LOG_LENGTH,
     canonical_key,
     freeze,
     strict_equal,
     type_signature,
     update_signature,
 )
+from consensus_lab.model.values.comparison import MAX_DEPTH, MIN_LOG_LENGTH
 from tests.model.small import explore_naively
 
 PAIRS = [

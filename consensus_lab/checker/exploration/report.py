@@ -38,7 +38,7 @@ STOP_REASONS = {
 def build_report(graph: StateGraph) -> Report:
     """Build a report with one result for each of the graph's properties."""
     results = tuple(_build_result(graph, prop) for prop in graph.properties)
-    if obstacle := graph._space.system.runner.set_order_dependence or _explain_tight_bound(graph):
+    if obstacle := _explain_tight_bound(graph):
         results = tuple(
             result if result.run else Result(result.name, "inconclusive", graph.system, obstacle) for result in results
         )

@@ -205,7 +205,7 @@ def _search(
         result = FuzzResult(None, None, total, events, seed, interrupted=True, system=system, properties=properties)
         raise build_interrupt(result) from None
     if violation is None:
-        obstacle = system.runner.set_order_dependence
+        obstacle = ""
         return FuzzResult(None, None, total, events, seed, system=system, properties=properties, obstacle=obstacle)
     name, schedule = violation
     prop = next(prop for prop in properties if prop.name == name)

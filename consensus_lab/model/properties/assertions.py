@@ -9,11 +9,10 @@ from __future__ import annotations
 
 from collections.abc import Iterable
 from types import FunctionType
-from typing import Any
 
-from consensus_lab.model._bytecode import has_assert
 from consensus_lab.model.configuration import Configuration
 from consensus_lab.model.properties.base import CheckResult, Property
+from consensus_lab.model.support.introspection import has_statement
 from consensus_lab.model.system import System
 
 
@@ -36,14 +35,13 @@ def add_assertion(system: System, properties: Iterable[Property]) -> tuple[Prope
     It is needed if the system halts on errors, or if there are no properties and a handler uses ``assert``.
     """
     properties = tuple(properties)
-    is_needed = system.halt_on_error or not properties and uses_assert(system.classes)
+    is_needed = system.halt_on_error or not properties and _uses_assert(system.classes)
     if is_needed and not any(isinstance(prop, Assertion) for prop in properties):
         return Assertion(), *properties
     return properties
 
 
-def uses_assert(classes: Iterable[object]) -> bool:
-    """Return whether a method of one of the classes contains an ``assert`` statement."""
-    bases: list[Any] = [base for cls in classes for base in getattr(cls, "__mro__", ())]
-    members = (member for base in bases for member in base.__dict__.values())
-    return any(isinstance(member, FunctionType) and has_assert(member.__code__) for member in members)
+def _uses_assert(classes: Iterable[type]) -> bool:
+    """Return whether the source of a method of one of the classes contains an ``assert`` statement."""
+    members = {id(member): member for cls in classes for base in cls.__mro__ for member in vars(base).values()}
+    return any(type(member) is FunctionType and has_statement(member.__code__, "assert") for member in members.values())

@@ -11,19 +11,16 @@ import ast
 import linecache
 from collections.abc import Awaitable, Callable, Iterator
 from itertools import pairwise
-from types import CodeType, FunctionType
-from typing import TYPE_CHECKING, Any
+from types import CodeType
+from typing import Any
 
-from consensus_lab.model._bytecode import returns_value
 from consensus_lab.model.configuration import Configuration, NodeView
 from consensus_lab.model.errors import ProtocolError
 from consensus_lab.model.events import Envelope
 from consensus_lab.model.node import Node
-from consensus_lab.model.properties.base import Property, Violation, evaluate
+from consensus_lab.model.properties.base import Property, RunLike, Violation, evaluate
+from consensus_lab.model.support.introspection import has_statement
 from consensus_lab.model.support.text import join_words
-
-if TYPE_CHECKING:
-    from consensus_lab.model.run import Run
 
 Condition = Callable[[Configuration], Any]
 
@@ -42,11 +39,17 @@ def evaluate_condition(condition: Callable[..., Any], *arguments: object) -> Any
         problem = "a function, which is always true; call it by adding ()"
     elif isinstance(result, (Property, Configuration, Awaitable)):
         problem = f"a {kind.__name__} object, which is always true; return True or False"
-    elif result is None and isinstance(condition, FunctionType) and not returns_value(condition.__code__):
+    elif result is None and _lacks_return(condition):
         problem = "None because it has no return statement; return True or False"
     else:
         return result
     raise ProtocolError(f"the condition returned {problem}")
+
+
+def _lacks_return(function: object) -> bool:
+    """Return whether a function is known to have no ``return`` statement."""
+    code: CodeType | None = getattr(function, "__code__", None)
+    return code is not None and code.co_name != "<lambda>" and has_statement(code, "return") is False
 
 
 class Always(Property):
@@ -177,7 +180,7 @@ class EveryStep(Property):
 
         return bool(evaluate(self, call, after))
 
-    def violation(self, run: Run) -> Violation | None:
+    def violation(self, run: RunLike) -> Violation | None:
         for step, (before, after) in enumerate(pairwise(run.configurations), 1):
             if before != after and not self.allows(before, after):
                 return Violation(step, (run.events[step - 1].node,), f"{self._text} is false")

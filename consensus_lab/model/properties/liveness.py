@@ -11,15 +11,12 @@ be delivered.
 from __future__ import annotations
 
 from functools import partial
-from typing import TYPE_CHECKING
 
 from consensus_lab.model.configuration import Configuration
 from consensus_lab.model.errors import ProtocolError
-from consensus_lab.model.properties.base import Property, Violation, describe_fair_cycle, evaluate, omit_delivered
+from consensus_lab.model.properties.base import Property, RunLike, Violation, evaluate, omit_delivered
+from consensus_lab.model.properties.fairness import describe_fair_cycle
 from consensus_lab.model.properties.invariants import Condition, describe_function, evaluate_condition
-
-if TYPE_CHECKING:
-    from consensus_lab.model.run import Run
 
 
 class LeadsTo(Property):
@@ -50,7 +47,7 @@ class LeadsTo(Property):
         """Return None, since no single configuration violates a leads-to property."""
         return None
 
-    def find_pending(self, run: Run) -> tuple[int | None, int]:
+    def find_pending(self, run: RunLike) -> tuple[int | None, int]:
         """Return the step of the first unanswered trigger, or None, and the first step after the latest response."""
         triggered_at, first = None, 0
         for step, configuration in enumerate(run.configurations):
@@ -60,7 +57,7 @@ class LeadsTo(Property):
                 triggered_at = step
         return triggered_at, first
 
-    def violation(self, run: Run) -> Violation | None:
+    def violation(self, run: RunLike) -> Violation | None:
         """Return a violation if the run ends quiescent or in a fair cycle while a response is pending, or else None."""
         triggered_at, first = self.find_pending(run)
         if triggered_at is None:

@@ -21,8 +21,8 @@
 If a handler made choices, its event ends with a list of them. Numbers, strings, booleans and null are encoded directly,
 except where JavaScript would lose information: an integral float is ``{"float": "10.0"}``, and an integer beyond 2**53
 is ``{"int": "..."}``. A tuple is ``{"tuple": [...]}``, a frozenset is ``{"set": [...]}`` in canonical order, and a
-nested message is ``{"message": ["Voted", "red"]}``. The tags ``list``, ``mutable_set``, ``deque``, ``bytes`` and
-``bytearray`` hold items; ``dict``, ``counter``, ``defaultdict`` and ``ordered_dict`` hold (key, value) tuples. A deque
+nested message is ``{"message": ["Voted", "red"]}``. The tags ``list``, ``mutable_set``, ``deque`` and ``bytes``
+hold items; ``dict``, ``counter``, ``defaultdict`` and ``ordered_dict`` hold (key, value) tuples. A deque
 starts with its maximum length, and a defaultdict with its default. The tags ``class``, ``enum``, ``named_tuple`` and
 ``object`` start with a class name, followed by the value, the items or (attribute, value) tuples. Unknown keys are
 ignored.
@@ -42,7 +42,7 @@ from math import inf, isfinite
 from typing import Any, NamedTuple, Protocol
 
 from consensus_lab.model.configuration import Configuration, Trace
-from consensus_lab.model.errors import ProtocolError
+from consensus_lab.model.errors import REPLAY_HINT, DisabledEventError, ProtocolError
 from consensus_lab.model.events import (
     Crash,
     Deliver,
@@ -188,7 +188,8 @@ def decode_run(data: Json, protocol: Protocols | None = None) -> DecodedRun:
             event = _restore_choice_types(system, configuration, event)
             reaction, configuration = system.react(configuration, event, within_budget=False)
         except ProtocolError as error:
-            raise ProtocolError(f"event {number} of the run: {error}") from None
+            hint = f". {REPLAY_HINT}" if isinstance(error, DisabledEventError) else ""
+            raise ProtocolError(f"event {number} of the run: {error}{hint}") from None
         cost.add(len(reaction.sent), len(configuration.network) + len(configuration.proposed))
         if cost.is_small:
             trace.append((reaction, configuration))
@@ -368,7 +369,7 @@ class _SentMessages:
         problem = (
             f"no message {short_repr(message_data)} from {short_repr(sender)} to {short_repr(receiver)} is in flight"
         )
-        raise make_error(problem, "a message must be sent first")
+        raise DisabledEventError(*make_error(problem, "a message must be sent first").args)
 
 
 def _restore_choice_types(system: System, config: Configuration, event: Event) -> Event:

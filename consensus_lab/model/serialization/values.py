@@ -14,14 +14,12 @@ from types import SimpleNamespace
 from typing import Any, Protocol, TypeAlias, TypeVar, cast
 from weakref import WeakValueDictionary
 
-from consensus_lab.model._bytecode import unwrap
-from consensus_lab.model.environment import Environment
 from consensus_lab.model.errors import ProtocolError
 from consensus_lab.model.node import Message, Node, split_arguments
+from consensus_lab.model.support.introspection import unwrap
 from consensus_lab.model.support.validation import as_tuple, is_protocol
 from consensus_lab.model.values import (
     ATOMIC_TYPES,
-    CONTENTS,
     DefaultFactory,
     Frozen,
     FrozenDict,
@@ -32,6 +30,7 @@ from consensus_lab.model.values import (
     get_attributes,
     thaw,
 )
+from consensus_lab.model.values.purity import Guard
 
 Json: TypeAlias = "None | bool | int | float | str | list[Json] | dict[str, Json]"
 Protocols = type[Node] | Sequence[type[Node]]  # classes that take precedence in name lookup
@@ -42,7 +41,7 @@ MAX_VALUE_DEPTH = 20
 MAX_SAFE_INT = 2**53 - 1  # the largest integer that JavaScript handles exactly
 MAX_DIGITS = 1_000  # for larger integers, which are encoded as strings
 CONTAINERS: dict[str, type] = {
-    "list": list, "deque": deque, "bytearray": bytearray, "mutable_set": set,
+    "list": list, "deque": deque, "mutable_set": set,
     "dict": dict, "counter": Counter, "defaultdict": defaultdict, "ordered_dict": OrderedDict,
 }  # fmt: skip
 CONTAINER_TAGS = {cls: tag for tag, cls in CONTAINERS.items()}
@@ -74,10 +73,8 @@ def _encode(value: Value) -> Json:
     cls = value.__class__
     if cls not in ATOMIC_TYPES and (tagged := _to_tagged_items(value)):
         return {tagged[0]: [*map(_encode, tagged[1])]}
-    if value is None or isinstance(value, bool):
+    if value is None or isinstance(value, (bool, str)):
         return value
-    if isinstance(value, str):
-        return str.__str__(value)
     if isinstance(value, int) and abs(value) <= MAX_SAFE_INT:
         return value
     if isinstance(value, float) and isfinite(value) and not value.is_integer():
@@ -85,7 +82,7 @@ def _encode(value: Value) -> Json:
     if type(value) is int and abs(value) < 10**MAX_DIGITS:
         return {"int": str(value)}
     if isinstance(value, float) and value == value:
-        return {"float": float.__repr__(value)}  # JavaScript would turn 10.0 into 10
+        return {"float": repr(value)}  # JavaScript would turn 10.0 into 10
     if isinstance(value, Message):
         return {"message": encode_message(value)}
     raise ProtocolError(
@@ -157,14 +154,15 @@ def _from_tagged_items(tag: str, items: list[Value], classes: MessageClasses) ->
         return found(value)
     if issubclass(found, (Enum, Message, Node)):
         raise TypeError(name)
-    attributes = [(CONTENTS, tuple(parts))] if tag == "named_tuple" else parts
-    return thaw(FrozenObject(found, FrozenDict(attributes)))
+    if tag == "named_tuple":
+        return found._make(parts)
+    return thaw(FrozenObject(found, FrozenDict(parts)))
 
 
 def collect_value_classes(protocols: Iterable[type[Node]]) -> dict[str, type]:
     """Return the classes that JSON data may instantiate: those the protocols use, and the records in their modules."""
-    environment = Environment(protocols)
-    used = environment.classes
+    guard = Guard(protocols)
+    used = guard.classes
     functions = (
         unwrap(member) for cls in used if issubclass(cls, Node) and cls is not Node for member in vars(cls).values()
     )
@@ -174,7 +172,7 @@ def collect_value_classes(protocols: Iterable[type[Node]]) -> dict[str, type]:
         cls.__name__: cls
         for cls in (*nearby, *used)
         if not cls.__module__.startswith("consensus_lab.model.")
-        and (not environment.is_library(cls.__module__) or is_dataclass(cls) or issubclass(cls, (Enum, tuple)))
+        and (not guard.is_library(cls.__module__) or is_dataclass(cls) or issubclass(cls, (Enum, tuple)))
     }
 
 

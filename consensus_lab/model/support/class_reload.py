@@ -12,7 +12,7 @@ from types import FunctionType
 from typing import Any
 from weakref import WeakKeyDictionary
 
-from consensus_lab.model._bytecode import find_global_names
+from consensus_lab.model.support.introspection import list_names
 
 _MODULE_ATTRIBUTES = ("__builtins__", "__file__", "__name__", "__package__", "__loader__", "__spec__")
 
@@ -51,7 +51,7 @@ def _freeze_globals(cls: type, namespace: dict[str, Any], previous: dict[str, ty
     def rebind(value: object) -> object:
         if not isinstance(value, FunctionType) or value.__globals__ is not namespace:
             return value
-        pending.update(find_global_names(value.__code__))
+        pending.update(list_names(value.__code__))
         clone = FunctionType(value.__code__, frozen, value.__name__, value.__defaults__, value.__closure__)
         clone.__kwdefaults__, clone.__qualname__ = value.__kwdefaults__, value.__qualname__
         clone.__dict__.update(value.__dict__)

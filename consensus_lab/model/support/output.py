@@ -1,7 +1,13 @@
-"""Capture what handlers print. Unlike `contextlib.redirect_stdout`, this leaves other threads' output alone."""
+"""Capture what handlers print. Unlike `contextlib.redirect_stdout`, this leaves other threads' output alone.
+
+It also lets a debugger's output through, so that ``breakpoint()`` works in a handler.
+"""
 
 import sys
 from _thread import allocate_lock, get_ident
+from collections.abc import Generator
+from contextlib import contextmanager
+from traceback import walk_stack
 from typing import Any
 
 _buffers: dict[int, list[str]] = {}  # by thread
@@ -16,14 +22,10 @@ class _CapturingStream:
 
     def write(self, text: str) -> int:
         buffer = _buffers.get(get_ident())
-        if buffer is None:
+        if buffer is None or _is_debugger_running():
             return self.original.write(text)
         buffer.append(text)
         return len(text)
-
-    def flush(self) -> None:
-        if get_ident() not in _buffers:
-            self.original.flush()
 
     def __getattr__(self, name: str) -> Any:
         return getattr(self.original, name)
@@ -52,3 +54,26 @@ class CapturedOutput(list[str]):
                 _buffers[get_ident()] = self._outer
             if not _buffers and isinstance(sys.stdout, _CapturingStream):
                 sys.stdout = sys.stdout.original
+
+
+def _is_debugger_running() -> bool:
+    """Return whether pdb, or another debugger built on `bdb`, has stopped the current handler."""
+    for frame, _ in walk_stack(sys._getframe()):  # pyright: ignore[reportPrivateUsage]
+        if (module := frame.f_globals.get("__name__")) in ("bdb", "consensus_lab.model.handler_runner"):
+            return module == "bdb"
+    return False
+
+
+def _ignore(*arguments: object, **keywords: object) -> None:
+    pass
+
+
+@contextmanager
+def ignore_breakpoints() -> Generator[None]:
+    """Disable ``breakpoint()`` while a handler is called for some purpose other than taking a step."""
+    hook, sys.breakpointhook = sys.breakpointhook, _ignore
+    try:
+        yield
+    finally:
+        if hook is not _ignore:  # or else another thread will restore it
+            sys.breakpointhook = hook

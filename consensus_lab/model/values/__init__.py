@@ -1,9 +1,13 @@
-"""Package."""
+"""The values in fields and messages, and the checks that let handlers use ordinary Python for them.
+
+- `comparison`: equality that includes types, a canonical order, and formatting.
+- `freezing`: conversion between the mutable values of a handler and the immutable ones of a configuration.
+- `ordering`: sets that iterate in sorted order, and the check that the order of a dict doesn't matter.
+- `purity`: the check that handlers and properties change nothing else, and use no clock or random numbers.
+"""
 
 from consensus_lab.model.values.comparison import (
     ATOMIC_TYPES,
-    MAX_DEPTH,
-    MIN_LOG_LENGTH,
     UNAMBIGUOUS_TYPES,
     Frozen,
     Value,
@@ -18,54 +22,20 @@ from consensus_lab.model.values.comparison import (
     update_signature,
 )
 from consensus_lab.model.values.freezing import (
-    CONTENTS,
     DefaultFactory,
     FrozenDict,
     FrozenList,
     FrozenObject,
-    Owners,
-    SortedFrozenDict,
     freeze,
-    is_plain_class,
-    is_same_decision,
     is_same_value,
     make_tuple_getter,
-    on_copy,
-    originals,
     sort_dicts,
     thaw,
 )
 
 __all__ = [
-    "ATOMIC_TYPES",
-    "CONTENTS",
-    "DefaultFactory",
-    "Frozen",
-    "FrozenDict",
-    "FrozenList",
-    "FrozenObject",
-    "MAX_DEPTH",
-    "MIN_LOG_LENGTH",
-    "Owners",
-    "SortedFrozenDict",
-    "UNAMBIGUOUS_TYPES",
-    "Value",
-    "canonical_key",
-    "freeze",
-    "get_attributes",
-    "is_plain_class",
-    "is_same_decision",
-    "is_same_value",
-    "make_tuple_getter",
-    "on_copy",
-    "originals",
-    "show",
-    "sort_canonically",
-    "sort_dicts",
-    "sort_items",
-    "stable_repr",
-    "strict_equal",
-    "thaw",
-    "type_signature",
+    "ATOMIC_TYPES", "UNAMBIGUOUS_TYPES", "DefaultFactory", "Frozen", "FrozenDict", "FrozenList", "FrozenObject",
+    "Value", "canonical_key", "freeze", "get_attributes", "is_same_value", "make_tuple_getter", "show",
+    "sort_canonically", "sort_dicts", "sort_items", "stable_repr", "strict_equal", "thaw", "type_signature",
     "update_signature",
-]
+]  # fmt: skip

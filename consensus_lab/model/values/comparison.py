@@ -109,9 +109,8 @@ def type_signature(value: Value, depth: int = 0) -> Hashable:
         return _compute_signatures([getattr(value, name, None) for name in cls.__dataclass_fields__], depth)
     if issubclass(cls, Enum):
         return cls, value.name
-    for base in str, int, float, bytes:  # a subclass may redefine both equality and repr
-        if issubclass(cls, base):
-            return cls, base.__repr__(value)
+    if hasattr(cls, "frozen_attributes"):
+        return value.frozen_attributes.signature()
     if issubclass(cls, (complex, range)) or cls.__module__.partition(".")[0] in IMMUTABLE_MODULES:
         return cls, repr(value)  # Decimal("1.0") equals Decimal("1.00"), and noon in London equals 13:00 in Paris
     return cls
@@ -230,7 +229,7 @@ def canonical_key(value: Value) -> tuple[Any, ...]:
         return 5, cls.__name__, fields, cls.__module__
     if issubclass(cls, dict):
         return 7, tuple(map(canonical_key, value.items())), _get_variant_key(value)
-    if callable(value) and hasattr(value, "__qualname__"):
+    if issubclass(cls, type):
         return 6, cls.__name__, value.__qualname__
     if attributes := get_attributes(value):
         return 8, cls.__name__, canonical_key(sorted(attributes.items()))

@@ -1,7 +1,8 @@
 """Convert between the mutable values that handlers use and the immutable values that configurations store.
 
 A node's fields are thawed before a handler runs and frozen afterward. A frozen value can be read like the original, but
-it is hashable and read-only. It depends only on structure and type, never on a user's ``__eq__`` or ``__hash__``.
+it is hashable and read-only. The supported values are numbers, strings, the built-in containers and their `collections`
+variants, enums, dataclasses, named tuples and plain objects. Anything else is an error.
 
 >>> votes = freeze({"B": ["red"], "A": []})
 >>> votes, votes in {votes}
@@ -19,16 +20,15 @@ from __future__ import annotations
 import sys
 from collections import Counter, OrderedDict, defaultdict, deque
 from collections.abc import Callable, Collection, Hashable, Iterable, Sequence
-from contextvars import ContextVar
 from dataclasses import fields
 from enum import Enum
-from functools import partial
-from operator import attrgetter, contains, ge, getitem, gt, is_, le, lt
-from types import BuiltinFunctionType, FunctionType, MethodType, ModuleType, SimpleNamespace
+from functools import lru_cache
+from operator import attrgetter, ge, gt, is_, le, lt
+from types import FunctionType, SimpleNamespace
 from typing import Any, NamedTuple, NoReturn
 
-from consensus_lab.model._bytecode import unwrap
 from consensus_lab.model.errors import ProtocolError
+from consensus_lab.model.support.introspection import unwrap
 from consensus_lab.model.values.comparison import (
     ATOMIC_TYPES,
     IMMUTABLE_MODULES,
@@ -52,16 +52,10 @@ from consensus_lab.model.values.ordering import (
 
 Owners = dict[int, str]  # the field that holds each mutable object, by id()
 
-CONTENTS = "[]"  # the pseudo-attribute for the items of a user's list or dict subclass
-IMMUTABLE_BASES = (Enum, str, int, bytes, complex, range, type, type(None), type(...))
-PLAIN_MODULES = {"abc", "builtins", "collections", "typing"}  # their pure Python classes have no hidden state
+IMMUTABLE_TYPES = (str, int, bool, bytes, complex, range, type(None), type(...))
+STDLIB_MODULES = sys.stdlib_module_names - {"abc", "builtins", "typing"}  # their classes may have hidden state
 IMMUTABLE_TYPE_FLAG = 1 << 8  # Py_TPFLAGS_IMMUTABLETYPE, which marks classes written in C
 MAX_CACHED_CLASSES = 1_000
-
-# While this is set, `thaw` returns these objects instead of copies; see `PropertyGuard`.
-originals: ContextVar[dict[Value, object] | None] = ContextVar("originals", default=None)
-# While this is set, `thaw` returns ``on_copy(value, copy)`` for each instance of a user's class that it copies.
-on_copy: ContextVar[Callable[[Value, object], object] | None] = ContextVar("on_copy", default=None)
 
 
 def _raise_read_only(self: object, *arguments: object, **keywords: object) -> NoReturn:
@@ -69,7 +63,7 @@ def _raise_read_only(self: object, *arguments: object, **keywords: object) -> No
 
 
 class FrozenList(Frozen, list[Any]):
-    """A frozen list, deque or bytearray."""
+    """A frozen list or deque."""
 
     def __init__(self, items: Iterable[Value], origin: type = list, option: int | None = None) -> None:
         super().__init__(items)
@@ -184,16 +178,12 @@ class FrozenObject:
     def __repr__(self) -> str:
         attributes = self.frozen_attributes
         names = dict.fromkeys([*getattr(self.frozen_class, "__match_args__", ()), *sorted(attributes)])
-        parts = [f"{name}={attributes[name]!r}".removeprefix(f"{CONTENTS}=") for name in names if name in attributes]
+        parts = [f"{name}={attributes[name]!r}" for name in names if name in attributes]
         return f"{self.frozen_class.__name__}({', '.join(parts)})"
 
 
-def _forward(operation: Callable[..., Any]) -> Callable[..., Any]:
-    return lambda *operands: operation(*map(thaw, operands))
-
-
-for _operation in len, iter, contains, getitem, lt, le, gt, ge:
-    setattr(FrozenObject, f"__{_operation.__name__}__", _forward(_operation))
+for _operation in lt, le, gt, ge:
+    setattr(FrozenObject, f"__{_operation.__name__}__", lambda a, b, compare=_operation: compare(thaw(a), thaw(b)))
 
 
 class DefaultFactory(NamedTuple):
@@ -212,9 +202,10 @@ class DefaultFactory(NamedTuple):
 # -- Classifying types --
 
 _SORTED_CLASSES: dict[type, type] = {dict: SortedDict, Counter: SortedCounter, defaultdict: SortedDefaultDict}
-_ORIGINS: dict[type, type] = {
-    cls: cls for cls in (list, deque, bytearray, set, dict, Counter, defaultdict, OrderedDict)
-} | {SortedSet: set, **{cls: origin for origin, cls in _SORTED_CLASSES.items()}}
+_ORIGINS: dict[type, type] = {cls: cls for cls in (list, deque, set, dict, Counter, defaultdict, OrderedDict)} | {
+    SortedSet: set,
+    **{cls: origin for origin, cls in _SORTED_CLASSES.items()},
+}
 _FROZEN_TYPES = frozenset({FrozenList, FrozenDict, SortedFrozenDict, FrozenMutableSet, FrozenObject})
 
 
@@ -228,19 +219,16 @@ class _PartGetters(dict[type, Callable[[Any], Sequence[Value]] | None]):
         if len(self) > MAX_CACHED_CLASSES:
             self.clear()
         getter: Callable[[Any], Sequence[Value]] | None = getattr(cls, "_values_of", None)  # messages
-        if issubclass(cls, IMMUTABLE_BASES) or cls is object or cls.__module__.partition(".")[0] in IMMUTABLE_MODULES:
+        if cls in IMMUTABLE_TYPES or issubclass(cls, (Enum, type)) or _get_package(cls) in IMMUTABLE_MODULES:
             getter = _get_no_parts
-        elif issubclass(cls, tuple) and all(getattr(cls, name) is getattr(tuple, name) for name in _EQUALITY):
-            getter = tuple
+        elif cls is tuple or issubclass(cls, tuple) and hasattr(cls, "_fields") and not _has_own_equality(cls):
+            getter = _get_items_without_attributes if cls.__dictoffset__ else tuple
         elif getter is None and _is_value_dataclass(cls):
             getter = make_tuple_getter(_list_fields(cls))
-        if getter and cls.__dictoffset__ and issubclass(cls, (str, int, bytes, tuple)) and not issubclass(cls, Enum):
-            getter = partial(_reject_attributes, getter)
         self[cls] = getter
         return getter
 
 
-_EQUALITY = ("__eq__", "__hash__")
 _part_getters = _PartGetters()
 
 
@@ -252,13 +240,15 @@ def _get_no_parts(value: object) -> tuple[()]:
     return ()
 
 
-def _reject_attributes(get_parts: Callable[[Any], Sequence[Value]], value: object) -> Sequence[Value]:
-    """Return the parts of a string, number or tuple, unless it has attributes, which all schedules would share."""
+def _get_items_without_attributes(value: Any) -> tuple[Value, ...]:
+    """Return the items of a named tuple's subclass, unless it has attributes, which all schedules would share."""
     if names := vars(value):
-        raise ProtocolError(
-            f"{type(value).__name__}.{min(names)} is an attribute of an immutable value; use a dataclass"
-        )
-    return get_parts(value)
+        raise ProtocolError(f"{type(value).__name__}.{min(names)} is an attribute of a named tuple; use a dataclass")
+    return tuple(value)
+
+
+def _get_package(cls: type) -> str:
+    return cls.__module__.partition(".")[0]
 
 
 def make_tuple_getter(names: Sequence[str]) -> Callable[[Any], tuple[Value, ...]]:
@@ -276,19 +266,31 @@ def _is_value_dataclass(cls: Any) -> bool:
     """Return whether a class is a frozen dataclass whose generated equality covers all of its state."""
     if (hook := unwrap(getattr(cls, "__post_init__", None))) and "__setattr__" in hook.__code__.co_names:
         return False  # it may add attributes that aren't fields
-    codes = [getattr(vars(cls).get(name), "__code__", None) for name in _EQUALITY]
-    is_generated = all(code and code.co_qualname.startswith("__create_fn__") for code in codes)
-    return _is_frozen_dataclass(cls) and is_generated and all(field.compare for field in fields(cls))
+    has_equality = "__eq__" in vars(cls) and not _has_own_equality(cls)
+    return _is_frozen_dataclass(cls) and has_equality and all(field.compare for field in fields(cls))
 
 
-def is_plain_class(cls: type) -> bool:
-    """Return whether all the state of an instance is in its attributes or, for a container, its items."""
-    return all(
-        base in (object, SimpleNamespace, tuple, list, dict, OrderedDict)
-        or not base.__flags__ & IMMUTABLE_TYPE_FLAG
-        and ((module := base.__module__.partition(".")[0]) in PLAIN_MODULES or module not in sys.stdlib_module_names)
-        for base in cls.__mro__
-    )
+def _has_own_equality(cls: Any) -> bool:
+    """Return whether the ``__eq__`` of a class was written by hand, rather than by Python or ``@dataclass``."""
+    return type(cls.__eq__) is FunctionType and not cls.__eq__.__code__.co_qualname.startswith("__create_fn__")
+
+
+@lru_cache(maxsize=256)
+def _explain_unsupported(cls: type) -> str | None:
+    """Say why the attributes of an instance aren't a faithful copy of it, or return None if they are."""
+    if hasattr(cls, "state_defaults"):
+        return "refers to a node, which makes a cycle; store its ID, or pass the node as a method argument"
+    for base in cls.__mro__[:-1]:
+        is_in_stdlib = _get_package(base) in STDLIB_MODULES
+        if base is not SimpleNamespace and (is_in_stdlib or base.__flags__ & IMMUTABLE_TYPE_FLAG):
+            kind = cls.__name__ + ("" if base is cls else f", a subclass of {base.__name__}")
+            return (
+                f"holds a {kind}, which can't be copied into a configuration; store plain data instead, such as a "
+                "string, list, dict, set, enum or dataclass"
+            )
+    if _has_own_equality(cls):
+        return f"holds a {cls.__name__}, whose own __eq__ the checker can't use; remove it and use @dataclass"
+    return None
 
 
 def are_simple(values: Iterable[Any], depth: int = 0) -> bool:
@@ -297,11 +299,11 @@ def are_simple(values: Iterable[Any], depth: int = 0) -> bool:
         cls = type(value)
         if cls in ATOMIC_TYPES:
             continue
-        get_parts = _part_getters[cls]
-        if get_parts is None:
+        getter = _part_getters[cls]
+        if getter is None:
             if cls is not float or value != value:
                 return False
-        elif depth >= MAX_DEPTH or not are_simple(get_parts(value), depth + 1):
+        elif depth >= MAX_DEPTH or not are_simple(getter(value), depth + 1):
             return False
     return True
 
@@ -358,7 +360,7 @@ def freeze(
     if cls is tuple and type(previous) is tuple and all(map(is_, value, previous)):
         if are_simple(value[len(previous) :], 1):  # a log that has only grown
             return value
-    elif (get_parts := _part_getters[cls]) and are_simple(get_parts(value), 1):
+    elif (getter := _part_getters[cls]) and are_simple(getter(value), 1):
         return value
     return _Freezer(where, owners, sort).freeze(value, (), previous)
 
@@ -373,42 +375,9 @@ def is_same_value(a: Value, b: Value) -> bool:
     return strict_equal(a, b) or hash(a) == hash(b) and strict_equal(sort_dicts(a), sort_dicts(b))
 
 
-def is_same_decision(a: Value, b: Value) -> bool:
-    """Return whether two frozen values are the same, apart from what the ``__eq__`` of their class ignores."""
-    if is_same_value(a, b):
-        return True
-    if _has_own_equality(a.__class__) or _has_own_equality(b.__class__):
-        try:
-            return bool(thaw(a) == thaw(b))
-        except AttributeError:  # it expects another instance
-            return False
-    (kind, own), (other_kind, theirs) = _list_compared_parts(a), _list_compared_parts(b)
-    if kind is not other_kind or len(own) != len(theirs) or not own:
-        return False
-    if kind in (set, SortedFrozenSet, *_SORTED_CLASSES):
-        return all(any(is_same_decision(part, other) for other in theirs) for part in own)
-    return all(map(is_same_decision, own, theirs))
-
-
-def _has_own_equality(cls: Any) -> bool:
-    """Return whether the ``__eq__`` of a class was written by the user."""
-    function = cls.__eq__
-    if type(function) is not FunctionType or function.__code__.co_qualname.startswith("__create_fn__"):
-        return False
-    return not hasattr(cls, "_values_of") and cls.__module__.partition(".")[0] not in IMMUTABLE_MODULES
-
-
-def _list_compared_parts(value: Any) -> tuple[type, Sequence[Value]]:
-    """Return the class that a frozen value stands for, and the parts that matter to its equality."""
-    cls = value.__class__
-    if hasattr(cls, "__dataclass_fields__") and cls.__eq__ is not object.__eq__:
-        return cls, [cls, *(freeze(getattr(value, field.name)) for field in fields(cls) if field.compare)]
-    if type(value) is FrozenObject:
-        return cls, sorted(value.frozen_attributes.items())
-    if isinstance(value, Frozen):
-        items = [item for item in value.contents() if value.origin is not Counter or item[1] != 0]
-        return value.origin, [value.origin, *items]
-    return cls, [*frozenset(value)] if cls is SortedFrozenSet else (_part_getters[cls] or _get_no_parts)(value)
+def get_parts(value: Value) -> Sequence[Value]:
+    """Return the items of a frozen tuple, or the fields of a message or frozen dataclass. Other values have none."""
+    return (_part_getters[type(value)] or _get_no_parts)(value)
 
 
 class _Freezer:
@@ -436,14 +405,12 @@ class _Freezer:
             if are_simple(frozenset(value), len(path)):
                 return value if cls is SortedFrozenSet else SortedFrozenSet(value)
             return SortedFrozenSet(self.freeze_keys(frozenset(value), path))
-        if get_parts := _part_getters[cls]:
-            parts = get_parts(value)
+        if getter := _part_getters[cls]:
+            parts = getter(value)
             return _replace_parts(value, parts, [self.freeze(part, path) for part in parts])
-        if isinstance(value, float):
-            type_signature(float(value))  # rejects nan
+        if cls is float:
+            type_signature(value)  # rejects nan
             return value
-        if cls in (FunctionType, BuiltinFunctionType, MethodType):
-            return self.require_stateless(value)
         return self.freeze_object(value, path)
 
     def claim(self, value: object) -> None:
@@ -468,8 +435,8 @@ class _Freezer:
             items = frozenset(value)
             is_simple = are_simple(items, len(path))
             frozen = FrozenMutableSet(items if is_simple else self.freeze_keys(items, path))
-        elif origin in (list, deque, bytearray):
-            items = value if value.__class__ is list else list(_iter_stored(value, origin))
+        elif origin in (list, deque):
+            items = value if origin is list else list(value)
             known = len(previous) if is_comparable and origin is list and all(map(is_, items, previous)) else None
             if known == len(items):
                 return previous
@@ -477,10 +444,9 @@ class _Freezer:
             items = items if is_simple else [self.freeze(item, path) for item in items]
             frozen = FrozenList(items, origin, value.maxlen if origin is deque else None)
         else:
-            is_builtin = type(value) in _ORIGINS  # a user's subclass can't record that it is iterated
-            sort = self.sort and is_builtin and origin is not OrderedDict
+            sort = self.sort and origin is not OrderedDict
             # A snapshot that keeps the order depends on it, so it must go through the methods of a SortedDict.
-            stored: Any = dict if sort else type(value) if is_builtin else origin
+            stored: Any = dict if sort else type(value)
             keys, values = stored.keys(value), stored.values(value)
             if is_comparable and origin is dict and len(keys) == len(previous):
                 if all(map(is_, values, dict.values(previous))) and all(map(is_, keys, dict.keys(previous))):
@@ -497,46 +463,29 @@ class _Freezer:
     def freeze_default(self, factory: Any, path: tuple[int, ...]) -> tuple[Value] | None:
         if factory is None or isinstance(factory, DefaultFactory):
             return factory and (factory.default,)
-        self.require_stateless(factory.func if type(factory) is partial else factory)
+        captured = [cell.cell_contents for cell in getattr(factory, "__closure__", None) or ()]
+        if not are_simple([*captured, getattr(factory, "__self__", None)]):
+            self.reject("holds a defaultdict whose factory refers to self or other mutable state; use a constant")
         return (_Freezer(f"{self.where}.default_factory()", None).freeze(factory(), path),)
 
-    def require_stateless(self, function: Any) -> Value:
-        captured = [cell.cell_contents for cell in getattr(function, "__closure__", None) or ()]
-        owner = getattr(function, "__self__", None)
-        if not are_simple(item for item in (*captured, owner) if not isinstance(item, (ModuleType, FunctionType))):
-            self.reject("holds a function that refers to self or other mutable state; store a name or a value instead")
-        return function
-
     def freeze_object(self, value: Any, path: tuple[int, ...]) -> Value:
-        cls = type(value)
-        if hasattr(cls, "state_defaults"):
-            self.reject("refers to a node, which makes a cycle; store its ID, or pass the node as a method argument")
-        if not is_plain_class(cls):
-            self.reject(
-                f"holds a {cls.__name__}, which can't be copied into a configuration; store plain data instead, such "
-                "as a list, dict, set or dataclass. Model files with durable fields, and threads with nodes or timers"
-            )
-        attributes = get_attributes(value)
-        base = next((base for base in (tuple, list, OrderedDict, dict) if isinstance(value, base)), None)
-        if not (attributes or base) and _is_module_constant(value):
-            return value  # a sentinel, which is compared by identity
-        if base is not tuple and not _is_frozen_dataclass(cls):
+        cls, attributes = type(value), get_attributes(value)
+        if problem := _explain_unsupported(cls):
+            self.reject(problem)
+        if not attributes and _is_sentinel(value):
+            self.reject(f"holds a sentinel, {cls.__name__}(), whose copies would differ from it; use None or an Enum")
+        if not _is_frozen_dataclass(cls):
             self.claim(value)
-        frozen = {name: self.freeze(part, path) for name, part in attributes.items()}
-        if base is tuple:
-            frozen[CONTENTS] = self.freeze(tuple(_iter_stored(value, base)), path)
-        elif base:
-            frozen[CONTENTS] = self.freeze_container(value, base, path)
-        return FrozenObject(cls, FrozenDict(frozen.items()))
+        return FrozenObject(cls, FrozenDict((name, self.freeze(part, path)) for name, part in attributes.items()))
 
 
-def _iter_stored(value: Any, base: Any) -> Iterable[Any]:
-    return base.__iter__(value)
-
-
-def _is_module_constant(value: object) -> bool:
-    namespace = getattr(sys.modules.get(type(value).__module__), "__dict__", {})
-    return type(value).__eq__ is object.__eq__ and any(value is other for other in namespace.values())
+def _is_sentinel(value: object) -> bool:
+    """Return whether an object without attributes has no use but its identity, like ``MISSING = object()``."""
+    cls = type(value)
+    if cls.__eq__ is not object.__eq__ or not all(name.startswith("_") for name in dir(cls)):
+        return False
+    constants = getattr(sys.modules.get(cls.__module__), "__dict__", {}).values()
+    return cls is object or any(value is constant for constant in constants)
 
 
 # -- Thawing --
@@ -549,7 +498,7 @@ def thaw(value: Value) -> Any:
         return value
     if cls is FrozenList:
         items = value if value.is_simple else map(thaw, value)
-        return deque(items, value.option) if value.origin is deque else value.origin(items)
+        return deque(items, value.option) if value.origin is deque else list(items)
     if cls is FrozenDict or cls is SortedFrozenDict:
         return _thaw_dict(value)
     if cls is FrozenMutableSet:
@@ -558,12 +507,9 @@ def thaw(value: Value) -> Any:
         items = frozenset(value)
         return value if cls is SortedFrozenSet and are_simple(items) else SortedFrozenSet(map(thaw, items))
     if cls is FrozenObject:
-        if (known := originals.get()) and value in known:
-            return known[value]
-        copy = _thaw_object(value.frozen_class, thaw(value.frozen_attributes))
-        return hook(value, copy) if (hook := on_copy.get()) else copy
-    get_parts = _part_getters[cls]
-    if get_parts is None or are_simple(parts := get_parts(value)):
+        return _thaw_object(value.frozen_class, thaw(value.frozen_attributes))
+    getter = _part_getters[cls]
+    if getter is None or are_simple(parts := getter(value)):
         return value
     return _replace_parts(value, parts, [thaw(part) for part in parts])
 
@@ -579,14 +525,7 @@ def _thaw_dict(value: FrozenDict) -> dict[Any, Any]:
 
 
 def _thaw_object(cls: Any, attributes: dict[str, Any]) -> Any:
-    base: Any = next(base for base in cls.__mro__ if base.__flags__ & IMMUTABLE_TYPE_FLAG)
-    contents = attributes.pop(CONTENTS, ())
-    value = base.__new__(cls, contents) if base is tuple else base.__new__(cls)
-    if base is list:
-        base.extend(value, contents)
-    elif issubclass(base, dict):
-        for key in contents:
-            base.__setitem__(value, key, contents[key])
-    for name in _iter_stored(attributes, dict):
-        object.__setattr__(value, name, attributes[name])
+    value = (SimpleNamespace if issubclass(cls, SimpleNamespace) else object).__new__(cls)
+    for name, part in attributes.items():
+        object.__setattr__(value, name, part)
     return value

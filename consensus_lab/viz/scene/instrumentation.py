@@ -5,7 +5,6 @@ so nothing is evaluated twice. The original function is never changed.
 """
 
 import ast
-import dis
 import linecache
 import warnings
 from collections.abc import Iterator
@@ -15,9 +14,8 @@ from inspect import CO_ASYNC_GENERATOR, CO_COROUTINE, CO_GENERATOR
 from types import CodeType, FunctionType
 from typing import Any, NamedTuple
 
-from consensus_lab.model._bytecode import disassemble, walk_code
-from consensus_lab.model._set_tracking import compile_with_sorted_sets
 from consensus_lab.model.support.class_source import COLLECTED_MODULE
+from consensus_lab.model.support.introspection import walk_code
 from consensus_lab.model.support.user_code import LINE_END
 
 FRAME = "_frame_"  # the free variable through which a copy reaches its Frame
@@ -70,14 +68,10 @@ def _instrument(code: CodeType, source: str, renumber: bool) -> Instrumented | N
         with warnings.catch_warnings(action="ignore"):  # Python showed them when it first compiled the source
             definition, owner = _index_functions(source)[code.co_name, code.co_firstlineno]
             # The code may have more than the source, since the editor guards loops and pytest rewrites assertions.
-            asserts = [node for node in ast.walk(definition) if isinstance(node, ast.Assert)]
-            plain = compile(_enclose(definition, owner, code), FILE, "exec", dont_inherit=True)
-            missing = _list_operands(_find_function(plain)) - _list_operands(code)
-            lines = {line for line, operand in missing if "<locals>" not in str(operand)}  # a nested class's name
-            if lines.difference(*map(_list_lines, asserts)):
+            if not _list_operands(_compile(definition, owner, code)) <= _list_operands(code):
                 return None
             rewriter = _Rewriter(definition)
-            traced = _find_function(compile_with_sorted_sets(_enclose(rewriter.result, owner, code), FILE))
+            traced = _compile(rewriter.result, owner, code)
     except (KeyError, SyntaxError, ValueError, RecursionError):
         return None
     return Instrumented(traced, rewriter.sites, _build_listing(source, owner or definition, renumber))
@@ -102,28 +96,20 @@ def _list_lines(node: Any) -> range:
     return range(min(part.lineno for part in (node, *getattr(node, "decorator_list", ()))), node.end_lineno + 1)
 
 
-def _list_operands(code: CodeType) -> set[tuple[int | None, object]]:
-    """Return the names, simple constants and operators that each line of a code object uses."""
-    opcodes, opnames = {*dis.hasname, *dis.hasconst, *dis.hascompare}, ("BINARY_OP", "LOAD_SMALL_INT")
-    return {
-        (op.positions.lineno, op.argval)
-        for op in disassemble(code)
-        if op.positions and (op.opcode in opcodes or op.opname in opnames) and isinstance(op.argval, (str, int, float))
-    }
+def _list_operands(code: CodeType) -> set[object]:
+    """Return the names and simple constants that a code object uses, apart from the names of nested classes."""
+    operands = (operand for nested in walk_code(code) for operand in (*nested.co_names, *nested.co_consts))
+    return {item for item in operands if isinstance(item, (str, int, float)) and "<locals>" not in str(item)}
 
 
-def _enclose(definition: ast.FunctionDef, owner: Any, original: CodeType) -> ast.Module:
-    """Put a definition in scopes that give it the free variables and mangled names of the original."""
+def _compile(definition: ast.FunctionDef, owner: Any, original: CodeType) -> CodeType:
+    """Compile a definition in scopes that give it the free variables and mangled names of the original."""
     scopes = f"def _({', '.join((FRAME, *original.co_freevars))}):\n class ___{getattr(owner, 'name', '')}: pass"
     module: Any = ast.parse(scopes)
     module.body[0].body[0].body = [bare := copy(definition)]
     bare.decorator_list = []
-    return module
-
-
-def _find_function(module: CodeType) -> CodeType:
-    """Return the code of the definition that `_enclose` put in a module."""
-    return next(code for code in [*walk_code(module)][3:] if "<" not in code.co_name and code.co_name != "__annotate__")
+    _, _, _, *nested = walk_code(compile(ast.fix_missing_locations(module), FILE, "exec", dont_inherit=True))
+    return next(code for code in nested if "<" not in code.co_name and code.co_name != "__annotate__")
 
 
 @lru_cache(maxsize=256)

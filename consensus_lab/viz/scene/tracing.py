@@ -15,6 +15,7 @@ from typing import Any, NamedTuple
 from consensus_lab.model.errors import ProtocolError
 from consensus_lab.model.events import Crash, Drop, Duplicate, get_choices, to_handler_call
 from consensus_lab.model.node import Node
+from consensus_lab.model.support.output import ignore_breakpoints
 from consensus_lab.model.values import ATOMIC_TYPES, Value, freeze
 from consensus_lab.viz._types import JsonObject
 from consensus_lab.viz.scene.instrumentation import (
@@ -246,7 +247,7 @@ class RunTracer:
 
     def _instrument(self, function: FunctionType) -> Instrumented | None:
         module = str(function.__globals__.get("__name__"))
-        is_own = module.startswith("consensus_lab.protocols") or not self._runner.environment.is_library(module)
+        is_own = module.startswith("consensus_lab.protocols") or not self._runner.guard.is_library(module)
         return instrument(function) if is_own else None
 
     def _add_listing(self, listing: Listing) -> dict[int, int]:
@@ -294,7 +295,8 @@ class RunTracer:
         tracer, choices = _StepTracer(self._load), iter(get_choices(event))
         local, self._runner.invoke = self._run.configurations[step - 1].local_states[event.node], tracer.invoke
         try:
-            actual = self._runner.run_uncached(event.node, local, to_handler_call(event), lambda _: next(choices))
+            with ignore_breakpoints():
+                actual = self._runner.run_uncached(event.node, local, to_handler_call(event), lambda _: next(choices))
         except (ProtocolError, _TooLong):
             return None
         expected = self._run.reaction(step)

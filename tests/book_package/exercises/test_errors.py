@@ -5,7 +5,7 @@ from textwrap import indent
 import pytest
 
 from consensus_book.exercises import CATALOG
-from consensus_book.exercises.submission import find_last_protocol, load_submission
+from consensus_book.exercises.submission import load_submission
 from consensus_lab.widgets.dispatch import handle_request
 from tests.book_package.exercises.test_widget import check_code
 
@@ -169,8 +169,3 @@ def test_guarded_code_is_traced():
     scene = get_scene(check_code(in_handler(body), "off_by_one"))
     lines = {scene["code"][row][1].strip() for step in scene["steps"] for row, *_ in step.get("lines", ())}
     assert lines >= {line.strip() for line in body.splitlines()}
-
-
-def test_set_order_is_blamed_on_the_guarded_loop():
-    protocol = find_last_protocol(load_submission(in_handler("for value in {1, 2}:\n    self.greeting = value")))
-    assert "for value in {1, 2}:" in str(CATALOG["off_by_one"].check(protocol).results)

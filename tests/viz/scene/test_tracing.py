@@ -154,11 +154,6 @@ def test_failing_handler_is_shown_up_to_the_failing_line(run_cell):
     assert list_lines(scene, 1)["self.x = self.y"] == "2" and "self.x = 5" not in list_lines(scene, 1)
 
 
-def test_sets_iterate_as_in_the_run(run_cell):
-    lines = list_lines(trace_body(run_cell, "self.x = [name for name in {*'qwertyui', value}][0]"), 1)
-    assert list(lines.values()) == ["", "e"]
-
-
 class Ask(Message):
     round: int
 
@@ -272,7 +267,7 @@ def test_editor_code_with_guarded_loops_is_traced():
     assert "self.send(0, Ping(2))" in list_lines(propose(load_namespace(code, "playground")["Echo"]), 1)
 
 
-@pytest.mark.parametrize("edited", ["", "def (", ECHO.replace(" > ", " >= ").replace("(2)", "(3)"), "\n" + ECHO])
+@pytest.mark.parametrize("edited", ["", "def (", ECHO.replace(" > ", " + 1 > ").replace("(2)", "(3)"), "\n" + ECHO])
 def test_missing_or_edited_source_is_left_out(run_cell, edited):
     cls = run_cell(ECHO, "<cell>").Echo
     register_source(edited, "<cell>")

@@ -2,19 +2,16 @@
 
 from __future__ import annotations
 
-import gc
-from collections.abc import Hashable, Iterator, Mapping
-from functools import cached_property, partial
-from types import FunctionType, MethodType, ModuleType
+from collections.abc import Callable, Hashable, Iterator, Mapping
+from functools import cached_property
 from typing import TYPE_CHECKING, Any
 
-from consensus_lab.model._bytecode import walk_code
 from consensus_lab.model.configuration import STATE_ATTRIBUTES, Configuration, NodeView, create_view
 from consensus_lab.model.local_state import LocalState
 from consensus_lab.model.properties import Property
-from consensus_lab.model.property_call import read_snapshot, thaw_for_property
+from consensus_lab.model.properties.guard import get_guard
 from consensus_lab.model.system import System
-from consensus_lab.model.values import Value, type_signature
+from consensus_lab.model.values import Value, thaw, type_signature
 
 if TYPE_CHECKING:
     from consensus_lab.model.network import InFlight
@@ -27,36 +24,12 @@ OPERATORS = "eq hash lt le gt ge bool len iter contains getitem getattr call".sp
 def create_read_sets(system: System, prop: Property) -> list[ReadSet]:
     """Return one read set per node.
 
-    The sets start empty. If the property could detect a proxy, every field is marked as read instead.
+    The sets start empty. If the property could detect a proxy, as with ``type(node)``, every field is marked as read.
     """
     bases = {base for cls in system.classes for base in cls.__mro__[:-1]}
     has_operators = any(f"__{name}__" in vars(base) for base in bases for name in OPERATORS)
-    parts = LocalState._fields if has_operators or _calls_type(prop, {}) else ()
+    parts = LocalState._fields if has_operators or type in get_guard(prop).classes else ()
     return [dict.fromkeys(parts) for _ in system.nodes]
-
-
-def _calls_type(value: Any, seen: dict[int, object]) -> bool:
-    """Return whether user code reachable from `value` uses ``type``, which would reveal that a node is a proxy."""
-    if id(value) in seen:
-        return False
-    seen[id(value)] = value
-    match value:
-        case FunctionType() | type() if str(value.__module__).startswith("consensus_lab."):
-            return False
-        case FunctionType():
-            names = {name for code in walk_code(value.__code__) for name in code.co_names}
-            parts = [value.__globals__.get(name, type if name == "type" else None) for name in names]
-            parts += [vars(part).get(name) for part in parts if isinstance(part, ModuleType) for name in names]
-            parts += [value.__defaults__, *gc.get_referents(*value.__closure__ or ())]
-        case Property():
-            parts = [*vars(value).values(), type(value)]
-        case type():
-            parts = [*vars(value).values(), *value.__bases__]
-        case MethodType() | partial() | property() | staticmethod() | classmethod() | tuple() | list() | dict():
-            parts = gc.get_referents(value)
-        case _:
-            parts = [type(value)] if callable(value) else []
-    return value is type or any(_calls_type(part, seen) for part in parts)
 
 
 def project(local: LocalState, reads: ReadSet) -> Hashable:
@@ -70,6 +43,7 @@ class TrackedConfiguration(Configuration):
 
     def __init__(self, configuration: Configuration, node_reads: list[ReadSet], reads: set[str]) -> None:
         self.system, self.network, self._hash = configuration.system, configuration.network, None
+        self._thaws = configuration._thaws
         self._original, self._node_reads, self._reads = configuration, node_reads, reads
 
     @property
@@ -98,7 +72,7 @@ class TrackedConfiguration(Configuration):
 
     def state(self, node: int) -> Any:
         """Return a mapping of a node's fields that records each lookup."""
-        return _TrackedFields(self._tracked_nodes[self.system.validate_node_id(node)])
+        return _TrackedFields(self._tracked_nodes[self.system.validate_node_id(node)], self._read)
 
     def _get_view(self, node: int) -> NodeView:
         proxy = self._tracked_nodes[node]
@@ -121,7 +95,7 @@ class TrackedNode:
     def __getattr__(self, name: str) -> Any:
         cls, state = self.__class__, self._tracked_state
         if name in cls.state_defaults:
-            value = thaw_for_property(state.field(list(cls.state_defaults).index(name)))
+            value = thaw(state.field(list(cls.state_defaults).index(name)))
         elif hasattr(cls, name):  # bind methods and properties to the proxy, so that their reads are recorded too
             member = next(vars(base)[name] for base in cls.__mro__ if name in vars(base))
             return member.__get__(self, cls) if hasattr(member, "__get__") else member
@@ -182,16 +156,16 @@ class _TrackedLocalState:
 class _TrackedFields(Mapping):
     """The result of `Configuration.state`, with each lookup recorded."""
 
-    def __init__(self, node: TrackedNode) -> None:
-        self._state = node._tracked_state
+    def __init__(self, node: TrackedNode, read: Callable[[Value], Any]) -> None:
+        self._state, self._read = node._tracked_state, read
         self._names = [*node.__class__.state_defaults, "decided"]
 
     def __getitem__(self, name: str) -> Value:
         if name not in self._names:
             raise KeyError(name)
         if name == "decided":
-            return read_snapshot(next(iter(self._state.decisions), None))
-        return read_snapshot(self._state.field(self._names.index(name)))
+            return self._read(next(iter(self._state.decisions), None))
+        return self._read(self._state.field(self._names.index(name)))
 
     def __iter__(self) -> Iterator[str]:
         return iter(self._names)

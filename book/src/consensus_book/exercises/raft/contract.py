@@ -34,8 +34,9 @@ def with_contract(protocol: Any, draw: Draw) -> type[Node]:
 
     class WithContract(protocol):
         def start(self) -> object:
-            _require_members(protocol)
-            return _require_fields(self, super().start())
+            result = super().start()
+            _require_members(self, protocol)
+            return _require_fields(self, result)
 
         def restart(self) -> object:
             return _require_fields(self, super().restart())
@@ -67,9 +68,9 @@ def with_contract(protocol: Any, draw: Draw) -> type[Node]:
     return WithContract
 
 
-def _require_members(protocol: type[Node]) -> None:
+def _require_members(node: Node, protocol: type[Node]) -> None:
     for name, declaration in DECLARATIONS.items():
-        if name not in protocol.state_defaults:
+        if name not in vars(node):
             raise ProtocolError(f"the checker reads the field {name}, which is missing; declare it: {declaration}")
     if protocol.timeout is Node.timeout:
         raise ProtocolError("a server must handle its timers; define timeout(self, name)")

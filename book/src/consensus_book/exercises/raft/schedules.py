@@ -262,7 +262,6 @@ def play_each(create: Callable[[System], A], protocol: type[Node], scripts: Iter
     """Play each script, starting with those for three servers. A script that mentions E has five."""
     three, five = (System(with_history(protocol), n, halt_on_error=True, **FAULTS) for n in (3, 5))
     with three.runner.retain(), five.runner.retain():
-        three.runner.order_checks = five.runner.order_checks = "none"  # only a complete search has a use for them
         for script in sorted(scripts, key=lambda script: "E" in script):
             yield create(five if "E" in script else three).play(f"start;{script}")
 
