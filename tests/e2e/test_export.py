@@ -7,7 +7,7 @@ import pytest
 from consensus_lab import System, simulate, verdict
 from consensus_lab.protocols import MajorityVote
 from consensus_lab.protocols.raft.raft import Raft
-from consensus_lab.widgets import Stage
+from consensus_lab.widgets import Figure, Stage
 from tests.browser import serve_directory
 from tests.e2e.sharing import explore, share
 from tools.serve import Handler
@@ -26,6 +26,13 @@ def test_standalone_html_plays_offline(page, tmp_path):
     page.locator(".cl-count b", has_text="1").wait_for()
     page.locator(".node").first.click()
     page.locator(".cl-inspector dl").wait_for()
+
+
+def test_standalone_figure_includes_the_modules_it_needs(page, tmp_path):
+    run = simulate(System(MajorityVote, 3, {0: "red"}))
+    export_and_open(page, tmp_path / "run.html", Figure(run, view="spacetime", observer="B"))
+    page.get_by_role("button", name="Next moment").click()
+    page.locator(".cl-narration > [aria-live]", has_text="A proposes red").wait_for()
 
 
 def test_standalone_html_shows_image_without_javascript(new_page, tmp_path):

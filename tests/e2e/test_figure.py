@@ -5,7 +5,8 @@ import re
 import pytest
 from playwright.sync_api import expect
 
-from consensus_lab import Partition, never, simulate
+from consensus_lab import Crash, Partition, Restart, Run, System, explore, never, simulate
+from consensus_lab.protocols import Raft
 from consensus_lab.widgets import Figure, Stage
 from consensus_lab.widgets.base import read_bundle
 from tests.e2e.figures import MEASURE_OVERLAP, MOMENTS, SPLIT, VOTE, assert_fits, build_figures, every_screen
@@ -32,6 +33,22 @@ def test_every_view_fits(show, axe, width, height, limit):
 
 def seek(page, position):
     page.locator(".cl-track input").fill(f"{position:g}")
+
+
+def test_figure_without_moments_describes_every_step(show):
+    no_crash = never(lambda nodes: nodes.crashed, "NoCrash")
+    page = show(Figure(explore(VOTE, properties=[no_crash], stop_on_violation=True).violations["NoCrash"]))
+    expect(caption(page)).to_have_text("The run starts here.")
+    press(page, "Next moment")
+    expect(caption(page)).to_contain_text("A crashes.")
+
+
+@every_screen
+def test_empty_and_long_runs_fit_without_moments(show, width, height, limit):
+    system = System(Raft, 3, {0: "x"}, crashes=1, restarts=1, timeouts=None)
+    long = simulate(system, faults=[(20, Crash(0)), (40, Restart(0))], max_events=100)
+    for runs in long, Run(system), {"Long": long, "Empty": Run(system)}:
+        assert_fits(show(Figure(runs), width=width, height=height).locator(".cl-fig"), limit)
 
 
 def test_ring_at_rest_shows_only_messages_that_a_caption_has_mentioned(show):

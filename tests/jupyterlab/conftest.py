@@ -50,7 +50,7 @@ def draw(n=3):
 def count(nodes=3):
     return {"Decisions": len(vote(nodes).decisions)}
 
-HBox([Experiment(count, nodes=[3, 7]), Figure(vote(3), moments=[("end", "Done.")])])
+HBox([Experiment(count, nodes=[3, 7]), Figure(vote(3))])
 """
 
 

@@ -130,6 +130,8 @@ def test_sliders_drive_interact_and_an_experiment(page):
     row.locator("tr[aria-current]", has_text="3").wait_for()
     row.locator(".noUi-handle").press("ArrowRight")
     row.locator("tr[aria-current]", has_text="7").wait_for()
+    row.get_by_role("button", name="Next moment").click()
+    row.locator(".cl-narration > [aria-live]", has_text="A proposes red").wait_for()
     assert row.locator(".cl-fig").bounding_box()["width"] > 200
     assert row.locator(".noUi-base").bounding_box()["width"] > 60
 

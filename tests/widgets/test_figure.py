@@ -48,7 +48,7 @@ def test_each_side_can_have_its_own_condition():
     [
         (["A -> B Vote"], {}, r"nothing matches 'A -> B Vote' after step 0; the next steps are:\s+1  A proposes"),
         (["end", "crashes"], {}, "the run ends there"),
-        ([], {}, "at least one"),
+        ([], {"still": len(SPLIT) + 1}, f"one of the {len(SPLIT) + 1} moments"),
         ([1.5], {}, "a condition must be"),
         ([("start", "end")], {}, "one condition per run"),
         (["end"], {"history": True}, "requires ballots or logs"),
@@ -64,6 +64,26 @@ def test_each_side_can_have_its_own_condition():
 def test_invalid_figure_is_rejected(conditions, options, message):
     with pytest.raises(ValueError, match=message):
         narrate(SPLIT, *conditions, **options)
+
+
+@pytest.mark.parametrize("run", [SPLIT, SPLIT.rewind(0)], ids=["crash", "empty"])
+def test_every_step_is_a_moment_by_default(run):
+    figure = Figure(run, still=-1)
+    assert figure.steps == list(range(len(run) + 1)) and figure.step == len(run)
+    assert figure.picture.image in figure.fallback_html
+
+
+def test_default_moments_follow_an_assigned_run():
+    figure = Figure(CLEAR, still=-1)
+    figure.run = CLEAR.rewind(2)
+    assert (figure.steps, figure.step) == ([0, 1, 2], 2)
+
+
+def test_shorter_run_waits_at_its_end():
+    (short,), (long,) = Figure({"Short": CLEAR.rewind(1), "Long": CLEAR.rewind(2)}).payload["moments"]
+    assert [(a["k"], b["k"]) for a, b in zip(short, long, strict=True)] == [(0, 0), (1, 1), (1, 2)]
+    assert "Short: A proposes" in short[1]["text"] and "Long: A proposes" in short[1]["text"]
+    assert short[2]["text"].startswith("Long: D proposes")
 
 
 def find_focus(run, *moments):
@@ -94,6 +114,7 @@ def test_focus_excludes_a_message_that_arrived_before_the_previous_moment():
 def test_more_than_five_nodes_need_the_ring():
     run = Run(System(MajorityVote, 6, {0: "red"})).then(Propose(0, "red"))
     assert narrate(run, "end").payload["view"] == "ring" and narrate(CLEAR, "end").payload["view"] == "cards"
+    assert Figure({"Five": CLEAR, "Six": run}).payload["view"] == "ring"
     with pytest.raises(ValueError, match="cards show at most 5 nodes, got 6"):
         narrate(run, "end", view="cards")
 

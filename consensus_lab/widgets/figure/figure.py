@@ -9,7 +9,7 @@ from consensus_lab.model.run import Run
 from consensus_lab.model.system import System
 from consensus_lab.viz.figures.spacetime import draw_scene
 from consensus_lab.viz.scene.scene import default_properties
-from consensus_lab.widgets.figure.moments import Moment, locate_moments
+from consensus_lab.widgets.figure.moments import Moment, list_every_step, locate_moments
 from consensus_lab.widgets.stage.stage import Entries, Stage, count_shared_events
 
 View = Literal["cards", "ring", "spacetime"]
@@ -18,7 +18,7 @@ MAX_CARDS = 5
 
 
 class Figure(Stage):
-    """A narrated run that fits on a screen. Its Explore button opens the full `Stage`.
+    """A run that fits on a screen, with captions. Its Explore button opens the full `Stage`.
 
     Parameters
     ----------
@@ -26,9 +26,9 @@ class Figure(Stage):
         One run, or two by title to play side by side.
     title : str, optional
         The name used by the debugger, links and screen readers. Runs in a mapping use their keys instead.
-    moments : list of Moment or tuple
+    moments : list of Moment or tuple, optional
         The key moments, in order, such as ``("C crashes", "C crashes before it can vote.")``. The figure plays from
-        the first to the last.
+        the first to the last. By default, every step is a moment, with a caption that says what happened.
     view : {"cards", "ring", "spacetime"}, optional
         What to draw. Defaults to cards for up to five nodes, and a ring for more.
     fields : list of str, or mapping of node name to list of str, optional
@@ -47,9 +47,10 @@ class Figure(Stage):
     outcomes : bool, default False
         Whether to display the values that can still be decided.
     still : int, default 0
-        The index of the moment to show first.
+        The index of the moment to show first. Use -1 for the last one.
     autoplay : bool, default False
-        Whether to play in a loop until the reader takes over. Ignored if the reader prefers reduced motion.
+        Whether to start playing, unless the reader prefers reduced motion. The `moments` loop until the reader takes
+        over.
     branches : list of (Run, moments), optional
         Narrated forks of a single run. Clicking the node at which one diverges plays it, without calling Python.
 
@@ -71,6 +72,8 @@ class Figure(Stage):
     >>> run = simulate(System(MajorityVote, n=4, proposals={0: "red", 3: "blue"}), seed=7)
     >>> Figure(run, moments=[("start", "A and D propose."), ("end", "All votes are in.")]).steps
     [2, 20]
+    >>> Figure(run.rewind(3)).steps
+    [0, 1, 2, 3]
     """
 
     kind = "figure"
@@ -80,7 +83,7 @@ class Figure(Stage):
         runs: Run | Mapping[str, Run],
         title: str = "",
         *,
-        moments: Moments,
+        moments: Moments = (),
         view: View | None = None,
         fields: Sequence[str] | Mapping[str, Sequence[str]] | None = None,
         roles: Mapping[str, str] | None = None,
@@ -99,15 +102,14 @@ class Figure(Stage):
         if branches and len(panes) > 1:
             raise ValueError("branches require a single run, got two")
         systems = [run.system for run in panes.values()]
-        view = view or ("cards" if systems[0].n <= MAX_CARDS else "ring")
-        if view == "cards" and any(system.n > MAX_CARDS for system in systems):
-            raise ValueError(f'cards show at most {MAX_CARDS} nodes, got {max(s.n for s in systems)}; use view="ring"')
+        size = max(system.n for system in systems)
+        view = view or ("cards" if size <= MAX_CARDS else "ring")
+        if view == "cards" and size > MAX_CARDS:
+            raise ValueError(f'cards show at most {MAX_CARDS} nodes, got {size}; use view="ring"')
         if view not in get_args(View):
             raise ValueError(f"view must be one of {', '.join(map(repr, get_args(View)))}, got {view!r}")
         narrations = [moments, *(narration for _, narration in branches)]
         self._narrations = [_parse_moments(narration, len(panes)) for narration in narrations]
-        if type(still) is not int or not -len(moments) <= still < len(moments):
-            raise ValueError(f"'still' must be the index of one of the {len(moments)} moments, got {still!r}")
         self._show = [show] if isinstance(show, (str, Property)) else show
         self._options: dict[str, Any] = {
             "view": view,
@@ -118,7 +120,7 @@ class Figure(Stage):
             "history": history,
             "show": [prop if isinstance(prop, str) else prop.name for prop in self._show],
             "outcomes": outcomes,
-            "still": still % len(moments),
+            "still": still,
             "autoplay": autoplay,
         }
         modules = {"stage": True, "code": code, "history": history, "labels": view == "spacetime", "observer": observer}
@@ -152,21 +154,27 @@ class Figure(Stage):
         return [scenes]
 
     def _build_payload(self, entries: Entries, step: int) -> dict[str, Any]:
-        branches = zip(zip(*(runs for _, runs in entries)), self._narrations)
-        located = [locate_moments(runs, narration, self._list_properties) for runs, narration in branches]
+        payload = super()._build_payload(entries, step)
+        branches = zip(*(runs for _, runs in entries))
+        scenes = zip(*(entry["seeds"][0] for entry in payload["entries"]))
+        located = [
+            locate_moments(runs, narration, self._list_properties) if narration else list_every_step(sides)
+            for runs, sides, narration in zip(branches, scenes, self._narrations)
+        ]
         moments = [list(side) for side in zip(*located)]
-        steps = [moment["k"] for moment in moments[0][0]]
-        payload = super()._build_payload(entries, steps[self._options["still"]])
         _validate_lines(moments, payload["entries"])
-        self.steps = steps
-        return payload | self._options | {"moments": moments}
+        steps, still = [moment["k"] for moment in moments[0][0]], self._options["still"]
+        if type(still) is not int or not -len(steps) <= still < len(steps):
+            raise ValueError(f"'still' must be the index of one of the {len(steps)} moments, got {still!r}")
+        self.steps, payload["open"]["step"] = steps, steps[still]
+        return payload | self._options | {"still": still % len(steps), "moments": moments}
 
     @property
     def fallback_html(self) -> str:
         """The space-time diagram of each run, with the narration as a caption."""
         images, payload = "", self.payload
         for entry, (moments, *_) in zip(payload["entries"], payload["moments"]):
-            focus = {i for moment in moments for i in moment["focus"]["messages"]}
+            focus = {i for moment in moments for i in moment["focus"]["messages"]} if self._narrations[0] else None
             fields = payload["fields"] if payload["view"] == "spacetime" else ()
             images += draw_scene(entry["seeds"][0][0], fields, payload["roles"], focus).image
         caption = escape(" ".join(moment.caption for moment in self._narrations[0]))
@@ -175,8 +183,6 @@ class Figure(Stage):
 
 
 def _parse_moments(moments: Moments, run_count: int) -> list[Moment]:
-    if not moments:
-        raise ValueError("moments must contain at least one (condition, caption) pair")
     for moment in moments:
         is_tuple = isinstance(moment, (tuple, list)) and 2 <= len(moment) <= len(Moment._fields)
         if not is_tuple or not isinstance(moment[1], str):
@@ -195,7 +201,7 @@ def _validate_lines(moments: list[list[Any]], entries: list[dict[str, Any]]) -> 
                 for moment, scene in zip(sides, scenes)
                 for row, *_ in (scene["steps"][moment["k"] - 1].get("lines", ()) if moment["k"] else ())
             ]
-            line = sides[0]["focus"].get("line")
+            line = sides[0].get("focus", {}).get("line")
             if line and all("code" in scene for scene in scenes) and not any(line in text for text in ran):
                 choices = "".join(f"\n  {text}" for text in ran) or " none"
                 raise ValueError(f"line must be part of a line that ran, got {line!r}; at that moment:{choices}")

@@ -83,6 +83,18 @@ def locate_moments(
     return located
 
 
+def list_every_step(scenes: Sequence[dict[str, Any]]) -> list[list[dict[str, Any]]]:
+    """Return a moment for every step, for each of the scenes that play side by side. A shorter one waits at its end."""
+    located: list[list[dict[str, Any]]] = [[] for _ in scenes]
+    for k in range(max(len(scene["steps"]) for scene in scenes) + 1):
+        captions = [f"{s['title']}: {s['steps'][k - 1]['caption']}" for s in scenes if 0 < k <= len(s["steps"])]
+        # A moment without text shows its own step's caption, which is enough for a single run.
+        text = {"text": " ".join(captions) or "Both runs start here."} if len(scenes) > 1 else {}
+        for moments, scene in zip(located, scenes):
+            moments.append({"k": min(k, len(scene["steps"]))} | text)
+    return located
+
+
 def _list_focus(moment: Moment) -> Sequence[str]:
     return [moment.focus] if isinstance(moment.focus, str) and moment.focus else moment.focus
 

@@ -38,11 +38,11 @@ def render_standalone_html(stage: BaseWidget) -> str:
     html = SVG_DATA_URL.sub(_percent_encode_svg, stage.render_html(payload))
     scenes = [scene for entry in stage.payload["entries"] for branches in entry["seeds"] for scene in branches]
     extra_modules = [module for key, module in OPTIONAL_MODULES.items() if any(key in scene for scene in scenes)]
-    modules = dict.fromkeys((*MODULES, stage.kind, *extra_modules, "lazy_mount"))
+    modules = dict.fromkeys((*MODULES, stage.kind, *stage.needs, *extra_modules, "lazy_mount"))
     sources = ",".join(f"{name}:{_quote_js(read_bundle(f'{name}.js'))}" for name in modules)
     return PAGE.format(
         title=escape(repr(stage)),
-        style="".join(read_bundle(f"{name}.css") for name in stylesheet_names(stage.kind)),
+        style="".join(read_bundle(f"{name}.css") for name in stylesheet_names(stage.kind, *stage.needs)),
         stage=html,
         sources=_escape_script(f"{{{sources}}}"),
         mount=read_bundle("mount.js").replace("SETTINGS", '{"modules":{}}'),
