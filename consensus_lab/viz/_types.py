@@ -3,4 +3,3 @@
 from typing import Any
 
 JsonObject = dict[str, Any]
-Point = tuple[float, float]

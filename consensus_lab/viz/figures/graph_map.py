@@ -4,7 +4,7 @@ from collections.abc import Iterator, Sequence
 from math import ceil, hypot, log10
 from typing import Any
 
-from consensus_lab.viz._types import JsonObject, Point
+from consensus_lab.viz._types import JsonObject
 from consensus_lab.viz.figures import style
 from consensus_lab.viz.figures.glyphs import draw_text, wrap
 from consensus_lab.viz.figures.picture import Picture
@@ -14,6 +14,8 @@ TOP, HEIGHT = 46, 320
 DOT_MARGINS, CIRCLE_MARGINS = (28, 12), (34, 50)  # (left, right)
 DOT_SPACING, CIRCLE_SPACING = (8, 36), (58, 120)  # (minimum, maximum)
 ROW = 8.5
+
+Point = tuple[float, float]
 
 
 def draw_graph_map(payload: JsonObject) -> Picture:

@@ -67,7 +67,7 @@ def draw_scene(
     return Picture(_Diagram(data, fields, roles, focus).render(), describe_scene(data))
 
 
-def compute_states(data: JsonObject) -> list[list[JsonObject]]:
+def _compute_states(data: JsonObject) -> list[list[JsonObject]]:
     """Return the view of every node, initially and after each step."""
     states = [data["nodes"]]
     for step in data["steps"]:
@@ -76,7 +76,7 @@ def compute_states(data: JsonObject) -> list[list[JsonObject]]:
     return states
 
 
-def compute_times(data: JsonObject) -> list[float]:
+def _compute_times(data: JsonObject) -> list[float]:
     """Place each step on the timeline by virtual time, keeping a minimum gap between steps."""
     times = [step["t"] for step in data["steps"]]
     gap = min(MIN_GAP, 0.6 * times[-1] / len(times)) if times and times[-1] > 0 else MIN_GAP
@@ -98,9 +98,9 @@ class _Diagram:
         self.data, self.steps = data, data["steps"]
         self.names = [shorten(name, 16) for name in data["names"]]
         self.slots = dict(data["values"])
-        self.states = compute_states(data)
+        self.states = _compute_states(data)
         self.first, self.last = self._choose_window()
-        self.times = compute_times(data)
+        self.times = _compute_times(data)
         self.labels = [shorten(view["status"], 22) for view in self.states[self.last]]
         self.left = MARGIN + estimate_width(max(self.names, key=estimate_width), 15) + 10
         self.left = max([self.left, *(MARGIN + estimate_width(role, 11) + 8 for role in roles)])

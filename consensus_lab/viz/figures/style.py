@@ -23,7 +23,6 @@ COLORS = {  # name: (light, dark)
     "grey": ("#5b6672", "#97a3af"),
 }
 SLOTS = ("red", "blue", "amber", "violet", "grey")  # value colors, by palette slot
-HATCHES = ("||", "--", "..", "//", "")  # matplotlib hatch patterns, by palette slot
 FONT = "-apple-system, 'Segoe UI', 'Helvetica Neue', Arial, sans-serif"
 
 

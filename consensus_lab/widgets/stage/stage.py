@@ -14,7 +14,6 @@ from consensus_lab.model.properties import Property
 from consensus_lab.model.run import Run
 from consensus_lab.model.support.class_source import collect_source
 from consensus_lab.model.support.text import format_count
-from consensus_lab.viz.figures.image_export import render_gif, render_image
 from consensus_lab.viz.figures.picture import Picture
 from consensus_lab.viz.figures.spacetime import draw_scene
 from consensus_lab.viz.scene.enabled_events import tabulate_enabled_events
@@ -86,7 +85,8 @@ class Stage(BaseWidget):
         self._first = titles.index(open) if open is not None else 0
         self._about, self._findings = about, [entry for _, entry in findings.values()]
         self._displayed = entries[self._first][1][0]
-        _validate_step(step, len(self._displayed))
+        if type(step) is not int or not 0 <= step <= len(self._displayed):
+            raise ValueError(f"step must be an integer from 0 to {len(self._displayed)}, got {step!r}")
         payload = self._build_payload(entries, step)
         super().__init__(payload=payload, step=payload["open"]["step"], run=self._displayed)
 
@@ -165,52 +165,6 @@ class Stage(BaseWidget):
         """
         Path(path).write_text(render_standalone_html(self), encoding="utf-8")
 
-    def to_svg(self, step: int = 0) -> str:
-        """Render one step of the initial run as SVG. Requires matplotlib.
-
-        Parameters
-        ----------
-        step : int, default 0
-            The number of events to apply.
-
-        Returns
-        -------
-        str
-            The SVG document.
-        """
-        return render_image(self._get_initial_scene(step), step, "svg").decode()
-
-    def to_png(self, step: int = 0) -> bytes:
-        """Render one step of the initial run as PNG. Requires matplotlib.
-
-        Parameters
-        ----------
-        step : int, default 0
-            The number of events to apply.
-
-        Returns
-        -------
-        bytes
-            The PNG image.
-        """
-        return render_image(self._get_initial_scene(step), step, "png")
-
-    def to_gif(self) -> bytes:
-        """Render the initial run as an animated GIF. Requires matplotlib.
-
-        Returns
-        -------
-        bytes
-            The GIF image.
-        """
-        return render_gif(self._get_initial_scene())
-
-    def _get_initial_scene(self, step: int = 0) -> dict[str, Any]:
-        """Return the initial run's scene after checking that it contains `step`."""
-        scene = self.payload["entries"][self.payload["open"]["entry"]]["seeds"][0][0]
-        _validate_step(step, len(scene["steps"]))
-        return scene
-
     def __repr__(self) -> str:
         title, run = self._initial
         extra = len(self._runs) - 1
@@ -221,7 +175,7 @@ class Stage(BaseWidget):
     @property
     def picture(self) -> Picture:
         """A space-time diagram of the initial run."""
-        return draw_scene(self._get_initial_scene())
+        return draw_scene(self.payload["entries"][self._first]["seeds"][0][0])
 
     @property
     def transcript(self) -> str:
@@ -232,11 +186,6 @@ class Stage(BaseWidget):
     def protocols(self) -> Sequence[type]:
         """The node classes used by the runs."""
         return self._classes
-
-
-def _validate_step(step: object, length: int) -> None:
-    if type(step) is not int or not 0 <= step <= length:
-        raise ValueError(f"step must be an integer from 0 to {length}, got {step!r}")
 
 
 def _normalize_entries(runs: object, title: str) -> Entries:

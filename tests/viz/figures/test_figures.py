@@ -34,6 +34,12 @@ def test_arbitrary_run_renders(run):
     check_svg(draw_run(run), 25_000)
 
 
+def test_svg_is_valid_xml_for_any_name():
+    names = ["a\x00b\x1f", "<b>&\ufffe", "--", "]]>"]
+    run = simulate(System(TieBreakVote, 4, {0: "re\x07d", 3: "b<&\"'\uffff"}, names=names), seed=1)
+    check_svg(draw_run(run), 25_000)
+
+
 def test_run_figure_text_and_alt_text():
     system = System(TieBreakVote, 5, {0: "red", 4: "blue"}, network="lossy")
     candidates = (
