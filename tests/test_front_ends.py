@@ -1,16 +1,14 @@
 """One table of protocols, checked through every front end. They must all give the same answer."""
 
-import json
 from typing import NamedTuple
 
 import pytest
 
 from consensus_book.exercises.definition import Case, Exercise
 from consensus_book.exercises.exercise.handlers import handle_check
+from consensus_book.exercises.submission import load_submission
 from consensus_lab import explore, fuzz, verdict
-from consensus_lab.cli.main import main
-from consensus_lab.cli.target import load_target
-from tests.cli.test_pytest_plugin import run_pytest
+from consensus_lab.model.properties import CONSENSUS
 
 HEADER = """
 from consensus_lab import Message, Node, System, at_most_one, every_step, leads_to, never, sometimes
@@ -147,23 +145,16 @@ TABLE = {
     "bad_step": Row(leader_with("every_step(lambda c, d: c[0].leads <= d[0].leads, 'P')"), "P", "violated", CRASH),
     "needs_crash": Row(leader_with("never(lambda c: not c[0].leads, 'P')"), "P", "violated", {"crashes": 1}),
 }
-EXIT_STATUSES = {"holds": 0, "violated": 1, "inconclusive": 3}
 OUTCOME_KINDS = {"holds": "passed", "violated": "violated", "inconclusive": "inconclusive"}
 every_row = pytest.mark.parametrize("row", TABLE.values(), ids=TABLE)
 rows_with_properties = pytest.mark.parametrize("row", [pytest.param(r, id=key) for key, r in TABLE.items() if r.name])
 
 
 @pytest.fixture
-def path(row, tmp_path):
-    file = tmp_path / "subject.py"
-    file.write_text(row.source, encoding="utf-8")
-    return str(file)
-
-
-@pytest.fixture
-def graph(path):
-    system, properties = load_target(path)
-    return explore(system, properties=properties)
+def graph(row):
+    names = load_submission(row.source)
+    properties = names.get("properties", CONSENSUS if names["Subject"].decides else ())
+    return explore(names["system"], properties=properties)
 
 
 def assert_matches(report, row):
@@ -204,9 +195,7 @@ def test_page(row, graph):
         "check"
     ]
     assert (answer["kind"], answer["headline"]) == (OUTCOME_KINDS[row.status], graph.results.headline)
-    assert row.name is None or f"{row.name}: {graph.results[row.name].summary}" in [
-        text.replace("<your code>", "subject.py") for _, text in answer["lines"]
-    ]
+    assert row.name is None or f"{row.name}: {graph.results[row.name].summary}" in [text for _, text in answer["lines"]]
 
 
 @every_row
@@ -218,36 +207,3 @@ def test_grader(row, graph):
         assert outcome.kind == "unreachable" and any(local.timers for local in run.last.local_states)
     else:
         assert outcome.kind == OUTCOME_KINDS[row.status]
-
-
-@every_row
-def test_command_line(row, path, graph, capsys):
-    assert main(["explore", path]) == EXIT_STATUSES[row.status]
-    assert capsys.readouterr().out.startswith(str(graph) if row.name else graph.results.headline)
-    assert main(["verdict", path, "--json"]) == EXIT_STATUSES[row.status]
-    assert json.loads(capsys.readouterr().out)["status"] == row.status
-    is_violated = row.status == "violated"
-    assert main(["fuzz", path, "--seconds", "60" if is_violated else "0.01"]) == (1 if is_violated else 3)
-
-
-@pytest.mark.parametrize("row", [TABLE["needs_crash"]])
-def test_parallel_fuzzing_accepts_lambdas(path):
-    assert main(["fuzz", path, "--processes", "2", "--seconds", "60"]) == 1
-
-
-def test_pytest_plugin(tmp_path):
-    lines, expected = ["from consensus_lab import explore", "from consensus_lab.cli.target import load_target"], []
-    for key, row in TABLE.items():
-        (tmp_path / f"{key}.py").write_text(row.source, encoding="utf-8")
-        lines += [
-            f"def test_{key}():",
-            f"    system, properties = load_target('{key}.py')",
-            "    assert explore(system, properties=properties).results",
-        ]
-        system, properties = load_target(str(tmp_path / f"{key}.py"))
-        if row.status != "holds":
-            expected.append(explore(system, properties=properties).results.transcript())
-    (tmp_path / "test_user.py").write_text("\n".join(lines), encoding="utf-8")
-    output = run_pytest(tmp_path, "test_user.py")
-    assert f"{len(expected)} failed, {len(TABLE) - len(expected)} passed" in output
-    assert all(transcript in output for transcript in expected)

@@ -6,6 +6,7 @@ import pytest
 
 from consensus_lab import Message, Node, ProtocolError, Run, System, always, explore, fuzz, simulate, verdict
 from consensus_lab.protocols import Coordinator, TieBreakVote
+from tests.subprocesses import run_pytest
 
 
 class Ping(Message):
@@ -98,6 +99,29 @@ def test_graph_is_truthy_only_if_every_property_holds():
     assert explore(correct)
     assert not explore(correct, max_states=3) and not explore(correct, properties=[])
     assert not explore(System(TieBreakVote, 3, {0: "red", 1: "blue"}, timeouts=1))
+
+
+FAILING_TESTS = """
+from consensus_lab import System, explore
+from consensus_lab.protocols import TieBreakVote
+
+system = System(TieBreakVote, 3, {0: "red", 1: "blue"}, timeouts=1)
+
+def test_graph():
+    assert explore(system)
+
+def test_transcript():
+    results = explore(system).results
+    assert results, results.transcript()
+"""
+
+
+def test_pytest_explains_a_failed_check(tmp_path):
+    (tmp_path / "test_user.py").write_text(FAILING_TESTS, encoding="utf-8")
+    results = explore(System(TieBreakVote, 3, {0: "red", 1: "blue"}, timeouts=1)).results
+    bare, with_transcript = run_pytest(tmp_path).split(" test_transcript ", 1)
+    assert "Agreement is violated" in bare
+    assert all(line in with_transcript for line in results.transcript().splitlines())
 
 
 @pytest.mark.parametrize(("protocol", "found"), [(TieBreakVote, "Agreement is violated"), (Coordinator, "no viol")])

@@ -1,6 +1,5 @@
 """Check that an installed wheel is complete. ``make test-wheel`` runs this in an empty environment."""
 
-import subprocess
 import sys
 from pathlib import Path
 
@@ -22,5 +21,4 @@ book = Path(consensus_book.__file__).parent
 assert book.parent == package.parent, f"imported {book} instead of the installed wheel"
 assert (book / "bundles" / "editor.js").is_file(), "editor.js is missing from the wheel"
 
-subprocess.run([Path(sys.executable).with_name("consensus-lab"), "--help"], check=True, stdout=subprocess.DEVNULL)
-print("The wheel includes both packages, the compiled engine, the widgets and the command line.")
+print("The wheel includes both packages, the compiled engine and the widgets.")

@@ -1,7 +1,7 @@
 """The outcome of a check: one `Result` per property, collected in a `Report`.
 
-`explore`, `verdict` and `fuzz` each return something with a report in its ``results`` attribute. Notebooks, the command
-line and the pytest plugin display that report instead of drawing their own conclusions.
+`explore`, `verdict` and `fuzz` each return something with a report in its ``results`` attribute. Notebooks and the
+book's editor display that report instead of drawing their own conclusions.
 """
 
 from __future__ import annotations

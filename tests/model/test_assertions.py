@@ -8,7 +8,6 @@ import pytest
 from consensus_book.exercises.exercise.handlers import handle_check
 from consensus_book.exercises.submission import load_submission
 from consensus_lab import HandlerError, Node, Run, System, explore, fuzz, simulate, verdict
-from consensus_lab.cli.main import main
 from consensus_lab.viz.scene.scene import build_scene
 
 SOURCE = """from consensus_lab import Message, Node
@@ -73,15 +72,6 @@ def test_simulation_error_has_the_run():
         simulate(System(load(), 3), seed=0)
     assert raised.value.run.violations["Assertion"].reason == REASON
     assert "| from 1 after 2" in raised.value.__notes__[0]
-
-
-@pytest.mark.parametrize("command", ["explore", "verdict", "fuzz", "simulate"])
-def test_command_line_prints_the_run(command, tmp_path, capsys):
-    path = tmp_path / "ordered.py"
-    path.write_text(PASSIVE, encoding="utf-8")
-    assert main([command, str(path)]) == 1
-    output = capsys.readouterr().out
-    assert "ordered.py, line 14" in output and output.count("| from 1 after 2") == 1
 
 
 @pytest.mark.parametrize("exercise", ["playground", "off_by_one"])

@@ -27,7 +27,6 @@ from consensus_lab import (
     sometimes,
     verdict,
 )
-from consensus_lab.cli.main import main
 
 
 @dataclass
@@ -263,12 +262,9 @@ def test_redefined_variable_is_watched():
         explore(SYSTEM, properties=[prop])
 
 
-def test_command_line_and_playground_reject_a_trap(tmp_path, capsys):
+def test_playground_rejects_a_trap():
     code = (
         "from consensus_lab import always\nfrom consensus_lab.protocols import MajorityVote\n"
         "class Mine(MajorityVote): pass\nseen = []\nproperties = [always(lambda c: not seen.append(1))]\n"
     )
-    (tmp_path / "mine.py").write_text(code, encoding="utf-8")
-    for command in ("explore", "verdict", "fuzz", "simulate"):
-        assert main([command, str(tmp_path / "mine.py")]) == 2 and STATE in capsys.readouterr().err
     assert STATE in str(handle_check({"exercise": "playground", "code": code, "system": {"n": 2}}, None))

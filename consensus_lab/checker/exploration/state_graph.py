@@ -97,7 +97,8 @@ class StateGraph(ReportDisplayMixin):
         return self._find_key(configuration) in self._parents
 
     def __repr__(self) -> str:
-        return f"<state graph: {len(self):,} configurations{'' if self.complete else ', incomplete'}>"
+        size = f"{len(self):,} configurations{'' if self.complete else ', incomplete'}"
+        return f"<state graph: {size}. {self.results.headline}>"  # what pytest shows for a failed assert
 
     def __str__(self) -> str:
         return str(self.results)

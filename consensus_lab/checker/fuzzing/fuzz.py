@@ -140,7 +140,8 @@ def fuzz(
         The maximum number of schedules to check.
     executor : concurrent.futures.Executor, optional
         Runs batches in parallel, for example a process pool or Dask's ``Client.get_executor()``. The workers must be
-        able to import the node classes. By default the search runs in the calling thread.
+        able to import the node classes, and a process pool can't send them a property that contains a lambda. By
+        default the search runs in the calling thread.
     guided : bool
         Whether to also steer toward unseen local states once 500 schedules have found nothing. That search checks only
         invariants and runs in the calling thread. Its steps count as events, but not as schedules.

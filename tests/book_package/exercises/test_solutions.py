@@ -8,7 +8,7 @@ import pytest
 
 from consensus_book.exercises import CATALOG
 from consensus_book.exercises.submission import find_last_protocol, load_submission
-from tests.cli.test_pytest_plugin import run_pytest
+from tests.subprocesses import run_pytest
 from tools.notebooks import NOTEBOOKS
 
 CODE = re.compile(r"^```python\n(.*?)^```$", re.MULTILINE | re.DOTALL)
@@ -71,4 +71,4 @@ def test_homework_example_grades_a_downloaded_file(tmp_path):
     starter = CATALOG["off_by_one"].starter
     for code, expected in (starter, "Agreement is violated"), (starter.replace(">=", ">"), "1 passed"):
         (tmp_path / "off_by_one.py").write_text(code, encoding="utf-8")
-        assert expected in run_pytest(tmp_path, "test_homework.py")
+        assert expected in run_pytest(tmp_path)

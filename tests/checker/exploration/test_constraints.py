@@ -204,6 +204,7 @@ def test_a_capacity_that_a_protocol_never_fits_in_proves_nothing(engine, network
     for check in graph, verdict(protocol, 2, proposals={0: "red"}, capacity=2, **options):
         result = check.results["Validity"]
         assert result.status == "inconclusive" and reason in result.reason and "raise capacity" in result.reason
+        assert "at most 2 messages per channel" in check.results.scope
     assert explore(system, properties=properties, capacity=3, engine=engine).violations
 
 
