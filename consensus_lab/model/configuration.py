@@ -44,8 +44,9 @@ class Configuration:
         How many more faults and timeouts are allowed.
     """
 
-    __slots__ = ("system", "local_states", "network", "pending", "proposed", "remaining_budgets")
-    __slots__ += ("_hash", "_views", "_thaws")
+    __slots__ = (
+        "system", "local_states", "network", "pending", "proposed", "remaining_budgets", "_hash", "_views", "_thaws",
+    )  # fmt: skip
 
     def __init__(
         self,
@@ -60,7 +61,7 @@ class Configuration:
         self.pending, self.proposed, self.remaining_budgets = pending, proposed, remaining_budgets
         self._hash: int | None = None
         self._views: dict[int, NodeView] | None = None
-        self._thaws = False
+        self._thaws = False  # see `copy_for_property`
 
     def __hash__(self) -> int:
         if self._hash is None:  # computed lazily, since many configurations are never hashed

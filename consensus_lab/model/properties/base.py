@@ -6,8 +6,9 @@ is violated only if a run ends, or can continue forever, without satisfying it.
 
 from __future__ import annotations
 
-from collections.abc import Callable, Sequence
+from collections.abc import Callable
 from dataclasses import dataclass
+from functools import cached_property
 from typing import Any, Protocol, cast
 
 from consensus_lab.model.configuration import Configuration, explain_missing_field
@@ -45,17 +46,17 @@ class Violation:
 
 
 class RunLike(Protocol):
-    """The parts of a `Run` that properties read."""
+    """The parts of a `Run` that properties read. A run checks its properties, so they can't import it."""
 
     system: System
     events: tuple[Event, ...]
 
-    @property
-    def configurations(self) -> Sequence[Configuration]: ...
+    @cached_property
+    def configurations(self) -> tuple[Configuration, ...]: ...
+    @cached_property
+    def message_records(self) -> tuple[MessageRecord, ...]: ...
     @property
     def last(self) -> Configuration: ...
-    @property
-    def message_records(self) -> Sequence[MessageRecord]: ...
     def reaction(self, step: int) -> Reaction: ...
     def __len__(self) -> int: ...
 
@@ -111,9 +112,10 @@ class Property:
         """Return whether the property's premise occurs in `configuration`. If it never does, nothing was checked."""
         return True
 
-    def violation(self, run: RunLike) -> Violation | None:
-        """Return the first violation in `run`, or None."""
-        steps = [(len(run), omit_delivered(run))] if self.eventual else enumerate(run.configurations)
+    def violation(self, run: Any) -> Violation | None:
+        """Return the first violation in a `Run`, or None."""
+        configurations: tuple[Configuration, ...] = run.configurations
+        steps = [(len(run), omit_delivered(run))] if self.eventual else enumerate(configurations)
         for step, configuration in steps:
             if result := check_property(self, configuration):
                 return Violation(step, *result)

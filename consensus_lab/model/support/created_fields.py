@@ -39,18 +39,19 @@ def _try_setup(cls: type[Node], place: tuple[int, range, int], option: int, guar
     local = LocalState.create(cls._read_defaults(), (), ())
     node: Any = cls._instantiate(node_id, servers, range(n), local, lambda items: items[next(picks)], operator.call)
     node.send = node.broadcast = _discard
+    attributes: dict[str, object] = node.__dict__
     arguments, keywords = thaw(cls.init_arguments)
     after_init, is_successful = None, True
     try:
         with CapturedOutput(), ignore_breakpoints(), guard:
             node.__init__(*arguments, **keywords)
-            after_init = set(vars(node))
-            node.start()
+            after_init = set(attributes)
+            node._call_handler("start")
     except INTERRUPTS:
         raise
     except BaseException:
         is_successful = False
-    names = [name for name, value in vars(node).items() if name not in cls._attribute_names and value is not _discard]
+    names = [name for name, value in attributes.items() if name not in cls._attribute_names and value is not _discard]
     if names := [name for name in names if not isinstance(getattr(cls, name, None), cached_property)]:
         cls._add_fields(names)
         cls.created_in_start |= set(names).difference(after_init or names)

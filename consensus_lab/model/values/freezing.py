@@ -23,7 +23,7 @@ from collections.abc import Callable, Collection, Hashable, Iterable, Sequence
 from dataclasses import fields
 from enum import Enum
 from functools import lru_cache
-from operator import attrgetter, ge, gt, is_, le, lt
+from operator import attrgetter, is_
 from types import FunctionType, SimpleNamespace
 from typing import Any, NamedTuple, NoReturn
 
@@ -167,6 +167,12 @@ class FrozenObject:
     def __hash__(self) -> int:
         return hash(self.frozen_attributes)
 
+    def __lt__(self, other: object) -> bool:
+        return thaw(self) < thaw(other)
+
+    def __le__(self, other: object) -> bool:
+        return thaw(self) <= thaw(other)
+
     def __bool__(self) -> bool:
         return bool(thaw(self))
 
@@ -180,10 +186,6 @@ class FrozenObject:
         names = dict.fromkeys([*getattr(self.frozen_class, "__match_args__", ()), *sorted(attributes)])
         parts = [f"{name}={attributes[name]!r}" for name in names if name in attributes]
         return f"{self.frozen_class.__name__}({', '.join(parts)})"
-
-
-for _operation in lt, le, gt, ge:
-    setattr(FrozenObject, f"__{_operation.__name__}__", lambda a, b, compare=_operation: compare(thaw(a), thaw(b)))
 
 
 class DefaultFactory(NamedTuple):

@@ -1,6 +1,7 @@
 """The fenced storage in the replication chapter. Raft's listings are in `raft`."""
 
 from dataclasses import replace
+from typing import Any
 
 from consensus_book.exercises.definition import Case
 from consensus_book.listings.definition import Exploration, Listing, Suggestion
@@ -49,7 +50,7 @@ class Fencing(EveryStep):
     def __init__(self) -> None:
         super().__init__(_keeps_newer_write, "Fencing")
 
-    def violation(self, run: Run) -> Violation | None:
+    def violation(self, run: Any) -> Violation | None:
         if (violation := super().violation(run)) is None:
             return None
         before, after = map(_read_text, run.configurations[violation.step - 1 : violation.step + 1])
