@@ -124,8 +124,7 @@ class HandlerRunner:
     ) -> None:
         self.classes, self.names, self.servers, self.links = classes, names, servers, links
         self.is_fifo, self.halt_on_error = is_fifo, halt_on_error
-        self.sorts_dicts = self.is_retained = False
-        self.checks_order = True
+        self.sorts_dicts = self.checks_order = self.is_retained = False
         self.invoke: Callable[..., object] = operator.call
         self.reset()
         for cls in classes:

@@ -174,7 +174,8 @@ def evaluate(prop: Property, function: Callable[[Configuration], Any], configura
 
     result = _call(prop, function, configuration, first := Trial())
     # The properties of the library's protocols iterate over large dicts, and don't depend on their order.
-    if first.sizes and not type(prop).__module__.startswith("consensus_lab.protocols."):
+    is_trusted = type(prop).__module__.startswith("consensus_lab.protocols.")
+    if first.sizes and configuration.system.runner.checks_order and not is_trusted:
         require_any_order(prop.name, first, differs)
     return result
 
