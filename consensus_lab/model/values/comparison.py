@@ -93,18 +93,18 @@ def type_signature(value: Value, depth: int = 0) -> Hashable:
         return cls if value or copysign(1.0, value) > 0 else "-0.0"
     if depth == MAX_DEPTH:
         raise ProtocolError(f"a value {TOO_DEEP}")
+    if cls is tuple:
+        return _compute_signatures(value, depth)
+    if values_of := getattr(cls, "_values_of", None):  # a message
+        return _compute_signatures(values_of(value), depth)
     if issubclass(cls, tuple):
-        parts = _compute_signatures(value, depth)
-        return parts if cls is tuple else (type(value), parts)
+        return cls, _compute_signatures(value, depth)
     if issubclass(cls, Frozen):
         return value.signature()
     if issubclass(cls, frozenset):
         value = frozenset(value)  # skips sorting
         parts = _compute_signatures(value, depth)
         return None if parts is None else frozenset(pair for pair in zip(value, parts) if pair[1] is not None)
-    values_of = getattr(cls, "_values_of", None)
-    if values_of is not None:
-        return _compute_signatures(values_of(value), depth)
     if hasattr(cls, "__dataclass_fields__"):
         return _compute_signatures([getattr(value, name, None) for name in cls.__dataclass_fields__], depth)
     if issubclass(cls, Enum):
@@ -209,14 +209,18 @@ def _get_variant_key(value: Value) -> tuple[Any, ...]:
 def canonical_key(value: Value) -> tuple[Any, ...]:
     """Return a sort key that orders values of any type the same way in every process."""
     cls = type(value)
-    if value is None:
-        return (0,)
-    if issubclass(cls, (int, float)):
-        return 1, value, cls.__name__, value == 0 and copysign(1, value)
-    if issubclass(cls, str):
-        return 2, value
+    if cls is int:  # the common cases come first
+        return 1, value, "int"
     if cls is tuple:
         return 3, tuple(map(canonical_key, value))
+    if values_of := getattr(cls, "_values_of", None):  # a message
+        return 5, cls.__name__, tuple(map(canonical_key, values_of(value))), cls.__module__
+    if value is None:
+        return (0,)
+    if issubclass(cls, str):
+        return 2, value
+    if issubclass(cls, (int, float)):
+        return 1, value, cls.__name__, value == 0 and copysign(1, value)
     if issubclass(cls, (tuple, list, deque)):
         return 3, tuple(map(canonical_key, value)), _get_variant_key(value)
     if issubclass(cls, (set, frozenset)):
