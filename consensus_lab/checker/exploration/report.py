@@ -100,6 +100,8 @@ def _build_result(graph: StateGraph, prop: Property) -> Result:
         obstacle = _explain_inconclusive(graph, prop, result.reason)
     except OutOfTime:
         obstacle = OUT_OF_TIME
+    if obstacle and graph.interrupted:  # Ctrl-C also ends the analysis, by making its deadline pass
+        obstacle = STOP_REASONS["interrupted"]
     return Result.from_obstacle(prop, graph.system, obstacle)
 
 

@@ -56,7 +56,7 @@ class FuzzResult(ReportDisplayMixin):
     run : Run or None
         The shrunk counterexample, or None if there is none.
     property : str or None
-        The name of the violated property.
+        The name of the property for which the run was found. `results` lists any others that it violates.
     schedules, events : int
         The number of schedules checked, including the counterexample, and their total number of events.
     seed : int
@@ -69,8 +69,8 @@ class FuzzResult(ReportDisplayMixin):
         The system that was tested.
     properties : tuple of Property
         The properties that were checked.
-    obstacle : str
-        The line that was found to depend on the order of a set, if any.
+    limits : tuple of str
+        Which of the arguments ``"seconds"`` and ``"schedules"`` ended a search that found nothing.
     """
 
     run: Run | None
@@ -82,7 +82,7 @@ class FuzzResult(ReportDisplayMixin):
     interrupted: bool = False
     system: System = field(kw_only=True, compare=False, repr=False)
     properties: tuple[Property, ...] = field(kw_only=True, compare=False, repr=False)
-    obstacle: str = field(default="", kw_only=True, compare=False, repr=False)
+    limits: tuple[str, ...] = field(default=(), kw_only=True, compare=False, repr=False)
 
     def __bool__(self) -> bool:
         found = f"{self.property} is violated" if self.run else "no violation was found, which proves nothing"
@@ -97,12 +97,15 @@ class FuzzResult(ReportDisplayMixin):
     @cached_property
     def results(self) -> Report:
         """One result per property. Sampling proves nothing, so each is either violated or inconclusive."""
-        advice = f", but {self.obstacle}" if self.obstacle else "; raise seconds, or use explore for a proof"
-        reason = "no violation found" + ("" if self.run else advice)
+        reason = "no violation found"
+        if self.limits:
+            reason += f"; raise {' and '.join(self.limits)}, or use explore for a proof"
         results = {prop.name: Result(prop.name, "inconclusive", self.system, reason) for prop in self.properties}
         coverage = f"{format_count(self.schedules, 'random schedule')} ({self.events:,} events, seed {self.seed})"
-        if self.run:
-            results |= {prop.name: Result.from_counterexample(prop, self.run) for prop in self.run.properties}
+        for prop in self.properties:
+            if self.run and (violation := prop.violation(self.run)):  # the run may violate several
+                run = self.run if prop.name == self.property else self.run.rewind(violation.step)
+                results[prop.name] = Result.from_counterexample(prop, run)
         notes = tuple(
             f"The {handler} handler never ran ({handler}s=0)"
             for handler in ("timeout", "restart")
@@ -206,8 +209,9 @@ def _search(
         result = FuzzResult(None, None, total, events, seed, interrupted=True, system=system, properties=properties)
         raise build_interrupt(result) from None
     if violation is None:
-        obstacle = ""
-        return FuzzResult(None, None, total, events, seed, system=system, properties=properties, obstacle=obstacle)
+        reached = {"seconds": deadline.remaining == 0, "schedules": total == schedules}
+        limits = tuple(name for name in reached if reached[name])
+        return FuzzResult(None, None, total, events, seed, system=system, properties=properties, limits=limits)
     name, schedule = violation
     prop = next(prop for prop in properties if prop.name == name)
     shortest, interrupted = _minimize(system, schedule, prop, seed, grace)

@@ -10,7 +10,7 @@ from consensus_lab import Agreement, ProtocolError, System, always, explore, lea
 from consensus_lab.checker.exploration.engine import bounds, selection
 from consensus_lab.protocols import MajorityVote, TieBreakVote
 from tests.checker.exploration.reference_paxos import COUNTS, paxos_system
-from tests.model.small import Spy, systems
+from tests.model.small import Spy, catch_interrupt, systems
 
 MAX_STATES = 800
 PROPOSALS = {0: "red", 1: "blue"}
@@ -51,6 +51,26 @@ def test_search_resumes_after_time_limit(engine, clock, monkeypatch):
         assert graph.complete or "raise seconds" in str(graph)
     assert before < len(graph) == COUNTS[1, 1, "lossy"]
     assert graph.results
+
+
+def test_interrupted_property_check_does_not_blame_the_time_limit():
+    calls = Spy()
+
+    def interrupt_once(c):
+        if len(c.decisions) == 2 and not calls:
+            calls.append(None)
+            raise KeyboardInterrupt
+        return True
+
+    properties = [leads_to(interrupt_once, interrupt_once, "P"), leads_to(lambda c: c.proposed, interrupt_once, "Q")]
+    graph = catch_interrupt(explore, System(MajorityVote, 2, {0: "red"}), properties=properties)
+    assert {result.reason for result in graph.results} == {"search interrupted; call resume() to continue"}
+
+
+@pytest.mark.parametrize("seconds, max_states, limit", [(600, 30, "max_states"), (0, 10**6, "seconds")])
+def test_verdict_names_the_limit_that_stopped_it(seconds, max_states, limit):
+    report = verdict(MajorityVote, crashes=0, seconds=seconds, max_states=max_states, schedules=1)
+    assert report["Agreement"].reason == f"search incomplete; raise {limit}"
 
 
 @pytest.mark.parametrize("kind", ["always", "leads_to", "reads messages"])

@@ -127,9 +127,19 @@ def test_interrupt_returns_partial_result():
     interrupt_at, options = 50, {"seconds": 600, "properties": [Interrupting()]}
     result = catch_interrupt(fuzz, System(Synod, 3, PROPOSALS, **SYNOD_FAULTS), **options)
     assert result.interrupted and result.run is None and "interrupted after" in str(result)
+    assert "raise" not in str(result), "no limit stopped the search"
     interrupt_at = len(calls) + len(fuzz(TIE, schedules=100).run) + 200
     result = catch_interrupt(fuzz, TIE, **options)
     assert result.interrupted and result.run.violations, "a partly shrunk counterexample is kept"
+
+
+@pytest.mark.parametrize("parallel", [False, True])
+@pytest.mark.parametrize("seconds, limit", [(600, "schedules"), (0, "seconds")])
+def test_advice_names_the_limit_that_stopped_the_search(seconds, limit, parallel):
+    with ThreadPoolExecutor(1) as pool:
+        options = {"seconds": seconds, "schedules": 5, "executor": pool if parallel else None}
+        result = fuzz(System(Synod, 3, PROPOSALS), properties=[Agreement()], **options)
+    assert result.results["Agreement"].reason == f"no violation found; raise {limit}, or use explore for a proof"
 
 
 def test_zero_time_limit_checks_nothing():

@@ -213,6 +213,9 @@ def _explain_failure(search: CaseSearch) -> Outcome:
         reason = run.check(add_assertion(run.system, case.properties))[name].reason
         why = f"{capitalize(reason)}. {search.describe_discovery()}"
         return Outcome("violated", f"{name} is violated", why, report, case.properties, select_runs(report))
+    if search.graph.interrupted:
+        why = f"No violation found so far. {search.describe_coverage()}"
+        return Outcome("inconclusive", "Search interrupted", why, report, case.properties, can_resume=True)
     if not search.graph.complete:
         why = f"No violation found so far, but the search hit its limit. {search.describe_coverage()}"
         why += " Does one of your fields, such as a counter or a set, grow without bound?"
