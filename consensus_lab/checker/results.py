@@ -178,8 +178,20 @@ class Report(ReportDisplayMixin):
         return replace(self, rows=tuple(results.values()))
 
     def transcript(self) -> str:
-        """Format the report, followed by each counterexample."""
-        return "\n\n".join(map(str, [self, *self.counterexamples.values()]))
+        """Format the report, followed by its counterexamples. A run that violates several properties appears once."""
+        runs: list[Run] = []
+        for run in self.counterexamples.values():
+            for i, other in enumerate(runs):
+                short, long = sorted((other, run), key=len)
+                # A safety violation still shows in a longer run, but a stuck run must end where it does.
+                can_extend = len(short) == len(long) or not any(prop.eventual for prop in short.properties)
+                if can_extend and long.events[: len(short)] == short.events and long.system.is_equivalent(short.system):
+                    properties = tuple({prop.name: prop for prop in (*short.properties, *long.properties)}.values())
+                    runs[i] = Run(long.system, long.events, long.times, properties=properties)
+                    break
+            else:
+                runs.append(run)
+        return "\n\n".join(map(str, [self, *runs]))
 
     def __getitem__(self, name: str) -> Result:
         return {result.name: result for result in self}[name]

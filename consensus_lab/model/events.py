@@ -7,11 +7,13 @@ Two events are equal only if they have the same class and equal fields. ``choice
 from __future__ import annotations
 
 from collections.abc import Sequence
-from dataclasses import dataclass, replace
+from dataclasses import dataclass, fields, replace
+from enum import Enum
 from operator import attrgetter
-from typing import Literal, NamedTuple, cast, get_args
+from typing import Any, Literal, NamedTuple, cast, get_args
 
 from consensus_lab.model.message import Message, MessageHolder, StartSignal
+from consensus_lab.model.support.node_names import show_field
 from consensus_lab.model.values import Value, freeze, show, strict_equal
 
 # A handler's name and arguments, or just the event's name if it has no handler.
@@ -275,6 +277,17 @@ def format_proposal(proposal: Value) -> str:
     return show(proposal)
 
 
+def format_envelope(envelope: Envelope, names: Sequence[str]) -> str:
+    """Format a message and its route, as in ``A → B Ack(term=2)``. A lone word needs no name: ``A → B Voted red``."""
+    message = envelope.message
+    text, values = str(message), {field.name: getattr(message, field.name) for field in fields(cast(Any, message))}
+    is_word = len(values) == 1 and isinstance(next(iter(values.values())), (str, Enum))
+    if values and not is_word and type(message).__str__ is Message.__str__:
+        parts = (f"{name}={show_field(name, value, names)}" for name, value in values.items())
+        text = f"{type(message).__name__}({', '.join(parts)})"
+    return f"{names[envelope.sender]} → {names[envelope.receiver]} {text}"
+
+
 def describe(event: Event, names: Sequence[str]) -> str:
     """Format an event, such as ``A → B Voted red``."""
     match event:
@@ -282,12 +295,12 @@ def describe(event: Event, names: Sequence[str]) -> str:
             return f"{names[node]} proposes {format_proposal(value)}"
         case Deliver(Envelope(node, _, StartSignal())):
             return f"{names[node]} starts"
-        case Deliver(Envelope(sender, receiver, message)):
-            return f"{names[sender]} → {names[receiver]} {message}"
-        case Drop(Envelope(sender, receiver, message)):
-            return f"{names[sender]} → {names[receiver]} {message} is lost"
-        case Duplicate(Envelope(sender, receiver, message)):
-            return f"{names[sender]} → {names[receiver]} {message} is duplicated"
+        case Deliver(envelope):
+            return format_envelope(envelope, names)
+        case Drop(envelope):
+            return f"{format_envelope(envelope, names)} is lost"
+        case Duplicate(envelope):
+            return f"{format_envelope(envelope, names)} is duplicated"
         case Timeout(node, name):
             return f"{names[node]} times out ({show(name)})"
         case Crash(node):

@@ -119,6 +119,14 @@ class Message(metaclass=MessageMeta):
     ...     value: str
     >>> Voted("red"), str(Voted("red")), Voted("red") == Voted("red")
     (Voted('red'), 'Voted red', True)
+
+    A message with several fields prints their names.
+
+    >>> class State(Message):
+    ...     pred: int
+    ...     succs: list
+    >>> print(State(1, [3, 0]))
+    State(pred=1, succs=[3, 0])
     """
 
     __slots__ = ("_hash",)
@@ -141,7 +149,9 @@ class Message(metaclass=MessageMeta):
         return f"{type(self).__name__}({', '.join(map(stable_repr, self._values()))})"
 
     def __str__(self) -> str:
-        return " ".join([type(self).__name__, *map(show, self._values())])
+        if len(self._fields) < 2:
+            return " ".join([type(self).__name__, *map(show, self._values())])
+        return f"{type(self).__name__}({', '.join(f'{name}={show(getattr(self, name))}' for name in self._fields)})"
 
     def _values(self) -> tuple[Value, ...]:
         return self._values_of(self)

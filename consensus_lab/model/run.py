@@ -9,17 +9,7 @@ from typing import NamedTuple
 
 from consensus_lab.model.configuration import Configuration, Trace
 from consensus_lab.model.errors import REPLAY_HINT, DisabledEventError, ProtocolError, hide_library_frames
-from consensus_lab.model.events import (
-    Deliver,
-    Drop,
-    Duplicate,
-    Envelope,
-    Event,
-    MessageRecord,
-    Timeout,
-    describe,
-    get_choices,
-)
+from consensus_lab.model.events import Deliver, Drop, Duplicate, Envelope, Event, MessageRecord, Timeout
 from consensus_lab.model.faults import Outage
 from consensus_lab.model.local_state import Reaction
 from consensus_lab.model.properties import CONSENSUS, Property, Violation, add_assertion, require_properties
@@ -27,11 +17,11 @@ from consensus_lab.model.serialization.run import DecodedRun, decode_run, dump_r
 from consensus_lab.model.serialization.values import Json, Protocols
 from consensus_lab.model.support import validation
 from consensus_lab.model.support.display import RichDisplayMixin
+from consensus_lab.model.support.transcript import Transcript
 from consensus_lab.model.system import System
-from consensus_lab.model.values import Value, show, strict_equal
+from consensus_lab.model.values import Value
 
 DEFAULT_TIME_STEP = 0.5  # virtual time between events that have no timestamps
-OUTPUT_PREFIX = " " * 15 + "| "  # aligns printed text with the events of a transcript
 
 
 class TimerRecord(NamedTuple):
@@ -200,18 +190,21 @@ class Run(RichDisplayMixin):
         return _track_timers(self)
 
     def transcript(self) -> str:
-        """Format the run with one line per event: its number, time, description and effects."""
-        names, lines = self.system.names, [str(self.system)]
-        lines += [OUTPUT_PREFIX + line for line in self.output(0).splitlines()]
-        for step, (event, time) in enumerate(zip(self.events, self.times), 1):
-            effects = self.effects(step)
-            choices = get_choices(event)
-            label = describe(event, names) + (f" [{', '.join(map(show, choices))}]" if choices else "")
-            lines.append(f"{step:4} {time:8.2f}  {label}" + (f": {'; '.join(effects)}" if effects else ""))
-            lines += [OUTPUT_PREFIX + line for line in self.output(step).splitlines()]
+        """Format the run with one line per event: its number, time, description and effects.
+
+        An effect shows only the part of a field that changed. A node ID prints as a name if the field's name or the
+        run shows that it is one, and otherwise as a number. A run that is stuck or loops forever also shows the final
+        state of each node. Violations come last.
+        """
+        is_stuck = any(prop.eventual and prop.name in self.violations for prop in self.properties)
+        lines = self._transcript.list_lines(self.times, [*map(self.output, range(len(self) + 1))], is_stuck)
         for name, violation in self.violations.items():
             lines.append(f"{name} is violated at step {violation.step}: {violation.reason}")
         return "\n".join(lines)
+
+    @cached_property
+    def _transcript(self) -> Transcript:
+        return Transcript(self.events, self.configurations)
 
     def output(self, step: int) -> str:
         """Return what handlers printed during event number `step`. Step 0 covers every node's ``start``."""
@@ -219,13 +212,8 @@ class Run(RichDisplayMixin):
         return "".join(reaction.output for reaction in reactions)
 
     def effects(self, step: int) -> list[str]:
-        """Describe each change that event number `step` made to its node."""
-        node = self.events[step - 1].node
-        before, after = (self.configurations[k].state(node) for k in (step - 1, step))
-        decided = after.pop("decided")
-        effects = [] if strict_equal(decided, before["decided"]) else [f"decides {show(decided)}"]
-        effects += [f"{name} = {show(value)}" for name, value in after.items() if not strict_equal(value, before[name])]
-        return effects
+        """Describe each change that event number `step` made to its node, such as ``members[B] = SUSPECT``."""
+        return self._transcript.list_effects(step)
 
     def to_json(self) -> str:
         """Serialize the run; `consensus_lab.model.serialization.run` documents the format."""

@@ -12,6 +12,7 @@ from dataclasses import dataclass
 from typing import Any
 
 from consensus_lab.model.message import Message
+from consensus_lab.model.values import show
 
 
 class Read(Message):
@@ -50,6 +51,9 @@ class Put(Message):
     value: object
 
     label = "{key}={value}"
+
+    def __str__(self) -> str:
+        return f"Put {show(self.key)} {show(self.value)}"
 
 
 class PutIfAbsent(Message):

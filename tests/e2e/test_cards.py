@@ -72,12 +72,15 @@ def test_author_chooses_the_fields(show):
 
 
 def test_slow_message_waits(auction):
-    assert sorted(read(auction(1), ".msg.focus")) == ["Bid 1 red delayed", "Bid 2 blue received"]
+    assert sorted(read(auction(1), ".msg.focus")) == [
+        "Bid amount 1 color red delayed",
+        "Bid amount 2 color blue received",
+    ]
 
 
 def test_ignored_message_stops_at_the_field_that_it_failed(auction):
     page = auction(2)
-    assert read(page, ".msg") == read(page, ".msg.stopped") == ["Bid 1 red ignored"]
+    assert read(page, ".msg") == read(page, ".msg.stopped") == ["Bid amount 1 color red ignored"]
     assert read(page, ".field.read") == ["highest 2"] and not read(page, ".field.changed")
 
 
@@ -132,4 +135,4 @@ def test_partition_is_fenced_off_and_blocks_messages(show):
     page = show(Figure(run, moments=[("B -> C Bid", "Only B's bid arrives.", ["Bid"]), ("end", "")]))
     fence, card = page.locator(".fence rect").bounding_box(), page.locator(".card-frame").first.bounding_box()
     assert 0 < card["x"] - fence["x"] < 12 and 0 < fence["width"] - card["width"] < 24
-    assert "Bid 1 red blocked" in read(page, ".msg")
+    assert "Bid amount 1 color red blocked" in read(page, ".msg")

@@ -104,7 +104,8 @@ def test_transcript_lists_events_and_decisions(run):
     title, *lines = str(run).splitlines()
     assert title == str(run.system)
     assert [int(line.split()[0]) for line in lines[: len(run)]] == list(range(1, len(run) + 1))
-    assert len(lines) == len(run) + len(run.violations)
+    final_state = 1 + run.system.n if "Termination" in run.violations else 0
+    assert len(lines) == len(run) + final_state + len(run.violations)
     for step, line in enumerate(lines[: len(run)], 1):
         before, after = run.configurations[step - 1 : step + 1]
         decides = after.decisions.keys() - before.decisions.keys()
@@ -131,10 +132,10 @@ def test_transcript_format():
         str(simulate(system, delay=constant(1.0)))
         == """\
 MajorityVote, 2 nodes, reliable network
-   1     0.00  Ann proposes red: vote = red; votes = {0: red}
-   2     1.00  Ann → Bob VoteFor red: vote = red; votes = {1: red}
-   3     1.00  Ann → Bob Voted red: decides red; votes = {0: red, 1: red}
-   4     2.00  Bob → Ann Voted red: decides red; votes = {0: red, 1: red}"""
+   1     0.00  Ann proposes red: vote = red; votes[Ann] = red
+   2     1.00  Ann → Bob VoteFor red: vote = red; votes[Bob] = red
+   3     1.00  Ann → Bob Voted red: decides red; votes[Ann] = red
+   4     2.00  Bob → Ann Voted red: decides red; votes[Bob] = red"""
     )
 
 
@@ -178,7 +179,7 @@ def test_message_text_sorts_sets():
         more: tuple = ()
 
     message = Heard(frozenset({"b", "a", "c"}), (frozenset({2, 1}),))
-    assert str(message) == "Heard {a, b, c} ({1, 2})"
+    assert str(message) == "Heard(words={a, b, c}, more=({1, 2}))"
     assert repr(message) == "Heard(frozenset({'a', 'b', 'c'}), (frozenset({1, 2}),))"
     assert eval(repr(message), {"Heard": Heard}) == message
 

@@ -13,6 +13,7 @@ from consensus_lab.model.values.comparison import (
     Value,
     canonical_key,
     get_attributes,
+    get_fields,
     show,
     sort_canonically,
     sort_items,
@@ -35,7 +36,7 @@ from consensus_lab.model.values.freezing import (
 
 __all__ = [
     "ATOMIC_TYPES", "UNAMBIGUOUS_TYPES", "DefaultFactory", "Frozen", "FrozenDict", "FrozenList", "FrozenObject",
-    "Value", "canonical_key", "freeze", "get_attributes", "is_same_value", "make_tuple_getter", "show",
+    "Value", "canonical_key", "freeze", "get_attributes", "get_fields", "is_same_value", "make_tuple_getter", "show",
     "sort_canonically", "sort_dicts", "sort_items", "stable_repr", "strict_equal", "thaw", "type_signature",
     "update_signature",
 ]  # fmt: skip

@@ -13,6 +13,7 @@ from __future__ import annotations
 
 from collections import OrderedDict, deque
 from collections.abc import Collection, Hashable, Iterable
+from dataclasses import fields, is_dataclass
 from enum import Enum
 from math import copysign
 from operator import is_
@@ -158,8 +159,12 @@ def strict_equal(a: Value, b: Value) -> bool:
 
 
 def show(value: Value) -> str:
-    """Format a value for display, with dicts and sets sorted."""
+    """Format a value for display, with dicts and sets sorted, enums by name, and the fields of objects named."""
     cls = type(value)
+    if issubclass(cls, Enum):
+        return value.name or str(value)  # an empty Flag has no name
+    if (parts := get_fields(value)) is not None:
+        return f"{value.__class__.__name__}({', '.join(f'{name}={show(item)}' for name, item in parts.items())})"
     if issubclass(cls, (set, frozenset)):
         return "{" + ", ".join(map(show, sort_canonically(value))) + "}"
     if issubclass(cls, dict):
@@ -169,6 +174,23 @@ def show(value: Value) -> str:
     if issubclass(cls, tuple):
         return "(" + ", ".join(map(show, value)) + ")"
     return "none" if value is None else str(value)
+
+
+def get_fields(value: Value) -> dict[str, Value] | None:
+    """Return the fields of a named tuple, dataclass or plain object, or None for other values.
+
+    A value whose class defines ``__str__`` formats itself, so it has none, unless it is stored as a `FrozenObject`.
+    """
+    cls = type(value)
+    if hasattr(cls, "frozen_attributes"):
+        attributes = value.frozen_attributes
+        names = [*getattr(value.frozen_class, "__match_args__", ()), *sorted(attributes)]
+        return {name: attributes[name] for name in names if name in attributes}
+    if cls.__str__ is not object.__str__:
+        return None
+    if is_dataclass(cls):
+        return {field.name: getattr(value, field.name, None) for field in fields(cls)}
+    return value._asdict() if hasattr(cls, "_asdict") else None
 
 
 def sort_items(value: dict[Value, Value]) -> list[tuple[Value, Value]]:

@@ -9,7 +9,7 @@ from consensus_lab.model.properties import omit_delivered
 from consensus_lab.model.support.text import capitalize
 from consensus_lab.model.values import show
 from consensus_lab.viz._types import JsonObject
-from consensus_lab.viz.scene.printer import NONE, Chips, to_text
+from consensus_lab.viz.scene.printer import NONE, Chips, list_parts, to_text
 from consensus_lab.viz.scene.text import abbreviate, end_sentence, get_field_verbs, humanize_class_name, join_phrases
 from consensus_lab.viz.scene.view_model import RunViewModel
 
@@ -133,8 +133,12 @@ class Narrator:
             kept = [chip for chip in view_model.print_field(name, old) if not isinstance(chip, dict)]
             added: Chips = [chip for chip in chips if chip not in kept and not isinstance(chip, dict)]
             is_collection = isinstance(new, (list, set, frozenset, dict)) or old == ()
+            has_same_keys = isinstance(old, dict) and isinstance(new, dict) and old.keys() == new.keys()
             if is_collection and hasattr(old, "__len__") and len(new) - len(old) == len(added) > 0:
                 changes[name] = f"adds {to_text(added, ', ')} to {name}"
+            elif has_same_keys and len(chips) > 2 and len(added) == 1:
+                key, *parts = list_parts(added)
+                changes[name] = f"sets {name}[{key}] to {' '.join(parts)}"
             elif chips == NONE:
                 changes[name] = f"clears {name}"
             else:

@@ -5,13 +5,14 @@ The defaults are structural, so they work for any protocol. A class can override
 
 import re
 from collections import deque
-from collections.abc import Iterator, Mapping, Sequence
+from collections.abc import Mapping, Sequence
 from contextlib import suppress
 from enum import Enum
 
-from consensus_lab.model.events import Deliver
 from consensus_lab.model.message import Message
 from consensus_lab.model.run import Run
+from consensus_lab.model.support.node_ids import find_node_fields, iter_changed_fields
+from consensus_lab.model.support.node_names import MANY_NODES, ONE_NODE
 from consensus_lab.model.values import Value, get_attributes, show, sort_canonically, sort_items, thaw
 
 Chip = str | list[str] | dict[str, str]  # a box, a box with several parts, or {"word": unboxed text}
@@ -21,10 +22,11 @@ MAX_ITEMS = 8  # a longer collection is cut to its last items
 MAX_NESTING = 6
 NONE: Chips = [{"word": "none"}]
 BALLOT_NAMES = ("ballot", "promised")
-NODE_NAMES = frozenset({
-    "sender", "to", "client", "server", "servers", "node", "leader", "follower", "followers", "candidate", "voter",
-    "voters", "coordinator", "owner", "holder", "waiting", "voted_for", "transfer_target", "active_followers",
-})  # fmt: skip
+NODE_NAMES = ONE_NODE | MANY_NODES | {"to", "candidate", "waiting"}
+# If a run leaves it open whether a field's keys are nodes, its name decides.
+BY_SENDER = re.compile("vote|promises|^acks|accept(ance)?s|agreed|answers|confirm|echo|heard|received|replie|sender")
+BY_NUMBER = re.compile("log|slot|term|round")
+UNCLEAR = re.compile(r"-?[\d.]+|True|False")  # text that doesn't say what it stands for
 COLLECTIONS = (tuple, list, deque, set, frozenset, dict)
 
 
@@ -47,24 +49,56 @@ class Printer:
         self._servers = [i for i, cls in enumerate(run.system.classes) if not cls.client]
         self._hooks = [hook for cls in classes if callable(hook := getattr(cls, "format_field", None))]
         self._ballots = self._name_ballots(run)
-        self._node_fields = NODE_NAMES | _find_node_fields(run)
+        found = find_node_fields(run.events, run.configurations)
+        self._node_fields = NODE_NAMES | {name for name in found if found[name] or BY_SENDER.search(name)}
+        self._possible_node_fields = {name for name in found if not BY_NUMBER.search(name)}
 
     def to_chips(self, value: Value, name: str = "") -> Chips:
         """Print any value. `name` is the field, variable or expression that holds it, such as ``self.promised``."""
         name = name.rpartition(".")[2]
+        may_have_nodes = name in self._possible_node_fields
         for hook in self._hooks:
             with suppress(Exception):  # a variable may share a field's name without sharing its type
                 if (substitute := hook(name, value)) is not value:
-                    value = substitute
+                    value, may_have_nodes = substitute, True
                     break
-        return self._print(value, name in self._node_fields, 0)
+        is_dict = issubclass(type(value), dict)
+        has_nodes = name in self._node_fields
+        if name in MANY_NODES and type(value) is int or name in ONE_NODE and is_dict:
+            has_nodes = False  # a number of nodes, or a node per term
+        elif may_have_nodes and is_dict and len(value) >= max(2, len(self._servers) - 1):
+            has_nodes = has_nodes or value.keys() <= set(self._servers)
+        return self._print(value, has_nodes, 0)
 
     def print_content(self, message: Message) -> Chips:
-        """Print what follows a message's name: its ``label`` if it has a valid one, or else all its fields."""
+        """Print what follows a message's name: its ``label`` if it has a valid one, or else its fields."""
         label = self._print_label(message)
         if label is not None:
             return label
-        return [chip for name in message._fields for chip in self.to_chips(getattr(message, name), name)]
+        fields, chips = self._print_fields(message), []
+        for name, field in fields.items():
+            chips += [{"word": name}, *field] if self._need_names(fields) else field
+        return chips
+
+    def format_message(self, message: Message) -> str:
+        """Format a message as plain text, such as ``Accept 1A red`` or ``State(pred=1, succs=[3, 0])``."""
+        fields, parts = self._print_fields(message), []
+        if not self._need_names(fields) or self._print_label(message) is not None:
+            return to_text([type(message).__name__, *self.print_content(message)])
+        for name, chips in fields.items():
+            text = to_text(chips, ", ")
+            is_list = len(chips) > 1 or chips != NONE and isinstance(getattr(message, name), (list, set, dict))
+            parts.append(f"{name}=[{text}]" if is_list else f"{name}={text}")
+        return f"{type(message).__name__}({', '.join(parts)})"
+
+    def _print_fields(self, message: Message) -> dict[str, Chips]:
+        return {name: self.to_chips(getattr(message, name), name) for name in message._fields}
+
+    @staticmethod
+    def _need_names(fields: dict[str, Chips]) -> bool:
+        """Return whether the fields of a message would be unclear in a row, as ``1 3 0`` is and ``1A red`` is not."""
+        others = [chips for name, chips in fields.items() if name not in BALLOT_NAMES]
+        return len(others) > 1 and any(len(chips) > 1 or UNCLEAR.fullmatch(to_text(chips)) for chips in others)
 
     def _print_label(self, message: Message) -> Chips | None:
         """Fill in a message's label. Text that touches a field, as in ``T{term}``, shares its box."""
@@ -116,7 +150,6 @@ class Printer:
         is_dict = issubclass(type(value), dict)
         if is_dict:
             items = sort_items(value)
-            has_nodes = has_nodes or len(items) > 2 and [key for key, _ in items] == self._servers
         else:
             items = sort_canonically(value) if issubclass(type(value), (set, frozenset)) else list(value)
         chips: Chips = [{"word": f"{len(items) - MAX_ITEMS} more"}] if len(items) > MAX_ITEMS else []
@@ -130,7 +163,8 @@ class Printer:
     def _name_ballots(self, run: Run) -> dict[Value, Chips]:
         """Name each (round, node) pair in a field called ``ballot`` or ``promised``. Round 0 means no ballot."""
         values = [getattr(record.envelope.message, "ballot", None) for record in run.message_records]
-        values += [value for _, name, _, value in _iter_changes(run) if name in BALLOT_NAMES]
+        changes = iter_changed_fields(run.events, run.configurations)
+        values += [value for _, _, name, _, value in changes if name in BALLOT_NAMES]
         pairs = {value for value in values if type(value) is tuple and [*map(type, value)] == [int, int]}
         separator = "" if all(len(self._names[i]) == 1 for i in self._servers) else " "
         return {
@@ -160,35 +194,3 @@ def list_parts(chips: Chips) -> list[str]:
 def to_box(chips: Chips) -> Chip:
     """Combine chips into one."""
     return chips[0] if len(chips) == 1 else list_parts(chips)
-
-
-def _iter_changes(run: Run) -> Iterator[tuple[set[int], str, Value, Value]]:
-    """Yield the nodes involved, the name and the old and new value for each initial or changed field."""
-    classes, configurations = run.system.classes, run.configurations
-    for i, local in enumerate(configurations[0].local_states):
-        yield from (({i}, name, None, new) for name, new in zip(classes[i].state_defaults, local.fields))
-    for event, before, after in zip(run.events, configurations, configurations[1:]):
-        i = event.node
-        nodes = {i, event.envelope.sender} if isinstance(event, Deliver) else {i}
-        for name, old, new in zip(
-            classes[i].state_defaults, before.local_states[i].fields, after.local_states[i].fields
-        ):
-            if old is not new:
-                yield nodes, name, old, new
-
-
-def _find_node_fields(run: Run) -> set[str]:
-    """Find the sets and dicts that hold node IDs: a node adds itself, the sender of a message, or all the others."""
-    candidates, rejected = set(), set()
-    for nodes, name, old, new in _iter_changes(run):
-        if name not in rejected and issubclass(type(new), (frozenset, dict)):
-            known = old if issubclass(type(old), (frozenset, dict)) else ()
-            if len(new) > 1 and not known and any(set(new) == set(run.system.nodes) - {i} for i in nodes):
-                known = new
-                candidates.add(name)
-            for item in new:
-                if item not in known:
-                    key = item[0] if type(item) is tuple and len(item) == 2 and not isinstance(new, dict) else item
-                    is_node = type(key) is int and (key in nodes or old is None and key in run.system.nodes)
-                    (candidates if is_node else rejected).add(name)
-    return candidates - rejected

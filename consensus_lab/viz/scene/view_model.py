@@ -154,10 +154,7 @@ class RunViewModel:
 
     def format_message(self, message: Message) -> str:
         """Format a message for the event list."""
-        return self._memoize(str, message, self._format_message)
-
-    def _format_message(self, message: Message) -> str:
-        return to_text([type(message).__name__, *self.print_content(message)])
+        return self._memoize(str, message, self.printer.format_message)
 
     def quote_message(self, message: Message) -> str:
         """Return the message's ``caption`` in quotation marks, or "" if it has no valid one."""

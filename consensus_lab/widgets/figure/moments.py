@@ -21,8 +21,8 @@ class Moment(NamedTuple):
     condition : str, int, callable or tuple
         The moment is the first step after the previous moment that matches one of:
 
-        - words from the run's transcript, such as ``"C crashes"``, ``"A -> B Accept"``, ``"D decides"`` or
-          ``"Agreement is violated"``
+        - words from the run's transcript, such as ``"C crashes"``, ``"A -> B Accept"``, ``"D decides"``,
+          ``"A -> B RequestVote term=2"`` or ``"Agreement is violated"``
         - a function that takes a configuration and returns whether it matches
         - ``"start"`` (just after the opening proposals), ``"end"`` or a step number
         - a tuple with one condition per run, in which None keeps that run where it is
@@ -126,8 +126,9 @@ def _find_messages(targets: dict[str, dict[str, list[Any]]], text: str) -> list[
 
 
 def _compile(text: str) -> re.Pattern[str]:
-    """Return a pattern that finds `text` as whole words in a transcript."""
-    return re.compile(rf"(?<!\w){re.escape(text.replace('->', '→'))}(?!\w)")
+    """Return a pattern that finds `text` as whole words in a transcript. A space also matches a "(" before fields."""
+    words = map(re.escape, text.replace("->", "→").split(" "))
+    return re.compile(rf"(?<!\w){'[ (]'.join(words)}(?!\w)")
 
 
 def find_steps(run: Run, conditions: Sequence[Condition], properties: Iterable[Property]) -> list[int]:

@@ -245,7 +245,7 @@ def test_message_fields_named_like_templates_are_plain_data():
             self.decide(message.caption)
 
     run = simulate(System(Tagger, 2, {0: "red"}))
-    assert "Tagged {number} red 7" in json.dumps(build_scene(run))
+    assert "Tagged(label={number}, caption=red, number=7)" in json.dumps(build_scene(run))
 
 
 def test_only_the_second_delivery_of_a_message_is_marked_as_a_duplicate():

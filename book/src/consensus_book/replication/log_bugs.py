@@ -1,6 +1,7 @@
 """Buggy variants of the replicated log and its client. Each violates a property in `properties`."""
 
 from consensus_lab.model.message import Message
+from consensus_lab.model.values import show
 from consensus_lab.protocols.replication.clients import Client
 from consensus_lab.protocols.replication.replicated_log import ReplicatedLog
 from consensus_lab.protocols.state_machines import Entry, PutIfAbsent
@@ -13,6 +14,9 @@ class Pick(Message):
     options: tuple
 
     label = "pick one of {options}"
+
+    def __str__(self) -> str:
+        return f"Pick {show(self.key)} {show(self.options)}"
 
 
 class PicksWhenApplied(ReplicatedLog):

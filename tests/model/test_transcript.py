@@ -1,0 +1,191 @@
+"""How counterexamples read for protocols that know nothing about printing."""
+
+from collections import deque
+from dataclasses import dataclass, field
+from enum import Enum, IntEnum
+from typing import NamedTuple
+
+import pytest
+
+from consensus_lab import Crash, Message, Node, Propose, Run, System, Termination, explore, fuzz, never, verdict
+from consensus_lab.viz.scene.scene import build_scene
+
+Status = Enum("Status", "ALIVE SUSPECT")
+Level = IntEnum("Level", "LOW HIGH")
+
+
+@dataclass
+class Transaction:
+    status: Status = Status.ALIVE
+    keys: list = field(default_factory=list)
+
+
+@dataclass(frozen=True)
+class Lease:
+    holder: int
+    status: Status
+
+
+class Record(NamedTuple):
+    term: int
+    command: str
+
+
+class Clock:
+    def __init__(self, ticks):
+        self.ticks, self.name = ticks, "wall"
+
+
+def list_effects(old, new, name="x"):
+    """Return the effects of a step in which node A replaces the value of a field."""
+    members = {"__annotations__": {name: object}, name: old, "receive": lambda self, sender, message: None}
+    cls = type("Changer", (Node,), members | {"propose": lambda self, value: setattr(self, name, new)})
+    return "; ".join(Run(System(cls, 3, {0: "go"})).then(Propose(0, "go")).effects(1))
+
+
+@pytest.mark.parametrize(
+    "old, new, expected",
+    [
+        ({"a": Status.ALIVE, "b": 1}, {"a": Status.SUSPECT, "b": 1}, "x[a] = SUSPECT"),
+        ({"a": 1, "b": 2}, {"b": 2}, "del x[a]"),
+        ({"a": 1}, {}, "x = {}"),
+        ({"a": 1, "b": 2}, {"c": 3}, "x = {c: 3}"),
+        ({"a": 1}, {"a": True}, "x[a] = True"),
+        ({"a": {"b": [1]}}, {"a": {"b": [1, 2]}}, "x[a][b] += [2]"),
+        ({7, 8}, {7, 8, 9}, "x |= {9}"),
+        ({7, 8}, {7}, "x -= {8}"),
+        ([5, 6, 7], [5, 9, 7], "x[1] = 9"),
+        ([5, 6, 7], [5], "del x[1:3]"),
+        ([5, 6, 7], [5, 9], "x[1:] = [9]"),
+        (deque([5, 6, 7]), deque([6, 7]), "del x[0]"),
+        ((1, 0), (2, 0), "x = (2, 0)"),
+        ((5, 6), (5, 6, 7, 8), "x += (7, 8)"),
+        ([], [Record(1, "put")], "x += [Record(term=1, command=put)]"),
+        (None, Level.HIGH, "x = HIGH"),
+        (None, [Lease(7, Status.ALIVE)], "x = [Lease(holder=7, status=ALIVE)]"),
+        (Lease(0, Status.ALIVE), Lease(1, Status.ALIVE), "x.holder = B"),
+        ({}, {7: Transaction()}, "x[7] = Transaction(status=ALIVE, keys=[])"),
+        ({7: Transaction()}, {7: Transaction(Status.SUSPECT, ["k"])}, "x[7].status = SUSPECT; x[7].keys += [k]"),
+        (Clock(1), Clock(2), "x.ticks = 2"),
+    ],
+)
+def test_effects_show_the_part_that_changed(old, new, expected):
+    assert list_effects(old, new) == expected
+
+
+@pytest.mark.parametrize(
+    "name, old, new, expected",
+    [
+        ("leader", None, 1, "leader = B"),
+        ("leader", None, -1, "leader = -1"),
+        ("term", 0, 1, "term = 1"),
+        ("peers", 0, 2, "peers = 2"),
+        ("peers", {0}, {0, 2}, "peers |= {C}"),
+        ("voted_for", {}, {1: "x"}, "voted_for[1] = x"),
+        ("store", {}, {0: "x"}, "store[0] = x"),
+        ("slots", {0: "", 1: "", 2: ""}, {0: "", 1: "x", 2: ""}, "slots[1] = x"),
+    ],
+)
+def test_only_node_ids_print_as_names(name, old, new, expected):
+    assert list_effects(old, new, name) == expected
+
+
+class State(Message):
+    pred: int
+    succs: list
+
+
+class Suspect(Message):
+    node: int
+
+
+class Write(Message):
+    slot: int
+
+
+class Member(Node):
+    store: dict = {}
+    heard: set = set()
+
+    def start(self):
+        self.members = dict.fromkeys(self.nodes, Status.ALIVE)
+
+    def propose(self, value):
+        for message in State(1, [3, 0]), Suspect(1), Write(self.id):
+            self.send(0, message)
+
+    def receive(self, sender, message):
+        match message:
+            case State():
+                self.heard.add(sender)
+            case Suspect(node):
+                self.members[node] = Status.SUSPECT
+            case Write(slot):
+                self.store[slot] = "x"
+
+
+SYSTEM = System(Member, 3, {2: "go"}, network="fifo")
+
+
+def test_stuck_run_names_message_fields_and_shows_the_final_state():
+    run = explore(SYSTEM, properties=[Termination()]).results["Termination"].run
+    assert str(run).splitlines()[2:] == [
+        "   2     1.00  C → A State(pred=1, succs=[3, 0]): heard |= {C}",
+        "   3     1.50  C → A Suspect(node=B): members[B] = SUSPECT",
+        "   4     2.00  C → A Write(slot=2): store[2] = x",
+        "Final state:",
+        "  A: store = {2: x}; heard = {C}; members = {A: ALIVE, B: SUSPECT, C: ALIVE}",
+        "  B: store = {}; heard = {}; members = {A: ALIVE, B: ALIVE, C: ALIVE}",
+        "  C: store = {}; heard = {}; members = {A: ALIVE, B: ALIVE, C: ALIVE}",
+        "Termination is violated at step 4: no more progress is possible, and A, B and C have not decided",
+    ]
+
+
+def test_final_state_of_a_crashed_node_has_only_durable_fields():
+    class Durable(Member):
+        durable = ("store",)
+
+    assert "\n  C: crashed; store = {}\n" in str(Run(System(Durable, 3, crashes=1)).then(Crash(2)))
+
+
+def test_figures_name_the_same_things():
+    scene = build_scene(explore(SYSTEM).results["Termination"].run)
+    assert [step["caption"].split(". Nothing")[0] for step in scene["steps"][1:]] == [
+        "A receives State(pred=1, succs=[3, 0]) from C. It adds C to heard.",
+        "A receives Suspect B from C. It sets members[B] to SUSPECT.",
+        "A receives Write 2 from C. It adds 2 x to store",
+    ]
+    assert scene["messages"][0][-1] == [{"word": "pred"}, "1", {"word": "succs"}, "3", "0"]
+
+
+CHECKS = {
+    "explore": lambda properties: explore(SYSTEM, properties=properties),
+    "fuzz": lambda properties: fuzz(SYSTEM, properties=properties, schedules=50, seconds=600),
+    "verdict": lambda properties: verdict(
+        Member, proposals={2: "go"}, network="fifo", crashes=0, properties=properties
+    ),
+}
+
+
+@pytest.mark.parametrize("check", CHECKS.values(), ids=CHECKS)
+def test_run_that_violates_several_properties_is_printed_once(check):
+    properties = [never(lambda c: c[0].store, name="Stored"), never(lambda c: len(c[0].store) == 1, name="One")]
+    text = check(properties).results.transcript()
+    assert text.count("C proposes go") == 1
+    assert "Stored is violated at step 4" in text and "One is violated at step 4" in text
+
+
+def test_counterexample_that_starts_another_is_printed_as_part_of_it():
+    properties = [never(lambda c: c[0].store, name="Stored"), never(lambda c: c[0].heard, name="Heard")]
+    text = explore(SYSTEM, properties=properties).results.transcript()
+    assert text.count("C proposes go") == 1
+    assert [line.split(":")[0] for line in text.splitlines()[-2:]] == [
+        "Heard is violated at step 2",
+        "Stored is violated at step 4",
+    ]
+
+
+def test_different_counterexamples_are_all_printed():
+    properties = [never(lambda c, i=i: c.crashed == {i}, name=f"Crash{i}") for i in (0, 1)]
+    text = explore(SYSTEM.replace(crashes=1), properties=properties).results.transcript()
+    assert "A crashes\nCrash0 is violated" in text and "B crashes\nCrash1 is violated" in text
