@@ -2,8 +2,8 @@
 
 from __future__ import annotations
 
-from collections.abc import Collection, Iterator, Sized
-from typing import TYPE_CHECKING
+from collections.abc import Collection, Iterator
+from typing import TYPE_CHECKING, Any
 
 from consensus_lab.checker.exploration.engine.bounds import OUT_OF_TIME, OutOfTime
 from consensus_lab.checker.exploration.engine.successors import StateSpace
@@ -24,6 +24,7 @@ if TYPE_CHECKING:
 
 SAMPLED_PATHS = 10  # searched for channels that grow
 GROWING_SIZES = 12  # a field with more sizes than this may be unbounded
+CONTAINERS = (str, bytes, tuple, list, set, frozenset, dict)
 HANDLERS = ("propose", "receive", "timeout", "restart")
 STOP_REASONS = {
     None: "search incomplete; raise max_states",
@@ -151,9 +152,11 @@ def _find_growing_fields(system: System, node: int, states: Collection[LocalStat
     yield from (name for name, values in columns if len(set(values)) > limit)
 
 
-def _measure(value: object) -> int:
-    """Return the value of an integer or the length of a container, and 0 for anything else."""
-    return value if type(value) is int else len(value) if isinstance(value, Sized) else 0
+def _measure(value: Any) -> int:
+    """Return the value of an integer or the length of a built-in container, and 0 for anything else."""
+    if issubclass(type(value), CONTAINERS):  # not isinstance, since a frozen object reports its user's class
+        return len(value)
+    return value if type(value) is int else 0
 
 
 def find_blocked_run(graph: StateGraph, prop: Property) -> Run | None:
