@@ -15,8 +15,8 @@ from dataclasses import dataclass
 
 from consensus_lab.checker.exploration.explore import explore
 from consensus_lab.checker.exploration.graph_algorithms import iter_shortest_paths
+from consensus_lab.checker.exploration.ignored_messages import create_crash_stop_space
 from consensus_lab.checker.exploration.labeled_graph import LabeledGraph
-from consensus_lab.checker.exploration.reductions.ignored_messages import create_crash_stop_space
 from consensus_lab.checker.random_walk import RandomWalk
 from consensus_lab.model.configuration import Configuration
 from consensus_lab.model.errors import ProtocolError

@@ -16,8 +16,8 @@ from contextlib import suppress
 from functools import cache, cached_property
 from typing import cast
 
+from consensus_lab.checker.exploration.ignored_messages import create_crash_stop_space
 from consensus_lab.checker.exploration.labeled_graph import LabeledGraph
-from consensus_lab.checker.exploration.reductions.ignored_messages import create_crash_stop_space
 from consensus_lab.checker.probing import Probe
 from consensus_lab.checker.random_walk import RandomWalk
 from consensus_lab.model.configuration import Configuration

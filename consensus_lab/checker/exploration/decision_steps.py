@@ -11,13 +11,12 @@ Chandra, Hadzilacos and Toueg, "The Weakest Failure Detector for Solving Consens
 https://doi.org/10.1145/234533.234549.
 """
 
-from __future__ import annotations
-
+from collections.abc import Callable
 from dataclasses import dataclass, field
-from functools import cached_property
+from functools import cached_property, partial
 from itertools import islice
-from typing import TYPE_CHECKING
 
+from consensus_lab.checker.exploration.analysis import Analysis
 from consensus_lab.checker.exploration.engine.successors import StateSpace
 from consensus_lab.checker.exploration.labeled_graph import LabeledGraph
 from consensus_lab.checker.exploration.quiescence import drain
@@ -26,9 +25,6 @@ from consensus_lab.model.events import FAULTS, Crash, Event, describe, without_c
 from consensus_lab.model.run import Run
 from consensus_lab.model.system import System
 from consensus_lab.model.values import Value, show
-
-if TYPE_CHECKING:
-    from consensus_lab.checker.exploration.state_graph import StateGraph
 
 MAX_STATES = 20_000  # configurations to explore after the crash
 
@@ -60,12 +56,12 @@ class TwoWayStep:
     events: tuple[Event, Event]
     values: tuple[Value, Value]
     fork: bool
-    graph: StateGraph = field(repr=False, compare=False)
+    _find_run: Callable[[], Run] = field(repr=False, compare=False)
 
     @cached_property
     def run(self) -> Run:
         """A shortest run to the configuration."""
-        return self.graph.run_to(self.configuration)
+        return self._find_run()
 
     @property
     def schedules(self) -> tuple[tuple[Event, ...], tuple[Event, ...]]:
@@ -83,33 +79,37 @@ class TwoWayStep:
         )
 
 
-def find_two_way_steps(graph: StateGraph) -> tuple[TwoWayStep, ...]:
+def find_two_way_steps(analysis: Analysis) -> tuple[TwoWayStep, ...]:
     """Find at most one 2-way step per configuration and node, in breadth-first order.
 
     Two outcomes of one coin flip don't count, since they don't depend on event order. In an incomplete graph, a step is
     reported only if both values are certain.
     """
-    steps, space = [], graph._space
-    for key, bits in islice(graph._reach.items(), graph._expanded):
+    steps, space = [], analysis.space
+    for key, bits in islice(analysis.reach.items(), analysis.expanded):
         if (bits >> 1).bit_count() < 2:
             continue
         moves_by_node = {}
         for event, successor in space.steps(key):
             if not isinstance(event, FAULTS):
                 moves_by_node.setdefault(event.node, []).append(
-                    (event, successor, _get_settled_value(graph, event.node, key, successor))
+                    (event, successor, _get_settled_value(analysis, event.node, key, successor))
                 )
         for node, moves in sorted(moves_by_node.items()):
-            step = _find_fork(moves) or _find_hook(graph, moves)
+            step = _find_fork(moves) or _find_hook(analysis, moves)
             if step:
-                steps.append(TwoWayStep(space.decode(key), node, *step, graph))
+                steps.append(TwoWayStep(space.decode(key), node, *step, partial(analysis.run_to, key)))
     return tuple(steps)
 
 
-def _get_settled_value(graph: StateGraph, node: int, current: int, successor: int) -> Value:
+def _get_settled_value(analysis: Analysis, node: int, current: int, successor: int) -> Value:
     """Return the value that a step of `node` settles, or None."""
-    before, after = (graph._space.local(node, key).decisions for key in (current, successor))
-    return after[0] if after and not before else graph._get_univalent_value(successor)
+    before, after = (analysis.space.local(node, key).decisions for key in (current, successor))
+    if after and not before:
+        return after[0]
+    bits = analysis.reach.get(successor, 1)
+    is_univalent = not bits & 1 and bits.bit_count() == 1  # see `GraphScanner.compute_reach`
+    return analysis.space.values[bits.bit_length() - 2] if is_univalent else None
 
 
 def _find_fork(moves: list[_Move]) -> _Race | None:
@@ -121,12 +121,12 @@ def _find_fork(moves: list[_Move]) -> _Race | None:
     return None
 
 
-def _find_hook(graph: StateGraph, moves: list[_Move]) -> _Race | None:
+def _find_hook(analysis: Analysis, moves: list[_Move]) -> _Race | None:
     for first, _, first_value in moves:
         for second, middle, settled in moves if first_value is not None else ():
             if settled is None and without_choices(second) != without_choices(first):
-                for event, end in graph._space.steps(middle):
-                    second_value = _get_settled_value(graph, first.node, middle, end) if event == first else None
+                for event, end in analysis.space.steps(middle):
+                    second_value = _get_settled_value(analysis, first.node, middle, end) if event == first else None
                     if second_value not in (None, first_value):
                         return (first, second), (first_value, second_value), False
     return None

@@ -4,8 +4,8 @@ from collections.abc import Callable, Iterable
 
 from consensus_lab.checker.exploration.engine.bounds import validate_bounds, validate_progress
 from consensus_lab.checker.exploration.engine.constraint import parse_constraint
-from consensus_lab.checker.exploration.engine.search import Search, run_search
 from consensus_lab.checker.exploration.engine.selection import ENGINES
+from consensus_lab.checker.exploration.search import Search
 from consensus_lab.checker.exploration.state_graph import StateGraph
 from consensus_lab.checker.results import build_interrupt
 from consensus_lab.model.errors import HandlerError, ProtocolError, hide_library_frames
@@ -109,8 +109,9 @@ def explore(
     for constraint in constraints:
         if failure := check_property(constraint, start.last):
             raise ProtocolError(f"the search must start within its bound ({constraint}); {failure[1]}")
-    search = Search(system.for_search(), start, (*properties, *constraints), reduce, stop_on_violation, engine)
-    graph = run_search(search, StateGraph, limit, seconds, progress)
+    search = Search(start, (*properties, *constraints), reduce, stop_on_violation, engine)
+    search.run(limit, seconds, progress)
+    graph = StateGraph(search)
     if graph.interrupted:
         raise build_interrupt(graph)
     return graph

@@ -16,12 +16,12 @@ from heapq import heapify, heappop, heappush
 from itertools import filterfalse
 
 from consensus_lab.checker.exploration.engine.bounds import Deadline
+from consensus_lab.checker.exploration.engine.property_reads import get_reads, restrict_view
 from consensus_lab.checker.exploration.engine.successors import StateSpace
 from consensus_lab.checker.exploration.fair_cycles import Fairness, find_cyclic_components
 from consensus_lab.checker.exploration.graph_algorithms import find_sccs
 from consensus_lab.checker.exploration.labeled_graph import LabeledGraph
 from consensus_lab.checker.exploration.quiescence import drain, list_losses
-from consensus_lab.checker.exploration.reductions.property_reads import get_reads, restrict_view
 from consensus_lab.checker.results import Result
 from consensus_lab.model.events import Deliver, Event
 from consensus_lab.model.properties import LeadsTo, Property, evaluate, is_repeat

@@ -12,8 +12,8 @@ from functools import cached_property
 from typing import TYPE_CHECKING
 
 from consensus_lab.checker.exploration.engine.bounds import GRACE_FACTOR, NO_DEADLINE, Deadline, raise_gc_threshold
+from consensus_lab.checker.exploration.engine.property_reads import ReadsMessages, get_reads, restrict_view
 from consensus_lab.checker.exploration.quiescence import stall
-from consensus_lab.checker.exploration.reductions.property_reads import ReadsMessages, get_reads, restrict_view
 from consensus_lab.checker.fuzzing.leader_scheduler import LeaderScheduler, RivalScheduler
 from consensus_lab.checker.fuzzing.novelty_search import Counterexample, NoveltySearch
 from consensus_lab.checker.fuzzing.random_scheduler import MAX_EVENTS, RandomScheduler

@@ -14,9 +14,9 @@ from heapq import heappop, heappush
 from typing import Any
 
 from consensus_lab.checker.exploration.engine.bounds import Deadline, OutOfTime
+from consensus_lab.checker.exploration.engine.property_reads import retry_on_message_read
 from consensus_lab.checker.exploration.engine.property_search import PropertySearch
 from consensus_lab.checker.exploration.engine.successors import StateSpace
-from consensus_lab.checker.exploration.reductions.property_reads import retry_on_message_read
 from consensus_lab.checker.fuzzing.shrinking import is_state_property
 from consensus_lab.model.errors import TooManyChoices
 from consensus_lab.model.events import Event

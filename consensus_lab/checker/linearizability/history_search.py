@@ -7,18 +7,19 @@ state that records the past without affecting behavior. See Abadi and Lamport, "
 
 from collections import deque
 from functools import cache
-from typing import Any
+from typing import Any, cast
 
 from consensus_lab.checker.exploration.engine.bounds import NO_DEADLINE, Deadline, OutOfTime
+from consensus_lab.checker.exploration.engine.property_reads import get_reads
 from consensus_lab.checker.exploration.engine.property_search import PropertySearch
 from consensus_lab.checker.exploration.engine.successors import StateSpace
-from consensus_lab.checker.exploration.liveness import describe_blocked_timers
-from consensus_lab.checker.exploration.reductions.ignored_messages import (
+from consensus_lab.checker.exploration.ignored_messages import (
+    DiscardedByMistake,
     IgnoredMessages,
     can_discard_messages,
     get_checkpoint,
 )
-from consensus_lab.checker.exploration.reductions.property_reads import get_reads
+from consensus_lab.checker.exploration.liveness import describe_blocked_timers
 from consensus_lab.checker.exploration.report import STOP_REASONS
 from consensus_lab.checker.linearizability.linearization import (
     FrozenSpecification,
@@ -180,10 +181,14 @@ class HistorySearch:
             limit = min(max_states, get_checkpoint(len(self._parents)))
             run = self._search(self._queue, limit)
             self._counterexample = run or self._counterexample
-            if reduction and (mistakes := reduction.find_mistakes()):
-                reduction.keep(mistakes)
+            try:
+                if isinstance(reduction, IgnoredMessages):
+                    reduction.verify()
+            except DiscardedByMistake as error:
+                cast(IgnoredMessages, reduction).keep(error.messages)
                 self._queue = self._restart()
-            elif run or not self._queue or limit == max_states:
+                continue
+            if run or not self._queue or limit == max_states:
                 return
 
     def _restart(self) -> deque[State]:

@@ -119,7 +119,7 @@ def test_node_with_armed_timer_is_not_quiescent(engine, node, timeouts, stuck_le
     graph = explore(System(Sleeper, 2, {node: "red"}, timeouts=timeouts), engine=engine)
     assert [len(run) for run in graph.stuck] == stuck_lengths
     # Termination rechecks quiescence, which would hide a false positive from `stuck`.
-    assert len(list(graph._scanner.iter_quiescent_states())) == len(stuck_lengths)
+    assert len(list(graph._analysis.scanner.iter_quiescent_states())) == len(stuck_lengths)
 
 
 @pytest.mark.parametrize("engine", ["python", "compiled"])
@@ -131,7 +131,7 @@ def test_state_limit_is_exact_and_resumable(engine):
         assert len(graph) == limit and not graph.complete
         is_expanded = [all(successor in graph for _, successor in system.successors(c)) for c in graph]
         frontier = is_expanded.index(False)
-        assert graph._expanded == frontier
+        assert graph._analysis.expanded == frontier
         assert graph.explored_depth == len(graph.run_to(list(graph)[frontier]))
         assert all(valency(graph, c) in (None, full.valency(c)) for c in graph)
         assert len(graph.resume(max_states=limit + 1)) == limit + 1
@@ -239,7 +239,7 @@ def test_compiled_engine_stops_on_violation(monkeypatch):
     system = System(protocols.MajorityVote, 3, PROPOSALS)
     full = explore(system, properties=[AtMostTwoVotes()], engine="python")
     graph = explore(system, properties=[AtMostTwoVotes()], engine="compiled", stop_on_violation=True)
-    assert len(graph) < len(full) and graph._search.stop_reason == "violation"
+    assert len(graph) < len(full) and graph._analysis.state.stop_reason == "violation"
     assert f"stopped after {len(graph)} configurations" in str(graph)
     assert lengths(graph.violations) == lengths(full.violations)
 

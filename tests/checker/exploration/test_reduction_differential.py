@@ -8,7 +8,7 @@ import random
 import pytest
 
 from consensus_lab import Message, Node, ProtocolError, Run, System, every_step, explore, leads_to, never, sometimes
-from consensus_lab.checker.exploration.reductions import ignored_messages
+from consensus_lab.checker.exploration import ignored_messages
 from consensus_lab.model.properties import CONSENSUS
 from tests.model.small import examples
 
@@ -147,7 +147,7 @@ def assert_claims_are_true(graph, full):
     """Assert that an unfinished search claims nothing that the complete, unreduced search contradicts."""
     for result in graph.results:
         assert result.status in ("inconclusive", full.results[result.name].status)
-    found, covered = get_lengths(graph), len(graph._start) + (graph.explored_depth or 0)
+    found, covered = get_lengths(graph), len(graph._analysis.start) + (graph.explored_depth or 0)
     for name, length in get_lengths(full).items():
         assert found.get(name) == length if length <= covered else found.get(name, length) == length
 
@@ -172,7 +172,7 @@ def _compare_searches(start, rng):
     if "Assertion" in full.violations:
         for engine in "python", "compiled":
             graph = search(engine=engine)
-            if graph._search.stop_reason == "settled":  # every property was violated before a handler failed
+            if graph._analysis.state.stop_reason == "settled":  # every property was violated before a handler failed
                 graph.resume(max_states=MAX_STATES)
             assert len(graph.violations["Assertion"]) == len(full.violations["Assertion"])
     if not full.complete:

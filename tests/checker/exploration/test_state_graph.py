@@ -107,7 +107,7 @@ def test_report_confirms_termination():
 
 
 def test_skipped_cycle_check_is_inconclusive(monkeypatch):
-    monkeypatch.setattr("consensus_lab.checker.exploration.state_graph.QUICK_CYCLE_STATES", 2)
+    monkeypatch.setattr("consensus_lab.checker.exploration.analysis.QUICK_CYCLE_STATES", 2)
     system = System(Pingpong, 2, {0: "red"})
     assert "rule out a livelock" in explore(system).results["Termination"].reason
     assert explore(system, seconds=600).results["Termination"].status == "violated"

@@ -12,7 +12,6 @@ from consensus_book.exercises.loop_guard import InfiniteLoopError
 from consensus_book.exercises.outcome import Check, Outcome
 from consensus_lab.checker.exploration.engine.bounds import MAX_SECONDS, Deadline
 from consensus_lab.checker.exploration.explore import explore
-from consensus_lab.checker.exploration.report import find_blocked_run
 from consensus_lab.checker.exploration.state_graph import StateGraph
 from consensus_lab.checker.fuzzing.fuzz import fuzz
 from consensus_lab.checker.results import Report, Result
@@ -225,7 +224,7 @@ def _explain_failure(search: CaseSearch) -> Outcome:
         if goal.name in search.graph.violations:
             return _explain_unreachable(search, goal)
     for prop in case.properties:
-        if not report[prop.name] and (run := find_blocked_run(search.graph, prop)) is not None:
+        if not report[prop.name] and (run := search.graph.find_blocked_run(prop)) is not None:
             budget = f"at most {format_count(case.timeouts, 'timeout')}" if case.timeouts else "no timeouts"
             why = f"This case requires {prop.name} with {budget}, but the run shown ends up waiting for a timer."
             return Outcome("unreachable", NO_PROGRESS, why, report, case.properties, {"A run that stalls": run})

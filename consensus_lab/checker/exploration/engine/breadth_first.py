@@ -1,63 +1,53 @@
-"""The inner loop of the Python engine: breadth-first search over encoded configurations."""
+"""The search loop of the Python engine: breadth-first search over encoded configurations."""
 
 import sys
+from contextlib import suppress
 from itertools import filterfalse, islice
-from typing import Literal
+from typing import cast
 
-from consensus_lab.checker.exploration.engine.bounds import OutOfTime, Progress
+from consensus_lab.checker.exploration.engine.bounds import Progress
+from consensus_lab.checker.exploration.engine.encoding import Parents
 from consensus_lab.checker.exploration.engine.property_search import ViolationMonitor
+from consensus_lab.checker.exploration.engine.search_state import SearchState
 from consensus_lab.checker.exploration.engine.successors import StateSpace
 from consensus_lab.model.errors import TooManyChoices
 
 MIN_OUTCOME_LIMIT = 1_000  # outcomes allowed per handler call, however small max_states is
 CHUNK_SIZE = 1_000  # configurations expanded between checks of the bounds
 REPORT_INTERVAL = 10_000  # configurations found between progress reports
-Parents = dict[int, int | None]  # key -> the key it was first reached from, in breadth-first order
-StopReason = Literal["interrupted", "time", "violation", "settled", "memory"] | None  # None: done or at max_states
 
 
 def search_breadth_first(
-    space: StateSpace,
-    parents: Parents,
-    expanded: int,
-    max_states: int,
-    progress: Progress | None,
-    monitor: ViolationMonitor | None = None,
-) -> tuple[Parents, int, StopReason]:
-    """Extend `parents`, whose first `expanded` entries are already expanded, to at most `max_states` encoded states.
+    state: SearchState, max_states: int, progress: Progress | None, monitor: ViolationMonitor | None
+) -> None:
+    """Expand the queued configurations, level by level, until none is left or `max_states` have been found.
 
-    After each chunk, `monitor` receives the expanded and the new states and may stop the search. Returns `parents`, the
-    new number of expanded states and the reason for stopping.
+    After each chunk, `monitor` receives the expanded and the new states and may stop the search.
     """
-    level, next_report = list(islice(parents, expanded, None)), REPORT_INTERVAL * (len(parents) // REPORT_INTERVAL + 1)
+    space, parents = state.space, cast(Parents, state.parents)
+    level, size = list(islice(parents, state.expanded, None)), min(CHUNK_SIZE, 1 + max_states // 100)
+    next_report = REPORT_INTERVAL * (len(parents) // REPORT_INTERVAL + 1)
     space.max_outcomes = max(max_states, MIN_OUTCOME_LIMIT)
-    size = min(CHUNK_SIZE, 1 + max_states // 100)
-    try:
+    with suppress(TooManyChoices):  # like reaching max_states
         while level:
             next_level = []
             for offset in range(0, len(level), size):
                 space.deadline.check()
                 chunk = level[offset : offset + size]
                 new = _expand(space, chunk, parents)
-                if len(parents) > max_states:
-                    done = chunk.index(_trim(parents, max_states))
-                    is_violated = monitor and monitor(chunk[:done], [key for key in new if key in parents])
-                    return parents, expanded + done, "violation" if is_violated else None
+                if is_full := len(parents) > max_states:
+                    chunk = chunk[: chunk.index(_trim(parents, max_states))]
+                    new = [key for key in new if key in parents]
                 next_level += new
-                expanded += len(chunk)
+                state.expanded += len(chunk)
                 if monitor and monitor(chunk, new):
-                    return parents, expanded, "violation"
+                    state.stop_reason = "violation"
+                if is_full or state.stop_reason:
+                    return
                 if progress and len(parents) >= next_report:
                     next_report = REPORT_INTERVAL * (len(parents) // REPORT_INTERVAL + 1)
-                    progress(len(parents), len(parents) - expanded)
+                    progress(len(parents), len(parents) - state.expanded)
             level = next_level
-    except KeyboardInterrupt:
-        return parents, expanded, "interrupted"
-    except OutOfTime:
-        return parents, expanded, "time"
-    except TooManyChoices:
-        return parents, expanded, None
-    return parents, expanded, None
 
 
 def _expand(space: StateSpace, keys: list[int], parents: Parents) -> list[int]:

@@ -21,6 +21,7 @@ from consensus_lab.model.system import System
 from consensus_lab.model.values import Value, type_signature
 
 Item = tuple[Any, ...]  # an in-flight message (sender, receiver, message, position) or a planned proposal (node, value)
+Parents = dict[int, int | None]  # key -> the key it was first reached from, in breadth-first order
 
 
 class Encoding:
@@ -103,6 +104,10 @@ class Encoding:
     def local(self, node: int, key: int) -> LocalState:
         """Return the local state of `node`."""
         return self._locals[node][key & self.state_masks[node]]
+
+    def list_locals(self, node: int) -> list[LocalState]:
+        """Return the local states of `node` that were seen so far."""
+        return list(self._codes[node])
 
     def item(self, bit: int) -> Item:
         """Return the in-flight message or planned proposal that a bit encodes."""

@@ -6,6 +6,7 @@ from functools import lru_cache, partial
 from itertools import filterfalse
 from typing import Any, cast
 
+from consensus_lab.checker.exploration.engine.property_reads import ReadsMessages, get_reads, restrict_view
 from consensus_lab.checker.exploration.engine.read_tracking import (
     METADATA,
     TrackedConfiguration,
@@ -13,7 +14,6 @@ from consensus_lab.checker.exploration.engine.read_tracking import (
     project,
 )
 from consensus_lab.checker.exploration.engine.successors import Memo, StateSpace
-from consensus_lab.checker.exploration.reductions.property_reads import ReadsMessages, get_reads, restrict_view
 from consensus_lab.model.configuration import Configuration
 from consensus_lab.model.errors import ProtocolError
 from consensus_lab.model.local_state import LocalState

@@ -2,15 +2,10 @@
 
 import sys
 
-from consensus_lab.checker.exploration.engine.bounds import OutOfTime, Progress
-from consensus_lab.checker.exploration.engine.breadth_first import (
-    MIN_OUTCOME_LIMIT,
-    Parents,
-    StopReason,
-    search_breadth_first,
-)
+from consensus_lab.checker.exploration.engine.bounds import Progress
+from consensus_lab.checker.exploration.engine.breadth_first import MIN_OUTCOME_LIMIT, search_breadth_first
 from consensus_lab.checker.exploration.engine.property_search import ViolationMonitor
-from consensus_lab.checker.exploration.engine.successors import StateSpace
+from consensus_lab.checker.exploration.engine.search_state import SearchState
 from consensus_lab.checker.exploration.engine.visited import CompiledGraph
 from consensus_lab.checker.exploration.engine.wasm_engine import BATCH_SIZE, FULL, MORE, MemoryFull, WasmEngine
 from consensus_lab.checker.exploration.engine.wasm_host import EngineUnavailable
@@ -23,68 +18,54 @@ REPORT_INTERVAL = 100_000  # configurations that the compiled engine finds betwe
 MONITOR_INTERVAL = 5_000  # configurations expanded between checks for a violation
 
 
-def advance(
-    space: StateSpace,
-    parents: Parents | CompiledGraph,
-    expanded: int,
-    max_states: int,
-    progress: Progress | None,
-    monitor: ViolationMonitor | None = None,
-    engine: str = "auto",
-) -> tuple[Parents | CompiledGraph, int, StopReason]:
-    """Continue a search like `search_breadth_first`, using the requested engine.
+def get_python_limit(state: SearchState, max_states: int, engine: str) -> int:
+    """Return the size up to which a search stays in Python on its way to `max_states`, or 0 if it is past that."""
+    threshold = SWITCH_THRESHOLD // 4 if state.space.reduction else SWITCH_THRESHOLD  # discarding is slow in Python
+    if engine == "python":
+        return max_states
+    if engine == "compiled" or isinstance(state.parents, CompiledGraph) or len(state.parents) >= threshold:
+        return 0
+    return threshold if max_states > 2 * threshold else max_states  # don't switch near the end
 
-    Once a search has moved to the compiled engine, it stays there.
-    """
-    if isinstance(parents, CompiledGraph):
-        parents.wasm.resume(expanded, max_states)
-        return parents, *_advance_compiled(parents.wasm, max_states, progress, monitor)
-    threshold = SWITCH_THRESHOLD // 4 if space.reduction else SWITCH_THRESHOLD  # discarding is slow in Python
-    if engine == "auto" and len(parents) < threshold:
-        limit = threshold if max_states > 2 * threshold else max_states  # don't switch near the end
-        parents, expanded, stop_reason = search_breadth_first(space, parents, expanded, limit, progress, monitor)
-        if stop_reason or expanded == len(parents) or max_states == limit:
-            return parents, expanded, stop_reason
-    if engine != "python":
+
+def search_compiled(
+    state: SearchState, max_states: int, progress: Progress | None, monitor: ViolationMonitor | None, engine: str
+) -> None:
+    """Continue like `search_breadth_first` in the compiled engine. If it can't start, `engine` "auto" uses Python."""
+    if isinstance(state.parents, CompiledGraph):
+        wasm = state.parents.wasm
+        wasm.resume(state.expanded, max_states)
+    else:
         try:
-            wasm = WasmEngine(space)
-            wasm.load(parents, expanded, max_states)
-            return CompiledGraph(wasm), *_advance_compiled(wasm, max_states, progress, monitor)
+            wasm = WasmEngine(state.space)
+            wasm.load(state.parents, state.expanded, max_states)
         except (EngineUnavailable, MemoryFull) as error:
             if engine == "compiled":
                 raise ProtocolError(f'engine="compiled": {error}') from None
-    return search_breadth_first(space, parents, expanded, max_states, progress, monitor)
-
-
-def _advance_compiled(
-    wasm: WasmEngine, max_states: int, progress: Progress | None, monitor: ViolationMonitor | None
-) -> tuple[int, StopReason]:
-    """Run the compiled engine, and return the number of expanded states and the reason for stopping."""
-    wasm.space.max_outcomes, stop_reason, status = max(max_states, MIN_OUTCOME_LIMIT), None, MORE
+            return search_breadth_first(state, max_states, progress, monitor)
+        state.parents = CompiledGraph(wasm)
+    state.space.max_outcomes, status = max(max_states, MIN_OUTCOME_LIMIT), MORE
     next_report = REPORT_INTERVAL * (len(wasm) // REPORT_INTERVAL + 1)
     try:
-        while status == MORE and not stop_reason:
-            wasm.space.deadline.check()
+        while status == MORE and not state.stop_reason:
+            state.space.deadline.check()
             first = wasm.expanded
             status = wasm.run("advance", MONITOR_INTERVAL if monitor else BATCH_SIZE)
             if status == FULL:
-                stop_reason = "memory"
+                state.stop_reason = "memory"
             elif monitor and monitor(*_read_unchecked_keys(wasm, monitor, first)):
-                stop_reason = "violation"
+                state.stop_reason = "violation"
             found = len(wasm)
             if progress and found >= next_report:
                 next_report = found - found % REPORT_INTERVAL + REPORT_INTERVAL
                 progress(found, found - wasm.expanded)
-    except KeyboardInterrupt:
-        stop_reason = "interrupted"
-    except OutOfTime:
-        stop_reason = "time"
-    except TooManyChoices:
+    except TooManyChoices:  # like reaching max_states
         pass
     except MemoryFull:
-        stop_reason = "memory"
-    wasm.call("end_search")
-    return wasm.expanded, stop_reason
+        state.stop_reason = "memory"
+    finally:
+        wasm.call("end_search")
+        state.expanded = wasm.expanded
 
 
 def _read_unchecked_keys(wasm: WasmEngine, monitor: ViolationMonitor, first: int) -> tuple[list[int], list[int]]:

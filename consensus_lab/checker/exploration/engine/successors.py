@@ -7,7 +7,7 @@ called once per local state and input.
 
 from collections.abc import Callable, Hashable, Iterator
 from functools import partial
-from typing import TYPE_CHECKING, Any, NamedTuple
+from typing import Any, NamedTuple, Protocol
 
 from consensus_lab.checker.exploration.engine.bounds import NO_DEADLINE
 from consensus_lab.checker.exploration.engine.encoding import Encoding, iter_bits
@@ -17,10 +17,6 @@ from consensus_lab.model.faults import BUDGET_BY_EVENT
 from consensus_lab.model.handler_runner import Choices
 from consensus_lab.model.local_state import LocalState
 from consensus_lab.model.system import System
-
-if TYPE_CHECKING:
-    from consensus_lab.checker.exploration.engine.property_search import PropertySearch
-    from consensus_lab.checker.exploration.reductions.ignored_messages import IgnoredMessages
 
 CRASH, RESTART, TIMEOUT, DROP = BUDGET_BY_EVENT  # the kinds of event that have budgets
 Trigger = int | HandlerCall  # the bit of a message or proposal, or a timeout or fault
@@ -44,6 +40,35 @@ class _Step(NamedTuple):
     consumed: int  # the bit of the message or proposal, if any
     flip: int
     sent: int
+
+
+class Reduction(Protocol):
+    """Removes messages from encoded states; see `ignored_messages`."""
+
+    def discard(self, key: int, before: int | None = None) -> int:
+        """Return `key` without its ignored messages, given the state `before` it."""
+        ...
+
+    def discard_verified(self, key: int) -> int:
+        """Like `discard`, but for a state that may be unreachable."""
+        ...
+
+    def find_ignored(self, inbox: int) -> int:
+        """Return the bits to discard from part of a state."""
+        ...
+
+
+class Bound(Protocol):
+    """Recognizes the encoded states that are cut off; see `constraint`."""
+
+    @property
+    def read_mask(self) -> int:
+        """The bits that `matches` may read."""
+        ...
+
+    def matches(self, key: int) -> bool:
+        """Return whether an encoded state is outside the bound."""
+        ...
 
 
 class Memo(dict):
@@ -76,9 +101,9 @@ class StateSpace(Encoding):
 
     Attributes
     ----------
-    reduction : IgnoredMessages or None
+    reduction : Reduction or None
         If set, it discards messages from every successor.
-    constraint : PropertySearch or None
+    constraint : Bound or None
         If set, the states that it matches are cut off: they have no successors.
     has_cut : bool
         Whether any state was cut off.
@@ -95,8 +120,8 @@ class StateSpace(Encoding):
     def __init__(self, system: System) -> None:
         super().__init__(system)
         self.max_outcomes: int | None = None
-        self.reduction: IgnoredMessages | None = None
-        self.constraint: PropertySearch | None = None
+        self.reduction: Reduction | None = None
+        self.constraint: Bound | None = None
         self.has_cut, self.deadline = False, NO_DEADLINE
         self.conflict_masks, self._step_cache = Memo(self.compute_conflict_mask), Memo(self._list_steps)
         self._reactions = [Memo(partial(self._react, i)) for i in system.nodes]

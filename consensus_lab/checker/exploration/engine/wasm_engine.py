@@ -17,7 +17,7 @@ from collections.abc import Iterator
 from functools import partial
 from struct import Struct
 
-from consensus_lab.checker.exploration.engine.breadth_first import Parents
+from consensus_lab.checker.exploration.engine.encoding import Parents
 from consensus_lab.checker.exploration.engine.successors import DROP, StateSpace, list_enabled_faults
 from consensus_lab.checker.exploration.engine.wasm_host import create_host
 from consensus_lab.model.errors import ProtocolError

@@ -38,6 +38,12 @@ class ReadsMessages(BaseException):  # not an Exception, so that the property ca
         super().__init__(f"{prop.name} reads the messages in flight")
         self.prop = prop
 
+    def mark(self, properties: tuple[Property, ...]) -> tuple[Property, ...]:
+        """Return `properties`, with the one that read messages replaced by a copy that is allowed to."""
+        marked = copy.copy(self.prop)
+        vars(marked)[MARK] = True
+        return tuple(marked if prop is self.prop else prop for prop in properties)
+
 
 class _HiddenNetwork:
     """A placeholder network that raises ReadsMessages on any access."""
@@ -91,6 +97,4 @@ def retry_on_message_read(properties: tuple[Property, ...], attempt: Callable[[t
         try:
             return attempt(properties)
         except ReadsMessages as error:
-            marked = copy.copy(error.prop)
-            vars(marked)[MARK] = True
-            properties = tuple(marked if prop is error.prop else prop for prop in properties)
+            properties = error.mark(properties)

@@ -3,7 +3,7 @@
 Discarding is optimistic, but everything that a reduced search visits is reachable: a discarded message is one that the
 network never delivers. Suppose that the search misses something. Then some run has a first delivery of a discarded
 message that has an effect. The reduced search covers that run up to the delivery, so it sees the receiver move from
-the state that ignored the message to the one that doesn't. `find_mistakes` looks for such moves. If there are any, the
+the state that ignored the message to the one that doesn't. `verify` looks for such moves. If there are any, the
 search keeps those messages and starts over.
 
 The same argument applies to the runs of any given length, so an unfinished search can be verified as far as it went.
@@ -37,6 +37,13 @@ def get_checkpoint(size: int) -> int:
     while checkpoint <= size:
         checkpoint *= CHECKPOINT_FACTOR
     return checkpoint
+
+
+class DiscardedByMistake(Exception):
+    """Some discarded messages have an effect later, so the search must keep them and start over."""
+
+    def __init__(self, messages: int) -> None:
+        self.messages = messages
 
 
 class IgnoredMessages:
@@ -86,8 +93,13 @@ class IgnoredMessages:
             key ^= bit if message & self._assumed.get(context, 0) else 0
         return key
 
-    def find_mistakes(self) -> int:
-        """Return the discarded messages that have an effect in some state that their receiver moved on to."""
+    @property
+    def has_discarded(self) -> bool:
+        """Whether there is anything to verify."""
+        return bool(self._assumed)
+
+    def verify(self) -> None:
+        """Raise DiscardedByMistake if a discarded message has an effect in a state that its receiver moved on to."""
         space, assumed, mistakes = self._space, self._assumed, 0
         moves = space.collect_moves() if assumed else []
         worklist = [*assumed]
@@ -103,7 +115,8 @@ class IgnoredMessages:
                         mistakes |= wrong
                         assumed[later] |= new ^ wrong
                         worklist.append(later)
-        return mistakes
+        if mistakes:
+            raise DiscardedByMistake(mistakes)
 
     def keep(self, messages: int) -> None:
         """Stop discarding `messages`. The search must then start over."""

@@ -1,1 +1,0 @@
-"""The message reduction, and the inference of when a property rules it out."""
