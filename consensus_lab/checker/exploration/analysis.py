@@ -4,8 +4,10 @@ from collections.abc import Iterator, Mapping, Sequence
 from functools import cached_property
 from itertools import chain, islice, takewhile
 from math import inf
+from typing import cast
 
 from consensus_lab.checker.exploration.engine.bounds import OUT_OF_TIME, Deadline, OutOfTime
+from consensus_lab.checker.exploration.engine.history import HistorySpace
 from consensus_lab.checker.exploration.engine.property_reads import (
     READS,
     Reads,
@@ -49,7 +51,6 @@ class Analysis:
         self.parents, self.expanded = (parents := state.parents), state.verified
         self.scanner = GraphScanner(self.space, parents, self.expanded) if isinstance(parents, dict) else parents
         self.complete, self.interrupted = self.expanded == len(parents), state.stop_reason == "interrupted"
-        self.complete &= all(other.complete or other.result.run for other in state.histories.values())
 
     @cached_property
     def stuck(self) -> tuple[Run, ...]:
@@ -91,10 +92,18 @@ class Analysis:
 
     def is_exercised(self, prop: Property) -> bool:
         """Return whether the premise of `prop` occurs in any configuration."""
+        if prop.needs_history:
+            return self.count_histories() > 0
         if any(evaluate(prop, prop.is_exercised, configuration) for configuration in self.start.configurations):
             return True
         keys = self._iter_distinct_states(get_reads(prop))
         return any(evaluate(prop, prop.is_exercised, restrict_view(prop, self.space.decode(key))) for key in keys)
+
+    def count_histories(self) -> int:
+        """Return the number of histories found that contain at least one response."""
+        space = cast(HistorySpace, self.space)
+        histories = map(space.list_records, self.scanner.distinct(space.history_mask))
+        return sum(any(record[0] == "return" for _, _, record in records) for records in histories)
 
     @cached_property
     def reach(self) -> Mapping[int, int]:
@@ -134,7 +143,8 @@ class Analysis:
 
     def _run_checks(self) -> Iterator[Result]:
         """Check the properties, cheapest first."""
-        yield from (search.result for search in self.state.histories.values())
+        if (report := self.state.history_report) is not None:
+            yield from (report[prop.name] for prop in self.properties if prop.needs_history)
         searches, violated = self.state.searches, self.state.violated_by_prefix
         yield from (Result.from_counterexample(prop, self.start) for prop in self.properties if prop.name in violated)
         remaining = [prop for prop in self.properties if prop.name in searches and prop.name not in violated]
@@ -162,7 +172,8 @@ class Analysis:
         """Group the encoded states by the part that `reads` names, and iterate over the first state in each group."""
         if reads == "decisions":
             return self.scanner.iter_distinct_outcomes()
-        keys = iter(self.parents) if reads == "messages" else self.scanner.distinct(~self.space.message_mask)
+        mask = self.space.history_mask if reads == "history" else ~self.space.message_mask
+        keys = iter(self.parents) if reads == "messages" else self.scanner.distinct(mask)
         return self.deadline.limit(keys)
 
     def _check_eventual(self, prop: Property) -> Result:

@@ -71,7 +71,7 @@ def explore(
         violate an invariant or trigger a `leads_to`. A `sometimes` must be satisfied at its end or later.
     engine : "auto", "python" or "compiled"
         The search implementation; both give the same answers. The compiled engine is faster, and needs a browser or
-        ``pip install wasmtime``. "auto" switches to it once the search is large.
+        ``pip install wasmtime``. "auto" switches to it once the search is large. `Linearizable` always uses Python.
 
     Returns
     -------
@@ -109,7 +109,7 @@ def explore(
     for constraint in constraints:
         if failure := check_property(constraint, start.last):
             raise ProtocolError(f"the search must start within its bound ({constraint}); {failure[1]}")
-    search = Search(start, (*properties, *constraints), reduce, stop_on_violation, engine)
+    search = Search(system.for_search(), start, (*properties, *constraints), reduce, stop_on_violation, engine)
     search.run(limit, seconds, progress)
     graph = StateGraph(search)
     if graph.interrupted:

@@ -5,6 +5,7 @@ from typing import Any
 
 from consensus_lab.checker.exploration.analysis import Analysis
 from consensus_lab.checker.exploration.engine.bounds import OUT_OF_TIME, OutOfTime
+from consensus_lab.checker.exploration.engine.history import HistorySpace
 from consensus_lab.checker.exploration.engine.successors import StateSpace
 from consensus_lab.checker.exploration.liveness import describe_blocked_timers
 from consensus_lab.checker.probing import Probe
@@ -38,23 +39,29 @@ def build_report(analysis: Analysis) -> Report:
             result if result.run else Result(result.name, "inconclusive", analysis.system, obstacle)
             for result in results
         )
+    is_whole = analysis.complete and not len(analysis.start)
+    notes = _describe_unused_handlers(analysis.space) if is_whole else ()
+    report = Report(results, analysis.system, _describe_coverage(analysis), notes, str(analysis.state.constraint or ""))
+    return report if analysis.state.history_report is None else report.with_violations(analysis.state.history_report)
+
+
+def _describe_coverage(analysis: Analysis) -> str:
+    """Say how many configurations or histories were checked."""
     size = format_count(len(analysis.parents), "configuration")
-    coverage = f"all {size} explored" if len(analysis.parents) > 1 else f"{size} explored"
-    if not analysis.complete:
+    if isinstance(analysis.space, HistorySpace):
+        count = format_count(analysis.count_histories(), "history", "histories")
+        coverage = f"all {count} checked" if analysis.complete else f"{count} checked"
+    elif analysis.complete:
+        coverage = f"all {size} explored" if len(analysis.parents) > 1 else f"{size} explored"
+    elif analysis.state.stop_reason == "settled":
+        coverage = f"stopped after {size} because every result was known"
+    elif depth := analysis.explored_depth:
+        coverage = f"stopped after {size}, covering every run of up to {format_count(depth, 'step')}"
+    else:
         coverage = f"stopped after {size}"
-        if analysis.state.stop_reason == "settled":
-            coverage += " because every result was known"
-        elif analysis.explored_depth:
-            coverage += f", covering every run of up to {format_count(analysis.explored_depth, 'step')}"
-    searches = [
-        f"{'all ' * search.complete}{format_count(search.histories, 'history', 'histories')} checked"
-        for search in analysis.state.histories.values()
-    ]
-    coverage = "; ".join(searches if 0 < len(searches) == len(results) else [coverage, *searches])
-    if len(analysis.start):
-        coverage += f", starting after step {len(analysis.start)}"
-    notes = _describe_unused_handlers(analysis.space) if analysis.complete and not len(analysis.start) else ()
-    return Report(results, analysis.system, coverage, notes, str(analysis.state.constraint or ""))
+    if analysis.state.history_report is not None:
+        return f"{coverage}; {analysis.state.history_report.coverage}"
+    return f"{coverage}, starting after step {len(analysis.start)}" if len(analysis.start) else coverage
 
 
 def _explain_tight_bound(analysis: Analysis) -> str:
@@ -88,7 +95,7 @@ def _describe_unused_handlers(space: StateSpace) -> tuple[str, ...]:
 
 def _build_result(analysis: Analysis, prop: Property) -> Result:
     result = analysis.checks[prop.name]
-    if result.run or prop.needs_history:
+    if result.run or prop.needs_history and analysis.state.history_report is not None:
         return result
     if prop.sometimes and analysis.has_every_run:
         return Result(prop.name, "violated", analysis.system, "never happens in any schedule")
@@ -110,6 +117,8 @@ def _explain_inconclusive(analysis: Analysis, prop: Property, known_obstacle: st
         return "never happens within the bound; loosen it"
     if analysis.ignores_timers or analysis.find_blocked_run(prop) is not None:
         return describe_blocked_timers(analysis.system)
+    if prop.needs_history and analysis.state.searches[prop.name].gave_up:
+        return "a history is too long to check; use fewer operations"
     return known_obstacle or ("" if analysis.is_exercised(prop) else prop.vacuous_reason)
 
 

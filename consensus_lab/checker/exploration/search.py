@@ -8,7 +8,6 @@ faster, and each is checked along the way.
 from collections.abc import Iterator
 from contextlib import contextmanager
 from functools import cached_property
-from typing import Any, cast
 
 from consensus_lab.checker.exploration.analysis import Analysis
 from consensus_lab.checker.exploration.engine.bounds import (
@@ -20,6 +19,8 @@ from consensus_lab.checker.exploration.engine.bounds import (
     raise_gc_threshold,
 )
 from consensus_lab.checker.exploration.engine.breadth_first import print_progress, search_breadth_first
+from consensus_lab.checker.exploration.engine.constraint import Constraint
+from consensus_lab.checker.exploration.engine.history import HistorySpace, find_recorders
 from consensus_lab.checker.exploration.engine.property_reads import READS, ReadsMessages, get_reads, require_known_reads
 from consensus_lab.checker.exploration.engine.property_search import ViolationMonitor
 from consensus_lab.checker.exploration.engine.search_state import SearchState
@@ -40,11 +41,14 @@ from consensus_lab.model.run import Run
 from consensus_lab.model.system import System
 
 HISTORY_TIME_SHARE = 0.6  # the fraction of the time limit for properties that need a history
-MAX_UNNEEDED_STATES = 50_000  # the initial size limit of a graph that no result depends on
 
 
 class Search:
     """A resumable search of the runs that extend `start`. See `explore` for the options.
+
+    A property that needs a history makes it part of the state. That multiplies the states, and the way to win them
+    back, discarding a client's stale requests, is unsound for liveness. So if there are other properties too, those
+    that need a history get a second `Search` of their own.
 
     Attributes
     ----------
@@ -53,10 +57,24 @@ class Search:
     """
 
     def __init__(
-        self, start: Run, conditions: tuple[Property, ...], reduce: bool, stop_on_violation: bool, engine: str
+        self,
+        system: System,
+        start: Run,
+        conditions: tuple[Property, ...],
+        reduce: bool,
+        stop_on_violation: bool,
+        engine: str,
     ) -> None:
         self._reduce, self._stop_on_violation, self._engine = reduce, stop_on_violation, engine
-        self._start_over(start.system.for_search(), start, conditions)
+        for_history = tuple(prop for prop in conditions if prop.needs_history or isinstance(prop, Constraint))
+        count = sum(prop.needs_history for prop in conditions)
+        self._tracks_history, self._history_search = count > 0 and for_history == conditions, None
+        if self._tracks_history:  # the compiled engine can't discard requests
+            self._stop_on_violation, self._engine = stop_on_violation or count == 1, "python"
+        elif count:
+            self._history_search = Search(system, start, for_history, reduce, stop_on_violation, engine)
+        self._has_all_histories = self._history_search is None
+        self._start_over(system, start, conditions)
 
     @raise_gc_threshold()
     def run(self, max_states: int, seconds: float | None, progress: bool | Progress) -> None:
@@ -69,8 +87,8 @@ class Search:
             state, system, remaining = self._state, self._state.space.system, deadline.remaining
             try:
                 with self._stop_at(Deadline(remaining and remaining / GRACE_FACTOR)):
-                    if self._search_histories(max_states, seconds) and not state.is_prepared:
-                        max_states = min(max_states, MAX_UNNEEDED_STATES)
+                    if self._history_search:
+                        self._search_histories(self._history_search, max_states, seconds)
                     self._prepare()
                     monitor, limit = state.monitor if self._stops_early else None, 0
                     while limit := self._get_next_limit(limit, max_states):
@@ -103,8 +121,8 @@ class Search:
 
     def _start_over(self, system: System, start: Run, conditions: tuple[Property, ...]) -> None:
         """Replace the state by that of a new search."""
-        space = StateSpace(system)
-        self._reduction = IgnoredMessages(space)
+        space = HistorySpace(system, start) if self._tracks_history else StateSpace(system)
+        self._reduction = IgnoredMessages(space, find_recorders(system) if self._tracks_history else ())
         if self._reduce and can_discard_messages(system) and "messages" not in map(get_reads, conditions):
             space.reduction = self._reduction
         self._state, self._stops_early = SearchState(space, start, conditions), True
@@ -160,23 +178,21 @@ class Search:
         can_fail = any(not prop.sometimes for prop in state.properties)
         return can_fail and all(Analysis(state, (prop,), state.space.deadline).is_settled() for prop in cheapest_first)
 
-    def _search_histories(self, max_states: int, seconds: float | None) -> bool:
-        """Check the properties that need a history, and return whether that leaves nothing else to check."""
-        state = self._state
-        properties = [cast(Any, prop) for prop in state.properties if prop.needs_history]
-        for prop in properties:
-            if prop.name not in state.histories:
-                state.histories[prop.name] = prop.create_search(
-                    state.space.system, state.start, self._reduce, state.constraint
-                )
-            deadline = Deadline(seconds and HISTORY_TIME_SHARE * seconds / len(properties))
-            state.histories[prop.name].resume(max_states, deadline)
-        is_violated = any(search.result.run for search in state.histories.values())
-        return self._stop_on_violation and is_violated or 0 < len(properties) == len(state.properties)
+    def _search_histories(self, search: "Search", max_states: int, seconds: float | None) -> None:
+        """Continue the `search` for the properties that need a history, and give its results to this one."""
+        if not self._has_all_histories:
+            search.run(max_states, seconds and HISTORY_TIME_SHARE * seconds, False)
+            self._has_all_histories = search.analysis.complete or all(result.run for result in search.report)
+        self._state.history_report = search.report
+        if search.analysis.interrupted:
+            raise KeyboardInterrupt
+        if self._stop_on_violation and self._stops_early and search.report.counterexamples:
+            self._state.stop_reason = "violation"
 
     def _analyze(self, deadline: Deadline) -> None:
         """Set `analysis`. Build the report now if time is limited, or if a user's property may raise an error."""
         self.analysis = analysis = Analysis(self._state, self._state.properties, deadline)
+        analysis.complete &= self._has_all_histories
         vars(self).pop("report", None)
         has_custom = any(type(prop).__module__ != Property.__module__ for prop in self._state.conditions)
         try:

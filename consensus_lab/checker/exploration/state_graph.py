@@ -303,7 +303,9 @@ class StateGraph(ReportDisplayMixin):
         return f"search stopped at {len(self):,} configurations; {advice}"
 
     def _find_key(self, configuration: Configuration) -> int:
-        return self._space.reduce_verified(self._space.encode(configuration))
+        """Return the encoded state of a configuration, with the first history that leads to it if there are any."""
+        key, history = self._space.reduce_verified(self._space.encode(configuration)), self._space.history_mask
+        return next((other for other in self._parents if other & ~history == key), key) if history else key
 
     def _require_key(self, configuration: Configuration) -> int:
         require_type(configuration, Configuration, "use graph.system.initial() or run.last")

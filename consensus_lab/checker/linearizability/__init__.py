@@ -1,6 +1,6 @@
 """Check that a system's clients observe a linearizable history, in one run or in all of them."""
 
-from consensus_lab.checker.linearizability.history_search import Linearizable
+from consensus_lab.checker.linearizability.linearizable import Linearizable
 from consensus_lab.checker.linearizability.linearization import Operation, extract_history, linearize
 
 __all__ = ["Linearizable", "Operation", "extract_history", "linearize"]

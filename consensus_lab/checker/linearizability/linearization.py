@@ -7,7 +7,7 @@ operation that returned before another was called comes first.
 """
 
 from collections import defaultdict
-from collections.abc import Callable, Hashable, Iterable, Iterator, Sequence
+from collections.abc import Callable, Hashable, Iterable, Sequence
 from dataclasses import dataclass, field
 from functools import cached_property, partial
 from heapq import merge
@@ -16,14 +16,12 @@ from math import inf
 from operator import itemgetter
 from typing import Any, Protocol
 
+from consensus_lab.checker.exploration.engine.history import TimedRecord, list_records
 from consensus_lab.checker.linearizability.wing_gong import LinearizationSearch, find_minimal_conflict
 from consensus_lab.checker.results import Result
 from consensus_lab.model.errors import ProtocolError
-from consensus_lab.model.local_state import LocalState
 from consensus_lab.model.run import Run
-from consensus_lab.model.support.recording import Record
 from consensus_lab.model.support.text import format_count
-from consensus_lab.model.system import System
 from consensus_lab.model.values import freeze, show, thaw
 
 MAX_STATES = 1_000_000  # per object, before the search gives up
@@ -248,46 +246,7 @@ def extract_history(run: Run) -> tuple[Operation, ...]:
     return pair_operations(list_records(run), run.system.names)
 
 
-def find_recorders(system: System) -> list[int]:
-    """Return the nodes that record operations; raise ProtocolError if there are none."""
-    if recorders := [i for i, cls in enumerate(system.classes) if hasattr(cls, "diff_records")]:
-        return recorders
-    raise ProtocolError(
-        f"{system}: no node records operations, so there is no history to check; derive your client from "
-        "RecordingNode and call self.record_call(command) and self.record_return(result), or use the built-in Client"
-    )
-
-
-def diff_records(system: System, node: int, after: LocalState, before: LocalState | None = None) -> list[Record]:
-    """Return the calls and returns that `node` recorded between the states `before` and `after`.
-
-    If `before` is None, the node's default state is used.
-    """
-    cls: Any = system.classes[node]
-    states = (
-        dict(zip(cls.state_defaults, local.fields)) for local in (before or system.runner.default_state(node), after)
-    )
-    return list(cls.diff_records(*states))
-
-
-def list_records(run: Run) -> Iterator[tuple[float, int, Record]]:
-    """Yield (time, node, record) for each call and return in a run."""
-    states: dict[int, LocalState | None] = dict.fromkeys(find_recorders(run.system))
-    for step, configuration in enumerate(run.configurations):
-        records = []
-        for i, before in states.items():
-            if (after := configuration.local_states[i]) is not before:
-                records += [(i, record) for record in diff_records(run.system, i, after, before)]
-                states[i] = after
-        time, has_call = step, False
-        for index, (i, record) in enumerate(records):
-            if has_call and record[0] == "return":  # at equal times, returns would precede calls
-                time = step + index / 10 ** len(str(len(records)))
-            has_call |= record[0] == "call"
-            yield time, i, record
-
-
-def pair_operations(records: Iterable[tuple[float, int, Record]], names: Sequence[str]) -> tuple[Operation, ...]:
+def pair_operations(records: Iterable[TimedRecord], names: Sequence[str]) -> tuple[Operation, ...]:
     """Match the calls with their returns, given (time, node, record) in time order."""
     calls, returns = {}, {}
     for time, node, (kind, number, value) in records:

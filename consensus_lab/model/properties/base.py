@@ -84,7 +84,7 @@ class Property:
         Whether this is a reachability property; see `Sometimes`.
     needs_history : bool
         Whether the property depends on the order of past operations, like `Linearizable`. It then defines
-        `violation` and ``create_search`` instead of `check`.
+        `violation` and ``allows_history`` instead of `check`.
     vacuous_reason : str
         Why a check is inconclusive if no configuration satisfies `is_exercised`.
 

@@ -4,7 +4,7 @@ import random
 from collections.abc import Collection
 from typing import Any
 
-from consensus_lab.checker.linearizability.history_search import Linearizable
+from consensus_lab.checker.linearizability.linearizable import Linearizable
 from consensus_lab.model.errors import ProtocolError
 from consensus_lab.model.events import Event, without_choices
 from consensus_lab.model.properties import CONSENSUS, Property

@@ -8,9 +8,8 @@ import pytest
 from hypothesis import given, settings
 from hypothesis import strategies as st
 
-from consensus_lab import Crash, Node, ProtocolError, Run, System, exponential, simulate
+from consensus_lab import Crash, Node, ProtocolError, Run, System, explore, exponential, simulate
 from consensus_lab.checker.linearizability import Linearizable, Operation, extract_history, linearization, linearize
-from consensus_lab.checker.linearizability.history_search import HistorySearch
 from consensus_lab.checker.results import Result
 from consensus_lab.protocols.replication.clients import Answer, Client, Request
 from consensus_lab.protocols.state_machines import (
@@ -455,20 +454,24 @@ def make_small_system(servers, *commands):
 
 
 def search_histories(system, max_states=100_000):
-    search = HistorySearch(system, Run(system), Linearizable(RegisterMachine()))
-    return search, search.resume(max_states)
+    graph = explore(system, properties=[Linearizable(RegisterMachine())], max_states=max_states)
+    return graph, graph.results["Linearizable"]
+
+
+def count_histories(graph):
+    return int(graph.results.coverage.removeprefix("all ").split()[0])
 
 
 def test_every_history_of_one_server_is_linearizable():
-    search, result = search_histories(make_small_system([OneServer], (Write(1), Read()), Write(2)))
-    assert result and search.complete and result.run is None
-    assert search.histories > 10
+    graph, result = search_histories(make_small_system([OneServer], (Write(1), Read()), Write(2)))
+    assert result and graph.complete and result.run is None
+    assert count_histories(graph) > 10
 
 
 def test_history_search_finds_shortest_counterexample():
     system = make_small_system([AsyncReplica] * 2, Write(1), (Read(), Read()))
-    search, result = search_histories(system)
-    assert result.status == "violated" and not search.complete
+    graph, result = search_histories(system)
+    assert result.status == "violated" and not graph.complete
     assert result.run.check([Linearizable(RegisterMachine())])["Linearizable"].step == len(result.run)
     runs = (simulate(system, seed, delay=exponential(1.0)) for seed in range(300))
     violations = [result for run in runs for result in run.check([Linearizable(RegisterMachine())]).values()]
@@ -476,8 +479,8 @@ def test_history_search_finds_shortest_counterexample():
 
 
 def test_equivalent_histories_are_counted_once():
-    search, result = search_histories(make_small_system([OneServer], Read(), Read()))
-    assert search.histories == len(
+    graph, result = search_histories(make_small_system([OneServer], Read(), Read()))
+    assert count_histories(graph) == len(
         {
             h
             for run in enumerate_runs(make_small_system([OneServer], Read(), Read()))
@@ -506,9 +509,23 @@ def generate_precedence_orders(run):
 
 
 def test_history_search_reports_limit():
-    search, result = search_histories(make_small_system([OneServer], (Write(1), Read()), Write(2)), max_states=20)
-    assert not result and not search.complete and result.run is None
-    assert result.summary.startswith("inconclusive: search incomplete") and search.configurations == 20
+    graph, result = search_histories(make_small_system([OneServer], (Write(1), Read()), Write(2)), max_states=20)
+    assert not result and not graph.complete and result.run is None
+    assert result.summary.startswith("inconclusive: search incomplete") and len(graph) == 20
+
+
+def test_history_that_is_too_long_is_inconclusive(monkeypatch):
+    monkeypatch.setattr(linearization, "MAX_STATES", 1)
+    _, result = search_histories(make_small_system([OneServer], (Write(1), Read()), Write(2)))
+    assert result.summary == "inconclusive: a history is too long to check; use fewer operations"
+
+
+def test_graph_of_histories_accepts_plain_configurations():
+    system = make_small_system([OneServer], Write(1), Read())
+    plain = explore(system, reduce=False)
+    graph = explore(system, properties=[Linearizable(RegisterMachine())], reduce=False)
+    assert set(graph) == set(plain) and len(graph) > len(plain)
+    assert all(len(graph.run_to(c)) == len(plain.run_to(c)) for c in plain)
 
 
 class Cell:

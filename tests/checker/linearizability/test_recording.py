@@ -5,12 +5,23 @@ from random import Random
 
 import pytest
 
-from consensus_lab import Crash, Node, Propose, ProtocolError, RecordingNode, Run, System, explore, fuzz, verdict
+from consensus_lab import (
+    Crash,
+    Node,
+    Propose,
+    ProtocolError,
+    RecordingNode,
+    Run,
+    System,
+    always,
+    explore,
+    fuzz,
+    verdict,
+)
 from consensus_lab.checker import Linearizable, extract_history
-from consensus_lab.checker.linearizability.history_search import HistorySearch
 from consensus_lab.protocols import Coordinator, Read, RegisterMachine, Write
 from tests.checker.linearizability.abd import AbdClient, QuorumClient, build_system
-from tests.model.small import examples
+from tests.model.small import Spy, examples
 
 PROPERTIES = [Linearizable(RegisterMachine())]
 
@@ -134,10 +145,44 @@ def build_random_system(seed):
 def test_discarding_stale_messages_preserves_histories():
     savings = 0
     for seed in range(examples(30)):
-        start = Run(build_random_system(seed))
-        reduced, full = (HistorySearch(start.system, start, Linearizable(Echo()), reduce) for reduce in (True, False))
-        for search in reduced, full:
-            search.resume(10**6)
-        assert reduced.complete and reduced.histories == full.histories, seed
-        savings += full.configurations - reduced.configurations
+        system = build_random_system(seed)
+        reduced, full = (explore(system, properties=[Linearizable(Echo())], reduce=reduce) for reduce in (True, False))
+        assert reduced.complete and reduced.results.coverage == full.results.coverage, seed
+        savings += len(full) - len(reduced)
     assert savings > 0
+
+
+@pytest.mark.parametrize("engine", ["python", "compiled"])
+def test_other_properties_are_checked_without_histories(engine):
+    system, other = build_random_system(1), always(lambda c: c[0].phase <= 2, "Other")
+    alone = [explore(system, properties=[prop], engine=engine).results for prop in (other, Linearizable(Echo()))]
+    both = explore(system, properties=[other, Linearizable(Echo())], engine=engine).results
+    assert both and both.coverage == "; ".join(report.coverage for report in alone)
+
+
+@pytest.mark.parametrize("others", [[], [always(lambda c: True, "Other")]])
+def test_search_of_histories_resumes_after_interrupt(others):
+    calls = Spy()
+
+    class Interrupting(Echo):
+        def apply(self, state, command):
+            calls.append(command)
+            if len(calls) == 1:
+                __import__("signal").raise_signal(2)
+            return None, None
+
+    with pytest.raises(KeyboardInterrupt) as caught:
+        explore(build_random_system(1), properties=[Linearizable(Interrupting()), *others])
+    graph = caught.value.result
+    assert "search interrupted" in graph.results["Linearizable"].reason and not graph.complete
+    assert str(graph.resume()) == str(explore(build_random_system(1), properties=[Linearizable(Echo()), *others]))
+
+
+@pytest.mark.parametrize("others", [[], [always(lambda c: True, "Other")]])
+def test_search_of_histories_reports_a_failing_handler(others):
+    class Failing(Scripted):
+        def propose(self, script):
+            assert not script
+
+    graph = explore(System(Failing, 1, {0: [Read()]}), properties=[*PROPERTIES, *others])
+    assert len(graph.violations["Assertion"]) == 1 and graph.results["Linearizable"].status == "inconclusive"

@@ -42,7 +42,6 @@ class Encoding:
         self.all_budgets_mask = self._next_bit - 1
         self.inbox_masks = [0 for _ in system.nodes]
         self.state_masks = [0 for _ in system.nodes]  # the part of an inbox that is the local state
-        self._state_bits = [[] for _ in system.nodes]  # the individual bits of each state mask
         self._crash_bits = [0 for _ in system.nodes]  # only allocated if broadcasts are not atomic
         self._codes = [{} for _ in system.nodes]  # local state -> its bits
         self._locals = [{} for _ in system.nodes]  # the inverse of _codes
@@ -54,6 +53,7 @@ class Encoding:
         self._compacted = {}  # cache for _compact
         self._renumbered = {}  # cache for renumber
         self.message_mask = self.proposal_mask = self.ready_mask = 0  # ready: proposals and queue heads
+        self.history_mask = 0  # see `history`
         self._values = {}  # (decided value, type signature) -> bit
         self._decision_bits = [{} for _ in system.nodes]  # bits of a local state -> bits of the values decided
 
@@ -138,13 +138,10 @@ class Encoding:
         """Return the bits for a local state of `node`, allocating them if needed."""
         code = self._codes[node].get(local)
         if code is None:
-            index, digits = len(self._codes[node]), self._state_bits[node]
-            if index >> len(digits):
-                digit = self._allocate_bit(node)
-                self.state_masks[node] |= digit
-                digits.append(digit)
-            code = sum(digit for position, digit in enumerate(digits) if index >> position & 1)
-            code |= 0 if local.up else self._crash_bits[node]
+            number, crashed = len(self._codes[node]), self._crash_bits[node]
+            if number >> (self.state_masks[node] ^ crashed).bit_count():
+                self.state_masks[node] |= self._allocate_bit(node)
+            code = spell(number, self.state_masks[node] ^ crashed) | (0 if local.up else crashed)
             self._decision_bits[node][code] = sum({self._encode_decision(value) for value in local.decisions})
             self._locals[node][code] = local
             self._codes[node][local] = code
@@ -243,6 +240,11 @@ class Encoding:
             sender, to, message, _ = self._items[bit]
             new_bit = self._renumbered[bit, position] = self.encode_item((sender, to, message, position), to)
         return new_bit
+
+
+def spell(number: int, mask: int) -> int:
+    """Write a number in binary, using the bits of `mask` as its digits."""
+    return sum(digit for position, digit in enumerate(iter_bits(mask)) if number >> position & 1)
 
 
 def iter_bits(bits: int) -> Iterator[int]:

@@ -25,7 +25,8 @@ from consensus_lab.model.properties import (
     has_happened,
 )
 
-Reads = Literal["decisions", "nodes", "messages"]  # the decided and proposed values; also the nodes; everything
+# Cheapest first: the clients' operations; the decided and proposed values; those and the nodes; the whole configuration
+Reads = Literal["history", "decisions", "nodes", "messages"]
 READS: tuple[Reads, ...] = get_args(Reads)
 MARK = "_has_read_messages"  # an attribute of the copy
 T = TypeVar("T")
@@ -65,6 +66,8 @@ def get_reads(prop: Property) -> Reads:
     """Return what a property is known to read. A subclass of a consensus property may read more than its base."""
     if type(prop) in (Agreement, Validity):
         return "decisions"
+    if prop.needs_history:
+        return "history"
     return "messages" if MARK in vars(prop) else "nodes"
 
 
@@ -76,7 +79,7 @@ def restrict_view(prop: Property, configuration: Configuration) -> Configuration
 
 def require_known_reads(prop: Property, configuration: Configuration) -> None:
     """Evaluate a property with the network hidden, raising ReadsMessages the first time that it reads a message."""
-    if type(prop) in (Agreement, Validity, Termination) or MARK in vars(prop):
+    if type(prop) in (Agreement, Validity, Termination) or prop.needs_history or MARK in vars(prop):
         return
     view = restrict_view(prop, configuration)
     with suppress(ProtocolError):  # the check itself reports this

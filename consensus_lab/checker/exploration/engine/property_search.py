@@ -6,6 +6,7 @@ from functools import lru_cache, partial
 from itertools import filterfalse
 from typing import Any, cast
 
+from consensus_lab.checker.exploration.engine.history import HistorySpace
 from consensus_lab.checker.exploration.engine.property_reads import ReadsMessages, get_reads, restrict_view
 from consensus_lab.checker.exploration.engine.read_tracking import (
     METADATA,
@@ -28,7 +29,9 @@ class PropertySearches(dict):
     def __init__(self, space: StateSpace, properties: Sequence[Property]) -> None:
         self._arguments, decode = (space, properties), lru_cache(DECODE_CACHE_SIZE)(space.decode)
         for prop in properties:
-            if not (prop.eventual or prop.needs_history):
+            if prop.needs_history and isinstance(space, HistorySpace):
+                self[prop.name] = HistorySearch(space, prop)
+            elif not (prop.eventual or prop.needs_history):
                 self[prop.name] = (StepSearch if isinstance(prop, EveryStep) else PropertySearch)(space, prop, decode)
 
     def __reduce__(self) -> tuple[Any, ...]:
@@ -121,6 +124,23 @@ class StepSearch(PropertySearch):
         return is_violated
 
 
+class HistorySearch:
+    """A memoized test for states whose history violates a property, such as `Linearizable`."""
+
+    def __init__(self, space: HistorySpace, prop: Any) -> None:
+        self._space = space
+        self._answers = Memo(lambda history: prop.allows_history(space.list_records(history), space.system))
+
+    def matches(self, key: int) -> bool:
+        """Return whether the history of an encoded state violates the property."""
+        return self._answers[key & self._space.history_mask] is False
+
+    @property
+    def gave_up(self) -> bool:
+        """Whether some history was too long to check."""
+        return None in self._answers.values()
+
+
 class Projection:
     """A projection of encoded states onto the fields that a property has read so far."""
 
@@ -200,7 +220,7 @@ class ViolationMonitor:
         self.reads_messages = any(get_reads(prop) == "messages" for prop in properties)
         self.found: tuple[Property, Sequence[int]] | None = None  # a property, and a state or step that violates it
         self._space = space
-        safety = [prop for prop in properties if not (prop.eventual or prop.sometimes or prop.needs_history)]
+        safety = [prop for prop in properties if prop.name in searches and not prop.sometimes]
         self.step_searches = [(prop, searches[prop.name]) for prop in safety if isinstance(prop, EveryStep)]
         safety = [prop for prop in safety if not isinstance(prop, EveryStep)]
         self._node_searches = [(prop, searches[prop.name]) for prop in safety if get_reads(prop) == "nodes"]

@@ -7,6 +7,7 @@ from consensus_lab.checker.exploration.engine.encoding import Parents
 from consensus_lab.checker.exploration.engine.property_search import PropertySearch, PropertySearches, ViolationMonitor
 from consensus_lab.checker.exploration.engine.successors import StateSpace
 from consensus_lab.checker.exploration.engine.visited import CompiledGraph
+from consensus_lab.checker.results import Report
 from consensus_lab.model.properties import Property, add_assertion
 from consensus_lab.model.run import Run
 
@@ -36,6 +37,8 @@ class SearchState:
         Watches for the violations that stop the search.
     stop_reason : StopReason
         Why the search last stopped.
+    history_report : Report or None
+        The results of the properties that need a history, if they have a search of their own.
     """
 
     def __init__(self, space: StateSpace, start: Run, conditions: tuple[Property, ...]) -> None:
@@ -49,7 +52,7 @@ class SearchState:
         checked = (prop for prop in self.properties if len(start) and prop.name in self.searches and not prop.sometimes)
         self.violated_by_prefix = {prop.name for prop in checked if prop.violation(start)}
         self.stop_reason: StopReason = None
-        self.histories = {}
+        self.history_report: Report | None = None
         self.clear()
 
     def clear(self) -> None:
