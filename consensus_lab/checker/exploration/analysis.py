@@ -1,5 +1,6 @@
 """Check properties on the configurations that a search has visited, and build their counterexamples."""
 
+from collections import defaultdict
 from collections.abc import Iterator, Mapping, Sequence
 from functools import cached_property
 from itertools import chain, islice, takewhile
@@ -20,7 +21,7 @@ from consensus_lab.checker.exploration.engine.search_state import SearchState
 from consensus_lab.checker.exploration.engine.visited import GraphScanner
 from consensus_lab.checker.exploration.labeled_graph import LabeledGraph
 from consensus_lab.checker.exploration.liveness import MAX_CYCLE_STATES, check_liveness, may_have_cycle
-from consensus_lab.checker.exploration.quiescence import drain, find_shortest_schedules
+from consensus_lab.checker.exploration.quiescence import drain, iter_shortest_schedules
 from consensus_lab.checker.results import Result
 from consensus_lab.model.errors import DictOrderError, TooManyChoices
 from consensus_lab.model.events import Event
@@ -224,17 +225,19 @@ class Analysis:
 
     def _shorten_stuck_runs(self, runs: dict[int, Run], stuck_states: dict[int, list[int]]) -> None:
         """Replace stuck runs that end with deliveries of ignored messages by shorter ones, where possible."""
-        depths = {state: len(self.run_to(ends[0])) for state, ends in self.deadline.limit(stuck_states.items())}
-        candidates = [state for state, run in runs.items() if len(run) > depths[state]]
-        if not candidates:
-            return
-        ends = {end: state for state in candidates for end in stuck_states[state]}
-        max_events = max(len(runs[state]) for state in candidates)
-        start = next(iter(self.parents))
-        for end, events in find_shortest_schedules(self.space, start, ends, max_events, self.deadline).items():
-            run = self._drain(self._extend_start(events))
-            if len(run) < len(runs[ends[end]]) and self.system.is_quiescent(run.last):  # it may leave the graph
-                runs[ends[end]] = run
+        space, goals = self.space, defaultdict(dict)  # crashed nodes -> encoded state -> its key in `runs`
+        for state, ends in self.deadline.limit(stuck_states.items()):
+            if len(runs[state]) > len(self.run_to(ends[0])):
+                goals[runs[state].last.crashed] |= dict.fromkeys(ends, state)
+        for down, ends in goals.items():
+            max_events = max(len(runs[state]) for state in ends.values()) - len(self.start)
+            for end, events in iter_shortest_schedules(
+                space, next(iter(self.parents)), down, max_events, self.deadline
+            ):
+                if end in ends:
+                    run = self._drain(self._extend_start(events))
+                    if len(run) < len(runs[ends[end]]) and self.system.is_quiescent(run.last):  # it may leave the graph
+                        runs[ends[end]] = run
 
     def run_to(self, key: int, *later: int) -> Run:
         """Return a shortest run to an encoded state, which then continues through the `later` ones."""

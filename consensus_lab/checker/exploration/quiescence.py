@@ -1,23 +1,20 @@
 """Complete and shorten runs to quiescent states when the search discards ignored messages.
 
 On a reliable network, a run is not quiescent until those messages have been delivered too, so a shortest path in the
-reduced graph may not be a shortest run. Each edge therefore costs 1 plus the number of messages it discards, and
-Dijkstra's algorithm (1959, https://doi.org/10.1007/BF01386390) finds the cheapest path. Messages to nodes that end up
-crashed cost nothing, so each vertex pairs an encoded state with the set of nodes that will be down at the end.
+reduced graph may not be a shortest run. A breadth-first search finds one if it pauses for a step after each
+message that it discards. Messages to nodes that end up crashed are never delivered, so they cost no pause.
 """
 
-from collections.abc import Iterable
+from collections.abc import Collection, Iterable, Iterator
 
 from consensus_lab.checker.exploration.engine.bounds import Deadline
 from consensus_lab.checker.exploration.engine.successors import StateSpace
+from consensus_lab.checker.exploration.graph_algorithms import iter_shortest_paths
 from consensus_lab.model.configuration import Configuration
 from consensus_lab.model.events import Deliver, Drop, Envelope, Event
 from consensus_lab.model.properties import omit_delivered
 from consensus_lab.model.run import Run
 from consensus_lab.model.system import System
-
-Vertex = tuple[int, frozenset[int]]
-Tree = dict[Vertex, tuple[Vertex, Event] | None]  # each vertex's parent and the event that leads from it
 
 
 def drain(system: System, events: Iterable[Event], space: StateSpace | None = None) -> list[Event]:
@@ -59,47 +56,28 @@ def _find_noop_delivery(system: System, config: Configuration, space: StateSpace
     return None
 
 
-def find_shortest_schedules(
-    space: StateSpace, start: int, ends: Iterable[int], max_events: int, deadline: Deadline
-) -> dict[int, list[Event]]:
-    """Map each quiescent state in `ends` to a shortest schedule, if it needs fewer than `max_events` events.
+def iter_shortest_schedules(
+    space: StateSpace, start: int, down: Collection[int], max_events: int, deadline: Deadline
+) -> Iterator[tuple[int, list[Event]]]:
+    """Yield each encoded state that takes fewer than `max_events` events, nearest first, with a shortest schedule.
 
-    The final deliveries of discarded messages count toward the length but are not included.
+    The final deliveries of discarded messages count toward the length but are not included. Those to the nodes in
+    `down` don't count.
     """
-    goals = [(end, _get_crashed_nodes(space, end)) for end in ends]
-    parents = _run_dijkstra(space, start, goals, max_events, deadline)
-    return {goal[0]: _trace_schedule(parents, goal) for goal in goals if goal in parents}
 
+    def iter_edges(vertex: tuple[int, int]) -> Iterator[tuple[Event | None, tuple[int, int]]]:
+        deadline.check()
+        key, unpaid = vertex
+        if unpaid:
+            yield None, (key, unpaid - 1)
+            return
+        for event, whole in space.unreduced_steps(key):
+            successor = space.reduce(whole, key)
+            discarded = (whole ^ successor) & ~sum(space.inbox_masks[node] for node in down)
+            yield event, (successor, discarded.bit_count())
 
-def _get_crashed_nodes(space: StateSpace, key: int) -> frozenset[int]:
-    return frozenset(i for i in space.system.nodes if not space.local(i, key).up)
-
-
-def _run_dijkstra(space: StateSpace, start: int, goals: list[Vertex], max_events: int, deadline: Deadline) -> Tree:
-    """Return the parent of each vertex in a shortest-path tree, stopping once all goals are reached."""
-    sources = dict.fromkeys((start, down) for _, down in goals)
-    buckets, cost = [[] for _ in range(max_events)], dict.fromkeys(sources, 0)
-    parents, remaining, settled = dict.fromkeys(sources), set(goals), set()
-    buckets[0] = list(sources)
-    for distance, bucket in enumerate(buckets):
-        for vertex in deadline.limit(bucket):  # never grows during the loop, since every edge costs at least 1
-            if vertex in settled:
-                continue
-            settled.add(vertex)
-            remaining.discard(vertex)
-            for event, key, discarded in space.iter_weighted_steps(*vertex):
-                successor, total = (key, vertex[1]), distance + 1 + discarded
-                if total < cost.get(successor, max_events):
-                    cost[successor], parents[successor] = total, (vertex, event)
-                    buckets[total].append(successor)
-        if not remaining:
-            break
-    return {vertex: parent for vertex, parent in parents.items() if vertex in settled}
-
-
-def _trace_schedule(parents: Tree, vertex: Vertex) -> list[Event]:
-    events = []
-    while edge := parents[vertex]:
-        vertex, event = edge
-        events.append(event)
-    return events[::-1]
+    for (key, unpaid), path in iter_shortest_paths((start, 0), iter_edges):
+        if len(path) >= max_events:
+            return
+        if not unpaid:
+            yield key, [event for event in path if event is not None]

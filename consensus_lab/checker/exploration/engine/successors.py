@@ -20,6 +20,7 @@ from consensus_lab.model.system import System
 
 CRASH, RESTART, TIMEOUT, DROP = BUDGET_BY_EVENT  # the kinds of event that have budgets
 Trigger = int | HandlerCall  # the bit of a message or proposal, or a timeout or fault
+Delta = tuple[int, int]  # (flip, sent)
 Transition = tuple[int, int, Trigger, Choices]  # (flip, sent, trigger, choices)
 TransitionGenerator = Callable[[int, int], Iterator[Transition]]  # takes a node and its inbox
 
@@ -31,15 +32,6 @@ class LocalStep(NamedTuple):
     after: int
     consumed: int | None  # the message that this step removes from the network
     sent: list[int]
-
-
-class _Step(NamedTuple):
-    """A transition of one inbox, with its event."""
-
-    event: Event
-    consumed: int  # the bit of the message or proposal, if any
-    flip: int
-    sent: int
 
 
 class Reduction(Protocol):
@@ -91,7 +83,7 @@ def list_enabled_faults(local: LocalState, kind: str) -> list[HandlerCall]:
     return [(kind,)] if local.up == (kind == CRASH) else []
 
 
-def _compute_deltas(generate: TransitionGenerator, node: int, inbox: int) -> tuple[tuple[int, int], ...]:
+def _compute_deltas(generate: TransitionGenerator, node: int, inbox: int) -> tuple[Delta, ...]:
     """Return the distinct deltas of an inbox. Defined at module level so that graphs can be pickled."""
     return tuple(dict.fromkeys((flip, sent) for flip, sent, *_ in generate(node, inbox)))
 
@@ -170,9 +162,9 @@ class StateSpace(Encoding):
                 mask, memo = self.tables[index]
                 self.tables[index] = mask | bit, memo
 
-    def reduce(self, key: int) -> int:
+    def reduce(self, key: int, before: int | None = None) -> int:
         """Return a reachable encoded state without the messages that the reduction discards."""
-        return self.reduction.discard(key) if self.reduction else key
+        return self.reduction.discard(key, before) if self.reduction else key
 
     def reduce_verified(self, key: int) -> int:
         """Return the encoded state that represents `key` if the search has covered it. This calls no handlers."""
@@ -187,50 +179,28 @@ class StateSpace(Encoding):
 
     def successors(self, key: int) -> list[int]:
         """Return the encoded states reachable from `key` in one event."""
-        if self.is_cut(key):
-            return []
-        return self._apply_deltas(key, [delta for mask, memo in self.tables for delta in memo[key & mask]])
+        deltas = [] if self.is_cut(key) else [delta for mask, memo in self.tables for delta in memo[key & mask]]
+        keys, reduction = self._apply_deltas(key, deltas), self.reduction
+        return [reduction.discard(successor, key) for successor in keys] if reduction else keys
 
     def steps(self, key: int) -> list[tuple[Event, int]]:
         """Return each enabled event with the encoded state it leads to."""
-        steps = self._get_steps(key)
-        return [(step.event, successor) for step, successor in zip(steps, self._apply_steps(key, steps))]
+        steps, reduction = self.unreduced_steps(key), self.reduction
+        return [(event, reduction.discard(successor, key)) for event, successor in steps] if reduction else steps
 
-    def _get_steps(self, key: int) -> list[_Step]:
-        if self.is_cut(key):
-            return []
-        return [step for index, (mask, _) in enumerate(self.tables) for step in self._step_cache[index, key & mask]]
+    def unreduced_steps(self, key: int) -> list[tuple[Event, int]]:
+        """Like `steps`, but before the reduction discards any more messages."""
+        tables = () if self.is_cut(key) else enumerate(self.tables)
+        steps = [step for index, (mask, _) in tables for step in self._step_cache[index, key & mask]]
+        return list(zip([event for event, _ in steps], self._apply_deltas(key, [delta for _, delta in steps])))
 
-    def _apply_steps(self, key: int, steps: list[_Step]) -> list[int]:
-        return self._apply_deltas(key, [(flip, sent) for _, _, flip, sent in steps])
-
-    def _apply_deltas(self, key: int, deltas: list[tuple[int, int]]) -> list[int]:
-        conflicts, reduction = self.conflict_masks, self.reduction
-        keys = [(key ^ flip) | (self.add(key, sent) if key & conflicts[sent] else sent) for flip, sent in deltas]
-        return [reduction.discard(successor, key) for successor in keys] if reduction else keys
+    def _apply_deltas(self, key: int, deltas: list[Delta]) -> list[int]:
+        conflicts = self.conflict_masks
+        return [(key ^ flip) | (self.add(key, sent) if key & conflicts[sent] else sent) for flip, sent in deltas]
 
     def event(self, key: int, successor: int) -> Event:
         """Return an event that leads from `key` to `successor`."""
         return next(event for event, target in self.steps(key) if target == successor)
-
-    def iter_weighted_steps(self, key: int, down: frozenset[int]) -> Iterator[tuple[Event, int, int]]:
-        """Yield (event, successor, number of messages discarded) for each enabled event.
-
-        Messages to the nodes in `down` are not counted.
-        """
-        steps = self._get_steps(key)
-        successors = self._apply_steps(key, steps)
-        messages = self.message_mask & ~sum(self.inbox_masks[node] for node in down)  # `add` may allocate bits too
-        in_flight = (key & messages).bit_count()
-        for (event, consumed, _, sent), successor in zip(steps, successors):
-            yield (
-                event,
-                successor,
-                in_flight
-                + (sent & messages).bit_count()
-                - bool(consumed & messages)
-                - (successor & messages).bit_count(),
-            )
 
     def is_quiescent(self, key: int) -> bool:
         """Return whether no event other than a fault can happen, once a lossy network has lost its messages."""
@@ -279,19 +249,12 @@ class StateSpace(Encoding):
 
     # Transitions of a single node.
 
-    def _list_steps(self, table_and_inbox: tuple[int, int]) -> list[_Step]:
-        """Return the transitions of an inbox in one table."""
+    def _list_steps(self, table_and_inbox: tuple[int, int]) -> list[tuple[Event, Delta]]:
+        """Return the event and delta of each transition of an inbox in one table."""
         table, inbox = table_and_inbox
         i, generate = self._generators[table]
-        return [
-            _Step(
-                self.decode_event(i, trigger, choices),
-                trigger if isinstance(trigger, int) else trigger[1] if trigger[0] == DROP else 0,
-                flip,
-                sent,
-            )
-            for flip, sent, trigger, choices in generate(i, inbox)
-        ]
+        transitions = generate(i, inbox)
+        return [(self.decode_event(i, trigger, choices), (flip, sent)) for flip, sent, trigger, choices in transitions]
 
     def _iter_unbudgeted_transitions(self, node: int, inbox: int) -> Iterator[Transition]:
         """Yield the transitions of `node` that no budget limits."""
