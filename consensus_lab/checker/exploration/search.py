@@ -36,7 +36,7 @@ from consensus_lab.checker.exploration.ignored_messages import (
 from consensus_lab.checker.exploration.report import build_report
 from consensus_lab.checker.results import Report
 from consensus_lab.model.errors import DictOrderError, HandlerError
-from consensus_lab.model.properties import Assertion, Property
+from consensus_lab.model.properties import Agreement, Assertion, Property, Termination, Validity
 from consensus_lab.model.run import Run
 from consensus_lab.model.system import System
 
@@ -194,7 +194,7 @@ class Search:
         self.analysis = analysis = Analysis(self._state, self._state.properties, deadline)
         analysis.complete &= self._has_all_histories
         vars(self).pop("report", None)
-        has_custom = any(type(prop).__module__ != Property.__module__ for prop in self._state.conditions)
+        has_custom = any(type(prop) not in (Agreement, Validity, Termination) for prop in self._state.conditions)
         try:
             if has_custom or deadline.remaining is not None or analysis.interrupted:
                 self.report = build_report(analysis)
