@@ -172,10 +172,15 @@ class Analysis:
     def _iter_distinct_states(self, reads: Reads) -> Iterator[int]:
         """Group the encoded states by the part that `reads` names, and iterate over the first state in each group."""
         if reads == "decisions":
-            return self.scanner.iter_distinct_outcomes()
+            return iter(self._distinct_outcomes)
         mask = self.space.history_mask if reads == "history" else ~self.space.message_mask
         keys = iter(self.parents) if reads == "messages" else self.scanner.distinct(mask)
         return self.deadline.limit(keys)
+
+    @cached_property
+    def _distinct_outcomes(self) -> list[int]:
+        """The first state with each set of decided and proposed values. There are few, but finding them is slow."""
+        return list(self.scanner.iter_distinct_outcomes())
 
     def _check_eventual(self, prop: Property) -> Result:
         if not isinstance(prop, LeadsTo):

@@ -576,6 +576,7 @@ INLINE u32 advance_by(u32 W, u32 limit) {
     case 1: { enum { W = 1 }; call; break; } \
     case 2: { enum { W = 2 }; call; break; } \
     case 3: { enum { W = 3 }; call; break; } \
+    case 4: { enum { W = 4 }; call; break; } \
     default: { u32 W = width; call; break; } \
     }
 

@@ -28,7 +28,7 @@ class GraphScanner:
         return iter(self._parents) if mask == -1 else self._iter_distinct_by(lambda key: key & mask)
 
     def iter_distinct_outcomes(self) -> Iterator[int]:
-        """Iterate over encoded states, skipping any that match an earlier one on the bits in `mask`."""
+        """Iterate over encoded states, skipping any with the same decided and proposed values as an earlier one."""
         space = self._space
         return self._iter_distinct_by(lambda key: (space.decided(key), key & space.proposal_mask))
 
@@ -129,7 +129,7 @@ class CompiledGraph(Mapping):
         return self._scan("next_distinct")
 
     def iter_distinct_outcomes(self) -> Iterator[int]:
-        """Iterate over encoded states, skipping any that match an earlier one on the bits in `mask`."""
+        """Iterate over encoded states, skipping any with the same decided and proposed values as an earlier one."""
         if len(self.wasm.space.values) > MAX_VALUES:
             return GraphScanner(self.wasm.space, self, self.wasm.expanded).iter_distinct_outcomes()
         self.wasm.select(self.wasm.space.proposal_mask)
