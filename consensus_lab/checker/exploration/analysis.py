@@ -16,7 +16,6 @@ from consensus_lab.checker.exploration.engine.property_reads import (
     require_known_reads,
     restrict_view,
 )
-from consensus_lab.checker.exploration.engine.property_search import find_first_matches
 from consensus_lab.checker.exploration.engine.search_state import SearchState
 from consensus_lab.checker.exploration.engine.visited import GraphScanner
 from consensus_lab.checker.exploration.labeled_graph import LabeledGraph
@@ -152,15 +151,8 @@ class Analysis:
         steps = [prop for prop in remaining if isinstance(prop, EveryStep)]
         invariants = [prop for prop in remaining if prop not in steps]
         for reads in READS:
-            if group := {prop.name: prop for prop in invariants if get_reads(prop) == reads}:
-                states = self._iter_distinct_states(reads)
-                for name, key in find_first_matches(self.space, searches, states, [*group.values()]):
-                    prop, run = group.pop(name), self.run_to(key)
-                    if prop.sometimes:
-                        yield Result(name, "holds", self.system, f"reachable in {format_count(len(run), 'step')}", run)
-                    else:
-                        yield Result.from_counterexample(prop, run)
-                yield from (Result(name, "holds", self.system) for name in group)
+            if group := [prop for prop in invariants if get_reads(prop) == reads]:
+                yield from self._check_states(group, self._iter_distinct_states(reads))
         for prop in steps:
             step = searches[prop.name].find_violation(self.deadline.limit(islice(self.parents, self.expanded)))
             if step:
@@ -168,6 +160,22 @@ class Analysis:
             else:
                 yield Result(prop.name, "holds", self.system)
         yield from (self._check_eventual(prop) for prop in self.properties if prop.eventual)
+
+    def _check_states(self, properties: list[Property], keys: Iterator[int]) -> Iterator[Result]:
+        """Check invariants and `sometimes` properties in one pass, which finds the first match of each."""
+        for key in keys:
+            for prop in [*properties]:
+                if not self.state.searches[prop.name].matches(key):
+                    continue
+                properties.remove(prop)
+                run = self.run_to(key)
+                if prop.sometimes:
+                    yield Result(prop.name, "holds", self.system, f"reachable in {format_count(len(run), 'step')}", run)
+                else:
+                    yield Result.from_counterexample(prop, run)
+            if not properties:
+                return
+        yield from (Result(prop.name, "holds", self.system) for prop in properties)
 
     def _iter_distinct_states(self, reads: Reads) -> Iterator[int]:
         """Group the encoded states by the part that `reads` names, and iterate over the first state in each group."""

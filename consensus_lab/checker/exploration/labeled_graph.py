@@ -8,6 +8,7 @@ from typing import Any, Self
 
 from consensus_lab.checker.exploration.engine.bounds import NO_DEADLINE, Deadline
 from consensus_lab.checker.exploration.engine.successors import StateSpace
+from consensus_lab.checker.exploration.engine.visited import propagate_bits
 from consensus_lab.model.configuration import Configuration
 from consensus_lab.model.events import FAULTS, Event
 from consensus_lab.model.local_state import LocalState
@@ -125,15 +126,7 @@ class LabeledGraph:
             for event, successor in edges:
                 if successor != current and (faults or not isinstance(event, FAULTS)):
                     predecessors[successor].append(current)
-        worklist = [index for index, seed in enumerate(bits) if seed]
-        while worklist:
-            successor = worklist.pop()
-            successor_bits = bits[successor]
-            for current in predecessors[successor]:
-                new_bits = successor_bits & ~bits[current]
-                if new_bits:
-                    bits[current] |= new_bits
-                    worklist.append(current)
+        propagate_bits(bits, predecessors, [index for index, seed in enumerate(bits) if seed])
         return bits
 
     def find_possible_deciders(self) -> list[int]:

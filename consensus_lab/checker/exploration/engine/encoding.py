@@ -113,10 +113,6 @@ class Encoding:
         """Return the in-flight message or planned proposal that a bit encodes."""
         return self._items[bit]
 
-    def items(self, node: int, key: int) -> list[Item]:
-        """Return the messages and proposals waiting for `node`."""
-        return [self._items[bit] for bit in iter_bits(key & self.inbox_masks[node] & ~self.state_masks[node])]
-
     def decided(self, key: int) -> int:
         """Return the decided values as a bit set that indexes `values`."""
         bits = 0

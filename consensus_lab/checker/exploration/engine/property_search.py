@@ -184,35 +184,6 @@ class Projection:
         return size != self._size
 
 
-def _make_duplicate_filter(space: StateSpace) -> Callable[[int], bool]:
-    """Return a predicate that accepts only the first of any encoded states that differ just in their messages."""
-    seen = set()
-
-    def is_new(key: int) -> bool:
-        state = key & ~space.message_mask
-        if state in seen:
-            return False
-        seen.add(state)
-        return True
-
-    return is_new
-
-
-def find_first_matches(
-    space: StateSpace, known: PropertySearches, keys: Iterable[int], properties: Sequence[Property]
-) -> Iterator[tuple[str, int]]:
-    """Yield (property name, encoded state) for the first match of each property."""
-    searches, is_new = {prop.name: known[prop.name] for prop in properties}, _make_duplicate_filter(space)
-    names, others = [*searches], [prop.name for prop in properties if get_reads(prop) != "nodes"]
-    for key in keys:
-        for name in names if len(others) < len(names) and is_new(key) else others:
-            if name in searches and searches[name].matches(key):
-                del searches[name]
-                yield name, key
-        if not searches:
-            break
-
-
 class ViolationMonitor:
     """A callback that checks properties during the search, to implement `stop_on_violation`."""
 
@@ -225,13 +196,19 @@ class ViolationMonitor:
         safety = [prop for prop in safety if not isinstance(prop, EveryStep)]
         self._node_searches = [(prop, searches[prop.name]) for prop in safety if get_reads(prop) == "nodes"]
         self._other_searches = [(prop, searches[prop.name]) for prop in safety if get_reads(prop) != "nodes"]
-        self._is_new = _make_duplicate_filter(space)
+        self._seen = set()  # encoded states without their messages
         self._eventual = [prop for prop in properties if prop.eventual]
 
     def __call__(self, expanded: Iterable[int], new: Iterable[int]) -> bool:
         """Check the `new` states, and the steps and deadlocks of the `expanded` ones; return True on a failure."""
         self.found = self.found or next(self._find_violations(expanded, new), None)
         return self.found is not None
+
+    def _is_new(self, key: int) -> bool:
+        """Accept only the first of any encoded states that differ just in their messages."""
+        count = len(self._seen)
+        self._seen.add(key & ~self._space.message_mask)
+        return len(self._seen) > count
 
     def _find_violations(self, expanded: Iterable[int], new: Iterable[int]) -> Iterator[tuple[Property, Sequence[int]]]:
         for searches, keys in (self._other_searches, new), (self._node_searches, filter(self._is_new, new)):

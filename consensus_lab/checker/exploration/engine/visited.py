@@ -2,7 +2,7 @@
 
 from collections.abc import Callable, Hashable, Iterator, Mapping
 from itertools import islice
-from typing import NoReturn
+from typing import Any, NoReturn
 
 from consensus_lab.checker.exploration.engine.successors import StateSpace
 from consensus_lab.checker.exploration.engine.wasm_engine import BATCH_SIZE, FULL, MORE, MemoryFull, WasmEngine
@@ -25,7 +25,7 @@ class GraphScanner:
 
     def distinct(self, mask: int) -> Iterator[int]:
         """Iterate over encoded states, skipping any that match an earlier one on the bits in `mask`."""
-        return iter(self._parents) if mask == -1 else self._iter_distinct_by(lambda key: key & mask)
+        return self._iter_distinct_by(lambda key: key & mask)
 
     def iter_distinct_outcomes(self) -> Iterator[int]:
         """Iterate over encoded states, skipping any with the same decided and proposed values as an earlier one."""
@@ -68,15 +68,19 @@ class GraphScanner:
             else:
                 for successor in space.successors(key):
                     predecessors[successor].append(key)
-        worklist = [key for key, bits in reach.items() if bits]
-        while worklist:
-            successor = worklist.pop()
-            bits = reach[successor]
-            for key in predecessors[successor]:
-                if bits & ~reach[key]:
-                    reach[key] |= bits
-                    worklist.append(key)
+        propagate_bits(reach, predecessors, [key for key, bits in reach.items() if bits])
         return reach
+
+
+def propagate_bits(bits: Any, predecessors: Mapping[int, list[int]] | list[list[int]], worklist: list[int]) -> None:
+    """Add the `bits` of each vertex in `worklist` to those of every vertex that can reach it."""
+    while worklist:
+        successor = worklist.pop()
+        successor_bits = bits[successor]
+        for vertex in predecessors[successor]:
+            if successor_bits & ~bits[vertex]:
+                bits[vertex] |= successor_bits
+                worklist.append(vertex)
 
 
 class CompiledGraph(Mapping):
@@ -184,9 +188,6 @@ class _Reach(Mapping):
 
     def __iter__(self) -> Iterator[int]:
         return iter(self._visited)
-
-    def __contains__(self, key: object) -> bool:
-        return key in self._visited
 
     def __getitem__(self, key: int) -> int:
         index = self._wasm.find(key)
