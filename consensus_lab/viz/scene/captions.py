@@ -208,7 +208,7 @@ class Narrator:
         )
         tallies = [self.view_model.get_tally(step, i) for i in waiting]
         majority = self.run.system.n // 2 + 1
-        split = all(tally and max(map(tally.count, self.view_model.slots)) < majority for tally in tallies)
+        split = all(tally and max(map(tally.count, self.view_model.labels.slots)) < majority for tally in tallies)
         no_majority = "no value has a majority, " if split and none_decided else ""
         return capitalize(
             f"{no_majority}nothing more can happen, and {subject}{'' if none_decided else ' not'} decided"

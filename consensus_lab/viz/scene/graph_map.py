@@ -20,7 +20,8 @@ from consensus_lab.model.run import Run
 from consensus_lab.model.support.text import capitalize, format_count
 from consensus_lab.model.values import Value, show
 from consensus_lab.viz.scene.text import get_field_verbs, join_phrases
-from consensus_lab.viz.scene.view_model import RunViewModel, assign_color_slots
+from consensus_lab.viz.scene.value_labels import assign_color_slots
+from consensus_lab.viz.scene.view_model import RunViewModel
 
 MAX_POINTS = 3_000  # larger graphs are collapsed to one point per layer and category
 SWEEPS = 8  # passes of the barycenter heuristic
@@ -124,7 +125,7 @@ class GraphMap:
         decided = ["decided " + ", then ".join(map(show, local.decisions))] if local.decisions else []
         if decided or not local.up:
             return ", then ".join([*decided, *["crashed"] * (not local.up)])
-        if held := self._view_model.find_held_value(node, local):
+        if held := self._view_model.find_appearance(node, local).held:
             return f"{get_field_verbs(held.field)[1]} {held.label}"
         return "undecided" if self.system.classes[node].decides else "empty"
 

@@ -17,7 +17,8 @@ from consensus_lab.model.values import show
 from consensus_lab.protocols.raft.properties import FIGURE_3, is_raft
 from consensus_lab.viz._types import JsonObject
 from consensus_lab.viz.scene.captions import Narrator
-from consensus_lab.viz.scene.history import build_history, has_log
+from consensus_lab.viz.scene.history import build_history
+from consensus_lab.viz.scene.log_table import has_log
 from consensus_lab.viz.scene.printer import to_text
 from consensus_lab.viz.scene.text import get_field_verbs
 from consensus_lab.viz.scene.tracing import RunTracer
@@ -57,7 +58,7 @@ def build_scene(
         "network": system.network.name,
         "seed": run.seed,
         "names": list(view_model.names),
-        "values": [[text, slot] for text, slot in view_model.slots.items()],
+        "values": [[text, slot] for text, slot in view_model.labels.slots.items()],
         "nodes": [views.build(0, i) for i in system.nodes],
         "shown": _select_card_fields(view_model, steps),
         "steps": steps,
@@ -69,7 +70,7 @@ def build_scene(
         },
         "run": encode_run(run) | ({"manual_steps": sorted(manual_steps)} if manual_steps else {}),
     }
-    proposals = view_model.proposals if len(view_model.proposals) < len(view_model.slots) else None
+    proposals = view_model.labels.texts if len(view_model.labels.texts) < len(view_model.labels.slots) else None
     extras = {"code": tracer and tracer.code or None, "history": build_history(view_model), "proposals": proposals}
     return data | {name: part for name, part in extras.items() if part is not None}
 
@@ -251,7 +252,7 @@ def _list_valency_changes(view_model: RunViewModel) -> list[list[Any]] | None:
     """Return [step, values] for each step at which the valency changes, or None if it is never known."""
     rows, last = [], ()
     for k, values in enumerate(compute_valencies(view_model.run)):
-        texts = None if values is None else [text for text in view_model.slots if text in set(map(show, values))]
+        texts = None if values is None else [text for text in view_model.labels.slots if text in set(map(show, values))]
         if texts != last:
             rows.append([k, texts])
             last = texts

@@ -247,7 +247,7 @@ class RunTracer:
 
     def _instrument(self, function: FunctionType) -> Instrumented | None:
         module = str(function.__globals__.get("__name__"))
-        is_own = module.startswith("consensus_lab.protocols") or not self._runner.guard.is_library(module)
+        is_own = module.startswith("consensus_lab.protocols") or not self._runner.guard.shared.is_library(module)
         return instrument(function) if is_own else None
 
     def _add_listing(self, listing: Listing) -> dict[int, int]:

@@ -1,4 +1,8 @@
-"""Export a stage as a single self-contained HTML file."""
+"""Export a stage as a single self-contained HTML file.
+
+The page holds the widget's element, the text of each JavaScript module in ``window.consensusLab``, and ``mount.js``,
+which imports the modules from there. It has no Python, so only the recorded runs play.
+"""
 
 import re
 from base64 import b64decode
@@ -7,7 +11,10 @@ from urllib.parse import quote
 
 from consensus_lab.widgets.base import SHARED, BaseWidget, read_bundle, stylesheet_names
 
-MODULES = (SHARED, "stage", "inspector", "moves", "legend", "links", "export_menu", "svg_export", "presentation")
+MODULES = (  # in every page, in any order
+    SHARED, "stage", "inspector", "moves", "legend", "links", "export_menu", "svg_export", "presentation", "lazy_mount",
+)  # fmt: skip
+MOUNT_SETTINGS = '{"modules":{}}'  # in the book, this lists the URLs of modules; here there is nothing to fetch
 OPTIONAL_MODULES = {"code": "code", "annotation": "counterexample", "history": "history"}  # scene key -> module
 SVG_DATA_URL = re.compile(r'"data:image/svg\+xml;base64,([\w+/=]+)"')
 PAGE = """<!doctype html>
@@ -33,20 +40,28 @@ def _percent_encode_svg(match: re.Match[str]) -> str:
 
 
 def render_standalone_html(stage: BaseWidget) -> str:
-    """Return an HTML page containing a stage with its styles and scripts. It has no Python to execute."""
-    payload = {key: value for key, value in stage.static_payload.items() if key != "source"}
-    html = SVG_DATA_URL.sub(_percent_encode_svg, stage.render_html(payload))
-    scenes = [scene for entry in stage.payload["entries"] for branches in entry["seeds"] for scene in branches]
-    extra_modules = [module for key, module in OPTIONAL_MODULES.items() if any(key in scene for scene in scenes)]
-    modules = dict.fromkeys((*MODULES, stage.kind, *stage.needs, *extra_modules, "lazy_mount"))
+    """Return an HTML page containing a stage with its styles and scripts."""
+    payload = dict(stage.static_payload)  # the widget's data, for a page without a kernel
+    payload.pop("source", None)  # the protocol's code, which only the book's Python worker could run
+    own_modules = stage.kind, *stage.needs  # the widget's main module, and those that it starts with
+    modules = dict.fromkeys((*MODULES, *own_modules, *_list_optional_modules(stage)))  # no duplicates
     sources = ",".join(f"{name}:{_quote_js(read_bundle(f'{name}.js'))}" for name in modules)
     return PAGE.format(
         title=escape(repr(stage)),
-        style="".join(read_bundle(f"{name}.css") for name in stylesheet_names(stage.kind, *stage.needs)),
-        stage=html,
+        style="".join(read_bundle(f"{name}.css") for name in stylesheet_names(*own_modules)),
+        stage=SVG_DATA_URL.sub(_percent_encode_svg, stage.render_html(payload)),
         sources=_escape_script(f"{{{sources}}}"),
-        mount=read_bundle("mount.js").replace("SETTINGS", '{"modules":{}}'),
+        mount=read_bundle("mount.js").replace("SETTINGS", MOUNT_SETTINGS),
     )
+
+
+def _list_optional_modules(stage: BaseWidget) -> list[str]:
+    """Return the modules that some scene of the stage has a use for. A scene is one run, as JSON."""
+    keys: set[str] = set()
+    for entry in stage.payload["entries"]:  # one for each system or run that the stage was given
+        for scenes in entry["seeds"]:  # for each seed, the run and any branches of it
+            keys.update(*scenes)
+    return [module for key, module in OPTIONAL_MODULES.items() if key in keys]
 
 
 def _quote_js(text: str) -> str:

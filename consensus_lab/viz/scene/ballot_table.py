@@ -1,0 +1,111 @@
+"""Tabulate the Paxos ballots of a run: what each acceptor did with each one, and how it ended.
+
+::
+
+    ballot   A              B               C               outcome
+    1A       accepted red   promised        ignored         outbid
+    2C                      accepted blue   accepted blue   blue chosen
+
+Fields are recognized by name, so this also works for a reader's protocol. An acceptor keeps its promise in `promised`
+and its last vote in `accepted`, as a (ballot, value) pair. A value is *chosen* once a quorum has accepted it in one
+ballot, whether or not any node knows; see "Paxos made simple" (2001), section 2.2. A ballot is *outbid* once too many
+acceptors have promised a later one for that to happen. Quorums are majorities unless the class lists its `phase_2`.
+"""
+
+from collections import defaultdict
+from collections.abc import Iterator
+
+from consensus_lab.model.events import Deliver
+from consensus_lab.model.values import Value, sort_canonically
+from consensus_lab.protocols.quorums import has_quorum
+from consensus_lab.viz.scene.printer import NONE, Chip, to_box
+from consensus_lab.viz.scene.view_model import Cell, RunViewModel
+
+NO_PROMISE = -1  # lower than every row
+
+
+class BallotTable:
+    """The table for one run. Rows are in ascending order of ballots, so comparing rows compares ballots.
+
+    Attributes
+    ----------
+    acceptors : list of int
+        The node of each column, between the first column and the last.
+    ballots : list
+        The ballot of each row.
+    """
+
+    def __init__(self, view_model: RunViewModel) -> None:
+        self._view_model, classes = view_model, view_model.system.classes
+        self.acceptors = [i for i, cls in enumerate(classes) if cls.state_defaults.keys() & {"promised", "accepted"}]
+        self._first_steps = self._find_first_steps()
+        self.ballots = sort_canonically(self._first_steps)
+        self._rows = {ballot: row for row, ballot in enumerate(self.ballots)}
+        # What has happened so far, as `iter_cells` goes through the run:
+        self._promises = dict.fromkeys(self.acceptors, NO_PROMISE)  # acceptor -> row
+        self._votes: dict[int, dict[int, set[Value]]] = defaultdict(dict)  # row -> acceptor -> the values it accepted
+        self._chosen: dict[int, dict[Value, Chip]] = defaultdict(dict)  # row -> value -> how it is printed
+
+    def iter_cells(self) -> Iterator[Cell]:
+        """Go through the run once, and yield what the cells show at each step of an acceptor."""
+        for row, ballot in enumerate(self.ballots):
+            yield Cell(self._first_steps[ballot], row, 0, [self._print("ballot", ballot)])
+        for step, node, fields in self._view_model.iter_fields(self.acceptors):
+            column = self.acceptors.index(node) + 1
+            old_promise, promise = self._promises[node], self._rows.get(fields.get("promised"), NO_PROMISE)
+            self._promises[node] = promise
+            vote = fields.get("accepted")
+            if type(vote) is tuple and len(vote) == 2 and vote[0] in self._rows:
+                row, value = self._rows[vote[0]], vote[1]
+                self._record_vote(row, node, value)
+                yield Cell(step, row, column, [{"word": "accepted"}, self._print("value", value)])
+            if promise > old_promise and node not in self._votes[promise]:
+                yield Cell(step, promise, column, [{"word": "promised"}])
+            yield from self._iter_refusal(step, node, old_promise)
+            yield from self._iter_outcomes(step)
+
+    def _find_first_steps(self) -> dict[Value, int]:
+        """Return the step at which each ballot first appears, in a field or message field called `ballot`."""
+        records = self._view_model.run.message_records if self.acceptors else ()
+        uses = [(record.sent, getattr(record.envelope.message, "ballot", None)) for record in records]
+        uses += [(step, fields.get("ballot")) for step, _, fields in self._view_model.iter_fields(self.acceptors)]
+        first_steps: dict[Value, int] = {}
+        for step, ballot in uses:
+            if ballot and self._view_model.print_field("ballot", ballot) != NONE:  # not a placeholder for "none yet"
+                first_steps[ballot] = min(step, first_steps.get(ballot, step))
+        return first_steps
+
+    def _record_vote(self, row: int, node: int, value: Value) -> None:
+        self._votes[row].setdefault(node, set()).add(value)
+        if self._is_quorum({voter for voter, values in self._votes[row].items() if value in values}):
+            self._chosen[row][value] = self._print("value", value)
+
+    def _iter_refusal(self, step: int, node: int, promise: int) -> Iterator[Cell]:
+        """Yield "ignored" or "rejected" if in this step the acceptor turns down a ballot older than its promise."""
+        events = self._view_model.run.events
+        if step == 0 or not isinstance(event := events[step - 1], Deliver):
+            return
+        ballot, word = getattr(event.envelope.message, "ballot", None), self._view_model.find_stop(step)
+        if not word or ballot not in self._rows:
+            return
+        row, proposer = self._rows[ballot], events[self._first_steps[ballot] - 1].node
+        if row < promise and node not in self._votes[row] and node != proposer:  # a proposer only gets late replies
+            yield Cell(step, row, self.acceptors.index(node) + 1, [{"word": word}])
+
+    def _iter_outcomes(self, step: int) -> Iterator[Cell]:
+        """Yield the last cell of each row."""
+        column = len(self.acceptors) + 1
+        for row, ballot in enumerate(self.ballots):
+            if self._chosen[row]:
+                yield Cell(step, row, column, [*self._chosen[row].values(), {"word": "chosen"}])
+            elif self._first_steps[ballot] <= step:
+                willing = {node for node, promise in self._promises.items() if promise <= row}
+                can_be_chosen = self._is_quorum(willing | self._votes[row].keys())
+                yield Cell(step, row, column, [] if can_be_chosen else [{"word": "outbid"}])
+
+    def _is_quorum(self, nodes: set[int]) -> bool:
+        quorums = getattr(self._view_model.system.classes[self.acceptors[0]], "phase_2", ())
+        return has_quorum(quorums, nodes) if quorums else len(nodes) > len(self.acceptors) // 2
+
+    def _print(self, name: str, value: Value) -> Chip:
+        return to_box(self._view_model.print_field(name, value))

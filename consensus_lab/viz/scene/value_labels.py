@@ -1,0 +1,78 @@
+"""Give a label and a color to each value that a run proposes or decides, so that it looks the same everywhere."""
+
+import re
+from collections.abc import Collection, Iterator, Sequence
+
+from consensus_lab.model.events import Propose
+from consensus_lab.model.message import Message
+from consensus_lab.model.run import Run
+from consensus_lab.model.values import Value, show
+
+COLOR_SLOTS = {"red": 0, "blue": 1, "amber": 2, "violet": 3}  # positions in the palette
+FALLBACK_SLOT = 4  # shared by all remaining values once the palette is exhausted
+
+
+class ValueLabels:
+    """The labels and colors of the values of one run.
+
+    Attributes
+    ----------
+    texts : list of str
+        Every label, in the order of first use.
+    slots : dict of str to int
+        The palette position of each label.
+    indivisible : dict
+        The label of each value that is printed as one box, by (type, value). A command is printed field by field.
+    """
+
+    def __init__(self, run: Run) -> None:
+        self._labels: dict[tuple[bool, Value], str] = {}
+        for value in _iter_values(run):
+            self._labels.setdefault(_make_key(value), show(value))
+        pairs = [(value, text) for (_, value), text in self._labels.items()]
+        commands = [text for value, text in pairs if _is_command(value)]
+        self.texts = list(dict.fromkeys(self._labels.values()))
+        self.slots = assign_color_slots(self.texts, commands)
+        self.indivisible = {(type(value), value): text for value, text in pairs if text not in commands}
+
+    def get(self, value: Value) -> str | None:
+        """Return the label of a proposed or decided value, or None for any other value."""
+        try:
+            return self._labels.get(_make_key(value))
+        except TypeError:  # unhashable
+            return None
+
+
+def _make_key(value: Value) -> tuple[bool, Value]:
+    return isinstance(value, bool), value  # distinguish True from 1
+
+
+def _iter_values(run: Run) -> Iterator[Value]:
+    """Yield every planned, proposed and decided value of a run."""
+    yield from run.system.proposals.values()
+    yield from (event.value for event in run.events if isinstance(event, Propose))
+    for local in run.last.local_states:
+        yield from local.decisions
+
+
+def _is_command(value: Value) -> bool:
+    """Return whether a proposed value is a state machine's command, or a client's sequence of them."""
+    return isinstance(value[0] if isinstance(value, tuple) and value else value, Message)
+
+
+def assign_color_slots(texts: Sequence[str], commands: Collection[str] = ()) -> dict[str, int]:
+    """Map value labels to palette slots: color names get the matching slot, and other labels the next free one.
+
+    `commands` are neutral unless they name one color. The colors that they name become values too.
+
+    >>> assign_color_slots(["Ada", "Write red", "Read"], commands=["Write red", "Read"])
+    {'Ada': 1, 'Write red': 0, 'Read': 4, 'red': 0}
+    """
+    fixed, labels = dict(COLOR_SLOTS), list(texts)
+    for command in commands:
+        colors = [word for word in re.findall(r"\w+", command) if word in COLOR_SLOTS]
+        fixed.setdefault(command, COLOR_SLOTS[colors[0]] if len(colors) == 1 else FALLBACK_SLOT)
+        labels += colors
+    taken = {fixed[label] for label in labels if label in fixed}
+    free = (slot for slot in range(FALLBACK_SLOT) if slot not in taken)
+    return {label: fixed[label] if label in fixed else next(free, FALLBACK_SLOT) for label in dict.fromkeys(labels)}
