@@ -4,7 +4,7 @@ A search calls a property on copies of the nodes, in no particular order, and sk
 property must therefore remember nothing between calls.
 """
 
-from collections.abc import Callable, Generator, Iterable, Iterator
+from collections.abc import Callable, Generator, Iterator
 from contextlib import contextmanager, nullcontext
 from io import IOBase
 from typing import Any
@@ -28,15 +28,18 @@ class PropertyGuard(Guard):
 
     def __init__(self, prop: object) -> None:
         super().__init__([prop, type(prop), *filter(callable, vars(prop).values())])
+        for name, value in self.shared.objects:
+            if issubclass(type(value), Iterator) and not isinstance(value, IOBase):
+                raise ProtocolError(f"it uses {name}, an iterator, which the first check would use up; make it a list")
         # `type(envelope) is Vote` is never true, and only a stand-in for `type` can notice that mistake.
-        names = {name for function in self.functions for name in list_names(function.__code__)}
+        names = {name for function in self.shared.functions for name in list_names(function.__code__)}
         has_envelopes = "in_flight" in names or type(prop).__name__ == "EveryMessage"
         is_suspect = "type" in names and has_envelopes and "Envelope" not in names
-        self._namespaces = [function.__globals__ for function in self.functions] if is_suspect else []
+        self._namespaces = [function.__globals__ for function in self.shared.functions] if is_suspect else []
 
     def call(self, function: Callable[[Configuration], Any], configuration: Configuration) -> Any:
         """Call one of the property's functions on a copy of `configuration`, with its own node objects."""
-        if not self.functions:  # a property of this package
+        if not self.shared.functions:  # a property of this package
             return function(configuration.with_network(configuration.network))
         with self, _shadow_type(self._namespaces) if self._namespaces else nullcontext():
             try:
@@ -49,12 +52,6 @@ class PropertyGuard(Guard):
 
     def _make_error(self, problem: str, advice: str) -> ProtocolError:
         return super()._make_error(problem, advice if advice is HASH else PURE)
-
-    def _visit_object(self, name: str, value: object) -> Iterable[tuple[str, Any]]:
-        if issubclass(type(value), Iterator) and not isinstance(value, IOBase):
-            raise ProtocolError(f"it uses {name}, an iterator, which the first check would use up; make it a list")
-        is_property = hasattr(type(value), "is_exercised")  # one from this package holds the user's functions
-        return [*super()._visit_object(name, value), *(vars(value).items() if is_property else ())]
 
 
 def _get_type(value: object) -> type:

@@ -30,7 +30,7 @@ from consensus_lab.model.values import (
     get_attributes,
     thaw,
 )
-from consensus_lab.model.values.purity import Guard
+from consensus_lab.model.values.shared_state import SharedState
 
 Json: TypeAlias = "None | bool | int | float | str | list[Json] | dict[str, Json]"
 Protocols = type[Node] | Sequence[type[Node]]  # classes that take precedence in name lookup
@@ -161,8 +161,8 @@ def _from_tagged_items(tag: str, items: list[Value], classes: MessageClasses) ->
 
 def collect_value_classes(protocols: Iterable[type[Node]]) -> dict[str, type]:
     """Return the classes that JSON data may instantiate: those the protocols use, and the records in their modules."""
-    guard = Guard(protocols)
-    used = guard.classes
+    shared = SharedState(list(protocols))
+    used = shared.classes
     functions = (
         unwrap(member) for cls in used if issubclass(cls, Node) and cls is not Node for member in vars(cls).values()
     )
@@ -172,7 +172,7 @@ def collect_value_classes(protocols: Iterable[type[Node]]) -> dict[str, type]:
         cls.__name__: cls
         for cls in (*nearby, *used)
         if not cls.__module__.startswith("consensus_lab.model.")
-        and (not guard.is_library(cls.__module__) or is_dataclass(cls) or issubclass(cls, (Enum, tuple)))
+        and (not shared.is_library(cls.__module__) or is_dataclass(cls) or issubclass(cls, (Enum, tuple)))
     }
 
 

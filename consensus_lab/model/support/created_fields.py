@@ -20,42 +20,66 @@ from consensus_lab.model.support.output import CapturedOutput, ignore_breakpoint
 from consensus_lab.model.values import thaw
 from consensus_lab.model.values.purity import Guard
 
+FIRST, LAST = 0, -1  # either branch of a `choose` may create a field, so both of these options are tried
+
 
 def add_created_fields(classes: Sequence[type[Node]], servers: range) -> None:
-    """Add to each class the fields that it creates at its place in a system; raise ProtocolError if one is missing."""
+    """Add the fields that each node of a system creates to its class, given every node's class.
+
+    Raise ProtocolError if a name that a class annotates or lists in `durable` still isn't a field.
+    """
     for cls in filter(can_create_fields, dict.fromkeys(classes)):
-        places = [(i, servers, len(classes)) for i, other in enumerate(classes) if other is cls]
-        if untried := [place for place in places if place not in cls._scanned_for]:
-            guard = Guard([cls])
-            # Either branch of a choice may create a field, so try the first option of each, and then the last.
-            if all(all([_try_setup(cls, place, option, guard) for option in (0, -1)]) for place in untried):
-                require_fields(cls)
-                cls._scanned_for.update(untried)
+        # What a node assigns can depend on its ID and on the size of the system, so each combination is tried once.
+        places = [(node_id, servers, len(classes)) for node_id, other in enumerate(classes) if other is cls]
+        if cls._scanned_for.issuperset(places):
+            continue
+        guard = Guard([cls])
+        for place in places:
+            succeeded = [_try_setup(_create_node(cls, *place, option), guard) for option in (FIRST, LAST)]
+            if not all(succeeded):
+                break  # the real call will fail too, and report it properly
+        else:
+            require_fields(cls)
+            cls._scanned_for.update(places)
 
 
-def _try_setup(cls: type[Node], place: tuple[int, range, int], option: int, guard: Guard) -> bool:
-    """Add the fields that one node creates. Return False if its code fails, which the real call will report."""
-    (node_id, servers, n), picks = place, repeat(option, MAX_CHOICES)
-    local = LocalState.create(cls._read_defaults(), (), ())
-    node: Any = cls._instantiate(node_id, servers, range(n), local, lambda items: items[next(picks)], operator.call)
+def _create_node(cls: type[Node], node_id: int, servers: range, n: int, option: int) -> Node:
+    """Return a node that sends nothing, and whose `choose` always returns the option at one index."""
+    indices = repeat(option, MAX_CHOICES)  # so that choosing in an endless loop fails
+    defaults = LocalState.create(cls._read_defaults(), decisions=(), timers=())
+    node: Any = cls._instantiate(
+        node_id, servers, range(n), defaults, choose=lambda options: options[next(indices)], invoke=operator.call
+    )
     node.send = node.broadcast = _discard
-    attributes: dict[str, object] = node.__dict__
+    return node
+
+
+def _try_setup(node: Any, guard: Guard) -> bool:
+    """Run a node's ``__init__`` and `start`, add what they assign to its class, and return whether they succeeded."""
+    cls: type[Node] = node.__class__
     arguments, keywords = thaw(cls.init_arguments)
-    after_init, is_successful = None, True
+    from_init, has_succeeded = None, True
     try:
         with CapturedOutput(), ignore_breakpoints(), guard:
             node.__init__(*arguments, **keywords)
-            after_init = set(attributes)
+            from_init = _list_new_attributes(node)
             node._call_handler("start")
     except INTERRUPTS:
         raise
     except BaseException:
-        is_successful = False
-    names = [name for name, value in attributes.items() if name not in cls._attribute_names and value is not _discard]
-    if names := [name for name in names if not isinstance(getattr(cls, name, None), cached_property)]:
+        has_succeeded = False
+    if names := _list_new_attributes(node):
         cls._add_fields(names)
-        cls.created_in_start |= set(names).difference(after_init or names)
-    return is_successful
+        if from_init is not None:  # a crash resets these to what `start` gave them
+            cls.created_in_start |= set(names) - set(from_init)
+    return has_succeeded
+
+
+def _list_new_attributes(node: Node) -> list[str]:
+    """Return the attributes that a node's own code has assigned, and that aren't fields yet."""
+    cls = type(node)
+    names = [name for name, value in vars(node).items() if name not in cls._attribute_names and value is not _discard]
+    return [name for name in names if not isinstance(getattr(cls, name, None), cached_property)]  # rejected later
 
 
 def _discard(*arguments: object, **keywords: object) -> None:

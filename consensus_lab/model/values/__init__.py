@@ -2,8 +2,10 @@
 
 - `comparison`: equality that includes types, a canonical order, and formatting.
 - `freezing`: conversion between the mutable values of a handler and the immutable ones of a configuration.
+- `decisions`: the looser equality of Agreement and Validity.
 - `ordering`: sets that iterate in sorted order, and the check that the order of a dict doesn't matter.
 - `purity`: the check that handlers and properties change nothing else, and use no clock or random numbers.
+- `shared_state`: the objects that `purity` watches.
 """
 
 from consensus_lab.model.values.comparison import (

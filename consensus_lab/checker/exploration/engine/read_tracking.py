@@ -28,7 +28,7 @@ def create_read_sets(system: System, prop: Property) -> list[ReadSet]:
     """
     bases = {base for cls in system.classes for base in cls.__mro__[:-1]}
     has_operators = any(f"__{name}__" in vars(base) for base in bases for name in OPERATORS)
-    parts = LocalState._fields if has_operators or type in get_guard(prop).classes else ()
+    parts = LocalState._fields if has_operators or type in get_guard(prop).shared.classes else ()
     return [dict.fromkeys(parts) for _ in system.nodes]
 
 
