@@ -90,7 +90,8 @@ class Network:
 
     def deliver(self, in_flight: InFlight, copy: Copy) -> InFlight:
         """Return `in_flight` after delivering the message `copy`, which must be at position 0."""
-        return in_flight - {(*copy[:3], self.queue_length(in_flight, copy) - 1)}
+        last = self.queue_length(in_flight, copy) - 1  # the copies are identical, so this moves the rest up
+        return in_flight - {(*copy[:3], last)}
 
     def drop(self, in_flight: InFlight, copy: Copy) -> InFlight:
         """Return `in_flight` after dropping the message `copy`."""

@@ -13,7 +13,7 @@ from consensus_lab.checker.exploration.engine.property_reads import (
     READS,
     Reads,
     get_reads,
-    require_known_reads,
+    probe_for_message_reads,
     restrict_view,
 )
 from consensus_lab.checker.exploration.engine.search_state import SearchState
@@ -216,7 +216,7 @@ class Analysis:
         for key in keys:
             configuration = self.space.decode_quiescent(key)
             for prop in properties if may_restart else ():
-                require_known_reads(prop, configuration)
+                probe_for_message_reads(prop, configuration)
             if any(check_property(prop, configuration) for prop in properties):
                 yield key
 

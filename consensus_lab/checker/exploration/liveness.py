@@ -10,7 +10,7 @@ exception is a *backlog*: a run that could still succeed if only it hadn't fille
 bound on the messages assumes away.
 """
 
-from collections import Counter, defaultdict
+from collections import defaultdict
 from collections.abc import Collection, Iterator
 from heapq import heapify, heappop, heappush
 from itertools import filterfalse
@@ -35,24 +35,24 @@ LEAVES_BOUND = "a run has to leave the bound while it is still waiting; loosen t
 def check_liveness(graph: LabeledGraph, start: Run, prop: Property, deadline: Deadline) -> Result:
     """Search `graph` for an extension of `start` that violates `prop`, preferring a shortest finite one to a cycle."""
     system, pending = start.system, _PendingStates(graph, start, prop, deadline)
-    ranks = Counter({index: rank for rank, index in enumerate(pending, 1)})
+    ranks = {index: rank for rank, index in enumerate(pending)}
     fairness = Fairness(graph, deadline)
     if isinstance(prop, LeadsTo):  # other properties can judge a quiescent state by itself; see `StateGraph.stuck`
         for index in filter(fairness.can_stop, deadline.limit(pending)):
             events = drain(system, [*start.events, *pending.schedule(index)])
             return Result.from_counterexample(prop, start.then(*events[len(start) :]))
     components = find_cyclic_components(graph, deadline)
-    if cycle := fairness.find_cycle(components, ranks.__getitem__):
+    if cycle := fairness.find_cycle(components, ranks):
         events = _build_lasso(graph, system, [*start.events, *pending.schedule(cycle[0])], cycle[1])
         run = start.then(*events[len(start) :])
         if prop.violation(run):
             return Result.from_counterexample(prop, run)
         return Result.from_obstacle(prop, system, "some fair runs never end; use leads_to")
 
-    def is_blocked(excused: Fairness, ranks: Counter[int]) -> bool:
+    def is_blocked(excused: Fairness, ranks: dict[int, int]) -> bool:
         """Return whether a run stops or loops while it waits, once the events that can't happen are `excused`."""
         stops = any(excused.can_stop(index) and not fairness.can_stop(index) for index in deadline.limit(ranks))
-        return stops or excused.find_cycle(components, ranks.__getitem__) is not None
+        return stops or excused.find_cycle(components, ranks) is not None
 
     can_run_out = system.budgets.timeouts is not None and graph.space.has_timers
     if can_run_out and is_blocked(Fairness(graph, deadline, ignore_blocked_timers=True), ranks):
@@ -61,7 +61,7 @@ def check_liveness(graph: LabeledGraph, start: Run, prop: Property, deadline: De
         for index in _find_backlogs(graph, pending, deadline):
             del ranks[index]
         if len(cut) == len(pending) or is_blocked(
-            Fairness(graph, deadline, ignore_blocked_timers=True, cut=cut), ranks
+            Fairness(graph, deadline, ignore_blocked_timers=True, excused_targets=cut), ranks
         ):
             return Result.from_obstacle(prop, system, LEAVES_BOUND)
     if graph.complete:

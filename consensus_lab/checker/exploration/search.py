@@ -21,7 +21,12 @@ from consensus_lab.checker.exploration.engine.bounds import (
 from consensus_lab.checker.exploration.engine.breadth_first import print_progress, search_breadth_first
 from consensus_lab.checker.exploration.engine.constraint import Constraint
 from consensus_lab.checker.exploration.engine.history import HistorySpace, find_recorders
-from consensus_lab.checker.exploration.engine.property_reads import READS, ReadsMessages, get_reads, require_known_reads
+from consensus_lab.checker.exploration.engine.property_reads import (
+    READS,
+    ReadsMessages,
+    get_reads,
+    probe_for_message_reads,
+)
 from consensus_lab.checker.exploration.engine.property_search import ViolationMonitor
 from consensus_lab.checker.exploration.engine.search_state import SearchState
 from consensus_lab.checker.exploration.engine.selection import get_python_limit, search_compiled
@@ -149,7 +154,7 @@ class Search:
         """Queue the first configuration unless the search is being resumed, and stop if it is already a violation."""
         state, space = self._state, self._state.space
         for prop in state.conditions:  # most message reads show at once, before any time is spent
-            require_known_reads(prop, state.start.last)
+            probe_for_message_reads(prop, state.start.last)
         space.system.initial()  # `start` is a plain run, which doesn't check iteration order
         if not state.is_prepared:
             state.parents = {space.reduce(space.encode(state.start.last)): None}

@@ -1,7 +1,8 @@
-"""Infer which part of a configuration a property reads. Discarding messages is sound only if none reads the network.
+"""Find out which part of a configuration a property reads.
 
-A property is given a configuration whose network raises on access. If that happens, the search starts over with a copy
-of the property that is marked as reading messages. If it never does, the property has the same value for any messages.
+A search saves work by discarding the messages that their receiver ignores. That would mislead a property that looks at
+the messages in flight, so each property is given a configuration whose network raises `ReadsMessages` on access. If
+that happens, the search starts over, keeps every message, and uses a copy of the property that is allowed to see them.
 """
 
 from __future__ import annotations
@@ -25,8 +26,12 @@ from consensus_lab.model.properties import (
     has_happened,
 )
 
-# Cheapest first: the clients' operations; the decided and proposed values; those and the nodes; the whole configuration
-Reads = Literal["history", "decisions", "nodes", "messages"]
+Reads = Literal[  # cheapest to check first
+    "history",  # only the clients' calls and responses
+    "decisions",  # only the decided and proposed values
+    "nodes",  # everything but the messages in flight
+    "messages",  # everything
+]
 READS: tuple[Reads, ...] = get_args(Reads)
 MARK = "_has_read_messages"  # an attribute of the copy
 T = TypeVar("T")
@@ -77,21 +82,30 @@ def restrict_view(prop: Property, configuration: Configuration) -> Configuration
     return configuration if MARK in vars(prop) else configuration.with_network(hidden)
 
 
-def require_known_reads(prop: Property, configuration: Configuration) -> None:
-    """Evaluate a property with the network hidden, raising ReadsMessages the first time that it reads a message."""
-    if type(prop) in (Agreement, Validity, Termination) or prop.needs_history or MARK in vars(prop):
+def probe_for_message_reads(prop: Property, configuration: Configuration) -> None:
+    """Call each of a property's conditions once with the network hidden, only to see if it raises ReadsMessages."""
+    if get_reads(prop) != "nodes" or type(prop) is Termination:  # there is nothing left to find out
         return
     view = restrict_view(prop, configuration)
-    with suppress(ProtocolError):  # the check itself reports this
-        if isinstance(prop, LeadsTo):
+    with suppress(ProtocolError):  # the real check reports this
+        if isinstance(prop, LeadsTo):  # this and `Sometimes` have conditions of their own, and an empty `check`
             prop.is_triggered(view)
             prop.has_response(view)
         elif prop.sometimes:
             has_happened(cast(Sometimes, prop), view)
-        elif type(prop).check is Termination.check:  # it also tests for quiescence, which discarding preserves
+        elif _has_termination_check(prop):
             evaluate(prop, prop.is_waiting, view)
         else:
             check_property(prop, view)
+
+
+def _has_termination_check(prop: Property) -> bool:
+    """Return whether a property is Termination, or a subclass that keeps its `check`.
+
+    That method calls `is_waiting`, and then reads the network to see whether anything can still happen. Ignored
+    messages make no difference to that, so it doesn't count as reading messages.
+    """
+    return type(prop).check is Termination.check
 
 
 def retry_on_message_read(properties: tuple[Property, ...], attempt: Callable[[tuple[Property, ...]], T]) -> T:
