@@ -84,6 +84,7 @@ class Search:
     @raise_gc_threshold()
     def run(self, max_states: int, seconds: float | None, progress: bool | Progress) -> None:
         """Search until there are `max_states` configurations, time runs out or every result is known."""
+        max_states = max(max_states, len(self._state.parents))  # what has been found is kept
         on_progress = print_progress if progress is True else progress or None
         self._stops_early = self._state.stop_reason not in ("violation", "settled")  # else the user asks for more
         total_seconds = seconds and GRACE_FACTOR * seconds  # including the analysis

@@ -120,7 +120,7 @@ class StateGraph(ReportDisplayMixin):
         """
         validate_progress(progress)
         limit = validate_bounds(seconds, max_states, NO_BOUND)
-        self._search.run(max(limit, len(self)), seconds, progress)
+        self._search.run(limit, seconds, progress)
         self.__dict__ = vars(StateGraph(self._search))  # also discards the cached properties
         if self.interrupted:
             raise build_interrupt(self)

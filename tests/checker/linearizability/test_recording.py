@@ -186,3 +186,30 @@ def test_search_of_histories_reports_a_failing_handler(others):
 
     graph = explore(System(Failing, 1, {0: [Read()]}), properties=[*PROPERTIES, *others])
     assert len(graph.violations["Assertion"]) == 1 and graph.results["Linearizable"].status == "inconclusive"
+
+
+def test_search_of_histories_keeps_what_it_found_if_resumed_with_a_lower_limit():
+    class Reader(RecordingNode):
+        count: int = 0
+
+        def start(self):
+            self.record_call(Read())
+            self.record_return(None)
+            self.set_timer("tick")
+
+        def timeout(self, name):
+            self.count += 1
+            self.set_timer("tick")
+
+    def interrupt_once(c):
+        if c[0].count and not calls:
+            calls.append(c)
+            raise KeyboardInterrupt
+        return True
+
+    calls, properties = Spy(), [Linearizable(RegisterMachine()), always(interrupt_once)]
+    with pytest.raises(KeyboardInterrupt) as caught:
+        explore(System(Reader, 2, timeouts=None), properties=properties, max_states=500, stop_on_violation=True)
+    graph = caught.value.result
+    assert len(graph) < 50 and len(graph.resume(max_states=50)) == 50
+    assert graph.results["Linearizable"].status == "inconclusive"
