@@ -74,6 +74,18 @@ def import_and_flip(self, value):
     self.decide(randrange(1))
 
 
+def import_and_wait(self, value):
+    import time as clock
+
+    clock.sleep(0)
+
+
+def import_and_look(self, value):
+    from datetime import date
+
+    date.today()
+
+
 def assign_class_attribute(self, value):
     type(self).total += 1
 
@@ -116,6 +128,8 @@ REJECTED = {
     "random numbers": import_and_flip,
     "can't control": lambda self, value: self.decide(uuid.uuid4() is None),
     "calls time.*set_timer": lambda self, value: self.decide(time.time() > 0),
+    "calls sleep": import_and_wait,
+    "calls date.today": import_and_look,
     "calls monotonic": lambda self, value: self.decide(monotonic() > 0),
     "calls datetime.now": lambda self, value: self.decide(datetime.datetime.now().year),
     "calls hash.*crc32": lambda self, value: self.decide(hash(value) is None),

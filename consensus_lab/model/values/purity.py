@@ -18,7 +18,7 @@ from types import FrameType, FunctionType, ModuleType
 from typing import Any
 
 from consensus_lab.model.errors import ProtocolError
-from consensus_lab.model.support.introspection import list_names
+from consensus_lab.model.support.introspection import has_statement, list_names
 from consensus_lab.model.values.shared_state import SharedState
 
 SHARED = "which all nodes and schedules share; keep it in a field instead (name: type = default)"
@@ -51,7 +51,7 @@ class Guard:
     def __enter__(self) -> None:
         if self._has_changed():  # something else has changed it, such as another notebook cell
             self._scan()
-        if self._watches_calls and sys.getprofile() is None:
+        if self._watches_calls and sys.getprofile() is None:  # a running profiler takes precedence
             sys.setprofile(self._check_call)
 
     def __exit__(self, error_type: object, *_: object) -> None:
@@ -70,8 +70,7 @@ class Guard:
         objects = [value for _, value in shared.objects]
         self._generators = [GLOBAL_GENERATOR, *(value for value in objects if issubclass(type(value), random.Random))]
         # Watching calls is slow, so it is done only if there may be something to find.
-        may_import_random = any("random" in list_names(function.__code__) for function in shared.functions)
-        self._watches_calls = may_import_random or any(map(_may_be_impure, objects))
+        self._watches_calls = any(map(_may_be_impure, objects)) or any(map(_may_import_impure, shared.functions))
 
     def _has_changed(self) -> bool:
         return list(map(call, self._readers)) != self._originals  # one comparison, since this runs for every call
@@ -80,10 +79,11 @@ class Guard:
         """Reject a call of a built-in function that isn't deterministic. This is a callback for `sys.setprofile`."""
         if event != "c_call":
             return
-        owner = function.__self__
-        if function is os.urandom or issubclass(type(owner), random.Random) and owner in self._generators:
+        owner = function.__self__  # the module of a function, or the object or class of a method
+        is_shared_generator = issubclass(type(owner), random.Random) and owner in self._generators
+        if is_shared_generator or function is os.urandom:  # which `secrets` and `uuid` call
             raise self._make_error("uses random numbers", RANDOM)
-        is_clock = owner is time or isinstance(owner, type) and function.__qualname__ in DATETIME_CLOCKS
+        is_clock = owner is time or (isinstance(owner, type) and function.__qualname__ in DATETIME_CLOCKS)
         if not (is_clock or function is hash) or self.shared.is_library(frame.f_globals.get("__name__")):
             return  # a library may have its reasons, as when logging reads the clock
         if is_clock:
@@ -97,6 +97,15 @@ class Guard:
 
 def _may_be_impure(value: object) -> bool:
     """Return whether a value is `hash`, one of `IMPURE_MODULES`, or a class or function from one."""
-    if type(value) is ModuleType:
+    if type(value) is ModuleType:  # the scan also leads here from a built-in function, as in `from time import time`
         return value.__name__ in IMPURE_MODULES
     return value is hash or issubclass(type(value), (type, FunctionType)) and value.__module__ in IMPURE_MODULES
+
+
+def _may_import_impure(function: FunctionType) -> bool:
+    """Return whether a function may import one of `IMPURE_MODULES`. The name could also be that of a field."""
+    code = function.__code__
+    if set(IMPURE_MODULES).isdisjoint(list_names(code)):
+        return False
+    found = {has_statement(code, "import"), has_statement(code, "from")}
+    return True in found or None in found  # None means that there is no source to look at

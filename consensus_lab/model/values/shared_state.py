@@ -2,6 +2,15 @@
 
 The scan starts at a class, follows its methods, looks up the names that they use, and so on. It stops at libraries. The
 names come from ``co_names``, which doesn't tell a global from an attribute, so at worst it watches too much.
+
+=========  ===========================  ==========================================
+Object     Watched                      Followed
+=========  ===========================  ==========================================
+class      its attributes               bases, methods, attributes, field defaults
+function   its globals and closure      their values, and default arguments
+container  its items, if it is mutable  its items
+instance   its attributes               its class and attributes
+=========  ===========================  ==========================================
 """
 
 # This module inspects arbitrary objects, whose types are unknown.
@@ -95,13 +104,14 @@ class SharedState:
     def is_library(self, module: str | None) -> bool:
         """Return whether a module belongs to Python, this package or an installed package, and so is trusted.
 
-        A package that defines one of the roots never is, so that results don't depend on how it was installed.
+        An installed package that defines one of the roots is not, so that installing it changes no result.
         """
         package = _get_package(module)
         if package == _get_package(__name__) or package in sys.stdlib_module_names:
             return True
         file = getattr(sys.modules.get(package), "__file__", None) or ""
-        return "site-packages" in file and package != "__main__" and package not in self._own_packages
+        is_installed = "site-packages" in file or "dist-packages" in file
+        return is_installed and package != "__main__" and package not in self._own_packages
 
     def _visit(self, name: str, value: Any) -> References:
         """Watch a value if it is mutable, and return the objects that it refers to."""
@@ -114,21 +124,21 @@ class SharedState:
             return [(name, value.__self__), (name, getattr(value, "__func__", None))]
         if cls is partial:
             return [(name, part) for part in (value.func, *value.args, *value.keywords.values())]
-        if function := unwrap(value):  # a property, a static method or a decorated function
+        if function := unwrap(value):  # the function inside @property, @staticmethod or a library's decorator
             return [(name, function)]
         if issubclass(cls, (dict, list, set, deque, tuple, frozenset)):
-            if not issubclass(cls, (tuple, frozenset, Frozen)):
+            if not issubclass(cls, (tuple, frozenset, Frozen)):  # Frozen: a read-only list, dict or set
                 self.watches.append(ContainerWatch(name, value))
             items = [*dict.keys(value), *dict.values(value)] if issubclass(cls, dict) else value
             return [(name, item) for item in (cls, *items)]
-        if cls is FrozenObject:  # a field's default, which can't change but whose class has methods
+        if cls is FrozenObject:  # a read-only instance in a field's default; its class has methods
             return [(name, value.frozen_class), (name, value.frozen_attributes)]
         return self._visit_object(f"{cls.__name__}.{value.name}" if issubclass(cls, Enum) else name, value)
 
     def _visit_object(self, name: str, value: object) -> References:
         yield name, (cls := type(value))
-        if hasattr(cls, "is_exercised"):  # a property, which may be one of this package's that holds a user's function
-            yield from vars(value).items()
+        if cls.__module__.startswith("consensus_lab.model.properties."):  # such as always(f), which holds user code
+            yield from get_attributes(value).items()
         if cls is SimpleNamespace or not self.is_library(cls.__module__):
             is_plain = hasattr(value, "__dict__") and not any(_is_cached(cls, key) for key in dir(cls))
             self._watch_attributes(name, value, vars if is_plain else _read_attributes)  # `vars` is much faster
@@ -157,7 +167,7 @@ class SharedState:
             self.watches.append(VariablesWatch("", partial(_read_cells, cells), partial(_write_cell, cells)))
             yield from _read_cells(cells).items()
         yield f"a default argument of {code.co_name}", (function.__defaults__, function.__kwdefaults__)
-        yield code.co_name, unwrap(function)
+        yield code.co_name, unwrap(function)  # if this is a decorator's wrapper, the function that it wraps
 
     def _visit_globals(self, builtins: dict[str, Any], namespace: dict[str, Any], names: list[str]) -> References:
         """Look up `names` in a module's namespace, and in those of the user's own modules that they refer to."""
