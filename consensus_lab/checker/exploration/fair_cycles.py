@@ -5,11 +5,18 @@ Repeating a cycle forever gives an infinite run. Each message to a live node, ar
 enough to test each strongly connected component as a whole: an obligation that is always enabled and never happens in a
 component is also unmet in every cycle within it.
 
-Configurations are identified by their index in a `LabeledGraph`.
+Faults are never obligations, and a cycle has none, because liveness is only promised once they stop. Resetting a timer
+counts as its happening, since a heartbeat may rightly put off an election forever. A timer that can't fire only because
+the system's ``timeouts`` limit is used up remains an obligation, since a real one would fire.
 
 A lossy network has fair-loss links: a message is an obligation only in a cycle that sends it. If a component starves
 such a message, a fair cycle may still remain among the edges that don't send it. See Emerson and Lei, "Modalities for
 Model Checking" (1987), https://doi.org/10.1016/0167-6423(87)90036-0.
+
+For example, A resends Ping at each timeout, and B has yet to receive one. The cycle "A times out" *starves* Ping, and
+also sends it, so it is unfair. If A had sent Ping once and now only counts time, the same cycle would be fair.
+
+Configurations are identified by their index in a `LabeledGraph`.
 """
 
 from collections.abc import Callable, Container, Mapping
@@ -138,7 +145,8 @@ class Fairness:
         """Return the events of a fair cycle through `start`. The component as a whole must be fair.
 
         Only what is enabled at `start` can stay enabled all the way around. So the cycle walks to the nearest edge that
-        discharges one of those obligations, until none is left, and then walks back.
+        discharges one of those obligations, until none is left, and then walks back. Such an edge exists, or else
+        the component would starve that obligation.
         """
         current, events = start, []
         unmet, sent = self._get_obligations(start), set()

@@ -26,6 +26,8 @@ FIRST, LAST = 0, -1  # either branch of a `choose` may create a field, so both o
 def add_created_fields(classes: Sequence[type[Node]], servers: range) -> None:
     """Add the fields that each node of a system creates to its class, given every node's class.
 
+    `servers` holds the IDs of the nodes that aren't clients, which a handler sees as ``self.nodes``.
+
     Raise ProtocolError if a name that a class annotates or lists in `durable` still isn't a field.
     """
     for cls in filter(can_create_fields, dict.fromkeys(classes)):
@@ -48,7 +50,12 @@ def _create_node(cls: type[Node], node_id: int, servers: range, n: int, option: 
     indices = repeat(option, MAX_CHOICES)  # so that choosing in an endless loop fails
     defaults = LocalState.create(cls._read_defaults(), decisions=(), timers=())
     node: Any = cls._instantiate(
-        node_id, servers, range(n), defaults, choose=lambda options: options[next(indices)], invoke=operator.call
+        node_id,
+        nodes=servers,
+        addresses=range(n),  # the IDs that it may send to
+        local=defaults,
+        choose=lambda options: options[next(indices)],
+        invoke=operator.call,  # call handlers directly, without tracing them
     )
     node.send = node.broadcast = _discard
     return node
@@ -70,7 +77,8 @@ def _try_setup(node: Any, guard: Guard) -> bool:
         has_succeeded = False
     if names := _list_new_attributes(node):
         cls._add_fields(names)
-        if from_init is not None:  # a crash resets these to what `start` gave them
+        if from_init is not None:  # `start` ran
+            # These have no default, so a crash must reset them to what `start` gave them.
             cls.created_in_start |= set(names) - set(from_init)
     return has_succeeded
 
@@ -79,7 +87,8 @@ def _list_new_attributes(node: Node) -> list[str]:
     """Return the attributes that a node's own code has assigned, and that aren't fields yet."""
     cls = type(node)
     names = [name for name, value in vars(node).items() if name not in cls._attribute_names and value is not _discard]
-    return [name for name in names if not isinstance(getattr(cls, name, None), cached_property)]  # rejected later
+    # A cached property would go stale as a field. Leaving it out makes the real call reject it, with that advice.
+    return [name for name in names if not isinstance(getattr(cls, name, None), cached_property)]
 
 
 def _discard(*arguments: object, **keywords: object) -> None:

@@ -88,7 +88,8 @@ class BallotTable:
         ballot, word = getattr(event.envelope.message, "ballot", None), self._view_model.find_stop(step)
         if not word or ballot not in self._rows:
             return
-        row, proposer = self._rows[ballot], events[self._first_steps[ballot] - 1].node
+        row, first_step = self._rows[ballot], self._first_steps[ballot]
+        proposer = events[first_step - 1].node if first_step else None
         if row < promise and node not in self._votes[row] and node != proposer:  # a proposer only gets late replies
             yield Cell(step, row, self.acceptors.index(node) + 1, [{"word": word}])
 

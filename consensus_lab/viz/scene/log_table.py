@@ -59,7 +59,11 @@ def iter_log_cells(view_model: RunViewModel, servers: list[int]) -> Iterator[Cel
 
 
 def _find_first_visible_index(view_model: RunViewModel, servers: list[int]) -> int:
-    """Return the lowest index worth printing. The table scrolls to the end of the longest log, at every step."""
+    """Return the lowest index worth printing, which is 1 unless the run is an excerpt that starts with long logs.
+
+    The table shows the last `MAX_ENTRIES` columns of the longest log. This assumes that the longest log is shortest at
+    the start or the end of the run. Ignoring snapshots only makes it print more than it must.
+    """
 
     def measure_longest(step: int) -> int:
         return max(len(view_model.get_fields(step, node)["log"]) for node in servers)
@@ -73,6 +77,7 @@ def _read_log(view_model: RunViewModel, fields: dict[str, Value], first: int) ->
     commit = next((fields[name] for name in COMMIT_FIELDS if type(fields.get(name)) is int), 0)
     entries: Log = {}
     if isinstance(log, dict):
+        # With commit = 5, a log whose lowest slot is 4 has discarded 1 to 3, and an empty log has discarded 1 to 5.
         discarded = min([commit, *(slot - 1 for slot in log if type(slot) is int)])
         votes = fields["accepted"] if isinstance(fields.get("accepted"), dict) else {}
         for slot, entry in {**votes, **log}.items():

@@ -22,7 +22,8 @@ class ValueLabels:
     slots : dict of str to int
         The palette position of each label.
     indivisible : dict
-        The label of each value that is printed as one box, by (type, value). A command is printed field by field.
+        The labels by (type, value), for `Printer`. It would otherwise split a proposal such as ``(1, 2)`` into a box
+        per item. Commands are left out, since they read better field by field.
     """
 
     def __init__(self, run: Run) -> None:
@@ -44,7 +45,8 @@ class ValueLabels:
 
 
 def _make_key(value: Value) -> tuple[bool, Value]:
-    return isinstance(value, bool), value  # distinguish True from 1
+    """Return a key that tells True from 1. Other equal values share a label, such as a set and a frozenset."""
+    return isinstance(value, bool), value
 
 
 def _iter_values(run: Run) -> Iterator[Value]:

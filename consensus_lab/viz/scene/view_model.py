@@ -138,7 +138,7 @@ class RunViewModel:
         template = "" if "caption" in fields else getattr(message, "caption", "")  # a field's value is no template
         try:
             text = template.format_map(fields)
-        except (LookupError, AttributeError, ValueError):
+        except (LookupError, AttributeError, TypeError, ValueError):
             return ""
         return text and f"“{text}”"
 

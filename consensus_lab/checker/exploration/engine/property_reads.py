@@ -3,6 +3,8 @@
 A search saves work by discarding the messages that their receiver ignores. That would mislead a property that looks at
 the messages in flight, so each property is given a configuration whose network raises `ReadsMessages` on access. If
 that happens, the search starts over, keeps every message, and uses a copy of the property that is allowed to see them.
+
+`get_reads` sums up what is known. The less a property reads, the more configurations can share one call of it.
 """
 
 from __future__ import annotations
@@ -10,7 +12,7 @@ from __future__ import annotations
 import copy
 from collections.abc import Callable, Iterator
 from contextlib import suppress
-from typing import Any, Literal, NoReturn, TypeVar, cast, get_args
+from typing import Any, Literal, NoReturn, TypeVar, get_args
 
 from consensus_lab.model.configuration import Configuration
 from consensus_lab.model.errors import ProtocolError
@@ -21,9 +23,7 @@ from consensus_lab.model.properties import (
     Sometimes,
     Termination,
     Validity,
-    check_property,
     evaluate,
-    has_happened,
 )
 
 Reads = Literal[  # cheapest to check first
@@ -83,29 +83,28 @@ def restrict_view(prop: Property, configuration: Configuration) -> Configuration
 
 
 def probe_for_message_reads(prop: Property, configuration: Configuration) -> None:
-    """Call each of a property's conditions once with the network hidden, only to see if it raises ReadsMessages."""
+    """Raise ReadsMessages if a property reads the network of `configuration`. Its result is ignored.
+
+    The real check would raise that too, but only after the search. Probing the first configuration beforehand usually
+    saves searching twice.
+    """
     if get_reads(prop) != "nodes" or type(prop) is Termination:  # there is nothing left to find out
         return
     view = restrict_view(prop, configuration)
     with suppress(ProtocolError):  # the real check reports this
-        if isinstance(prop, LeadsTo):  # this and `Sometimes` have conditions of their own, and an empty `check`
-            prop.is_triggered(view)
-            prop.has_response(view)
-        elif prop.sometimes:
-            has_happened(cast(Sometimes, prop), view)
-        elif _has_termination_check(prop):
-            evaluate(prop, prop.is_waiting, view)
-        else:
-            check_property(prop, view)
+        for condition in _list_conditions(prop):
+            evaluate(prop, condition, view)
 
 
-def _has_termination_check(prop: Property) -> bool:
-    """Return whether a property is Termination, or a subclass that keeps its `check`.
-
-    That method calls `is_waiting`, and then reads the network to see whether anything can still happen. Ignored
-    messages make no difference to that, so it doesn't count as reading messages.
-    """
-    return type(prop).check is Termination.check
+def _list_conditions(prop: Property) -> list[Callable[[Configuration], object]]:
+    """Return the functions of a configuration through which a property could read the network."""
+    if isinstance(prop, LeadsTo):  # "whenever this holds, that will"
+        return [prop.is_triggered, prop.has_response]
+    if isinstance(prop, Sometimes):  # "this holds in some run"
+        return [prop.happens]
+    # Termination's `check` also reads the network, but only to see if any message can still have an effect.
+    # Discarding doesn't change that, so it is skipped. A subclass may still read messages in `is_waiting`.
+    return [prop.is_waiting] if type(prop).check is Termination.check else [prop.check]
 
 
 def retry_on_message_read(properties: tuple[Property, ...], attempt: Callable[[tuple[Property, ...]], T]) -> T:
