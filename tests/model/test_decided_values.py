@@ -133,6 +133,10 @@ def test_agreement_names_the_types_of_values_that_look_alike(first, second, expe
     assert check_agreement(first, second).reason.endswith(expected)
 
 
+def test_nodes_can_propose_a_set_and_an_equal_frozenset():
+    assert explore(System(Decider, 2, {0: {1, 2}, 1: frozenset({1, 2})}))
+
+
 def test_validity_compares_and_names_types_as_agreement_does():
     class Converter(Decider):
         def propose(self, value):

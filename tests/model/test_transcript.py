@@ -7,7 +7,20 @@ from typing import NamedTuple
 
 import pytest
 
-from consensus_lab import Crash, Message, Node, Propose, Run, System, Termination, explore, fuzz, never, verdict
+from consensus_lab import (
+    Crash,
+    Message,
+    Node,
+    Propose,
+    Run,
+    System,
+    Termination,
+    explore,
+    fuzz,
+    never,
+    simulate,
+    verdict,
+)
 from consensus_lab.viz.scene.scene import build_scene
 
 Status = Enum("Status", "ALIVE SUSPECT")
@@ -189,3 +202,21 @@ def test_different_counterexamples_are_all_printed():
     properties = [never(lambda c, i=i: c.crashed == {i}, name=f"Crash{i}") for i in (0, 1)]
     text = explore(SYSTEM.replace(crashes=1), properties=properties).results.transcript()
     assert "A crashes\nCrash0 is violated" in text and "B crashes\nCrash1 is violated" in text
+
+
+def test_dict_is_printed_in_the_order_that_a_handler_sees():
+    class Tally(Message):
+        counts: dict
+
+    class Reorders(Node):
+        counts: dict = {"a": 1, "b": 2}
+
+        def propose(self, value):
+            self.counts["a"] = self.counts.pop("a")
+            self.send(1, Tally(self.counts))
+
+        def receive(self, sender, message):
+            self.decide(next(iter(message.counts)))
+
+    text = str(simulate(System(Reorders, 2, {0: "go"})))
+    assert "go: counts = {b: 2, a: 1}" in text and "Tally(counts={b: 2, a: 1}): decides b" in text

@@ -154,7 +154,7 @@ def test_proposals_differing_only_in_type_are_rejected():
         def receive(self, sender, message):
             pass
 
-    with pytest.raises(ProtocolError, match="1 and True are both proposed|True and 1 are both proposed"):
+    with pytest.raises(ProtocolError, match=r"True \(bool\) and 1 \(int\) are both proposed"):
         System(Decider, 2, {0: 1, 1: True})
     with pytest.raises(ProtocolError, match="both proposed"):
         Run(System(Decider, 2, {0: 1})).then(Propose(1, True))

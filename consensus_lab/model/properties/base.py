@@ -146,7 +146,7 @@ def require_properties(properties: Any) -> tuple[Property, ...]:
     names = [prop.name for prop in items]
     for name in names:
         if names.count(name) > 1:
-            raise ProtocolError(f"properties must have unique names, got {name} more than once")
+            raise ProtocolError(f"properties must have unique names, got {name} more than once; pass name=...")
     forget_guards()
     return items
 

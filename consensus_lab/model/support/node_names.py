@@ -5,7 +5,7 @@
 
 from collections.abc import Sequence
 
-from consensus_lab.model.values import Value, show, sort_canonically, sort_items
+from consensus_lab.model.values import Value, show, sort_canonically
 
 # The conventional names of a field that holds one node, and of a set of nodes or a dict by node.
 ONE_NODE = frozenset({
@@ -33,5 +33,5 @@ def show_field(name: str, value: Value, names: Sequence[str], has_nodes: bool = 
     if not ((has_nodes or name in MANY_NODES) and issubclass(type(value), (set, frozenset, dict))):
         return show(value)
     if isinstance(value, dict):
-        return "{" + ", ".join(f"{show_node(key, names)}: {show(item)}" for key, item in sort_items(value)) + "}"
+        return "{" + ", ".join(f"{show_node(key, names)}: {show(item)}" for key, item in value.items()) + "}"
     return "{" + ", ".join(show_node(item, names) for item in sort_canonically(value)) + "}"

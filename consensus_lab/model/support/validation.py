@@ -10,7 +10,7 @@ from consensus_lab.model.errors import ProtocolError
 from consensus_lab.model.faults import Budgets
 from consensus_lab.model.network import Network
 from consensus_lab.model.node import Node
-from consensus_lab.model.values import is_same_value
+from consensus_lab.model.values.decisions import is_same_decision, show_decision
 
 MAX_NODES = 100_000
 SURROGATE = re.compile("[\ud800-\udfff]")  # cannot be encoded as UTF-8
@@ -137,7 +137,6 @@ def require_proposal(cls: type[Node], node: int, value: object) -> None:
 def require_distinct(value: object, others: Iterable[object]) -> None:
     """Reject a proposal that equals another but differs in type, such as 1 and True."""
     for other in others:
-        if value == other and not is_same_value(value, other):
-            raise ProtocolError(
-                f"{value!r} and {other!r} are both proposed, but Python treats them as equal; change one of them"
-            )
+        if value == other and not is_same_decision(value, other):
+            both = f"{show_decision(value, [other])} and {show_decision(other, [value])}"
+            raise ProtocolError(f"{both} are both proposed, but Python treats them as equal; change one of them")

@@ -18,7 +18,6 @@ from consensus_lab.model.values.comparison import (
     get_fields,
     show,
     sort_canonically,
-    sort_items,
     stable_repr,
     strict_equal,
     type_signature,
@@ -39,6 +38,6 @@ from consensus_lab.model.values.freezing import (
 __all__ = [
     "ATOMIC_TYPES", "UNAMBIGUOUS_TYPES", "DefaultFactory", "Frozen", "FrozenDict", "FrozenList", "FrozenObject",
     "Value", "canonical_key", "freeze", "get_attributes", "get_fields", "is_same_value", "make_tuple_getter", "show",
-    "sort_canonically", "sort_dicts", "sort_items", "stable_repr", "strict_equal", "thaw", "type_signature",
+    "sort_canonically", "sort_dicts", "stable_repr", "strict_equal", "thaw", "type_signature",
     "update_signature",
 ]  # fmt: skip

@@ -11,7 +11,7 @@ ordinary equality, so a state used as a dict key includes its `type_signature`.
 
 from __future__ import annotations
 
-from collections import OrderedDict, deque
+from collections import deque
 from collections.abc import Collection, Hashable, Iterable
 from dataclasses import fields, is_dataclass
 from enum import Enum
@@ -159,7 +159,7 @@ def strict_equal(a: Value, b: Value) -> bool:
 
 
 def show(value: Value) -> str:
-    """Format a value for display, with dicts and sets sorted, enums by name, and the fields of objects named."""
+    """Format a value for display, with sets sorted, enums by name, and the fields of objects named."""
     cls = type(value)
     if issubclass(cls, Enum):
         return value.name or str(value)  # an empty Flag has no name
@@ -168,7 +168,7 @@ def show(value: Value) -> str:
     if issubclass(cls, (set, frozenset)):
         return "{" + ", ".join(map(show, sort_canonically(value))) + "}"
     if issubclass(cls, dict):
-        return "{" + ", ".join(f"{show(key)}: {show(item)}" for key, item in sort_items(value)) + "}"
+        return "{" + ", ".join(f"{show(key)}: {show(item)}" for key, item in value.items()) + "}"
     if issubclass(cls, (list, deque)):
         return "[" + ", ".join(map(show, value)) + "]"
     if issubclass(cls, tuple):
@@ -191,12 +191,6 @@ def get_fields(value: Value) -> dict[str, Value] | None:
     if is_dataclass(cls):
         return {field.name: getattr(value, field.name, None) for field in fields(cls)}
     return value._asdict() if hasattr(cls, "_asdict") else None
-
-
-def sort_items(value: dict[Value, Value]) -> list[tuple[Value, Value]]:
-    """Return the items of a dict for display: sorted, so that equal dicts look the same, unless it is ordered."""
-    is_ordered = issubclass(getattr(value, "origin", type(value)), OrderedDict)
-    return [(key, value[key]) for key in (value if is_ordered else sort_canonically(value))]
 
 
 def stable_repr(value: Value) -> str:

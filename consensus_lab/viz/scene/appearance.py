@@ -52,7 +52,8 @@ class AppearanceRules:
             if not isinstance(votes, dict):
                 votes = dict(reversed([*votes]))  # if a node has voted twice, show the vote that sorts first
             tally = [self._labels.get(votes[node]) if node in votes else None for node in self._nodes]
-        return Appearance([show(value) for value in local.decisions], self._find_held(fields), tally)
+        decided = [self._labels.get(value) or show(value) for value in local.decisions]
+        return Appearance(decided, self._find_held(fields), tally)
 
     def _find_held(self, fields: dict[str, Value]) -> Held | None:
         for name in self._value_fields:

@@ -4,7 +4,7 @@ The defaults are structural, so they work for any protocol. A class can override
 """
 
 import re
-from collections import deque
+from collections import OrderedDict, deque
 from collections.abc import Mapping, Sequence
 from contextlib import suppress
 from enum import Enum
@@ -13,7 +13,7 @@ from consensus_lab.model.message import Message
 from consensus_lab.model.run import Run
 from consensus_lab.model.support.node_ids import find_node_fields, iter_changed_fields
 from consensus_lab.model.support.node_names import MANY_NODES, ONE_NODE
-from consensus_lab.model.values import Value, get_attributes, show, sort_canonically, sort_items, thaw
+from consensus_lab.model.values import Value, get_attributes, show, sort_canonically, thaw
 
 Chip = str | list[str] | dict[str, str]  # a box, a box with several parts, or {"word": unboxed text}
 Chips = list[Chip]
@@ -149,7 +149,8 @@ class Printer:
         """Print one chip per item. If `has_nodes`, the items, or the first part of each pair, are node IDs."""
         is_dict = issubclass(type(value), dict)
         if is_dict:
-            items = sort_items(value)
+            is_ordered = issubclass(getattr(value, "origin", type(value)), OrderedDict)  # else equal dicts look alike
+            items = [(key, value[key]) for key in (value if is_ordered else sort_canonically(value))]
         else:
             items = sort_canonically(value) if issubclass(type(value), (set, frozenset)) else list(value)
         chips: Chips = [{"word": f"{len(items) - MAX_ITEMS} more"}] if len(items) > MAX_ITEMS else []
