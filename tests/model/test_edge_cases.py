@@ -120,7 +120,7 @@ def test_message_can_call_super():
         def __str__(self):
             return super().__str__() + "!"
 
-    assert str(Named("x")) == "named Named x" and str(More("x", 1)) == "named More x 1!"
+    assert str(Named("x")) == "named Named x" and str(More("x", 1)) == "named More(name=x, number=1)!"
     assert Named("x") == Named("x") != More("x", 1)
 
 

@@ -430,9 +430,9 @@ def test_message_supports_defaults_and_keywords():
         bidder: int
         color: str = "red"
 
-    assert Offer(1) == Offer(bidder=1, color="red") and str(Offer(2, "blue")) == "Offer 2 blue"
+    assert Offer(1) == Offer(bidder=1, color="red") and str(Offer(2, "blue")) == "Offer(bidder=2, color=blue)"
     tricky_names = type("Odd", (Message,), {"__annotations__": {"self": int, "set_x": int, "x": int}})
-    assert str(tricky_names(1, 2, x=3)) == "Odd 1 2 3"
+    assert str(tricky_names(1, 2, x=3)) == "Odd(self=1, set_x=2, x=3)"
     with pytest.raises(TypeError, match=r"Offer.__init__\(\) missing 1 required positional argument: 'bidder'"):
         Offer()
 

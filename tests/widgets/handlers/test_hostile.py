@@ -94,7 +94,7 @@ HOSTILE = {  # name: (code, expected result kind or part of the explanation)
     ),
     "a value that is equal to nothing": (
         replace_handler("self.decide(Odd())", define_odd_class("eq", "1 / 0", parameters=", x")),
-        "Odd()",
+        "own __eq__",
     ),
     "no class": (define_odd_class("class", "1 / 0").replace("    def", "    @property\n    def") + "odd = Odd()\n", ""),
     "a tuple 3,000 deep": (replace_handler("self.decide(nest(3_000))", after=NEST), "error"),
