@@ -3,19 +3,16 @@
 /**
  * Create a named store. Stored data is untrusted, so every read goes through `sanitize`. If
  * storage is unavailable, reads return the defaults and writes are ignored.
- *
- * @template T
- * @param {"localStorage" | "sessionStorage"} storage
- * @param {string} name
- * @param {(value: Record<string, any>) => T} sanitize
  */
-export function createStore(storage, name, sanitize) {
+export function createStore<T>(
+  storage: "localStorage" | "sessionStorage",
+  name: string,
+  sanitize: (value: Record<string, any>) => T,
+) {
   const key = `consensus-lab ${name}`;
   return {
-    /** @returns {T} */
-    read() {
-      /** @type {unknown} */
-      let value = null;
+    read(): T {
+      let value: unknown = null;
       try {
         value = JSON.parse(window[storage].getItem(key) ?? "null");
       } catch {
@@ -23,8 +20,7 @@ export function createStore(storage, name, sanitize) {
       }
       return sanitize(isRecord(value) ? value : {});
     },
-    /** @param {T} value */
-    write(value) {
+    write(value: T) {
       try {
         window[storage].setItem(key, JSON.stringify(value));
       } catch {
@@ -34,6 +30,5 @@ export function createStore(storage, name, sanitize) {
   };
 }
 
-/** @returns {x is Record<string, any>} */
-export const isRecord = (/** @type {unknown} */ x) =>
+export const isRecord = (x: unknown): x is Record<string, any> =>
   typeof x === "object" && x !== null && !Array.isArray(x);

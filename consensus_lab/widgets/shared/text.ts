@@ -1,0 +1,39 @@
+/* Text measurement and formatting. */
+
+export type Ruler = ReturnType<typeof createRuler>;
+
+/** Create helpers that measure and truncate text on a canvas, without forcing a layout. */
+export function createRuler(family: string) {
+  const context = document.createElement("canvas").getContext("2d")!;
+  const widths = new Map<string, number>();
+  let font = "";
+
+  function width(text: string, size: number, weight = 400) {
+    const nextFont = `${weight} ${size}px ${family}`;
+    const key = nextFont + text;
+    if (!widths.has(key)) {
+      if (font !== nextFont) context.font = font = nextFont;
+      widths.set(key, context.measureText(text).width);
+    }
+    return widths.get(key)!;
+  }
+  function truncate(text: string, max: number, size: number, weight?: number) {
+    if (width(text, size, weight) <= max) return text;
+    const chars = [...text.slice(0, 200)];
+    while (chars.length > 1 && width(`${chars.join("")}…`, size, weight) > max) chars.pop();
+    return `${chars.join("").trimEnd()}…`;
+  }
+  return { width, truncate };
+}
+
+/** Format a count with its noun: "1 event", "1,024 events". */
+export const pluralize = (n: number, word: string) =>
+  `${n.toLocaleString("en")} ${word}${n === 1 ? "" : "s"}`;
+
+/** Join items as an English list: "A and B", "A, B, and C". */
+export const joinWords = (items: string[]) =>
+  items.length < 3 ? items.join(" and ") : `${items.slice(0, -1).join(", ")}, and ${items.at(-1)}`;
+
+/** Convert a class name to sentence case: "ElectionSafety" becomes "Election safety". */
+export const splitCamelCase = (name: string) =>
+  name.replace(/([a-z])([A-Z])(?=[a-z])/g, (_, last, first) => `${last} ${first.toLowerCase()}`);

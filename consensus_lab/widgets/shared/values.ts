@@ -1,0 +1,19 @@
+/* Helpers for numbers, optional values and errors. */
+
+export const clamp = (x: number, low: number, high: number) => Math.max(low, Math.min(high, x));
+
+/** Round to one decimal place. */
+export const round = (x: number) => Math.round(x * 10) / 10;
+
+export const isPresent = <T>(x: T): x is Exclude<T, null | undefined | false | ""> =>
+  x !== null && x !== undefined && x !== false && x !== "";
+
+export const getErrorMessage = (error: unknown) =>
+  error instanceof Error ? error.message : String(error);
+
+/** Return false if the reader prefers reduced motion. */
+export const isMotionAllowed = () => !matchMedia("(prefers-reduced-motion: reduce)").matches;
+
+/** Join the class names that are present. */
+export const classes = (...names: (string | false | null | undefined)[]) =>
+  names.filter(Boolean).join(" ");
