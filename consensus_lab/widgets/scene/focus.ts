@@ -1,0 +1,29 @@
+/* Decides which nodes, fields and messages a picture emphasizes. Everything else recedes. */
+
+import type { Run } from "./run.ts";
+import type { Focus, KeyMoment } from "./types.ts";
+
+/**
+ * Return the focus at step k: that of the key moment at k, if there is one, or else the node that
+ * took the step and the messages that it handled. The messages that the next moment is about stay
+ * in focus on the way there.
+ *
+ * `stops` holds the key moment at or before k and the next one, or nothing outside a figure.
+ */
+export function getFocus(run: Run, stops: KeyMoment[], k: number): Focus {
+  const [current, next] = stops;
+  const focus = [current, next].find((moment) => moment?.k === k)?.focus;
+  if (focus) return focus;
+  const step = run.steps[k - 1];
+  const handled =
+    step?.msg === undefined
+      ? run.visibleMessages(k, k).flatMap((m) => (m.sent === k ? [m.id] : []))
+      : [step.msg];
+  const awaited = next?.focus?.messages.filter((id) => run.messages[id]?.sent <= k) ?? [];
+  return {
+    nodes: step && !["drop", "duplicate"].includes(step.kind) ? [step.node] : [],
+    messages: [...new Set([...handled, ...awaited])],
+    fields: [],
+    since: Math.max(k - 1, 0),
+  };
+}

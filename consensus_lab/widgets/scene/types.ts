@@ -1,0 +1,224 @@
+/* The scene JSON that Python sends (see viz/scene/README.md), and the data derived from it. */
+
+/** The place of a value in the palette. */
+export type Slot = number | "none";
+
+/** A timer with no due time may fire at any moment. */
+export type Timer = [name: string, set: number, due: number | null];
+
+/** A box, a box with several parts, or unboxed text. */
+export type Chip = string | string[] | { word: string };
+/** A printed value. */
+export type Chips = Chip[];
+/** The name of a field in the code, and its value. */
+export type Field = [name: string, value: Chips];
+
+/** A line of source code. The blank line between two definitions has no number. */
+export type CodeRow = [number: number | null, text: string];
+
+export interface NodeState {
+  state: "undecided" | "voted" | "decided" | "crashed";
+  value: string | null;
+  status: string;
+  tally?: (string | null)[];
+  timers?: Timer[];
+  fields: Field[];
+}
+
+/** An event that affects a message or a node. */
+export type Step =
+  | StepOf<"deliver" | "drop" | "duplicate", number>
+  | StepOf<"propose" | "timeout" | "crash" | "restart">;
+
+interface StepOf<Kind extends string, MessageId extends number | undefined = undefined> {
+  t: number;
+  kind: Kind;
+  node: number;
+  msg: MessageId;
+  /** The proposed value. */
+  value?: string;
+  /** How to print the proposed value, if that differs. */
+  printed?: string;
+  /** The timer that fired. */
+  name?: string;
+  text: string;
+  effect?: string;
+  mark: string;
+  caption: string;
+  stopped?: "ignored" | "rejected";
+  /** The new state of each node that changed, with only the fields that changed. */
+  set?: Record<number, NodeState>;
+  by?: "reader";
+  /** The rows of `code` that ran, each with an optional note. */
+  lines?: [row: number, note?: Chips][];
+  /** The row that decided the step. */
+  line?: number;
+  /** The fields that decided it. */
+  read?: string[];
+}
+
+export type MessageRow = [
+  from: number,
+  to: number,
+  label: string,
+  value: string | null,
+  sent: number,
+  end?: number | null,
+  fate?: "deliver" | "drop" | null,
+  fields?: Field[],
+  content?: Chips,
+];
+
+export interface Property {
+  name: string;
+  sign: string;
+  /** The step of the violation. */
+  violated: number | null;
+  met?: number | null;
+  between: number[];
+  why?: string;
+  eventual?: boolean;
+}
+
+export interface Violation extends Property {
+  violated: number;
+}
+
+export interface Fork {
+  branch: number;
+  step: number;
+}
+
+/** Explains a run that never terminates or violates a property. */
+export interface Annotation {
+  /** The height of the explanation, in lines. */
+  lines: number;
+  caption: string;
+  /** The steps at which the cycle begins and ends, if the run can repeat forever. */
+  cycle?: [number, number];
+  /** The steps that cause the violation: removing any one of them avoids it. */
+  needed?: number[] | null;
+  /** Decisive steps and their labels. */
+  marks?: [number, string][];
+  /** The index of the branch that avoids the violation. */
+  alternative?: number;
+  /** The scene of that branch, if it hasn't been added to the stage yet. */
+  branch?: Scene;
+}
+
+/** A table of ballots or of log entries, as it changes during a run. */
+export interface HistoryTable {
+  /** The height of the table, in lines. */
+  lines: number;
+  /** The headings of a ballot table. A log's columns are numbered instead. */
+  columns?: string[];
+  /** Column 0 names the row. */
+  changes: [step: number, row: number, column: number, contents: Chips, isTentative?: 1][];
+}
+
+export interface Scene {
+  title: string;
+  protocol: string;
+  network: string;
+  seed: number | null;
+  names: string[];
+  values: [value: string, slot: number][];
+  /** The values that the user can propose, if not all of `values`. */
+  proposals?: string[];
+  nodes: NodeState[];
+  /** The default fields on each node's card. */
+  shown: string[][];
+  steps: Step[];
+  code?: CodeRow[];
+  messages: MessageRow[];
+  /** One character per message, drawn instead of its label. */
+  symbols?: string[];
+  properties: Property[];
+  valency: [step: number, outcomes: string[] | null][] | null;
+  budgets?: Record<string, number | null>;
+  fork?: Fork;
+  /** The events enabled at each step. Only recorded runs include this. */
+  next?: Moves | null;
+  annotation?: Annotation;
+  history?: HistoryTable;
+  run: RunJson;
+}
+
+/** A serialized run. JavaScript reads only its network and its events. */
+export interface RunJson {
+  system?: { n: number; proposals?: unknown[]; links?: number[][] };
+  outages?: [start: number, end: number | null, links: number[][]][];
+  events?: [unknown, number][];
+  [name: string]: unknown;
+}
+
+/** A message or node, the steps at which its event is enabled, and a value or timer name. */
+export type MoveRow = [id: number, first: number, last?: number | null, text?: string];
+/** The enabled events of a run, by kind. */
+export type Moves = Record<string, MoveRow[]>;
+
+/** An event chosen by the user. */
+export interface Move {
+  kind: string;
+  msg?: number;
+  node?: number;
+  name?: string;
+  value?: string;
+}
+
+/** Something that is visible from step `a` to step `b`, inclusive. */
+export interface Span {
+  a: number;
+  b: number;
+}
+
+/** A message that travels from display time `u0` to `u1`. */
+export interface Message extends Span {
+  id: number;
+  from: number;
+  to: number;
+  label: string;
+  symbol?: string;
+  value: string | null;
+  slot: Slot;
+  /** The step that sent it. */
+  sent: number;
+  /** The step that delivered or dropped it. */
+  end: number | null;
+  fate?: "deliver" | "drop" | null;
+  /** Whether delivery is delayed until the receiver restarts. */
+  awaitsRestart: boolean;
+  fields: Field[];
+  /** What follows the name on the message's pill. */
+  content: Chips;
+  u0: number;
+  u1: number | null;
+  /** Separates concurrent messages between the same two nodes. */
+  lane: number;
+}
+
+/** What a picture emphasizes. Events and changes after step `since` are marked. */
+export interface Focus {
+  nodes: number[];
+  messages: number[];
+  fields: [node: number, name: string][];
+  since: number;
+  /** Text in the line of code to show. */
+  line?: string;
+}
+
+/** A step at which a figure pauses. */
+export interface KeyMoment {
+  k: number;
+  text?: string;
+  focus?: Focus;
+  /** Whether to show only what the observer sees. */
+  observed?: boolean;
+}
+
+/** A key moment at its display time. */
+export interface Stop extends KeyMoment {
+  u: number;
+  /** The messages in focus at this stop or an earlier one. */
+  mentioned: number[];
+}

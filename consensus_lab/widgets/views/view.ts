@@ -1,0 +1,48 @@
+/* The interface of a view: an SVG picture of one run, at one size, that can show any moment. */
+
+import type { Focus, Stop } from "../scene/types.ts";
+import type { Ruler } from "../shared/text.ts";
+
+/** A node or a message. */
+export type Target = { node: number; msg?: undefined } | { msg: number; node?: undefined };
+
+/** The author's choices for a picture. `fields` and `roles` are by node. */
+export interface Display {
+  view?: "cards" | "ring" | "spacetime";
+  fields?: (string[] | null)[];
+  roles?: string[];
+  /** Whether to draw everything, such as idle timers and the future, and not only the story. */
+  isDetailed?: boolean;
+}
+
+export interface Settings extends Display {
+  /** In pixels, like `maxHeight`. */
+  width: number;
+  maxHeight: number;
+  ruler: Ruler;
+}
+
+/** A moment to draw. */
+export interface Frame {
+  /** The display time. */
+  u: number;
+  /** The key moment at or before `u`, and the next. */
+  stops?: Stop[];
+  selected?: Target | null;
+  hovered?: Target | null;
+  isPlaying?: boolean;
+  /** Overrides the focus that follows from the step and the stops. */
+  focus?: Focus;
+  /** Overrides the links that are down in the run. */
+  cuts?: number[][];
+}
+
+/**
+ * A view has no event listeners. The parts that can be selected have the attribute `data-node`
+ * (`data-at` in the space-time diagram) or `data-m`, which holds the ID of a node or a message.
+ */
+export interface View {
+  el: SVGSVGElement;
+  /** Show a frame. The result doesn't depend on the frames drawn before it. */
+  draw(frame: Frame): void;
+}
