@@ -28,8 +28,8 @@ def bundle():
 
 def main():
     run_if_changed(install_packages, [LOCK], ROOT / "node_modules" / ".stamp")
-    sources = [path for path in list_files(*PACKAGES, suffixes=(".css", ".js")) if path.parent not in BUNDLES]
-    tools = [LOCK, ROOT / "package.json", ROOT / "tools" / "bundle.mjs", ROOT / "tools" / "editor.js"]
+    sources = [path for path in list_files(*PACKAGES, suffixes=(".css", ".ts", ".tsx")) if path.parent not in BUNDLES]
+    tools = [LOCK, ROOT / "package.json", ROOT / "tsconfig.json", ROOT / "tools" / "bundle.mjs"]
     run_if_changed(bundle, [*sources, *tools], BUNDLES[0] / ".stamp", BUNDLES)
 
 

@@ -1,87 +1,70 @@
 // Bundle each package's widgets into its own bundles/ folder: `npm run build`.
 //
-// Each module that is loaded by name becomes one file. Common code goes into shared.js, which the
-// other bundles import and hosts/loader.js resolves at run time.
+// A script bundle is a self-contained classic script that assigns its exports to consensusLab.NAME.
 
-import { mkdirSync, readdirSync, readFileSync, rmSync, writeFileSync } from "node:fs";
+import { mkdirSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import { basename, join } from "node:path";
 import { build } from "esbuild";
 
 const WIDGETS = "consensus_lab/widgets";
 const BOOK = "book/src/consensus_book";
-
-async function bundle(entryPoints, options) {
-    const { outputFiles } = await build({
-        entryPoints,
-        entryNames: "[name]",
-        outdir: "bundles",
-        bundle: true,
-        minify: true,
-        format: "esm",
-        loader: { ".css": "text" },
-        sourcemap: "external",
-        write: false,
-        ...options,
-    });
-    return outputFiles;
-}
-
-/** Return the license texts of CodeMirror and its dependencies, which the editor must include. */
-function readEditorLicenses() {
-    const { packages } = JSON.parse(readFileSync("package-lock.json", "utf8"));
-    const paths = new Set(Object.keys(packages).filter((path) => path.includes("@codemirror/")));
-    for (const path of paths)
-        for (const name in packages[path].dependencies) paths.add(`node_modules/${name}`);
-    const texts = [...paths].map((path) => readFileSync(join(path, "LICENSE"), "utf8"));
-    return [...new Set(texts)].join("\n");
-}
-
-/** Keep shared/ external, with one import per module. esbuild would emit one per importing file. */
-const externalShared = {
-    name: "external-shared",
-    setup({ onResolve, onLoad }) {
-        onResolve({ filter: /\/shared\/\w+\.js$/ }, ({ path, namespace }) =>
-            namespace === "shared"
-                ? { external: true }
-                : { path: basename(path), namespace: "shared" },
-        );
-        onLoad({ filter: /./, namespace: "shared" }, async ({ path }) => {
-            const names = Object.keys(await import(`../${WIDGETS}/shared/${path}`));
-            return { contents: `export { ${names} } from "../shared/${path}";` };
-        });
-    },
+const ENTRIES = {
+  [WIDGETS]: {
+    "library.js": "library.ts",
+    "library.css": "library.css",
+    "page.js": "hosts/page.ts",
+    "kernel.js": "hosts/kernel.ts",
+  },
+  [BOOK]: {
+    "book.js": "book.ts",
+    "book.css": "book.css",
+    "editor.js": "exercises/exercise/codemirror.ts",
+    "python.js": "hosts/python.ts",
+  },
+};
+const OPTIONS = {
+  bundle: true,
+  minify: true,
+  target: ["safari16.4", "chrome111", "firefox115"],
+  legalComments: "none",
+  write: false,
 };
 
-/** Bundle the sources under `root`, and add the `extra` outputs. */
-async function bundlePackage(root, extra = []) {
-    const sources = readdirSync(root, { recursive: true })
-        .map((path) => path.replaceAll("\\", "/"))
-        .filter((path) => !path.startsWith("bundles/"))
-        .sort();
-    const find = (pattern) =>
-        sources.filter((path) => pattern.test(path)).map((path) => join(root, path));
-
-    const overlays = find(/^stage\/overlays\/(\w+)\/\1\.js$/);
-    const outputs = await Promise.all([
-        bundle(find(/^shared\/shared\.js$/)),
-        bundle(find(/^hosts\/(?!(link_target|loader|mount)\.)\w+\.js$/)),
-        bundle(find(/^hosts\/mount\.js$/), { format: "iife" }),
-        bundle(find(/^(?!shared)(?:\w+\/)*(\w+)\/(\1|lazy\/\w+)\.js$/), {
-            define: { OVERLAYS: JSON.stringify(overlays.map((path) => basename(path, ".js"))) },
-            plugins: [externalShared],
-        }),
-        bundle(find(/^(?!stage\/overlays).*\.css$/), { loader: {} }),
-        ...extra,
-    ]);
-
-    const folder = join(root, "bundles");
-    rmSync(folder, { recursive: true, force: true });
-    mkdirSync(folder);
-    for (const { path, contents } of outputs.flat())
-        writeFileSync(join(folder, basename(path)), contents);
+/** Return a comment with the license texts of the npm packages among a bundle's inputs. */
+function formatLicenses(inputs) {
+  const folders = inputs.flatMap(
+    (path) => path.match(/.*node_modules\/(@[^/]+\/)?[^/]+/)?.[0] ?? [],
+  );
+  const texts = new Set(folders.map((folder) => readFileSync(join(folder, "LICENSE"), "utf8")));
+  return texts.size ? `/*! ${[...texts].join("\n")}*/\n` : "";
 }
 
-await bundlePackage(WIDGETS);
-await bundlePackage(BOOK, [
-    bundle(["tools/editor.js"], { banner: { js: `/*! ${readEditorLicenses()} */` } }),
-]);
+/** Return the contents of a bundle and of its source map, by file name. */
+async function bundle(entry, file, define) {
+  const { outputFiles, metafile } = await build({
+    ...OPTIONS,
+    entryPoints: [entry],
+    outfile: file,
+    globalName: `consensusLab.${basename(file, ".js")}`,
+    define,
+    sourcemap: "external",
+    metafile: true,
+  });
+  const [map, code] = outputFiles;
+  const licenses = formatLicenses(Object.keys(metafile.inputs));
+  return { [file]: code.text + licenses, [`${file}.map`]: map.text };
+}
+
+const worker = await build({ ...OPTIONS, entryPoints: [`${BOOK}/hosts/worker.ts`], format: "esm" });
+const define = { WORKER_SOURCE: JSON.stringify(worker.outputFiles[0].text) };
+
+for (const [root, entries] of Object.entries(ENTRIES)) {
+  const outputs = await Promise.all(
+    Object.entries(entries).map(([file, entry]) => bundle(join(root, entry), file, define)),
+  );
+  const folder = join(root, "bundles");
+  rmSync(folder, { recursive: true, force: true });
+  mkdirSync(folder);
+  for (const [file, text] of outputs.flatMap(Object.entries))
+    writeFileSync(join(folder, file), text);
+}

@@ -1,7 +1,7 @@
 """Make the chapters' protocol listings editable.
 
 Each listing gets an element for its buttons. The editor's payload, which holds the result of each suggested edit, is
-a module of its own that the page loads on demand. ``make notebooks`` records those results, and a test checks them.
+a bundle of its own that the page loads on demand. ``make notebooks`` records those results, and a test checks them.
 """
 
 import hashlib
@@ -86,10 +86,10 @@ def build_payload(listing):
     }
 
 
-def add_modules(app):
+def add_bundles(app):
     for name, listing in LISTINGS.items():
         payload = json.dumps(build_payload(listing), ensure_ascii=False, separators=(",", ":"))
-        app.config.widget_sources[f"listing_{name}"] = f"export default {payload};"
+        app.config.widget_sources[f"listing_{name}"] = f'consensusLab.listing_{name} = {{"payload": {payload}}};\n'
 
 
 def list_listings(docname):
@@ -102,7 +102,7 @@ def add_buttons(app, doctree, docname):
         [block] = [block for block in doctree.findall(nodes.literal_block) if block.astext() == code]
         questions = [suggestion.question for suggestion in listing.suggestions]
         payload = render_payload_script({"name": listing.name, "title": listing.title, "questions": questions})
-        html = f'<div class="cl-listing" data-widget="listing" data-needs="stage figure exercise">{payload}</div>'
+        html = f'<div class="cl-listing" data-widget="listing">{payload}</div>'
         block.parent.parent.append(nodes.raw("", html, format="html"))  # after the cell's input
 
 
@@ -113,7 +113,7 @@ def name_listings(app, pagename, templatename, context, doctree):
 
 
 def setup(app):
-    app.connect("builder-inited", add_modules, priority=400)  # before book_widgets writes them
+    app.connect("builder-inited", add_bundles, priority=400)  # before book_widgets writes them
     app.connect("doctree-resolved", add_buttons)  # not "doctree-read", whose result is cached
     app.connect("html-page-context", name_listings)
     return {"parallel_read_safe": True, "parallel_write_safe": True}

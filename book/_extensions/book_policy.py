@@ -14,7 +14,7 @@ from pathlib import Path
 OWN = "'self' file:"  # Browsers disagree about what 'self' means for a page opened from disk.
 POLICY = (
     "default-src 'none'; "
-    f"script-src {OWN} blob: 'wasm-unsafe-eval' 'unsafe-hashes'{{hashes}}; "
+    f"script-src {OWN} 'wasm-unsafe-eval' 'unsafe-hashes'{{hashes}}; "
     f"style-src {OWN} 'unsafe-inline'; img-src {OWN} data:; font-src {OWN}; connect-src {OWN}; worker-src blob:; "
     f"form-action {OWN}; base-uri 'none'"
 )

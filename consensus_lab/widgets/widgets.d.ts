@@ -1,23 +1,3 @@
-/** Substituted by base.py and book_widgets.py. */
-declare const SETTINGS: any;
-
-/** The directory names in stage/overlays. Substituted by the bundler. */
-declare const OVERLAYS: OverlayName[];
-
-interface Window {
-    /** Source text of the loaded modules, by name. */
-    consensusLab?: Record<string, string>;
-}
-interface Navigator {
-    /** Network Information API, which only some browsers support. */
-    connection?: { saveData: boolean };
-}
-
-declare module "*.css" {
-    const text: string;
-    export default text;
-}
-
 /** A DOM event with a typed target. */
 type TargetedEvent<Kind extends Event, Target extends Element = HTMLElement> = Kind & {
     target: Target;
@@ -59,18 +39,3 @@ interface GraphPayload {
 }
 type Point = [number, number];
 type Graph = ReturnType<typeof import("./state_graph/graph.js").createGraph>;
-
-/** The parts of the anywidget model that the kernel host uses. */
-interface KernelModel {
-    get(name: string): any;
-    set(name: string, value: unknown): void;
-    save_changes(): void;
-    on(name: string, listener: (message?: any) => void): void;
-    off(name: string, listener: (message?: any) => void): void;
-    send(message: object): void;
-    widget_manager?: {
-        _get_comm_info?: () => Promise<object>;
-        /** The notebook, in JupyterLab and JupyterLite. */
-        context?: { model: { toJSON(): any; savesStaticWidgets?: boolean } };
-    };
-}

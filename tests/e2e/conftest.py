@@ -3,7 +3,7 @@
 import pytest
 
 from tests.browser import page_factory, serve_directory
-from tests.e2e.harness import PYTHON, WidgetHarness, render_page
+from tests.e2e.harness import PYTHON, WidgetHarness, write_page
 from tools.serve import Handler
 
 
@@ -11,7 +11,7 @@ from tools.serve import Handler
 def harness_url(tmp_path_factory):
     """Serve the harness page over HTTP, because incognito Chromium sometimes loses storage on file:// URLs."""
     folder = tmp_path_factory.mktemp("harness")
-    (folder / "page.html").write_text(render_page(), encoding="utf-8")
+    write_page(folder)
     with serve_directory(folder, Handler) as address:
         yield f"{address}/page.html"
 
@@ -43,6 +43,6 @@ def show(harness):
 
     def show(widget, request=PYTHON, payload=None, fragment="", **media):
         harness.emulate(**media)
-        return harness.show(widget.kind, payload or widget.payload, widget.needs, request, fragment)
+        return harness.show(widget.kind, payload or widget.payload, request, fragment)
 
     return show

@@ -1,49 +1,53 @@
 """A minimal page for testing one widget, with requests handled by the test process."""
 
 import json
+import shutil
 
-from consensus_lab.widgets.base import BUNDLE_FOLDERS, find_bundles, read_bundle, stylesheet_names
+from consensus_lab.widgets.base import find_bundles, read_styles
 from consensus_lab.widgets.dispatch import handle_request
 
-LOADER = (BUNDLE_FOLDERS[0].parent / "hosts" / "loader.js").read_text(encoding="utf-8").replace("export ", "")
+LIBRARY_KINDS = ["figure", "stage", "state_graph", "experiment"]
 PYTHON = "async message => JSON.parse(await window.python(JSON.stringify(message)))"
 PAGE = """<!doctype html><html lang="en"><meta charset="utf-8"><title>Widget harness</title>
 <meta name="viewport" content="width=device-width, initial-scale=1"><link rel="icon" href="data:,">
 <style>body { margin: 0; font: 16px sans-serif } main { max-width: 860px; margin: auto; padding: 0 16px }
-@media (prefers-color-scheme: dark) { body { background: #14181e; color: #ced6dd } }</style><style id="sheet"></style>
+@media (prefers-color-scheme: dark) { body { background: #14181e; color: #ced6dd } }</style>
+<link rel="stylesheet" href="widgets.css">
 <main><h1>Widget harness</h1><h2>Here</h2><div id="here"><p>Static fallback</p></div></main>
+<script src="library.js"></script><script src="book.js"></script><script src="page.js"></script>
 <script type="module">
-  %(loader)s
-  const texts = %(modules)s, load = createLoader(async name => texts[name]);
-  const main = document.querySelector("main"), before = main.innerHTML, mounted = new Set();
-  const style = document.querySelector("#sheet");
-  document.querySelector("script").remove(); // keep module sources out of text searches
+  const { createLinks, createLoader } = consensusLab.page;
+  const main = document.querySelector("main"), before = main.innerHTML;
+  const mounted = new Map(), payloads = new WeakMap(); // by element
+  const load = createLoader(name => `${name}.js`), links = createLinks(async place => payloads.get(place));
+  const followLink = () => links.follow(async place => mounted.get(place));
+  addEventListener("hashchange", followLink);
 
   window.clear = () => {
-    for (const item of mounted) item.destroy();
+    for (const item of mounted.values()) item.destroy();
     main.innerHTML = before;
     main.removeAttribute("style");
     scrollTo(0, 0);
   };
-  window.show = async ({ kind, sheet, payload, request }) => {
+  window.show = async ({ kind, payload, request }) => {
     clear();
-    if (style.textContent !== sheet) style.textContent = sheet;
-    const { mount } = await load(kind), answer = eval(`(${request})`), place = document.querySelector("#here");
-    place.dataset.widget = kind;
+    const { mount } = consensusLab[%(library_kinds)s.includes(kind) ? "library" : "book"];
+    const answer = eval(`(${request})`);
     window.requests = [];
     const ask = answer && ((message, more) => (requests.push(message), answer(message, more?.signal)));
     window.mountAnother = (place, payload) => {
-      const item = mount(place, payload, { request: ask, load }), { destroy } = item;
-      item.destroy = () => { if (mounted.delete(item)) destroy.call(item); };
-      mounted.add(item);
+      place.dataset.widget = kind;
+      payloads.set(place, payload);
+      const item = mount(place, kind, payload, { request: ask, load, address: links.getAddress(place) });
+      const { destroy } = item;
+      item.destroy = () => { if (mounted.delete(place)) destroy.call(item); };
+      mounted.set(place, item);
       return item;
     };
-    window.widget = window[kind] = mountAnother(place, payload);
-    await widget.ready;
+    window.widget = window[kind] = mountAnother(document.querySelector("#here"), payload);
+    await followLink();
     await new Promise(done => requestAnimationFrame(() => setTimeout(done)));
   };
-  // Wait until a lazy module has loaded and the code awaiting it has run.
-  window.waitForModule = name => load(name).then(() => new Promise(resolve => setTimeout(resolve)));
   window.reset = () => {
     clear();
     localStorage.clear();
@@ -64,12 +68,12 @@ READ_MEDIA = """() => ({
 })"""
 
 
-def render_page():
-    """Return the harness page with all bundles inlined."""
-    modules = json.dumps(
-        {name.removesuffix(".js"): read_bundle(name) for name in find_bundles() if name.endswith(".js")}
-    )
-    return PAGE % {"loader": LOADER, "modules": modules.replace("<", "\\u003c")}
+def write_page(folder):
+    """Write the harness as ``page.html``, along with the bundles."""
+    for path in find_bundles().values():
+        shutil.copy(path, folder)
+    (folder / "widgets.css").write_text(read_styles("book"), encoding="utf-8")
+    (folder / "page.html").write_text(PAGE % {"library_kinds": json.dumps(LIBRARY_KINDS)}, encoding="utf-8")
 
 
 class WidgetHarness:
@@ -81,9 +85,8 @@ class WidgetHarness:
         page.goto(self.url)
         page.wait_for_function("window.ready")
 
-    def show(self, kind, payload, needs=(), request=PYTHON, fragment=""):
-        sheet = "".join(read_bundle(f"{name}.css") for name in stylesheet_names(kind, *needs))
-        args = {"kind": kind, "sheet": sheet, "payload": payload, "request": request}
+    def show(self, kind, payload, request=PYTHON, fragment=""):
+        args = {"kind": kind, "payload": payload, "request": request}
         self.page.evaluate(
             """([args, address]) => {
                 history.replaceState(null, "", address);
@@ -109,4 +112,4 @@ class WidgetHarness:
 
 def open_widget(page, widget, url, request=PYTHON, payload=None):
     """Mount a widget on a dedicated page. Pass ``request="null"`` to disable Python."""
-    WidgetHarness(page, url).show(widget.kind, payload or widget.payload, widget.needs, request)
+    WidgetHarness(page, url).show(widget.kind, payload or widget.payload, request)

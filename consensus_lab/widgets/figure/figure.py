@@ -123,8 +123,6 @@ class Figure(Stage):
             "still": still,
             "autoplay": autoplay,
         }
-        modules = {"stage": True, "code": code, "history": history, "labels": view == "spacetime", "observer": observer}
-        self.needs = tuple(name for name, is_needed in modules.items() if is_needed)
         super().__init__({name: [run, *(fork for fork, _ in branches)] for name, run in panes.items()})
 
     @property

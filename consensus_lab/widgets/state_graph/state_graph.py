@@ -43,7 +43,7 @@ class GraphView(BaseWidget):
     GraphView('Coordinator': 18 configurations in 6 layers)
     """
 
-    kind, heading, needs = "state_graph", "Text description", ("stage", "figure")
+    kind, heading = "state_graph", "Text description"
 
     def __init__(self, graph: StateGraph, title: str = "") -> None:
         if not isinstance(graph, StateGraph):

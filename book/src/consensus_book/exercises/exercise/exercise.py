@@ -19,7 +19,7 @@ class CodeWidget(BaseWidget):
     """Base class for widgets with a code editor, a Check button and a result panel."""
 
     kind, heading = "exercise", "Task and starter code"
-    needs = ("stage", "figure")
+    bundle = "book"
 
     def __init__(self, name: str, title: str, task: str, templates: list[JsonObject], **extra: object) -> None:
         self._title, self._starter = title, templates[0]["code"]

@@ -45,7 +45,7 @@ class AdversaryGame(BaseWidget):
     """
 
     kind, heading = "adversary_game", "What the adversary does"
-    needs = ("stage",)
+    bundle = "book"
 
     def __init__(self, opponents: Opponents | None = None, *, title: str = "You are the network") -> None:
         self._systems = _build_systems(OPPONENTS if opponents is None else opponents)

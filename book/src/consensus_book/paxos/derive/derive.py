@@ -18,7 +18,7 @@ class Derive(BaseWidget):
     """
 
     kind, heading = "derive", "The drafts and their verdicts"
-    needs = ("decompress", "stage", "figure", "code")
+    bundle = "book"
 
     def __init__(self) -> None:
         drafts = (*DRAFTS, *DETOURS)

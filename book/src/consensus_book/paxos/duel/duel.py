@@ -53,7 +53,7 @@ class Duel(BaseWidget):
     """
 
     kind, heading = "duel", "Transcript of a duel"
-    needs = ("adversary_game", "decompress", "stage")
+    bundle = "book"
 
     def __init__(self) -> None:
         modes, demos = [], []

@@ -25,6 +25,8 @@ REVIEW_TITLE, REVIEW_LENGTH = "Before you go on", 5
 class _TextWidget(BaseWidget):
     """A widget whose static fallback has no image."""
 
+    bundle = "book"
+
     @property
     def extra_mime_data(self) -> dict[str, str]:
         """An empty mapping."""
@@ -46,7 +48,6 @@ class Predict(_TextWidget):
     """
 
     kind = "predict"
-    needs = ("decompress", "figure")
 
     def __init__(self, name: str) -> None:
         if name not in QUESTIONS:
@@ -84,7 +85,6 @@ class Review(_TextWidget):
     """
 
     kind = "review"
-    needs = ("predict",)  # for its stylesheet
 
     def __init__(self, chapter: str) -> None:
         pages = list(CHAPTERS)
@@ -120,7 +120,6 @@ class Quiz(_TextWidget):
     """
 
     kind = "quiz"
-    needs = ("predict",)  # for its stylesheet
 
     def __init__(self) -> None:
         super().__init__(payload={"version": 1, "questions": list(map(asdict, POSTTEST))})

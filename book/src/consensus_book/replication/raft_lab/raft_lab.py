@@ -28,7 +28,7 @@ class RaftLab(BaseWidget):
     """
 
     kind, heading = "raft_lab", "Transcript"
-    needs = ("figure",)
+    bundle = "book"
 
     def __init__(self) -> None:
         self._run, _ = simulate_actions(OPENING, PICTURED_UNTIL)

@@ -31,6 +31,7 @@ class Majorities(BaseWidget):
     """
 
     kind, heading = "majorities", "Two majorities of five nodes"
+    bundle = "book"
 
     def __init__(self) -> None:
         systems = [System(MajorityVote, n) for n in SIZES]

@@ -7,10 +7,16 @@
  * system and includes the RNG state, so we still unpack the wheel and reseed.
  */
 
-import { getErrorMessage } from "#widgets/shared/values.js";
+import { getErrorMessage } from "#widgets/shared/values.ts";
 
-/** @typedef {{ pyodide: string, wheel: string, memory: string }} WorkerConfig */
-/** @typedef {{ id: number, text: string, source: string }} PendingRequest */
+export type RuntimeUrls = { pyodide: string; wheel: string; memory: string };
+export type WorkerRequest = { id: number; text: string; source: string };
+export type WorkerReply =
+  | { progress: string }
+  | { ready: true }
+  | { failed: string }
+  | { id: number; text: string }
+  | { id: number; crashed: string };
 
 const BOOTSTRAP = `
 import importlib, random
@@ -19,16 +25,12 @@ random.seed()
 from consensus_book.handlers import handle_request_json
 handle_request_json`;
 
-const post = postMessage.bind(self);
+const post: (reply: WorkerReply) => void = postMessage.bind(self);
 
-/** @type {Promise<(text: string, source: string) => unknown> | null} */
-let handlerPromise = null;
+let handlerPromise: Promise<(text: string, source: string) => unknown> | undefined;
 
-/** @param {WorkerConfig} options */
-async function load({ pyodide, wheel, memory }) {
-  /** @param {string} progress */
-  const reportProgress = (progress) => post({ progress });
-  reportProgress("Loading Python");
+async function load({ pyodide, wheel, memory }: RuntimeUrls) {
+  post({ progress: "Loading Python" });
   const wheelBytes = fetchBytes(wheel);
   wheelBytes.catch(() => {}); // awaited below
   const snapshot = fetchSnapshot(memory);
@@ -39,25 +41,24 @@ async function load({ pyodide, wheel, memory }) {
     ...options,
     _loadSnapshot: snapshot,
   }).catch(() => loadPyodide(options));
-  reportProgress("Starting Python");
+  post({ progress: "Starting Python" });
   unpackArchive(await wheelBytes, "wheel"); // zipimport would compile each module twice
   return runPython(BOOTSTRAP);
 }
-/** @param {string} url */
-async function fetchSnapshot(url) {
+
+async function fetchSnapshot(url: string) {
   const bytes = new Blob([await fetchBytes(url)]).stream();
   return new Response(bytes.pipeThrough(new DecompressionStream("gzip"))).arrayBuffer();
 }
-/** @param {string} url */
-async function fetchBytes(url) {
+
+async function fetchBytes(url: string) {
   const response = await fetch(url);
   if (!response.ok) throw new Error(`${url}: ${response.status}`);
   return response.arrayBuffer();
 }
 
-/** @param {WorkerConfig} config */
-async function start(config) {
-  handlerPromise = load(config);
+async function start(urls: RuntimeUrls) {
+  handlerPromise = load(urls);
   try {
     await handlerPromise;
     post({ ready: true });
@@ -66,8 +67,7 @@ async function start(config) {
   }
 }
 
-/** @param {PendingRequest} options */
-async function handleRequest({ id, text, source }) {
+async function handleRequest({ id, text, source }: WorkerRequest) {
   const handler = await handlerPromise?.catch(() => null);
   if (!handler) return; // start() has reported the failure
   try {

@@ -1,0 +1,132 @@
+/*
+ * The anywidget host, for notebooks. base.py puts the widget's bundle in the same module, since
+ * the kernel may be busy or, in an exported notebook, missing.
+ *
+ * Requests use custom comm messages, which every widget manager supports. They are sent as JSON
+ * text because the JupyterLite kernel loses nulls.
+ */
+
+import type { Run } from "../scene/run.ts";
+import type { SendRequest } from "../ui/services.ts";
+import type { Mount, MountedWidget } from "./bundles.ts";
+
+/** The parts of the anywidget model that this host uses. */
+interface Model {
+  get(name: string): any;
+  set(name: string, value: unknown): void;
+  save_changes(): void;
+  on(name: string, listener: (message?: any) => void): void;
+  off(name: string, listener: (message?: any) => void): void;
+  send(message: object): void;
+  widget_manager?: {
+    _get_comm_info?: () => Promise<object>;
+    /** The notebook, in JupyterLab and JupyterLite. */
+    context?: { model: { toJSON(): any; savesStaticWidgets?: boolean } };
+  };
+}
+
+const WIDGET_VIEW = "application/vnd.jupyter.widget-view+json";
+
+/**
+ * Make JupyterLab save our widgets as their static HTML. A saved view outlives its kernel, and
+ * then shows "model not found" in place of the picture. Saving the widgets' state doesn't help:
+ * a second save discards it, and JupyterLite may never load it.
+ */
+function initialize({ model }: { model: Model }) {
+  const notebook = model.widget_manager?.context?.model;
+  if (!notebook || notebook.savesStaticWidgets) return;
+  notebook.savesStaticWidgets = true;
+  const toJSON = notebook.toJSON.bind(notebook);
+  notebook.toJSON = () => {
+    const json = structuredClone(toJSON());
+    for (const cell of json.cells)
+      for (const { data } of cell.outputs ?? [])
+        if (String(data?.["text/html"]).includes(" data-widget=")) delete data[WIDGET_VIEW];
+    return json;
+  };
+}
+
+/** Return whether the widget has a live kernel. An exported notebook has no open comms. */
+async function hasKernel(model: Model) {
+  const comms = await model.widget_manager?._get_comm_info?.().catch(() => null);
+  return !comms || Object.keys(comms).length > 0;
+}
+
+function sendRequest(model: Model, message: object, signal?: AbortSignal): Promise<any> {
+  const id = crypto.getRandomValues(new Uint32Array(4)).join("-");
+  return new Promise((resolve, reject) => {
+    const cleanUp = () => {
+      model.off("msg:custom", onMessage);
+      signal?.removeEventListener("abort", onAbort);
+    };
+    const onAbort = () => {
+      cleanUp();
+      reject(signal?.reason);
+    };
+    const onMessage = (response?: { id: string; answer: string }) => {
+      if (response?.id !== id) return;
+      cleanUp();
+      resolve(JSON.parse(response.answer));
+    };
+    if (signal?.aborted) return onAbort();
+    signal?.addEventListener("abort", onAbort);
+    model.on("msg:custom", onMessage);
+    model.send({ id, request: JSON.stringify(message) });
+  });
+}
+
+/** Fetch a bundle from the kernel, and return its exports. */
+async function fetchBundle(model: Model, name: string) {
+  const { module, error } = await sendRequest(model, { type: "module", name });
+  if (error) throw new Error(error);
+  const blob = new Blob([module, "export default consensusLab;"], { type: "text/javascript" });
+  return (await import(URL.createObjectURL(blob))).default[name];
+}
+
+/** Return the anywidget front end for one kind of widget. */
+export function createWidget({ mount }: { mount: Mount }, kind: string) {
+  function render({ model, el }: { model: Model; el: HTMLElement }) {
+    const bundles: Record<string, Promise<unknown>> = {};
+    const load = (name: string) => (bundles[name] ??= fetchBundle(model, name));
+    let request: SendRequest | null = (data, options) => sendRequest(model, data, options?.signal);
+    let widget: MountedWidget | undefined;
+    let shown: { k: number; run: object } | undefined;
+
+    /* A stage or figure keeps the `step` and `run` traits up to date. */
+    function onStep(k: number, { run }: Run) {
+      const previous = shown;
+      shown = { k, run };
+      if (!previous || !request) return; // The first frame shows what Python sent.
+      if (run !== previous.run) model.send({ run: JSON.stringify(run) });
+      model.set("step", k);
+      model.save_changes();
+    }
+    function showStep() {
+      if (model.get("step") !== shown?.k) widget?.handle?.goTo(model.get("step"));
+    }
+    function remount() {
+      widget?.destroy();
+      shown = undefined;
+      const payload = JSON.parse(model.get("payload"));
+      const hasStep = model.get("step") !== undefined;
+      if (hasStep) payload.open.step = model.get("step");
+      widget = mount(el, kind, payload, { request, load, onStep: hasStep ? onStep : undefined });
+    }
+
+    remount();
+    hasKernel(model).then((isLive) => {
+      if (isLive || !widget) return;
+      request = null;
+      remount();
+    });
+    model.on("change:payload", remount);
+    model.on("change:step", showStep);
+    return () => {
+      model.off("change:payload", remount);
+      model.off("change:step", showStep);
+      widget?.destroy();
+      widget = undefined;
+    };
+  }
+  return { initialize, render };
+}

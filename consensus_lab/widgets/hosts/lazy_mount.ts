@@ -1,0 +1,74 @@
+/*
+ * Mounts widgets as they approach the viewport. A long chapter has dozens, and mounting them all
+ * at once would block a phone for half a minute.
+ */
+
+const MOUNT_MARGIN = "100% 0px 200%"; // above and below the viewport
+
+/** Wait for the next paint. The timeout covers background tabs, which don't paint. */
+export const waitForPaint = () =>
+  new Promise((resolve) => {
+    requestAnimationFrame(() => setTimeout(resolve));
+    setTimeout(resolve, 200);
+  });
+
+/** Return a widget's notebook cell, which has a size even if the widget is collapsed. */
+const getCell = (element: HTMLElement) => element.closest(".cell") ?? element;
+
+function getDistanceToViewport(cell: Element) {
+  const { top, bottom } = cell.getBoundingClientRect();
+  return Math.max(top - innerHeight, -bottom, 0);
+}
+
+/** Call `render`, and scroll by the change in the widget's height if that would move the text. */
+export async function keepScrollPosition<T>(element: HTMLElement, render: () => T) {
+  if (!scrollY) return render(); // Nothing is above the viewport, so don't force a layout.
+  const cell = getCell(element);
+  const { bottom } = cell.getBoundingClientRect();
+  const result = await render();
+  const shift = cell.getBoundingClientRect().bottom - bottom;
+  if (bottom < innerHeight / 2) scrollBy({ top: shift, behavior: "instant" });
+  return result;
+}
+
+/**
+ * Mount the widgets in the viewport, then resolve and keep mounting those that come near it.
+ * `onIdle` is called whenever all nearby widgets are mounted.
+ */
+export async function mountLazily(
+  elements: HTMLElement[],
+  mount: (element: HTMLElement) => Promise<unknown>,
+  onIdle: () => void,
+) {
+  const cells = new Set(elements.map(getCell));
+  const nearby = new Set<Element>();
+  let isMounting = false;
+
+  async function mountNearby() {
+    if (isMounting) return;
+    isMounting = true;
+    while (nearby.size) {
+      const [cell] = [...nearby].sort(
+        (a, b) => getDistanceToViewport(a) - getDistanceToViewport(b),
+      );
+      nearby.delete(cell);
+      cells.delete(cell);
+      for (const element of elements.filter((element) => getCell(element) === cell)) {
+        await mount(element);
+        await waitForPaint(); // one widget per frame
+      }
+    }
+    isMounting = false;
+  }
+  async function onIntersect(entries: IntersectionObserverEntry[]) {
+    for (const { target, isIntersecting } of entries)
+      nearby[isIntersecting && cells.has(target) ? "add" : "delete"](target);
+    await mountNearby();
+    if (!isMounting && entries.some((entry) => entry.isIntersecting)) onIdle();
+  }
+
+  for (const cell of cells) if (cell.clientHeight && !getDistanceToViewport(cell)) nearby.add(cell);
+  await mountNearby();
+  const observer = new IntersectionObserver(onIntersect, { rootMargin: MOUNT_MARGIN });
+  for (const element of elements) observer.observe(getCell(element));
+}

@@ -1,0 +1,44 @@
+/*
+ * Links to a run on a page: `#run=ID&nth=2&step=5`. The host finds the widget from `run` and, if
+ * several widgets show that run, from `nth`. The widget interprets the rest.
+ */
+
+import type { MountedWidget } from "./bundles.ts";
+
+/** Return the page's widgets in document order, apart from those inside another widget. */
+export const listWidgets = () => [
+  ...document.querySelectorAll<HTMLElement>("[data-widget]:not([data-widget] *)"),
+];
+
+export function createLinks(
+  getPayload: (element: HTMLElement) => Promise<{ entries?: { id: string }[] }>,
+) {
+  /** Return the widgets that show a run. An invalid payload is reported when its widget mounts. */
+  async function findWidgets(run: string | null) {
+    const elements = listWidgets();
+    const payloads = await Promise.all(elements.map((one) => getPayload(one).catch(() => null)));
+    return elements.filter((_, i) => payloads[i]?.entries?.some(({ id }) => id === run));
+  }
+
+  const getAddress = (element: HTMLElement) => ({
+    key: `${location.pathname} ${listWidgets().indexOf(element)}`,
+    async createLink(query: URLSearchParams) {
+      const nth = (await findWidgets(query.get("run"))).indexOf(element) + 1;
+      const fragment = new URLSearchParams(query);
+      if (nth > 1) fragment.set("nth", `${nth}`);
+      return new URL(`#${fragment}`, location.href).href;
+    },
+  });
+
+  /** Open the run in the URL's fragment, if any. */
+  async function follow(mount: (element: HTMLElement) => Promise<MountedWidget | undefined>) {
+    const query = new URLSearchParams(location.hash.slice(1));
+    if (!query.has("run")) return;
+    const element = (await findWidgets(query.get("run")))[(Number(query.get("nth")) || 1) - 1];
+    if (!element) return;
+    const widget = await mount(element);
+    element.scrollIntoView({ block: "start" });
+    widget?.handle?.openLink(query);
+  }
+  return { getAddress, follow };
+}
