@@ -8,7 +8,8 @@ The baseline is a checkout of RaftScope (https://github.com/ongardie/raftscope, 
 default, a synthetic page of the same size. Pages are interleaved so that machine load affects them equally. Ratios
 are computed within each round, and the medians are printed.
 
-Run it with ``python -m benchmarks.first_frame [--rounds 7] [--yardstick FOLDER] [--pages FOLDER]``.
+Run it with ``python -m benchmarks.first_frame [--rounds 7] [--yardstick FOLDER] [--pages FOLDER]``. To compare two
+commits, build the other one elsewhere and add ``--before FOLDER``. Its Consensus chapter is then the baseline.
 """
 
 import argparse
@@ -61,7 +62,7 @@ for (let i = 0; i < 5; i++) {
 
 
 def write_baseline(folder):
-    """Write a synthetic page of RaftScope's size: 330 KB in 13 files."""
+    """Write a synthetic page of RaftScope's size, 330 KB in 13 files, and return its folder."""
     for name, size in STYLES.items():
         rules = (f".part-{i} > .of-{i}:hover {{ margin: {i % 9}px; color: #{i % 4096:03x} }}\n" for i in range(size))
         (folder / name).write_text("@font-face { font-family: F; src: url(font.woff) }\n" + join_up_to(rules, size))
@@ -77,6 +78,7 @@ def write_baseline(folder):
     (folder / "index.html").write_text(
         f"<!doctype html><title>A baseline</title>{styles}{scripts}<svg><g id='servers'></g></svg>\n{text}"
     )
+    return folder
 
 
 def join_up_to(lines, size):
@@ -148,17 +150,27 @@ def format_table(samples):
 def main():
     parser = argparse.ArgumentParser(description=__doc__.splitlines()[0])
     parser.add_argument("--rounds", type=int, default=ROUNDS)
-    parser.add_argument("--yardstick", type=Path, help="the folder of RaftScope")
+    baseline = parser.add_mutually_exclusive_group()
+    baseline.add_argument("--yardstick", type=Path, help="the folder of RaftScope")
+    baseline.add_argument("--before", type=Path, help="the folder of another build of the book")
     parser.add_argument("--pages", type=Path, default=Path("_build/html"), help="the folder of the built book")
     args = parser.parse_args()
     with ExitStack() as stack:
-        folder = args.yardstick or Path(stack.enter_context(tempfile.TemporaryDirectory()))
-        if not args.yardstick:
-            write_baseline(folder)
-        name = "RaftScope" if args.yardstick else "synthetic baseline"
-        pages = {name: (f"{stack.enter_context(serve_directory(folder, Handler))}/index.html", RAFTSCOPE)}
-        book = stack.enter_context(serve_directory(args.pages, Handler))
-        pages |= {page: (f"{book}/book/{page}.html", FIGURE) for page in PAGES}
+
+        def serve(folder):
+            return stack.enter_context(serve_directory(folder, Handler))
+
+        if args.before:
+            books = {" (before)": serve(args.before), "": serve(args.pages)}
+            pages = {"consensus (before)": None}  # The baseline comes first.
+        else:
+            folder = args.yardstick or write_baseline(Path(stack.enter_context(tempfile.TemporaryDirectory())))
+            books = {"": serve(args.pages)}
+            pages = {
+                "RaftScope" if args.yardstick else "synthetic baseline": (f"{serve(folder)}/index.html", RAFTSCOPE)
+            }
+        for page in PAGES:
+            pages |= {page + label: (f"{url}/book/{page}.html", FIGURE) for label, url in books.items()}
         print(format_table(measure(pages, args.rounds)))
 
 

@@ -18,7 +18,7 @@ from consensus_lab.protocols.replication.clients import Client
 from consensus_lab.protocols.state_machines import Put
 from consensus_lab.viz.scene.scene import build_scene
 from tests.browser import CHROMIUM_FLAGS, serve_directory
-from tests.e2e.harness import WidgetHarness, render_page
+from tests.e2e.harness import WidgetHarness, write_page
 from tests.e2e.stage_payloads import entry, gossip_scene, payload
 from tests.e2e.test_pyodide import connect_pyodide
 from tools.install_browser import find_chromium
@@ -112,9 +112,8 @@ def main():
     book = parser.parse_args().book
     with sync_playwright() as playwright, TemporaryDirectory() as directory:
         browser = playwright.chromium.launch(executable_path=find_chromium(playwright), args=CHROMIUM_FLAGS)
-        path = Path(directory) / "harness.html"
-        path.write_text(render_page(), encoding="utf-8")
-        results = list(measure_rendering(browser, path.as_uri()))
+        write_page(Path(directory))
+        results = list(measure_rendering(browser, Path(directory, "page.html").as_uri()))
         if book:
             results += measure_pyodide(browser, book.resolve())
     for description, ratio in results:

@@ -10,6 +10,25 @@ from urllib.parse import urlsplit
 
 LOCAL_HOSTS = ("127.0.0.1", "localhost", "::1")
 TEXT_SUFFIXES = (".css", ".html", ".ipynb", ".js", ".json", ".mjs", ".svg", ".txt")
+# Python would read these from the system, whose table can be wrong. Browsers refuse mistyped modules and styles.
+MIME_TYPES = {
+    ".css": "text/css",
+    ".gif": "image/gif",
+    ".html": "text/html",
+    ".ico": "image/x-icon",
+    ".ipynb": "application/json",
+    ".js": "text/javascript",
+    ".json": "application/json",
+    ".md": "text/plain",
+    ".mjs": "text/javascript",
+    ".png": "image/png",
+    ".svg": "image/svg+xml",
+    ".txt": "text/plain",
+    ".wasm": "application/wasm",
+    ".webmanifest": "application/manifest+json",
+    ".woff": "font/woff",
+    ".woff2": "font/woff2",
+}
 MIN_GZIP_BYTES = 500  # Smaller files fit in one packet anyway.
 
 
@@ -33,6 +52,9 @@ class Handler(SimpleHTTPRequestHandler):
 
     def log_message(self, *args):
         pass
+
+    def guess_type(self, path):
+        return MIME_TYPES.get(os.path.splitext(path)[1], "application/octet-stream")
 
     def copyfile(self, source, outputfile):
         try:

@@ -1,8 +1,8 @@
 """Add the widgets' scripts, styles and Python runtime to the built book.
 
-A widget's output is a ``<div data-widget="KIND">`` that holds its payload, a picture and a transcript. A page loads the
-bundle of its first widget in the head, so that the widget is drawn while the rest of the page is still loading (see
-``first_frame.js``). The page host loads other bundles on demand.
+A widget's output is a ``<div data-widget="KIND">`` that holds its payload, a picture and a transcript. A page's first
+widget with a picture is drawn while the rest of the page is still loading (see ``first_frame.js``), so its bundle is
+in the head. The page host loads other bundles afterward.
 
 Requests that the recording can't answer go to Pyodide. It is served with the book, along with a wheel of both
 packages. ``tools/build.py`` adds a memory snapshot that shortens startup; Pyodide also starts without it.
@@ -19,13 +19,17 @@ from pathlib import Path
 from sphinx.errors import ExtensionError
 
 from consensus_book import widgets
-from consensus_lab.widgets.base import find_bundles, read_bundle, read_styles
+from consensus_lab.viz.scene.compression import unpack
+from consensus_lab.widgets.base import find_bundles, read_bundle, read_styles, render_payload_script
 
 ROOT = Path(__file__).resolve().parent.parent.parent
 PYODIDE = ROOT / "node_modules" / "pyodide"
 PAGE_BUNDLES = "library", "book", "editor", "python"
 # The bundle of each of the book's widgets, by kind. A listing has no class; see book_listings.py.
 BUNDLES = {cls.kind: cls.bundle for cls in map(vars(widgets).get, widgets.__all__)} | {"listing": "book"}
+WIDGET = re.compile(r'data-widget="(?P<kind>\w+)"[^>]*><script[^<]*</script>(?P<picture><figure>)?')
+PACKED_PAYLOAD = re.compile(r'<script type="application/zlib">([^<]*)</script>')
+WIDGET_END = "</details></div>"  # see BaseWidget.fallback_html
 FIRST_FRAME_SCRIPT = (Path(__file__).parent / "first_frame.js").read_text(encoding="utf-8")
 
 write_wheel = runpy.run_path(str(ROOT / "tools" / "pyodide_wheel.py"))["write_wheel"]
@@ -57,31 +61,26 @@ def write_with_digest(folder, name, text):
 
 
 def add_to_page(app, pagename, templatename, context, doctree):
-    kinds = re.findall(r'<div [^>]*data-widget="(\w+)"', context.get("body", ""))
-    if bundles := [BUNDLES.get(kind, "library") for kind in kinds]:
-        # One script and one stylesheet, because each request blocks rendering.
-        static = Path(app.outdir, "_static")
-        start = f"consensusLab.page.start({json.dumps(app.config.widget_site)});\n"
-        script = write_with_digest(
-            static, "widgets.js", read_bundle(f"{bundles[0]}.js") + read_bundle("page.js") + start
-        )
-        prioritize_first_widget(context, context["pathto"](f"_static/{script}", resource=True))
-        app.add_css_file(write_with_digest(static, "widgets.css", read_styles(*bundles)))
-
-
-def prioritize_first_widget(context, script):
-    """Load `script` in the page's head, and notify it as soon as the first widget is parsed."""
-    body, count = re.subn(
-        r"data-widget=.*?</details></div>",
-        lambda widget: f"{widget[0]}<script>firstWidget()</script>",
-        context["body"],
-        count=1,
-        flags=re.DOTALL,
+    body = context.get("body", "")
+    if not (elements := list(WIDGET.finditer(body))):
+        return
+    first = next((element for element in elements if element["picture"]), elements[0])
+    end = body.index(WIDGET_END, first.end()) + len(WIDGET_END)
+    # Decompression is asynchronous, so it would finish only after the browser had parsed much of the page.
+    element = PACKED_PAYLOAD.sub(
+        lambda script: render_payload_script(unpack(script[1]), may_compress=False), body[first.start() : end]
     )
-    if not count:
-        raise ExtensionError("a recorded widget no longer ends with its transcript")
-    tags = f'<script>\n{FIRST_FRAME_SCRIPT}</script>\n<script src="{script}"></script>\n'
-    context |= {"body": body, "metatags": context.get("metatags", "") + tags}
+    context["body"] = f"{body[: first.start()]}{element}<script>firstWidget()</script>{body[end:]}"
+
+    # One script and one stylesheet, because each request blocks rendering.
+    static = Path(app.outdir, "_static")
+    script = read_bundle(f"{BUNDLES.get(first['kind'], 'library')}.js") + read_bundle("page.js")
+    script += f"consensusLab.page.start({json.dumps(app.config.widget_site)});\n"
+    url = context["pathto"](f"_static/{write_with_digest(static, 'widgets.js', script)}", resource=True)
+    tags = f'<script>\n{FIRST_FRAME_SCRIPT}</script>\n<script src="{url}"></script>\n'
+    context["metatags"] = context.get("metatags", "") + tags
+    styles = read_styles(*(BUNDLES.get(element["kind"], "library") for element in elements))
+    app.add_css_file(write_with_digest(static, "widgets.css", styles))
 
 
 def setup(app):

@@ -10,7 +10,8 @@
   addEventListener("load", () => setTimeout(enableLayout, 3000)); // In case the widget fails.
 })();
 
-// Mark the first widget's ancestors. An inline script right after the widget calls this.
+// Mark the first widget's ancestors, and have the page host mount it. An inline script right after
+// the widget calls this.
 function firstWidget() {
   for (
     let element = document.currentScript;
@@ -18,5 +19,6 @@ function firstWidget() {
     element = element.parentElement
   )
     element.classList.add("with-first-widget");
-  document.dispatchEvent(new Event("first-widget"));
+  const widget = document.currentScript.previousElementSibling;
+  widget.dispatchEvent(new Event("first-widget", { bubbles: true }));
 }

@@ -140,10 +140,10 @@ def _to_json(data: object) -> str:
     return json.dumps(data, ensure_ascii=False, separators=(",", ":"))
 
 
-def render_payload_script(data: dict[str, Any]) -> str:
+def render_payload_script(data: dict[str, Any], *, may_compress: bool = True) -> str:
     """Return a ``<script>`` element holding the payload as escaped JSON, compressed if it is large."""
     text = _to_json(data)
-    if len(text) > MAX_UNCOMPRESSED_CHARS:
+    if may_compress and len(text) > MAX_UNCOMPRESSED_CHARS:
         return f'<script type="application/zlib">{pack(data)}</script>'
     for character in "<>&\u2028\u2029":
         text = text.replace(character, f"\\u{ord(character):04x}")

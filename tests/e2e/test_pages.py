@@ -47,7 +47,7 @@ def tab(_tabs):
 
 MAX_PAGE_BYTES = 700_000  # Transfer size, with text compressed.
 LAZY_ASSETS = ("fontawesome.js", "searchtools", "searchindex", "language_data", ".ttf")
-IS_WIDGET_MOUNTED = "!document.querySelector('[data-widget]').querySelector(':scope > script')"
+IS_WIDGET_MOUNTED = "!!document.querySelector('[data-widget]:has(+ .with-first-widget):not(:has(> script))')"
 
 
 @every_page
@@ -87,7 +87,7 @@ def test_page_is_responsive_and_accessible(name, width, scheme, site, tab, axe):
 REMOVE_DUPLICATES = """() => {
     const seen = new Set(), repeated = "[data-widget], pre span[class], .copybtn, dl.py dl.py, .toc-h4";
     for (const part of document.querySelectorAll(repeated)) {
-        const kind = `${part.className} ${part.dataset.needs}`;
+        const kind = `${part.className} ${part.querySelector("svg[role]")?.getAttribute("class")}`;
         if (seen.has(kind)) part.remove();
         seen.add(kind);
     }
@@ -106,7 +106,7 @@ def test_every_widget_starts(name, origin, site, book, tab):
     page.goto(f"{site}/{name}" if origin == "http" else (book / name).as_uri())
     expand_details(page)
     widgets = page.locator("[data-widget]")
-    kinds = widgets.evaluate_all("all => all.map(({ dataset }) => `${dataset.widget} ${dataset.needs}`)")
+    kinds = widgets.evaluate_all("all => all.map(({ dataset }) => dataset.widget)")
     assert kinds
     for index, kind in enumerate(kinds):
         if kind in kinds[:index] and not FULL_SUITE:  # The weekly run checks duplicates too.

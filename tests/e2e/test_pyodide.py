@@ -8,7 +8,6 @@ import pytest
 from consensus_book.handlers import handle_request_json
 from consensus_lab import Crash, Run
 from consensus_lab.viz.scene.compression import unpack
-from consensus_lab.widgets.base import read_bundle
 from consensus_lab.widgets.dispatch import handle_request
 from tests.browser import POLL_INTERVAL_MS
 from tests.e2e.sharing import encode_link, explore
@@ -43,26 +42,18 @@ def wait_for_branch(stage, number, steps, **options):
     stage.locator(".cl-count b", has_text=str(steps)).wait_for()
 
 
-CONNECT = """
-async ({ urls, client, worker }) => {
-  const { createPyodideClient } = await import(URL.createObjectURL(new Blob([client], { type: "text/javascript" })));
-  window.request = createPyodideClient({ ...urls, worker });
-}
-"""
-
-
 def connect_pyodide(page, site, book, use_snapshot=True):
     """Define `window.request` on a new page. Its first call starts Pyodide."""
     (wheel,), (snapshot,) = ((book / "_static").glob(f"consensus_lab-*.{suffix}") for suffix in ("whl", "memory"))
     urls = {
         "pyodide": f"{site}/_static/pyodide/",
         "wheel": f"{site}/_static/{wheel.name}",
-        "memory": f"{site}/_static/{snapshot.name if use_snapshot else 'mount.js'}",  # invalid data forces a cold start
+        "memory": f"{site}/_static/{snapshot.name if use_snapshot else 'book.css'}",  # invalid data forces a cold start
     }
     page.goto(f"{site}/book/glossary.html")
-    page.evaluate(
-        CONNECT, {"urls": urls, "client": read_bundle("pyodide_client.js"), "worker": read_bundle("worker.js")}
-    )
+    (client,) = (book / "_static").glob("module-python-*.js")
+    page.add_script_tag(url=f"{site}/_static/{client.name}")
+    page.evaluate("urls => { window.request = consensusLab.python.connect(urls) }", urls)
 
 
 @pytest.mark.sample("True")

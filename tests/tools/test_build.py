@@ -23,7 +23,7 @@ EDITS = {  # the file, its old and new text, and a built file that must show the
     "prose": ("book/voting.ipynb", '"# Voting', '"# Edited voting', "book/paxos.html"),  # in the sidebar
     "cell": ("book/paxos.ipynb", ' "class Paxos(Node):', ' "class Paxos(Node):  # Edited', "*/*-listing_Paxos-*"),
     "library": ("consensus_lab/model/node.py", "One node of a protocol", "Edited", "book/reference/api/model.html"),
-    "javascript": ("consensus_lab/widgets/experiment/experiment.js", '"Experiment"', '"Edited"', "*/module-exper*"),
+    "script": ("book/src/consensus_book/hosts/worker.ts", '"Loading Python"', '"Edited"', "*/module-python-*"),
     "style": ("book/_static/book.css", "*/", "Edited */", "_static/book.css"),
 }
 
@@ -35,7 +35,7 @@ class Checkout:
         self.root, self.site = root, root / "_build" / "html"
         for name in "book", "consensus_lab", "tools":
             shutil.copytree(ROOT / name, root / name)
-        for name in *SETTINGS, "package.json", "requirements-lite.txt":
+        for name in *SETTINGS, "package.json", "tsconfig.json", "requirements-lite.txt":
             shutil.copy(ROOT / name, root)
         (root / ".venv").symlink_to(ROOT / ".venv")
         (root / "node_modules").symlink_to(ROOT / "node_modules")

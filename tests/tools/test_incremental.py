@@ -10,7 +10,7 @@ PAGES = {"prose": "Some words.", "api": ".. autoclass:: Node"}
 
 @pytest.mark.parametrize(
     ("edited", "expected"),
-    [("prose", {"prose"}), ("package/node.py", {"api"}), ("package/stage.js", set()), ("config", {"prose", "api"})],
+    [("prose", {"prose"}), ("package/node.py", {"api"}), ("package/stage.ts", set()), ("config", {"prose", "api"})],
 )
 def test_only_the_pages_that_depend_on_an_edit_are_read_again(edited, expected, tmp_path, monkeypatch):
     (tmp_path / "package").mkdir()

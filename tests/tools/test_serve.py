@@ -2,6 +2,7 @@
 
 import gzip
 import http.client
+import mimetypes
 import os
 from contextlib import contextmanager
 from urllib.parse import urlsplit
@@ -56,6 +57,17 @@ def test_text_is_compressed_if_client_accepts_gzip(folder):
             assert fetch(path, Accept_Encoding="gzip")[0].headers["Content-Encoding"] is None
         head, body = fetch("/index.html", "HEAD", Accept_Encoding="gzip")
         assert head.status == 200 and body == b""
+
+
+@pytest.mark.parametrize("encoding", ["gzip", "identity"])
+def test_mime_types_do_not_depend_on_the_system(folder, encoding, monkeypatch):
+    types = {".js": "text/javascript", ".mjs": "text/javascript", ".css": "text/css", ".wasm": "application/wasm"}
+    mimetypes.init()
+    with http_client(folder) as fetch:
+        for suffix, expected in types.items():
+            monkeypatch.setitem(mimetypes.types_map, suffix, "text/plain")  # as some Windows registries have it
+            (folder / f"file{suffix}").write_text(TEXT, encoding="utf-8")
+            assert fetch(f"/file{suffix}", Accept_Encoding=encoding)[0].headers["Content-Type"] == expected
 
 
 @pytest.mark.parametrize("seconds", [-1000, 1000], ids=["older", "newer"])

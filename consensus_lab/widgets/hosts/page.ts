@@ -1,7 +1,9 @@
 /* The host for static pages. It mounts each widget's element, and sends its requests to Pyodide. */
 
+import { getErrorMessage } from "../shared/values.ts";
 import { unpack } from "../shared/unpack.ts";
 import type { SendRequest, Services } from "../ui/services.ts";
+import type { Address } from "../ui/mount.tsx";
 import type { Mount, MountedWidget } from "./bundles.ts";
 import { keepScrollPosition, mountLazily, waitForPaint } from "./lazy_mount.ts";
 import { createLinks, listWidgets } from "./links.ts";
@@ -19,22 +21,17 @@ interface Site {
   python?: Record<string, string>;
 }
 
-/** Cache a function's result for each element. */
-function memoize<T>(compute: (element: HTMLElement) => T) {
-  const results = new WeakMap<HTMLElement, T>();
-  return (element: HTMLElement) => {
-    if (!results.has(element)) results.set(element, compute(element));
-    return results.get(element)!;
-  };
+const payloads = new WeakMap<HTMLElement, Promise<any>>();
+
+function getPayload(element: HTMLElement) {
+  const read = async ({ type, text }: HTMLScriptElement) =>
+    type === "application/json" ? JSON.parse(text) : unpack(text);
+  if (!payloads.has(element)) payloads.set(element, read(element.querySelector("script")!));
+  return payloads.get(element)!;
 }
 
-const getPayload = memoize(async (element): Promise<any> => {
-  const { type, text } = element.querySelector("script")!;
-  return type === "application/json" ? JSON.parse(text) : unpack(text);
-});
-
 const waitForEvent = (name: string) =>
-  new Promise((resolve) => document.addEventListener(name, resolve, { once: true }));
+  new Promise<Event>((resolve) => document.addEventListener(name, resolve, { once: true }));
 
 function createServices({ scripts = {}, python }: Site): Services {
   const base = (document.currentScript as HTMLScriptElement).src;
@@ -68,38 +65,70 @@ function warmUp({ request, load }: Services) {
   });
 }
 
-/** Mount the page's widgets. The first one is drawn while the rest of the page is still loading. */
+/** Say under a widget's static fallback why its bundle didn't load. */
+function showLoadError(element: HTMLElement, error: unknown, retry: () => void) {
+  const note = Object.assign(document.createElement("p"), { className: "cl-load-error" });
+  note.setAttribute("role", "status");
+  note.append(getErrorMessage(error));
+  if ((error as { again?: boolean }).again) {
+    const button = Object.assign(document.createElement("button"), { textContent: "Try again" });
+    button.addEventListener("click", retry);
+    note.append(" ", button);
+  }
+  element.append(note);
+}
+
+/** Return a function that mounts a widget, unless it is mounted already. */
+function createMounter(
+  services: Services,
+  loadBundle: (element: HTMLElement) => Promise<{ mount: Mount }>,
+  getAddress: (element: HTMLElement) => Address,
+) {
+  const widgets = new WeakMap<HTMLElement, Promise<MountedWidget | undefined>>();
+
+  async function render(element: HTMLElement) {
+    element.querySelector(".cl-load-error")?.remove();
+    const fallback = element.querySelectorAll(":scope > :not(script)");
+    const [bundle, payload] = await Promise.all([
+      loadBundle(element).catch((error) => {
+        widgets.delete(element);
+        showLoadError(element, error, () => mount(element));
+      }),
+      getPayload(element),
+    ]);
+    if (!bundle) return;
+    const { request } = services;
+    const options: Parameters<Mount>[3] = {
+      ...services,
+      request: request && ((data, more) => request(data, { ...more, source: payload.source })),
+      address: getAddress(element),
+    };
+    // Print the static fallback instead of the widget.
+    addEventListener("beforeprint", () => element.append(...fallback));
+    addEventListener("afterprint", () => fallback.forEach((part) => part.remove()));
+    const kind = element.dataset.widget!;
+    return keepScrollPosition(element, () => bundle.mount(element, kind, payload, options));
+  }
+  function mount(element: HTMLElement) {
+    const report = (error: unknown) =>
+      void console.error(`The ${element.dataset.widget} failed to start:`, error);
+    if (!widgets.has(element)) widgets.set(element, render(element).catch(report));
+    return widgets.get(element)!;
+  }
+  return mount;
+}
+
+/** Mount the page's widgets, starting with the one that announces itself while the page loads. */
 export async function start(site: Site = {}) {
   const services = createServices(site);
-  const { request, load } = services;
+  const loadBundle = ({ dataset }: HTMLElement) =>
+    services.load(site.bundles?.[dataset.widget!] ?? "library");
   const links = createLinks(getPayload);
+  const mount = createMounter(services, loadBundle, links.getAddress);
 
-  const mount = memoize(async (element): Promise<MountedWidget | undefined> => {
-    const kind = element.dataset.widget!;
-    const fallback = element.querySelectorAll(":scope > :not(script)");
-    try {
-      const [bundle, payload] = await Promise.all([
-        load(site.bundles?.[kind] ?? "library") as Promise<{ mount: Mount }>,
-        getPayload(element),
-      ]);
-      const options: Parameters<Mount>[3] = {
-        ...services,
-        request: request && ((data, more) => request(data, { ...more, source: payload.source })),
-        address: links.getAddress(element),
-      };
-      // Print the static fallback instead of the widget.
-      addEventListener("beforeprint", () => element.append(...fallback));
-      addEventListener("afterprint", () => fallback.forEach((part) => part.remove()));
-      return await keepScrollPosition(element, () => bundle.mount(element, kind, payload, options));
-    } catch (error) {
-      console.error(`The ${kind} failed to start:`, error);
-    }
-  });
-
-  const parsed = document.readyState === "loading" ? waitForEvent("DOMContentLoaded") : null;
-  if (!listWidgets().length) await Promise.race([waitForEvent("first-widget"), parsed]);
-  const [first] = listWidgets();
-  if (first) await mount(first);
+  const parsed = waitForEvent("DOMContentLoaded");
+  const { target } = await Promise.race([waitForEvent("first-widget"), parsed]);
+  if (target instanceof HTMLElement) await mount(target);
   await Promise.all([waitForPaint(), parsed]);
   document.dispatchEvent(new Event("first-frame"));
 
@@ -111,4 +140,6 @@ export async function start(site: Site = {}) {
     isWarm = true;
   });
   document.dispatchEvent(new Event("window-drawn"));
+  // The remaining widgets then work offline, and after a deployment. Mounting reports a failure.
+  for (const element of listWidgets()) loadBundle(element).catch(() => {});
 }
