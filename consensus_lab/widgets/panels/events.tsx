@@ -1,0 +1,83 @@
+/* A run's events, as a list in which the current step is selected. */
+
+import { useLayoutEffect, useMemo, useRef } from "preact/hooks";
+import type { Run } from "../scene/run.ts";
+import { classes } from "../shared/values.ts";
+import { NodeIcon } from "../ui/icons.tsx";
+import { MARK_SHAPES } from "../views/glyphs.ts";
+import type { Target } from "../views/view.ts";
+import { toTarget } from "./picture.tsx";
+
+const DIRECTIONS: Record<string, number> = { ArrowUp: -1, ArrowDown: 1 };
+
+function Row({ run, k, id, isSelected }: { run: Run; k: number; id: string; isSelected?: boolean }) {
+  const { text, effect, mark, msg, node, kind, by } = run.steps[k - 1];
+  const isCausal = run.annotation?.needed?.includes(k);
+  return (
+    <div
+      id={`${id}-${k}`}
+      class={classes("ev num", mark && mark !== "vote" && "major", isCausal && "causal")}
+      role="option"
+      aria-selected={!!isSelected}
+      data-k={k}
+      data-m={msg}
+    >
+      <span class="n">{k}</span>
+      <span class="tx">{text}</span>
+      <span class="ef">
+        {MARK_SHAPES[mark] && (
+          <NodeIcon shape={MARK_SHAPES[mark]} slot={run.slot(run.states[k][node]?.value)} />
+        )}
+        {by === "reader" ? `you: ${effect || kind}` : effect}
+      </span>
+    </div>
+  );
+}
+
+interface Props {
+  run: Run;
+  k: number;
+  onGoTo(k: number): void;
+  onHover(target: Target | null): void;
+}
+
+export function EventList({ run, k, onGoTo, onHover }: Props) {
+  const ref = useRef<HTMLDivElement>(null);
+  const id = useMemo(() => `cl-event-${crypto.getRandomValues(new Uint32Array(1))}`, []);
+  // Preact skips the rows that are unchanged, which keeps long runs fast.
+  const rows = useMemo(() => run.steps.map((_, i) => <Row run={run} k={i + 1} id={id} />), [run]);
+
+  useLayoutEffect(() => {
+    const list = ref.current!;
+    const top = (list.children[k - 1] as HTMLElement | undefined)?.offsetTop ?? 0;
+    const position = (top - list.scrollTop) / list.clientHeight;
+    if (position < 0 || position > 0.8) list.scrollTop = top - 0.4 * list.clientHeight;
+  }, [run, k]);
+
+  function handleKey(event: KeyboardEvent) {
+    if (!DIRECTIONS[event.key]) return;
+    event.preventDefault();
+    onGoTo(k + DIRECTIONS[event.key]);
+  }
+  function handleClick({ target }: MouseEvent) {
+    const row = (target as Element).closest<HTMLElement>("[data-k]");
+    if (row) onGoTo(Number(row.dataset.k));
+  }
+
+  return (
+    <div
+      ref={ref}
+      class={classes("cl-list", k === 0 && "unstarted")}
+      role="listbox"
+      aria-label="Events of the run"
+      aria-activedescendant={k ? `${id}-${k}` : undefined}
+      tabindex={0}
+      onKeyDown={handleKey}
+      onClick={handleClick}
+      onPointerOver={({ target }) => onHover(toTarget(target))}
+      onPointerLeave={() => onHover(null)}
+    >
+      {rows.map((row, i) => (i + 1 === k ? <Row run={run} k={k} id={id} isSelected /> : row))}
+    </div>
+  );
+}

@@ -1,0 +1,162 @@
+/* The events that can happen next, as buttons. Faults are in groups that start out folded. */
+
+import type { ComponentChildren } from "preact";
+import { useLayoutEffect, useRef, useState } from "preact/hooks";
+import { getMoveKey } from "../player/branches.ts";
+import { type EnabledEvent, getEnabledEvents } from "../scene/enabled_events.ts";
+import { formatMessage, remainingBudget, type Run } from "../scene/run.ts";
+import type { Move, Moves } from "../scene/types.ts";
+import { getErrorMessage } from "../shared/values.ts";
+import { useKeptFocus } from "../ui/hooks.ts";
+import { Icon, NodeIcon, Swatch } from "../ui/icons.tsx";
+import { useServices } from "../ui/services.ts";
+import type { Target } from "../views/view.ts";
+import { toTarget } from "./picture.tsx";
+
+export { getMoveKey };
+
+const GROUPS = {
+  again: "Deliver again",
+  drop: "Drop",
+  duplicate: "Duplicate",
+  crash: "Crash",
+  restart: "Restart",
+};
+
+/** Return the events enabled after step k, or null until Python lists those of an unrecorded run. */
+export function useEnabledEvents(
+  run: Run,
+  k: number,
+  isWanted = true,
+  onError?: (message: string) => void,
+) {
+  const { request } = useServices();
+  const [fetched, setFetched] = useState<{ run: Run; k: number; next: Moves } | null>(null);
+  const next = run.next ?? (fetched?.run === run && fetched.k === k ? fetched.next : null);
+  useLayoutEffect(() => {
+    if (next || !isWanted || !request) return;
+    let isCurrent = true;
+    request({ type: "moves", run: run.run, at: k }).then(
+      ({ next, error }) => isCurrent && (next ? setFetched({ run, k, next }) : onError?.(error)),
+      (error) => isCurrent && onError?.(getErrorMessage(error)),
+    );
+    return () => void (isCurrent = false);
+  }, [run, k, isWanted]);
+  return next ? getEnabledEvents({ ...run, next }, k) : null;
+}
+
+export function toMove({ kind, id, text }: EnabledEvent): Move {
+  if (["deliver", "drop", "duplicate"].includes(kind)) return { kind, msg: id };
+  if (kind === "propose") return { kind, node: id, value: text };
+  return kind === "timeout" ? { kind, node: id, name: text } : { kind, node: id };
+}
+
+interface Props {
+  run: Run;
+  k: number;
+  events: EnabledEvent[];
+  /** The groups that start out open. */
+  openGroups?: string[];
+  onMove(move: Move): void;
+  onHover?(target: Target | null): void;
+  isPending?(move: Move): boolean;
+  /** Return what to add to a move's button. */
+  annotate?(move: Move): { attributes?: object; label?: ComponentChildren } | null;
+}
+
+export function MoveList(props: Props) {
+  const { run, k, events, onHover } = props;
+  const ref = useRef<HTMLUListElement>(null);
+  useKeptFocus(ref);
+  const isArmed = run.states[k].some(({ timers, state }) => timers?.length && state !== "crashed");
+  const hover = ({ target }: Event) => onHover?.(toTarget(target));
+  return (
+    <ul
+      ref={ref}
+      class="cl-moves"
+      aria-label="What can happen next"
+      onPointerOver={hover}
+      onFocusIn={hover}
+      onPointerLeave={() => onHover?.(null)}
+    >
+      {renderButtons(props, undefined)}
+      {isArmed && !events.some(({ kind }) => kind === "timeout") && (
+        <Remark text="Timers" reason={describeBudget(run, k, "timeout") || "can't be fired here"} />
+      )}
+      {Object.entries(GROUPS).map(([group, title]) => (
+        <Group key={group} {...props} group={group} title={title} />
+      ))}
+      {!events.length && <Remark text="No more events are possible." />}
+    </ul>
+  );
+}
+
+/** Describe what is left of a fault budget. An unlimited or zero budget needs no words. */
+function describeBudget(run: Run, k: number, kind: string) {
+  const [max, remaining] = [run.budgets?.[kind], remainingBudget(run, k, kind)];
+  return !max ? "" : remaining > 0 ? `${remaining} left` : `none left of ${max}`;
+}
+
+const Remark = ({ text, reason }: { text: string; reason?: string }) => (
+  <li class="ev exhausted">
+    <span class="tx">{text}</span>
+    <span class="ef">{reason}</span>
+  </li>
+);
+
+function Group({ group, title, ...props }: Props & { group: string; title: string }) {
+  const [isOpen, setOpen] = useState(!!props.openGroups?.includes(group));
+  const budget = describeBudget(props.run, props.k, group);
+  const count = props.events.filter((event) => event.group === group).length;
+  if (!count) return budget.startsWith("none") ? <Remark text={title} reason={budget} /> : null;
+  return (
+    <li>
+      <button class="ev group" data-group={group} aria-expanded={isOpen} onClick={() => setOpen(!isOpen)}>
+        <Icon name="right" />
+        <span class="tx">{title}</span>
+        <span class="ef num">{budget ? `${count}, ${budget}` : count}</span>
+      </button>
+      {isOpen && <ul aria-label={title}>{renderButtons(props, group)}</ul>}
+    </li>
+  );
+}
+
+/** Render a group's moves. Their keys keep a button in place between a press and its release. */
+function renderButtons({ run, events, onMove, isPending, annotate }: Props, group?: string) {
+  const moves = events.filter((event) => event.group === group).map(toMove);
+  return moves.map((move) => {
+    const [glyph, label] = labelMove(run, move);
+    const annotation = annotate?.(move);
+    return (
+      <li key={getMoveKey(move)}>
+        <button
+          class="ev"
+          title={label}
+          data-move={JSON.stringify(move)}
+          data-m={move.msg}
+          data-at={move.node}
+          aria-busy={isPending?.(move) || undefined}
+          onClick={() => onMove(move)}
+          {...annotation?.attributes}
+        >
+          {glyph}
+          <span class="tx">{label}</span>
+          {annotation?.label}
+        </button>
+      </li>
+    );
+  });
+}
+
+function labelMove(run: Run, { kind, msg, node, name, value }: Move): [ComponentChildren, string] {
+  const { names } = run;
+  if (msg !== undefined) {
+    const m = run.messages[msg];
+    return [<Swatch slot={m.slot} />, `${names[m.from]} → ${names[m.to]} ${formatMessage(m)}`];
+  }
+  const who = names[node!];
+  if (kind === "propose") return [<Swatch slot={run.slot(value)} />, `${who} proposes ${value}`];
+  if (kind === "timeout")
+    return [<NodeIcon shape="alarm" slot="none" />, `Timer ‘${name}’ of ${who} fires`];
+  return [<NodeIcon shape={kind === "crash" ? "down" : "up"} slot="none" />, who];
+}

@@ -1,0 +1,95 @@
+/* Puts a view on the page: sizes it, draws each frame, and reports what the reader points at. */
+
+import { useLayoutEffect, useMemo, useRef } from "preact/hooks";
+import type { Run } from "../scene/run.ts";
+import { createRuler, type Ruler } from "../shared/text.ts";
+import { findFocused, NO_SCROLL, useSize } from "../ui/hooks.ts";
+import type { Display, Frame, Target } from "../views/view.ts";
+import { createView } from "../views/views.ts";
+
+const rulers = new Map<string, Ruler>(); // by font family
+
+/** Return a ruler for an element's font. */
+export function getRuler(element: Element) {
+  const { fontFamily } = getComputedStyle(element);
+  if (!rulers.has(fontFamily)) rulers.set(fontFamily, createRuler(fontFamily));
+  return rulers.get(fontFamily)!;
+}
+
+/** Return the node or message that an element stands for. */
+export function toTarget(element: EventTarget | null): Target | null {
+  const glyph = (element as Element | null)?.closest<SVGElement>("[data-node], [data-at], [data-m]");
+  if (!glyph) return null;
+  const { m, at, node = at } = glyph.dataset;
+  return node ? { node: Number(node) } : { msg: Number(m) };
+}
+
+/** Return the part of a picture that stands for a node or a message. */
+export function findGlyph(root: Element | null, { node, msg }: Target) {
+  const selector = msg === undefined ? `[data-node="${node}"], [data-at="${node}"]` : `[data-m="${msg}"]`;
+  return root?.querySelector<SVGElement>(`.cl-picture :is(${selector})`) ?? null;
+}
+
+interface Props {
+  run: Run;
+  frame: Frame;
+  display?: Display;
+  /** In pixels. */
+  maxHeight?: number;
+  /** Magnifies the picture. */
+  zoom?: number;
+  /** Called with null for a click on the background. */
+  onSelect?(target: Target | null): void;
+  onHover?(target: Target | null): void;
+}
+
+export function Picture(props: Props) {
+  const { run, frame, display = {}, maxHeight = Infinity, zoom = 1, onSelect, onHover } = props;
+  const ref = useRef<HTMLDivElement>(null);
+  const pressed = useRef<Target | null>(null); // It may move or be redrawn before the click.
+  const { width } = useSize(ref);
+  const view = useMemo(() => {
+    if (!width || maxHeight <= 0) return null;
+    const size = { width: width / zoom, maxHeight: maxHeight / zoom };
+    const view = createView(run, { ...display, ...size, ruler: getRuler(ref.current!) });
+    view.el.setAttribute("height", `${Number(view.el.getAttribute("height")) * zoom}`);
+    return view;
+  }, [run, width, maxHeight, zoom, JSON.stringify(display)]);
+
+  useLayoutEffect(() => {
+    const root = ref.current!;
+    if (!view) return;
+    const focused = toTarget(findFocused(root));
+    if (root.firstChild !== view.el) root.replaceChildren(view.el);
+    view.draw(frame);
+    if (!focused || findFocused(root)) return;
+    (findGlyph(root, focused) ?? root.closest<HTMLElement>("[tabindex]"))?.focus(NO_SCROLL);
+  });
+
+  function handlePress(event: PointerEvent) {
+    pressed.current = event.button ? null : toTarget(event.target);
+    if (pressed.current && event.isTrusted) ref.current!.setPointerCapture(event.pointerId);
+  }
+  function handleClick(event: MouseEvent) {
+    onSelect?.(pressed.current ?? toTarget(event.target));
+    pressed.current = null;
+  }
+  function handleKey(event: KeyboardEvent) {
+    if (event.key !== "Enter" && event.key !== " ") return;
+    event.preventDefault();
+    onSelect?.(toTarget(event.target));
+  }
+
+  return (
+    <div
+      ref={ref}
+      class="cl-picture"
+      onPointerDown={handlePress}
+      onPointerCancel={() => (pressed.current = null)}
+      onClick={handleClick}
+      onKeyDown={handleKey}
+      onPointerOver={onHover && ((event) => onHover(toTarget(event.target)))}
+      onPointerLeave={onHover && (() => onHover(null))}
+    />
+  );
+}

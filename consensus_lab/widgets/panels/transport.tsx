@@ -1,0 +1,129 @@
+/* A player's controls. */
+
+import { useComputed } from "@preact/signals";
+import type { ComponentChildren } from "preact";
+import type { Player } from "../player/player.ts";
+import { Icon } from "../ui/icons.tsx";
+
+const SNAP_DISTANCE = 0.1; // Dragging this close to a stop lands on it.
+const SPEEDS = [0.1, 0.3, 1, 3, 10];
+const SKIP_LABELS = {
+  moment: ["Previous moment", "Next moment"],
+  step: ["Step back", "Step forward"],
+};
+
+interface Props {
+  player: Player;
+  /** What a stop is. Moments get a dot each. */
+  unit?: keyof typeof SKIP_LABELS;
+  children?: ComponentChildren;
+}
+
+export function Transport({ player, unit = "step", children }: Props) {
+  const [back, forward] = SKIP_LABELS[unit];
+  return (
+    <div class="cl-transport">
+      <SkipButton player={player} direction={-1} label={back} />
+      <PlayButton player={player} />
+      <SkipButton player={player} direction={1} label={forward} />
+      <Track player={player} unit={unit} />
+      {children}
+    </div>
+  );
+}
+
+function SkipButton(props: { player: Player; direction: number; label: string }) {
+  const { player, direction, label } = props;
+  const isAtLimit = player.position.value === (direction < 0 ? 0 : player.timeline.value.end);
+  return (
+    <button
+      aria-label={label}
+      title={label}
+      aria-disabled={isAtLimit}
+      onClick={() => player.skip(direction)}
+    >
+      <Icon name={direction < 0 ? "back" : "fwd"} />
+    </button>
+  );
+}
+
+export function PlayButton({ player }: { player: Player }) {
+  const label = useComputed(() => {
+    const { end, isGrowing } = player.timeline.value;
+    if (player.playing.value) return "Pause";
+    return player.position.value === end && !isGrowing ? "Replay" : "Play";
+  }).value;
+  return (
+    <button class="cl-toggle" aria-label={label} onClick={() => player.toggle()}>
+      <Icon name={label === "Replay" ? "reset" : label.toLowerCase()} />
+      <span>{label}</span>
+    </button>
+  );
+}
+
+function Track({ player, unit }: Props) {
+  const position = player.position.value;
+  const { end } = player.timeline.value;
+  const first = unit === "moment" ? 1 : 0; // Moments are counted from 1, and steps from 0.
+  function drag(position: number) {
+    const stop = Math.round(position);
+    player.seek(Math.abs(position - stop) < SNAP_DISTANCE ? stop : position);
+  }
+  return (
+    <div class="cl-track">
+      <div class="cl-stops" style={{ "--played": `${(100 * position) / (end || 1)}%` }}>
+        {unit === "moment" &&
+          Array.from({ length: end + 1 }, (_, i) => <i class={i <= position ? "passed" : ""} />)}
+      </div>
+      <input
+        type="range"
+        step="any"
+        max={end}
+        value={position}
+        aria-label="Timeline"
+        aria-valuetext={`${Math.floor(position) + first} of ${end + first}`}
+        onInput={({ currentTarget }) => drag(currentTarget.valueAsNumber)}
+      />
+    </div>
+  );
+}
+
+export const SpeedSelect = ({ player }: { player: Player }) => (
+  <select
+    class="cl-speed"
+    aria-label="Speed"
+    value={player.speed.value}
+    onChange={({ currentTarget }) => (player.speed.value = Number(currentTarget.value))}
+  >
+    {SPEEDS.map((speed) => (
+      <option value={speed}>{speed}×</option>
+    ))}
+  </select>
+);
+
+/** Handle a key that controls a player or is in `shortcuts`, unless a control inside needs it. */
+export function handlePlayerKey(
+  event: KeyboardEvent,
+  player: Player,
+  shortcuts: Record<string, () => void> = {},
+) {
+  const target = event.target as Element;
+  if (event.defaultPrevented || event.altKey || event.ctrlKey || event.metaKey) return;
+  if (target.closest("form, select")) return;
+  const isOnSlider = target.matches("input");
+  const actions: Record<string, false | (() => void)> = {
+    ArrowLeft: () => player.skip(-1),
+    ArrowRight: () => player.skip(1),
+    ArrowDown: isOnSlider && (() => player.skip(-1)),
+    ArrowUp: isOnSlider && (() => player.skip(1)),
+    Home: () => player.seek(0),
+    End: () => player.seek(Infinity),
+    " ": !target.closest("button, summary") && (() => player.toggle()),
+    ...shortcuts,
+  };
+  const action = actions[event.key];
+  if (!action) return;
+  event.preventDefault();
+  event.stopPropagation();
+  action();
+}

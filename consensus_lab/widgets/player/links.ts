@@ -1,0 +1,78 @@
+/*
+ * Links to a step. A link names a recorded run, and holds any other as deflated, base64url JSON:
+ * a protocol's name and events, but no code. Python replays that before it is shown.
+ */
+
+import type { RunJson, Scene } from "../scene/types.ts";
+import { isRecord } from "../shared/store.ts";
+import { clamp } from "../shared/values.ts";
+import type { Session } from "./session.ts";
+
+const VERSION = "1.";
+const MAX_LINK_LENGTH = 20_000; // characters
+const MAX_BYTES = 1_000_000; // guards against decompression bombs
+const MAX_DEPTH = 41; // Deeper JSON could overflow Python's stack.
+
+const getSeedId = (branches: Scene[], index: number) => String(branches[0].seed ?? index);
+
+/** Return the query for step k of a session's current run. */
+export async function createQuery(session: Session, k: number) {
+  const { seed, branch } = session.location.value;
+  const run = session.entry.id;
+  if (!session.isRecorded)
+    return new URLSearchParams({ run, step: `${k}`, data: await encode(session.run.value.run) });
+  const location = { seed: getSeedId(session.branches.value, seed), branch: `${branch + 1}` };
+  return new URLSearchParams({ run, ...location, step: `${k}` });
+}
+
+/** Return the recorded run and the step that a query names, or the nearest that exist. */
+export function readQuery(query: URLSearchParams, seeds: Scene[][]) {
+  const getInteger = (name: string) => Math.trunc(Number(query.get(name))) || 0;
+  const named = seeds.findIndex((branches, i) => getSeedId(branches, i) === query.get("seed"));
+  const seed = Math.max(named, 0);
+  const branch = clamp(getInteger("branch") - 1, 0, seeds[seed].length - 1);
+  return { location: { seed, branch }, k: getInteger("step"), data: query.get("data") };
+}
+
+const pipe = (bytes: BlobPart, stream: CompressionStream | DecompressionStream) =>
+  new Blob([bytes]).stream().pipeThrough(stream);
+
+export async function encode(run: RunJson) {
+  const response = new Response(pipe(JSON.stringify(run), new CompressionStream("deflate")));
+  const bytes = new Uint8Array(await response.arrayBuffer());
+  const base64 = btoa(Array.from(bytes, (byte) => String.fromCharCode(byte)).join(""));
+  const text = VERSION + base64.replace(/=+$/, "").replaceAll("+", "-").replaceAll("/", "_");
+  if (text.length > MAX_LINK_LENGTH)
+    throw new Error("This run is too long for a link. In a notebook, save it with to_html.");
+  return text;
+}
+
+/** Decode a run. The compression's checksum detects a truncated or corrupted link. */
+export async function decode(text: string): Promise<RunJson> {
+  if (/^\d+\./.test(text) && !text.startsWith(VERSION))
+    throw new Error("it is from another version of the book.");
+  if (text.length > MAX_LINK_LENGTH) throw new Error("it is too long.");
+  const run = await inflate(text).then(JSON.parse).catch(Boolean);
+  if (!text.startsWith(VERSION) || !isRecord(run))
+    throw new Error("it is damaged. Check that you copied all of it.");
+  if (isDeeperThan(run, MAX_DEPTH)) throw new Error("its data is nested too deeply.");
+  return run;
+}
+
+async function inflate(text: string) {
+  const binary = atob(text.slice(VERSION.length).replaceAll("-", "+").replaceAll("_", "/"));
+  const bytes = Uint8Array.from(binary, (char) => char.charCodeAt(0));
+  let size = 0;
+  const limit = new TransformStream({
+    transform(chunk, controller) {
+      if ((size += chunk.length) > MAX_BYTES) throw new RangeError("The run is too large.");
+      controller.enqueue(chunk);
+    },
+  });
+  const stream = pipe(bytes, new DecompressionStream("deflate")).pipeThrough(limit);
+  return new TextDecoder("utf-8", { fatal: true }).decode(await new Response(stream).arrayBuffer());
+}
+
+const isDeeperThan = (value: unknown, depth: number): boolean =>
+  value instanceof Object &&
+  (!depth || Object.values(value).some((part) => isDeeperThan(part, depth - 1)));

@@ -1,0 +1,173 @@
+/*
+ * The player: the only animation loop. It moves a position along a timeline whose whole numbers
+ * are its stops, and knows nothing about what they show.
+ */
+
+import { batch, computed, type ReadonlySignal, signal } from "@preact/signals";
+import { useLayoutEffect, useMemo } from "preact/hooks";
+import { clamp, isMotionAllowed } from "../shared/values.ts";
+import type { ElementRef } from "../ui/hooks.ts";
+
+const MAX_FRAME_SECONDS = 0.1; // Don't catch up after a slow frame or a hidden tab.
+const GLIDE_SECONDS = 0.3;
+
+export interface Timeline {
+  end: number;
+  /** Return the seconds from a stop to the next. */
+  getDuration(stop: number): number;
+  /** Return the seconds to stay at a stop. */
+  getRest?(stop: number): number;
+  /** Where to go on from the end, instead of pausing. */
+  loopStart?: number;
+  /** Whether to wait at the end for the timeline to grow. */
+  isGrowing?: boolean;
+}
+
+export class Player {
+  readonly timeline: ReadonlySignal<Timeline>;
+  readonly playing = signal(false);
+  readonly speed = signal(1);
+  /** How many times playback has looped since the last seek. */
+  readonly laps = signal(0);
+  readonly #position = signal(0);
+  /** An animated seek, and its speed in stops per second. */
+  readonly #glide = signal<{ to: number; speed: number } | null>(null);
+  readonly position = computed(() => this.#clamp(this.#position.value));
+  /** The position, or where it is gliding to. Rapid clicks build on this. */
+  readonly target = computed(() => this.#clamp(this.#glide.value?.to ?? this.position.value));
+  #rest = 0;
+  #loopStart?: number;
+  #isOnScreen = true;
+  #frameId = 0;
+
+  /** `getTimeline` may read signals. */
+  constructor(getTimeline: () => Timeline) {
+    this.timeline = computed(getTimeline);
+  }
+
+  /** Play, from the start if the position is at the end. */
+  play({ loop = false, restFirst = false } = {}) {
+    const { end, loopStart, isGrowing } = this.timeline.value;
+    const isReplay = this.position.value === end && !isGrowing;
+    batch(() => {
+      this.pause();
+      if (isReplay) this.seek(loopStart ?? 0);
+      this.#loopStart = loop ? 0 : loopStart;
+      this.#rest = restFirst || isReplay ? this.#getRest() : 0;
+      this.playing.value = true;
+    });
+    this.#requestFrame();
+  }
+  pause() {
+    this.playing.value = false;
+    this.#glide.value = null;
+  }
+  toggle() {
+    if (this.playing.value) this.pause();
+    else this.play();
+  }
+  /** Pause, and jump to a position. */
+  seek(position: number) {
+    batch(() => {
+      this.pause();
+      this.laps.value = 0;
+      this.#position.value = this.#clamp(position);
+    });
+  }
+  /** Pause, and glide to a position. */
+  goTo(position: number, seconds = GLIDE_SECONDS) {
+    const [from, to] = [this.position.value, this.#clamp(position)];
+    if (!seconds || from === to || !isMotionAllowed() || !this.#isOnScreen) return this.seek(to);
+    batch(() => {
+      this.seek(from);
+      this.#glide.value = { to, speed: Math.abs(to - from) / seconds };
+    });
+    this.#requestFrame();
+  }
+  /** Glide to the next stop (1) or the previous one (-1). */
+  skip(direction: number) {
+    const from = (direction > 0 ? Math.floor : Math.ceil)(this.target.value);
+    const { end, getDuration } = this.timeline.value;
+    // The way to the next stop is worth watching, so it takes a third of its usual time.
+    const isNext = direction > 0 && from < end && !this.#glide.value;
+    const seconds = isNext ? Math.min(getDuration(from), 4) / 3 : 0;
+    this.goTo(from + direction, Math.max(seconds, GLIDE_SECONDS));
+  }
+
+  /** Animate only while an element is on screen. Return a function that stops the player. */
+  watch(element: Element) {
+    const observer = new IntersectionObserver((entries) => {
+      this.#isOnScreen = entries.at(-1)!.isIntersecting;
+      this.#requestFrame();
+    });
+    observer.observe(element);
+    return () => {
+      observer.disconnect();
+      this.#isOnScreen = false;
+    };
+  }
+
+  /** Let some seconds pass. */
+  tick(seconds: number) {
+    const glide = this.#glide.value;
+    if (!glide) return this.#advance(seconds * this.speed.value);
+    const [position, reach] = [this.position.value, seconds * glide.speed];
+    this.#position.value = clamp(this.target.value, position - reach, position + reach);
+    if (this.position.value === this.target.value) this.pause();
+  }
+
+  #requestFrame(previous = performance.now()) {
+    if (this.#frameId || !this.#isOnScreen || !(this.playing.value || this.#glide.value)) return;
+    this.#frameId = requestAnimationFrame((now) => {
+      this.#frameId = 0;
+      batch(() => this.tick(clamp((now - previous) / 1000, 0, MAX_FRAME_SECONDS)));
+      this.#requestFrame(now);
+    });
+  }
+
+  #advance(seconds: number) {
+    const { end, getDuration, isGrowing } = this.timeline.value;
+    while (this.playing.value) {
+      const rested = Math.min(seconds, this.#rest);
+      this.#rest -= rested;
+      seconds -= rested;
+      const position = this.position.value;
+      if (seconds <= 0) return;
+      if (position === end) return isGrowing ? undefined : this.#loop();
+      const stop = Math.floor(position);
+      const next = Math.min(stop + 1, end);
+      const needed = isMotionAllowed() ? (next - position) * getDuration(stop) : 0;
+      this.#position.value = seconds < needed ? position + seconds / getDuration(stop) : next;
+      seconds -= needed;
+      if (seconds < 0) return;
+      // With reduced motion, the time is spent at the stops instead of between them.
+      this.#rest = this.#getRest() || (needed ? 0 : getDuration(stop));
+      if (next === end && !isGrowing && this.#loopStart === undefined) this.pause();
+    }
+  }
+  #loop() {
+    const start = this.#loopStart;
+    if (start === undefined || start >= this.position.value) return this.pause();
+    this.#position.value = start;
+    this.#rest = this.#getRest();
+    this.laps.value++;
+  }
+  #getRest() {
+    return this.timeline.value.getRest?.(Math.floor(this.position.value)) ?? 0;
+  }
+  #clamp(position: number) {
+    return clamp(position, 0, this.timeline.value.end);
+  }
+}
+
+/** Run a player while a component's element is on screen. */
+export function useAnimation(ref: ElementRef, player: Player) {
+  useLayoutEffect(() => player.watch(ref.current!), [player]);
+}
+
+/** Create a player for a component. `getTimeline` is kept from the first render. */
+export function usePlayer(ref: ElementRef, getTimeline: () => Timeline) {
+  const player = useMemo(() => new Player(getTimeline), []);
+  useAnimation(ref, player);
+  return player;
+}

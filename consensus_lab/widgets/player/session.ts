@@ -1,0 +1,151 @@
+/* The runs of one entry: those that were recorded, the reader's forks, and which one is shown. */
+
+import { batch, computed, signal } from "@preact/signals";
+import { indexScene } from "../scene/run.ts";
+import type { Move, RunJson, Scene } from "../scene/types.ts";
+import { createStore } from "../shared/store.ts";
+import type { Request } from "../ui/services.ts";
+import { findBranch, matchesMove } from "./branches.ts";
+
+export interface Entry {
+  id: string;
+  title: string;
+  about?: string;
+  /** For each seed, a run and its branches. */
+  seeds: Scene[][];
+}
+export interface StagePayload {
+  version: number;
+  open?: Partial<Record<"entry" | "seed" | "branch" | "step", number>>;
+  entries: Entry[];
+  source?: string;
+}
+export interface Location {
+  seed: number;
+  branch: number;
+}
+export type FetchScene = (message: Request) => Promise<Scene>;
+
+export class Session {
+  readonly entry: Entry;
+  readonly seeds = signal<Scene[][]>([]);
+  readonly location = signal<Location>({ seed: 0, branch: 0 });
+  readonly branches = computed(() => this.seeds.value[this.location.value.seed]);
+  readonly #scene = computed(() => this.branches.value[this.location.value.branch]);
+  readonly run = computed(() => indexScene(this.#scene.value));
+  readonly isOriginal = computed(() => !this.location.value.seed && !this.location.value.branch);
+  /** Where the reader was before each fork, latest last. */
+  readonly #undoStack = signal<{ branch: number; k: number }[]>([]);
+  readonly canUndo = computed(() => this.#undoStack.value.length > 0);
+  readonly #store?: ReturnType<typeof openStore>;
+
+  /** With a `storageKey`, the reader's runs survive a reload of the tab. */
+  constructor(entry: Entry, storageKey?: string) {
+    this.entry = entry;
+    if (storageKey) this.#store = openStore(storageKey, entry.seeds);
+    this.seeds.value = this.#store?.read() ?? entry.seeds;
+  }
+
+  /** Whether the current run came with the page. */
+  get isRecorded() {
+    const { seed, branch } = this.location.value;
+    return branch < (this.entry.seeds[seed]?.length ?? 0);
+  }
+  /** A seed that no run has used. */
+  get freshSeed() {
+    return 1 + Math.max(0, ...this.seeds.value.flat().map(({ seed }) => seed ?? 0));
+  }
+
+  open(location: Location) {
+    batch(() => {
+      this.location.value = location;
+      this.#undoStack.value = [];
+    });
+  }
+  /** Switch to another branch of this seed, such that `undo` returns to step k of this one. */
+  switchBranch(branch: number, k: number) {
+    batch(() => {
+      this.#undoStack.value = [...this.#undoStack.value, { branch: this.location.value.branch, k }];
+      this.location.value = { ...this.location.value, branch };
+    });
+  }
+  /** Return to the branch before the last switch, and return the step to show. */
+  undo() {
+    const { branch, k } = this.#undoStack.value.at(-1)!;
+    batch(() => {
+      this.#undoStack.value = this.#undoStack.value.slice(0, -1);
+      this.location.value = { ...this.location.value, branch };
+    });
+    return k;
+  }
+
+  /** Make a move after step k, on a new branch if none has it. Return the step of the move. */
+  async apply(move: Move, k: number, fetchScene: FetchScene) {
+    const { run, steps } = this.run.value;
+    if (matchesMove(steps[k], move)) return k + 1;
+    const existing = findBranch(this.branches.value, this.location.value.branch, move, k);
+    if (existing >= 0) this.switchBranch(existing, k);
+    else this.addBranch(await fetchScene({ type: "extend", run, at: k, event: move }), k);
+    return this.run.value.fork!.step + 1;
+  }
+  /** Add a scene that shares its first k steps with the current run, and switch to it. */
+  addBranch(scene: Scene, k: number) {
+    const { seed, branch } = this.location.value;
+    this.#setBranches(seed, [...this.branches.value, { ...scene, fork: { branch, step: k } }]);
+    this.switchBranch(this.branches.value.length - 1, k);
+  }
+  addSeed(scene: Scene) {
+    const seed = this.seeds.value.length;
+    this.#setBranches(seed, [scene]);
+    this.open({ seed, branch: 0 });
+  }
+  /** Replace the current run with its annotated scene, and add the closest correct run. */
+  annotate(scene: Scene) {
+    const { seed, branch } = this.location.value;
+    const { fork, next } = this.#scene.value;
+    const { branch: correct, ...annotation } = scene.annotation!;
+    const branches = [...this.branches.value];
+    if (correct) {
+      annotation.alternative = branches.length;
+      branches.push({ ...correct, fork: { branch, step: correct.fork?.step ?? 0 } });
+    }
+    branches[branch] = { ...scene, fork, next, annotation };
+    this.#setBranches(seed, branches);
+  }
+
+  #setBranches(seed: number, branches: Scene[]) {
+    indexScene(branches.at(-1)!); // Reject a malformed scene before anything shows it.
+    const seeds = [...this.seeds.value];
+    seeds[seed] = branches;
+    this.seeds.value = seeds;
+    this.#store?.write(seeds);
+  }
+}
+
+/** Open the storage for a session's seeds. They are dropped if the recorded runs have changed. */
+function openStore(key: string, recorded: Scene[][]) {
+  const store = createStore("sessionStorage", `branches ${key}`, (stored) => stored);
+  const getVersion = () => JSON.stringify(recorded.flat().map(({ run }): RunJson => run));
+  return {
+    read() {
+      const { version, seeds } = store.read();
+      try {
+        if (!seeds || version !== getVersion()) return null;
+        (seeds as Scene[][]).flat().forEach((scene) => indexScene(scene));
+        return seeds[0][0] ? (seeds as Scene[][]) : null;
+      } catch {
+        return null;
+      }
+    },
+    write: (seeds: Scene[][]) => store.write({ version: getVersion(), seeds }),
+  };
+}
+
+/** Create a session for each entry, with the one that the payload names at its opening run. */
+export function createSessions({ entries, open = {} }: StagePayload, storageKey?: string) {
+  const sessions = entries.map(
+    (entry) => new Session(entry, storageKey && `${storageKey} ${entry.id}`),
+  );
+  sessions[open.entry ?? 0].open({ seed: open.seed ?? 0, branch: open.branch ?? 0 });
+  return sessions;
+}

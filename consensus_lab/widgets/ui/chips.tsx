@@ -1,0 +1,20 @@
+import { chipText, findSlot, isWord } from "../scene/chips.ts";
+import type { Chip, Scene } from "../scene/types.ts";
+
+/** A printed value, as boxes in the colors of the values that they name. */
+export const Chips = ({ run, chips }: { run: Pick<Scene, "values">; chips: Chip[] }) => (
+  <span class="cl-values">
+    {chips.map((chip, i) => (
+      <>
+        {i > 0 && " "}
+        {isWord(chip) ? (
+          <span class="word">{chip.word}</span>
+        ) : (
+          <span class="chip" data-slot={findSlot(run, chip)}>
+            {chipText(chip)}
+          </span>
+        )}
+      </>
+    ))}
+  </span>
+);

@@ -1,0 +1,80 @@
+/* The one modal dialog. It has its own history entry, so the browser's Back closes it. */
+
+import type { ComponentChildren } from "preact";
+import { useLayoutEffect, useMemo, useRef, useState } from "preact/hooks";
+import { classes } from "../shared/values.ts";
+import { SUPPRESS_SHORTCUTS, useEvent } from "./hooks.ts";
+import { Icon } from "./icons.tsx";
+
+/** Return the IDs of the dialogs that are open in the current history entry, innermost last. */
+const listOpen = (): string[] => history.state?.dialogs ?? [];
+
+/** Add a history entry while the component is mounted, and return a function that leaves it. */
+function useHistoryEntry(onLeave: () => void) {
+  const id = useMemo(() => crypto.getRandomValues(new Uint32Array(2)).join("-"), []);
+  const isLeaving = useRef(false); // Going back twice would leave the page.
+  useLayoutEffect(() => {
+    try {
+      history.pushState({ ...history.state, dialogs: [...listOpen(), id] }, "");
+    } catch {
+      // Some notebooks show widgets in a frame that has no history.
+    }
+  }, []);
+  useEvent(window, "popstate", () => listOpen().includes(id) || onLeave());
+  return () => {
+    if (listOpen().at(-1) !== id) return onLeave();
+    if (!isLeaving.current) history.back();
+    isLeaving.current = true;
+  };
+}
+
+interface Props {
+  label: string;
+  backLabel: string;
+  class?: string;
+  /** Controls to put beside the back button. */
+  bar?: ComponentChildren;
+  /** Called when the dialog should no longer be rendered. */
+  onClose(): void;
+  children: ComponentChildren;
+}
+
+export function Dialog(props: Props) {
+  const ref = useRef<HTMLDialogElement>(null);
+  const leave = useHistoryEntry(props.onClose);
+  const [isOpen, setOpen] = useState(false); // Children can't measure themselves until then.
+  useLayoutEffect(() => {
+    const dialog = ref.current!;
+    dialog.showModal();
+    setOpen(true);
+    return () => dialog.close(); // This gives the focus back.
+  }, []);
+
+  // Keys must not reach the document, where Sphinx has shortcuts and cancels Escape.
+  useEvent(document.documentElement, "keydown", (event: KeyboardEvent) => {
+    if (ref.current!.querySelector("dialog[open]")) return;
+    event.stopImmediatePropagation();
+    if (event.key !== "Escape" || event.defaultPrevented) return;
+    event.preventDefault();
+    leave();
+  });
+
+  return (
+    <dialog
+      ref={ref}
+      class={classes("cl-dialog", props.class)}
+      aria-label={props.label}
+      onClose={() => ref.current && leave()}
+      {...SUPPRESS_SHORTCUTS}
+    >
+      <div class="cl-dialog-bar">
+        <button class="cl-close" onClick={leave}>
+          <Icon name="back" />
+          <span>{props.backLabel}</span>
+        </button>
+        {props.bar}
+      </div>
+      {isOpen && props.children}
+    </dialog>
+  );
+}

@@ -1,0 +1,84 @@
+/* General-purpose hooks. */
+
+import { useLayoutEffect, useRef, useState } from "preact/hooks";
+import { unpack } from "../shared/unpack.ts";
+
+export type ElementRef = { readonly current: HTMLElement | null };
+
+/** Options for `focus`. */
+export const NO_SCROLL = { preventScroll: true };
+/** Attributes that turn off JupyterLab's shortcuts inside an element. */
+export const SUPPRESS_SHORTCUTS = { "data-lm-suppress-shortcuts": true };
+
+/** Return the focused element if it is inside `container`, which may be in a shadow root. */
+export function findFocused(container: Element | null) {
+  const focused = (container?.getRootNode() as Document | undefined)?.activeElement;
+  return focused && container?.contains(focused) ? (focused as HTMLElement) : null;
+}
+
+/** Return a ref to the latest value, for callbacks that outlive a render. */
+export function useLatest<T>(value: T) {
+  const ref = useRef(value);
+  ref.current = value;
+  return ref;
+}
+
+/** Return an element's size in pixels. It is zero at first, and known before the first paint. */
+export function useSize(ref: ElementRef) {
+  const [width, setWidth] = useState(0);
+  const [height, setHeight] = useState(0);
+  useLayoutEffect(() => {
+    const element = ref.current!;
+    function measure() {
+      if (!element.offsetWidth) return; // hidden or detached
+      setWidth(element.clientWidth);
+      setHeight(element.offsetHeight);
+    }
+    measure();
+    // Rendering may resize the element, which an observer's own callback must not do.
+    const observer = new ResizeObserver(() => requestAnimationFrame(measure));
+    observer.observe(element);
+    return () => observer.disconnect();
+  }, []);
+  return { width, height };
+}
+
+/** Return decompressed JSON, or null until it is ready. */
+export function useUnpacked<T>(packed: string | null) {
+  const [result, setResult] = useState<{ packed: string; value: T } | null>(null);
+  useLayoutEffect(() => {
+    if (packed) unpack<T>(packed).then((value) => setResult({ packed, value }));
+  }, [packed]);
+  return result?.packed === packed ? result.value : null;
+}
+
+/** Listen to an event for as long as the component is mounted. */
+export function useEvent<E extends Event>(
+  target: EventTarget,
+  type: string,
+  listener: (event: E) => void,
+  capture = false,
+) {
+  const latest = useLatest(listener);
+  useLayoutEffect(() => {
+    const handle = (event: Event) => latest.current(event as E);
+    target.addEventListener(type, handle, capture);
+    return () => target.removeEventListener(type, handle, capture);
+  }, [target, type]);
+}
+
+/**
+ * If a render removes the focused control from an element, focus the one that took its place, or
+ * else the nearest focusable ancestor. Otherwise a keyboard user would be sent to the page's top.
+ */
+export function useKeptFocus(ref: ElementRef) {
+  const listControls = (): HTMLElement[] => [...(ref.current?.querySelectorAll("button") ?? [])];
+  const focused = findFocused(ref.current);
+  const index = focused ? listControls().indexOf(focused) : -1;
+  useLayoutEffect(() => {
+    if (!focused || focused.isConnected) return;
+    const controls = index < 0 ? [] : listControls();
+    const next = controls[index] ?? controls.at(-1) ?? ref.current?.closest("[tabindex]");
+    next?.focus(NO_SCROLL);
+  });
+}

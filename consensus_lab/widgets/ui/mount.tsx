@@ -1,0 +1,78 @@
+/* The boundary between a host and a widget's component. */
+
+import { type ComponentChildren, type ComponentType, createRef, type Ref, render } from "preact";
+import { useErrorBoundary } from "preact/hooks";
+import type { Run } from "../scene/run.ts";
+import { type Services, ServicesContext } from "./services.ts";
+
+/** A widget's identity on a page. Notebooks have none, and neither do nested widgets. */
+export interface Address {
+  /** Unique to the page and the widget, for storage. */
+  key: string;
+  createLink(query: URLSearchParams): Promise<string>;
+}
+/** Controls a figure or a stage from outside. */
+export interface Handle {
+  goTo(k: number): void;
+  play(): void;
+  pause(): void;
+  openLink(query: URLSearchParams): void;
+}
+export interface WidgetProps<Payload> {
+  payload: Payload;
+  address?: Address;
+  handle?: Ref<Handle>;
+  /** Called when another step or run is shown. */
+  onStep?(k: number, run: Run): void;
+}
+export type MountOptions = Services & Pick<WidgetProps<unknown>, "address" | "onStep">;
+export type Mount = ReturnType<typeof createMount>;
+export type Mounted = ReturnType<Mount>;
+
+function Boundary(props: { onError(error: unknown): void; children: ComponentChildren }) {
+  const [error] = useErrorBoundary(props.onError);
+  return error ? null : <>{props.children}</>;
+}
+
+/**
+ * Return a function that replaces an element's static fallback with one of `widgets`. The fallback
+ * comes back if the widget fails or is destroyed.
+ */
+export const createMount =
+  (widgets: Record<string, ComponentType<any>>) =>
+  (element: HTMLElement, kind: string, payload: unknown, options: MountOptions) => {
+    const { address, onStep, ...services } = options;
+    const Widget = widgets[kind];
+    const fallback = [...element.childNodes];
+    const handle = createRef<Handle>();
+    let isMounted = true;
+
+    function destroy() {
+      if (!isMounted) return;
+      isMounted = false;
+      render(null, element);
+      element.classList.remove("cl-stage");
+      element.replaceChildren(...fallback);
+    }
+    function fail(error: unknown) {
+      console.error(`The ${kind} failed:`, error);
+      queueMicrotask(destroy);
+    }
+
+    element.classList.add("cl-stage", `cl-${kind}`);
+    element.replaceChildren();
+    render(
+      <ServicesContext.Provider value={services}>
+        <Boundary onError={fail}>
+          <Widget payload={payload} address={address} handle={handle} onStep={onStep} />
+        </Boundary>
+      </ServicesContext.Provider>,
+      element,
+    );
+    return {
+      destroy,
+      get handle() {
+        return handle.current;
+      },
+    };
+  };

@@ -1,0 +1,24 @@
+import { useRef } from "preact/hooks";
+import { useKeptFocus } from "./hooks.ts";
+import { Icon } from "./icons.tsx";
+import type { Tasks } from "./tasks.ts";
+
+/** The progress of a widget's tasks, or the reason why one failed. */
+export function Notice({ tasks }: { tasks: Tasks }) {
+  const ref = useRef<HTMLDivElement>(null);
+  useKeptFocus(ref);
+  const status = tasks.status.value;
+  return (
+    <div ref={ref} class="cl-note" role="status">
+      {status?.isBusy && <i class="bar" />}
+      {status && <span>{status.text}</span>}
+      {status?.isBusy && <button onClick={() => tasks.cancel()}>Cancel</button>}
+      {status?.retry && <button onClick={status.retry}>Try again</button>}
+      {status?.isError && (
+        <button class="cl-dismiss" aria-label="Dismiss" onClick={() => tasks.dismiss()}>
+          <Icon name="close" />
+        </button>
+      )}
+    </div>
+  );
+}

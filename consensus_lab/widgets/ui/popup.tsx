@@ -1,0 +1,77 @@
+/* The one popup. It is in the browser's top layer, where nothing can clip or cover it. */
+
+import { autoUpdate, computePosition, flip, limitShift, offset, shift } from "@floating-ui/dom";
+import type { ComponentChildren } from "preact";
+import { useLayoutEffect, useRef } from "preact/hooks";
+import { classes } from "../shared/values.ts";
+import { findFocused, NO_SCROLL, useEvent, useLatest } from "./hooks.ts";
+
+const MARGIN = 8; // pixels from the anchor and from the edges of the window
+const MIDDLEWARE = [
+  offset(MARGIN),
+  flip({ fallbackPlacements: ["left", "bottom", "top"], crossAxis: false, padding: MARGIN }),
+  shift({ crossAxis: true, padding: MARGIN, limiter: limitShift() }),
+];
+
+interface Props {
+  /** Return the element to appear beside. It is a function because pictures replace their parts. */
+  anchor(): Element | null | undefined;
+  label: string;
+  class?: string;
+  /** Called on Escape, and on a press outside the popup. */
+  onClose(): void;
+  children: ComponentChildren;
+}
+
+/** A panel beside an element. It takes the focus, and gives it back when it closes. */
+export function Popup(props: Props) {
+  const ref = useRef<HTMLDivElement>(null);
+  const latest = useLatest(props);
+
+  useLayoutEffect(() => {
+    const popup = ref.current!;
+    const parent = popup.parentElement!;
+    let box = parent.getBoundingClientRect();
+    const reference = {
+      contextElement: parent,
+      getBoundingClientRect: () => (box = latest.current.anchor()?.getBoundingClientRect() ?? box),
+    };
+    async function place() {
+      const options = { strategy: "fixed", placement: "right", middleware: MIDDLEWARE } as const;
+      const { x, y } = await computePosition(reference, popup, options);
+      Object.assign(popup.style, { left: `${x}px`, top: `${y}px` });
+    }
+    popup.showPopover?.(); // Safari 16 has no top layer for popups.
+    popup.focus(NO_SCROLL);
+    const stopPlacing = autoUpdate(reference, popup, place);
+    return () => {
+      stopPlacing();
+      if (!findFocused(popup)) return;
+      const opener = (latest.current.anchor() ?? parent).closest("button, select, [tabindex]");
+      (opener as HTMLElement | null)?.focus(NO_SCROLL);
+    };
+  }, []);
+
+  function closeOnEscape(event: KeyboardEvent) {
+    if (event.key !== "Escape") return;
+    event.preventDefault(); // Leave an enclosing dialog open.
+    props.onClose();
+  }
+  const closeIfOutside = (event: Event) =>
+    event.composedPath().includes(ref.current!) || props.onClose();
+  useEvent(window, "keydown", closeOnEscape, true);
+  useEvent(window, "pointerdown", closeIfOutside, true);
+
+  return (
+    <div
+      ref={ref}
+      class={classes("cl-popup", props.class)}
+      popover="manual"
+      role="group"
+      aria-label={props.label}
+      tabindex={-1}
+    >
+      {props.children}
+    </div>
+  );
+}

@@ -1,0 +1,32 @@
+/* What a host provides to every widget: Python, if there is one, and bundles on demand. */
+
+import { createContext } from "preact";
+import { useContext } from "preact/hooks";
+
+/** A request to Python. `type` selects the handler; see requests.md. */
+export interface Request {
+  type: string;
+  [name: string]: unknown;
+}
+export interface RequestOptions {
+  signal?: AbortSignal;
+  progress?: (text: string) => void;
+  /** The code of the protocols that the request names. */
+  source?: string;
+}
+/** Resolves to a result or to `{ error }`. An error with `again` set may not recur. */
+export type SendRequest = (message: Request, options?: RequestOptions) => Promise<any>;
+
+export interface Services {
+  /** Null if Python is unavailable. */
+  request: SendRequest | null;
+  load(name: string): Promise<any>;
+  /** Return a function that opens the editor for one of these classes, if the page has one. */
+  findEditor?(classes: string[]): (() => unknown) | undefined;
+}
+
+export const ServicesContext = createContext<Services>({
+  request: null,
+  load: (name) => Promise.reject(new Error(`No host can load the bundle ${name}.`)),
+});
+export const useServices = () => useContext(ServicesContext);

@@ -1,0 +1,42 @@
+import type { ComponentChildren } from "preact";
+import { useMemo, useState } from "preact/hooks";
+
+const DIRECTIONS: Record<string, number> = { ArrowLeft: -1, ArrowRight: 1 };
+
+/** Panels by label, of which one is rendered at a time. Absent panels get no tab. */
+export function Tabs(props: { label: string; panels: Record<string, ComponentChildren> }) {
+  const id = useMemo(() => `cl-tabs-${crypto.getRandomValues(new Uint32Array(1))}`, []);
+  const labels = Object.keys(props.panels).filter((label) => props.panels[label]);
+  const [chosen, choose] = useState("");
+  const index = Math.max(labels.indexOf(chosen), 0);
+
+  function handleKey(event: KeyboardEvent & { currentTarget: HTMLElement }) {
+    if (!DIRECTIONS[event.key] || event.altKey) return;
+    const next = (index + DIRECTIONS[event.key] + labels.length) % labels.length;
+    event.preventDefault();
+    choose(labels[next]);
+    (event.currentTarget.children[next] as HTMLElement).focus();
+  }
+
+  return (
+    <div class="cl-tabs">
+      <div role="tablist" aria-label={props.label} onKeyDown={handleKey}>
+        {labels.map((label, i) => (
+          <button
+            role="tab"
+            id={`${id}-${i}`}
+            aria-selected={i === index}
+            aria-controls={id}
+            tabindex={i === index ? 0 : -1}
+            onClick={() => choose(label)}
+          >
+            {label}
+          </button>
+        ))}
+      </div>
+      <div role="tabpanel" id={id} aria-labelledby={`${id}-${index}`}>
+        {props.panels[labels[index]]}
+      </div>
+    </div>
+  );
+}

@@ -1,0 +1,107 @@
+/* A widget's queue of actions that may need Python. No click is lost while Python is busy. */
+
+import { signal } from "@preact/signals";
+import { useLayoutEffect, useMemo } from "preact/hooks";
+import { getErrorMessage } from "../shared/values.ts";
+import { type Request, type SendRequest, useServices } from "./services.ts";
+
+const NOTICE_DURATION_MS = 6000;
+
+/** Sends a request, shows its progress, and throws if it fails or is canceled. */
+export type Ask = <Reply>(message: Request) => Promise<Reply>;
+export type Task = (ask: Ask) => unknown;
+export interface Status {
+  text: string;
+  isBusy?: boolean;
+  isError?: boolean;
+  retry?: () => void;
+}
+
+export class Tasks {
+  readonly status = signal<Status | null>(null);
+  readonly #pending = signal<string[]>([]);
+  readonly #request: SendRequest | null;
+  #queue = Promise.resolve();
+  #controller = new AbortController();
+
+  constructor(request: SendRequest | null) {
+    this.#request = request;
+  }
+
+  /** Return whether a task with this key, or any task, is running or waiting. */
+  isPending(key?: string) {
+    return this.#pending.value.some((other) => key === undefined || other === key);
+  }
+
+  /**
+   * Run a task after the earlier ones, unless one with the same key is pending. `purpose`
+   * completes the sentence "Asking Python to…".
+   */
+  run(key: string, purpose: string, task: Task) {
+    if (this.isPending(key)) return this.#queue;
+    const { signal } = this.#controller;
+    this.#pending.value = [...this.#pending.value, key];
+    return (this.#queue = this.#queue.then(async () => {
+      try {
+        signal.throwIfAborted();
+        this.status.value = null;
+        await task((message) => this.#ask(message, purpose, signal));
+        signal.throwIfAborted();
+        this.#pending.value = this.#pending.value.slice(1);
+      } catch (error) {
+        if (signal.aborted) return;
+        const rest = this.#pending.value.length > 1 ? " Your later actions were canceled." : "";
+        const retry = Object(error).again ? () => this.run(key, purpose, task) : undefined;
+        this.reset();
+        this.status.value = { text: getErrorMessage(error) + rest, isError: true, retry };
+      }
+    }));
+  }
+
+  async #ask(message: Request, purpose: string, signal: AbortSignal) {
+    if (!this.#request)
+      throw new Error(`Python isn't available here to ${purpose}. Open the chapter in a notebook.`);
+    signal.throwIfAborted();
+    const progress = (text: string) => {
+      if (!signal.aborted) this.status.value = { text: `${text} to ${purpose}`, isBusy: true };
+    };
+    progress("Asking Python");
+    const canceled = new Promise((_, reject) => (signal.onabort = reject));
+    const reply = await Promise.race([this.#request(message, { signal, progress }), canceled]);
+    signal.throwIfAborted();
+    if (!reply || reply.error) throw new Error(reply?.error ?? "Python returned no result.");
+    this.status.value = null;
+    return reply;
+  }
+
+  /** Show a message for a few seconds. */
+  notify(text: string) {
+    const status = (this.status.value = { text });
+    setTimeout(() => this.status.value === status && this.dismiss(), NOTICE_DURATION_MS);
+  }
+  /** Hide the message, unless it reports progress. */
+  dismiss() {
+    if (!this.status.value?.isBusy) this.status.value = null;
+  }
+  /** Drop all tasks, and say so if there were any. */
+  cancel() {
+    const hadTasks = this.isPending();
+    this.reset();
+    if (hadTasks) this.notify("Canceled. Nothing has changed.");
+  }
+  /** Drop all tasks and the message. */
+  reset() {
+    this.#controller.abort();
+    this.#controller = new AbortController();
+    this.#queue = Promise.resolve();
+    this.#pending.value = [];
+    this.status.value = null;
+  }
+}
+
+export function useTasks() {
+  const { request } = useServices();
+  const tasks = useMemo(() => new Tasks(request), [request]);
+  useLayoutEffect(() => () => tasks.reset(), [tasks]);
+  return tasks;
+}
