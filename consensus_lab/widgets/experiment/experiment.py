@@ -143,7 +143,7 @@ class Experiment(ipywidgets.VBox):
         return _format_table(self._sweep(self._setting), current=self._first.index) + note
 
     def _precompute(self) -> dict[str, Any]:
-        """Return the payload for ``experiment.js``, with one frame per setting. The last slider varies fastest."""
+        """Return the payload for ``experiment.tsx``, with one frame per setting. The last slider varies fastest."""
         sliders, frames = self.sliders.values(), []
         for setting in product(*([value for _, value in slider.options] for slider in sliders)):
             picture = self._draw(setting)

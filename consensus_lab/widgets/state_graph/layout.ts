@@ -1,6 +1,7 @@
 /* Layered layout of a state graph, with one layer per depth. */
 
-import { round } from "../shared/values.js";
+import { round } from "../shared/values.ts";
+import type { Graph } from "./graph.ts";
 
 const VERTICAL_MARGIN = 24;
 const FULL_HEIGHT = 400;
@@ -11,14 +12,15 @@ const MAX_SPACING = 46;
 const ROW_HEIGHT = 10; // For layers that wrap onto several rows.
 const GROUP_SPACING = [58, 150]; // [min, max] for circles that represent groups.
 
+export type Layout = ReturnType<typeof computeLayout>;
+
 /**
  * Position the dots in a plot of the given width. `labels` holds each layer's y coordinate. Hidden
  * points get NaN coordinates.
- * @param {{ layers: number[], count?: number[] | null }} payload
- * @param {number} width
- * @param {(point: number) => boolean} [isVisible]
  */
-export function computeLayout({ layers: layerSizes, count }, width, isVisible = () => true) {
+export function computeLayout(graph: Graph, width: number, isCollapsed: boolean) {
+  const { layers: layerSizes, count, depth } = graph;
+  const isVisible = (point: number) => !isCollapsed || graph.core.has(point);
   const [LEFT, RIGHT] = count ? SIDE_MARGINS.circles : SIDE_MARGINS.dots;
   const innerWidth = width - LEFT - RIGHT;
   let pointCount = 0;
@@ -44,8 +46,7 @@ export function computeLayout({ layers: layerSizes, count }, width, isVisible = 
     ),
   );
   const r = round(Math.max(2.6, Math.min(7.5, minDistance * 0.42)));
-  /** @type {number[]} */
-  const x = Array(pointCount).fill(NaN);
+  const x = Array<number>(pointCount).fill(NaN);
   const y = [...x];
   const labels = [];
   let top = VERTICAL_MARGIN;
@@ -58,7 +59,17 @@ export function computeLayout({ layers: layerSizes, count }, width, isVisible = 
     labels.push(round(top + ((rows - 1) * pitch) / 2));
     top += (rows - 1) * pitch + layerGap;
   }
-  /** @type {(point: number) => number} */
-  const radius = (point) => (count ? round(5 + 2.4 * Math.log10(count[point])) : r);
-  return { x, y, labels, radius, height: Math.ceil(top - layerGap + VERTICAL_MARGIN) };
+  return {
+    x,
+    y,
+    labels,
+    isVisible,
+    height: Math.ceil(top - layerGap + VERTICAL_MARGIN),
+    radius: (point: number) => (count ? round(5 + 2.4 * Math.log10(count[point])) : r),
+    /** Return the SVG path data for an edge. An edge within a layer curves below it. */
+    curve(a: number, b: number) {
+      const middle = depth[a] === depth[b] ? Math.max(y[a], y[b]) + 18 : round((y[a] + y[b]) / 2);
+      return `M${x[a]} ${y[a]}C${x[a]} ${middle} ${x[b]} ${middle} ${x[b]} ${y[b]}`;
+    },
+  };
 }

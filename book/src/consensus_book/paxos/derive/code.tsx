@@ -1,0 +1,58 @@
+/* A draft's code, at rest or running beside its counterexample. */
+
+import { useMemo, useState } from "preact/hooks";
+import { Figure } from "#widgets/figure/figure.tsx";
+import { createFigurePayload } from "#widgets/figure/payload.ts";
+import { SourcePane } from "#widgets/panels/code.tsx";
+import type { Run } from "#widgets/scene/run.ts";
+import type { Scene } from "#widgets/scene/types.ts";
+import { isMotionAllowed } from "#widgets/shared/values.ts";
+import { highlight } from "#widgets/ui/highlight.tsx";
+
+const DIFF_CLASSES: Record<string, string> = { "+": "add", "-": "del" };
+
+/** Source code or a unified diff. */
+export function Code({ code, label }: { code: string; label: string }) {
+  const [first, ...rest] = code.split("\n");
+  // Blank context lines are omitted from diffs.
+  const lines = first.startsWith("@@") ? rest.filter((text) => text !== " ") : [first, ...rest];
+  return (
+    <pre key={code} class="cl-code" tabIndex={0} role="region" aria-label={label}>
+      <code>
+        {lines.map((text) =>
+          text.startsWith("@@") ? (
+            <span class="gap" aria-hidden>
+              ⋯
+            </span>
+          ) : (
+            <span class={DIFF_CLASSES[text[0]]}>{highlight(text || " ")}</span>
+          ),
+        )}
+      </code>
+    </pre>
+  );
+}
+
+interface CounterexampleProps {
+  name: string;
+  scene: Scene;
+  height: number;
+  /** Whether to play the run from its start, instead of showing its end. */
+  autoplay: boolean;
+}
+
+export function Counterexample({ name, scene, height, autoplay }: CounterexampleProps) {
+  const [current, setCurrent] = useState<{ k: number; run: Run }>();
+  const figure = useMemo(() => {
+    const step = autoplay && isMotionAllowed() ? 0 : scene.steps.length;
+    const id = `derive-${name}`.toLowerCase();
+    const payload = createFigurePayload(id, scene, { open: { step }, height });
+    return <Figure payload={payload} onStep={(k, run) => setCurrent({ k, run })} />;
+  }, [scene, height]);
+  return (
+    <div class="cl-scene">
+      {current && <SourcePane {...current} />}
+      <div class="cl-stage">{figure}</div>
+    </div>
+  );
+}

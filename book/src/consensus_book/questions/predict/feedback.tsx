@@ -1,0 +1,72 @@
+/* Grades a prediction, explains the answer and refutes a misconception with a run. */
+
+import { useMemo } from "preact/hooks";
+import { Figure } from "#widgets/figure/figure.tsx";
+import { createFigurePayload } from "#widgets/figure/payload.ts";
+import type { Scene } from "#widgets/scene/types.ts";
+import { useUnpacked } from "#widgets/ui/hooks.ts";
+import { Icon } from "#widgets/ui/icons.tsx";
+import { getFeedback } from "./choices.tsx";
+import type { Grade, PredictPayload } from "./payload.ts";
+
+export function grade({ choices, selection }: PredictPayload, answer: number): Grade {
+  if (selection?.correct.includes(answer)) return { correct: true };
+  const wrong = new Map(selection?.wrong);
+  return choices?.[answer] ?? wrong.get(answer) ?? wrong.get(null) ?? { correct: false };
+}
+
+interface FeedbackProps {
+  payload: PredictPayload;
+  guess: number;
+  /** The answer to refute, if it's wrong. */
+  expanded: number | null;
+  onReset(): void;
+}
+
+export function Feedback({ payload, guess, expanded, onReset }: FeedbackProps) {
+  const { choices, selection, why } = payload;
+  const { correct } = grade(payload, guess);
+  const refuted = expanded === null ? null : grade(payload, expanded);
+  return (
+    <>
+      <p class="cl-feedback">{getFeedback(correct)}</p>
+      <p>
+        {selection && !correct && <b>{selection.answer} </b>}
+        {why}
+      </p>
+      {refuted?.wrong && (
+        <Refutation key={expanded} payload={payload} name={refuted.wrong} text={refuted.why} />
+      )}
+      <div class="cl-tools">
+        {choices && <span class="cl-note">Click a wrong answer to see a run that refutes it.</span>}
+        <button type="button" class="cl-start-over" onClick={onReset}>
+          <Icon name="reset" />
+          Ask me again
+        </button>
+      </div>
+    </>
+  );
+}
+
+function Refutation(props: { payload: PredictPayload; name: string; text?: string }) {
+  const { payload, name, text } = props;
+  const { belief, why, step } = payload.beliefs[name];
+  const scene = useUnpacked<Record<string, Scene>>(payload.packed)?.[name];
+  const figure = useMemo(() => {
+    const show = scene?.properties.filter(({ violated }) => violated).map(({ name }) => name);
+    return scene && createFigurePayload(`not-${name}`, scene, { open: { step }, show });
+  }, [scene]);
+  return (
+    <div class="cl-refutation">
+      <p>
+        <b>Misconception: </b>
+        <q>{belief}</q>
+      </p>
+      <p>
+        <b>Counterexample: </b>
+        {text || why}
+      </p>
+      <div class="cl-stage">{figure && <Figure payload={figure} />}</div>
+    </div>
+  );
+}

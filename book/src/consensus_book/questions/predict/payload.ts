@@ -1,0 +1,58 @@
+/* The payloads that predict.py builds. */
+
+export interface Choice {
+  text: string;
+  correct: boolean;
+}
+
+/** The grade of a prediction. `wrong` names the misconception behind it, and `why` refutes it. */
+export interface Grade {
+  correct: boolean;
+  wrong?: string | null;
+  why?: string;
+}
+
+/** A question answered by selecting a node, message or step in a figure. */
+export interface Selection {
+  kind: "node" | "msg" | "step";
+  correct: number[];
+  answer: string;
+  step: number;
+  /** The grades of wrong answers. Null stands for any other answer. */
+  wrong: [number | null, Grade][];
+}
+
+export interface PredictPayload {
+  name: string;
+  prompt: string;
+  why: string;
+  /** Whether what follows is blurred until the question is answered or skipped. */
+  spoiler: boolean;
+  choices?: (Choice & Grade)[];
+  selection?: Selection;
+  beliefs: Record<string, { belief: string; why: string; step: number }>;
+  /** The scene that refutes each belief. The scene of `selection` has the empty name. */
+  packed: string;
+}
+
+export interface Question {
+  prompt: string;
+  choices: Choice[];
+  why: string;
+}
+
+export interface ReviewPayload {
+  title: string;
+  questions: Question[];
+}
+
+export interface QuizQuestion extends Question {
+  name: string;
+  topic: string;
+  /** The chapter that teaches the topic. */
+  page: string;
+}
+
+export interface QuizPayload {
+  questions: QuizQuestion[];
+}

@@ -1,0 +1,95 @@
+/* A question whose answer is revealed after the reader guesses. A run refutes each wrong answer. */
+
+import type { RefObject } from "preact";
+import { useEffect, useRef, useState } from "preact/hooks";
+import { classes } from "#widgets/shared/values.ts";
+import { useAfterRender } from "#widgets/ui/after_render.ts";
+import { Icon } from "#widgets/ui/icons.tsx";
+import type { WidgetProps } from "#widgets/ui/mount.tsx";
+import { openAnswerStore } from "./answers.ts";
+import { Choices, getFeedback } from "./choices.tsx";
+import { Feedback, grade } from "./feedback.tsx";
+import type { PredictPayload } from "./payload.ts";
+import { SelectionField } from "./selection.tsx";
+
+/* A reader who has scrolled the question into the top quarter of the screen has skipped it. */
+const READING_AREA = { rootMargin: "-25% 0px 0px" };
+const store = openAnswerStore("predictions");
+
+export function Predict({ payload }: WidgetProps<PredictPayload>) {
+  const { name, prompt, choices, selection } = payload;
+  const box = useRef<HTMLElement>(null);
+  const result = useRef<HTMLDivElement>(null);
+  const afterRender = useAfterRender();
+  const [guess, setGuess] = useState<number | null>(() => store.read()[name]?.answer ?? null);
+  const [expanded, setExpanded] = useState(guess);
+  const [isSkipped, setSkipped] = useState(false);
+  const isAnswered = guess !== null;
+  const canSkip = payload.spoiler && !isAnswered;
+  // The stylesheet blurs the cells after a question that is being asked.
+  const isAsking = useIsInReadingArea(box) && canSkip && !isSkipped;
+
+  function save(answer: number | null) {
+    const answers = store.read(); // Other questions write to the store too.
+    if (answer === null) delete answers[name];
+    else answers[name] = { answer, correct: grade(payload, answer).correct };
+    store.write(answers);
+    setGuess(answer);
+    setExpanded(answer);
+    setSkipped(false);
+  }
+  function submit(answer: number) {
+    save(answer);
+    afterRender(() => {
+      result.current?.focus({ preventScroll: true });
+      result.current?.scrollIntoView({ block: "nearest" });
+    });
+  }
+  function reset() {
+    save(null);
+    afterRender(() => box.current?.querySelector("button")?.focus({ preventScroll: true }));
+  }
+  const onChoose = isAnswered ? (i: number) => setExpanded(expanded === i ? null : i) : submit;
+
+  return (
+    <section ref={box} class={classes("cl-question", isAsking && "cl-asking")} aria-label="Predict">
+      <p class="cl-name">
+        <Icon name="question" />
+        Predict
+      </p>
+      {prompt.split("\n\n").map((text) => (
+        <p class="cl-prompt">{text}</p>
+      ))}
+      {selection && <SelectionField {...{ payload, selection, guess }} onAnswer={submit} />}
+      {choices && (
+        <div class="cl-field">
+          <Choices {...{ choices, guess, expanded, onChoose }} isGraded={isAnswered} />
+        </div>
+      )}
+      {canSkip && (
+        <button type="button" class="cl-skip" data-do="skip" onClick={() => setSkipped(!isSkipped)}>
+          {isSkipped ? "Hide what follows" : "Skip the question and show what follows"}
+        </button>
+      )}
+      <div ref={result} class="cl-result" tabIndex={-1} hidden={!isAnswered}>
+        {isAnswered && <Feedback {...{ payload, guess, expanded }} onReset={reset} />}
+      </div>
+      <span class="vh" role="status">
+        {isAnswered && getFeedback(grade(payload, guess).correct)}
+      </span>
+    </section>
+  );
+}
+
+function useIsInReadingArea(element: RefObject<HTMLElement | null>) {
+  const [isInside, setInside] = useState(false);
+  useEffect(() => {
+    const observer = new IntersectionObserver(
+      (entries) => setInside(entries.at(-1)!.isIntersecting),
+      READING_AREA,
+    );
+    observer.observe(element.current!);
+    return () => observer.disconnect();
+  }, []);
+  return isInside;
+}

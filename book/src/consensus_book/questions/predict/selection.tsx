@@ -1,0 +1,80 @@
+/* A prediction that is answered by selecting a node, a message or a step in a figure. */
+
+import { useMemo, useRef } from "preact/hooks";
+import { Figure } from "#widgets/figure/figure.tsx";
+import { createFigurePayload, stopAtEveryStep } from "#widgets/figure/payload.ts";
+import type { Scene } from "#widgets/scene/types.ts";
+import { useUnpacked } from "#widgets/ui/hooks.ts";
+import type { Target } from "#widgets/views/view.ts";
+import { PillButton } from "./choices.tsx";
+import { grade } from "./feedback.tsx";
+import type { PredictPayload, Selection } from "./payload.ts";
+
+const HINTS = {
+  node: "Click a node in the figure.",
+  msg: "Click a message in the figure.",
+  step: "Go to the step with the arrows or the slider.",
+};
+
+interface SelectionFieldProps {
+  payload: PredictPayload;
+  selection: Selection;
+  guess: number | null;
+  onAnswer(answer: number): void;
+}
+
+export function SelectionField({ payload, selection, guess, onAnswer }: SelectionFieldProps) {
+  const { kind } = selection;
+  const scene = useUnpacked<Record<string, Scene>>(payload.packed)?.[""];
+  const figure = useMemo(() => scene && createFigure(payload.name, scene, selection), [scene]);
+  const step = useRef(selection.step);
+  const isRefuted = guess !== null && !!grade(payload, guess).wrong;
+
+  function onSelect(target: Target | null) {
+    const answer = kind === "step" ? undefined : target?.[kind];
+    if (guess === null && answer !== undefined) onAnswer(answer);
+  }
+
+  return (
+    <>
+      <div class="cl-question-stage" hidden={isRefuted}>
+        <p class="cl-selection">{HINTS[kind]}</p>
+        <div class="cl-stage">
+          {figure && (
+            <Figure payload={figure} onSelect={onSelect} onStep={(k) => (step.current = k)} />
+          )}
+        </div>
+      </div>
+      <div class="cl-field">
+        {guess !== null && scene && (
+          <p class="cl-selection">You picked {describe(scene, kind, guess)}.</p>
+        )}
+        {guess === null && kind === "step" && (
+          <PillButton action="pick-step" onClick={() => onAnswer(step.current)}>
+            Pick the current step
+          </PillButton>
+        )}
+      </div>
+    </>
+  );
+}
+
+function createFigure(name: string, scene: Scene, { kind, step }: Selection) {
+  // Stop at every step, so that the timeline doesn't give the answer away.
+  const moments = stopAtEveryStep(scene);
+  if (kind === "msg") {
+    // Any message in flight may be the answer, so none of them recedes.
+    const messages = scene.messages.flatMap(([, , , , , end], i) => (end === null ? [i] : []));
+    const nodes = scene.names.map((_, i) => i);
+    const since = scene.steps.length;
+    moments[0][0][since].focus = { nodes, messages, fields: [], since };
+  }
+  return createFigurePayload(`predict-${name}`, scene, { moments, still: step, autoplay: false });
+}
+
+function describe({ names, messages }: Scene, kind: Selection["kind"], answer: number) {
+  if (kind === "node") return names[answer];
+  if (kind === "step") return `step ${answer}`;
+  const [from, to, label] = messages[answer];
+  return `${label}, from ${names[from]} to ${names[to]}`;
+}

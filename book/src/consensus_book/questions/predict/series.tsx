@@ -1,0 +1,64 @@
+/* The parts of a series of questions, which are shown one at a time. */
+
+import type { ComponentChildren } from "preact";
+import { useLayoutEffect, useRef } from "preact/hooks";
+import { Icon } from "#widgets/ui/icons.tsx";
+import { PillButton } from "./choices.tsx";
+import type { Question } from "./payload.ts";
+
+interface SeriesProps {
+  title: string;
+  /** Identifies what is shown. When it changes, the focus returns to the top. */
+  screen: string;
+  announcement: string;
+  children: ComponentChildren;
+}
+
+export function Series({ title, screen, announcement, children }: SeriesProps) {
+  const body = useRef<HTMLDivElement>(null);
+  const previous = useRef(screen);
+  useLayoutEffect(() => {
+    if (screen !== previous.current) body.current?.focus({ preventScroll: true });
+    previous.current = screen;
+  });
+  return (
+    <section class="cl-question" aria-label={title}>
+      <div ref={body} tabIndex={-1}>
+        {children}
+      </div>
+      <span class="vh" role="status">
+        {announcement}
+      </span>
+    </section>
+  );
+}
+
+export const Intro = (props: { title: string; text: string; label: string; onAsk(): void }) => (
+  <div class="cl-begin">
+    <p>
+      <b>{props.title}: </b>
+      {props.text}
+    </p>
+    <PillButton action="ask" onClick={props.onAsk}>
+      {props.label}
+    </PillButton>
+  </div>
+);
+
+interface PromptProps {
+  questions: Question[];
+  index: number;
+  children: ComponentChildren;
+}
+
+/** A numbered question, with its choices as children. */
+export const Prompt = ({ questions, index, children }: PromptProps) => (
+  <>
+    <p class="cl-name">
+      <Icon name="question" />
+      {`${index + 1} of ${questions.length}`}
+    </p>
+    <p class="cl-prompt">{questions[index].prompt}</p>
+    <div class="cl-field">{children}</div>
+  </>
+);

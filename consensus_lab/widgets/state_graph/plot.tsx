@@ -1,0 +1,94 @@
+/* The drawing of a state graph, as a control for the pointer and the keyboard. */
+
+import type { RefObject } from "preact";
+import { useMemo, useRef } from "preact/hooks";
+import { useSize } from "../ui/hooks.ts";
+import { Drawing, Highlights, type Marks } from "./drawing.tsx";
+import type { Graph } from "./graph.ts";
+import { computeLayout } from "./layout.ts";
+
+const HIT_RADIUS = 26; // pixels
+const HELP =
+  "Down follows an event, up goes back, left and right move within a layer, and Enter shows the run.";
+
+interface PlotProps {
+  element: RefObject<HTMLDivElement | null>;
+  graph: Graph;
+  marks: Marks;
+  isCollapsed: boolean;
+  onHover(point: number | null): void;
+  onClick(point: number): void;
+  onMove(point: number): void;
+  onEnter(): void;
+}
+
+export function Plot({ element, graph, marks, isCollapsed, ...handlers }: PlotProps) {
+  const svg = useRef<SVGSVGElement>(null);
+  const { width } = useSize(element);
+  const layout = useMemo(
+    () => width > 0 && computeLayout(graph, width, isCollapsed),
+    [width, isCollapsed],
+  );
+  const drawing = useMemo(() => layout && <Drawing graph={graph} layout={layout} />, [layout]);
+
+  /** Return the dot nearest to the pointer, or null if none is in range. */
+  function findNearest({ clientX, clientY }: MouseEvent) {
+    if (!layout) return null;
+    const box = svg.current!.getBoundingClientRect();
+    const scale = box.width / width; // The page may be zoomed.
+    const [x, y] = [(clientX - box.left) / scale, (clientY - box.top) / scale];
+    const distances = layout.x.map((_, i) => Math.hypot(layout.x[i] - x, layout.y[i] - y));
+    const nearest = distances.indexOf(Math.min(...distances.filter((d) => d < HIT_RADIUS)));
+    return nearest < 0 ? null : nearest;
+  }
+  function onClick(event: MouseEvent) {
+    const point = findNearest(event);
+    if (point !== null) handlers.onClick(point);
+  }
+  function onKeyDown(event: KeyboardEvent) {
+    if (event.ctrlKey || event.metaKey || event.altKey) return;
+    const neighbors = findNeighbors(graph, marks.selected);
+    if (event.key === "Enter" || event.key === " ") handlers.onEnter();
+    else if (event.key in neighbors) handlers.onMove(neighbors[event.key] ?? marks.selected);
+    else return;
+    event.preventDefault();
+  }
+
+  return (
+    <div
+      ref={element}
+      class="plot"
+      tabIndex={0}
+      role="application"
+      aria-label={`State graph. ${graph.caption} ${HELP}`}
+      data-lm-suppress-shortcuts
+      onClick={onClick}
+      onKeyDown={onKeyDown}
+      onPointerMove={(event) =>
+        handlers.onHover(event.pointerType === "mouse" ? findNearest(event) : null)
+      }
+      onPointerLeave={() => handlers.onHover(null)}
+    >
+      {layout && (
+        <svg ref={svg} viewBox={`0 0 ${width} ${layout.height}`} aria-hidden>
+          {drawing}
+          <Highlights graph={graph} layout={layout} marks={marks} />
+        </svg>
+      )}
+    </div>
+  );
+}
+
+/** Return the point that each key moves to, if there is one. */
+function findNeighbors(graph: Graph, point: number): Record<string, number | undefined> {
+  const inLayer = (other: number) =>
+    graph.depth[other] === graph.depth[point] ? other : undefined;
+  return {
+    ArrowDown: graph.edges[point][0]?.to,
+    ArrowUp: graph.pathTo(point).map(graph.pointOf).at(-2),
+    ArrowLeft: inLayer(point - 1),
+    ArrowRight: inLayer(point + 1),
+    Home: 0,
+    End: graph.size - 1,
+  };
+}
