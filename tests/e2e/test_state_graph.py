@@ -1,12 +1,15 @@
 """Browser tests for the GraphView widget."""
 
 import json
+import re
 
 import pytest
+from playwright.sync_api import expect
 
 from consensus_lab import System, explore
 from consensus_lab.protocols import Coordinator, MajorityVote
 from consensus_lab.widgets import GraphView
+from tests.e2e.harness import PYTHON
 
 
 @pytest.fixture(scope="module")
@@ -25,90 +28,138 @@ def graph(show, coordinator):
 
     def graph(payload=None, **options):
         page = show(coordinator, payload=payload, **{"width": 892, **options})
-        page.wait_for_function("widget.positions")
+        page.locator(".here").wait_for()
         return page
 
     return graph
 
 
-def click(page, point):
-    x, y = page.evaluate("at => [widget.positions.x[at], widget.positions.y[at]]", point)
-    page.locator(".plot").click(position={"x": x, "y": y})
+def get_marker(page):
+    """Return the position of the ring that marks the current point."""
+    return {axis: float(page.locator(".here").get_attribute(f"c{axis}")) for axis in "xy"}
+
+
+def get_dots(page):
+    """Return the positions of the visible dots."""
+    paths = page.locator(".dots > g > :first-child").evaluate_all("all => all.map(path => path.getAttribute('d'))")
+    return {(float(x), float(y)) for x, y in re.findall(r"M([\d.]+) ([\d.]+)", "".join(paths))}
+
+
+def walk_to(page, payload, point):
+    """Select a point by following events from the initial configuration."""
+    page.locator(".plot").press("Home")
+    for to in get_path(payload, point)[1:]:
+        page.locator(f".next [data-to='{to}']").dispatch_event("click")  # An open run hides the buttons.
+
+
+def locate(page, payload, point):
+    walk_to(page, payload, point)
+    position = get_marker(page)
+    page.locator(".plot").press("Home")
+    return position
+
+
+def click(page, payload, point):
+    page.locator(".plot").click(position=locate(page, payload, point))
 
 
 def get_description(page):
     return page.locator(".where").inner_text()
 
 
-def find_unrecorded_point(payload):
+def find_unrecorded_point(payload, before=None):
     """Return a point that no recorded run visits."""
     visited = {index for recorded in payload["recorded"] for index in recorded["passes"]}
-    return next(point for point in range(len(payload["kind"]) - 1, 0, -1) if point not in visited)
+    return next(point for point in range((before or len(payload["kind"])) - 1, 0, -1) if point not in visited)
 
 
-def get_depth(payload, point):
-    return 0 if point == 0 else 1 + get_depth(payload, payload["tree"][2 * point])
+def get_path(payload, point):
+    return [0] if point == 0 else [*get_path(payload, payload["tree"][2 * point]), point]
 
 
-def test_click_replays_run_to_configuration(graph, coordinator):
-    page, point = graph(), find_unrecorded_point(coordinator.payload)
-    click(page, point)
-    page.wait_for_function("widget.stage")
-    assert page.evaluate("[widget.selected, widget.stage.step]") == [point, get_depth(coordinator.payload, point)]
-    states = [coordinator.payload["states"][state] for state in coordinator.payload["nodes"][point]]
+def get_successors(payload, i):
+    return [i + offset for offset in payload["edges"][i][::2]]
+
+
+def expect_run_to(page, payload, point):
+    """Wait until the figure shows a point's configuration."""
+    depth, states = len(get_path(payload, point)) - 1, [payload["states"][state] for state in payload["nodes"][point]]
+    expect(page.locator(".cl-fig")).to_have_attribute("aria-label", re.compile(f"after {depth} events?$"))
+    expect(page.get_by_label("Timeline")).to_have_value(str(depth))
     assert all(state in get_description(page) for state in states)
-    assert page.locator(".cl-ring .node").evaluate_all("all => all.map(node => node.dataset.state)") == [
+    assert page.locator(".cl-fig .node").evaluate_all("all => all.map(node => node.dataset.state)") == [
         state.split()[-1 if "crashed" in state else 0] for state in states
     ]
 
 
+def test_click_replays_run_to_configuration(graph, coordinator):
+    page, payload = graph(), coordinator.payload
+    point = find_unrecorded_point(payload)
+    click(page, payload, point)
+    expect_run_to(page, payload, point)
+
+
 def test_only_recorded_runs_play_without_python(graph, coordinator):
-    page = graph(request="null")
-    click(page, coordinator.payload["recorded"][0]["passes"][-1])
-    page.wait_for_function("widget.stage")
-    click(page, find_unrecorded_point(coordinator.payload))
-    assert page.locator(".cl-map > footer .cl-note").inner_text() == (
-        "This run is not recorded. Open the chapter in a notebook to see it."
-    )
+    page, payload = graph(request="null"), coordinator.payload
+    point = payload["recorded"][0]["passes"][-2]
+    click(page, payload, point)
+    expect_run_to(page, payload, point)
+    click(page, payload, find_unrecorded_point(payload))
+    expect(page.locator(".cl-map > footer .cl-note")).to_contain_text("Python isn't available here to replay this run")
+
+
+@pytest.mark.parametrize("is_recorded", [False, True], ids=["queued", "recorded"])
+def test_last_click_wins_while_python_is_busy(graph, coordinator, is_recorded):
+    page, payload = graph(request=f"async message => (await window.busy, ({PYTHON})(message))"), coordinator.payload
+    page.evaluate("void (window.busy = new Promise(done => window.finish = done))")
+    first = find_unrecorded_point(payload)
+    second = payload["recorded"][0]["passes"][1] if is_recorded else find_unrecorded_point(payload, before=20)
+    assert len(get_path(payload, first)) != len(get_path(payload, second))
+    click(page, payload, first)
+    click(page, payload, second)
+    expect(page.locator(".cl-map > footer .cl-note")).not_to_be_empty()
+    page.evaluate("finish()")
+    expect(page.locator(".cl-map > footer .cl-note")).to_be_empty()
+    expect_run_to(page, payload, second)
 
 
 def test_keyboard_navigation(graph, coordinator):
-    page, edges = graph(), coordinator.payload["edges"]
-    page.locator(".plot").press("ArrowDown")
-    first = page.evaluate("widget.selected")
-    assert first == edges[0][0] and get_description(page).startswith("After 1 event:")
-    page.locator(".plot").press("ArrowRight")
-    assert page.evaluate("widget.selected") == first + 1
-    assert page.locator("[role=status]").first.inner_text().startswith(get_description(page))
-    page.locator(".plot").press("ArrowUp")
-    assert page.evaluate("widget.selected") == 0
+    page, payload = graph(), coordinator.payload
+    first = get_successors(payload, 0)[0]
+    for key, point in [("ArrowDown", first), ("ArrowRight", first + 1), ("ArrowUp", 0)]:
+        page.locator(".plot").press(key)
+        position = get_marker(page)
+        assert page.locator(".cl-map > [role=status]").inner_text().startswith(get_description(page))
+        walk_to(page, payload, point)
+        assert get_marker(page) == position
     page.locator(".plot").press("End")
     page.locator(".plot").press("Enter")
-    page.wait_for_function("widget.stage")
-    assert page.evaluate("widget.selected") == len(edges) - 1
+    expect_run_to(page, payload, len(payload["edges"]) - 1)
 
 
 def test_successors_are_buttons(graph, coordinator):
-    page = graph()
-    edges, labels = coordinator.payload["edges"], coordinator.payload["labels"]
-    buttons = page.locator(".next button")
-    assert buttons.count() == len(edges[0]) // 2 and labels[edges[0][3]] in buttons.nth(1).inner_text()
+    page, payload = graph(), coordinator.payload
+    edges, buttons = payload["edges"][0], page.locator(".next button")
+    assert buttons.count() == len(edges) // 2 and payload["labels"][edges[3]] in buttons.nth(1).inner_text()
     buttons.nth(1).click()
-    assert page.evaluate("widget.selected") == edges[0][2]
+    assert get_description(page).startswith("After 1 event:")
+    assert [int(button.get_attribute("data-to")) for button in buttons.all()] == get_successors(payload, edges[2])
+    expect(buttons.first).to_be_focused()
 
 
 @pytest.mark.parametrize("motion", ["no-preference", "reduce"])
-def test_marker_follows_stage(graph, coordinator, motion):
-    page = graph(reduced_motion=motion)
-    last = coordinator.payload["recorded"][0]["passes"][-1]
-    click(page, last)
-    page.wait_for_function("widget.stage")
-    page.evaluate("widget.stage.goTo(0)")
-    page.wait_for_function(
-        "+document.querySelector('.here').getAttribute('cx') === widget.positions.x[0]"
-        " && +document.querySelector('.here').getAttribute('cy') === widget.positions.y[0]"
-    )
-    assert page.evaluate("widget.selected") == last
+def test_marker_follows_figure(graph, coordinator, motion):
+    page, payload = graph(reduced_motion=motion), coordinator.payload
+    last = payload["recorded"][0]["passes"][-1]
+    top = get_marker(page)["y"]
+    click(page, payload, last)
+    expect_run_to(page, payload, last)
+    description = get_description(page)
+    assert get_marker(page)["y"] > top
+    page.mouse.move(0, 0)
+    page.get_by_label("Timeline").press("Home")
+    expect(page.locator(".here")).to_have_attribute("cy", f"{top:g}")
+    assert get_description(page) == description
 
 
 @pytest.mark.parametrize(
@@ -121,11 +172,9 @@ def test_marker_follows_stage(graph, coordinator, motion):
 )
 def test_shows_request_errors(graph, coordinator, request_, message):
     page = graph(request=request_)
-    click(page, find_unrecorded_point(coordinator.payload))
-    page.wait_for_function(
-        "text => document.querySelector('.cl-map > footer .cl-note').textContent === text", arg=message
-    )
-    assert page.evaluate("widget.stage") is None
+    click(page, coordinator.payload, find_unrecorded_point(coordinator.payload))
+    expect(page.locator(".cl-map > footer .cl-note")).to_contain_text(message)
+    assert page.locator(".cl-fig").count() == 0
 
 
 def test_escapes_markup(graph, coordinator):
@@ -155,24 +204,18 @@ def test_large_graph_is_accessible_and_fits_viewport(graph, axe, vote, options):
     page.get_by_role("button", name="Show all").click()
     page.locator(".plot").press("ArrowDown")
     assert page.evaluate("document.documentElement.scrollWidth <= innerWidth")
-    assert page.evaluate("Math.max(...widget.positions.x) < document.querySelector('.plot').clientWidth")
+    assert max(x for x, _ in get_dots(page)) < page.locator(".plot").bounding_box()["width"]
     assert axe(page) == []
 
 
 def test_large_graph_starts_collapsed(graph, vote):
     page, payload = graph(vote.payload), vote.payload
-    visible = page.evaluate("widget.positions.x.flatMap((x, i) => isNaN(x) ? [] : [i])")
     bivalent = [i for i, kind in enumerate(payload["kind"]) if len(payload["kinds"][kind]["valency"]) > 1]
-    successors, point = (
-        {to for i in bivalent for to in get_successors(payload, i)},
-        next(iter(get_successors(payload, visible[-1]))),
-    )
-    assert len(bivalent) == 25 and set(visible) == {*bivalent, *successors} and len(visible) < 150
-    page.evaluate("at => widget.select(at)", point)  # selecting a hidden point expands the graph
-    assert page.evaluate("widget.positions.x.every(x => !isNaN(x))")
+    core = {*bivalent, *(to for i in bivalent for to in get_successors(payload, i))}
+    assert len(bivalent) == 25 and len(get_dots(page)) == len(core) < 150
+    walk_to(page, payload, max(core))
+    assert len(get_dots(page)) == len(core)
+    page.locator(".next button").first.click()  # selecting a hidden point expands the graph
+    assert len(get_dots(page)) == len(payload["kind"])
     page.get_by_role("button", name="Show fewer").click()
-    assert page.evaluate("widget.positions.x.filter(x => !isNaN(x)).length") == len(visible)
-
-
-def get_successors(payload, i):
-    return [i + offset for offset in payload["edges"][i][::2]]
+    assert len(get_dots(page)) == len(core)

@@ -14,7 +14,6 @@ interface Load {
 interface Reply {
     status?: GameStatus;
     hint?: { event: Move; why: string } | null;
-    draft?: DraftResult;
     check?: CheckResult;
     progress?: string;
     excerpt?: RaftExcerpt;
@@ -92,17 +91,6 @@ interface PendingEvent {
     waits: number;
 }
 
-/** The result of model-checking a draft. */
-type VerdictKind = "holds" | "disagrees" | "stuck";
-interface DraftResult {
-    kind: VerdictKind;
-    configurations: number;
-    events: number;
-    why: string;
-    holds: string[];
-    breaks?: string | null;
-}
-
 /** The status of one case or property. */
 type Status = "holds" | "violated" | "inconclusive";
 interface CheckResult {
@@ -178,26 +166,6 @@ interface ExercisePayload {
     }[];
     /** An example custom property. Omitted if the exercise has fixed properties. */
     example?: string;
-}
-interface Draft {
-    name: string;
-    title: string;
-    idea: string;
-    checked: string;
-    found: DraftResult;
-    fixes: string[];
-}
-interface DerivePayload {
-    title: string;
-    steps: string[];
-    drafts: Draft[];
-    packed: string;
-}
-/** A draft's code and counterexample. */
-interface DraftDetails {
-    excerpt: string;
-    code: string;
-    scene: Scene | null;
 }
 interface DuelPayload {
     title: string;
