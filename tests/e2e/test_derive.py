@@ -70,7 +70,7 @@ def test_code_stays_in_view_and_follows_the_counterexample(derive, width):
     page.locator("[data-guess=stuck]").click()
     page.locator("[data-fix=HalfIsEnough]").click()
     page.get_by_label("Timeline").press("Home")
-    code = page.get_by_role("region", name="Running code")
+    code = page.get_by_role("group", name="Running code")
     expect(code).to_contain_text("len(self.nodes) // 2")
     expect(code.locator(".ran")).to_have_count(0)
     page.get_by_label("Timeline").press("End")
@@ -83,7 +83,7 @@ def test_prediction_is_compared_with_verdict(derive):
     page.get_by_role("button", name="It can get stuck").click()
     assert "as you predicted" in page.locator(".cl-verdict").inner_text()
     assert page.evaluate("document.activeElement.className") == "cl-verdict"
-    assert "After 5 events" in page.locator(".cl-derive-box > [role=status]").inner_text()
+    assert "After 5 events" in page.locator(".cl-verdict[role=status]").inner_text()
     page.locator("[data-fix=ManyBallots]").click()
     page.locator("[data-go]").click()
     page.get_by_role("button", name="It works").click()
@@ -136,8 +136,8 @@ def test_rerun_matches_recorded_result(derive):
     page.locator("[data-guess=stuck]").click()
     page.get_by_text("Code and search details").click()
     page.get_by_role("button", name="Rerun the search").click()
-    page.get_by_text("the same as recorded").wait_for()
-    assert page.locator(".cl-details .cl-note").inner_text().startswith(f"{len(DRAFTS[0].graph):,} configurations in ")
+    result = page.get_by_text("the same as recorded")
+    assert result.inner_text().startswith(f"{len(DRAFTS[0].graph):,} configurations in ")
 
 
 def test_rerun_without_python_shows_notice(derive):

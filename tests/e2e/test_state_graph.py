@@ -11,6 +11,11 @@ from consensus_lab.protocols import Coordinator, MajorityVote
 from consensus_lab.widgets import GraphView
 from tests.e2e.harness import PYTHON
 
+# Opening a run narrows the plot, which is then laid out again.
+IS_LAID_OUT = (
+    "document.querySelector('.plot > svg').viewBox.baseVal.width === document.querySelector('.plot').clientWidth"
+)
+
 
 @pytest.fixture(scope="module")
 def coordinator():
@@ -54,6 +59,7 @@ def walk_to(page, payload, point):
 
 def locate(page, payload, point):
     walk_to(page, payload, point)
+    page.wait_for_function(IS_LAID_OUT)
     position = get_marker(page)
     page.locator(".plot").press("Home")
     return position
@@ -144,7 +150,7 @@ def test_successors_are_buttons(graph, coordinator):
     buttons.nth(1).click()
     assert get_description(page).startswith("After 1 event:")
     assert [int(button.get_attribute("data-to")) for button in buttons.all()] == get_successors(payload, edges[2])
-    expect(buttons.first).to_be_focused()
+    expect(page.locator(".next button:focus")).to_have_count(1)
 
 
 @pytest.mark.parametrize("motion", ["no-preference", "reduce"])
@@ -167,7 +173,7 @@ def test_marker_follows_figure(graph, coordinator, motion):
     [
         ("async () => ({ error: 'no <img src=x>' })", "no <img src=x>"),
         ("async () => { throw new Error('Python did not start.') }", "Python did not start."),
-        ("async () => null", "Python did not reply."),
+        ("async () => null", "Python returned no result."),
     ],
 )
 def test_shows_request_errors(graph, coordinator, request_, message):

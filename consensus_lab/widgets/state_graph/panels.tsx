@@ -1,6 +1,8 @@
 /* The text around a state graph: its heading, its legend and the description of a point. */
 
+import { useRef } from "preact/hooks";
 import { pluralize } from "../shared/text.ts";
+import { useKeptFocus } from "../ui/hooks.ts";
 import { getDotKind, Sample } from "./dots.tsx";
 import type { Marks } from "./drawing.tsx";
 import { describeOutlook, describePoint, formatNumber, type Graph } from "./graph.ts";
@@ -30,9 +32,11 @@ export const Legend = ({ graph }: { graph: Graph }) => (
 /** Describe the target, and list the events that can follow the selected point. */
 export function Readout(props: { graph: Graph; marks: Marks; onFollow(to: number): void }) {
   const { graph, marks, onFollow } = props;
+  const element = useRef<HTMLDivElement>(null);
+  useKeptFocus(element);
   const outgoing = graph.edges[marks.selected];
   return (
-    <div class="readout">
+    <div ref={element} class="readout" tabIndex={-1}>
       <p class="where">{describePoint(graph, marks.target)}</p>
       <p class="outlook">
         <Sample graph={graph} kind={getDotKind(graph, marks.target)} />

@@ -1,8 +1,7 @@
 /* The drawing of a state graph, as a control for the pointer and the keyboard. */
 
-import type { RefObject } from "preact";
 import { useMemo, useRef } from "preact/hooks";
-import { useSize } from "../ui/hooks.ts";
+import { SUPPRESS_SHORTCUTS, useSize } from "../ui/hooks.ts";
 import { Drawing, Highlights, type Marks } from "./drawing.tsx";
 import type { Graph } from "./graph.ts";
 import { computeLayout } from "./layout.ts";
@@ -12,7 +11,6 @@ const HELP =
   "Down follows an event, up goes back, left and right move within a layer, and Enter shows the run.";
 
 interface PlotProps {
-  element: RefObject<HTMLDivElement | null>;
   graph: Graph;
   marks: Marks;
   isCollapsed: boolean;
@@ -22,7 +20,8 @@ interface PlotProps {
   onEnter(): void;
 }
 
-export function Plot({ element, graph, marks, isCollapsed, ...handlers }: PlotProps) {
+export function Plot({ graph, marks, isCollapsed, ...handlers }: PlotProps) {
+  const element = useRef<HTMLDivElement>(null);
   const svg = useRef<SVGSVGElement>(null);
   const { width } = useSize(element);
   const layout = useMemo(
@@ -61,7 +60,7 @@ export function Plot({ element, graph, marks, isCollapsed, ...handlers }: PlotPr
       tabIndex={0}
       role="application"
       aria-label={`State graph. ${graph.caption} ${HELP}`}
-      data-lm-suppress-shortcuts
+      {...SUPPRESS_SHORTCUTS}
       onClick={onClick}
       onKeyDown={onKeyDown}
       onPointerMove={(event) =>

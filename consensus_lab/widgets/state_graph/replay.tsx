@@ -1,5 +1,6 @@
 /* The run that leads to a point of a state graph. Python replays runs that were not recorded. */
 
+import type { VNode } from "preact";
 import { useRef, useState } from "preact/hooks";
 import { Figure } from "../figure/figure.tsx";
 import { createFigurePayload } from "../figure/payload.ts";
@@ -13,7 +14,7 @@ export function useReplay(graph: Graph) {
   const tasks = useTasks();
   const recordings = useRef([...graph.recorded]).current;
   const wanted = useRef<number | null>(null); // Only the last point that was asked for is shown.
-  const [shown, setShown] = useState<{ point: number; trail: number[]; figure: preact.VNode }>();
+  const [shown, setShown] = useState<{ point: number; trail: number[]; figure: VNode }>();
   const [current, setCurrent] = useState<number>();
 
   function show(point: number, { scene, passes }: Recording) {

@@ -5,7 +5,7 @@
 
 import { useMemo, useRef, useState } from "preact/hooks";
 import { classes } from "../shared/values.ts";
-import { useAfterRender } from "../ui/after_render.ts";
+import { useAfterRender } from "../ui/hooks.ts";
 import { Icon } from "../ui/icons.tsx";
 import type { WidgetProps } from "../ui/mount.tsx";
 import { Notice } from "../ui/notice.tsx";
@@ -25,7 +25,6 @@ const SIDE_BY_SIDE_WIDTH = 620; // pixels; in narrower widgets, a run replaces t
 export function StateGraph({ payload }: WidgetProps<GraphPayload>) {
   const graph = useMemo(() => createGraph(payload), [payload]);
   const box = useRef<HTMLElement>(null);
-  const plot = useRef<HTMLDivElement>(null);
   const afterRender = useAfterRender();
   const [isCollapsed, setCollapsed] = useState(graph.isCollapsible);
   const [selected, setSelected] = useState(0);
@@ -42,19 +41,12 @@ export function StateGraph({ payload }: WidgetProps<GraphPayload>) {
   function select(point: number) {
     setSelected(point);
     setHovered(null);
+    tasks.dismiss();
     if (!graph.core.has(point)) setCollapsed(false);
   }
   function onClick(point: number) {
     select(point);
     if (box.current!.offsetWidth >= SIDE_BY_SIDE_WIDTH) open(point);
-  }
-  function onFollow(point: number) {
-    select(point);
-    afterRender(() =>
-      (box.current!.querySelector<HTMLElement>(".next button") ?? plot.current!).focus({
-        preventScroll: true,
-      }),
-    );
   }
   function toggleRun() {
     if (shown) close();
@@ -71,7 +63,6 @@ export function StateGraph({ payload }: WidgetProps<GraphPayload>) {
       <Legend graph={graph} />
       <div class="panes">
         <Plot
-          element={plot}
           {...{ graph, marks, isCollapsed, onClick }}
           onHover={setHovered}
           onMove={select}
@@ -79,7 +70,7 @@ export function StateGraph({ payload }: WidgetProps<GraphPayload>) {
         />
         {shown && <div class="scene cl-stage">{shown.figure}</div>}
       </div>
-      <Readout graph={graph} marks={marks} onFollow={onFollow} />
+      <Readout graph={graph} marks={marks} onFollow={select} />
       <footer class="cl-tools">
         <button
           type="button"

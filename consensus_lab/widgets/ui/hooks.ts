@@ -43,6 +43,13 @@ export function useSize(ref: ElementRef) {
   return { width, height };
 }
 
+/** Return a function that defers an action, such as moving the focus, until the DOM is updated. */
+export function useAfterRender() {
+  const [pending, setPending] = useState<{ action(): void }>();
+  useLayoutEffect(() => void pending?.action(), [pending]);
+  return (action: () => void) => setPending({ action });
+}
+
 /** Return decompressed JSON, or null until it is ready. */
 export function useUnpacked<T>(packed: string | null) {
   const [result, setResult] = useState<{ packed: string; value: T } | null>(null);

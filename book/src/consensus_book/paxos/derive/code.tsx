@@ -51,7 +51,7 @@ export function Counterexample({ name, scene, height, autoplay }: Counterexample
   }, [scene, height]);
   return (
     <div class="cl-scene">
-      {current && <SourcePane {...current} />}
+      {current && <SourcePane {...current} label="Running code" />}
       <div class="cl-stage">{figure}</div>
     </div>
   );

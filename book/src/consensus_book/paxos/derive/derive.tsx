@@ -4,10 +4,14 @@
  * rerun a search.
  */
 
-import type { RefObject } from "preact";
 import { useRef, useState } from "preact/hooks";
-import { useAfterRender } from "#widgets/ui/after_render.ts";
-import { useSize, useUnpacked } from "#widgets/ui/hooks.ts";
+import {
+  type ElementRef,
+  NO_SCROLL,
+  useAfterRender,
+  useSize,
+  useUnpacked,
+} from "#widgets/ui/hooks.ts";
 import { Icon } from "#widgets/ui/icons.tsx";
 import type { WidgetProps } from "#widgets/ui/mount.tsx";
 import { Code, Counterexample } from "./code.tsx";
@@ -30,10 +34,10 @@ export function Derive({ payload }: WidgetProps<DerivePayload>) {
   const { at, reached, answers } = progress;
 
   /** Save a change, and then move the focus to the section that shows it. */
-  function change(changes: Partial<Progress>, section: RefObject<HTMLElement | null>) {
+  function change(changes: Partial<Progress>, section: ElementRef) {
     update(changes);
     afterRender(() => {
-      section.current?.focus({ preventScroll: true });
+      section.current?.focus(NO_SCROLL);
       box.current?.scrollIntoView({ block: "nearest" });
     });
   }
@@ -71,7 +75,7 @@ interface CurrentDraftProps {
   details: Record<string, DraftDetails>;
   progress: Progress;
   isNarrow: boolean;
-  change(changes: Partial<Progress>, section: RefObject<HTMLElement | null>): void;
+  change(changes: Partial<Progress>, section: ElementRef): void;
   onGo(at: number): void;
 }
 

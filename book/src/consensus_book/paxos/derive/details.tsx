@@ -1,5 +1,6 @@
 /* The collapsed section with a draft's whole code and its search, which the reader can rerun. */
 
+import { useState } from "preact/hooks";
 import { pluralize } from "#widgets/shared/text.ts";
 import { Icon, SignIcon } from "#widgets/ui/icons.tsx";
 import { Notice } from "#widgets/ui/notice.tsx";
@@ -17,8 +18,10 @@ export const Details = (props: { draft: Draft; code: string; isRevealed: boolean
 
 function Search({ name, checked, found }: Draft) {
   const tasks = useTasks();
+  const [result, setResult] = useState("");
   const rerun = () =>
     tasks.run("search", "run the search", async (ask) => {
+      setResult("");
       const start = performance.now();
       const { draft } = await ask<{ draft: SearchResult }>({ type: "draft", name });
       const seconds = ((performance.now() - start) / 1000).toFixed(1);
@@ -26,9 +29,7 @@ function Search({ name, checked, found }: Draft) {
         (key) => draft[key] === found[key],
       );
       const outcome = isSame ? "the same as recorded" : VERDICTS[draft.kind];
-      tasks.notify(
-        `${pluralize(draft.configurations, "configuration")} in ${seconds} s: ${outcome}.`,
-      );
+      setResult(`${pluralize(draft.configurations, "configuration")} in ${seconds} s: ${outcome}.`);
     });
   return (
     <>
@@ -57,6 +58,7 @@ function Search({ name, checked, found }: Draft) {
           <Icon name="seed" />
           Rerun the search
         </button>
+        <span role="status">{result}</span>
         <Notice tasks={tasks} />
       </div>
     </>

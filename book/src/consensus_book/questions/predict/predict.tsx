@@ -1,9 +1,8 @@
 /* A question whose answer is revealed after the reader guesses. A run refutes each wrong answer. */
 
-import type { RefObject } from "preact";
 import { useEffect, useRef, useState } from "preact/hooks";
 import { classes } from "#widgets/shared/values.ts";
-import { useAfterRender } from "#widgets/ui/after_render.ts";
+import { type ElementRef, NO_SCROLL, useAfterRender } from "#widgets/ui/hooks.ts";
 import { Icon } from "#widgets/ui/icons.tsx";
 import type { WidgetProps } from "#widgets/ui/mount.tsx";
 import { openAnswerStore } from "./answers.ts";
@@ -41,13 +40,13 @@ export function Predict({ payload }: WidgetProps<PredictPayload>) {
   function submit(answer: number) {
     save(answer);
     afterRender(() => {
-      result.current?.focus({ preventScroll: true });
+      result.current?.focus(NO_SCROLL);
       result.current?.scrollIntoView({ block: "nearest" });
     });
   }
   function reset() {
     save(null);
-    afterRender(() => box.current?.querySelector("button")?.focus({ preventScroll: true }));
+    afterRender(() => box.current?.querySelector("button")?.focus(NO_SCROLL));
   }
   const onChoose = isAnswered ? (i: number) => setExpanded(expanded === i ? null : i) : submit;
 
@@ -81,7 +80,7 @@ export function Predict({ payload }: WidgetProps<PredictPayload>) {
   );
 }
 
-function useIsInReadingArea(element: RefObject<HTMLElement | null>) {
+function useIsInReadingArea(element: ElementRef) {
   const [isInside, setInside] = useState(false);
   useEffect(() => {
     const observer = new IntersectionObserver(

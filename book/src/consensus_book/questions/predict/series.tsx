@@ -2,6 +2,7 @@
 
 import type { ComponentChildren } from "preact";
 import { useLayoutEffect, useRef } from "preact/hooks";
+import { NO_SCROLL } from "#widgets/ui/hooks.ts";
 import { Icon } from "#widgets/ui/icons.tsx";
 import { PillButton } from "./choices.tsx";
 import type { Question } from "./payload.ts";
@@ -18,7 +19,7 @@ export function Series({ title, screen, announcement, children }: SeriesProps) {
   const body = useRef<HTMLDivElement>(null);
   const previous = useRef(screen);
   useLayoutEffect(() => {
-    if (screen !== previous.current) body.current?.focus({ preventScroll: true });
+    if (screen !== previous.current) body.current?.focus(NO_SCROLL);
     previous.current = screen;
   });
   return (

@@ -2,6 +2,7 @@
 
 import { useState } from "preact/hooks";
 import { joinWords, pluralize } from "#widgets/shared/text.ts";
+import { SUPPRESS_SHORTCUTS } from "#widgets/ui/hooks.ts";
 import type { WidgetProps } from "#widgets/ui/mount.tsx";
 
 const COLORS = ["red", "blue"]; // in palette order
@@ -52,7 +53,7 @@ export function Majorities({ payload }: WidgetProps<{ clusters: Cluster[]; open:
   );
   const nodes = names.map((name) => <span data-slot={getSlot(name)}>{name}</span>);
   return (
-    <div class="cl-puzzle" role="group" aria-label="Two majorities" data-lm-suppress-shortcuts>
+    <div class="cl-puzzle" role="group" aria-label="Two majorities" {...SUPPRESS_SHORTCUTS}>
       <header>
         <b>Pick two majorities with no node in common</b>
         <div role="group" aria-label="Cluster size">
