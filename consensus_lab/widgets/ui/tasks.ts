@@ -79,6 +79,10 @@ export class Tasks {
     const status = (this.status.value = { text });
     setTimeout(() => this.status.value === status && this.dismiss(), NOTICE_DURATION_MS);
   }
+  /** Show a message until the reader dismisses it. */
+  warn(text: string) {
+    this.status.value = { text, isError: true };
+  }
   /** Hide the message, unless it reports progress. */
   dismiss() {
     if (!this.status.value?.isBusy) this.status.value = null;

@@ -1,0 +1,182 @@
+/* The figure: a player, one view of one or two runs, and a caption. */
+
+import { useImperativeHandle, useLayoutEffect, useMemo, useRef, useState } from "preact/hooks";
+import { Caption } from "../panels/caption.tsx";
+import { Inspector } from "../panels/inspector.tsx";
+import { findGlyph } from "../panels/picture.tsx";
+import { handlePlayerKey, Transport } from "../panels/transport.tsx";
+import { useAnimation } from "../player/player.ts";
+import { isPresent } from "../shared/values.ts";
+import { Explore } from "../stage/explore.tsx";
+import { Dialog } from "../ui/dialog.tsx";
+import { type ElementRef, SUPPRESS_SHORTCUTS, useKeptFocus, useSize } from "../ui/hooks.ts";
+import { Icon } from "../ui/icons.tsx";
+import type { WidgetProps } from "../ui/mount.tsx";
+import { Notice } from "../ui/notice.tsx";
+import { useServices } from "../ui/services.ts";
+import { useTasks } from "../ui/tasks.ts";
+import type { Target } from "../views/view.ts";
+import { FigureModel } from "./model.ts";
+import { ObserverButton } from "./observer.tsx";
+import { Pane } from "./pane.tsx";
+import type { FigurePayload } from "./payload.ts";
+
+const NARROW_WIDTH = 560; // pixels, as in figure.css; two runs are stacked below this
+const MAX_HEIGHT = { wide: 556, narrow: 680, stacked: 790 };
+
+interface Props extends WidgetProps<FigurePayload> {
+  /** Handles clicks on nodes and messages, in place of the inspector. */
+  onSelect?(target: Target): void;
+}
+
+export function Figure({ payload, address, handle, onStep, onSelect }: Props) {
+  const ref = useRef<HTMLElement>(null);
+  const footer = useRef<HTMLDivElement>(null);
+  const tasks = useTasks();
+  const model = useMemo(() => new FigureModel(payload, tasks, address?.key), [payload, tasks]);
+  const { player, panes } = model;
+  useLayoutEffect(() => () => tasks.reset(), [model]);
+  useAnimation(ref, player);
+  useImperativeHandle(handle ?? null, () => createHandle(model), [model]);
+
+  const [{ width }, footerSize] = [useSize(ref), useSize(footer)];
+  const isNarrow = width + 2 < NARROW_WIDTH; // The border is a pixel wide.
+  const rows = isNarrow ? panes.length : 1;
+  const height = payload.height ?? MAX_HEIGHT[rows > 1 ? "stacked" : isNarrow ? "narrow" : "wide"];
+  const paneHeight = Math.floor((height - footerSize.height) / rows);
+  const [isObserving, setObserving] = useState(false);
+  const explorer = model.explorer.value;
+
+  return (
+    <>
+      <section
+        ref={ref}
+        class="cl-fig"
+        role="group"
+        aria-label={payload.entries.map(({ title }) => title).join(" and ")}
+        tabindex={-1}
+        onKeyDown={(event) => handlePlayerKey(event, player, { f: () => model.explore() })}
+        {...SUPPRESS_SHORTCUTS}
+      >
+        <div class="cl-panes">
+          {panes.map((_, side) => (
+            <Pane
+              model={model}
+              side={side}
+              height={paneHeight}
+              isObserving={isObserving}
+              onSelect={(target) => (onSelect ? onSelect(target) : model.select(side, target))}
+            />
+          ))}
+          {!model.selected.value && !explorer && <Notice tasks={tasks} />}
+        </div>
+        <div ref={footer}>
+          <Narration model={model} />
+          <Controls model={model} isObserving={isObserving} onObserve={setObserving} />
+        </div>
+        <Selection model={model} figure={ref} />
+      </section>
+      {explorer && (
+        <Dialog
+          class="cl-explorer"
+          label="Explore this run"
+          backLabel="Back to the text"
+          onClose={() => model.leaveExplorer()}
+        >
+          <Explore explorer={explorer} display={payload} address={address} />
+        </Dialog>
+      )}
+      {onStep && <StepReporter model={model} onStep={onStep} />}
+    </>
+  );
+}
+
+const createHandle = (model: FigureModel) => ({
+  goTo: (k: number) => model.goTo(k),
+  play: () => model.player.play(),
+  pause: () => model.player.pause(),
+  openLink: (query: URLSearchParams) => (model.explorer.value ?? model.explore()).openLink(query),
+});
+
+function Narration({ model }: { model: FigureModel }) {
+  const { position, around } = model.active.value;
+  return (
+    <Caption
+      text={model.caption.value}
+      texts={model.captions.value}
+      isPast={position.value % 1 > 0 && !!around.value[0].text}
+      isPlaying={model.player.playing.value}
+    />
+  );
+}
+
+function Controls(props: { model: FigureModel; isObserving: boolean; onObserve(on: boolean): void }) {
+  const { model } = props;
+  const ref = useRef<HTMLDivElement>(null);
+  useKeptFocus(ref);
+  const hasObserver = isPresent(model.payload.observer);
+  const classes = model.payload.entries[0].seeds[0][0].protocol.split(" and ");
+  const openEditor = useServices().findEditor?.(classes);
+  const reset = "Back to the original run";
+  return (
+    <div ref={ref}>
+      <Transport player={model.player} unit="moment">
+        {model.isForked.value && (
+          <button aria-label={reset} title={reset} onClick={() => model.reset()}>
+            <Icon name="undo" />
+          </button>
+        )}
+        {/* There is room for only one of these two. */}
+        {hasObserver && <ObserverButton {...props} />}
+        {!hasObserver && openEditor && <EditButton model={model} openEditor={openEditor} />}
+        <button class="cl-explore" onClick={() => model.explore()}>
+          <Icon name="full" />
+          Explore
+        </button>
+      </Transport>
+    </div>
+  );
+}
+
+function EditButton({ model, openEditor }: { model: FigureModel; openEditor(): unknown }) {
+  function edit() {
+    model.player.pause();
+    model.tasks.run("edit", "open the editor", openEditor);
+  }
+  const isBusy = model.tasks.isPending("edit") || undefined;
+  return (
+    <button class="cl-edit" title="Edit code" aria-busy={isBusy} onClick={edit}>
+      <Icon name="edit" />
+      <span>Edit code</span>
+    </button>
+  );
+}
+
+function Selection({ model, figure }: { model: FigureModel; figure: ElementRef }) {
+  const target = model.selected.value;
+  if (!target) return null;
+  const { session, k } = model.active.value;
+  const findPane = () => figure.current?.querySelectorAll(".cl-pane")[model.side.value] ?? null;
+  return (
+    <Inspector
+      key={JSON.stringify([model.side.value, target])}
+      run={session.run.value}
+      k={k.value}
+      target={target}
+      tasks={model.tasks}
+      anchor={() => findGlyph(findPane(), target)}
+      onMove={(move) => model.move(move)}
+      onClose={() => (model.selected.value = null)}
+    />
+  );
+}
+
+/** Report the step of the first run, whether the figure or Explore is showing it. */
+function StepReporter({ model, onStep }: Pick<Required<Props>, "onStep"> & { model: FigureModel }) {
+  const [{ session, k: step }] = model.panes;
+  const explorer = model.explorer.value;
+  const k = explorer?.index.value === 0 ? explorer.k.value : step.value;
+  const run = session.run.value;
+  useLayoutEffect(() => void onStep(k, run), [k, run]);
+  return null;
+}

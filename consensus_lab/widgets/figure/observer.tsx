@@ -1,0 +1,128 @@
+/* "What B sees": replaces each run's picture with one node's own events and state. */
+
+import { useLayoutEffect } from "preact/hooks";
+import { Chips } from "../ui/chips.tsx";
+import { Icon } from "../ui/icons.tsx";
+import type { FigureModel } from "./model.ts";
+
+/** The events that a node notices. */
+const VERBS: Record<string, string> = {
+  deliver: "from",
+  propose: "proposes",
+  timeout: "times out",
+  restart: "restarts",
+};
+
+const getName = ({ payload }: FigureModel) => payload.entries[0].seeds[0][0].names[payload.observer!];
+
+/** Return what the observer knows in one pane: its events in order, and its card. */
+function getKnowledge({ payload, panes }: FigureModel, side: number) {
+  const node = payload.observer!;
+  const [run, k] = [panes[side].session.run.value, panes[side].k.value];
+  const shown = payload.fields?.[node] ?? payload.entries.flatMap(({ seeds }) => seeds[0][0].shown[node]);
+  const steps = run.steps.slice(0, k).filter((step) => step.node === node && VERBS[step.kind]);
+  const events = steps.map(({ kind, value, msg }) => {
+    const m = run.messages[msg ?? -1];
+    if (!m) return { verb: VERBS[kind], chips: value ? [value] : [] };
+    return { verb: VERBS[kind], sender: run.names[m.from], label: m.label, chips: m.content };
+  });
+  // A node can't see its own crash.
+  const last = run.states.findLast((states, j) => j <= k && states[node].state !== "crashed");
+  const { state, value, fields } = (last ?? run.states[0])[node];
+  return {
+    events,
+    state: state === "voted" ? "undecided" : state,
+    decision: state === "decided" && value ? [value] : null,
+    fields: fields.filter(([name]) => shown.includes(name)),
+    silent: run.names.filter((name, i) => i !== node && !events.some(({ sender }) => sender === name)),
+  };
+}
+
+export function Observed({ model, side }: { model: FigureModel; side: number }) {
+  const run = model.panes[side].session.run.value;
+  const name = getName(model);
+  const { events, state, decision, fields, silent } = getKnowledge(model, side);
+  return (
+    <>
+      <div class="cl-observed" role="group" aria-label={`What ${name} sees`} tabindex={0}>
+        <b>What {name} sees</b>
+        <ol>
+          {events.map(({ verb, sender, label, chips }) =>
+            sender ? (
+              <li>
+                {verb} {sender}
+                <span class="pill">
+                  <b>{label}</b>
+                  <Chips run={run} chips={chips} />
+                </span>
+              </li>
+            ) : (
+              <li>
+                <b>{verb}</b>
+                <Chips run={run} chips={chips} />
+              </li>
+            ),
+          )}
+        </ol>
+        <div>
+          <div class="own-card">
+            <p>
+              <i>{name}</i>
+              <b>{state}</b>
+              {decision && <Chips run={run} chips={decision} />}
+            </p>
+            {fields.map(([name, chips]) => (
+              <p>
+                <span class="field">{name}</span>
+                <Chips run={run} chips={chips} />
+              </p>
+            ))}
+          </div>
+          {silent.map((name) => (
+            <p class="unknown">
+              <i>?</i>nothing from {name}
+            </p>
+          ))}
+        </div>
+      </div>
+      {side === 1 && <Likeness model={model} />}
+    </>
+  );
+}
+
+function Likeness({ model }: { model: FigureModel }) {
+  if (model.player.position.value % 1) return null; // Between stops, one run may be ahead.
+  const [left, right] = [0, 1].map((side) => JSON.stringify(getKnowledge(model, side)));
+  return (
+    <b class="cl-likeness" role="status">
+      {getName(model)} {left === right ? "can’t" : "can"} tell them apart
+    </b>
+  );
+}
+
+/** The button that switches the view. The narration switches it too. */
+export function ObserverButton(props: {
+  model: FigureModel;
+  isObserving: boolean;
+  onObserve(on: boolean): void;
+}) {
+  const { model, isObserving, onObserve } = props;
+  const { around, position } = model.active.value;
+  const isRequested = around.value.slice(0, position.value % 1 ? 2 : 1).every((stop) => stop.observed);
+  useLayoutEffect(() => onObserve(isRequested), [isRequested]);
+  return (
+    <button
+      class="cl-observe"
+      aria-label={`What ${getName(model)} sees`}
+      aria-pressed={isObserving}
+      onClick={() => onObserve(!isObserving)}
+    >
+      <Icon name="eye" />
+      <span>
+        <span>What </span>
+        {getName(model)}
+        <span> sees</span>
+      </span>
+    </button>
+  );
+}

@@ -1,0 +1,104 @@
+/* One run of a figure: a status line, the picture, and the optional strips under it. */
+
+import { useMemo, useRef } from "preact/hooks";
+import { CodeStrip } from "../panels/code.tsx";
+import { getHistoryHeight, History } from "../panels/history.tsx";
+import { Picture } from "../panels/picture.tsx";
+import { getStatus, Outcomes, PropertyChip } from "../panels/verdicts.tsx";
+import { getFocus } from "../scene/focus.ts";
+import { splitCamelCase } from "../shared/text.ts";
+import { classes } from "../shared/values.ts";
+import { useSize } from "../ui/hooks.ts";
+import type { Target } from "../views/view.ts";
+import type { FigureModel } from "./model.ts";
+import { Observed } from "./observer.tsx";
+
+const CODE_HEIGHT = 79; // pixels, as in panels.css
+const MAX_HISTORY_SHARE = 0.45; // of the height; a longer table is scaled down
+
+interface Props {
+  model: FigureModel;
+  side: number;
+  /** The pixels available. */
+  height: number;
+  isObserving: boolean;
+  onSelect(target: Target): void;
+}
+
+export function Pane(props: Props) {
+  const { model, side, height, isObserving } = props;
+  const { payload } = model;
+  const { session, stops, around, k: step } = model.panes[side];
+  const [run, k] = [session.run.value, step.value];
+  const head = useRef<HTMLDivElement>(null);
+  // The status of every moment is there but invisible, so that the picture never moves.
+  const placeholders = useMemo(
+    () => stops.value.map(({ k }) => <Status model={model} side={side} k={k} />),
+    [stops.value],
+  );
+  const hasHead = payload.entries.length > 1 || !!payload.show?.length || !!payload.outcomes;
+  const hasCode = payload.code && run.code;
+  const free = height - useSize(head).height - (hasCode ? CODE_HEIGHT : 0);
+  const tableHeight = payload.history ? getHistoryHeight(run) : 0;
+  const fittedHeight = Math.min(tableHeight, MAX_HISTORY_SHARE * free);
+  return (
+    <div class={classes("cl-pane", isObserving && "observed")}>
+      <div ref={head}>
+        {hasHead && (
+          <div class="cl-pane-head cl-stack">
+            <Status model={model} side={side} k={k} />
+            {placeholders}
+          </div>
+        )}
+      </div>
+      <div class="cl-view">
+        <MovingPicture {...props} height={Math.floor(free - fittedHeight)} />
+        {tableHeight > 0 && (
+          <div style={{ zoom: fittedHeight / tableHeight }}>
+            <History run={run} k={k} />
+          </div>
+        )}
+      </div>
+      {hasCode && <CodeStrip run={run} k={k} line={getFocus(run, around.value, k).line} />}
+      {isObserving && <Observed model={model} side={side} />}
+    </div>
+  );
+}
+
+/** The only part of a pane that renders on every frame. */
+function MovingPicture({ model, side, height, onSelect }: Props) {
+  const { view, fields, roles } = model.payload;
+  const { session, u, around } = model.panes[side];
+  const selected = model.side.value === side ? model.selected.value : null;
+  return (
+    <Picture
+      run={session.run.value}
+      display={{ view, fields, roles }}
+      frame={{ u: u.value, stops: around.value, selected, isPlaying: model.player.playing.value }}
+      maxHeight={height}
+      onSelect={(target) => target && onSelect(target)}
+    />
+  );
+}
+
+function Status({ model, side, k }: { model: FigureModel; side: number; k: number }) {
+  const { entries, show = [], outcomes } = model.payload;
+  const run = model.panes[side].session.run.value;
+  const shown = run.properties.filter(({ name }) => show.includes(name));
+  // Without a kernel, only the built-in properties are checked on a reader's fork.
+  const unchecked = show.filter((name) => !shown.some((property) => property.name === name));
+  return (
+    <div>
+      {entries.length > 1 && <b class="cl-pane-title">{entries[side].title}</b>}
+      {outcomes && <Outcomes run={run} k={k} />}
+      {shown.map((property) => (
+        <PropertyChip property={property} status={getStatus(property, k, run)} />
+      ))}
+      {unchecked.map((name) => (
+        <span class="cl-chip open">
+          <b>{splitCamelCase(name)}</b>not checked here
+        </span>
+      ))}
+    </div>
+  );
+}

@@ -1,0 +1,48 @@
+/* A figure's data, and defaults for the figures that other widgets embed. */
+
+import type { StagePayload } from "../player/session.ts";
+import type { KeyMoment, Scene } from "../scene/types.ts";
+import type { Display } from "../views/view.ts";
+
+const FIGURE_HEIGHT = 410; // pixels
+const STRIP_HEIGHT = 80;
+const MAX_STOPS = 16; // Longer runs stop only at major events.
+
+export interface FigurePayload extends StagePayload, Display {
+  /** The narration, by entry and branch. Without it, each step's own caption is shown. */
+  moments?: KeyMoment[][][];
+  /** Whether to show the lines of code that ran. */
+  code?: boolean;
+  /** Whether to show the ballot table or the aligned logs. */
+  history?: boolean;
+  /** The node whose view of the run the reader can switch to. */
+  observer?: number | null;
+  /** The names of the properties to display. */
+  show?: string[];
+  outcomes?: boolean;
+  /** The index of the moment to show first. */
+  still?: number;
+  autoplay?: boolean;
+  /** The maximum height in pixels. */
+  height?: number;
+}
+
+/** Return moments that make a figure stop at every step. */
+export const stopAtEveryStep = ({ steps }: Scene): KeyMoment[][][] => [
+  [Array.from({ length: steps.length + 1 }, (_, k) => ({ k }))],
+];
+
+/** Return the payload for a figure of one run inside another widget. */
+export const createFigurePayload = (
+  id: string,
+  run: Scene,
+  overrides?: Partial<FigurePayload>,
+): FigurePayload => ({
+  version: 1,
+  entries: [{ id, title: run.title, about: "", seeds: [[run]] }],
+  height: FIGURE_HEIGHT + (overrides?.code && run.code ? STRIP_HEIGHT : 0),
+  moments: run.steps.length <= MAX_STOPS ? stopAtEveryStep(run) : undefined,
+  view: run.names.length > 3 && run.nodes[0].tally ? "ring" : undefined, // as in the chapters' votes
+  autoplay: true,
+  ...overrides,
+});

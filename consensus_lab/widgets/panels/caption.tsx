@@ -1,0 +1,44 @@
+/* The sentence under a picture. */
+
+import { useMemo } from "preact/hooks";
+import type { Run } from "../scene/run.ts";
+import { joinWords, splitCamelCase } from "../shared/text.ts";
+
+interface Props {
+  text: string;
+  /** All the texts that it may show. It keeps room for the longest, so that controls never move. */
+  texts: string[];
+  /** Whether the picture has moved on from this text. */
+  isPast?: boolean;
+  isPlaying: boolean;
+}
+
+export function Caption({ text, texts, isPast, isPlaying }: Props) {
+  const longest = useMemo(() => texts.toSorted((a, b) => b.length - a.length).slice(0, 6), [texts]);
+  return (
+    <div class="cl-narration cl-stack">
+      <div class={isPast ? "past" : ""} aria-live={isPlaying ? "off" : "polite"}>
+        <span>{text}</span>
+      </div>
+      {longest.map((text) => (
+        <div>{text}</div>
+      ))}
+    </div>
+  );
+}
+
+/** Return a caption for each step from 0. */
+export const listCaptions = ({ steps }: Run) => [
+  "The run starts here.",
+  ...steps.map(({ caption }) => caption),
+];
+
+/** Say how a run turned out. */
+export function describeEnding({ states, names, violations, N }: Run) {
+  const statuses = new Set(states[N].map(({ status }) => status));
+  const groups = [...statuses].map(
+    (status) => `${joinWords(names.filter((_, i) => states[N][i].status === status))} ${status}`,
+  );
+  const failures = violations.map(({ name }) => ` ${splitCamelCase(name)} is violated.`);
+  return `Outcome: ${groups.join("; ")}.${failures.join("")}`;
+}

@@ -1,0 +1,182 @@
+/* Explore: a large picture of a run at any step, with the code and other panels in tabs beside it. */
+
+import { useLayoutEffect, useMemo, useRef } from "preact/hooks";
+import { Caption, listCaptions } from "../panels/caption.tsx";
+import { SourcePane } from "../panels/code.tsx";
+import { EventList } from "../panels/events.tsx";
+import { History } from "../panels/history.tsx";
+import { Inspector } from "../panels/inspector.tsx";
+import { findGlyph, Picture } from "../panels/picture.tsx";
+import { handlePlayerKey, SpeedSelect, Transport } from "../panels/transport.tsx";
+import { Outcomes } from "../panels/verdicts.tsx";
+import { useAnimation } from "../player/player.ts";
+import { toStepTime } from "../player/stops.ts";
+import { clamp, classes } from "../shared/values.ts";
+import { NO_SCROLL, SUPPRESS_SHORTCUTS, useSize } from "../ui/hooks.ts";
+import { Icon } from "../ui/icons.tsx";
+import type { Address } from "../ui/mount.tsx";
+import { Notice } from "../ui/notice.tsx";
+import { Tabs } from "../ui/tabs.tsx";
+import type { Display } from "../views/view.ts";
+import type { Explorer } from "./explorer.ts";
+import { Header, Properties } from "./header.tsx";
+import { WhatIf } from "./what_if.tsx";
+
+const WIDE_WIDTH = 900; // pixels; narrower layouts put the tabs under the picture
+const NATURAL_SIZE = { width: 620, height: 400 }; // A picture with more room is magnified.
+const MAX_ZOOM = 1.5;
+
+export interface Props {
+  explorer: Explorer;
+  display?: Display;
+  address?: Address;
+}
+
+export function Explore({ explorer, display = {}, address }: Props) {
+  const ref = useRef<HTMLElement>(null);
+  const { player, tasks } = explorer;
+  const [run, k, selected] = [explorer.run.value, explorer.k.value, explorer.selected.value];
+  const captions = useMemo(() => listCaptions(run), [run]);
+  const isWide = useSize(ref).width >= WIDE_WIDTH;
+  const { view, fields, roles } = display;
+  useAnimation(ref, player);
+  // In a dialog, the arrow keys work at once.
+  useLayoutEffect(() => void (ref.current!.closest("dialog") && ref.current!.focus(NO_SCROLL)), []);
+
+  function handleKey(event: KeyboardEvent) {
+    const isUndo = (event.ctrlKey || event.metaKey) && event.key === "z";
+    if (!isUndo || (event.target as Element).closest("form")) return handlePlayerKey(event, player);
+    event.preventDefault();
+    explorer.undo();
+  }
+
+  return (
+    <section
+      ref={ref}
+      class={classes("cl-box", isWide && "wide")}
+      aria-label={`${explorer.session.value.entry.title}: a run of ${run.protocol}`}
+      tabindex={-1}
+      onKeyDown={handleKey}
+      {...SUPPRESS_SHORTCUTS}
+    >
+      <Header explorer={explorer} address={address} />
+      <div class="cl-main">
+        <Properties explorer={explorer} />
+        {run.valency.some(Boolean) && (
+          <div class="cl-outcomes">
+            <Outcomes run={run} k={k} />
+          </div>
+        )}
+        <Canvas
+          explorer={explorer}
+          display={{ view: view === "ring" ? view : "cards", fields, roles }}
+          isFitted={isWide}
+        />
+        {run.history && <History run={run} k={k} />}
+        {run.annotation && <Explanation explorer={explorer} />}
+      </div>
+      <footer>
+        {!selected && <Notice tasks={tasks} />}
+        <Caption text={captions[k]} texts={captions} isPlaying={player.playing.value} />
+        <Transport player={player}>
+          <span class="cl-count num">
+            <b>{k}</b> / {run.N}
+          </span>
+          <SpeedSelect player={player} />
+        </Transport>
+      </footer>
+      <Details explorer={explorer} />
+      {selected && (
+        <Inspector
+          key={JSON.stringify(selected)}
+          run={run}
+          k={explorer.target.value}
+          target={selected}
+          tasks={tasks}
+          anchor={() => findGlyph(ref.current, selected)}
+          onMove={(move) => explorer.move(move)}
+          onClose={() => explorer.select(null)}
+        />
+      )}
+    </section>
+  );
+}
+
+function Details({ explorer }: Props) {
+  const { player } = explorer;
+  const [run, k] = [explorer.run.value, explorer.k.value];
+  const panels = {
+    Code: run.code && <SourcePane run={run} k={k} />,
+    Events: run.N > 0 && (
+      <EventList
+        run={run}
+        k={explorer.target.value}
+        onGoTo={(k) => player.goTo(k)}
+        onHover={(target) => (explorer.hovered.value = target)}
+      />
+    ),
+    Diagram: <Canvas explorer={explorer} display={{ view: "spacetime" }} isFitted />,
+    "What if": <WhatIf explorer={explorer} />,
+  };
+
+  return <Tabs label="Details" panels={panels} />;
+}
+
+/** A view of the run. If `isFitted`, the layout gives it a height to fill. */
+function Canvas({ explorer, display, isFitted }: Props & { isFitted: boolean }) {
+  const ref = useRef<HTMLDivElement>(null);
+  const { width, height } = useSize(ref);
+  const { player, selected, hovered } = explorer;
+  const run = explorer.run.value;
+  const room = Math.min(width / NATURAL_SIZE.width, height / NATURAL_SIZE.height);
+  const frame = {
+    u: toStepTime(run, player.position.value),
+    selected: selected.value,
+    hovered: hovered.value,
+    isPlaying: player.playing.value,
+  };
+  return (
+    <div ref={ref} class={classes("cl-canvas", isFitted && "fitted")}>
+      <Picture
+        run={run}
+        frame={frame}
+        display={{ ...display, isDetailed: true }}
+        maxHeight={isFitted ? height : Infinity}
+        zoom={isFitted ? clamp(room, 1, MAX_ZOOM) : 1}
+        onSelect={(target) => explorer.select(target)}
+        onHover={(target) => (hovered.value = target)}
+      />
+    </div>
+  );
+}
+
+/** Why a run violates a property or never ends. */
+function Explanation({ explorer }: Props) {
+  const { player } = explorer;
+  const { caption, cycle, alternative = -1 } = explorer.run.value.annotation!;
+  const isInCycle = cycle && explorer.k.value >= cycle[0];
+  function replayCycle() {
+    player.seek(cycle![0]);
+    player.play();
+  }
+  return (
+    <div class="cl-counterexample" role="group" aria-label="Explanation of the outcome">
+      <p>
+        {cycle && <b class="num">{isInCycle ? `Round ${player.laps.value + 1}.` : "Before the cycle."}</b>}{" "}
+        {caption}
+      </p>
+      {cycle && (
+        <button class="cl-button" onClick={replayCycle}>
+          <Icon name="seed" />
+          Replay the cycle
+        </button>
+      )}
+      {explorer.session.value.branches.value[alternative] && (
+        <button class="cl-button" onClick={() => explorer.playAlternative()}>
+          <Icon name="branch" />
+          Show the closest correct run
+        </button>
+      )}
+    </div>
+  );
+}

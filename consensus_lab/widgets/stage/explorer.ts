@@ -1,0 +1,182 @@
+/* The state of Explore: which run is shown, at which step, and what the reader can do to it. */
+
+import { batch, computed, signal } from "@preact/signals";
+import { describeMove, findClosestBranch, getMoveKey, lastCommonStep } from "../player/branches.ts";
+import { createQuery, decode, readQuery } from "../player/links.ts";
+import { Player } from "../player/player.ts";
+import type { FetchScene, Location, Session } from "../player/session.ts";
+import { everyStep } from "../player/stops.ts";
+import type { Run } from "../scene/run.ts";
+import type { Move, RunJson, Scene } from "../scene/types.ts";
+import { getErrorMessage } from "../shared/values.ts";
+import type { Address } from "../ui/mount.tsx";
+import type { Tasks } from "../ui/tasks.ts";
+import type { Target } from "../views/view.ts";
+
+const MOVE_SECONDS = 0.5;
+
+export class Explorer {
+  readonly sessions: Session[];
+  readonly tasks: Tasks;
+  readonly index = signal(0);
+  readonly session = computed(() => this.sessions[this.index.value]);
+  readonly run = computed(() => this.session.value.run.value);
+  readonly player = new Player(() => everyStep(this.run.value));
+  /** The step that is shown, and the one that the player is gliding to. Actions use the latter. */
+  readonly k = computed(() => Math.floor(this.player.position.value));
+  readonly target = computed(() => Math.floor(this.player.target.value));
+  readonly hovered = signal<Target | null>(null);
+  readonly #selection = signal<{ target: Target; run: Run } | null>(null);
+  /** A node stays selected in a fork, but a message may not exist there. */
+  readonly selected = computed(() => {
+    const { target = null, run } = this.#selection.value ?? {};
+    return target?.msg === undefined || run === this.run.value ? target : null;
+  });
+  readonly #steps: number[];
+  readonly #properties?: string[];
+
+  /** `start.steps` has the step at which to open each session. Forks also check `properties`. */
+  constructor(
+    sessions: Session[],
+    start: { index: number; steps: number[] },
+    tasks: Tasks,
+    properties?: string[],
+  ) {
+    this.sessions = sessions;
+    this.tasks = tasks;
+    this.#steps = start.steps;
+    this.#properties = properties;
+    this.index.value = start.index;
+    this.player.seek(start.steps[start.index]);
+  }
+
+  select(target: Target | null) {
+    if (target?.msg !== undefined) this.player.pause();
+    this.#selection.value = target && { target, run: this.run.value };
+  }
+
+  /* -- Choosing a run -- */
+
+  openSession(index: number) {
+    this.#switch(() => (this.index.value = index), this.#steps[index]);
+  }
+  /** Show another run of this session, from the last step that it shares with the current one. */
+  openRun(location: Location) {
+    const session = this.session.value;
+    const { seed, branch } = session.location.value;
+    const shared = seed === location.seed ? lastCommonStep(session.branches.value, branch, location.branch) : 0;
+    this.#switch(() => session.open(location), Math.min(this.target.value, shared));
+  }
+  /** Play the branch that avoids a violation, from where it forks. */
+  playAlternative() {
+    const session = this.session.value;
+    const branch = this.run.value.annotation!.alternative!;
+    const shared = lastCommonStep(session.branches.value, session.location.value.branch, branch);
+    this.#switch(() => session.switchBranch(branch, this.target.value), shared);
+    this.player.play();
+  }
+  #switch(change: () => void, k: number) {
+    batch(() => {
+      this.tasks.cancel();
+      this.#selection.value = this.hovered.value = null;
+      change();
+      this.player.seek(k);
+    });
+  }
+
+  /* -- Changing the run -- */
+
+  move(move: Move) {
+    this.#change(getMoveKey(move), describeMove(this.run.value, move), async (session, k, fetch) => {
+      const step = await session.apply(move, k, fetch);
+      this.player.seek(k);
+      this.player.goTo(step, MOVE_SECONDS);
+    });
+  }
+  undo() {
+    this.#change("undo", "undo", (session) => {
+      if (!session.canUndo.value) return this.tasks.notify("Nothing to undo.");
+      const { branch } = session.location.value;
+      batch(() => this.player.seek(session.undo()));
+      this.tasks.notify(`Undone. Your change is saved as branch ${branch + 1}.`);
+    });
+  }
+  continue() {
+    this.#change("continue", "simulate from here", async (session, k, fetch) => {
+      const { run } = session.run.value;
+      session.addBranch(await fetch({ type: "continue", run, at: k, seed: session.freshSeed }), k);
+      this.#playFrom(k);
+    });
+  }
+  simulateNewSeed() {
+    this.#change("seed", "try another seed", async (session, _, fetch) => {
+      const [{ run }] = session.branches.value;
+      session.addSeed(await fetch({ type: "seed", run, seed: session.freshSeed }));
+      this.#playFrom(0);
+    });
+  }
+  explain() {
+    this.#change("why", "explain the violation", async (session, _, fetch) =>
+      session.annotate(await fetch({ type: "why", run: session.run.value.run })),
+    );
+  }
+  /** Queue a change. It applies to the run and the step at which the earlier ones end. */
+  #change(key: string, purpose: string, change: (session: Session, k: number, fetch: FetchScene) => unknown) {
+    if (this.player.playing.value) this.player.pause();
+    this.tasks.run(key, purpose, (ask) =>
+      change(this.session.value, this.target.value, async (message) => {
+        const reply = await ask<{ scene: Scene }>({ ...message, properties: this.#properties });
+        return reply.scene;
+      }),
+    );
+  }
+  #playFrom(k: number) {
+    this.player.seek(k);
+    this.player.play();
+  }
+
+  /* -- Links -- */
+
+  async copyLink(address: Address) {
+    let link = "";
+    try {
+      link = await address.createLink(await createQuery(this.session.value, this.target.value));
+      await navigator.clipboard.writeText(link);
+      this.tasks.notify("Link to this step copied.");
+    } catch (error) {
+      this.tasks.warn(link ? `Copy this link: ${link}` : getErrorMessage(error));
+    }
+  }
+  openLink(query: URLSearchParams) {
+    const index = this.sessions.findIndex(({ entry }) => entry.id === query.get("run"));
+    if (index < 0) return;
+    const { location, k, data } = readQuery(query, this.sessions[index].entry.seeds);
+    const open = () => {
+      this.index.value = index;
+      this.sessions[index].open(location);
+    };
+    this.#switch(open, data === null ? k : 0);
+    if (data === null) return;
+    this.#change("link", "open the linked run", async (session, _, fetch) => {
+      try {
+        await this.#import(session, await decode(data), k, fetch);
+      } catch (error) {
+        const message = `This link cannot be opened: ${getErrorMessage(error)}`;
+        throw Object.assign(new Error(message), { again: Object(error).again });
+      }
+    });
+  }
+  /** Show a run as a fork of the closest branch, which is shown while Python validates it. */
+  async #import(session: Session, run: RunJson, k: number, fetch: FetchScene) {
+    const match = findClosestBranch(session.seeds.value, run);
+    if (match) {
+      session.open({ seed: match.seed, branch: match.branch });
+      this.player.seek(Math.min(k, match.step));
+      if (match.isIdentical) return;
+    }
+    const scene = await fetch({ type: "open", run });
+    if (match) session.addBranch(scene, match.step);
+    else session.addSeed(scene);
+    this.player.seek(k);
+  }
+}

@@ -1,0 +1,136 @@
+/* The header of Explore: which run this is, how to choose another, and its properties. */
+
+import { useRef, useState } from "preact/hooks";
+import { getStatus, PropertyChip } from "../panels/verdicts.tsx";
+import { describeBranch } from "../player/branches.ts";
+import { pluralize, splitCamelCase } from "../shared/text.ts";
+import { isPresent } from "../shared/values.ts";
+import { useKeptFocus } from "../ui/hooks.ts";
+import { Icon, SignIcon } from "../ui/icons.tsx";
+import { useServices } from "../ui/services.ts";
+import type { Props } from "./explore.tsx";
+
+const MAX_CHIPS = 3; // If more properties hold, they share a chip.
+
+export function Header({ explorer, address }: Props) {
+  const ref = useRef<HTMLDivElement>(null);
+  useKeptFocus(ref);
+  const { sessions, tasks } = explorer;
+  const [session, run] = [explorer.session.value, explorer.run.value];
+  const seed = isPresent(run.seed) ? `, seed ${run.seed}` : "";
+  // The author's description may be false of a fork.
+  const about = session.isRecorded && !session.location.value.branch && session.entry.about;
+  return (
+    <div ref={ref} class="cl-box-head">
+      <div class="cl-head">
+        {sessions.length < 2 ? (
+          <span class="cl-title">{session.entry.title}</span>
+        ) : (
+          <select
+            class="cl-title"
+            aria-label="Run"
+            value={explorer.index.value}
+            onChange={({ currentTarget }) => explorer.openSession(Number(currentTarget.value))}
+          >
+            {sessions.map(({ entry }, i) => (
+              <option value={i}>{entry.title}</option>
+            ))}
+          </select>
+        )}
+        <span class="cl-meta">
+          {run.protocol}, {pluralize(run.n, "node")}, {run.network} network{seed}
+        </span>
+        <div class="cl-tools">
+          {session.seeds.value.flat().length > 1 && <BranchPicker explorer={explorer} />}
+          {session.canUndo.value && (
+            <button
+              title="Undo your last change (Ctrl+Z)"
+              aria-busy={tasks.isPending("undo") || undefined}
+              onClick={() => explorer.undo()}
+            >
+              <Icon name="undo" />
+              Undo
+            </button>
+          )}
+          {address && (
+            <button title="Copy a link to this step" onClick={() => explorer.copyLink(address)}>
+              <Icon name="link" />
+              Copy link
+            </button>
+          )}
+        </div>
+      </div>
+      {about && <p class="cl-about">{about}</p>}
+    </div>
+  );
+}
+
+function BranchPicker({ explorer }: Props) {
+  const { seeds, location } = explorer.session.value;
+  function choose(value: string) {
+    const [seed, branch] = value.split(" ").map(Number);
+    explorer.openRun({ seed, branch });
+  }
+  return (
+    <select
+      class="cl-branches"
+      aria-label="Branch"
+      value={`${location.value.seed} ${location.value.branch}`}
+      onChange={({ currentTarget }) => choose(currentTarget.value)}
+    >
+      {seeds.value.map((branches, seed) =>
+        branches.map((scene, branch) => {
+          const name = isPresent(branches[0].seed) ? `Seed ${branches[0].seed}` : `Run ${seed + 1}`;
+          const parts = [seeds.value.length > 1 && name, branches.length > 1 && describeBranch(scene, branch)];
+          return <option value={`${seed} ${branch}`}>{parts.filter(Boolean).join(". ")}</option>;
+        }),
+      )}
+    </select>
+  );
+}
+
+export function Properties({ explorer }: Props) {
+  const ref = useRef<HTMLDivElement>(null);
+  useKeptFocus(ref);
+  const [isExpanded, setExpanded] = useState(false);
+  const { request } = useServices();
+  const [run, k] = [explorer.run.value, explorer.k.value];
+  const statuses = run.properties.map((property) => getStatus(property, k, run));
+  const holding = statuses.filter((status) => status.startsWith("holds"));
+  const isFolded = !isExpanded && holding.length > MAX_CHIPS;
+  return (
+    <div ref={ref} class="cl-props" role="group" aria-label="Properties">
+      {run.properties.map((property, i) => {
+        const { name, sign, violated, why } = property;
+        if (isFolded && holding.includes(statuses[i])) return null;
+        if (statuses[i] !== "violated") return <PropertyChip property={property} status={statuses[i]} />;
+        return (
+          <button
+            class="cl-chip violated"
+            title={`${why ? `${why}. ` : ""}Go to step ${violated}`}
+            onClick={() => explorer.player.goTo(violated!)}
+          >
+            <SignIcon sign={sign} />
+            <b>{splitCamelCase(name)}</b> <span>violated at step {violated}</span>
+          </button>
+        );
+      })}
+      {isFolded && (
+        <button class="cl-chip" title="Show all properties" onClick={() => setExpanded(true)}>
+          <Icon name="check" />
+          <b>{holding.length} properties</b>{" "}
+          <span>{holding.includes("holds so far") ? "hold so far" : "hold"}</span>
+        </button>
+      )}
+      {request && !run.annotation && statuses.includes("violated") && (
+        <button
+          class="cl-button"
+          aria-busy={explorer.tasks.isPending("why") || undefined}
+          onClick={() => explorer.explain()}
+        >
+          Why?
+        </button>
+      )}
+    </div>
+  );
+}

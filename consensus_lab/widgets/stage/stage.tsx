@@ -1,0 +1,31 @@
+/* The stage: Explore as a widget of its own. */
+
+import { useImperativeHandle, useLayoutEffect, useMemo } from "preact/hooks";
+import { createSessions, type StagePayload } from "../player/session.ts";
+import type { WidgetProps } from "../ui/mount.tsx";
+import { useTasks } from "../ui/tasks.ts";
+import { Explore } from "./explore.tsx";
+import { Explorer } from "./explorer.ts";
+
+export function Stage({ payload, address, handle, onStep }: WidgetProps<StagePayload>) {
+  const tasks = useTasks();
+  const explorer = useMemo(() => {
+    const { entry: index = 0, step = 0 } = payload.open ?? {};
+    const steps = payload.entries.map((_, i) => (i === index ? step : 0));
+    return new Explorer(createSessions(payload, address?.key), { index, steps }, tasks);
+  }, [payload, tasks]);
+  const { player } = explorer;
+  useImperativeHandle(
+    handle ?? null,
+    () => ({
+      goTo: (k) => player.seek(k),
+      play: () => player.play(),
+      pause: () => player.pause(),
+      openLink: (query) => explorer.openLink(query),
+    }),
+    [explorer],
+  );
+  const [k, run] = [explorer.k.value, explorer.run.value];
+  useLayoutEffect(() => void onStep?.(k, run), [k, run]);
+  return <Explore explorer={explorer} address={address} />;
+}

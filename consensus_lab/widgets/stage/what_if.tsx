@@ -1,0 +1,66 @@
+/* The "What if" tab: choose the next event, or let the simulator choose. */
+
+import { MoveList, useEnabledEvents } from "../panels/moves.tsx";
+import { findBranch, getMoveKey, matchesMove } from "../player/branches.ts";
+import type { Move } from "../scene/types.ts";
+import { isPresent } from "../shared/values.ts";
+import { Icon } from "../ui/icons.tsx";
+import { useServices } from "../ui/services.ts";
+import type { Props } from "./explore.tsx";
+
+export function WhatIf({ explorer }: Props) {
+  const { request } = useServices();
+  const { player, tasks } = explorer;
+  const [run, k] = [explorer.run.value, explorer.target.value];
+  const { branches, location } = explorer.session.value;
+  const events = useEnabledEvents(run, k, !player.playing.value, (error) => tasks.warn(error));
+  // A scripted run can be simulated afresh if its system says what the nodes propose.
+  const canSimulate =
+    isPresent(branches.value[0].seed) || (!run.annotation && !!run.run.system?.proposals?.length);
+  const wait = player.playing.value ? "Pause to see the events." : "Listing the events…";
+
+  function nameBranch(move: Move) {
+    const other = findBranch(branches.value, location.value.branch, move, k);
+    const name = matchesMove(run.steps[k], move) ? "this branch" : other >= 0 && `branch ${other + 1}`;
+    return name ? { label: <span class="ef">{name}</span> } : null;
+  }
+
+  return (
+    <div class="cl-what-if">
+      <p>{events ? "Choose what happens next." : request ? wait : "This run is recorded."}</p>
+      {events && (
+        <MoveList
+          run={run}
+          k={k}
+          events={events}
+          annotate={nameBranch}
+          isPending={(move) => tasks.isPending(getMoveKey(move))}
+          onMove={(move) => explorer.move(move)}
+          onHover={(target) => (explorer.hovered.value = target)}
+        />
+      )}
+      {request && (
+        <div class="cl-tools">
+          <button
+            title="Continue from here with a new seed, on a new branch"
+            aria-busy={tasks.isPending("continue") || undefined}
+            onClick={() => explorer.continue()}
+          >
+            <Icon name="run" />
+            Simulate from here
+          </button>
+          {canSimulate && (
+            <button
+              title="Simulate this system from the start"
+              aria-busy={tasks.isPending("seed") || undefined}
+              onClick={() => explorer.simulateNewSeed()}
+            >
+              <Icon name="seed" />
+              New seed
+            </button>
+          )}
+        </div>
+      )}
+    </div>
+  );
+}
