@@ -110,7 +110,11 @@ function Narration({ model }: { model: FigureModel }) {
   );
 }
 
-function Controls(props: { model: FigureModel; isObserving: boolean; onObserve(on: boolean): void }) {
+function Controls(props: {
+  model: FigureModel;
+  isObserving: boolean;
+  onObserve(on: boolean): void;
+}) {
   const { model } = props;
   const ref = useRef<HTMLDivElement>(null);
   useKeptFocus(ref);

@@ -5,7 +5,13 @@ import { describeEnding, listCaptions } from "../panels/caption.tsx";
 import { describeMove, getMoveKey } from "../player/branches.ts";
 import { Player } from "../player/player.ts";
 import { createSessions, type Session } from "../player/session.ts";
-import { chooseMoments, everyMoment, placeStops, toDisplayTime, toPosition } from "../player/stops.ts";
+import {
+  chooseMoments,
+  everyMoment,
+  placeStops,
+  toDisplayTime,
+  toPosition,
+} from "../player/stops.ts";
 import type { Run } from "../scene/run.ts";
 import type { Move, Scene, Stop } from "../scene/types.ts";
 import { clamp, isMotionAllowed } from "../shared/values.ts";
@@ -32,7 +38,9 @@ export class FigureModel {
   readonly payload: FigurePayload;
   readonly tasks: Tasks;
   readonly panes: Pane[];
-  readonly player = new Player(() => everyMoment(this.#moving.value.map(({ stops }) => stops.value)));
+  readonly player = new Player(() =>
+    everyMoment(this.#moving.value.map(({ stops }) => stops.value)),
+  );
   /** The pane that the reader last used, and what is selected in it. */
   readonly side = signal(0);
   readonly selected = signal<Target | null>(null);
@@ -49,7 +57,9 @@ export class FigureModel {
   constructor(payload: FigurePayload, tasks: Tasks, storageKey?: string) {
     this.payload = payload;
     this.tasks = tasks;
-    this.panes = createSessions(payload, storageKey).map((session, i) => this.#createPane(session, i));
+    this.panes = createSessions(payload, storageKey).map((session, i) =>
+      this.#createPane(session, i),
+    );
     this.player.position.subscribe(() => (this.#outlier.value = null));
     this.player.seek(payload.still ?? 0);
     const { k, text } = this.panes[0].around.value[0];

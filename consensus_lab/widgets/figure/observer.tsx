@@ -13,13 +13,15 @@ const VERBS: Record<string, string> = {
   restart: "restarts",
 };
 
-const getName = ({ payload }: FigureModel) => payload.entries[0].seeds[0][0].names[payload.observer!];
+const getName = ({ payload }: FigureModel) =>
+  payload.entries[0].seeds[0][0].names[payload.observer!];
 
 /** Return what the observer knows in one pane: its events in order, and its card. */
 function getKnowledge({ payload, panes }: FigureModel, side: number) {
   const node = payload.observer!;
   const [run, k] = [panes[side].session.run.value, panes[side].k.value];
-  const shown = payload.fields?.[node] ?? payload.entries.flatMap(({ seeds }) => seeds[0][0].shown[node]);
+  const shown =
+    payload.fields?.[node] ?? payload.entries.flatMap(({ seeds }) => seeds[0][0].shown[node]);
   const steps = run.steps.slice(0, k).filter((step) => step.node === node && VERBS[step.kind]);
   const events = steps.map(({ kind, value, msg }) => {
     const m = run.messages[msg ?? -1];
@@ -34,7 +36,9 @@ function getKnowledge({ payload, panes }: FigureModel, side: number) {
     state: state === "voted" ? "undecided" : state,
     decision: state === "decided" && value ? [value] : null,
     fields: fields.filter(([name]) => shown.includes(name)),
-    silent: run.names.filter((name, i) => i !== node && !events.some(({ sender }) => sender === name)),
+    silent: run.names.filter(
+      (name, i) => i !== node && !events.some(({ sender }) => sender === name),
+    ),
   };
 }
 
@@ -108,7 +112,9 @@ export function ObserverButton(props: {
 }) {
   const { model, isObserving, onObserve } = props;
   const { around, position } = model.active.value;
-  const isRequested = around.value.slice(0, position.value % 1 ? 2 : 1).every((stop) => stop.observed);
+  const isRequested = around.value
+    .slice(0, position.value % 1 ? 2 : 1)
+    .every((stop) => stop.observed);
   useLayoutEffect(() => onObserve(isRequested), [isRequested]);
   return (
     <button

@@ -51,7 +51,15 @@ function Line({ run, row, note, isKey, margin = 0 }: LineProps) {
 }
 
 /** A run's source, scrolled to the lines of step k. */
-export function SourcePane({ run, k, label = "Source code" }: { run: Run; k: number; label?: string }) {
+export function SourcePane({
+  run,
+  k,
+  label = "Source code",
+}: {
+  run: Run;
+  k: number;
+  label?: string;
+}) {
   const ref = useRef<HTMLDivElement>(null);
   const plain = useMemo(() => run.code?.map((_, row) => <Line run={run} row={row} />), [run]);
   const notes = getNotes(run, k);
@@ -66,7 +74,11 @@ export function SourcePane({ run, k, label = "Source code" }: { run: Run; k: num
   return (
     <div ref={ref} class="cl-code cl-source" role="group" aria-label={label} tabindex={0}>
       {plain?.map((line, row) =>
-        notes.has(row) ? <Line run={run} row={row} note={notes.get(row)} isKey={row === key} /> : line,
+        notes.has(row) ? (
+          <Line run={run} row={row} note={notes.get(row)} isKey={row === key} />
+        ) : (
+          line
+        ),
       )}
     </div>
   );

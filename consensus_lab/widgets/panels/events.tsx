@@ -10,7 +10,17 @@ import { toTarget } from "./picture.tsx";
 
 const DIRECTIONS: Record<string, number> = { ArrowUp: -1, ArrowDown: 1 };
 
-function Row({ run, k, id, isSelected }: { run: Run; k: number; id: string; isSelected?: boolean }) {
+function Row({
+  run,
+  k,
+  id,
+  isSelected,
+}: {
+  run: Run;
+  k: number;
+  id: string;
+  isSelected?: boolean;
+}) {
   const { text, effect, mark, msg, node, kind, by } = run.steps[k - 1];
   const isCausal = run.annotation?.needed?.includes(k);
   return (

@@ -43,7 +43,8 @@ function inspectNode(run: Run, k: number, node: number) {
     ["Restart", { kind: "restart", node }, !isUp],
     ["Propose…", { kind: "propose", node }, isUp],
   ];
-  for (const name of timers.keys()) actions.push([`Fire ${name}`, { kind: "timeout", node, name }, isUp]);
+  for (const name of timers.keys())
+    actions.push([`Fire ${name}`, { kind: "timeout", node, name }, isUp]);
   const glyph = <NodeIcon shape={now.state} slot={run.slot(now.value)} size={18} />;
   return { glyph, title: `Node ${run.names[node]}`, subtitle: now.status, rows, actions };
 }
@@ -87,7 +88,9 @@ interface Props {
 export function Inspector(props: Props) {
   const { run, k, target, tasks, anchor, onClose } = props;
   const { glyph, title, subtitle, rows, actions } =
-    target.msg === undefined ? inspectNode(run, k, target.node) : inspectMessage(run, k, target.msg);
+    target.msg === undefined
+      ? inspectNode(run, k, target.node)
+      : inspectMessage(run, k, target.msg);
   return (
     <Popup class="cl-inspector" label="Inspector" anchor={anchor} onClose={onClose}>
       <header>

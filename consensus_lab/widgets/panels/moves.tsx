@@ -111,7 +111,12 @@ function Group({ group, title, ...props }: Props & { group: string; title: strin
   if (!count) return budget.startsWith("none") ? <Remark text={title} reason={budget} /> : null;
   return (
     <li>
-      <button class="ev group" data-group={group} aria-expanded={isOpen} onClick={() => setOpen(!isOpen)}>
+      <button
+        class="ev group"
+        data-group={group}
+        aria-expanded={isOpen}
+        onClick={() => setOpen(!isOpen)}
+      >
         <Icon name="right" />
         <span class="tx">{title}</span>
         <span class="ef num">{budget ? `${count}, ${budget}` : count}</span>

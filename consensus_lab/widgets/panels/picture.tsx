@@ -18,7 +18,9 @@ export function getRuler(element: Element) {
 
 /** Return the node or message that an element stands for. */
 export function toTarget(element: EventTarget | null): Target | null {
-  const glyph = (element as Element | null)?.closest<SVGElement>("[data-node], [data-at], [data-m]");
+  const glyph = (element as Element | null)?.closest<SVGElement>(
+    "[data-node], [data-at], [data-m]",
+  );
   if (!glyph) return null;
   const { m, at, node = at } = glyph.dataset;
   return node ? { node: Number(node) } : { msg: Number(m) };
@@ -26,7 +28,8 @@ export function toTarget(element: EventTarget | null): Target | null {
 
 /** Return the part of a picture that stands for a node or a message. */
 export function findGlyph(root: Element | null, { node, msg }: Target) {
-  const selector = msg === undefined ? `[data-node="${node}"], [data-at="${node}"]` : `[data-m="${msg}"]`;
+  const selector =
+    msg === undefined ? `[data-node="${node}"], [data-at="${node}"]` : `[data-m="${msg}"]`;
   return root?.querySelector<SVGElement>(`.cl-picture :is(${selector})`) ?? null;
 }
 

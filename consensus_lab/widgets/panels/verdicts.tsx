@@ -16,7 +16,11 @@ export function PropertyChip({ property, status }: { property: Property; status:
   const isOpen = status === "still open";
   return (
     <span class={classes("cl-chip", isOpen && "open", status === "violated" && "violated")}>
-      {status === "violated" ? <SignIcon sign={property.sign} /> : <Icon name={isOpen ? "dots" : "check"} />}
+      {status === "violated" ? (
+        <SignIcon sign={property.sign} />
+      ) : (
+        <Icon name={isOpen ? "dots" : "check"} />
+      )}
       <b>{splitCamelCase(property.name)}</b>
       <span>{status}</span>
     </span>
@@ -27,7 +31,9 @@ export function PropertyChip({ property, status }: { property: Property; status:
 export function Outcomes({ run, k }: { run: Run; k: number }) {
   const values = run.valency[k];
   if (!values) return null;
-  const deciders = run.states[k].filter(({ state, value }) => state === "decided" && value !== null);
+  const deciders = run.states[k].filter(
+    ({ state, value }) => state === "decided" && value !== null,
+  );
   const decided = [...new Set(deciders.map(({ value }) => value!))];
   const rest = values.filter((value) => !decided.includes(value));
   const list = (values: string[], conjunction: string) =>

@@ -162,7 +162,9 @@ function Explanation({ explorer }: Props) {
   return (
     <div class="cl-counterexample" role="group" aria-label="Explanation of the outcome">
       <p>
-        {cycle && <b class="num">{isInCycle ? `Round ${player.laps.value + 1}.` : "Before the cycle."}</b>}{" "}
+        {cycle && (
+          <b class="num">{isInCycle ? `Round ${player.laps.value + 1}.` : "Before the cycle."}</b>
+        )}{" "}
         {caption}
       </p>
       {cycle && (

@@ -64,7 +64,8 @@ export class Explorer {
   openRun(location: Location) {
     const session = this.session.value;
     const { seed, branch } = session.location.value;
-    const shared = seed === location.seed ? lastCommonStep(session.branches.value, branch, location.branch) : 0;
+    const shared =
+      seed === location.seed ? lastCommonStep(session.branches.value, branch, location.branch) : 0;
     this.#switch(() => session.open(location), Math.min(this.target.value, shared));
   }
   /** Play the branch that avoids a violation, from where it forks. */
@@ -87,11 +88,15 @@ export class Explorer {
   /* -- Changing the run -- */
 
   move(move: Move) {
-    this.#change(getMoveKey(move), describeMove(this.run.value, move), async (session, k, fetch) => {
-      const step = await session.apply(move, k, fetch);
-      this.player.seek(k);
-      this.player.goTo(step, MOVE_SECONDS);
-    });
+    this.#change(
+      getMoveKey(move),
+      describeMove(this.run.value, move),
+      async (session, k, fetch) => {
+        const step = await session.apply(move, k, fetch);
+        this.player.seek(k);
+        this.player.goTo(step, MOVE_SECONDS);
+      },
+    );
   }
   undo() {
     this.#change("undo", "undo", (session) => {
@@ -121,7 +126,11 @@ export class Explorer {
     );
   }
   /** Queue a change. It applies to the run and the step at which the earlier ones end. */
-  #change(key: string, purpose: string, change: (session: Session, k: number, fetch: FetchScene) => unknown) {
+  #change(
+    key: string,
+    purpose: string,
+    change: (session: Session, k: number, fetch: FetchScene) => unknown,
+  ) {
     if (this.player.playing.value) this.player.pause();
     this.tasks.run(key, purpose, (ask) =>
       change(this.session.value, this.target.value, async (message) => {

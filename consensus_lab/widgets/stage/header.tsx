@@ -81,7 +81,10 @@ function BranchPicker({ explorer }: Props) {
       {seeds.value.map((branches, seed) =>
         branches.map((scene, branch) => {
           const name = isPresent(branches[0].seed) ? `Seed ${branches[0].seed}` : `Run ${seed + 1}`;
-          const parts = [seeds.value.length > 1 && name, branches.length > 1 && describeBranch(scene, branch)];
+          const parts = [
+            seeds.value.length > 1 && name,
+            branches.length > 1 && describeBranch(scene, branch),
+          ];
           return <option value={`${seed} ${branch}`}>{parts.filter(Boolean).join(". ")}</option>;
         }),
       )}
@@ -103,7 +106,8 @@ export function Properties({ explorer }: Props) {
       {run.properties.map((property, i) => {
         const { name, sign, violated, why } = property;
         if (isFolded && holding.includes(statuses[i])) return null;
-        if (statuses[i] !== "violated") return <PropertyChip property={property} status={statuses[i]} />;
+        if (statuses[i] !== "violated")
+          return <PropertyChip property={property} status={statuses[i]} />;
         return (
           <button
             class="cl-chip violated"

@@ -21,7 +21,9 @@ export function WhatIf({ explorer }: Props) {
 
   function nameBranch(move: Move) {
     const other = findBranch(branches.value, location.value.branch, move, k);
-    const name = matchesMove(run.steps[k], move) ? "this branch" : other >= 0 && `branch ${other + 1}`;
+    const name = matchesMove(run.steps[k], move)
+      ? "this branch"
+      : other >= 0 && `branch ${other + 1}`;
     return name ? { label: <span class="ef">{name}</span> } : null;
   }
 
