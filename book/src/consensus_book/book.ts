@@ -1,7 +1,16 @@
 /* The entry point of the `book` bundle: the book's questions, exercises and games. */
 
 import { createMount } from "#widgets/ui/mount.tsx";
+import { Derive } from "./paxos/derive/derive.tsx";
+import { Predict } from "./questions/predict/predict.tsx";
+import { Quiz } from "./questions/predict/quiz.tsx";
+import { Review } from "./questions/predict/review.tsx";
+import { Majorities } from "./voting/majorities/majorities.tsx";
 
 export const mount = createMount({
-  // by the `kind` of the Python widget
+  predict: Predict,
+  review: Review,
+  quiz: Quiz,
+  derive: Derive,
+  majorities: Majorities,
 });

@@ -24,7 +24,7 @@ export function useReplay(graph: Graph) {
     const payload = createFigurePayload("state", { ...scene, title }, options);
     const onStep = (k: number, run: Run) =>
       setCurrent(run.steps === scene.steps ? trail[k] : undefined);
-    setShown({ point, trail, figure: <Figure key={payload} payload={payload} onStep={onStep} /> });
+    setShown({ point, trail, figure: <Figure payload={payload} onStep={onStep} /> });
   }
   /** Show the run to a point, and then call `onShown`. */
   function open(point: number, onShown?: () => void) {

@@ -30,8 +30,8 @@ export function SelectionField({ payload, selection, guess, onAnswer }: Selectio
   const step = useRef(selection.step);
   const isRefuted = guess !== null && !!grade(payload, guess).wrong;
 
-  function onSelect(target: Target | null) {
-    const answer = kind === "step" ? undefined : target?.[kind];
+  function onSelect(target: Target) {
+    const answer = kind === "step" ? undefined : target[kind];
     if (guess === null && answer !== undefined) onAnswer(answer);
   }
 
