@@ -2,7 +2,7 @@
 //
 // A script bundle is a self-contained classic script that assigns its exports to consensusLab.NAME.
 
-import { existsSync, mkdirSync, readFileSync, rmSync, writeFileSync } from "node:fs";
+import { mkdirSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import { basename, join } from "node:path";
 import { build } from "esbuild";
 
@@ -57,12 +57,6 @@ async function bundle(entry, file, define) {
 
 const worker = await build({ ...OPTIONS, entryPoints: [`${BOOK}/hosts/worker.ts`], format: "esm" });
 const define = { WORKER_SOURCE: JSON.stringify(worker.outputFiles[0].text) };
-
-// The widgets' bundles need the library, which is being rewritten.
-if (!existsSync(`${WIDGETS}/library.ts`)) {
-    ENTRIES[WIDGETS] = { "page.js": "hosts/page.ts" };
-    ENTRIES[BOOK] = { "python.js": "hosts/python.ts" };
-}
 
 for (const [root, entries] of Object.entries(ENTRIES)) {
   const outputs = await Promise.all(

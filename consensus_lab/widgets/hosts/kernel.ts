@@ -7,8 +7,8 @@
  */
 
 import type { Run } from "../scene/run.ts";
+import type { Mount, Mounted } from "../ui/mount.tsx";
 import type { SendRequest } from "../ui/services.ts";
-import type { Mount, MountedWidget } from "./bundles.ts";
 
 /** The parts of the anywidget model that this host uses. */
 interface Model {
@@ -89,7 +89,7 @@ export function createWidget({ mount }: { mount: Mount }, kind: string) {
     const bundles: Record<string, Promise<unknown>> = {};
     const load = (name: string) => (bundles[name] ??= fetchBundle(model, name));
     let request: SendRequest | null = (data, options) => sendRequest(model, data, options?.signal);
-    let widget: MountedWidget | undefined;
+    let widget: Mounted | undefined;
     let shown: { k: number; run: object } | undefined;
 
     /* A stage or figure keeps the `step` and `run` traits up to date. */

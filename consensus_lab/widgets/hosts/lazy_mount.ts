@@ -23,9 +23,14 @@ function getDistanceToViewport(cell: Element) {
 /** Call `render`, and scroll by the change in the widget's height if that would move the text. */
 export async function keepScrollPosition<T>(element: HTMLElement, render: () => T) {
   if (!scrollY) return render(); // Nothing is above the viewport, so don't force a layout.
+  // Both resolve in one frame, so the reader can't scroll in between, and Preact's updates, which
+  // are microtasks, finish in between.
+  const [before, after] = [0, 1].map(() => new Promise(requestAnimationFrame));
+  await before;
   const cell = getCell(element);
   const { bottom } = cell.getBoundingClientRect();
-  const result = await render();
+  const result = render();
+  await after;
   const shift = cell.getBoundingClientRect().bottom - bottom;
   if (bottom < innerHeight / 2) scrollBy({ top: shift, behavior: "instant" });
   return result;

@@ -3,7 +3,7 @@
  * several widgets show that run, from `nth`. The widget interprets the rest.
  */
 
-import type { MountedWidget } from "./bundles.ts";
+import type { Mounted } from "../ui/mount.tsx";
 
 /** Return the page's widgets in document order, apart from those inside another widget. */
 export const listWidgets = () => [
@@ -31,7 +31,7 @@ export function createLinks(
   });
 
   /** Open the run in the URL's fragment, if any. */
-  async function follow(mount: (element: HTMLElement) => Promise<MountedWidget | undefined>) {
+  async function follow(mount: (element: HTMLElement) => Promise<Mounted | undefined>) {
     const query = new URLSearchParams(location.hash.slice(1));
     if (!query.has("run")) return;
     const element = (await findWidgets(query.get("run")))[(Number(query.get("nth")) || 1) - 1];

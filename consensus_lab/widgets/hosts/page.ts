@@ -3,8 +3,7 @@
 import { getErrorMessage } from "../shared/values.ts";
 import { unpack } from "../shared/unpack.ts";
 import type { SendRequest, Services } from "../ui/services.ts";
-import type { Address } from "../ui/mount.tsx";
-import type { Mount, MountedWidget } from "./bundles.ts";
+import type { Address, Mount, Mounted, MountOptions } from "../ui/mount.tsx";
 import { keepScrollPosition, mountLazily, waitForPaint } from "./lazy_mount.ts";
 import { createLinks, listWidgets } from "./links.ts";
 import { createLoader } from "./loader.ts";
@@ -84,7 +83,7 @@ function createMounter(
   loadBundle: (element: HTMLElement) => Promise<{ mount: Mount }>,
   getAddress: (element: HTMLElement) => Address,
 ) {
-  const widgets = new WeakMap<HTMLElement, Promise<MountedWidget | undefined>>();
+  const widgets = new WeakMap<HTMLElement, Promise<Mounted | undefined>>();
 
   async function render(element: HTMLElement) {
     element.querySelector(".cl-load-error")?.remove();
@@ -98,14 +97,16 @@ function createMounter(
     ]);
     if (!bundle) return;
     const { request } = services;
-    const options: Parameters<Mount>[3] = {
+    const options: MountOptions = {
       ...services,
       request: request && ((data, more) => request(data, { ...more, source: payload.source })),
       address: getAddress(element),
     };
     // Print the static fallback instead of the widget.
     addEventListener("beforeprint", () => element.append(...fallback));
-    addEventListener("afterprint", () => fallback.forEach((part) => part.remove()));
+    addEventListener("afterprint", () => {
+      if (element.matches(".cl-stage")) fallback.forEach((part) => part.remove());
+    });
     const kind = element.dataset.widget!;
     return keepScrollPosition(element, () => bundle.mount(element, kind, payload, options));
   }
