@@ -1,7 +1,7 @@
 /* Decides which nodes, fields and messages a picture emphasizes. Everything else recedes. */
 
 import type { Run } from "./run.ts";
-import type { Focus, KeyMoment } from "./types.ts";
+import type { Focus, KeyMoment, Stop } from "./types.ts";
 
 /**
  * Return the focus at step k: that of the key moment at k, if there is one, or else the node that
@@ -26,4 +26,10 @@ export function getFocus(run: Run, stops: KeyMoment[], k: number): Focus {
     fields: [],
     since: Math.max(k - 1, 0),
   };
+}
+
+/** Return the stops before and after step k if the author chose their focus, or else null. */
+export function getNarration([current, next = current]: Stop[], k: number) {
+  if (!current?.focus || k < current.k || k > next.k) return null;
+  return { current, next, focus: current.focus };
 }

@@ -168,6 +168,17 @@ export const formatMessage = (m: Message) => `${m.label} ${chipsText(m.content)}
 
 export const isInFlight = (m: Message, k: number) => k >= m.sent && k < (m.end ?? Infinity);
 
+export type Outcome = "received" | "ignored" | "rejected" | "lost";
+
+/** Return what has become of a message after k steps, or null if it hasn't ended. */
+export function getOutcome({ steps }: Run, { end, fate }: Message, k = Infinity): Outcome | null {
+  if (end === null || end > k) return null;
+  return fate === "drop" ? "lost" : (steps[end - 1].stopped ?? "received");
+}
+
+/** Return whether a message ended without any effect. */
+export const isStopped = (outcome: Outcome | null) => outcome !== null && outcome !== "received";
+
 /** Return the fraction of its path that a message has covered at time u, or -1 if it is hidden. */
 export function messageProgress({ fate, u0, u1, awaitsRestart }: Message, u: number) {
   if (u < u0) return -1;

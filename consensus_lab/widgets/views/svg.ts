@@ -74,8 +74,23 @@ export function updateAttribute(element: Element, name: string, value: Value) {
   values[name] = value;
 }
 
+export function updateAttributes(element: Element, values: AttributeValues) {
+  for (const name in values) updateAttribute(element, name, values[name]);
+}
+
 export const move = (element: Element, x: number, y: number) =>
   updateAttribute(element, "transform", translate(x, y));
 
-export const setVisible = (element: Element, isVisible: boolean) =>
-  updateAttribute(element, "visibility", isVisible ? "visible" : "hidden");
+export function setText(element: Element, text: string) {
+  if (element.textContent !== text) element.textContent = text;
+}
+
+/** Replace an element's children, leaving alone those that are already in place. */
+export function setChildren(parent: Element, children: Element[]) {
+  const kept = new Set(children);
+  for (const child of [...parent.children]) if (!kept.has(child)) child.remove();
+  let next = parent.firstElementChild;
+  for (const child of children)
+    if (child === next) next = child.nextElementSibling;
+    else parent.insertBefore(child, next);
+}

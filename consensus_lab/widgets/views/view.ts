@@ -1,7 +1,11 @@
 /* The interface of a view: an SVG picture of one run, at one size, that can show any moment. */
 
+import type { Run } from "../scene/run.ts";
 import type { Focus, Stop } from "../scene/types.ts";
 import type { Ruler } from "../shared/text.ts";
+
+/** Pictures narrower than this, in pixels, are laid out for a phone. */
+export const NARROW_WIDTH = 620;
 
 /** A node or a message. */
 export type Target = { node: number; msg?: undefined } | { msg: number; node?: undefined };
@@ -20,6 +24,11 @@ export interface Settings extends Display {
   width: number;
   maxHeight: number;
   ruler: Ruler;
+}
+
+/** What every part of a view is built from. */
+export interface Context extends Settings {
+  run: Run;
 }
 
 /** A moment to draw. */

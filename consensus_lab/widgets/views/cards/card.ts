@@ -1,0 +1,142 @@
+/* A node drawn as a card of its own variables. */
+
+import { chipsText } from "../../scene/chips.ts";
+import type { Focus, NodeState, Step, Timer } from "../../scene/types.ts";
+import { classes } from "../../shared/values.ts";
+import type { Box } from "../boxes.ts";
+import { createCache } from "../cache.ts";
+import { CHIP_HEIGHT, drawChips, LINE_HEIGHT } from "../chips.ts";
+import { drawDial, nodeButton, updateDial, updateNodeButton } from "../nodes.ts";
+import { attrs, circle, g, s, translate, updateAttributes } from "../svg.ts";
+import type { Context, Frame } from "../view.ts";
+import { getBadgeWidth, getField, getIndent, getStatus, getTimer } from "./contents.ts";
+import { layOutHeader, PADDING, type CardSize, type Row } from "./contents.ts";
+
+const DIAL_RADIUS = 7;
+
+export class Card {
+  readonly el: SVGElement;
+  readonly #context: Context;
+  readonly #node: number;
+  readonly #box: Box & CardSize;
+  /** Whether events are written on the top edge or on the bottom one. */
+  readonly #isOnTop: boolean;
+  readonly #content = g();
+  readonly #dial = drawDial(DIAL_RADIUS);
+  readonly #cacheContent = createCache();
+  #timer?: Timer;
+
+  constructor(context: Context, node: number, box: Box & CardSize, isOnTop: boolean) {
+    this.#context = context;
+    this.#node = node;
+    this.#box = box;
+    this.#isOnTop = isOnTop;
+    const { x, y, width, height } = box;
+    const badgeWidth = getBadgeWidth(context, node);
+    const name = context.ruler.truncate(context.run.names[node], 80, 15, 650);
+    this.el = g(
+      nodeButton(node),
+      attrs({ transform: translate(x - width / 2, y - height / 2) }),
+      s("rect.card-frame", attrs({ width, height, rx: 10 })),
+      s("rect.card-badge", attrs({ x: 8, y: 6, width: badgeWidth, height: 26, rx: 13 })),
+      s("text.card-name", attrs({ x: 8 + badgeWidth / 2, y: 24.3 }), name),
+      this.#content,
+    );
+  }
+
+  /** Show the node after step k. If it is in focus, mark what it read and changed. */
+  showStep(k: number, focus: Focus) {
+    const [context, node, { rows }] = [this.#context, this.#node, this.#box];
+    const { run } = context;
+    const state = run.states[k][node];
+    const isInFocus = focus.nodes.includes(node);
+    const steps = isInFocus ? run.steps.slice(focus.since, k) : [];
+    const last = steps.findLastIndex((step) => step.node === node);
+    const step: Step | undefined = steps[last];
+    const before = step ? run.states[focus.since + last][node] : state;
+
+    const print = (from: NodeState, name: string) => chipsText(getField(from, name));
+    const isRead = (name: string) =>
+      step?.read?.includes(name) || focus.fields.some(([i, field]) => i === node && field === name);
+    const marks = rows.map(({ name }) =>
+      classes(print(before, name) !== print(state, name) && "changed", isRead(name) && "read"),
+    );
+    const hasNewStatus = getStatus(context, node, before) !== getStatus(context, node, state);
+    const event = step && describeEvent(step);
+    const timer = (this.#timer = getTimer(context, state));
+    const values = rows.map(({ name }) => `. ${name}: ${print(state, name)}`).join("");
+
+    updateAttributes(this.el, {
+      class: classes(
+        "node card-node",
+        isInFocus ? "focus" : focus.nodes.length + focus.messages.length > 0 && "recedes",
+        timer && "armed",
+        timer && (timer[2] === null || run.seed === null) && "anytime", // a script has no clock
+      ),
+      "data-state": state.state,
+      "aria-label": `${run.names[node]}: ${state.status}${values}`,
+    });
+    this.#cacheContent([state, hasNewStatus, event, ...marks], () =>
+      this.#content.replaceChildren(
+        this.#drawHeader(state, hasNewStatus),
+        ...rows.map((row, i) => this.#drawRow(state, row, marks[i])),
+        ...(event ? [this.#drawEvent(event)] : []),
+      ),
+    );
+  }
+
+  draw(frame: Frame) {
+    updateDial(this.#dial, this.#context.run, this.#timer, frame.u);
+    updateNodeButton(this.el, this.#node, frame);
+  }
+
+  #drawHeader(state: NodeState, isNew: boolean) {
+    const [context, timer, { width }] = [this.#context, this.#timer, this.#box];
+    const { chips, space } = layOutHeader(context, this.#node, state, width);
+    const words = drawChips(context, chips, space);
+    const transform = translate(getBadgeWidth(context, this.#node) + 14, 9);
+    const hasRoom = timer && context.ruler.width(timer[0], 12) + 10 < space - words.width;
+    return g(
+      g(attrs({ class: classes("card-status", isNew && "changed"), transform }), words.el),
+      timer &&
+        g(
+          attrs({ transform: translate(width - PADDING - DIAL_RADIUS, 19) }),
+          hasRoom && s("text.card-timer", attrs({ x: -12, y: 4 }), timer[0]),
+          circle("timer0", DIAL_RADIUS, { transform: "rotate(-90)" }),
+          this.#dial,
+        ),
+    );
+  }
+
+  #drawRow(state: NodeState, { name, top, height }: Row, marks: string) {
+    const { width } = this.#box;
+    const options = { indent: getIndent(name), alignRight: true };
+    const chips = drawChips(this.#context, getField(state, name), width - 2 * PADDING, options);
+    return g(
+      attrs({ class: classes("field", marks), "data-field": name, transform: translate(0, top) }),
+      s("rect", attrs({ x: 5, width: width - 10, height, rx: 6 })),
+      s("text.field-name", attrs({ x: PADDING, y: 17 }), name),
+      g(attrs({ transform: translate(PADDING, (LINE_HEIGHT + 1 - CHIP_HEIGHT) / 2) }), chips.el),
+    );
+  }
+
+  #drawEvent(event: string) {
+    const [{ ruler }, { width, height }] = [this.#context, this.#box];
+    const text = ruler.truncate(event, width - 28, 12, 650);
+    const tagWidth = ruler.width(text, 12, 650) + 18;
+    return s(
+      "g.card-event",
+      attrs({ transform: translate(width - 6 - tagWidth, this.#isOnTop ? -13 : height - 5) }),
+      s("rect", attrs({ width: tagWidth, height: 19, rx: 9.5 })),
+      s("text", attrs({ x: 9, y: 13.6 }), text),
+    );
+  }
+}
+
+/** Describe a step that doesn't involve a message. */
+function describeEvent({ kind, value, printed, name }: Step) {
+  if (kind === "propose") return `proposes ${printed ?? value}`;
+  if (kind === "timeout") return `${name} timeout`;
+  if (kind === "crash") return "crashes";
+  if (kind === "restart") return "restarts";
+}

@@ -1,0 +1,40 @@
+/* The parts of a node that the cards and the ring share: its timer and its button. */
+
+import type { Run } from "../scene/run.ts";
+import type { NodeState, Timer } from "../scene/types.ts";
+import { clamp } from "../shared/values.ts";
+import { attrs, circle, updateAttribute, updateAttributes } from "./svg.ts";
+import type { Frame } from "./view.ts";
+
+/** Return the timer that is due first. Timers without a due time come last. */
+export const findFirstTimer = ({ timers }: NodeState) =>
+  timers?.toSorted((a, b) => (a[2] ?? Number.MAX_VALUE) - (b[2] ?? Number.MAX_VALUE))[0];
+
+/** Draw a pie of radius r that shrinks as a timer runs out. */
+export const drawDial = (r: number) =>
+  circle("timer", r / 2, {
+    pathLength: 1,
+    "stroke-dasharray": 1,
+    "stroke-width": r,
+    transform: "rotate(-90)",
+  });
+
+/** Show how much of a timer is left at display time u. */
+export function updateDial(dial: Element, run: Run, timer: Timer | undefined, u: number) {
+  let elapsed = 0;
+  if (timer && timer[2] !== null) {
+    const [from, due] = [timer[1], timer[2]].map(run.toDisplayTime);
+    elapsed = clamp((u - from) / (due - from || 1), 0, 1);
+  }
+  updateAttribute(dial, "stroke-dashoffset", elapsed.toFixed(3));
+}
+
+/** Return the attributes of a node that can be selected. */
+export const nodeButton = (node: number) =>
+  attrs({ "data-node": node, role: "button", tabindex: 0 });
+
+export const updateNodeButton = (el: Element, node: number, { selected, hovered }: Frame) =>
+  updateAttributes(el, {
+    "aria-pressed": selected?.node === node,
+    "data-hovered": hovered?.node === node,
+  });

@@ -1,0 +1,148 @@
+/* The space-time diagram: one lifeline per node, an arrow per message, and a cursor at the present. */
+
+import { createSpanIndex } from "../../scene/timeline.ts";
+import { clamp } from "../../shared/values.ts";
+import { createCache } from "../cache.ts";
+import { nodeGlyph } from "../glyphs.ts";
+import { attrs, g, move, path, s, setChildren, translate } from "../svg.ts";
+import type { Context, Frame, View } from "../view.ts";
+import { listItems, type Item } from "./items.ts";
+import { drawLabels } from "./labels.ts";
+import { layOutDiagram, type Layout } from "./layout.ts";
+
+const MARGIN = 6; // pixels above and below the cursor
+const DESCRIPTION = "Space-time diagram: one line per node, with time running left to right";
+
+export class SpacetimeView implements View {
+  readonly el: SVGSVGElement;
+  readonly #context: Context;
+  readonly #layout: Layout;
+  readonly #findItems: (a: number, b: number) => Item[];
+  /** These slide with the window. */
+  readonly #layers = { lifelines: g(), timers: g(), arrows: g(), marks: g(), labels: g() };
+  readonly #glyphs: SVGElement[];
+  readonly #veil: SVGElement;
+  readonly #cursor: SVGElement;
+  readonly #cacheStep = createCache();
+  readonly #cacheHighlights = createCache();
+  #items = new Map<Item, SVGElement>();
+
+  constructor(context: Context) {
+    const layout = (this.#layout = layOutDiagram(context));
+    const { width, height, names, roles, edge, toY } = layout;
+    const { lifelines, timers, arrows, marks, labels } = this.#layers;
+    this.#context = context;
+    this.#findItems = createSpanIndex(listItems(context, layout), context.run.N);
+    this.#glyphs = names.map((_, i) =>
+      g(attrs({ transform: translate(edge + layout.nameWidth + 15, toY(i)), "data-at": i })),
+    );
+    this.#veil = s("rect.veil", attrs({ y: MARGIN, width, height: height - MARGIN }));
+    this.#cursor = g(
+      !context.isDetailed && names.map((_, i) => path("guide", `M10 ${toY(i)}H${width}`)),
+      path("cursor", `M0 ${MARGIN}V${height - MARGIN}`),
+    );
+    this.el = s(
+      "svg.cl-time",
+      attrs({ viewBox: `0 0 ${width} ${height}`, height }),
+      attrs({ role: "group", "aria-label": DESCRIPTION }),
+      names.map((name, i) =>
+        s("text.node-label", attrs({ x: edge, y: toY(i) + 4.6, "data-at": i }), name),
+      ),
+      roles.map((role, i) => s("text.node-role", attrs({ x: edge, y: toY(i) + 23 }), role)),
+      this.#glyphs,
+      clip(layout, lifelines, timers, arrows),
+      this.#veil,
+      clip(layout, marks),
+      layout.isWindowed && drawEdgeFades(layout),
+      this.#cursor,
+      clip(layout, labels),
+    );
+  }
+
+  draw(frame: Frame) {
+    const { run } = this.#context;
+    const { left, pixelsPerUnit } = this.#layout;
+    const { u, stops = [], focus, selected, hovered } = frame;
+    const k = run.stepAt(u);
+    const start = this.#getWindowStart(u);
+    for (const layer of Object.values(this.#layers))
+      move(layer, -(start - run.uStart) * pixelsPerUnit, 0);
+    for (const part of [this.#veil, this.#cursor])
+      move(part, left + (u - start) * pixelsPerUnit, 0);
+
+    const keys = [k, focus, ...stops];
+    this.#cacheStep(keys, () => {
+      this.#showItems(k);
+      this.#showGlyphs(k);
+      if (!this.#context.isDetailed) this.#showLabels(k, frame);
+    });
+    this.#cacheHighlights([selected?.msg, hovered?.msg, ...keys], () => {
+      for (const arrow of this.el.querySelectorAll<SVGElement>(".arr")) {
+        arrow.classList.toggle("sel", Number(arrow.dataset.m) === selected?.msg);
+        arrow.classList.toggle("hovered", Number(arrow.dataset.m) === hovered?.msg);
+      }
+    });
+  }
+
+  /** Return the earliest display time that is visible when the cursor is at u. */
+  #getWindowStart(u: number) {
+    const [{ run }, { span }] = [this.#context, this.#layout];
+    return clamp(u - span / 2, run.uStart, run.uEnd - span);
+  }
+
+  /** Keep only the items in the DOM that can be visible between step k and the next. */
+  #showItems(k: number) {
+    const { U, N, uEnd, stepAt } = this.#context.run;
+    const first = stepAt(this.#getWindowStart(U[k])) - 1;
+    const last = stepAt(this.#getWindowStart(U[k + 1] ?? uEnd) + this.#layout.span) + 1;
+    const items = this.#findItems(Math.max(first, 0), Math.min(last, N));
+    this.#items = new Map(items.map((item) => [item, this.#items.get(item) ?? item.draw()]));
+    for (const [{ step = 0 }, el] of this.#items) el.classList.toggle("future", step > k);
+    for (const [name, elements] of Object.entries(this.#layers)) {
+      const children = items.flatMap((item) => (item.layer === name ? this.#items.get(item)! : []));
+      setChildren(elements, children);
+    }
+  }
+
+  #showGlyphs(k: number) {
+    const { states, slot } = this.#context.run;
+    for (const [node, { state, value }] of states[k].entries())
+      this.#glyphs[node].replaceChildren(nodeGlyph(state, slot(value), 5.5));
+  }
+
+  #showLabels(k: number, frame: Frame) {
+    const { left, right, height, bleed, toX } = this.#layout;
+    // Lay them out for the window at the stop, or at the step, so that they hold still within a step.
+    const u = frame.stops?.find((stop) => stop.k === k)?.u ?? this.#context.run.U[k];
+    const x = toX(this.#getWindowStart(u));
+    const bounds = {
+      left: x + 3 - bleed,
+      right: x + right - left + 8,
+      top: MARGIN,
+      bottom: height - 2,
+    };
+    setChildren(this.#layers.labels, drawLabels(this.#context, this.#layout, bounds, frame));
+  }
+}
+
+/** Show layers to the right of the node names, with their x = 0 at the start of the lifelines. */
+function clip({ left, right, width, height, bleed, isWindowed }: Layout, ...layers: Element[]) {
+  const [x, end] = [left - bleed, isWindowed ? right + 10 : width];
+  return s(
+    "svg",
+    attrs({ x, y: MARGIN, width: end - x, height: height - MARGIN }),
+    g(attrs({ transform: translate(bleed, -MARGIN) }), layers),
+  );
+}
+
+function drawEdgeFades({ left, right, height, bleed }: Layout) {
+  const id = `cl-fade-${Math.random().toString(36).slice(2)}`;
+  const stop = (offset: number) => s("stop", attrs({ offset, "stop-opacity": 1 - offset }));
+  const side = (transform: string) =>
+    s("rect", attrs({ fill: `url(#${id})`, width: 16, height: height - MARGIN, transform }));
+  return [
+    s("linearGradient", attrs({ id }), stop(0), stop(1)),
+    side(translate(left - bleed, MARGIN)),
+    side(`${translate(right + 10, MARGIN)}scale(-1 1)`),
+  ];
+}
