@@ -3,6 +3,7 @@
 import re
 
 import pytest
+from playwright.sync_api import expect
 
 from consensus_book.exercises import CATALOG
 from consensus_book.widgets import Exercise, YourProtocol
@@ -45,6 +46,17 @@ def check(exercise):
     exercise.get_by_role("button", name="Check").wait_for()  # the button reads "Cancel" during the check
 
 
+def download_code(editor):
+    with editor.locator(".cl-task").page.expect_download() as download:
+        editor.get_by_role("button", name="Download").click()
+    return download.value.path().read_text(encoding="utf-8")
+
+
+def list_font_sizes(editor):
+    fields = editor.locator(".cm-content, .cl-task :is(textarea, input, select)")
+    return fields.evaluate_all("fields => fields.map(field => parseFloat(getComputedStyle(field).fontSize))")
+
+
 def get_headline(exercise):
     return exercise.locator(".cl-result h4").inner_text()
 
@@ -59,7 +71,7 @@ def test_buggy_protocol_fails_and_fixed_one_passes(exercise):
     simulate_branch(stage)  # creates a branch using the code that was checked
     exercise.get_by_role("button", name="Back to the text").click()
     enter_code(exercise, FIXED)
-    assert exercise.locator(".cl-stale").is_visible()
+    expect(exercise.locator(".cl-stale")).to_be_visible()
     check(exercise)
     assert get_headline(exercise) == "Passed"
     assert exercise.locator(".cl-lines .holds").count() == len(CATALOG["hand_over"].cases)
@@ -135,12 +147,13 @@ def test_code_survives_reload_and_reset_is_undoable(page, harness_url):
     code.wait_for()
     enter_code(page, "# mine")
     page.reload()
-    assert code.inner_text() == "# mine"
+    expect(code).to_have_text("# mine")
     page.get_by_role("button", name="Reset").click()
-    assert page.evaluate("widget.text") == CATALOG["hand_over"].starter
+    expect(page.get_by_role("button", name="Restore my code")).to_be_focused()
+    assert download_code(page) == CATALOG["hand_over"].starter
     page.reload()  # the backup also survives a reload
     page.get_by_role("button", name="Restore my code").click()
-    assert code.inner_text() == "# mine"
+    expect(code).to_have_text("# mine")
 
 
 @pytest.mark.slow
@@ -157,8 +170,8 @@ def test_textarea_fallback_cancel_and_timeout(site, new_page):
         route.fulfill(body="", content_type="text/javascript")
 
     page = new_page(reduced_motion="reduce")
-    page.route("**/module-pyodide_client-*.js*", patch_timeout)
-    page.route("**/module-editor-*.js*", block_editor)
+    page.route("**/*python-*.js*", patch_timeout)
+    page.route("**/*editor-*.js*", block_editor)
     page.goto(f"{site}/book/consensus.html")
     page.locator("[data-widget] button:visible").first.wait_for()
     assert editor_requests == []  # the editor loads lazily
@@ -169,7 +182,7 @@ def test_textarea_fallback_cancel_and_timeout(site, new_page):
     code.fill(INFINITE_LOOP)
     exercise.get_by_role("button", name="Check").click()
     exercise.get_by_role("button", name="Cancel").click()
-    exercise.get_by_text("Canceled. Your code is unchanged.").wait_for()
+    exercise.get_by_text("Canceled. Nothing has changed.").wait_for()
     code.fill("class Handover(:\n    pass\n")
     check(exercise)
     assert get_headline(exercise) == "Error on line 1" and editor_requests
@@ -195,3 +208,30 @@ def test_hint_is_offered_only_for_a_failure(show, axe):
     page.get_by_role("button", name="Check").click()
     page.locator(".cl-result h4", has_text="Passed").wait_for()
     assert page.locator("summary", has_text="Hint").is_hidden()
+
+
+def test_top_level_print_is_shown_as_text_even_if_the_code_fails(show, axe):
+    page = show(Exercise("hand_over"))
+    page.locator(".cm-content").wait_for()
+    enter_code(page, "print('<b>one</b>')\nprint('two')\n1 / 0")
+    check(page)
+    assert get_headline(page) == "Error on line 3"
+    assert page.locator(".cl-output pre").text_content() == "<b>one</b>\ntwo\n" and axe(page) == []
+
+
+def test_step_follows_a_widget_with_its_own_copy_of_the_bundle(page, harness_url):
+    """In a notebook, every widget evaluates the bundle again."""
+    open_widget(page, Exercise("raft_election"), harness_url)
+    page.locator(".cm-content").wait_for()
+    page.add_script_tag(url="book.js")
+    mount = """payload => void consensusLab.book.mount(
+        document.body.appendChild(document.createElement("aside")), "exercise", payload,
+        {request: null, load: async name => consensusLab[name]})"""
+    page.evaluate(mount, Exercise("raft_replication").payload)
+    later = page.locator("aside")
+    later.scroll_into_view_if_needed()
+    later.locator(".cm-content").wait_for()
+    enter_code(page.locator("#here"), "# one")
+    expect(later.locator(".cm-content")).to_have_text("# one")
+    later.get_by_role("textbox").press("Control+z")  # The edit wasn't made here.
+    assert download_code(later) == "# one"

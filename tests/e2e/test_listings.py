@@ -7,7 +7,7 @@ from playwright.sync_api import expect
 from consensus_book.listings import LISTINGS
 from tests.browser import load_page, page_factory, scroll_to_widget
 from tests.e2e.sharing import explore, simulate_branch
-from tests.e2e.test_exercise import check, enter_code, get_headline
+from tests.e2e.test_exercise import check, download_code, enter_code, get_headline, list_font_sizes
 
 PAXOS = read_code(LISTINGS["Paxos"])
 OLDEST_VOTE = PAXOS.replace("max(reported)", "min(reported)")
@@ -33,12 +33,6 @@ def close_editor(editor):
     editor.wait_for(state="detached")
 
 
-def download_code(editor):
-    with editor.page.expect_download() as download:
-        editor.get_by_role("button", name="Download").click()
-    return download.value.path().read_text(encoding="utf-8")
-
-
 @pytest.fixture(scope="module")
 def _paxos_chapter(chromium, site):
     """Open one page for the whole module, so that Pyodide starts only once."""
@@ -51,8 +45,9 @@ def _paxos_chapter(chromium, site):
 @pytest.fixture
 def chapter(_paxos_chapter):
     yield _paxos_chapter
-    _paxos_chapter.evaluate("document.querySelector('.cl-listing-dialog')?.close(); localStorage.clear()")
+    _paxos_chapter.evaluate("document.querySelector('.cl-listing-dialog')?.close()")
     _paxos_chapter.locator(".cl-listing-dialog").wait_for(state="detached")
+    _paxos_chapter.evaluate("localStorage.clear(); dispatchEvent(new StorageEvent('storage'))")
 
 
 def test_violation_opens_at_the_edited_line(chapter, axe):
@@ -119,6 +114,36 @@ def test_edit_is_kept_and_marked_while_the_chapter_shows_the_original(site, page
     assert download_code(editor) == "# mine"
 
 
+def test_back_closes_explore_and_then_the_editor(site, page):
+    page.goto(f"{site}/book/glossary.html")
+    load_page(page, f"{site}/book/consensus.html")
+    close_editor(open_editor(page, "Coordinator"))  # This must leave no entry in the history.
+    editor = open_editor(page, "Coordinator", LISTINGS["Coordinator"].suggestions[0].question)
+    editor.get_by_role("button", name="Explore").click()
+    for dialogs in 2, 1:
+        expect(page.locator("dialog[open]")).to_have_count(dialogs)
+        page.evaluate("history.back()")
+    editor.wait_for(state="detached")
+    assert page.url.endswith("/consensus.html")
+    page.evaluate("history.back()")
+    page.wait_for_url("**/glossary.html")
+
+
+def test_each_draft_keeps_its_undo_history(chapter):
+    editor = open_editor(chapter, "Paxos")
+    for index in 0, 1:
+        editor.get_by_label("Start from").select_option(index=index)
+        enter_code(editor, f"# draft {index}")
+        enter_code(editor, "# replaced")
+    close_editor(editor)
+    editor = open_editor(chapter, "Paxos")
+    for key, expected in ("Control+z", "# draft {}"), ("Control+Shift+z", "# replaced"):
+        for index in 0, 1:
+            editor.get_by_label("Start from").select_option(index=index)
+            editor.get_by_role("textbox").press(key)
+            expect(editor.locator(".cm-content")).to_have_text(expected.format(index))
+
+
 def test_unsaved_edit_survives_closing_the_editor(site, page):
     load_page(page, f"{site}/book/consensus.html")
     page.evaluate("() => { Storage.prototype.setItem = () => { throw new Error('full'); }; }")
@@ -149,10 +174,10 @@ def test_figure_leads_to_the_same_editor(chapter):
 @pytest.mark.sample("consensus")
 @pytest.mark.parametrize("chapter_name", dict.fromkeys(listing.chapter for listing in LISTINGS.values()))
 def test_suggestions_play_on_a_phone_without_python(chapter_name, site, new_page):
-    page, requests = new_page(width=390, height=844, reduced_motion="reduce"), []
+    page, requests = new_page(width=390, height=844, has_touch=True, reduced_motion="reduce"), []
     page.on("request", lambda request: requests.append(request.url))
     load_page(page, f"{site}/book/{chapter_name}.html")
-    assert not [url for url in requests if "module-listing_" in url or "module-editor" in url]
+    assert not [url for url in requests if "listing_" in url or "editor-" in url]
     for listing in (listing for listing in LISTINGS.values() if listing.chapter == chapter_name):
         for suggestion in listing.suggestions:
             editor = open_editor(page, listing.name, suggestion.question)
@@ -161,5 +186,6 @@ def test_suggestions_play_on_a_phone_without_python(chapter_name, site, new_page
             editor.evaluate("dialog => dialog.scrollTo(0, 0)")
             expect(editor.locator(".cl-changed, .cl-ran").locator("visible=true").first).to_be_attached()
             assert editor.evaluate("dialog => dialog.scrollWidth <= dialog.clientWidth")
+            assert min(list_font_sizes(editor)) >= 16
             close_editor(editor)
     assert not [url for url in requests if "pyodide" in url]

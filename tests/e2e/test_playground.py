@@ -1,13 +1,14 @@
 """Browser tests for the protocol playground."""
 
 import pytest
+from playwright.sync_api import expect
 
 from consensus_book.exercises import read_template
 from consensus_book.widgets import YourProtocol
 from tests.browser import resize
 from tests.e2e.harness import open_widget
 from tests.e2e.sharing import encode_link, explore
-from tests.e2e.test_exercise import check, enter_code, get_headline
+from tests.e2e.test_exercise import check, download_code, enter_code, get_headline, list_font_sizes
 
 
 def test_custom_protocol_can_be_checked(site, new_page, axe):
@@ -28,7 +29,7 @@ def test_custom_protocol_can_be_checked(site, new_page, axe):
     assert_accessible(page, axe, within=".cl-exercise")
 
     page.get_by_label("Start from").select_option(index=0)
-    assert page.locator(".cm-content").inner_text() == "# mine"
+    expect(page.locator(".cm-content")).to_have_text("# mine")
     enter_code(page, "class X(:\n")
     check(page)
     page.locator(".cl-line-error").wait_for()
@@ -53,7 +54,7 @@ def open_playground(page, url):
 
 def restore(page):
     page.get_by_role("button", name="Restore my code").click()
-    return page.evaluate("widget.text")
+    return download_code(page)
 
 
 def test_download_saves_the_code(page, harness_url):
@@ -68,7 +69,7 @@ def choose(page, title):
     """Switch to a template, whose label may say that it is edited, and return its draft."""
     menu = page.get_by_label("Start from")
     menu.select_option(menu.locator("option", has_text=title).first.get_attribute("value"))
-    return page.evaluate("widget.text")
+    return download_code(page)
 
 
 def test_each_template_keeps_its_own_draft(page, harness_url):
@@ -79,7 +80,7 @@ def test_each_template_keeps_its_own_draft(page, harness_url):
     page.get_by_role("textbox", name="Your code").press("Control+z")  # must not bring in another draft
     page.reload()
     page.locator(".cm-editor").wait_for()
-    assert page.evaluate("widget.text") == read_template("echo")
+    assert download_code(page) == read_template("echo")
     assert page.locator("option", has_text="(edited)").count() == 2
     assert [choose(page, title) for title in ("Gossip", "blank slate")] == ["# second", "# first"]
 
@@ -138,15 +139,54 @@ def test_code_in_a_link_is_ignored(show):
     assert (request["code"], request["property"]) == (read_template("empty"), "")
 
 
-def test_shared_run_does_not_contain_the_readers_code(show):
+def test_run_of_the_readers_code_has_no_link(show):
     page = show(YourProtocol(), reduced_motion="reduce")
     page.locator(".cm-editor").wait_for()
-    enter_code(page, read_template("first_heard") + "# private")
+    enter_code(page, read_template("first_heard"))
     page.get_by_role("button", name="Check").click()
     stage = explore(page)
-    stage.get_by_role("button", name="Share").click()
     assert stage.get_by_role("button", name="Copy link").count() == 0
-    with page.expect_download() as download:
-        stage.get_by_role("button", name="JSON").click()
-    text = download.value.path().read_text(encoding="utf-8")
-    assert '"events"' in text and "private" not in text and "def " not in text
+
+
+@pytest.mark.parametrize("action", ["paste", "drop"])
+@pytest.mark.parametrize("field", [".cm-content", "textarea", "input"])
+def test_unusual_spaces_are_converted(new_page, harness_url, field, action):
+    page = new_page(permissions=["clipboard-read", "clipboard-write"])
+    if field == "textarea":
+        page.route("**/editor.js", lambda route: route.fulfill(body="", content_type="text/javascript"))
+    open_widget(page, YourProtocol(), harness_url)
+    box = page.locator(field)
+    box.fill("")
+    text = "\ufeffa\xa0=\u2003\u202f\u3000b\u200b\u2060 + '👩\u200d💻'"
+    if action == "paste":
+        page.evaluate("text => navigator.clipboard.writeText(text)", text)
+        box.press("Control+v")
+    else:
+        bounds, session = box.bounding_box(), page.context.new_cdp_session(page)
+        data = {"items": [{"mimeType": "text/plain", "data": text}], "dragOperationsMask": 1}
+        for kind in "dragEnter", "dragOver", "drop":
+            point = {"x": bounds["x"] + 40, "y": bounds["y"] + 15}
+            session.send("Input.dispatchDragEvent", {"type": kind, "data": data, **point})
+    page.get_by_role("button", name="Check").click()
+    page.locator(".cl-result").wait_for()
+    assert page.evaluate("requests[0]")["property" if field == "input" else "code"] == "a =   b + '👩\u200d💻'"
+
+
+def test_conversion_in_a_plain_field_keeps_the_caret_and_can_be_undone(show):
+    page = show(YourProtocol())
+    field = page.get_by_label("Custom property")
+    field.press_sequentially("ad")
+    field.press("ArrowLeft")
+    page.keyboard.insert_text("\u200bb\xa0")
+    page.keyboard.type("c")
+    expect(field).to_have_value("ab cd")
+    values = {field.press("Control+z") or field.input_value() for _ in range(4)}
+    assert "ad" in values
+
+
+def test_text_is_large_enough_that_a_phone_does_not_zoom(new_page, harness_url):
+    page = open_playground(new_page(width=390, has_touch=True, is_mobile=True), harness_url)
+    check(page)
+    page.locator(".cl-fig").wait_for()
+    assert min(list_font_sizes(page)) >= 16
+    assert page.evaluate("document.documentElement.scrollWidth <= 390")

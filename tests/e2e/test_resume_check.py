@@ -3,9 +3,11 @@
 import re
 
 import pytest
+from playwright.sync_api import expect
 
 from consensus_book.exercises.exercise import handlers as exercise
 from consensus_book.widgets import YourProtocol
+from tests.e2e.test_exercise import enter_code
 
 COUNTS = """class Counts(Node):
     count: int = 0
@@ -59,3 +61,34 @@ def test_fuzzing_does_not_extend_exhaustive_search(start_check, axe):
     size = re.compile(r"Searched (.*?) configurations")
     after = page.locator(".cl-why").inner_text()
     assert size.search(before)[1] == size.search(after)[1] and "random schedules" in after
+
+
+def test_clicks_wait_their_turn_while_python_is_busy(show):
+    page = show(YourProtocol(), request="() => new Promise(resolve => (window.replies ??= []).push(resolve))")
+
+    def reply(number):
+        result = {"kind": "inconclusive", "headline": f"Reply {number}", "why": "", "can_resume": True}
+        page.wait_for_function("number => window.replies?.[number]", arg=number)
+        page.evaluate("([number, check]) => replies[number]({check})", [number, result])
+        expect(page.locator(".cl-result h4")).to_have_text(result["headline"])
+
+    page.locator(".cm-content").wait_for()
+    enter_code(page, "# first")
+    page.get_by_role("button", name="Check").click()
+    reply(0)
+    for name in "Search further", "Search further", "Fuzz":  # A double click counts once.
+        page.get_by_role("button", name=name).click()
+        expect(page.get_by_role("button", name=name)).to_have_attribute("aria-busy", "true")
+    enter_code(page, "# second")
+    page.keyboard.press("Control+Enter")
+    page.get_by_label("Custom property").fill("mine")
+    page.keyboard.press("Enter")
+    for number in range(1, 5):
+        reply(number)
+    assert page.evaluate("requests.slice(1).map(r => [r.code, r.property, r.resume, r.fuzz_only])") == [
+        ["# first", "", True, False],
+        ["# first", "", True, True],
+        ["# second", "", False, False],
+        ["# second", "mine", False, False],
+    ]
+    expect(page.get_by_role("button", name="Check")).to_be_visible()

@@ -1,11 +1,15 @@
 /* The entry point of the `book` bundle: the book's questions, exercises and games. */
 
 import { createMount } from "#widgets/ui/mount.tsx";
+import { Exercise } from "./exercises/exercise/exercise.tsx";
+import { Listing } from "./listings/listing/listing.tsx";
 import { Derive } from "./paxos/derive/derive.tsx";
 import { Predict } from "./questions/predict/predict.tsx";
 import { Quiz } from "./questions/predict/quiz.tsx";
 import { Review } from "./questions/predict/review.tsx";
 import { Majorities } from "./voting/majorities/majorities.tsx";
+
+export { openEditor } from "./listings/listing/listing.tsx";
 
 export const mount = createMount({
   predict: Predict,
@@ -13,4 +17,6 @@ export const mount = createMount({
   quiz: Quiz,
   derive: Derive,
   majorities: Majorities,
+  exercise: Exercise,
+  listing: Listing,
 });

@@ -4,7 +4,7 @@ import { Icon } from "./icons.tsx";
 import type { Tasks } from "./tasks.ts";
 
 /** The progress of a widget's tasks, or the reason why one failed. */
-export function Notice({ tasks }: { tasks: Tasks }) {
+export function Notice({ tasks, canCancel = true }: { tasks: Tasks; canCancel?: boolean }) {
   const ref = useRef<HTMLDivElement>(null);
   useKeptFocus(ref);
   const status = tasks.status.value;
@@ -12,7 +12,7 @@ export function Notice({ tasks }: { tasks: Tasks }) {
     <div ref={ref} class="cl-note" role="status">
       {status?.isBusy && <i class="bar" />}
       {status && <span>{status.text}</span>}
-      {status?.isBusy && <button onClick={() => tasks.cancel()}>Cancel</button>}
+      {status?.isBusy && canCancel && <button onClick={() => tasks.cancel()}>Cancel</button>}
       {status?.retry && <button onClick={status.retry}>Try again</button>}
       {status?.isError && (
         <button class="cl-dismiss" aria-label="Dismiss" onClick={() => tasks.dismiss()}>

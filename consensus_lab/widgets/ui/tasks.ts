@@ -7,8 +7,8 @@ import { type Request, type SendRequest, useServices } from "./services.ts";
 
 const NOTICE_DURATION_MS = 6000;
 
-/** Sends a request, shows its progress, and throws if it fails or is canceled. */
-export type Ask = <Reply>(message: Request) => Promise<Reply>;
+/** Sends a request, shows `label` or its progress, and throws if it fails or is canceled. */
+export type Ask = <Reply>(message: Request, label?: string) => Promise<Reply>;
 export type Task = (ask: Ask) => unknown;
 export interface Status {
   text: string;
@@ -45,7 +45,7 @@ export class Tasks {
       try {
         signal.throwIfAborted();
         this.status.value = null;
-        await task((message) => this.#ask(message, purpose, signal));
+        await task((message, label) => this.#ask(message, purpose, signal, label));
         signal.throwIfAborted();
         this.#pending.value = this.#pending.value.slice(1);
       } catch (error) {
@@ -58,14 +58,14 @@ export class Tasks {
     }));
   }
 
-  async #ask(message: Request, purpose: string, signal: AbortSignal) {
+  async #ask(message: Request, purpose: string, signal: AbortSignal, label?: string) {
     if (!this.#request)
       throw new Error(`Python isn't available here to ${purpose}. Open the chapter in a notebook.`);
     signal.throwIfAborted();
     const progress = (text: string) => {
       if (!signal.aborted) this.status.value = { text: `${text} to ${purpose}`, isBusy: true };
     };
-    progress("Asking Python");
+    this.status.value = { text: label ?? `Asking Python to ${purpose}`, isBusy: true };
     const canceled = new Promise((_, reject) => (signal.onabort = reject));
     const reply = await Promise.race([this.#request(message, { signal, progress }), canceled]);
     signal.throwIfAborted();

@@ -66,6 +66,26 @@ def test_pass_reports_bounds_and_state_counts():
     assert [status for status, _ in result["lines"]] == ["holds"] * len(CATALOG["hand_over"].cases)
 
 
+PRINTS = 'print("top", 1)\nclass Empty:\n    print("body")\n'
+
+
+@pytest.mark.parametrize(
+    ("code", "kind"),
+    [(STARTER, "violated"), (FIXED, "passed"), ("1 / 0", "error"), ("raise SystemExit", "error"), ("", "error")],
+    ids=["violated", "passed", "exception", "exit", "no protocol"],
+)
+def test_what_code_prints_as_it_loads_is_in_every_result(code, kind, capsys):
+    for _ in range(2):  # The second check finds the code already loaded.
+        result = check_code(PRINTS + code)
+        assert (result["kind"], result["output"]) == (kind, "top 1\nbody\n")
+    assert capsys.readouterr().out == ""
+
+
+def test_output_is_capped_and_excludes_handlers():
+    assert check_code("print('x' * 9_999)")["output"] == "x" * 2_000 + "\n… (10,000 characters in all)"
+    assert "output" not in check_code(edit_starter("hand_over", ("self.decide(", "print(value); self.decide(")))
+
+
 VOTE = "def propose(self, value):\n        self.broadcast(VoteFor(value))"
 FIRST = "VoteFor(value) if self.vote is None"
 EVEN = 'return votes.count("red") == votes.count("blue")'

@@ -24,6 +24,8 @@ SURROGATE = re.compile("[\ud800-\udfff]")  # JavaScript strings can contain unpa
 class SubmissionError(Exception):
     """Submitted code failed to load or run. `line` is the offending line number, if known."""
 
+    output = ""  # what the code printed before it failed to load
+
     def __init__(self, why: str, line: int | None = None, headline: str = "Your code cannot be run yet") -> None:
         super().__init__(why)
         self.why, self.line, self.headline = why, line, f"Error on line {line}" if line else headline

@@ -1,6 +1,13 @@
 /* The exercise editor: CodeMirror 6 with Python support. */
 
-import { defaultKeymap, history, historyKeymap, indentWithTab } from "@codemirror/commands";
+import {
+  defaultKeymap,
+  isolateHistory,
+  history,
+  historyField,
+  historyKeymap,
+  indentWithTab,
+} from "@codemirror/commands";
 import { pythonLanguage } from "@codemirror/lang-python";
 import {
   bracketMatching,
@@ -10,8 +17,8 @@ import {
   LanguageSupport,
   syntaxHighlighting,
 } from "@codemirror/language";
-import { presentableDiff } from "@codemirror/merge";
-import { EditorState, StateEffect, StateField } from "@codemirror/state";
+import { type Change, diff, presentableDiff } from "@codemirror/merge";
+import { EditorState, type Range, StateEffect, StateField, Transaction } from "@codemirror/state";
 import {
   Decoration,
   drawSelection,
@@ -22,6 +29,29 @@ import {
   WidgetType,
 } from "@codemirror/view";
 import { tags } from "@lezer/highlight";
+import { clamp } from "#widgets/shared/values.ts";
+import { normalizeSpaces } from "./spaces.ts";
+
+export interface EditorOptions {
+  /** Names the undo history, which a later editor with the same key continues. */
+  key: string;
+  text: string;
+  /** Text that differs from this is highlighted. */
+  original?: string;
+  /** ARIA attributes for the text box. */
+  attributes: Record<string, string>;
+  onChange(text: string): void;
+  onSubmit(): void;
+}
+
+export interface TracedLine {
+  line: number;
+  values: HTMLElement | null;
+  /** Whether this line decided what the step did. */
+  isKey: boolean;
+}
+
+export type Editor = ReturnType<typeof createEditor>;
 
 const colors = HighlightStyle.define([
   { tag: tags.keyword, color: "var(--code-keyword)" },
@@ -31,7 +61,8 @@ const colors = HighlightStyle.define([
 ]);
 
 class ElementWidget extends WidgetType {
-  constructor(element) {
+  element: HTMLElement;
+  constructor(element: HTMLElement) {
     super();
     this.element = element;
   }
@@ -40,9 +71,9 @@ class ElementWidget extends WidgetType {
   }
 }
 
-/* Define decorations that an effect replaces and an edit clears. */
+/** Define decorations that an effect replaces and an edit clears. */
 function defineMarks() {
-  const effect = StateEffect.define();
+  const effect = StateEffect.define<Range<Decoration>[]>();
   const field = StateField.define({
     create: () => Decoration.none,
     update(marks, { docChanged, effects }) {
@@ -56,26 +87,21 @@ function defineMarks() {
 const errorMarks = defineMarks();
 const traceMarks = defineMarks();
 
-/* Return the ranges of `doc` that differ from `original`. A deletion is an empty range. */
-const findChanges = (original, doc) =>
-  presentableDiff(original, doc.toString(), { scanLimit: 500 }).map(({ fromB, toB }) => [
-    fromB,
-    toB,
-  ]);
+const DIFF_OPTIONS = { scanLimit: 500 };
 
-function markChanges(original) {
+function markChanges(original: string) {
   const changed = Decoration.mark({ class: "cl-changed" });
-  const markRange = ([from, to]) => {
+  const markRange = ({ fromB: from, toB: to }: Change) => {
     if (from < to) return changed.range(from, to);
     const gap = Object.assign(document.createElement("span"), { className: "cl-changed" });
     return Decoration.widget({ widget: new ElementWidget(gap), side: 1 }).range(from);
   };
   return EditorView.decorations.compute(["doc"], ({ doc }) =>
-    Decoration.set(findChanges(original, doc).map(markRange), true),
+    Decoration.set(presentableDiff(original, doc.toString(), DIFF_OPTIONS).map(markRange), true),
   );
 }
 
-/* Expose each line's indentation to CSS, which narrows it on a phone and aligns wrapped lines. */
+/** Expose each line's indentation to CSS, which narrows it on a phone and aligns wrapped lines. */
 const indentation = EditorView.decorations.compute(["doc"], ({ doc }) => {
   const marks = Array.from({ length: doc.lines }, (_, i) => {
     const { from, text } = doc.line(i + 1);
@@ -86,68 +112,77 @@ const indentation = EditorView.decorations.compute(["doc"], ({ doc }) => {
   return Decoration.set(marks.flat(), true);
 });
 
-/* Create an editor. `label` is its accessible name and `hint` is the ID of its help text. */
-export function createEditor(parent, { label, hint, original, onchange, onsubmit }) {
+const BASE_EXTENSIONS = [
+  lineNumbers(),
+  highlightSpecialChars({ addSpecialChars: /[^\S\t\n ]/ }),
+  EditorView.clipboardInputFilter.of(normalizeSpaces), // for pasted and dropped text
+  history(),
+  drawSelection(),
+  indentOnInput(),
+  bracketMatching(),
+  indentUnit.of("    "),
+  EditorState.tabSize.of(4),
+  EditorView.lineWrapping,
+  indentation,
+  new LanguageSupport(pythonLanguage),
+  syntaxHighlighting(colors),
+  errorMarks.field,
+  traceMarks.field,
+  keymap.of([...defaultKeymap, ...historyKeymap, indentWithTab]),
+];
+
+/** The text, selection and undo history of each editor that has been closed, by key. */
+const closedStates = new Map<string, unknown>();
+const KEPT_FIELDS = { history: historyField };
+
+function createState({ key, text, original, attributes, onChange, onSubmit }: EditorOptions) {
   const extensions = [
-    lineNumbers(),
-    highlightSpecialChars(),
-    history(),
-    drawSelection(),
-    indentOnInput(),
-    bracketMatching(),
-    indentUnit.of("    "),
-    EditorState.tabSize.of(4),
-    EditorView.lineWrapping,
-    indentation,
-    new LanguageSupport(pythonLanguage),
-    syntaxHighlighting(colors),
-    errorMarks.field,
-    traceMarks.field,
+    keymap.of([{ key: "Mod-Enter", run: () => (onSubmit(), true) }]),
+    BASE_EXTENSIONS,
     original ? markChanges(original) : [],
-    keymap.of([
-      { key: "Mod-Enter", run: () => (onsubmit(), true) },
-      ...defaultKeymap,
-      ...historyKeymap,
-      indentWithTab,
-    ]),
-    EditorView.contentAttributes.of({
-      "aria-label": label,
-      "aria-describedby": hint,
-      tabindex: "0",
-    }),
-    EditorView.updateListener.of((update) => {
-      if (update.docChanged) onchange();
+    EditorView.contentAttributes.of({ ...attributes, tabindex: "0" }),
+    EditorView.updateListener.of(({ docChanged, state }) => {
+      if (docChanged) onChange(state.doc.toString());
     }),
   ];
-  const view = new EditorView({ parent });
-  const getLine = (number) =>
-    view.state.doc.line(Math.min(Math.max(number, 1), view.state.doc.lines));
+  return closedStates.has(key)
+    ? EditorState.fromJSON(closedStates.get(key), { extensions }, KEPT_FIELDS)
+    : EditorState.create({ doc: text, extensions });
+}
 
-  /* Scroll to a position that is out of view. Unlike scrollIntoView, this never moves the page. */
-  function reveal(position) {
-    view.requestMeasure({
-      key: reveal,
-      read: () => view.lineBlockAt(Math.min(position, view.state.doc.length)).top,
-      write(top) {
-        const { scrollTop, clientHeight } = view.scrollDOM;
-        const isInView = top >= scrollTop && top < scrollTop + 0.8 * clientHeight;
-        if (!isInView) view.scrollDOM.scrollTop = top - clientHeight / 2;
-      },
-    });
+/** Scroll to a position that is out of view. Unlike scrollIntoView, this never moves the page. */
+function reveal(view: EditorView, position: number) {
+  view.requestMeasure({
+    key: reveal,
+    read: () => view.lineBlockAt(Math.min(position, view.state.doc.length)).top,
+    write(top) {
+      const { scrollTop, clientHeight } = view.scrollDOM;
+      const isInView = top >= scrollTop && top < scrollTop + 0.8 * clientHeight;
+      if (!isInView) view.scrollDOM.scrollTop = top - clientHeight / 2;
+    },
+  });
+}
+
+export function createEditor(parent: HTMLElement, options: EditorOptions) {
+  const { key, text, original = text } = options;
+  const view = new EditorView({ parent, state: createState(options) });
+  const getLine = (number: number) => view.state.doc.line(clamp(number, 1, view.state.doc.lines));
+
+  /** Replace the text as an edit of its own. */
+  function setText(next: string, isUndoable = true) {
+    const changes = diff(view.state.doc.toString(), next, DIFF_OPTIONS).map(
+      ({ fromA, toA, fromB, toB }) => ({ from: fromA, to: toA, insert: next.slice(fromB, toB) }),
+    );
+    const annotations = [isolateHistory.of("full"), Transaction.addToHistory.of(isUndoable)];
+    if (changes.length) view.dispatch({ changes, annotations });
   }
+  setText(text); // The draft may have changed since its last editor was closed.
+  reveal(view, presentableDiff(original, text, DIFF_OPTIONS)[0]?.fromB ?? 0);
+
   return {
-    get text() {
-      return view.state.doc.toString();
-    },
-    set text(value) {
-      view.dispatch({ changes: { from: 0, to: view.state.doc.length, insert: value } });
-    },
-    load(doc) {
-      const [[anchor] = [0]] = original ? findChanges(original, doc) : [];
-      view.setState(EditorState.create({ doc, extensions }));
-      reveal(anchor);
-    },
-    mark(line, message) {
+    setText,
+    /** Show an error at a line until the next edit. Without a line, clear it. */
+    mark(line?: number | null, message?: string) {
       if (!line) return view.dispatch({ effects: errorMarks.effect.of([]) });
       const { from, to } = getLine(line);
       const element = document.createElement("div");
@@ -158,7 +193,8 @@ export function createEditor(parent, { label, hint, original, onchange, onsubmit
       ];
       view.dispatch({ effects: [errorMarks.effect.of(marks), EditorView.scrollIntoView(from)] });
     },
-    trace(lines) {
+    /** Highlight the lines that ran, until the next edit. */
+    trace(lines: TracedLine[]) {
       const marks = lines.flatMap(({ line, values }) => {
         const { from, to } = getLine(line);
         const ran = Decoration.line({ class: "cl-ran" }).range(from);
@@ -166,9 +202,12 @@ export function createEditor(parent, { label, hint, original, onchange, onsubmit
         return note ? [ran, note.range(to)] : [ran];
       });
       view.dispatch({ effects: traceMarks.effect.of(marks) });
-      const key = lines.find(({ isKey }) => isKey) ?? lines[0];
-      if (key && !view.state.field(errorMarks.field).size) reveal(getLine(key.line).from);
+      const main = lines.find(({ isKey }) => isKey) ?? lines[0];
+      if (main && !view.state.field(errorMarks.field).size) reveal(view, getLine(main.line).from);
     },
-    destroy: () => view.destroy(),
+    destroy() {
+      closedStates.set(key, view.state.toJSON(KEPT_FIELDS));
+      view.destroy();
+    },
   };
 }

@@ -26,6 +26,7 @@ from consensus_lab.model.errors import ProtocolError
 from consensus_lab.model.properties import Agreement, Property, require_properties
 from consensus_lab.model.run import Run
 from consensus_lab.model.support.class_source import register_source
+from consensus_lab.model.support.output import CapturedOutput
 from consensus_lab.model.support.validation import is_protocol
 from consensus_lab.viz._types import JsonObject
 from consensus_lab.viz.scene.scene import build_scene
@@ -34,10 +35,10 @@ from consensus_lab.widgets.stage.findings import build_entry, explain_run
 
 PLAYGROUND = "playground"  # exercise ID for checking any protocol in a system that the reader configures
 MAX_SECONDS = 30  # the page times out after a minute
+MAX_OUTPUT = 2_000  # characters
 
 _paused_checks: dict[str, Check] = {}  # at most one entry, because a paused search can hold a lot of memory
 _checks_in_progress: dict[str, Check] = {}  # paused between two requirements, while other editors take a turn
-_load_cached = lru_cache(maxsize=2)(load_submission)
 
 
 class Task(NamedTuple):
@@ -49,6 +50,13 @@ class Task(NamedTuple):
     needs_starter: bool = False  # even if the reader's code uses none of its names
 
 
+class Submission(NamedTuple):
+    """The globals that the reader's code defined, and what it printed meanwhile."""
+
+    namespace: dict[str, Any]
+    output: str
+
+
 @handler("check")
 def handle_check(request: JsonObject, _context: Context) -> JsonObject:
     """Grade a submission, or report the error that it raised.
@@ -56,6 +64,8 @@ def handle_check(request: JsonObject, _context: Context) -> JsonObject:
     "seconds" sets a time budget, "resume" continues the previous check, and "fuzz_only" restricts it to fuzzing.
     With "stepwise", an exercise replies with its progress after each requirement, and waits to be resumed.
     Without these options the result is deterministic. For a listing, "original" is the code that the book prints.
+
+    The result has an "output" if the code printed as it loaded. What a handler prints is in its step's caption.
     """
     name, code, seconds = request.get("exercise"), _read_code(request), _read_seconds(request)
     if not isinstance(name, str) or name not in (PLAYGROUND, *CATALOG, *LISTINGS):
@@ -65,9 +75,10 @@ def handle_check(request: JsonObject, _context: Context) -> JsonObject:
     paused = _checks_in_progress.pop(key, None) or _paused_checks.get(key)
     check = paused if request.get("resume") is True else None
     _paused_checks.clear()
+    output = ""
     try:
         with InterpreterSnapshot():
-            load_namespace(code, name)  # the traces need its source, even if other code was checked in between
+            output = _load(code, name).output  # the traces need its source, even if other code was checked in between
             check = check or _find_task(name).start_check(name, request)
             outcome = check(seconds, request.get("fuzz_only") is True)
             if outcome.progress:
@@ -75,13 +86,14 @@ def handle_check(request: JsonObject, _context: Context) -> JsonObject:
                 return {"progress": outcome.progress}
             if outcome.can_resume:
                 _paused_checks[key] = check
-            return {"check": _encode_outcome(outcome)}
+            result = _encode_outcome(outcome)
     except SubmissionError as error:
-        return {"check": _encode_error(error)}
+        result, output = _encode_error(error), output or error.output
     except KeyboardInterrupt:  # the user interrupted the kernel
         raise ProtocolError("the check was interrupted") from None
     except BaseException as error:  # user code can raise anything, including SystemExit
-        return {"check": _encode_error(to_submission_error(error, code or ""))}
+        result = _encode_error(to_submission_error(error, code or ""))
+    return {"check": result | {"output": output} if output else result}
 
 
 @handler("with")
@@ -102,11 +114,30 @@ def handle_with(request: JsonObject, _context: Context) -> JsonObject:
 
 def load_namespace(code: str | None, name: object) -> dict[str, Any]:
     """Execute `code` on top of the starter code of the named exercise or listing, and return its globals."""
+    return _load(code, name).namespace
+
+
+def _load(code: str | None, name: object) -> Submission:
     task = _find_task(name)
-    namespace = _load_cached(code, task.starter, task.needs_starter)
+    submission = _load_cached(code, task.starter, task.needs_starter)
     register_source(task.starter, STARTER_FILE)  # another submission may have been loaded since
     register_source(code or "", SUBMISSION_FILE)
-    return namespace
+    return submission
+
+
+@lru_cache(maxsize=2)
+def _load_cached(code: str | None, starter: str, needs_starter: bool) -> Submission:
+    with CapturedOutput() as printed:
+        try:
+            return Submission(load_submission(code, starter, needs_starter), _join_output(printed))
+        except SubmissionError as error:
+            error.output = _join_output(printed)
+            raise
+
+
+def _join_output(printed: list[str]) -> str:
+    text = "".join(map(str, printed))
+    return text if len(text) <= MAX_OUTPUT else f"{text[:MAX_OUTPUT]}\n… ({len(text):,} characters in all)"
 
 
 def _find_task(name: object) -> Task:

@@ -1,0 +1,123 @@
+/*
+ * The reader's drafts, in localStorage. Each exercise, template and suggested edit has its own, so
+ * looking at one never changes another.
+ */
+
+import { computed, signal } from "@preact/signals";
+import { useLayoutEffect } from "preact/hooks";
+import { createStore } from "#widgets/shared/store.ts";
+import { useEvent } from "#widgets/ui/hooks.ts";
+import type { Template } from "./payload.ts";
+
+/** In a notebook, each widget has its own copy of this module, so they stay in sync as tabs do. */
+const SAVE_EVENT = "consensus-lab-draft";
+
+interface Saved {
+  /** Null if the reader hasn't changed the code. */
+  text: string | null;
+  property: string;
+  /** Earlier versions, oldest first. */
+  backups: string[];
+}
+
+const sanitize = ({ text, property, backups }: Record<string, unknown>): Saved => ({
+  text: typeof text === "string" ? text : null,
+  property: typeof property === "string" ? property : "",
+  backups: Array.isArray(backups) ? backups.filter((code) => typeof code === "string") : [],
+});
+
+const isSame = (a: Saved, b: Saved) => JSON.stringify(a) === JSON.stringify(b);
+
+/** Add the code of `other`, which is about to be replaced, to the backups of `saved`. */
+function backUp(saved: Saved, other: Saved): Saved {
+  const backups = [...saved.backups, ...other.backups, other.text ?? ""].filter(Boolean);
+  return { ...saved, backups: [...new Set(backups)] };
+}
+
+/** One storage key, which other tabs may write too. */
+function createSlot(key: string) {
+  const store = createStore("localStorage", key, sanitize);
+  let stored = store.read();
+  const current = signal(stored);
+  const isSaved = signal(true);
+
+  /** Return what is stored, if another tab has changed it. */
+  function readChange() {
+    const previous = stored;
+    stored = store.read();
+    return isSame(stored, previous) ? null : stored;
+  }
+  /** Save some changes, and back up whatever another tab has stored since the last `sync`. */
+  function save(changes: Partial<Saved>) {
+    const [own, other] = [{ ...current.peek(), ...changes }, readChange()];
+    current.value = other ? backUp(own, other) : own;
+    store.write(current.peek());
+    stored = store.read();
+    isSaved.value = isSame(stored, current.peek());
+    dispatchEvent(new Event(SAVE_EVENT));
+  }
+  /** Adopt another tab's changes. */
+  function sync() {
+    const other = readChange();
+    if (!other) return;
+    // The other tab started from our text, unless we never saved it or storage was cleared.
+    const isLost = !isSaved.peek() || other.text === null;
+    current.value = isLost ? backUp(other, current.peek()) : other;
+  }
+  return { key, current, isSaved, save, sync };
+}
+
+/** Slots last as long as the page, so a draft that can't be saved outlives its editor. */
+const slots = new Map<string, ReturnType<typeof createSlot>>();
+
+function openSlot(name: string, template: string) {
+  const key = `exercise ${name} ${template}`.trim();
+  if (!slots.has(key)) slots.set(key, createSlot(key));
+  return slots.get(key)!;
+}
+
+const syncDrafts = () => slots.forEach((slot) => slot.sync());
+
+/** Keep the drafts up to date with other tabs and widgets. */
+export function useDraftSync() {
+  useLayoutEffect(syncDrafts, []);
+  useEvent(window, "storage", syncDrafts);
+  useEvent(window, SAVE_EVENT, syncDrafts);
+  useEvent(window, "pageshow", syncDrafts); // A page in the back/forward cache misses events.
+}
+
+/** Return whether the reader has changed a template. A component that calls this stays up to date. */
+export const isEdited = (name: string, template: string) =>
+  openSlot(name, template).current.value.text !== null;
+
+export type Draft = ReturnType<typeof openDraft>;
+
+/** Open a template's draft. It starts from the first exercise in `follows` that has been edited. */
+export function openDraft(name: string, template: Template, follows: string[] = []) {
+  const { key, current, isSaved, save } = openSlot(name, template.name);
+  const earlier = follows.map((step) => openSlot(step, "").current);
+  const starter = computed(
+    () => earlier.find(({ value }) => value.text !== null)?.value.text ?? template.code,
+  );
+  const text = computed(() => current.value.text ?? starter.value);
+  const listOthers = () => current.value.backups.filter((code) => code !== text.value);
+  const toSaved = (code: string) => (code === starter.value ? null : code);
+  return {
+    key,
+    starter,
+    text,
+    property: computed(() => current.value.property),
+    isSaved,
+    canReset: computed(() => text.value !== starter.value),
+    canRestore: computed(() => listOthers().length > 0),
+    edit: (code: string) => code !== text.value && save({ text: toSaved(code) }),
+    setProperty: (property: string) => save({ property }),
+    reset: () => save(backUp({ ...current.value, text: null }, current.value)),
+    /** Bring back the newest backup. The current code goes last in line to be restored. */
+    restore() {
+      const [others, own] = [listOthers(), current.value.text];
+      const newest = others.pop() ?? text.value;
+      save({ text: toSaved(newest), backups: own === null ? others : [own, ...others] });
+    },
+  };
+}

@@ -1,0 +1,66 @@
+/* What Python sends to the editor: its payload, and the result of a check. */
+
+import type { FigurePayload } from "#widgets/figure/payload.ts";
+import type { StagePayload } from "#widgets/player/session.ts";
+
+export interface ExercisePayload {
+  name: string;
+  title: string;
+  task: string;
+  /** The starter code comes first. */
+  templates: Template[];
+  /** For a listing, its printed code. */
+  original?: string;
+  /** What is checked, in a few words and in full. */
+  scope?: string;
+  bounds?: string[];
+  /** The earlier steps whose code this one starts from, latest first. */
+  follows?: string[];
+  solution?: string;
+  /** For the playground, the options of the system and an example of a custom property. */
+  budgets?: Budget[];
+  example?: string;
+}
+
+/** Code that a reader can start from. */
+export interface Template {
+  /** Identifies its draft. Empty for the starter code. */
+  name: string;
+  title?: string;
+  about?: string;
+  code: string;
+  /** Values for the form. */
+  system?: Record<string, unknown>;
+  /** The recorded result of checking `code`. */
+  result?: CheckResult;
+}
+
+export interface Budget {
+  name: string;
+  label: string;
+  choices: unknown[];
+  labels: string[];
+  default: unknown;
+}
+
+export type Status = "holds" | "violated" | "inconclusive";
+
+export interface CheckResult {
+  kind: "passed" | "violated" | "unreachable" | "inconclusive" | "error";
+  headline: string;
+  why: string;
+  line?: number | null;
+  lines?: [Status, string][];
+  can_resume?: boolean;
+  stage?: CheckRuns | null;
+  hint?: string;
+  /** How an edited listing compares with the printed one. */
+  comparison?: string;
+  /** What the code printed as it loaded. */
+  output?: string;
+}
+
+export interface CheckRuns extends Pick<FigurePayload, "fields" | "roles"> {
+  /** `step` is where things went wrong. */
+  entries: (StagePayload["entries"][number] & { step?: number })[];
+}

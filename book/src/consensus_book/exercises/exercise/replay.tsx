@@ -1,0 +1,161 @@
+/* Plays a checked run, and reports each step's lines and values for the editor to show. */
+
+import { type ComponentChildren, type RefObject, render } from "preact";
+import { useEffect, useMemo, useState } from "preact/hooks";
+import { Figure } from "#widgets/figure/figure.tsx";
+import { createFigurePayload, stopAtEveryStep } from "#widgets/figure/payload.ts";
+import type { Run } from "#widgets/scene/run.ts";
+import type { Chips as ChipList, CodeRow, Scene } from "#widgets/scene/types.ts";
+import { isMotionAllowed } from "#widgets/shared/values.ts";
+import { Chips } from "#widgets/ui/chips.tsx";
+import type { Handle } from "#widgets/ui/mount.tsx";
+import { type SendRequest, ServicesContext, useServices } from "#widgets/ui/services.ts";
+import type { TracedLine } from "./codemirror.ts";
+import type { CheckRuns, ExercisePayload } from "./payload.ts";
+
+const MAX_STOPS = 60; // Longer runs stop only at major events.
+const DIALOG_HEIGHT = 550; // pixels, for a listing
+
+/**
+ * Return the indexes of the rows of a run's source that are lines of `code`. The others belong to
+ * parent classes, whose listings are separated by rows without a number.
+ */
+function findOwnRows(rows: CodeRow[], code: string) {
+  const lines = code.split("\n");
+  const listings: number[][] = [[]];
+  rows.forEach(([number], row) => (number ? listings.at(-1)!.push(row) : listings.push([])));
+  const isOwn = (row: number) => lines[rows[row][0]! - 1]?.trim() === rows[row][1].trim();
+  return new Set(listings.filter((listing) => listing.every(isOwn)).flat());
+}
+
+function renderValues(run: Run, chips: ChipList) {
+  const element = document.createElement("span");
+  render(<Chips run={run} chips={chips} />, element);
+  return element;
+}
+
+/** Return the lines of `code` that ran in step k. */
+function listTracedLines(run: Run, k: number, code: string): TracedLine[] {
+  const { code: rows = [] } = run;
+  const { lines = [], line: key } = run.steps[k - 1] ?? {};
+  const own = findOwnRows(rows, code);
+  return lines
+    .filter(([row]) => own.has(row))
+    .map(([row, note]) => ({
+      line: rows[row][0]!,
+      values: note?.length ? renderValues(run, note) : null,
+      isKey: row === key,
+    }));
+}
+
+/** Return a scene in which each step that ran an edited line is about that line. */
+function emphasizeEdits(scene: Scene, own: Set<number>, original: string): Scene {
+  const printed = new Set(original.split("\n").map((line) => line.trim()));
+  const isEdited = (row: number) => own.has(row) && !printed.has(scene.code![row][1].trim());
+  const steps = scene.steps.map((step) => ({
+    ...step,
+    line: step.lines?.find(([row]) => isEdited(row))?.[0] ?? step.line,
+  }));
+  return { ...scene, steps };
+}
+
+function createPayload({ exercise, runs, code, isBesideCode }: ReplayProps, index: number) {
+  const { step = 0, ...entry } = runs.entries[index];
+  const [[first, ...branches]] = entry.seeds;
+  const own = findOwnRows(first.code ?? [], code);
+  const scene = emphasizeEdits(first, own, exercise.original ?? code);
+  const isAllInEditor = scene.steps.every(({ lines = [] }) => lines.every(([row]) => own.has(row)));
+  const moments = scene.steps.length <= MAX_STOPS ? stopAtEveryStep(scene) : undefined;
+  if (moments && step) moments[0][0][step].text = scene.steps[step - 1].caption; // to rest there longer
+  return createFigurePayload(entry.id, scene, {
+    entries: [{ ...entry, seeds: [[scene, ...branches]] }],
+    fields: runs.fields,
+    roles: runs.roles,
+    moments,
+    code: !(isBesideCode && isAllInEditor),
+    autoplay: false,
+    ...(exercise.original && { height: DIALOG_HEIGHT }),
+  });
+}
+
+export interface ReplayProps {
+  exercise: ExercisePayload;
+  runs: CheckRuns;
+  /** The code that was checked. */
+  code: string;
+  /** Whether the editor is in view, and so can replace the figure's code strip. */
+  isBesideCode: boolean;
+  /** Whether to name a run even if it is the only one. */
+  isTitled: boolean;
+  figure: RefObject<Handle | null>;
+  onTrace(lines: TracedLine[]): void;
+}
+
+/** A figure of one of a result's runs, which plays from the step where things went wrong. */
+export function Replay(props: ReplayProps) {
+  const { exercise, runs, code, isBesideCode, isTitled, figure, onTrace } = props;
+  const [index, setIndex] = useState(0);
+  const [position, setPosition] = useState("");
+  const { step = 0 } = runs.entries[index];
+  const payload = useMemo(() => createPayload(props, index), [index, isBesideCode]);
+
+  const { request, load } = useServices();
+  const services = useMemo(() => {
+    const requestWithCode: SendRequest = (inner, options) =>
+      request!({ type: "with", exercise: exercise.name, code, request: inner }, options);
+    return { request: request && requestWithCode, load };
+  }, []);
+
+  useEffect(() => {
+    const isAnimated = isMotionAllowed();
+    figure.current?.goTo(isAnimated ? Math.max(step - 1, 0) : step); // Let the message arrive.
+    if (isAnimated) figure.current?.play();
+    return () => onTrace([]);
+  }, [payload]);
+
+  function onStep(k: number, run: Run) {
+    setPosition(`${k} of ${run.steps.length}`);
+    onTrace(listTracedLines(run, k, code));
+  }
+  return (
+    <div class="cl-scene">
+      <div class="cl-runs">
+        {(isTitled || runs.entries.length > 1) && (
+          <select
+            aria-label="Run"
+            onChange={(event) => setIndex(event.currentTarget.selectedIndex)}
+          >
+            {runs.entries.map(({ title }) => (
+              <option>{title}</option>
+            ))}
+          </select>
+        )}
+        {step > 0 && (
+          <StepButton figure={figure} step={step}>
+            Where it went wrong: step {step}
+          </StepButton>
+        )}
+        <span class="cl-position">{position}</span>
+      </div>
+      <ServicesContext.Provider value={services}>
+        <div class="cl-stage">
+          <Figure key={index} payload={payload} handle={figure} onStep={onStep} />
+        </div>
+      </ServicesContext.Provider>
+    </div>
+  );
+}
+
+type StepButtonProps = Pick<ReplayProps, "figure"> & { step: number; children: ComponentChildren };
+
+export function StepButton({ figure, step, children }: StepButtonProps) {
+  function show() {
+    figure.current?.pause();
+    figure.current?.goTo(step);
+  }
+  return (
+    <button type="button" class="cl-step" onClick={show}>
+      {children}
+    </button>
+  );
+}

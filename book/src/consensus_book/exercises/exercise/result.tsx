@@ -1,0 +1,113 @@
+/* The result of a check: the verdict, what the code printed, a run, and each requirement's status. */
+
+import { useEffect, useRef } from "preact/hooks";
+import { Icon } from "#widgets/ui/icons.tsx";
+import type { Check, Checked } from "./check.ts";
+import type { CheckResult, Status } from "./payload.ts";
+import { Replay, type ReplayProps, StepButton } from "./replay.tsx";
+
+const ICONS = { holds: "check", violated: "cross", inconclusive: "question" } as const;
+const FUZZ_TOOLTIP = "Try thousands of random schedules, biased toward common bugs";
+
+const getStatus = ({ kind }: CheckResult): Status =>
+  kind === "passed" ? "holds" : kind === "inconclusive" ? kind : "violated";
+
+interface Props extends Pick<ReplayProps, "exercise" | "isBesideCode" | "figure" | "onTrace"> {
+  check: Check;
+  checked: Checked;
+  isStale: boolean;
+}
+
+export function Result({ check, checked: { result, code }, isStale, ...replay }: Props) {
+  const { headline, comparison, why, output, hint, stage, lines = [] } = result;
+  const status = getStatus(result);
+  const isPlayground = !!replay.exercise.budgets; // It shows no title.
+  const element = useRef<HTMLDivElement>(null);
+
+  useEffect(() => {
+    const isWaiting = element.current!.closest(".cl-task")!.matches(":focus-within");
+    if (isWaiting && !isStale && !result.line)
+      element.current!.scrollIntoView({ block: "nearest" });
+  }, []);
+
+  /** Turn each "step 7" in a text into a button that shows that step. */
+  const linkSteps = (text: string) =>
+    text.split(/\b(step \d+)/).map((part, index) => {
+      if (index % 2 === 0 || !stage) return part;
+      return (
+        <StepButton figure={replay.figure} step={Number(part.slice(5))}>
+          {part}
+        </StepButton>
+      );
+    });
+
+  return (
+    <div
+      ref={element}
+      class="cl-result"
+      data-kind={status}
+      role="region"
+      aria-label="Check result"
+      tabindex={-1}
+    >
+      <header>
+        <h4 aria-level={isPlayground ? 2 : undefined}>
+          <Icon name={ICONS[status]} />
+          {headline}
+        </h4>
+      </header>
+      {comparison && <p class="cl-comparison">{comparison}</p>}
+      <p class="cl-why">{linkSteps(why)}</p>
+      {output && (
+        <figure class="cl-output">
+          <figcaption>Your code printed:</figcaption>
+          <pre tabindex={0}>{output}</pre>
+        </figure>
+      )}
+      {hint && (
+        <details class="cl-disclosure">
+          <summary>
+            <Icon name="right" />
+            Hint
+          </summary>
+          <p>{linkSteps(hint)}</p>
+        </details>
+      )}
+      {result.can_resume && <ResumeButtons check={check} canFuzz={isPlayground} />}
+      {isStale && <p class="cl-stale">Your code has changed since this check.</p>}
+      {stage && <Replay {...replay} runs={stage} code={code} isTitled={status !== "violated"} />}
+      {lines.length > 0 && (
+        <ul class="cl-lines">
+          {lines.map(([status, text]) => (
+            <li class={status}>
+              <Icon name={ICONS[status]} />
+              <span>{text}</span>
+            </li>
+          ))}
+        </ul>
+      )}
+    </div>
+  );
+}
+
+function ResumeButtons({ check, canFuzz }: { check: Check; canFuzz: boolean }) {
+  const getProps = (mode: "resume" | "fuzz") => ({
+    class: "cl-resume",
+    "aria-busy": check.isPending(mode),
+    onClick: () => check.start(mode),
+  });
+  return (
+    <div class="cl-result-actions">
+      <button type="button" {...getProps("resume")}>
+        <Icon name="play" />
+        Search further
+      </button>
+      {canFuzz && (
+        <button type="button" title={FUZZ_TOOLTIP} {...getProps("fuzz")}>
+          <Icon name="seed" />
+          Fuzz
+        </button>
+      )}
+    </div>
+  );
+}
