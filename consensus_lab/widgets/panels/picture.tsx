@@ -66,7 +66,11 @@ export function Picture(props: Props) {
     if (root.firstChild !== view.el) root.replaceChildren(view.el);
     view.draw(frame);
     if (!focused || findFocused(root)) return;
-    (findGlyph(root, focused) ?? root.closest<HTMLElement>("[tabindex]"))?.focus(NO_SCROLL);
+    // The focused part was moved or redrawn. A message that has ended passes focus to its receiver.
+    const receiver = run.messages[focused.msg ?? -1]?.to;
+    const glyphs = [findGlyph(root, focused), findGlyph(root, { node: receiver })];
+    const successor = glyphs.find((glyph) => glyph?.hasAttribute("tabindex"));
+    (successor ?? root.closest<HTMLElement>("[tabindex]"))?.focus(NO_SCROLL);
   });
 
   function handlePress(event: PointerEvent) {

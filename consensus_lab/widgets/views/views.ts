@@ -20,18 +20,5 @@ export function createView(run: Run, settings: Settings): View {
   const View = VIEWS[name === "cards" && run.n > MAX_CARDS ? "ring" : name];
   const view = new View({ ...settings, run });
   view.el.classList.toggle("detailed", isDetailed);
-  return { el: view.el, draw: (frame) => keepFocus(view.el, run, () => view.draw(frame)) };
-}
-
-/** If an update moves or replaces the focused message, focus it again, or its receiver if it's gone. */
-function keepFocus(el: Element, run: Run, update: () => void) {
-  const root = el.getRootNode() as Partial<DocumentOrShadowRoot>;
-  const focused = root.activeElement;
-  const id = focused && el.contains(focused) && focused.getAttribute("data-m");
-  update();
-  if (!id || root.activeElement === focused) return;
-  const successor =
-    el.querySelector<SVGElement>(`[data-m="${id}"][tabindex]`) ??
-    el.querySelector<SVGElement>(`[data-node="${run.messages[Number(id)].to}"]`);
-  successor?.focus({ preventScroll: true });
+  return view;
 }
