@@ -51,18 +51,20 @@ MAX_CONTROLS = 6
 PAGE_HEADER = 48  # pixels
 every_screen = pytest.mark.parametrize(("width", "height", "limit"), [(1280, 800, 560), (390, 844, 844 - PAGE_HEADER)])
 
-MEASURE_MOMENTS = """figure => {
-    const slider = figure.querySelector(".cl-track input");
-    return [...figure.querySelectorAll(".cl-stops i")].map((_, i) => {
+MEASURE_MOMENTS = """async figure => {
+    const slider = figure.querySelector(".cl-track input"), moments = [];
+    for (let i = 0; i <= slider.max; i++) {
         slider.value = i;
         slider.dispatchEvent(new Event("input"));
+        await new Promise(resolve => setTimeout(resolve));
         const controls = [...figure.querySelectorAll("button, input, select, a, [role=slider]")];
-        return {
+        moments.push({
             height: figure.offsetHeight,
             overflow: figure.scrollWidth - figure.clientWidth,
             controls: controls.filter(control => control.checkVisibility()).length,
-        };
-    });
+        });
+    }
+    return moments;
 }"""
 
 

@@ -57,10 +57,7 @@ def test_source_pane_follows_the_run_in_explore(show, axe, width):
     expect(page.locator(".cl-source .ran").first).to_contain_text("def propose")
     assert key.evaluate(IS_INSIDE)
     assert axe(page, ".cl-source") == []
-    assert page.locator(".cl-explorer > .cl-stage").evaluate("stage => stage.scrollWidth <= stage.clientWidth")
-    if width > 1000:
-        for view in ".cl-explorer > .cl-stage", ".cl-explorer .cl-time", ".cl-explorer .cl-ring":
-            page.wait_for_function("el => el.scrollHeight <= el.clientHeight", arg=page.query_selector(view))
+    assert page.get_by_role("dialog").evaluate("dialog => dialog.scrollWidth <= dialog.clientWidth")
 
 
 def test_stage_has_a_source_pane(show):

@@ -1,11 +1,13 @@
-"""Tests for the counterexample overlay."""
+"""Tests for the explanation of a counterexample in Explore."""
 
 import pytest
+from playwright.sync_api import expect
 
 from consensus_book.voting import FirstHeard
 from consensus_lab import System, simulate, verdict
 from consensus_lab.protocols import MajorityVote
 from consensus_lab.widgets import Stage
+from tests.e2e.sharing import expect_branch, expect_step, go_to, open_tab, press
 from tests.widgets.handlers.test_findings import Relay
 
 
@@ -23,28 +25,32 @@ def show_verdict(show):
 
 def test_cycle_repeats_and_counts_rounds(show_verdict):
     page = show_verdict(verdict(Relay, crashes=0))
-    line = page.locator(".cl-counterexample")
-    page.locator(".cl-speed input").fill("3")
-    line.get_by_role("button", name="Replay the cycle").click()
-    page.wait_for_function("document.querySelector('.cl-counterexample b').textContent === 'Round 3.'")
-    assert page.evaluate("widget.playing")
-    page.evaluate("widget.pause(); widget.goTo(0, 0)")
-    assert line.inner_text().startswith("Before the cycle. Every message of this round was delivered")
-    page.locator(".spanhit").click()
-    page.wait_for_function("widget.playing && widget.step >= 1")
+    page.get_by_label("Speed").select_option("3")
+    press(page, "Replay the cycle")
+    page.wait_for_function("parseInt(document.querySelector('.cl-counterexample b').textContent.slice(6)) >= 3")
+    press(page, "Pause")
+    go_to(page, 0)
+    expect(page.locator(".cl-counterexample")).to_contain_text("Before the cycle. Every message of this round was")
+    open_tab(page, "Diagram")
+    expect(page.locator(".cl-time")).to_contain_text("repeats forever")
+
+
+def play_correct_run(page):
+    press(page, "Show the closest correct run")
+    expect_branch(page, 2)
+    page.get_by_label("Timeline").press("End")
+    page.get_by_role("button", name="Replay").wait_for()
+    assert page.locator(".cl-chip.violated, .cl-counterexample").count() == 0
 
 
 def test_causal_steps_are_highlighted_and_correct_run_is_offered(show_verdict):
     page = show_verdict(verdict(MajorityVote, proposals={0: "red", 1: "blue"}))
-    highlighted = page.locator(".ev.causal .tx").all_text_contents()
-    assert highlighted == ["A proposes red", "B proposes blue", "C crashes"]
-    assert page.locator(".cl-time .arr.dimmed").count() and page.locator(".since").text_content() == "too late"
-    page.locator(".since text").click()
-    page.wait_for_function("widget.step === 5")
-    page.get_by_role("button", name="Show the closest correct run").click()
-    page.wait_for_function("widget.branch === 1 && widget.playing")
-    page.evaluate("widget.pause(); widget.goTo(99, 0)")
-    assert page.locator(".cl-chip.violated").count() == 0 and page.locator(".cl-counterexample").count() == 0
+    open_tab(page, "Events")
+    expect(page.locator(".ev.causal .tx")).to_have_text(["A proposes red", "B proposes blue", "C crashes"])
+    open_tab(page, "Diagram")
+    expect(page.locator(".cl-time")).to_contain_text("too late")
+    assert page.locator(".cl-time .arr.dimmed").count()
+    play_correct_run(page)
 
 
 def test_why_button_explains_violation(show):
@@ -53,11 +59,10 @@ def test_why_button_explains_violation(show):
     page = show(Stage(run))
     why = page.get_by_role("button", name="Why?")
     assert why.count() == 0, "no violation yet"
-    page.evaluate("widget.goTo(2, 0)")
+    go_to(page, 2)
     why.click()
     page.locator(".cl-counterexample", has_text="It was avoidable until the last step.").wait_for()
-    assert why.count() == 0 and page.evaluate("[widget.branch, widget.step]") == [0, 2]
-    page.get_by_role("button", name="Show the closest correct run").click()
-    page.wait_for_function("widget.branch === 1")
-    page.evaluate("widget.pause(); widget.goTo(99, 0)")
-    assert page.locator(".cl-chip.violated").count() == 0
+    expect(why).to_have_count(0)
+    expect_branch(page, 1)
+    expect_step(page, 2)
+    play_correct_run(page)

@@ -1,4 +1,4 @@
-"""Tests for the compact figure, alone and in the book."""
+"""Tests for the figure, alone and in the book."""
 
 import re
 
@@ -8,18 +8,14 @@ from playwright.sync_api import expect
 from consensus_lab import Crash, Partition, Restart, Run, System, explore, never, simulate
 from consensus_lab.protocols import Raft
 from consensus_lab.widgets import Figure, Stage
-from consensus_lab.widgets.base import read_bundle
 from tests.e2e.figures import MEASURE_OVERLAP, MOMENTS, SPLIT, VOTE, assert_fits, build_figures, every_screen
+from tests.e2e.sharing import expect_step, go_to, open_tab, press
 
 FAILING_PYTHON = "async () => { throw Object.assign(new Error('No Python.'), { again: true }); }"
 
 
 def caption(page):
     return page.locator(".cl-narration > [aria-live]").first
-
-
-def press(page, name):
-    page.get_by_role("button", name=name, exact=True).click()
 
 
 @pytest.mark.slow
@@ -63,16 +59,19 @@ def test_ring_at_rest_shows_only_messages_that_a_caption_has_mentioned(show):
 
 def test_moving_pills_stay_off_cards_and_inside_the_picture(show):
     page = show(build_figures()["logs"], width=390)
-    measure = f"""figure => {{
+    measure = f"""async figure => {{
         const slider = figure.querySelector(".cl-track input"), frame = figure.getBoundingClientRect();
-        return Array.from({{ length: 160 }}, (_, i) => {{
+        const frames = [];
+        for (let i = 0; i < 160; i++) {{
             slider.value = 0.1 + i / 200;
             slider.dispatchEvent(new Event("input"));
+            await new Promise(resolve => setTimeout(resolve));
             const pills = [...figure.querySelectorAll(".msg:not(.small) .pill-frame")];
             const boxes = pills.map(pill => pill.getBoundingClientRect());
             const isClipped = boxes.some(({{ left, right }}) => left < frame.left || right > frame.right);
-            return {{ count: pills.length, isClipped, overlap: ({MEASURE_OVERLAP})(figure) }};
-        }});
+            frames.push({{ count: pills.length, isClipped, overlap: ({MEASURE_OVERLAP})(figure) }});
+        }}
+        return frames;
     }}"""
     frames = page.locator(".cl-fig").evaluate(measure)
     assert any(frame["count"] for frame in frames)
@@ -85,13 +84,11 @@ def test_arrows_pass_behind_labels(show):
     expect(page.locator(".note ~ .focused")).to_have_count(0)
 
 
-@pytest.mark.parametrize(("name", "hidden"), [("ring", ".cl-time svg"), ("spacetime", ".cl-svg svg")])
-def test_hidden_view_is_drawn_only_in_explore(show, name, hidden):
+@pytest.mark.parametrize(("name", "view"), [("ring", "cl-ring"), ("spacetime", "cl-time"), ("logs", "cl-cards")])
+def test_figure_renders_one_view_and_nothing_of_explore(show, name, view):
     page = show(build_figures()[name])
-    expect(caption(page)).not_to_be_empty()
-    expect(page.locator(hidden)).to_have_count(0)
-    press(page, "Explore")
-    expect(page.locator(hidden).first).to_be_visible()
+    expect(page.locator(".cl-picture > svg")).to_have_class(view)
+    assert page.locator(".cl-box, dialog, .cl-popup").count() == 0
 
 
 def test_arrows_move_between_moments_and_play_reaches_the_end(show):
@@ -144,26 +141,27 @@ def test_fork_keeps_the_partition_and_the_chips(show):
 
 @pytest.mark.slow
 @pytest.mark.parametrize("width", [1280, 390])
-def test_popup_does_not_cover_its_node(show, width):
+def test_popup_is_in_view_and_does_not_cover_its_node(show, width):
     for name in ("ring", "ballots", "two logs"):
         page = show(build_figures()[name], width=width, height=844)
-        page.evaluate("waitForModule('inspector')")
-        for node in page.locator(".node:visible").all():
+        page.evaluate("document.querySelector('main').style.overflow = 'hidden'")
+        for node in page.locator(".node").all():
+            node.scroll_into_view_if_needed()
             node.dispatch_event("click")
-            a, b = node.bounding_box(), page.locator(".cl-inspector:visible").bounding_box()
+            expect(page.locator(".cl-inspector")).to_be_in_viewport(ratio=0.999)
+            a, b = node.bounding_box(), page.locator(".cl-inspector").bounding_box()
             overlaps = [min(a[i] + a[n], b[i] + b[n]) - max(a[i], b[i]) for i, n in (("x", "width"), ("y", "height"))]
-            assert min(overlaps) <= 0 <= b["x"] <= width - b["width"], name
-            page.locator(".cl-inspector:visible header button").dispatch_event("click")
+            assert min(overlaps) <= 0, name
+            press(page, "Close the inspector")
 
 
-def test_figure_hides_the_stages_panels_whichever_stylesheet_is_last(show):
-    """In a notebook, a later widget adds the stage's stylesheet again."""
-    page = show(Figure(SPLIT, moments=MOMENTS))
-    page.locator(".cl-cards").wait_for()
-    style = page.add_style_tag(content=read_bundle("stage.css"))
-    is_hidden = page.locator(".cl-outcomes").is_hidden()
-    style.evaluate("style => style.remove()")
-    assert is_hidden and page.locator(".cl-outcomes").text_content()
+def test_step_outside_the_narration_is_shown_until_the_reader_moves(show):
+    page = show(build_figures()["ring"], reduced_motion="reduce")
+    page.evaluate("widget.handle.goTo(0)")
+    expect(caption(page)).to_have_text("The run starts here.")
+    assert page.locator(".msg").count() == 0
+    page.get_by_label("Timeline").press("Home")
+    expect(caption(page)).to_have_text(MOMENTS[0][1])
 
 
 def test_two_runs_share_the_timeline(show):
@@ -190,9 +188,12 @@ def test_explore_fills_the_window_and_escape_returns(show, axe, name):
     press(page, "Explore")
     dialog = page.get_by_role("dialog")
     assert dialog.bounding_box() == {"x": 0, "y": 0, "width": 1280, "height": 800}
-    assert dialog.locator(".cl-count b").inner_text() == str(figure.step)
-    page.wait_for_function("""[...document.querySelectorAll("dialog :is(.cl-stage, .cl-box, .cl-ring, .cl-time)")]
+    expect_step(dialog, figure.step)
+    page.wait_for_function("""[...document.querySelectorAll("dialog, dialog :is(.cl-box, .cl-canvas)")]
         .every(part => part.scrollHeight <= part.clientHeight)""")
+    picture, code = (dialog.locator(part).bounding_box() for part in (".cl-main", ".cl-source"))
+    assert picture["width"] > 1.5 * code["width"] and picture["x"] + picture["width"] <= code["x"]
+    assert dialog.locator(".cl-list, .cl-time, .cl-moves").count() == 0, "these are behind tabs"
     assert axe(page, "dialog") == []
     page.mouse.wheel(0, 300)
     page.keyboard.press("End")
@@ -205,9 +206,43 @@ def test_explore_fills_the_window_and_escape_returns(show, axe, name):
     assert page.locator(".cl-fig").bounding_box() == before
 
 
-@pytest.mark.parametrize("is_compact", [True, False])
-def test_error_appears_next_to_the_clicked_button(show, is_compact):
-    page = show(build_figures()["ring"] if is_compact else Stage(SPLIT), request=FAILING_PYTHON, height=500)
+def test_back_closes_explore_and_keeps_its_fork(show):
+    page = show(build_figures()["ring"], reduced_motion="reduce")
+    press(page, "Explore")
+    dialog = page.get_by_role("dialog")
+    go_to(dialog, 1)
+    open_tab(dialog, "What if")
+    press(dialog, "Simulate from here")
+    dialog.get_by_role("button", name="Undo").wait_for()
+    page.go_back()
+    expect(dialog).to_have_count(0)
+    expect(page.get_by_role("button", name="Back to the original run")).to_be_visible()
+
+
+def test_closing_explore_leaves_no_history_entry_behind(show):
+    page = show(build_figures()["ring"])
+    page.evaluate("history.pushState({}, '', '#before'); history.pushState({}, '', '#chapter')")
+    press(page, "Explore")
+    page.get_by_role("button", name="Back to the text").evaluate("button => { button.click(); button.click(); }")
+    expect(page.get_by_role("dialog")).to_have_count(0)
+    assert page.url.endswith("#chapter")
+    page.go_back()
+    assert page.url.endswith("#before")
+
+
+def test_explore_switches_between_two_runs(show):
+    figure = build_figures()["two rings"]
+    page = show(figure, reduced_motion="reduce")
+    press(page, "Explore")
+    dialog = page.get_by_role("dialog")
+    dialog.get_by_label("Run", exact=True).select_option("Without")
+    expect(dialog.locator(".cl-meta")).to_contain_text("MajorityVote")
+    expect_step(dialog, figure.payload["moments"][1][0][-1]["k"])
+
+
+@pytest.mark.parametrize("is_figure", [True, False])
+def test_error_appears_next_to_the_clicked_button(show, is_figure):
+    page = show(build_figures()["ring"] if is_figure else Stage(SPLIT), request=FAILING_PYTHON, height=500)
     page.locator(".node").first.click()
     press(page, "Crash")
     error = page.locator(".cl-note", has_text="No Python.")
@@ -219,9 +254,9 @@ def test_stage_description_is_dropped_on_a_branch(show):
     page = show(Stage(SPLIT, about="Only C crashes."))
     page.locator(".node").first.click()
     press(page, "Crash")
-    page.locator(".cl-about", has_text="A crashes").wait_for()
+    expect(page.locator(".cl-about")).to_have_count(0)
     press(page, "Undo")
-    assert page.locator(".cl-about").inner_text() == "Only C crashes."
+    expect(page.locator(".cl-about")).to_have_text("Only C crashes.")
 
 
 @pytest.mark.sample("1280")

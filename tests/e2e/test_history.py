@@ -14,6 +14,7 @@ from consensus_lab.protocols.replication.clients import Client
 from consensus_lab.protocols.state_machines import Get, Put
 from consensus_lab.viz.scene.scene import build_scene
 from consensus_lab.widgets import Stage
+from tests.e2e.sharing import go_to, open_tab
 from tests.e2e.stage_payloads import entry, payload, sample_payload
 from tests.e2e.test_stage import stage  # noqa: F401
 
@@ -40,26 +41,22 @@ def log_scene():
 
 
 def show(stage, data, **options):  # noqa: F811
-    """Show a scene and wait for its overlay."""
+    """Show a scene and wait for its table."""
     page = stage(payload(entry("run", [data])), **options)
-    page.locator(".cl-overlays [role=table]").wait_for()
+    page.locator(".cl-history").wait_for()
     return page
 
 
-def go_to(page, k):
-    page.evaluate("k => stage.goTo(k, 0)", k)
-
-
 def read_rows(page):
-    """Return the text of each overlay row, including screen reader text."""
-    text = page.locator(".cl-overlays [role=row]").all_inner_texts()
+    """Return the text of each table row, including screen reader text."""
+    text = page.locator(".cl-history [role=row]").all_inner_texts()
     return [" ".join(row.split()) for row in text]
 
 
-def test_no_overlay_without_ballots_or_logs(stage):  # noqa: F811
+def test_no_table_without_ballots_or_logs(stage):  # noqa: F811
     page = stage(sample_payload())
-    page.wait_for_function("document.querySelector('.cl-moves')")
-    assert page.locator(".cl-overlays").inner_text() == ""
+    page.locator(".cl-cards").wait_for()
+    assert page.locator(".cl-history").count() == 0
 
 
 def test_ballot_row_tracks_progress(stage):  # noqa: F811
@@ -132,29 +129,30 @@ def test_messages_wait_at_crashed_receiver_on_ring(stage):  # noqa: F811
 
 
 @pytest.mark.parametrize("name", ["synod", "raft"])
-def test_seeking_back_restores_overlay(stage, log_scene, name):  # noqa: F811
+def test_seeking_back_restores_table(stage, log_scene, name):  # noqa: F811
     page = show(stage, synod_scene() if name == "synod" else log_scene)
     go_to(page, 9)
-    read_html = "[...document.querySelectorAll('.cl-overlays, .msgs')].map(e => e.outerHTML)"
+    read_html = "[...document.querySelectorAll('.cl-history, .msgs')].map(e => e.outerHTML)"
     before = page.evaluate(read_html)
-    page.evaluate("stage.goTo(14, 0); stage.seek(1.3); stage.goTo(9, 0)")
+    for position in "14", "1.3", "9":
+        page.get_by_label("Timeline").fill(position)
     assert page.evaluate(read_html) == before
 
 
 @pytest.mark.parametrize("name", ["synod", "raft"])
-def test_overlay_causes_no_layout_shift(stage, log_scene, name):  # noqa: F811
+def test_table_causes_no_layout_shift(stage, log_scene, name):  # noqa: F811
     page = show(stage, synod_scene() if name == "synod" else log_scene)
     positions = set()
     for k in (0, 1, 5, 9, 14):
         go_to(page, k)
-        positions.add(page.locator(".cl-play").bounding_box()["y"])
+        positions.add(page.locator(".cl-transport").bounding_box()["y"])
     assert len(positions) == 1
 
 
 @pytest.mark.sample(every=4)
 @pytest.mark.parametrize("width, scheme", [(320, "dark"), (1280, "light")])
 @pytest.mark.parametrize("name", ["synod", "raft"])
-def test_overlay_is_accessible_and_fits_viewport(stage, log_scene, axe, name, width, scheme):  # noqa: F811
+def test_table_is_accessible_and_fits_viewport(stage, log_scene, axe, name, width, scheme):  # noqa: F811
     page = show(stage, synod_scene() if name == "synod" else log_scene, width=width, color_scheme=scheme)
     go_to(page, 9 if name == "synod" else 50)
     assert axe(page) == []
@@ -169,7 +167,7 @@ def test_long_role_does_not_squeeze_entries(stage, log_scene, width):  # noqa: F
     assert page.locator(".cl-history [role=cell]").first.bounding_box()["width"] > 50
 
 
-def test_overlay_escapes_markup(stage):  # noqa: F811
+def test_table_escapes_markup(stage):  # noqa: F811
     markup = "<img src=x onerror='window.injected = 1'>"
     data = json.loads(json.dumps(synod_scene()).replace("1B", markup.replace('"', "'")))
     page = show(stage, data)
@@ -179,6 +177,6 @@ def test_overlay_escapes_markup(stage):  # noqa: F811
 
 def test_event_rows_are_not_truncated(show):
     page = show(Stage(simulate(System(Raft, 3, {0: "red", 1: "blue"}), 1, until=20)))
-    page.locator(".cl-history").wait_for()
+    open_tab(page, "Events")
     fits = "e => e.scrollWidth <= e.clientWidth && e.scrollHeight <= e.clientHeight + 2"
     assert page.locator(".cl-list .tx").evaluate_all(f"all => all.length && all.every({fits})")

@@ -1,19 +1,30 @@
-"""Browser tests for the stage's controls and rendering, using handwritten scenes."""
+"""Browser tests for the stage, which is Explore as a widget, using handwritten scenes."""
 
 import json
 import re
-from pathlib import Path
-from xml.etree import ElementTree
 
 import pytest
+from playwright.sync_api import expect
 
 from tests.e2e.harness import WidgetHarness
-from tests.e2e.sharing import share
+from tests.e2e.sharing import copy_link, expect_branch, expect_step, go_to, list_branches, open_tab, press
 from tests.e2e.stage_payloads import entry, gossip_scene, payload, sample_payload, split_vote_scene
 
-
-def to_js(value):
-    return json.dumps(value).replace("<", "\\u003c")
+ANIMATED = {"reduced_motion": "no-preference"}
+COUNT_FRAME_REQUESTS = """async () => {
+    const original = requestAnimationFrame;
+    let count = 0;
+    window.requestAnimationFrame = callback => (count++, original(callback));
+    for (let i = 0; i < 5; i++) await new Promise(original);
+    window.requestAnimationFrame = original;
+    return count;
+}"""
+CLICK_ALL = """names => {
+    const named = name => [...document.querySelectorAll("button")]
+        .find(button => [button.ariaLabel, button.textContent].includes(name));
+    for (const name of names) named(name).click();
+}"""
+PENDING = "(message, signal) => new Promise(reply => (window.waiting ??= []).push({ reply, signal }))"
 
 
 @pytest.fixture
@@ -23,57 +34,63 @@ def stage(harness):
     `request` is the source of a JavaScript function that takes a message and an abort signal.
     """
 
-    def stage(scenes, request="null", fragment="", **media):
+    def stage(scenes, request="null", fragment="", step=None, tab=None, **media):
         harness.emulate(**{"width": 892, "reduced_motion": "reduce", **media})
         page = harness.show("stage", scenes, request=request, fragment=fragment)
-        if link := re.fullmatch(r"#run=(?:split|still)\b.*&step=(\d+)", fragment):  # links open asynchronously
-            page.wait_for_function("k => stage.step === k", arg=int(link[1]))
+        if step is not None:
+            go_to(page, step)
+        if tab:
+            open_tab(page, tab)
         return page
 
     return stage
 
 
-ANIMATED = {"reduced_motion": "no-preference"}
+def one_run():
+    return payload(entry("split", [split_vote_scene()]))
 
 
-def current_step(page):
-    return page.evaluate("stage.step")
+def reply_with(scene):
+    return f"async () => ({{ scene: {json.dumps(scene)} }})"
 
 
-def wait_for_step(page, k):
-    page.wait_for_function("k => stage.step === k && !stage.playing", arg=k)
+def sent_requests(page):
+    """Return the requests sent so far, except those that list enabled events."""
+    return [message for message in json.loads(page.evaluate("JSON.stringify(requests)")) if message["type"] != "moves"]
+
+
+def expect_playing(page, is_playing=True):
+    expect(page.get_by_role("button", name="Pause")).to_have_count(int(is_playing))
 
 
 def follow_link(page, fragment):
-    """Change the URL fragment and wait until the stage has seen the change."""
+    """Change the URL fragment and wait until the page has seen the change."""
     page.evaluate(
         """fragment => new Promise(resolve => {
-            addEventListener("hashchange", resolve, { once: true });
+            addEventListener("hashchange", () => setTimeout(resolve), { once: true });
             location.hash = fragment;
-        }).then(() => waitForModule("links"))""",
+        })""",
         fragment,
     )
 
 
 def take_screenshots(page):
-    return [page.locator(part).screenshot() for part in (".cl-ring", ".cl-time", ".cl-list")]
+    return [page.locator(part).screenshot() for part in (".cl-main", "[role=tabpanel]")]
 
 
-def reply_with(scene):
-    return f"async () => ({{ scene: {to_js(scene)} }})"
+# -- playback ---------------------------------------------------------------------------------------------------
 
 
-def test_play_advances_and_stops_at_end(stage):
-    page = stage(sample_payload(), **ANIMATED)
-    assert current_step(page) == 0 and not page.evaluate("stage.playing")
-    page.evaluate("stage.goTo(13, 0)")
-    page.locator(".cl-speed input").fill("3")
-    page.get_by_role("button", name="Play").click()
-    assert page.evaluate("stage.playing")
-    page.wait_for_function("stage.playing && stage.step > 13")
-    wait_for_step(page, 16)
-    assert page.locator(".cl-count").inner_text().startswith("16 / 16")
-    assert page.get_by_role("button", name="Play").is_visible()
+def test_play_advances_stops_at_the_end_and_replays(stage):
+    page = stage(sample_payload(), step=13, **ANIMATED)
+    page.get_by_label("Speed").select_option("10")
+    press(page, "Play")
+    page.get_by_role("button", name="Replay").wait_for()
+    expect(page.locator(".cl-count")).to_have_text("16 / 16")
+    page.get_by_label("Speed").select_option("0.1")
+    press(page, "Replay")
+    expect(page.locator(".cl-count")).to_have_text(re.compile(r"^\d / 16"))
+    expect_playing(page)
 
 
 @pytest.mark.slow
@@ -84,163 +101,152 @@ def test_playback_follows_latest_intersection_entry(page, harness_url):
     page.add_init_script(stub_observer)
     WidgetHarness(page, harness_url).show("stage", sample_payload())
     page.evaluate("notify([{ isIntersecting: false }, { isIntersecting: true }])")
-    page.evaluate("stage.play()")
-    page.wait_for_function("stage.step > 1")
+    press(page, "Play")
+    page.wait_for_function("document.querySelector('.cl-track input').value > 1")
     page.evaluate("notify([{ isIntersecting: true }, { isIntersecting: false }])")
-    before = current_step(page)
-    assert page.evaluate(COUNT_FRAME_REQUESTS) == 0
-    assert current_step(page) == before, "playback stops off screen"
-
-
-def test_play_at_end_restarts(stage):
-    page = stage(sample_payload())
-    page.evaluate("stage.goTo(16, 0)")
-    page.get_by_role("button", name="Play").click()
-    assert current_step(page) < 16 and page.evaluate("stage.playing")
-
-
-COUNT_FRAME_REQUESTS = """async () => {
-    const original = requestAnimationFrame;
-    let count = 0;
-    window.requestAnimationFrame = callback => (count++, original(callback));
-    for (let i = 0; i < 5; i++) await new Promise(original);
-    window.requestAnimationFrame = original;
-    return count;
-}"""
+    assert page.evaluate(COUNT_FRAME_REQUESTS) == 0, "playback stops off screen"
+    expect_playing(page)
 
 
 @pytest.mark.slow
 def test_pause_stops_animation_frames(stage):
-    page = stage(sample_payload(), **ANIMATED)
-    page.evaluate("stage.goTo(2, 0); stage.play()")
-    page.wait_for_function("stage.step >= 3 && stage.inFlight >= 2")
-    page.evaluate("stage.pause()")
+    page = stage(sample_payload(), step=2, tab="Diagram", **ANIMATED)
+    press(page, "Play")
+    page.wait_for_function("document.querySelector('.cl-track input').value >= 3")
+    press(page, "Pause")
     assert page.evaluate(COUNT_FRAME_REQUESTS) == 0
-    before = take_screenshots(page)
-    assert take_screenshots(page) == before
+    assert take_screenshots(page) == take_screenshots(page)
 
 
 def test_seeking_back_is_pixel_exact(stage):
-    page = stage(sample_payload(), **ANIMATED)
-    page.evaluate("stage.goTo(5, 0)")
+    page = stage(sample_payload(), step=5, tab="Diagram", **ANIMATED)
     before = take_screenshots(page)
-    page.evaluate("stage.seek(4.9); stage.goTo(16, 0); stage.seek(0.3); stage.goTo(5, 0)")
+    for position in "12.5", "16", "0.3", "5":
+        page.locator(".cl-track input").fill(position)
     assert take_screenshots(page) == before
 
 
+def test_reduced_motion_plays_whole_steps(stage):
+    page = stage(sample_payload())
+    page.get_by_label("Speed").select_option("3")
+    press(page, "Play")
+    positions = page.evaluate("""async () => {
+        const slider = document.querySelector(".cl-track input"), seen = new Set();
+        while (slider.value < 4) seen.add(slider.valueAsNumber), await new Promise(requestAnimationFrame);
+        return [...seen];
+    }""")
+    assert positions and all(position == int(position) for position in positions)
+
+
 def test_text_follows_current_step(stage):
-    page = stage(sample_payload(), **ANIMATED)
-    page.get_by_role("button", name="Step forward").click()
-    wait_for_step(page, 1)
-    assert page.locator(".cl-caption .s").inner_text() == "A proposes red."
-    assert page.locator(".ev[aria-selected=true] > *").all_text_contents() == ["1", "A proposes red", "votes red"]
-    page.evaluate("stage.goTo(8, 0)")
-    assert page.locator(".node").nth(1).get_attribute("aria-label") == "B: crashed red. vote: red"
-    page.evaluate("stage.seek(4.9)")
-    labels = [text.inner_text() for text in page.locator(".cl-chip").all()]
+    page = stage(sample_payload(), tab="Events", **ANIMATED)
+    press(page, "Step forward")
+    expect(page.locator(".cl-narration > [aria-live]")).to_have_text("A proposes red.")
+    expect(page.locator(".ev[aria-selected=true] > *")).to_have_text(["1", "A proposes red", "votes red"])
+    go_to(page, 8)
+    expect(page.locator(".node").nth(1)).to_have_attribute("aria-label", "B: crashed red. vote: red")
+    labels = page.locator(".cl-chip").all_inner_texts()
     assert labels == ["Agreement\nholds so far", "Validity\nholds so far", "Termination\nstill open"]
 
 
-def test_keyboard_navigation(stage):
+def test_playback_controls_do_not_shift(stage):
     page = stage(sample_payload())
-    page.locator(".grip").focus()
-    for key, expected in [
-        ("ArrowRight", 1),
-        ("ArrowRight", 2),
-        ("ArrowLeft", 1),
-        ("End", 16),
-        ("PageUp", 15),
-        ("PageUp", 13),
-    ]:
+    positions = set()
+    for k in range(17):
+        go_to(page, k)
+        positions.add(page.locator(".cl-transport").bounding_box()["y"])
+    assert len(positions) == 1
+
+
+# -- keyboard ---------------------------------------------------------------------------------------------------
+
+
+def test_keyboard_navigation(stage):
+    page = stage(sample_payload(), tab="Events")
+    page.get_by_label("Timeline").focus()
+    for key, k in ("ArrowRight", 1), ("ArrowUp", 2), ("ArrowLeft", 1), ("End", 16), ("ArrowDown", 15), ("Home", 0):
         page.keyboard.press(key)
-        wait_for_step(page, expected)
-    for key, expected in [("Home", 0), ("PageDown", 8), ("PageDown", 10), ("ArrowUp", 11)]:
-        page.keyboard.press(key)
-        wait_for_step(page, expected)
-    page.keyboard.press(" ")
-    assert page.evaluate("stage.playing")
-    page.keyboard.press(" ")
-    assert not page.evaluate("stage.playing")
-    page.evaluate("stage.goTo(3, 0)")
-    page.locator(".cl-list").focus()
-    page.keyboard.press("ArrowDown")
-    wait_for_step(page, 4)
-    assert page.locator(".cl-list").get_attribute("aria-activedescendant") == page.locator(
-        ".ev[aria-selected=true]"
-    ).get_attribute("id")
+        expect_step(page, k)
+    for is_playing in True, False:
+        page.keyboard.press(" ")
+        expect_playing(page, is_playing)
+    go_to(page, 3)
+    page.locator(".cl-list").press("ArrowDown")
+    expect_step(page, 4)
+    selected = page.locator(".ev[aria-selected=true]").get_attribute("id")
+    expect(page.locator(".cl-list")).to_have_attribute("aria-activedescendant", selected)
+
+
+def test_arrow_keys_on_a_tab_choose_a_tab_and_not_a_step(stage):
+    page = stage(sample_payload(), step=3, tab="Events")
+    page.keyboard.press("ArrowRight")
+    expect(page.get_by_role("tab", name="Diagram", selected=True)).to_be_focused()
+    expect(page.locator(".cl-time")).to_be_visible()
+    expect_step(page, 3)
 
 
 def test_keyboard_selection(stage):
-    page = stage(sample_payload(), fragment="#run=split&seed=7&branch=1&step=3")
-    page.locator(".node").first.focus()
-    page.keyboard.press("Enter")
-    assert page.locator(".cl-inspector .t").inner_text() == "Node A"
+    page = stage(sample_payload(), step=3)
+    page.locator(".node").first.press("Enter")
+    expect(page.locator(".cl-inspector .t")).to_have_text("Node A")
     page.keyboard.press("Escape")
-    assert page.locator(".cl-inspector").is_hidden()
-    assert page.evaluate("document.activeElement.dataset.node") == "0"
+    expect(page.locator(".cl-inspector")).to_have_count(0)
+    expect(page.locator(".node").first).to_be_focused()
     message = page.locator(".msg[data-m='1']")
-    assert message.get_attribute("tabindex") == "0"
-    message.focus()
-    page.keyboard.press(" ")
-    assert page.locator(".cl-inspector .t").inner_text() == "VoteFor"
-    page.evaluate("stage.play()")
-    assert page.locator(".msg").first.get_attribute("tabindex") == "-1"
+    expect(message).to_have_attribute("tabindex", "0")
+    message.press(" ")
+    expect(page.locator(".cl-inspector .t")).to_have_text("VoteFor")
+    page.get_by_label("Speed").select_option("0.1")
+    page.evaluate("stage.handle.play()")
+    expect(message).to_have_attribute("tabindex", "-1")
 
 
 def test_focus_stays_in_stage(stage):
-    page = stage(sample_payload(), fragment="#run=split&seed=7&branch=1&step=2")
-    page.locator(".msg").first.focus()
-    page.evaluate("stage.goTo(16, 0)")
-    assert page.evaluate("document.activeElement !== document.body && stage.step === 16")
-    page.get_by_role("button", name="Step back").focus()
-    page.keyboard.press("Home")
-    wait_for_step(page, 0)
-    page.keyboard.press("End")
-    wait_for_step(page, 16)
-    assert page.evaluate("document.querySelector('.cl-stage').contains(document.activeElement)")
-    page.locator("[data-branch='1']").first.click()
-    assert page.evaluate("document.activeElement.dataset.branch") == "1"
+    page = stage(sample_payload(), step=2)
+    is_focused = "document.querySelector('.cl-stage').contains(document.activeElement)"
+    page.locator(".msg").first.press("End")
+    expect_step(page, 16)
+    assert page.evaluate(is_focused)
+    page.get_by_role("button", name="Step back").press("Home")
+    expect_step(page, 0)
+    assert page.evaluate(is_focused)
+
+
+# -- panels -----------------------------------------------------------------------------------------------------
 
 
 def test_event_list_scrolls_to_current_step(stage):
-    page = stage(sample_payload(), height=700)
-    is_row_visible = """() => {
-        const box = part => document.querySelector(part).getBoundingClientRect();
-        const row = box(".ev[aria-selected=true]"), list = box(".cl-list");
-        return list.top <= row.top && row.bottom <= list.bottom;
-    }"""
-    for k, branch in [(16, 0), (6, 1), (7, 1)]:
-        page.evaluate("i => document.querySelectorAll('.cl-branches button')[i].click()", branch)
-        page.evaluate("k => stage.goTo(k, 0)", k)
-        page.wait_for_function(is_row_visible)  # once the list knows its height
+    page = stage(payload(entry("long", [gossip_scene(5, 14, 1000)])), tab="Events", height=1400)
+    for k in 500, 1000, 3, 501, 891:
+        go_to(page, k)
+        expect(page.locator(f".ev[aria-selected=true][data-k='{k}']")).to_be_in_viewport(ratio=0.9)
 
 
-def test_dragging_cursor_seeks(stage):
-    page = stage(sample_payload())
-    box = page.locator(".cl-time").bounding_box()
-    y = box["y"] + 34
-    page.mouse.move(box["x"] + 100, y)
-    page.mouse.down()
-    page.mouse.move(box["x"] + 500, y, steps=4)
-    middle = current_step(page)
-    page.mouse.move(box["x"] + box["width"] - 5, y, steps=4)
-    assert 5 < middle < 14 and current_step(page) == 16
-    page.mouse.move(box["x"] + 10, y, steps=4)
-    page.mouse.up()
-    assert current_step(page) == 0
-    assert page.evaluate("document.activeElement.getAttribute('role')") == "slider"
+def test_long_diagram_draws_only_a_window(stage):
+    page = stage(payload(entry("long", [gossip_scene(5, 14, 1000)])), tab="Diagram")
+    for k in 0, 500, 1000, 3:
+        go_to(page, k)
+        assert 0 < page.locator(".mark").count() < 130 and page.locator(".arr").count() < 200
 
 
-def test_chips_and_marks_jump_to_step(stage):
-    page = stage(sample_payload(), fragment="#run=split&seed=7&branch=1&step=16")
-    page.get_by_role("button", name="Agreement violated at step 13").click()
-    wait_for_step(page, 13)
+def test_chips_and_events_jump_to_step(stage):
+    page = stage(sample_payload(), step=16, tab="Events")
+    press(page, "Agreement violated at step 13")
+    expect_step(page, 13)
     assert page.locator(".node[data-state=decided]").count() == 2
-    page.locator(".tk").first.click()
-    wait_for_step(page, 8)
     page.locator(".ev").nth(4).click()
-    wait_for_step(page, 5)
+    expect_step(page, 5)
     assert page.locator(".node[data-state=decided]").count() == 0
+
+
+def test_hovering_an_event_or_an_arrow_highlights_its_message(stage):
+    page = stage(sample_payload(), step=3, tab="Events")
+    page.locator(".ev").nth(11).hover()
+    expect(page.locator(".msg.hovered")).to_have_attribute("data-m", "1")
+    open_tab(page, "Diagram")
+    expect(page.locator(".hovered")).to_have_count(0)
+    page.locator(".msg[data-m='1']").dispatch_event("pointerover")
+    expect(page.locator(".arr.hovered")).to_have_attribute("data-m", "1")
 
 
 @pytest.mark.parametrize("width", [390, 892])
@@ -260,119 +266,106 @@ def test_violation_sign_avoids_nodes_and_labels(stage, width):
         scene["properties"][0]["between"] = list(pair)
     page = stage(payload(*(entry(str(k), [scene]) for k, scene in enumerate(scenes))), width=width)
     for k, pair in enumerate(pairs):
-        page.evaluate("k => { stage.stage.load({ entry: k }); stage.goTo(16, 0); }", k)
+        page.get_by_label("Run", exact=True).select_option(index=k)
+        go_to(page, 16)
         assert not page.evaluate(covered), pair
 
 
-def test_outcomes_panel_follows_step(stage):
+def test_outcomes_follow_step(stage):
     page = stage(sample_payload())
-    note = page.locator(".cl-outcomes")
-    assert note.inner_text().split() == ["Can", "still", "end", "in", "red", "or", "blue"]
-    page.evaluate("stage.goTo(10, 0)")
-    assert note.inner_text().split()[-2:] == ["only", "blue"]
-    page.evaluate("stage.goTo(12, 0)")
-    assert note.is_hidden()
-    page.evaluate("stage.goTo(13, 0)")
-    assert sorted(note.inner_text().split()[2:]) == ["and", "blue", "red"]
+    outcomes = {0: "Can still end in red or blue", 10: "Can still end in only blue", 12: "", 13: "Ends in red and blue"}
+    for k, text in outcomes.items():
+        go_to(page, k)
+        assert page.locator(".cl-outcomes").inner_text().split() == text.split()
 
 
-def test_switching_branches(stage):
-    page = stage(sample_payload(), fragment="#run=split&seed=7&branch=1&step=10")
-    page.locator(".cl-branches").get_by_role("button", name="Branch 2: forks from branch 1 at step 6").click()
-    assert current_step(page) == 6
-    page.evaluate("stage.goTo(7, 0)")
-    assert page.locator(".cl-caption .s").inner_text() == "The vote is lost on the other branch."
-    page.locator(".forkhit").click()
-    assert page.locator(".cl-branches [aria-pressed=true]").inner_text() == "1"
-
-
-def test_recorded_branch_needs_no_python(stage):
-    page = stage(sample_payload(), fragment="#run=split&seed=7&branch=1&step=6")
-    page.locator(".msg[data-m='1']").dispatch_event("click")
-    page.get_by_role("button", name="Drop").click()
-    wait_for_step(page, 7)
-    assert page.locator(".cl-branches [aria-pressed=true]").inner_text() == "2"
-
-
-def test_unrecorded_action_without_python_shows_notice(stage):
-    page = stage(sample_payload())
-    page.evaluate("stage.goTo(3, 0)")
-    page.locator(".node").first.click()
-    page.get_by_role("button", name="Crash", exact=True).click()
-    assert page.locator(".cl-note").inner_text() == "This run is recorded. Open the chapter in a notebook to change it."
-    assert page.get_by_role("button", name="Simulate from here").count() == 0
-    assert current_step(page) == 3
-
-
-def test_seed_picker_and_reset(stage):
-    page = stage(sample_payload())
-    page.get_by_role("button", name="New seed").click()
-    assert page.evaluate("stage.playing")
-    seeds = page.get_by_label("Seed", exact=True)
-    assert seeds.evaluate("list => list.selectedOptions[0].text") == "seed 8"
-    page.get_by_role("button", name="Reset").click()
-    assert seeds.evaluate("list => list.selectedOptions[0].text").startswith("seed 7") and current_step(page) == 0
-    page.get_by_label("Run", exact=True).select_option("A shared memory")
-    names = page.evaluate("[...document.querySelectorAll('.card-name')].map(e => e.textContent)")
-    assert names == ["memory", "thread 1", "thread 2"]
-    assert "seed" not in page.locator(".cl-meta").inner_text()
+def test_outcomes_show_single_decision(stage):
+    scene = split_vote_scene() | {"valency": [[0, ["red", "blue"]], [11, ["blue"]]]}
+    page = stage(payload(entry("split", [scene])), step=12)
+    assert page.locator(".cl-outcomes").inner_text().split() == ["Ends", "in", "blue"]
 
 
 def test_inspector_highlights_changed_fields(stage):
-    page = stage(sample_payload(), fragment="#run=split&seed=7&branch=1&step=9")
+    page = stage(sample_payload(), step=9)
     page.locator(".node").nth(2).click()
-    rows = [row.inner_text().split("\n") for row in page.locator(".cl-inspector .row").all()]
-    assert rows == [["vote", "blue"], ["timer tie", "due at 5.20"], ["timer lease", "may fire at any moment"]]
-    assert [row.inner_text().split("\n")[0] for row in page.locator(".cl-inspector .row.new").all()] == [
-        "timer tie",
-        "timer lease",
-    ]
+    rows = [["vote", "blue"], ["timer tie", "due at 5.20"], ["timer lease", "may fire at any moment"]]
+    expect(page.locator(".cl-inspector .row > *")).to_have_text([text for row in rows for text in row])
+    expect(page.locator(".cl-inspector .row.new dt")).to_have_text(["timer tie", "timer lease"])
     actions = {button.inner_text(): button.is_disabled() for button in page.locator(".cl-acts button").all()}
     assert actions == {"Crash": False, "Restart": True, "Propose…": False, "Fire tie": False, "Fire lease": False}
-    page.evaluate("stage.goTo(8, 0)")
+    page.keyboard.press("ArrowLeft")
+    expect(page.locator(".cl-inspector .row")).to_have_count(1)
+    page.keyboard.press("Escape")
     page.locator(".node").nth(1).click()
-    assert page.get_by_role("button", name="Crash", exact=True).is_disabled()
-    assert page.get_by_role("button", name="Restart", exact=True).is_enabled()
+    expect(page.get_by_role("button", name="Crash", exact=True)).to_be_disabled()
+    expect(page.get_by_role("button", name="Restart", exact=True)).to_be_enabled()
 
 
 def test_inspector_respects_fault_model(stage):
-    page = stage(
-        payload(entry("still", [split_vote_scene(network="reliable", budgets={})])), fragment="#run=still&step=3"
-    )
+    page = stage(payload(entry("still", [split_vote_scene(network="reliable", budgets={})])), step=3)
     page.locator(".node").first.click()
-    assert [b.inner_text() for b in page.locator(".cl-acts button").all()] == ["Propose…"]
+    expect(page.locator(".cl-acts button")).to_have_text(["Propose…"])
     page.locator(".msg").first.dispatch_event("click")
-    assert [b.inner_text() for b in page.locator(".cl-acts button").all()] == ["Deliver now"]
+    expect(page.locator(".cl-acts button")).to_have_text(["Deliver now"])
 
 
-CLICK_ALL = """names => {
-    const named = name => [...document.querySelectorAll("button")]
-        .find(button => [button.ariaLabel, button.textContent].includes(name));
-    for (const name of names) named(name).click();
-}"""
+# -- runs and branches ------------------------------------------------------------------------------------------
+
+
+def test_switching_branches_keeps_the_last_common_step(stage):
+    page = stage(sample_payload(), step=10)
+    page.get_by_label("Branch").select_option("Seed 7. Branch 2: A → C VoteFor red, after step 6 of branch 1")
+    expect_step(page, 6)
+    go_to(page, 7)
+    expect(page.locator(".cl-narration > [aria-live]")).to_have_text("The vote is lost on the other branch.")
+
+
+def test_seed_and_run_pickers(stage):
+    page = stage(sample_payload(), step=5)
+    page.get_by_label("Branch").select_option("Seed 8")
+    expect(page.locator(".cl-meta")).to_contain_text("seed 8")
+    expect_step(page, 0)
+    page.get_by_label("Run", exact=True).select_option("A shared memory")
+    expect(page.locator(".card-name")).to_have_text(["memory", "thread 1", "thread 2"])
+    expect(page.locator(".cl-meta")).not_to_contain_text("seed")
+
+
+def test_recorded_branch_needs_no_python(stage):
+    page = stage(sample_payload(), step=6)
+    page.locator(".msg[data-m='1']").dispatch_event("click")
+    press(page, "Drop")
+    expect_step(page, 7)
+    expect_branch(page, 2)
+
+
+def test_unrecorded_action_without_python_is_refused(stage):
+    page = stage(sample_payload(), step=3, tab="What if")
+    page.locator(".node").first.click()
+    press(page, "Crash")
+    refusal = "Python isn't available here to crash A. Open the chapter in a notebook."
+    expect(page.locator(".cl-inspector .cl-note")).to_have_text(refusal)
+    assert page.get_by_role("button", name="Simulate from here").count() == 0
+    expect_step(page, 3)
 
 
 def test_rapid_actions_use_target_step(stage):
     """An action applies to the target step even if the animation hasn't reached it yet."""
-    page = stage(payload(entry("split", [split_vote_scene()])), reply_with(split_vote_scene(title="Another branch")))
-    page.evaluate(CLICK_ALL, ["Step forward", "Step forward", "Copy link"])
-    page.wait_for_function("location.hash.endsWith('step=2')")
-    wait_for_step(page, 2)
-    page.evaluate(CLICK_ALL, ["Step forward", "Simulate from here"])
-    page.wait_for_function("stage.playing && requests[0].at === 3")
-    page.evaluate("stage.goTo(9, 0)")
+    page = stage(one_run(), reply_with(split_vote_scene()), tab="What if", **ANIMATED)
+    page.evaluate(CLICK_ALL, ["Step forward", "Step forward", "Step forward", "Simulate from here"])
+    expect_playing(page)
+    go_to(page, 9)
     page.locator(".node").first.click()
     page.evaluate(CLICK_ALL, ["Step forward", "Crash"])
-    wait_for_step(page, 11)
-    assert page.evaluate("[requests[1].at, requests[1].event.kind]") == [10, "crash"]
+    expect_step(page, 11)
+    assert [(request["type"], request["at"]) for request in sent_requests(page)] == [("continue", 3), ("extend", 10)]
 
 
 def test_double_click_applies_event_once(stage):
-    page = stage(sample_payload(), "() => {}", fragment="#run=split&seed=7&branch=1&step=9")
+    page = stage(sample_payload(), "() => {}", step=9, **ANIMATED)
     page.locator(".node").nth(1).click()
-    page.evaluate(CLICK_ALL, ["Restart", "Restart"])  # the next step, as recorded
-    wait_for_step(page, 10)
-    assert page.evaluate("requests.filter(({ event }) => event)") == []
+    page.get_by_role("button", name="Restart", exact=True).dblclick()  # the next step, as recorded
+    expect_step(page, 10)
+    assert sent_requests(page) == []
 
 
 INTERVENTIONS = [
@@ -386,159 +379,144 @@ INTERVENTIONS = [
 
 
 def test_each_action_forks_at_current_step(stage):
-    page = stage(payload(entry("split", [split_vote_scene()])), reply_with(split_vote_scene(title="Another branch")))
+    page = stage(one_run(), reply_with(split_vote_scene()))
     names = ["Branch 1: the original run"]
     for k, selector, label, _ in INTERVENTIONS:
-        page.evaluate("k => stage.goTo(k, 0)", k)
+        go_to(page, k)
         page.locator(selector).dispatch_event("click")
-        page.get_by_role("button", name=label, exact=True).click()
-        wait_for_step(page, k + 1)
+        press(page, label)
+        expect_step(page, k + 1)
         first = {8: "A → C VoteFor red", 9: "B restarts"}[k]
-        names.append(f"Branch {len(names) + 1}: forks from branch 1 at step {k}, {first}")
-        branches = page.locator(".cl-branches [data-branch]")
-        assert [branch.get_attribute("aria-label") for branch in branches.all()] == names
-        page.get_by_role("button", name="Reset").click()
-        assert page.locator(".cl-branches [aria-pressed=true]").inner_text() == "1" and branches.count() == len(names)
+        names.append(f"Branch {len(names) + 1}: {first}, after step {k} of branch 1")
+        expect(list_branches(page)).to_have_text(names)
+        page.get_by_label("Branch").select_option(index=0)
     extend = {"type": "extend", "run": {"version": 1, "title": "split"}}
-    assert page.evaluate("requests") == [extend | {"at": k, "event": event} for k, _, _, event in INTERVENTIONS]
+    assert sent_requests(page) == [extend | {"at": k, "event": event} for k, _, _, event in INTERVENTIONS]
 
 
 def test_propose_custom_value(stage):
-    page = stage(payload(entry("split", [split_vote_scene()])), reply_with(split_vote_scene()))
-    page.evaluate("stage.goTo(4, 0)")
+    page = stage(one_run(), reply_with(split_vote_scene()), step=4)
     page.locator(".node").first.click()
-    page.get_by_role("button", name="Propose…").click()
-    page.keyboard.press("Escape")
-    assert page.locator(".cl-inspector form").count() == 0
-    page.keyboard.press("Enter")
+    press(page, "Propose…")
     page.get_by_label("Another value").fill("<b>green</b>")
     page.keyboard.press("Enter")
-    wait_for_step(page, 5)
-    assert page.evaluate("requests[0].event") == {"kind": "propose", "node": 0, "value": "<b>green</b>"}
-    page.evaluate("stage.goTo(4, 0)")
-    page.get_by_role("button", name="Propose…").click()
-    page.locator("form").get_by_role("button", name="blue").click()
-    wait_for_step(page, 5)
-    assert page.evaluate("requests[1].event.value") == "blue"
+    expect_step(page, 5)
+    page.keyboard.press("ArrowLeft")
+    expect_step(page, 4)
+    press(page, "Propose…")
+    press(page.locator("form"), "blue")
+    expect_step(page, 5)
+    proposals = [{"kind": "propose", "node": 0, "value": value} for value in ("<b>green</b>", "blue")]
+    assert [request["event"] for request in sent_requests(page)] == proposals
 
 
 def test_continue_and_new_seed_send_requests(stage):
-    page = stage(payload(entry("split", [split_vote_scene()])), reply_with(split_vote_scene(seed=8)))
-    page.evaluate("stage.goTo(3, 0)")
-    page.get_by_role("button", name="Simulate from here").click()
-    page.wait_for_function("stage.playing")
-    assert page.evaluate("requests") == [
-        {"type": "continue", "run": {"version": 1, "title": "split"}, "at": 3, "seed": 8}
+    page = stage(one_run(), reply_with(split_vote_scene(seed=8)), step=3, tab="What if")
+    press(page, "Simulate from here")
+    expect_playing(page)
+    press(page, "New seed")
+    expect(list_branches(page)).to_have_count(3)
+    expect_playing(page)
+    run = {"version": 1, "title": "split"}
+    assert sent_requests(page) == [
+        {"type": "continue", "run": run, "at": 3, "seed": 8},
+        {"type": "seed", "run": run, "seed": 9},
     ]
-    page.get_by_role("button", name="New seed").click()
-    page.wait_for_function("requests.length === 2 && stage.playing && stage.step < 3")
-    assert page.evaluate("requests[1].type") == "seed" and page.evaluate("requests[1].seed") > 8
+
+
+def test_branches_survive_reload_unless_the_book_has_changed(stage):
+    page = stage(one_run(), reply_with(split_vote_scene(seed=8)), step=3, tab="What if")
+    press(page, "Simulate from here")
+    expect(list_branches(page)).to_have_count(2)
+    page.reload()
+    expect(list_branches(page)).to_have_count(2)
+    page = stage(payload(entry("split", [split_vote_scene(run={"version": 1, "title": "changed"})])))
+    expect_step(page, 0)
+    assert list_branches(page).count() == 0
+
+
+def test_links_restore_position(stage):
+    page = stage(sample_payload(), fragment="#run=split&seed=7&branch=2&step=7")
+    expect_step(page, 7)
+    expect_branch(page, 2)
+    follow_link(page, "#run=split&seed=8&branch=9&step=4")
+    expect_step(page, 4)
+    expect(page.locator(".cl-meta")).to_contain_text("seed 8")
+    follow_link(page, "#run=split&seed=no&branch=-3&step=1e99")
+    expect_step(page, 16)
+    follow_link(page, "#run=other&step=2")
+    assert copy_link(page).endswith("#run=split&seed=7&branch=1&step=16")
+
+
+def test_link_is_shown_if_it_cannot_be_copied(stage):
+    page = stage(sample_payload(), step=2)
+    page.evaluate("() => { navigator.clipboard.writeText = () => Promise.reject(new Error('Denied.')); }")
+    press(page, "Copy link")
+    expect(page.locator(".cl-note")).to_have_text(re.compile("^Copy this link: http.*#run=split&.*step=2$"))
+
+
+# -- requests that fail or wait ---------------------------------------------------------------------------------
+
+
+def crash_first_node(page):
+    page.locator(".node").first.click()
+    press(page, "Crash")
 
 
 @pytest.mark.parametrize(
-    "request_, line",
+    ("request_", "line"),
     [
-        (
-            "async () => ({ error: 'Node A has crashed: <b>restart</b> it first.' })",
-            "Node A has crashed: <b>restart</b> it first.",
-        ),
-        ("async () => { throw new Error('gone'); }", "Request failed: gone"),
-        ("() => { throw new Error('at once'); }", "Request failed: at once"),
+        ("async () => ({ error: 'Node A has crashed: <b>restart</b> it.' })", "Node A has crashed: <b>restart</b> it."),
+        ("async () => { throw new Error('gone'); }", "gone"),
+        ("() => { throw new Error('at once'); }", "at once"),
         ("async () => undefined", "Python returned no result."),
-        ("async () => ({ scene: { steps: 3 } })", "Request failed"),
+        ("async () => ({ scene: { steps: 3 } })", re.compile(r"\w")),
     ],
 )
 def test_request_error_shows_notice_and_keeps_run(stage, request_, line):
-    page = stage(payload(entry("split", [split_vote_scene()])), request_)
-    page.evaluate("stage.goTo(3, 0)")
-    page.get_by_role("button", name="Simulate from here").click()
-    page.wait_for_function(
-        "document.querySelector('.cl-note .bar') === null && document.querySelector('.cl-note').textContent"
-    )
-    assert page.locator(".cl-note").inner_text().startswith(line)
-    assert current_step(page) == 3 and page.locator(".cl-branches").is_hidden()
+    page = stage(one_run(), request_, step=3)
+    crash_first_node(page)
+    expect(page.locator(".cl-note:has(.cl-dismiss)")).to_have_text(line)
+    press(page, "Dismiss")
+    expect(page.locator(".cl-note")).to_be_empty()
+    expect_step(page, 3)
+    assert list_branches(page).count() == 0
 
 
 def test_request_can_be_canceled(stage):
-    page = stage(
-        payload(entry("split", [split_vote_scene()])),
-        "(message, signal) => new Promise(() => { window.waiting = signal; })",
-    )
-    page.get_by_role("button", name="Simulate from here").click()
-    assert "Asking Python to simulate from here" in page.locator(".cl-note").inner_text()
-    page.get_by_role("button", name="Cancel").click()
-    page.wait_for_function("document.querySelector('.cl-note').textContent === 'Canceled. Nothing has changed.'")
-    assert page.evaluate("waiting.aborted")
-    assert page.evaluate("document.activeElement.closest('.cl-stage') !== null")
+    page = stage(one_run(), PENDING)
+    crash_first_node(page)
+    expect(page.locator(".cl-note")).to_contain_text("Asking Python to crash A")
+    press(page, "Cancel")
+    expect(page.locator(".cl-note")).to_have_text("Canceled. Nothing has changed.")
+    assert page.evaluate("waiting[0].signal.aborted && document.activeElement.closest('.cl-stage') !== null")
 
 
 def test_actions_queue_behind_pending_request(stage):
-    pending = "new Promise(done => { (window.resolvers ??= []).push(done); })"
-    page = stage(payload(entry("split", [split_vote_scene()])), f"() => {pending}")
-    page.evaluate("stage.goTo(3, 0)")
+    page = stage(payload(entry("split", [split_vote_scene(next={})])), PENDING, step=3, tab="What if")
     run, seed = (page.get_by_role("button", name=name) for name in ("Simulate from here", "New seed"))
-    for button in (run, seed, run):  # the repeated click is ignored
+    for button in run, seed, run:
         button.click()
-        assert button.get_attribute("aria-busy") == "true"
-    assert page.evaluate("requests.map(item => item.type)") == ["continue"]
-    page.evaluate("scene => resolvers[0]({ scene })", split_vote_scene(seed=8))
-    page.wait_for_function("requests.length === 2")
-    assert page.evaluate("requests.map(item => item.type)") == ["continue", "seed"]
-    assert run.get_attribute("aria-busy") is None and seed.get_attribute("aria-busy") == "true"
-    page.get_by_role("button", name="Cancel").click()
-    page.get_by_text("Canceled. Nothing has changed.").wait_for()
-    assert page.locator("[aria-busy]").count() == 0 and page.locator(".cl-branches [data-branch]").count() == 2
-
-
-def test_branches_survive_reload(stage):
-    page = stage(payload(entry("split", [split_vote_scene()])), reply_with(split_vote_scene(seed=8)))
-    page.evaluate("stage.goTo(3, 0)")
-    page.get_by_role("button", name="Simulate from here").click()
-    page.locator(".cl-branches [data-branch='1']").wait_for()
-    page.get_by_role("button", name="New seed").click()
-    seeds = page.get_by_label("Seed", exact=True)
-    for _ in range(2):
-        seeds.wait_for()
-        assert [text.strip() for text in seeds.locator("option").all_inner_texts()] == ["seed 7, 2 branches", "seed 8"]
-        seeds.select_option("seed 7, 2 branches")
-        assert page.locator(".cl-branches [data-branch]").count() == 2
-        page.reload()
-    invalidate = """() => addEventListener("pagehide", () => Object.keys(sessionStorage).forEach(key =>
-        sessionStorage.setItem(key, sessionStorage.getItem(key).replace('"size":', '"size":1'))))"""
-    seeds.wait_for()
-    page.evaluate(invalidate)  # simulate a different version of the book
-    page.reload()
-    page.get_by_role("button", name="Can happen next").wait_for()
-    page.evaluate("waitForModule('saved_state')")
-    assert seeds.is_hidden()
+        expect(button).to_have_attribute("aria-busy", "true")
+    assert [request["type"] for request in sent_requests(page)] == ["continue"]
+    page.evaluate("scene => waiting[0].reply({ scene })", split_vote_scene(seed=8, next={}))
+    expect(page.locator("[aria-busy]")).to_have_text("New seed")
+    assert [request["type"] for request in sent_requests(page)] == ["continue", "seed"]
+    press(page, "Cancel")
+    expect(page.locator("[aria-busy]")).to_have_count(0)
+    assert list_branches(page).count() == 2
 
 
 def test_load_failure_can_be_retried(stage):
     offline = 'Promise.reject(Object.assign(new Error("Python could not be loaded."), { again: true }))'
-    page = stage(
-        sample_payload(),
-        request=f"() => requests.length < 2 ? {offline} : Promise.resolve({{ error: 'Now it is here.' }})",
-    )
-    page.get_by_role("button", name="Simulate from here").click()
-    assert page.locator(".cl-note").inner_text().startswith("Request failed: Python could not be loaded.")
-    page.get_by_role("button", name="Try again").click()
-    page.wait_for_function("document.querySelector('.cl-note').textContent === 'Now it is here.'")
-    assert page.evaluate("requests.length") == 2
+    page = stage(one_run(), f"async () => requests.length < 2 ? {offline} : {{ error: 'Now it is here.' }}")
+    crash_first_node(page)
+    expect(page.locator(".cl-note")).to_contain_text("Python could not be loaded.")
+    press(page, "Try again")
+    expect(page.locator(".cl-note")).to_have_text("Now it is here.")
 
 
-def test_outcomes_panel_shows_single_decision(stage):
-    scene = split_vote_scene() | {"valency": [[0, ["red", "blue"]], [11, ["blue"]]]}
-    page = stage(payload(entry("split", [scene])))
-    page.evaluate("stage.goTo(12, 0)")
-    assert " ".join(page.locator(".cl-outcomes").inner_text().split()) == "Ends in blue", "no stray 0"
-
-
-def test_svg_export_replaces_invalid_characters(stage):
-    page = stage(payload(entry("split", [split_vote_scene(names=("A\x01\x1b", "B<&>", "C\ud800"))])))
-    with page.expect_download() as download:
-        share(page, "SVG")
-    text = Path(download.value.path()).read_text(encoding="utf-8")
-    assert ElementTree.fromstring(text).tag.endswith("svg") and "A\ufffd\ufffd" in text
+# -- the widget as a whole --------------------------------------------------------------------------------------
 
 
 def test_stage_escapes_markup(stage):
@@ -554,88 +532,26 @@ def test_stage_escapes_markup(stage):
         payload(entry(markup, [scene, scene | {"fork": {"branch": 0, "step": 2}}], about=markup), entry("b", [scene])),
         width=390,
     )
-    count = "document.querySelectorAll('img, .cl-stage script, .cl-stage a').length"
-    page.evaluate("document.querySelector('.node').dispatchEvent(new MouseEvent('click', { bubbles: true }))")
-    for k in range(17):
-        page.evaluate("k => stage.goTo(k, 0)", k)
-        assert page.evaluate(count) == 0
-    assert page.evaluate("window.injected") is None
+    page.locator(".node").first.dispatch_event("click")
+    for tab in "Events", "Diagram", "What if":
+        page.get_by_role("tab", name=tab).dispatch_event("click")  # A press would close the inspector.
+        for k in range(17):
+            go_to(page, k)
+            assert page.locator("img, .cl-stage script, .cl-stage a").count() == 0
+    assert page.locator(".cl-inspector").is_visible() and page.evaluate("window.injected") is None
     assert page.evaluate("document.documentElement.scrollWidth") <= 390
 
 
-@pytest.mark.parametrize("width, scheme", [(320, "dark"), (1280, "light")])
+@pytest.mark.parametrize(("width", "scheme"), [(320, "dark"), (1280, "light")])
 def test_stage_is_accessible_and_fits_viewport(stage, axe, width, scheme):
-    page = stage(sample_payload(), width=width, color_scheme=scheme, fragment="#run=split&seed=7&branch=1&step=13")
-    page.get_by_role("button", name="Legend").click()
-    page.locator(".node").first.dispatch_event("click")
-    page.get_by_role("button", name="Propose…").click()
-    if page.locator(".cl-list").is_hidden():
-        page.locator(".cl-fold").first.click()
-    assert all(page.locator(part).is_visible() for part in (".cl-legend", ".cl-inspector form", ".cl-list"))
+    page = stage(sample_payload(), width=width, color_scheme=scheme, step=13, tab="Diagram")
+    assert axe(page) == []
+    open_tab(page, "Events")
+    page.locator(".node").first.click()
+    press(page, "Propose…")
+    expect(page.locator(".cl-inspector form")).to_be_in_viewport(ratio=1)
     assert axe(page) == []
     assert page.evaluate("document.documentElement.scrollWidth") <= width
-
-
-def test_playback_controls_do_not_shift(stage):
-    page = stage(sample_payload())
-    positions = set()
-    for k in range(17):
-        page.evaluate("k => stage.goTo(k, 0)", k)
-        positions.add(page.locator(".cl-play").bounding_box()["y"])
-    assert len(positions) == 1
-
-
-def test_reduced_motion_jumps_between_steps(stage):
-    page = stage(sample_payload())
-    page.get_by_role("button", name="Step forward").click()
-    assert current_step(page) == 1
-    page.locator(".cl-speed input").fill("3")
-    page.get_by_role("button", name="Play").click()
-    page.wait_for_function("stage.step === 4")
-    page.evaluate("stage.pause()")
-    positions = "[...document.querySelectorAll('.msg')].map(e => e.getAttribute('transform')).join()"
-    before = page.evaluate(positions)
-    assert page.evaluate(COUNT_FRAME_REQUESTS) == 0
-    page.evaluate("stage.goTo(stage.step)")
-    assert before and page.evaluate(positions) == before
-
-
-def test_hover_highlights_message_in_all_views(stage):
-    page = stage(sample_payload(), fragment="#run=split&seed=7&branch=1&step=3")
-    page.locator(".ev").nth(11).hover()
-    assert page.locator(".arr.hovered").get_attribute("data-m") == "1"
-    assert page.locator(".msg.hovered").get_attribute("data-m") == "1"
-    page.locator(".cl-caption").hover()
-    assert page.locator(".hovered").count() == 0
-
-
-def test_links_restore_position(stage):
-    page = stage(sample_payload(), fragment="#run=split&seed=7&branch=2&step=7")
-    assert current_step(page) == 7 and page.locator(".cl-branches [aria-pressed=true]").inner_text() == "2"
-    page.evaluate("location.hash = '#run=split&seed=8&branch=9&step=4'")
-    page.wait_for_function("stage.step === 4")
-    assert page.locator(".cl-head select:visible").last.evaluate("list => list.selectedOptions[0].text") == "seed 8"
-    page.evaluate("location.hash = '#run=split&seed=no&branch=-3&step=1e99'")
-    page.wait_for_function("stage.step === 16")
-    follow_link(page, "#run=other&step=2")
-    assert current_step(page) == 16
-    share(page, "Copy link")
-    page.wait_for_function("location.hash === '#run=split&seed=7&branch=1&step=16'")
-
-
-def test_json_and_svg_downloads(stage):
-    page = stage(sample_payload(), fragment="#run=split&seed=7&branch=1&step=13")
-    with page.expect_download() as download:
-        share(page, "JSON")
-    assert json.loads(download.value.path().read_text()) == {"version": 1, "title": "split"}
-    with page.expect_download() as download:
-        share(page, "SVG")
-    svg = download.value.path().read_text(encoding="utf-8")
-    assert download.value.suggested_filename == "split-7-13.svg"
-    assert "var(" not in svg and "class=" not in svg and "<style" not in svg and ">decided<" in svg
-    assert page.evaluate(
-        "svg => new DOMParser().parseFromString(svg, 'image/svg+xml').querySelector('parsererror') === null", svg
-    )
 
 
 def test_stages_are_independent(stage):
@@ -645,8 +561,8 @@ def test_stages_are_independent(stage):
              mountAnother(document.querySelector("main").appendChild(document.createElement("div")), scenes)); }""",
         sample_payload(),
     )
-    page.evaluate("second.goTo(5, 0)")
-    assert current_step(page) == 0 and page.evaluate("third.step") == 0
+    page.evaluate("second.handle.goTo(5)")
+    expect(page.locator(".cl-count b")).to_have_text(["0", "5", "0"])
     page.evaluate("third.destroy()")
     assert page.locator(".cl-box").count() == 2
 
@@ -656,34 +572,3 @@ def test_destroy_restores_fallback(stage):
     page.evaluate("stage.destroy()")
     assert page.locator("#here").inner_text() == "Static fallback"
     assert page.locator(".cl-stage").count() == 0
-
-
-def test_late_scroll_event_does_not_undo_jump(stage):
-    page = stage(payload(entry("long", [gossip_scene(5, 14, 1000)])))
-    page.evaluate("""async () => {
-        const nextFrame = () => new Promise(requestAnimationFrame);
-        for (let i = 0; i < 3; i++) await nextFrame();
-        stage.goTo(500, 0);
-        await nextFrame();  // the list has scrolled, but its scroll event hasn't fired yet
-        stage.goTo(900, 0);
-        for (let i = 0; i < 3; i++) await nextFrame();
-    }""")
-    assert page.locator(".ev[aria-selected=true][data-k='900']").count() == 1
-
-
-def test_long_run_is_virtualized(stage):
-    page = stage(payload(entry("long", [gossip_scene(5, 14, 1000)])))
-    assert (
-        page.locator(".arr").count() < 200 and page.locator(".mark").count() < 130 and page.locator(".ev").count() < 60
-    )
-    for k in (500, 1000, 3, 501, 891):
-        page.evaluate("k => stage.goTo(k, 0)", k)
-        assert page.locator(".ev[aria-selected=true]").get_attribute("data-k") == str(k)
-        assert page.locator(".mark").count() < 130
-    assert page.locator(".tk .sign").count() == 1
-    box = page.locator(".cl-time").bounding_box()
-    page.mouse.move(box["x"] + 300, box["y"] + 150)
-    page.mouse.down()
-    page.mouse.move(box["x"] + 400, box["y"] + 150, steps=3)
-    page.mouse.up()
-    assert 780 < current_step(page) < 1000

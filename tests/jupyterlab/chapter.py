@@ -1,12 +1,9 @@
 """Helpers that drive a notebook in JupyterLab, and a stage in any front end."""
 
-import json
-import re
-
 from playwright.sync_api import expect
 
-from tests.browser import POLL_INTERVAL_MS, TIMEOUT_MS
-from tests.e2e.sharing import explore, share
+from tests.browser import POLL_INTERVAL_MS
+from tests.e2e.sharing import expect_step, explore, go_to, list_branches, open_tab, press
 
 NOTEBOOK = "jupyterapp.shell.currentWidget"
 FINISHED_CELLS = f"[...{NOTEBOOK}.content.model.cells].filter(cell => cell.executionCount).length"
@@ -68,12 +65,11 @@ def find_errors(cells):
 def go_to_step(stage, step):
     """Move to a step using the keyboard."""
     stage.scroll_into_view_if_needed()  # JupyterLab lays out only visible cells.
-    stage.locator(".cl-caption").click()
-    slider = stage.locator(".grip")
+    slider = stage.locator(".cl-track input")
     slider.press("Home")
     for _ in range(step):
         slider.press("ArrowRight")
-    stage.locator(".cl-count b").first.filter(has_text=re.compile(f"^{step}$")).wait_for()
+    expect_step(stage, step)
 
 
 def fork_at(stage, step):
@@ -88,34 +84,31 @@ def fork_at(stage, step):
 
 
 def run_session(page):
-    """Fork, crash, resume and reseed the first stage, and return the exported run after each action."""
+    """Fork, crash, resume and reseed the first figure, and return the run's events after each action."""
     stage = explore(page)
-    branches = stage.locator(".cl-branches [data-branch]")
+    branches = list_branches(stage)
     runs, recorded = [], branches.count()
 
-    def press(name):
-        stage.get_by_role("button", name=name, exact=True).click()
-
-    def export_run(branch_count):
-        expect(branches).to_have_count(branch_count, timeout=TIMEOUT_MS)
-        with page.expect_download() as download:
-            share(stage, "JSON")
-        runs.append(json.loads(download.value.path().read_text(encoding="utf-8")))
+    def record_run():
+        expect(branches).to_have_count(recorded + len(runs) + 1)
+        open_tab(stage, "Events")
+        runs.append(stage.locator(".cl-list .ev").all_text_contents())
+        open_tab(stage, "What if")
 
     fork_at(stage, 4)
-    export_run(recorded + 1)
+    record_run()
+    go_to(stage, 5)
     stage.locator(".node").nth(2).dispatch_event("click")
-    press("Crash")
-    export_run(recorded + 2)
-    press("Simulate from here")
-    export_run(recorded + 3)
-    go_to_step(stage, 9)  # Rewind the latest branch.
-    stage.locator(".msg").last.dispatch_event("click")
-    press("Deliver now")
-    export_run(recorded + 4)
-    branches.first.click()
-    press("New seed")
-    export_run(1)
+    press(stage, "Crash")
+    record_run()
+    go_to(stage, 6)
+    press(stage, "Simulate from here")
+    record_run()
+    fork_at(stage, 9)  # Rewind the latest branch.
+    record_run()
+    stage.get_by_label("Branch").select_option(index=0)
+    press(stage, "New seed")
+    record_run()
     page.get_by_role("button", name="Back to the text").press("Escape")
     page.get_by_role("dialog").wait_for(state="hidden")
     return runs

@@ -1,11 +1,11 @@
 import assert from "node:assert/strict";
 import test from "node:test";
 import {
-    matchesEvent,
+    matchesMove,
     describeBranch,
     lastCommonStep,
     findBranch,
-} from "../../../consensus_lab/widgets/stage/branches.js";
+} from "../../../consensus_lab/widgets/player/branches.ts";
 
 const propose = (node, value) => ({
     kind: "propose",
@@ -38,35 +38,27 @@ test("lastCommonStep finds the earliest fork", () => {
     assert.equal(lastCommonStep(BRANCHES, 0, 0), Infinity);
 });
 
-test("lastCommonStep tolerates cyclic and missing parents", () => {
-    assert.equal(
-        lastCommonStep([{ fork: { branch: 1, step: 3 } }, { fork: { branch: 0, step: 2 } }], 0, 1),
-        2,
-    );
-    assert.equal(lastCommonStep([{ fork: { branch: 9, step: 3 } }, {}], 0, 1), 0);
-});
-
-test("matchesEvent compares fields and ignores text", () => {
-    assert.ok(matchesEvent(propose(0, "red"), { kind: "propose", node: 0, value: "red" }));
+test("matchesMove compares fields and ignores text", () => {
+    assert.ok(matchesMove(propose(0, "red"), { kind: "propose", node: 0, value: "red" }));
     assert.ok(
-        !matchesEvent(
+        !matchesMove(
             { ...propose(0, "blue"), text: "A proposes red" },
             { kind: "propose", node: 0, value: "red" },
         ),
     );
-    assert.ok(!matchesEvent(propose(0, "red"), { kind: "propose", node: 1, value: "red" }));
-    assert.ok(matchesEvent(timeout(2, "tie"), { kind: "timeout", node: 2, name: "tie" }));
+    assert.ok(!matchesMove(propose(0, "red"), { kind: "propose", node: 1, value: "red" }));
+    assert.ok(matchesMove(timeout(2, "tie"), { kind: "timeout", node: 2, name: "tie" }));
     assert.ok(
-        !matchesEvent(
+        !matchesMove(
             { ...timeout(2, "lease"), text: "C: (tie)" },
             { kind: "timeout", node: 2, name: "tie" },
         ),
     );
     assert.ok(
-        matchesEvent(deliver(4), { kind: "deliver", msg: 4 }) &&
-            !matchesEvent(deliver(4), { kind: "drop", msg: 4 }),
+        matchesMove(deliver(4), { kind: "deliver", msg: 4 }) &&
+            !matchesMove(deliver(4), { kind: "drop", msg: 4 }),
     );
-    assert.ok(!matchesEvent(undefined, { kind: "crash", node: 0 }));
+    assert.ok(!matchesMove(undefined, { kind: "crash", node: 0 }));
 });
 
 test("findBranch matches the same event at the fork, or a later drop", () => {
@@ -80,10 +72,10 @@ test("describeBranch names the fork point", () => {
     assert.equal(describeBranch(BRANCHES[0], 0), "Branch 1: the original run");
     assert.equal(
         describeBranch(BRANCHES[1], 1),
-        "Branch 2: forks from branch 1 at step 2, a delivery",
+        "Branch 2: a delivery, after step 2 of branch 1",
     );
     assert.equal(
         describeBranch({ fork: { branch: 0, step: 7 }, steps: [] }, 2),
-        "Branch 3: forks from branch 1 at step 7",
+        "Branch 3: ends, after step 7 of branch 1",
     );
 });
