@@ -160,8 +160,8 @@ def test_step_outside_the_narration_is_shown_until_the_reader_moves(show):
     page.evaluate("widget.handle.goTo(0)")
     expect(caption(page)).to_have_text("The run starts here.")
     assert page.locator(".msg").count() == 0
-    page.get_by_label("Timeline").press("Home")
-    expect(caption(page)).to_have_text(MOMENTS[0][1])
+    page.get_by_label("Timeline").press("End")
+    expect(caption(page)).to_have_text(MOMENTS[2][1])
 
 
 def test_two_runs_share_the_timeline(show):

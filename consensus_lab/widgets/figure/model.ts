@@ -190,6 +190,7 @@ export class FigureModel {
     if (!explorer) return;
     this.tasks.cancel();
     this.#showStep(explorer.index.value, explorer.target.value);
+    this.#outlier.value = null; // A reader is better served by the nearest moment.
     this.explorer.value = null;
   }
 }
