@@ -4,9 +4,12 @@ import random
 from itertools import permutations
 
 import pytest
+from playwright.sync_api import expect
 
 from consensus_book.replication.raft_lab.live import simulate_actions
-from consensus_book.replication.raft_lab.raft_lab import RECORDED_UNTIL
+from consensus_book.replication.raft_lab.raft_lab import OPENING, RECORDED_UNTIL
+from tests.browser import load_page
+from tests.e2e.games import SLOW_PYTHON, busy_python, slow_click
 from tests.widgets.test_raft_lab import A, B, E, lab  # noqa: F401
 
 
@@ -30,14 +33,30 @@ def choose(page, name, label):
     settle(page)
 
 
+def get_server(page, node):
+    return page.locator(f'.node[data-node="{node}"] .name')
+
+
+def open_menu(page, node):
+    get_server(page, node).click()
+    page.locator(".cl-popup").wait_for()
+
+
 def act(page, node, name):
-    page.locator(f'.node[data-node="{node}"] .name').click()
+    open_menu(page, node)
     press(page, name)
 
 
 def skip(page, duration):
     """Let simulated time pass without waiting for the animation."""
-    page.evaluate("t => widget.live.seek(widget.live.time + t).then(() => widget.live.advance(0))", duration)
+    page.get_by_role("slider").evaluate(
+        """(slider, duration) => {
+            slider.value = slider.max = slider.valueAsNumber + duration;
+            slider.dispatchEvent(new Event("input"));
+        }""",
+        duration,
+    )
+    settle(page)
 
 
 def read_data(page, selector, name):
@@ -53,7 +72,7 @@ def test_keeps_running_past_the_recording_and_rewinds(open_lab):
     page = open_lab()
     skip(page, RECORDED_UNTIL - 6)
     press(page, "Play")
-    page.wait_for_function("end => widget.live.time > end", arg=RECORDED_UNTIL)
+    page.wait_for_function("end => document.querySelector('[type=range]').value > end", arg=RECORDED_UNTIL)
     page.get_by_role("slider").press("Home")
     page.get_by_text("There's no leader yet").wait_for()
 
@@ -121,17 +140,18 @@ def test_display_matches_run_after_random_actions(open_lab, seed):
             case "rewind":
                 page.get_by_role("slider").press("PageDown")
                 settle(page)
-                now = page.evaluate("widget.live.time")
+                now = float(page.get_by_role("slider").input_value())
                 history = [row for row in history if row[0] <= now]
                 _, crashed, isolated, blocked = history[-1]
                 press(page, "Send a command")  # discards the later actions
         spec, now, logs = page.evaluate(
-            """() => {
+            """opening => {
                 const [indexes, ...servers] = [...document.querySelector(".cl-history").children].slice(0, -1);
                 const findLast = row => [...row.children].findLastIndex(cell => cell.querySelector(".chip"));
                 const lengths = servers.map(row => +indexes.children[findLast(row)]?.textContent || 0);
-                return [widget.live.excerpt.spec, widget.live.time, lengths];
-            }"""
+                return [requests.at(-1) ?? opening, document.querySelector("[type=range]").valueAsNumber, lengths];
+            }""",
+            OPENING,
         )
         history.append((spec["actions"][-1]["time"], crashed, isolated, blocked))
         run, networks = simulate_actions(spec, now + 0.0005)  # displayed times are rounded
@@ -143,17 +163,56 @@ def test_display_matches_run_after_random_actions(open_lab, seed):
 
 
 @pytest.mark.parametrize("python", ["null", "async () => { throw new Error('Python could not be loaded.') }"])
-def test_failed_action_changes_nothing_and_reports_at_the_click(open_lab, python):
+def test_failed_action_changes_nothing_and_reports_beside_the_servers(open_lab, python):
     page = open_lab(request=python)
     act(page, A, "Cut off")
-    error, server = (
-        page.locator(".cl-popup", has_text="Python").bounding_box(),
-        page.locator(".hit").first.bounding_box(),
-    )
-    assert abs(error["y"] - server["y"] - server["height"]) < 20
+    expect(page.locator(".cl-cluster .cl-note")).to_contain_text("Python")
     assert not page.locator(".cut").count() and not page.locator(".cl-network").inner_text()
     choose(page, "Rule turned off", "Vote once per term")
     assert "None" in page.get_by_label("Rule turned off").input_value()
+
+
+def test_actions_are_queued_while_python_is_busy(open_lab):
+    page = open_lab(request=SLOW_PYTHON)
+    skip(page, 20)
+    with busy_python(page):
+        page.get_by_role("button", name="Send a command").click(click_count=2)
+        open_menu(page, B)
+        page.get_by_role("button", name="Crash").click()
+    page.get_by_text("B crashes.").wait_for()
+    assert page.locator('[role="cell"][title*="x=3"]').count() == 1
+
+
+def test_queued_action_on_a_server_that_has_crashed_is_refused(open_lab):
+    page = open_lab(request=SLOW_PYTHON)
+    with busy_python(page):
+        for name in ("Crash", "Time out now"):
+            open_menu(page, B)
+            page.get_by_role("button", name=name).click()
+    expect(page.locator(".cl-note")).to_contain_text("B has crashed")
+
+
+def test_reply_between_press_and_release_does_not_lose_the_click(open_lab):
+    page = open_lab(request=SLOW_PYTHON)
+    slow_click(page, page.get_by_role("button", name="Send a command").click, get_server(page, B))
+    expect(page.get_by_role("button", name="Crash")).to_be_visible()
+
+
+@pytest.mark.slow
+@pytest.mark.parametrize(("width", "height"), [(1280, 720), (1280, 800), (390, 844)])
+def test_every_server_can_be_crashed_with_a_mouse(new_page, site, width, height):
+    page = new_page(width=width, height=height, reduced_motion="reduce")
+    load_page(page, f"{site}/book/raft_playground.html")
+
+    def click(target):  # Playwright's own click would scroll a clipped button into view.
+        box = target.bounding_box()
+        page.mouse.click(box["x"] + box["width"] / 2, box["y"] + box["height"] / 2)
+
+    for node in range(5):
+        click(get_server(page, node))
+        expect(page.locator(".cl-popup")).to_be_in_viewport(ratio=1)
+        click(page.get_by_role("button", name="Crash"))
+        page.locator(f'.node[data-node="{node}"][data-state="crashed"]').wait_for()
 
 
 @pytest.mark.sample("3")
@@ -169,7 +228,7 @@ def test_search_keeps_cluster_size(open_lab, servers):
     page.locator(".cl-chip.violated:visible").first.wait_for()
     assert page.locator("dialog .node").count() == servers
     press(page, "Back to the playground")
-    page.locator(".cl-lab > dialog").wait_for(state="detached")
+    page.locator("dialog").wait_for(state="detached")
     assert page.locator(".node").count() == servers
 
 
@@ -213,7 +272,7 @@ def test_leader_and_replies_are_filled_in(open_lab):
 def test_menus_leave_their_server_visible(open_lab, width):
     page = open_lab(width=width)
     for node in range(5):
-        page.locator(f'.node[data-node="{node}"] .name').click()
+        open_menu(page, node)
         menu, body = (page.locator(part).bounding_box() for part in (".cl-popup", f'.node[data-node="{node}"] .body'))
         assert menu["y"] >= body["y"] + body["height"] or menu["y"] + menu["height"] <= body["y"]
         page.keyboard.press("Escape")

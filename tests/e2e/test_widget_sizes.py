@@ -8,6 +8,7 @@ from consensus_book.widgets import AdversaryGame, Derive, Duel, Exercise, Predic
 from consensus_lab import System, explore
 from consensus_lab.protocols import BenOr, Coordinator, MajorityVote, TieBreakVote
 from consensus_lab.widgets import GraphView
+from tests.e2e.games import wait_for_step
 
 HEADER_HEIGHT = 50  # the book's sticky header
 SCREENS = {"laptop": {"width": 790, "height": 800}, "phone": {"width": 390, "height": 844}}  # without the sidebars
@@ -53,7 +54,7 @@ def test_adversary_game(screen):
     for opponent in page.locator("[data-opponent]").all():
         opponent.click()
         page.locator("[data-move]").first.click()
-        page.wait_for_function("widget.game.stage.step && widget.game.status")
+        wait_for_step(page, 1)
         assert_fits(page)
 
 
@@ -64,7 +65,7 @@ def test_duel(screen):
         mode.click()
         page.get_by_role("button", name="Show me how").click()
         page.locator(".cl-why").wait_for()
-        page.evaluate("widget.game.stage.goTo(30, 0)")
+        page.keyboard.press("End")
         assert_fits(page)
 
 

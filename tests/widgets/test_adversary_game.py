@@ -193,7 +193,7 @@ def test_page_and_kernel_replies_match_for_custom_protocol(monkeypatch):
     monkeypatch.setitem(linecache.cache, "<cell>", (len(source), None, source.splitlines(True), "<cell>"))  # as IPython
     exec(compile(source, "<cell>", "exec"), names)
     widget = AdversaryGame([names["Loud"]])
-    data = widget.payload["opponents"][0]["stage"]["entries"][0]["seeds"][0][0]["run"]
+    data = widget.payload["opponents"][0]["start"]["run"]
     for action in ("status", "hint", "adversary"):
         text = json.dumps({"type": action, "run": data, "at": 0})
         reply = widget.request(text)

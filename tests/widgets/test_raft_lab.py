@@ -132,6 +132,7 @@ def test_continued_run_is_bounded():
         (make_spec((2, "crash", A), (1, "crash", B)), "must increase"),
         (make_spec(*((1 + i, "isolate", i) for i in range(5))), "already alone"),
         (make_spec(*((1 + i, "crash", i) for i in range(5)), (9, "command")), "Restart one first"),
+        (make_spec((1, "crash", B), (2, "timeout", B)), "B has crashed"),
     ],
 )
 def test_rejects_invalid_request(fields, error):

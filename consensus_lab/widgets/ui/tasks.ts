@@ -3,6 +3,7 @@
 import { signal } from "@preact/signals";
 import { useLayoutEffect, useMemo } from "preact/hooks";
 import { getErrorMessage } from "../shared/values.ts";
+import { useEvent } from "./hooks.ts";
 import { type Request, type SendRequest, useServices } from "./services.ts";
 
 const NOTICE_DURATION_MS = 6000;
@@ -23,6 +24,7 @@ export class Tasks {
   readonly #request: SendRequest | null;
   #queue = Promise.resolve();
   #controller = new AbortController();
+  #release?: Promise<void>;
 
   constructor(request: SendRequest | null) {
     this.#request = request;
@@ -38,7 +40,10 @@ export class Tasks {
    * completes the sentence "Asking Python to…".
    */
   run(key: string, purpose: string, task: Task) {
-    if (this.isPending(key)) return this.#queue;
+    return this.isPending(key) ? this.#queue : this.enqueue(key, purpose, task);
+  }
+  /** Like `run`, for an action that happens once per click. */
+  enqueue(key: string, purpose: string, task: Task) {
     const { signal } = this.#controller;
     this.#pending.value = [...this.#pending.value, key];
     return (this.#queue = this.#queue.then(async () => {
@@ -68,10 +73,24 @@ export class Tasks {
     this.status.value = { text: label ?? `Asking Python to ${purpose}`, isBusy: true };
     const canceled = new Promise((_, reject) => (signal.onabort = reject));
     const reply = await Promise.race([this.#request(message, { signal, progress }), canceled]);
+    await this.#release;
     signal.throwIfAborted();
     if (!reply || reply.error) throw new Error(reply?.error ?? "Python returned no result.");
     this.status.value = null;
     return reply;
+  }
+
+  /** Hold replies while a button is pressed. If one moved the button, the click would miss it. */
+  holdDuring(press: PointerEvent) {
+    if (press.button || !(press.composedPath()[0] as Element).closest?.("button")) return;
+    const listeners = new AbortController();
+    this.#release = new Promise<void>((resolve) => {
+      for (const type of ["pointerup", "pointercancel", "contextmenu"])
+        addEventListener(type, () => setTimeout(resolve), {
+          capture: true,
+          signal: listeners.signal,
+        });
+    }).then(() => listeners.abort());
   }
 
   /** Show a message for a few seconds. */
@@ -107,5 +126,6 @@ export function useTasks() {
   const { request } = useServices();
   const tasks = useMemo(() => new Tasks(request), [request]);
   useLayoutEffect(() => () => tasks.reset(), [tasks]);
+  useEvent(window, "pointerdown", (press: PointerEvent) => tasks.holdDuring(press), true);
   return tasks;
 }

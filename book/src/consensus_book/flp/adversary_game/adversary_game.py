@@ -4,7 +4,7 @@ import re
 from collections.abc import Mapping
 from typing import Any
 
-from consensus_book.flp.adversary_game.handlers import compute_status, play_round
+from consensus_book.flp.adversary_game.handlers import build_game_scene, compute_status, play_round
 from consensus_lab.model.errors import ProtocolError
 from consensus_lab.model.node import Node
 from consensus_lab.model.run import Run
@@ -13,8 +13,6 @@ from consensus_lab.model.system import System
 from consensus_lab.protocols import BenOr, Coordinator, MajorityVote, TieBreakVote
 from consensus_lab.viz.figures.picture import Picture
 from consensus_lab.viz.figures.spacetime import draw_run
-from consensus_lab.viz.scene.enabled_events import tabulate_enabled_events
-from consensus_lab.viz.scene.scene import build_scene
 from consensus_lab.widgets.base import BaseWidget
 
 OPPONENTS = {
@@ -50,9 +48,7 @@ class AdversaryGame(BaseWidget):
     def __init__(self, opponents: Opponents | None = None, *, title: str = "You are the network") -> None:
         self._systems = _build_systems(OPPONENTS if opponents is None else opponents)
         self._classes = list(dict.fromkeys(cls for system in self._systems.values() for cls in system.classes))
-        entries = [
-            _encode_opponent(name, number, system) for number, (name, system) in enumerate(self._systems.items())
-        ]
+        entries = [_encode_opponent(name, system) for name, system in self._systems.items()]
         payload, source = {"version": 1, "title": title, "opponents": entries}, collect_source(self._classes)
         super().__init__(payload=payload | ({"source": source} if source else {}))
 
@@ -98,13 +94,15 @@ def _format_name(opponent: Opponent) -> str:
     return " and ".join(re.sub(r"(?<=[a-z])(?=[A-Z])", " ", getattr(cls, "__name__", "")) for cls in classes)
 
 
-def _encode_opponent(name: str, index: int, system: System) -> dict[str, Any]:
+def _encode_opponent(name: str, system: System) -> dict[str, Any]:
     run = Run(system)
     about = (system.classes[0].__doc__ or "").strip().split("\n\n")[0]
-    start = build_scene(run, name) | {"next": tabulate_enabled_events(run)}
-    entry = {"id": f"network-{index}", "title": name, "about": "", "seeds": [[start]]}
-    stage = {"version": 1, "open": {"entry": 0, "seed": 0, "branch": 0, "step": 0}, "entries": [entry]}
-    return {"name": name, "about": " ".join(about.split()), "stage": stage, "status": compute_status(run)}
+    return {
+        "name": name,
+        "about": " ".join(about.split()),
+        "start": build_game_scene(run),
+        "status": compute_status(run),
+    }
 
 
 def _play_demo(system: System) -> Run:

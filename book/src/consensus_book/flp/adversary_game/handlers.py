@@ -22,10 +22,17 @@ from consensus_lab.viz.scene.enabled_events import event_to_request, tabulate_en
 from consensus_lab.viz.scene.scene import build_scene
 from consensus_lab.viz.scene.text import join_phrases
 from consensus_lab.widgets.dispatch import Context, handler
-from consensus_lab.widgets.parsing import read_prefix
+from consensus_lab.widgets.parsing import read_event, read_prefix
 from consensus_lab.widgets.stage.handlers import apply_with_random_choices
 
 MAX_EVENTS = 300  # enough to show that the run could continue forever
+
+
+@handler("play")
+def handle_play(request: JsonObject, context: Context) -> JsonObject:
+    """Apply one event chosen by the player."""
+    prefix = read_prefix(request, context)
+    return {"scene": build_game_scene(apply_with_random_choices(prefix, read_event(request.get("event"), prefix)))}
 
 
 @handler("status")
@@ -49,7 +56,12 @@ def handle_adversary(request: JsonObject, context: Context) -> JsonObject:
     if len(prefix) >= MAX_EVENTS:
         raise ProtocolError(f"the game has reached its limit of {MAX_EVENTS} events")
     run = play_round(prefix)
-    return {"scene": build_scene(run) | {"next": tabulate_enabled_events(run)}, "status": compute_status(run)}
+    return {"scene": build_game_scene(run), "status": compute_status(run)}
+
+
+def build_game_scene(run: Run) -> JsonObject:
+    """Build a scene that includes the enabled events, so that the list of moves never waits for a second request."""
+    return build_scene(run) | {"next": tabulate_enabled_events(run)}
 
 
 def play_round(prefix: Run) -> Run:

@@ -128,6 +128,8 @@ def simulate_actions(spec: JsonObject, until: float, *, history: bool = False) -
         for link in after.dead_links(system.n) - before.dead_links(system.n):
             simulation.drop_messages(time, *link)
         match action:
+            case {"kind": "command" | "timeout", "node": node} if node in before.crashed:
+                raise ProtocolError(f"{system.names[node]} has crashed. Restart it first.")
             case {"kind": "command"}:
                 commands += 1
                 simulation.at(time, Propose(_find_leader(simulation, after) if node is None else node, f"x={commands}"))
@@ -135,7 +137,7 @@ def simulate_actions(spec: JsonObject, until: float, *, history: bool = False) -
                 simulation.at(time, Crash(node))
             case {"kind": "restart", "node": node} if node in before.crashed:
                 simulation.at(time, Restart(node))
-            case {"kind": "timeout", "node": node} if node not in before.crashed:
+            case {"kind": "timeout", "node": node}:
                 is_leader = simulation.state(node)["role"] == "leader"
                 simulation.reschedule_timer(node, "heartbeat" if is_leader else "election", time)
             case {"kind": "drop", "node": node, "to": to}:

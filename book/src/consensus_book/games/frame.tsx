@@ -1,0 +1,94 @@
+/* The layout that the games share. */
+
+import type { ButtonHTMLAttributes, ComponentChildren, Ref } from "preact";
+import { handlePlayerKey } from "#widgets/panels/transport.tsx";
+import { classes } from "#widgets/shared/values.ts";
+import { SUPPRESS_SHORTCUTS } from "#widgets/ui/hooks.ts";
+import { Icon } from "#widgets/ui/icons.tsx";
+import type { Game } from "./game.ts";
+
+interface Props {
+  game: Game;
+  elementRef: Ref<HTMLElement>;
+  title: string;
+  goal: string;
+  /** How the game stands, for its styles. */
+  state: string;
+  class?: string;
+  children: ComponentChildren;
+}
+
+export function GameFrame({ game, elementRef, title, goal, state, ...props }: Props) {
+  function handleKey(event: KeyboardEvent) {
+    if (event.key === "z" && (event.ctrlKey || event.metaKey)) {
+      event.preventDefault();
+      game.undo();
+    } else handlePlayerKey(event, game.player, { Backspace: () => game.undo() });
+  }
+  return (
+    <section
+      ref={elementRef}
+      class={classes("cl-game", props.class)}
+      aria-label={title}
+      data-state={state}
+      tabindex={-1}
+      onKeyDown={handleKey}
+      {...SUPPRESS_SHORTCUTS}
+    >
+      <h3 class="cl-title">{title}</h3>
+      <p class="cl-goal">{goal}</p>
+      {props.children}
+    </section>
+  );
+}
+
+interface LevelsProps {
+  label: string;
+  /** The attribute that holds each button's index. */
+  attribute: string;
+  levels: { name: string; about: string }[];
+  current: number;
+  onSelect(index: number): void;
+}
+
+/** The opponents or strategies that the reader can play against. */
+export function Levels({ label, attribute, levels, current, onSelect }: LevelsProps) {
+  const { about } = levels[current];
+  return (
+    <div class="cl-opponents" role="group" aria-label={label}>
+      <span aria-hidden>{label}</span>
+      {levels.map(({ name }, i) => (
+        <button aria-pressed={i === current} onClick={() => onSelect(i)} {...{ [attribute]: i }}>
+          {name}
+        </button>
+      ))}
+      {about && <p class="cl-about">{about}</p>}
+    </div>
+  );
+}
+
+type ToolProps = ButtonHTMLAttributes<HTMLButtonElement> & { icon: string; text: string };
+
+export const Tool = ({ icon, text, ...attributes }: ToolProps) => (
+  <button {...attributes}>
+    <Icon name={icon} />
+    <span>{text}</span>
+  </button>
+);
+
+/** The buttons that take back one move or all of them. */
+export function RetryTools({ game, onRestart }: { game: Game; onRestart(): void }) {
+  return (
+    <>
+      <Tool
+        icon="undo"
+        text="Undo"
+        class="retry"
+        aria-disabled={game.k.value === 0 && !game.tasks.isPending()}
+        aria-busy={game.tasks.isPending("undo") || undefined}
+        onClick={() => game.undo()}
+      />
+      <Tool icon="reset" text="Start over" class="retry" onClick={onRestart} />
+    </>
+  );
+}

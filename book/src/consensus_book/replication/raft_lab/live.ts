@@ -1,0 +1,156 @@
+/*
+ * The playground's only state: a time, and the excerpt of the run around it.
+ *
+ * Python computes an excerpt from a spec (settings, seed and timed actions) and returns the spec
+ * with it. A change therefore takes effect only when Python has applied it.
+ */
+
+import { batch, computed, type Signal, signal, useSignal, useSignalEffect } from "@preact/signals";
+import { useLayoutEffect, useMemo } from "preact/hooks";
+import { Player, useAnimation } from "#widgets/player/player.ts";
+import { indexScene } from "#widgets/scene/run.ts";
+import type { Scene } from "#widgets/scene/types.ts";
+import { getErrorMessage, isMotionAllowed } from "#widgets/shared/values.ts";
+import type { ElementRef } from "#widgets/ui/hooks.ts";
+import { type Ask, type Tasks, useTasks } from "#widgets/ui/tasks.ts";
+
+const START_TIME = 5; // skips half of the wait for the first timeout
+const PREFETCH = 20; // fetch the next excerpt when less simulated time than this remains
+const UNITS_PER_SECOND = 3.5; // simulated time, at normal speed
+
+/** Something that the reader did. See live.py. */
+export interface Action {
+  kind: string;
+  node?: number;
+  to?: number;
+}
+/** Everything that determines a run. */
+export interface Spec {
+  rule: string;
+  servers: number;
+  randomized: boolean;
+  seed: number;
+  actions: (Action & { time: number })[];
+}
+/** The part of a run from time `start` to `end`. */
+export interface Excerpt {
+  spec: Spec;
+  start: number;
+  end: number;
+  scene: Scene;
+  networks: { time: number; isolated: number[]; blocked: number[][]; cut: number[][] }[];
+  notes: { time: number; text: string; mission: string | null }[];
+}
+
+export class LiveRun {
+  /** The reader's changes, in the order of the clicks. */
+  readonly tasks: Tasks;
+  readonly excerpt: Signal<Excerpt>;
+  /** The time at which the clock waits for Python to apply a change. */
+  readonly #heldAt = signal<number | null>(null);
+  /** Its position is the simulated time. */
+  readonly player = new Player(() => ({
+    end: this.#heldAt.value ?? this.excerpt.value.end,
+    getDuration: () => 1 / UNITS_PER_SECOND,
+    isGrowing: true,
+  }));
+  readonly time = this.player.position;
+  /** The furthest time that the run has reached, and the last one that the reader asked to see. */
+  readonly latest = signal(START_TIME);
+  readonly sought = signal(START_TIME);
+
+  readonly run = computed(() => {
+    const { scene } = this.excerpt.value;
+    const times = [0, ...scene.steps.map(({ t }) => t)];
+    return indexScene(scene, { T: times, U: times });
+  });
+  readonly k = computed(() => this.run.value.stepAt(this.time.value));
+  readonly network = computed(() => this.excerpt.value.networks.findLast(this.#isPast)!);
+  readonly #noteCount = computed(() => this.excerpt.value.notes.filter(this.#isPast).length);
+  readonly notes = computed(() => this.excerpt.value.notes.slice(0, this.#noteCount.value));
+  readonly #isPast = ({ time }: { time: number }) => time <= this.time.value;
+
+  constructor(tasks: Tasks, opening: Excerpt) {
+    this.tasks = tasks;
+    this.excerpt = signal(opening);
+    this.player.seek(START_TIME);
+  }
+
+  /** Make an action happen now, in place of any later actions. */
+  act(action: Action) {
+    this.tasks.enqueue(action.kind, "change this run", (ask) => {
+      const earlier = this.excerpt.value.spec.actions.filter(this.#isPast);
+      const time = Math.round(this.time.value * 1000 + 2) / 1000; // after every step shown so far
+      return this.#load(ask, time, { actions: [...earlier, { ...action, time }] });
+    });
+  }
+  restart(settings: Partial<Spec>) {
+    this.tasks.enqueue("start", "start another run", (ask) =>
+      this.#load(ask, START_TIME, { ...settings, actions: [] }),
+    );
+  }
+  seek(time: number) {
+    this.player.pause();
+    this.sought.value = time;
+    this.tasks.enqueue("seek", "show that time", async (ask) => {
+      const { start, end } = this.excerpt.value;
+      if (time !== this.sought.value) return; // The slider has moved on.
+      if (start <= time && time <= end) this.player.seek(time);
+      else await this.#load(ask, time);
+    });
+  }
+
+  async #load(ask: Ask, time: number, changes?: Partial<Spec>) {
+    this.#heldAt.value = this.time.value;
+    const spec = { ...this.excerpt.value.spec, ...changes };
+    const excerpt = await fetchExcerpt(ask, spec, time).finally(() => (this.#heldAt.value = null));
+    batch(() => {
+      const wasPlaying = this.player.playing.value;
+      this.excerpt.value = excerpt;
+      if (changes) this.latest.value = time;
+      this.player.seek(time);
+      if (wasPlaying) this.player.play();
+    });
+  }
+}
+
+const fetchExcerpt = async (ask: Ask, spec: Spec, time: number) =>
+  (await ask<{ excerpt: Excerpt }>({ type: "raft_live", ...spec, time })).excerpt;
+
+/** Create the run, and play it while an element is on screen. */
+export function useLiveRun(ref: ElementRef, opening: Excerpt) {
+  const tasks = useTasks();
+  const live = useMemo(() => new LiveRun(tasks, opening), []);
+  useAnimation(ref, live.player);
+  useLayoutEffect(() => void (isMotionAllowed() && live.player.play()), []);
+  useSignalEffect(() => void (live.latest.value = Math.max(live.latest.peek(), live.time.value)));
+  usePrefetch(live);
+  return live;
+}
+
+/** Fetch the next excerpt ahead of playback. A failure is reported when playback gets there. */
+function usePrefetch({ tasks, excerpt, player, time }: LiveRun) {
+  const background = useTasks();
+  const failure = useSignal<{ after: Excerpt; text: string } | null>(null);
+
+  async function prefetch(ask: Ask) {
+    const after = excerpt.value;
+    try {
+      const next = await fetchExcerpt(ask, after.spec, time.value);
+      if (excerpt.value === after && next.start <= time.value) excerpt.value = next;
+    } catch (error) {
+      failure.value = { after, text: getErrorMessage(error) };
+    }
+  }
+  useSignalEffect(() => {
+    const remaining = excerpt.value.end - time.value;
+    if (!player.playing.value || tasks.isPending() || remaining >= PREFETCH) return;
+    if (failure.value?.after !== excerpt.value)
+      background.run("next", "continue this run", prefetch);
+    else if (remaining === 0) {
+      tasks.status.value = { text: failure.value.text, isError: true };
+      failure.value = null;
+      player.pause();
+    }
+  });
+}

@@ -1,0 +1,85 @@
+/* What the run has come to: the missions, the logs and the narration. */
+
+import { useRef, useState } from "preact/hooks";
+import { History } from "#widgets/panels/history.tsx";
+import { joinWords } from "#widgets/shared/text.ts";
+import { Icon } from "#widgets/ui/icons.tsx";
+import { Popup } from "#widgets/ui/popup.tsx";
+import type { LiveRun } from "./live.ts";
+
+const VISIBLE_NOTES = 4;
+
+export interface Mission {
+  id: string;
+  title: string;
+  hint: string;
+}
+
+export function Missions({ live, missions }: { live: LiveRun; missions: Mission[] }) {
+  const [open, setOpen] = useState<{ mission: Mission; button: Element } | null>(null);
+  const done = useRef<Record<string, string>>({}).current; // They stay done in later runs.
+  for (const { mission, text } of live.notes.value) if (mission) done[mission] ??= text;
+  const praise = ({ id }: Mission) => done[id] && `Done! ${done[id]}`;
+  return (
+    <div class="cl-missions" role="group" aria-label="Missions" aria-live="polite">
+      {missions.map((mission, i) => (
+        <button
+          data-mission={mission.id}
+          data-done={praise(mission)}
+          title={done[mission.id] ?? "Show a hint"}
+          onClick={({ currentTarget }) => setOpen({ mission, button: currentTarget })}
+        >
+          <i>
+            {done[mission.id] ? [<Icon name="check" />, <span class="vh">Done: </span>] : i + 1}
+          </i>
+          {mission.title}
+        </button>
+      ))}
+      {open && (
+        <Popup
+          key={open.mission.id}
+          label="Hint"
+          anchor={() => open.button}
+          onClose={() => setOpen(null)}
+        >
+          <p>{praise(open.mission) ?? open.mission.hint}</p>
+        </Popup>
+      )}
+    </div>
+  );
+}
+
+export function Details({ live }: { live: LiveRun }) {
+  const [run, k] = [live.run.value, live.k.value];
+  const violation = run.violations.find(({ violated }) => violated <= k);
+  const notes = live.notes.value.slice(-VISIBLE_NOTES).reverse();
+  return (
+    <div class="cl-details">
+      <History run={run} k={k} />
+      <div class="cl-story">
+        <p class="cl-violation" role="status">
+          {violation && `${violation.name} is violated: ${violation.why}.`}
+        </p>
+        <p class="cl-network" role="status">
+          {describeNetwork(live)}
+        </p>
+        <div class="cl-notes">
+          {notes.map(({ text }) => (
+            <p>{text}</p>
+          ))}
+          {!notes.length && <p>There's no leader yet, so every timer is running down.</p>}
+        </div>
+      </div>
+    </div>
+  );
+}
+
+function describeNetwork({ run, network }: LiveRun) {
+  const [{ names }, { isolated, blocked }] = [run.value, network.value];
+  const [inside, outside] = [true, false].map((side) =>
+    joinWords(names.filter((_, i) => isolated.includes(i) === side)),
+  );
+  const links = joinWords(blocked.map(([a, b]) => `${names[a]} → ${names[b]}`));
+  const sentences = [inside && `${inside} can't reach ${outside}.`, links && `Blocked: ${links}.`];
+  return sentences.filter(Boolean).join(" ") || null;
+}
