@@ -45,9 +45,11 @@ def test_wrong_answers_play_their_refutations(ask):
     ):
         page.get_by_role("button", name=answer).click()
         expect(page.locator(".cl-refutation q")).to_contain_text(belief)
-        page.locator(".cl-refutation .cl-meta", has_text="MajorityVote").wait_for(state="attached")
+        expect(page.locator(".cl-refutation .cl-fig .node")).to_have_count(3)
     page.locator(".cl-refutation").get_by_label("Timeline").press("End")
-    assert page.locator(".cl-refutation .cl-chip.violated").count() == 0  # it works without that node
+    expect(page.locator(".cl-refutation .node[data-state=decided]")).to_have_count(2)  # it works without that node
+    page.get_by_role("button", name="third node to recover").click()
+    expect(page.locator(".cl-refutation")).to_have_count(0)
 
 
 def test_wrong_answer_is_labeled(ask):
@@ -127,7 +129,9 @@ def test_answer_by_selecting_node(ask):
     page.locator(".cl-question-stage .node[data-node='6']").click()
     expect(page.locator(".cl-field")).to_have_text("You picked G.")
     assert "Right" in get_feedback(page)
+    expect(page.locator(".node[aria-pressed=true]")).to_have_attribute("data-node", "6")
     page.get_by_role("button", name="Ask me again").click()
+    expect(page.locator(".node[aria-pressed=true]")).to_have_count(0)
     page.locator(".cl-question-stage .node[data-node='6']").press("Enter")
     expect(page.locator(".cl-feedback")).to_have_text("Right.")
 

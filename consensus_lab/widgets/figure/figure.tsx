@@ -27,9 +27,11 @@ const MAX_HEIGHT = { wide: 556, narrow: 680, stacked: 790 };
 interface Props extends WidgetProps<FigurePayload> {
   /** Handles clicks on nodes and messages, in place of the inspector. */
   onSelect?(target: Target): void;
+  /** The node or message to highlight, if `onSelect` handles clicks. */
+  selected?: Target;
 }
 
-export function Figure({ payload, address, handle, onStep, onSelect }: Props) {
+export function Figure({ payload, address, handle, onStep, onSelect, selected }: Props) {
   const ref = useRef<HTMLElement>(null);
   const footer = useRef<HTMLDivElement>(null);
   const tasks = useTasks();
@@ -65,6 +67,7 @@ export function Figure({ payload, address, handle, onStep, onSelect }: Props) {
               side={side}
               height={paneHeight}
               isObserving={isObserving}
+              selected={selected ?? (model.side.value === side ? model.selected.value : null)}
               onSelect={(target) => (onSelect ? onSelect(target) : model.select(side, target))}
             />
           ))}

@@ -22,6 +22,7 @@ interface Props {
   /** The pixels available. */
   height: number;
   isObserving: boolean;
+  selected: Target | null;
   onSelect(target: Target): void;
 }
 
@@ -66,10 +67,9 @@ export function Pane(props: Props) {
 }
 
 /** The only part of a pane that renders on every frame. */
-function MovingPicture({ model, side, height, onSelect }: Props) {
+function MovingPicture({ model, side, height, selected, onSelect }: Props) {
   const { view, fields, roles } = model.payload;
   const { session, u, around } = model.panes[side];
-  const selected = model.side.value === side ? model.selected.value : null;
   return (
     <Picture
       run={session.run.value}

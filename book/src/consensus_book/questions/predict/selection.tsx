@@ -29,6 +29,8 @@ export function SelectionField({ payload, selection, guess, onAnswer }: Selectio
   const figure = useMemo(() => scene && createFigure(payload.name, scene, selection), [scene]);
   const step = useRef(selection.step);
   const isRefuted = guess !== null && !!grade(payload, guess).wrong;
+  const isPicked = guess !== null && kind !== "step";
+  const picked = isPicked ? (kind === "node" ? { node: guess } : { msg: guess }) : undefined;
 
   function onSelect(target: Target) {
     const answer = kind === "step" ? undefined : target[kind];
@@ -41,7 +43,12 @@ export function SelectionField({ payload, selection, guess, onAnswer }: Selectio
         <p class="cl-selection">{HINTS[kind]}</p>
         <div class="cl-stage">
           {figure && (
-            <Figure payload={figure} onSelect={onSelect} onStep={(k) => (step.current = k)} />
+            <Figure
+              payload={figure}
+              selected={picked}
+              onSelect={onSelect}
+              onStep={(k) => (step.current = k)}
+            />
           )}
         </div>
       </div>
