@@ -1,13 +1,12 @@
 """Browser tests for the AdversaryGame widget."""
 
-import re
-
 import pytest
 from playwright.sync_api import expect
 
 from consensus_book.widgets import AdversaryGame
 from consensus_lab import System
 from consensus_lab.protocols import BenOr, Coordinator, MajorityVote
+from consensus_lab.widgets.dispatch import handle_request
 from tests.e2e.games import (
     SLOW_PYTHON,
     busy_python,
@@ -157,13 +156,13 @@ def test_moves_follow_autoplay(game):
     get_button(page, "Autoplay").click()
     shown = page.wait_for_function(
         """() => {
-            const list = selector => [...document.querySelectorAll(selector)].map(({ dataset }) => +dataset.m).sort();
-            const k = Number(document.querySelector(".cl-count b").textContent);
-            const [listed, drawn] = [list(".cl-moves [data-m]"), list(".cl-scene .msg")];
-            return document.querySelector(".cl-game.auto") && k > 3 && drawn.length && { listed, drawn };
+            const k = Number(document.querySelector(".cl-count b").textContent), { run } = requests.at(-1) ?? {};
+            const moves = [...document.querySelectorAll("[data-move]")].map(move => JSON.parse(move.dataset.move));
+            return document.querySelector(".cl-game.auto") && k > 3 && k < run.events.length && { run, k, moves };
         }"""
     ).json_value()
-    assert shown["listed"] == shown["drawn"]
+    enabled = handle_request({"type": "status", "run": shown["run"], "at": shown["k"]})["status"]["moves"]
+    assert sorted(map(str, shown["moves"])) == sorted(str(move) for move, _ in enabled)
 
 
 def test_moves_are_queued_while_python_is_busy(game):
@@ -182,11 +181,13 @@ def test_queued_move_that_is_no_longer_possible_is_refused(game):
         moves.get_by_role("button", name="A", exact=True).click()  # crashes A
         get_move(page, "A proposes red").click()
         get_move(page, "B proposes blue").click()
-    expect(page.locator(".cl-note")).to_contain_text(re.compile("A has crashed.*Your later actions were canceled"))
+    expect(page.locator(".cl-note")).to_contain_text(
+        "It's no longer possible to let A propose red. Your later actions were canceled."
+    )
     wait_for_step(page, 1)
 
 
-@pytest.mark.parametrize("target", [".cl-moves [data-move]:has-text('B proposes')", ".cl-scene .msg"])
+@pytest.mark.parametrize("target", [".cl-moves [data-move]:has-text('B proposes')", ".msg[aria-label$='A to B']"])
 def test_reply_between_press_and_release_does_not_lose_the_click(game, target):
     page, _ = game(VOTE, request=SLOW_PYTHON)
     play_move(page, 1, "A proposes red")

@@ -90,11 +90,12 @@ def test_clicks_are_queued_while_python_is_busy(game):
 def test_queued_move_that_the_clock_has_played_is_refused(game):
     page, _ = game(request=SLOW_PYTHON)
     select_mode(page, "Backoff")
+    play_move(page, 1, "A proposes red")
     with busy_python(page):
-        get_button(page, "Let time pass").click()
-        get_move(page, "A proposes red").click()
-    expect(page.locator(".cl-note")).to_contain_text("A’s proposal of red is no longer possible")
-    wait_for_step(page, 1)
+        get_button(page, "Let time pass").click(click_count=2)  # B proposes, and A's first message arrives
+        get_move(page, "A → B Prepare").click()
+    expect(page.locator(".cl-note")).to_contain_text("It's no longer possible to deliver Prepare 1A.")
+    wait_for_step(page, 3)
 
 
 def test_reply_between_press_and_release_does_not_lose_the_click(game):

@@ -274,5 +274,8 @@ def test_menus_leave_their_server_visible(open_lab, width):
     for node in range(5):
         open_menu(page, node)
         menu, body = (page.locator(part).bounding_box() for part in (".cl-popup", f'.node[data-node="{node}"] .body'))
-        assert menu["y"] >= body["y"] + body["height"] or menu["y"] + menu["height"] <= body["y"]
+        assert any(
+            menu[start] >= body[start] + body[size] or menu[start] + menu[size] <= body[start]
+            for start, size in [("x", "width"), ("y", "height")]
+        )
         page.keyboard.press("Escape")

@@ -200,6 +200,13 @@ def test_page_and_kernel_replies_match_for_custom_protocol(monkeypatch):
         assert json.loads(handle_request_json(text, source)) == json.loads(reply) and "error" not in reply
 
 
+def test_playing_an_event_returns_the_events_enabled_after_it():
+    run = Run(make_system(Coordinator))
+    event = {"kind": "propose", "node": 0, "value": "red"}
+    scene = handle_request({"type": "play", "run": build_scene(run)["run"], "at": 0, "event": event})["scene"]
+    assert scene["next"] == tabulate_enabled_events(play_events(run, 0))
+
+
 @pytest.mark.parametrize("at", [-1, 1, "0", None, True])
 def test_rejects_invalid_step(at):
     run = build_scene(Run(make_system(Coordinator)))["run"]

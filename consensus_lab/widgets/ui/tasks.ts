@@ -80,9 +80,10 @@ export class Tasks {
     return reply;
   }
 
-  /** Hold replies while a button is pressed. If one moved the button, the click would miss it. */
+  /** Hold replies while a button is pressed. Moving or redrawing it would lose the click. */
   holdDuring(press: PointerEvent) {
-    if (press.button || !(press.composedPath()[0] as Element).closest?.("button")) return;
+    if (press.button || !(press.composedPath()[0] as Element).closest?.("button, [role=button]"))
+      return;
     const listeners = new AbortController();
     this.#release = new Promise<void>((resolve) => {
       for (const type of ["pointerup", "pointercancel", "contextmenu"])

@@ -6,7 +6,6 @@ import { getMoveKey, MoveList } from "#widgets/panels/moves.tsx";
 import { Picture } from "#widgets/panels/picture.tsx";
 import { Transport } from "#widgets/panels/transport.tsx";
 import { toStepTime } from "#widgets/player/stops.ts";
-import { getEnabledEvents } from "#widgets/scene/enabled_events.ts";
 import type { Move } from "#widgets/scene/types.ts";
 import { Notice } from "#widgets/ui/notice.tsx";
 import type { Target } from "#widgets/views/view.ts";
@@ -33,7 +32,7 @@ export function Board({ game, onMove, annotate }: Props) {
           <MoveList
             run={run}
             k={k}
-            events={getEnabledEvents({ ...run, next: run.next ?? {} }, k)}
+            events={game.events.value}
             openGroups={["crash"]}
             annotate={annotate}
             isPending={(move) => tasks.isPending(getMoveKey(move))}

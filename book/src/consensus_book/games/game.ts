@@ -2,10 +2,12 @@
 
 import { batch, computed, type Signal, signal } from "@preact/signals";
 import { useMemo, useRef } from "preact/hooks";
+import { toMove } from "#widgets/panels/moves.tsx";
 import { describeMove, getMoveKey, matchesMove } from "#widgets/player/branches.ts";
 import { Player, useAnimation } from "#widgets/player/player.ts";
 import { everyStep } from "#widgets/player/stops.ts";
-import { indexScene } from "#widgets/scene/run.ts";
+import { getEnabledEvents } from "#widgets/scene/enabled_events.ts";
+import { indexScene, type Run } from "#widgets/scene/run.ts";
 import type { Move, Scene } from "#widgets/scene/types.ts";
 import type { Request } from "#widgets/ui/services.ts";
 import { type Ask, type Tasks, useTasks } from "#widgets/ui/tasks.ts";
@@ -25,6 +27,10 @@ export class Game<S extends Scene = Scene> {
   }));
   /** The step that the reader acts on. The picture may still be on its way there. */
   readonly k = computed(() => Math.floor(this.player.target.value));
+  readonly events = computed(() => {
+    const run = this.run.value;
+    return getEnabledEvents({ ...run, next: run.next ?? {} }, this.k.value);
+  });
 
   constructor(tasks: Tasks, start: S) {
     this.tasks = tasks;
@@ -45,13 +51,16 @@ export class Game<S extends Scene = Scene> {
     this.isAutoplaying.value = false;
     if (this.player.playing.value) this.player.pause();
   }
-  /** Make a move with a request of the game's own. Python refuses one that is no longer possible. */
+  /** Make a move with a request of the game's own, or refuse it if it isn't enabled by its turn. */
   move(move: Move, request: Request) {
+    const purpose = describeMove(this.run.value, move);
     this.stop();
-    this.tasks.run(getMoveKey(move), describeMove(this.run.value, move), async (ask) => {
-      const k = this.k.value;
-      if (matchesMove(this.run.value.steps[k], move)) this.player.goTo(k + 1, SECONDS_PER_STEP);
-      else await this.extend(ask, { ...request, event: move });
+    this.tasks.run(getMoveKey(move), purpose, async (ask) => {
+      const [run, k] = [this.run.value, this.k.value];
+      if (matchesMove(run.steps[k], move)) return this.player.goTo(k + 1, SECONDS_PER_STEP);
+      if (!this.events.value.some((event) => isSameMove(run, toMove(event), move)))
+        throw new Error(`It's no longer possible to ${purpose}.`);
+      await this.extend(ask, { ...request, event: move });
     });
   }
   /** Replace the rest of the run with the steps that a request adds, and return their number. */
@@ -70,6 +79,15 @@ export class Game<S extends Scene = Scene> {
     this.stop();
     this.tasks.enqueue("undo", "undo", () => this.player.goTo(this.k.value - 1));
   }
+}
+
+/** Identical messages count as the same, because only the oldest of them is listed. */
+function isSameMove({ messages }: Run, ...moves: [Move, Move]) {
+  const [a, b] = moves.map((move) => {
+    const m = messages[move.msg ?? -1];
+    return m ? JSON.stringify([move.kind, m.from, m.to, m.label, m.fields]) : getMoveKey(move);
+  });
+  return a === b;
 }
 
 /** Return a game, and a ref for the element that shows it. */

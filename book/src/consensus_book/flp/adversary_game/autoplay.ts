@@ -26,23 +26,23 @@ export function useAutoplay(game: Game, onRound: OnRound) {
 
 async function play(game: Game, ask: Ask, onRound: OnRound) {
   const { player, scene, isAutoplaying } = game;
-  const reach = (step: number) =>
-    until(() => !isAutoplaying.value || player.position.value >= step);
+  let isOn = true; // Once it is stopped, another click starts another task.
+  effect(() => void (isOn &&= isAutoplaying.value));
   let at = game.k.value;
   let ending = "";
-  while (isAutoplaying.value && !ending) {
+  while (isOn && !ending) {
     const request = { type: "adversary", run: scene.value.run, at };
     const round = await ask<{ scene: Scene; status: Status }>(request);
-    if (!isAutoplaying.value) return;
+    if (!isOn) return;
     const end = round.scene.steps.length;
     scene.value = round.scene;
     onRound(end, round.status);
     player.play();
     ending = end === at ? "No events are left." : describeEnding(round.status);
-    await reach(ending ? end : at);
+    await until(() => !isAutoplaying.value || player.position.value >= (ending ? end : at));
     at = end;
   }
-  if (!isAutoplaying.value) return;
+  if (!isOn) return;
   game.stop();
   game.tasks.notify(ending);
 }
