@@ -24,16 +24,16 @@ from tests.e2e.test_pyodide import connect_pyodide
 from tools.install_browser import find_chromium
 from tools.serve import Handler
 
-TIME_STEPS = """from => {
-    stage.goTo(from, 0);
+TIME_STEPS = """async from => {
+    await widget.handle.goTo(from);
     const start = performance.now();
-    for (let k = 0; k < 90; k++) stage.goTo(from + k, 0);
+    for (let k = 0; k < 90; k++) await widget.handle.goTo(from + k); // Preact renders in a microtask.
     return performance.now() - start;
 }"""
 ANIMATE_PLAIN_SHAPES = """() => {
-    stage.pause();
+    widget.handle.pause();
     const layer = document.querySelector(".msgs");
-    const shapes = Array.from({ length: stage.inFlight }, () => layer.firstElementChild.cloneNode());
+    const shapes = Array.from({ length: 300 }, () => layer.firstElementChild.cloneNode());
     layer.append(...shapes);
     (function move(now) {
         const transform = k => `translate(${(k * 7 + now) % 300} ${k})rotate(${(k + now) % 360})`;
@@ -72,9 +72,9 @@ def measure_rendering(browser, url):
     yield "step in 1,000 events / step in 100 events (target: < 3)", time_steps(1000, 500) / time_steps(100, 5)
     system = System([Raft] * 5 + [Client], proposals={5: tuple(Put("x", i) for i in range(40))}, timeouts=None)
     show(build_scene(simulate(system, seed=1, until=140), valencies=False))
-    raft = time_frame("stage.seek(8); stage.play()")
+    raft = time_frame("widget.handle.goTo(100); widget.handle.play()")
     show(gossip_scene(9, 300, 1500))
-    gossip = time_frame("stage.seek(0.4); stage.play()")
+    gossip = time_frame("widget.handle.goTo(1); widget.handle.play()")
     baseline = time_frame(ANIMATE_PLAIN_SHAPES)
     page.close()
     yield "frame with 300 messages / moving 300 shapes (target: < 3)", gossip / baseline

@@ -9,7 +9,7 @@ from consensus_lab.widgets import Figure, Stage
 def export_and_open(page, path, stage):
     stage.to_html(path)
     page.goto(path.as_uri())  # the fixture fails the test on any external request
-    page.locator(".cl-box").wait_for()
+    page.locator(".cl-picture svg").first.wait_for()
 
 
 def test_standalone_html_plays_offline(page, tmp_path):

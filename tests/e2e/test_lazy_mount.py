@@ -1,11 +1,13 @@
 """Tests for lazy mounting of widgets in long chapters."""
 
+from urllib.parse import parse_qs, urlsplit
+
 import pytest
 from bs4 import BeautifulSoup
 from playwright.sync_api import expect
 
 from tests.browser import load_page, scroll_to_widget
-from tests.e2e.sharing import share
+from tests.e2e.sharing import copy_link, expect_step, press
 
 LONG_CHAPTER = "book/voting.html"
 UNMOUNTED = "[data-widget]:has(> script)"
@@ -24,7 +26,7 @@ PREVIOUS_QUESTION = """figure => [...document.querySelectorAll("[data-widget=pre
 
 def test_widget_mounts_near_viewport_without_shifting_text(site, page):
     page.goto(f"{site}/{LONG_CHAPTER}")
-    page.wait_for_function("document.querySelector('.cl-stage .cl-box')")
+    page.wait_for_function("document.querySelector('.cl-fig')")
     unmounted = page.locator(UNMOUNTED).count()
     assert unmounted > 10
     page.add_style_tag(content="html { overflow-anchor: none }")  # some browsers lack scroll anchoring
@@ -49,7 +51,7 @@ SCROLL_AND_OBSERVE = """{
     document.addEventListener("first-frame", () => queueMicrotask(() => figure().scrollIntoView()));
     new MutationObserver(() => {
         if (document.head?.querySelector("script[src*=bootstrap]"))
-            window.observed ??= { drawn: !!figure().querySelector(".cl-box"), parsed: payloads.size };
+            window.observed ??= { drawn: !!figure().querySelector(".cl-fig .node"), parsed: payloads.size };
     }).observe(document, { childList: true, subtree: true });
 }"""
 
@@ -62,6 +64,15 @@ def test_visible_figure_mounts_before_theme_and_later_payloads(site, page):
     assert observed["drawn"] and 0 < observed["parsed"] < page.locator("[data-widget]").count() / 2
 
 
+def test_first_figure_mounts_before_an_earlier_question(site, page):
+    page.add_init_script("""document.addEventListener("first-frame", () => {
+        window.mounted = [...document.querySelectorAll(".cl-stage")].map(widget => widget.dataset.widget);
+    })""")
+    load_page(page, f"{site}/book/flp.html")
+    assert page.locator("[data-widget]").first.get_attribute("data-widget") == "predict"
+    assert page.evaluate("mounted") == ["figure"]
+
+
 @pytest.mark.slow
 def test_link_selects_widget_by_occurrence(book, site, page):
     """Four copies of a figure share a run ID."""
@@ -70,11 +81,12 @@ def test_link_selects_widget_by_occurrence(book, site, page):
     cell.insert_after(BeautifulSoup(str(cell) * 3, "html.parser"))
     page.route(f"**/{LONG_CHAPTER}", lambda route: route.fulfill(body=str(html), content_type="text/html"))
     page.goto(f"{site}/{LONG_CHAPTER}#run=counting-a-vote-twice&nth=3&step=2")
-    stage = page.get_by_role("dialog").locator(".cl-stage")
-    stage.locator(".cl-count b", has_text="2").wait_for()
-    stage.get_by_role("button", name="Step forward").click()
-    share(stage, "Copy link")
-    page.wait_for_function("location.hash.includes('nth=3') && location.hash.endsWith('step=3')")
+    stage = page.get_by_role("dialog")
+    expect_step(stage, 2)
+    press(stage, "Step forward")
+    expect_step(stage, 3)
+    query = parse_qs(urlsplit(copy_link(page)).fragment)
+    assert (query["nth"], query["step"]) == (["3"], ["3"])
     page.get_by_role("button", name="Back to the text").click()
     expect(page.locator("[data-widget=figure]").nth(3)).to_be_in_viewport(ratio=0.9)
 

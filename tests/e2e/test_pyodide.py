@@ -4,22 +4,17 @@ import json
 import re
 
 import pytest
+from playwright.sync_api import expect
 
 from consensus_book.handlers import handle_request_json
 from consensus_lab import Crash, Run
 from consensus_lab.viz.scene.compression import unpack
 from consensus_lab.widgets.dispatch import handle_request
 from tests.browser import POLL_INTERVAL_MS
-from tests.e2e.sharing import encode_link, explore
-from tests.e2e.test_stage import CLICK_ALL
+from tests.e2e.sharing import encode_link, expect_branch, expect_step, explore, go_to, list_branches, open_tab, press
 
 STAGE_DATA = r'data-widget="figure"[^>]*><script type="application/(json|zlib)">(.*?)</script>'
 RECORDED_FORKS = 5  # in the first figure, one per node
-
-
-def branch_buttons(stage):
-    """Locate the buttons of the original run and of the branches that Python created."""
-    return stage.locator(f".cl-branches [data-branch]:is(:first-child, :nth-child(n + {RECORDED_FORKS + 2}))")
 
 
 def first_run(book):
@@ -37,9 +32,10 @@ def link(book):
     return encode_link(json.loads(fork.to_json()), 5, "a-clear-vote")
 
 
-def wait_for_branch(stage, number, steps, **options):
-    stage.locator(".cl-branches [aria-pressed=true]", has_text=str(RECORDED_FORKS + number)).wait_for(**options)
-    stage.locator(".cl-count b", has_text=str(steps)).wait_for()
+def wait_for_branch(stage, number, steps):
+    """Wait until a branch is shown. The original run is number 1, and the recorded forks aren't counted."""
+    expect_branch(stage, RECORDED_FORKS + number)
+    expect_step(stage, steps)
 
 
 def connect_pyodide(page, site, book, use_snapshot=True):
@@ -88,6 +84,14 @@ SPY_ON_WORKER = """{
         }
     };
 }"""
+# Only microtasks run between the two clicks, so Python can't answer first.
+SIMULATE_AND_CANCEL = """async () => {
+    const find = name => [...document.querySelectorAll("dialog button")].find(button => button.textContent === name);
+    const count = requests.length;
+    find("Simulate from here").click();
+    for (let i = 0; i < 1000 && !(find("Cancel") && requests.length > count); i++) await null;
+    find("Cancel").click();
+}"""
 
 
 @pytest.mark.slow
@@ -98,32 +102,32 @@ def test_pyodide_warms_up_and_creates_branches(site, new_page, link):
     page.wait_for_function("requests.length")
     page.wait_for_function("replyCount === 3", polling=POLL_INTERVAL_MS)
     stage = explore(page)
-    for _ in range(4):
-        stage.get_by_role("button", name="Step forward").click()
+    go_to(stage, 4)
     stage.locator(".msg").first.click()
-    stage.get_by_role("button", name="Deliver now").click()
-    branch_buttons(stage).nth(1).wait_for()
+    press(stage, "Deliver now")
+    wait_for_branch(stage, 2, steps=5)
 
     for text, source in page.evaluate("requests.slice(0, 4)"):  # the warm-up, then the reader's request
         assert "scene" in json.loads(handle_request_json(text, source))
 
-    page.evaluate(CLICK_ALL, ["Simulate from here", "Cancel"])  # the next request starts a new worker
+    page.keyboard.press("Escape")
+    open_tab(stage, "What if")
+    page.evaluate(SIMULATE_AND_CANCEL)  # the next request starts a new worker
     stage.get_by_text("Canceled. Nothing has changed.").wait_for()
-    assert branch_buttons(stage).count() == 2
+    expect(list_branches(stage)).to_have_count(RECORDED_FORKS + 2)
     page.evaluate("link => { location.hash = link }", link)
     wait_for_branch(stage, 3, steps=5)
     assert stage.locator(".node[data-state=crashed]").count() == 1 and stage.bounding_box()["y"] < 200
-    stage.get_by_role("button", name="Simulate from here").click()
-    branch_buttons(stage).nth(3).wait_for()
+    press(stage, "Simulate from here")
+    expect_branch(stage, RECORDED_FORKS + 4)
     branch_from_start(stage)
 
 
 def branch_from_start(stage):
     """Branch from step 0 by crashing a node, restarting it and proposing at another."""
-    branch_buttons(stage).nth(0).click()
-    assert branch_buttons(stage).count() == 4 and branch_buttons(stage).nth(0).get_attribute("aria-pressed") == "true"
-    stage.locator("[data-do=start]").click()
-    stage.locator(".cl-count b", has_text="0").wait_for()
+    stage.get_by_label("Branch", exact=True).select_option(index=0)
+    expect_branch(stage, 1)
+    go_to(stage, 0)
 
     stage.locator(".node").nth(2).click()
     stage.get_by_role("button", name="Crash", exact=True).click()
@@ -144,14 +148,14 @@ def branch_from_start(stage):
 @pytest.mark.slow
 def test_file_url_shows_advice_and_keeps_playback(book, page, link):
     page.goto((book / "book" / "intro.html").as_uri() + link)
-    stage = page.locator(".cl-stage:has(> .cl-box)").first
-    line = stage.locator(".cl-head .cl-note", has_text="Serve the folder")
-    line.wait_for()
-    assert line.inner_text().startswith("This link cannot be opened: ")
-    stage.get_by_role("button", name="Simulate from here").click()
-    stage.locator(".cl-note:not(.cl-head .cl-note)", has_text="Serve the folder").wait_for()
-    stage.get_by_role("button", name="Step forward").click()
-    stage.locator(".cl-count b", has_text="5").wait_for()
+    stage = page.get_by_role("dialog")
+    note = stage.locator(".cl-note", has_text="Serve the folder")
+    expect(note).to_contain_text("This link cannot be opened: ")
+    open_tab(stage, "What if")
+    press(stage, "Simulate from here")
+    expect(note).not_to_contain_text("This link")
+    press(stage, "Step forward")
+    expect_step(stage, 5)
 
 
 @pytest.mark.slow
@@ -160,7 +164,8 @@ def test_load_failure_keeps_playback(site, new_page):
     page.route("**/pyodide/**", lambda route: route.fulfill(status=404, body=""))
     page.goto(f"{site}/book/intro.html")
     stage = explore(page)
-    stage.get_by_role("button", name="Simulate from here").click()
-    stage.get_by_text("You can still play the recorded run").wait_for()
-    stage.get_by_role("button", name="Step forward").click()
-    stage.locator(".cl-count b", has_text="1").wait_for()
+    open_tab(stage, "What if")
+    press(stage, "Simulate from here")
+    stage.get_by_text("Python could not be loaded").wait_for()
+    press(stage, "Step forward")
+    expect_step(stage, 1)

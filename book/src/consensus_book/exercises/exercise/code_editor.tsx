@@ -3,7 +3,9 @@
 import { useEffect, useId, useLayoutEffect, useRef, useState } from "preact/hooks";
 import { clamp, classes } from "#widgets/shared/values.ts";
 import { type ElementRef, useLatest } from "#widgets/ui/hooks.ts";
+import { Notice } from "#widgets/ui/notice.tsx";
 import { useServices } from "#widgets/ui/services.ts";
+import { type Tasks, useTasks } from "#widgets/ui/tasks.ts";
 import type { Checked } from "./check.ts";
 import type { createEditor, Editor, TracedLine } from "./codemirror.ts";
 import type { Draft } from "./drafts.ts";
@@ -30,7 +32,8 @@ export function CodeEditor(props: Props) {
   const { draft, onUse } = props;
   const host = useRef<HTMLDivElement>(null);
   const hintId = `cl-hint-${useId()}`;
-  const codeMirror = useCodeMirror(host);
+  const loading = useTasks();
+  const codeMirror = useCodeMirror(host, loading);
   const [isTyping, setTyping] = useState(false); // The textarea stays until it loses the focus.
   const isRich = codeMirror && !isTyping;
   return (
@@ -48,6 +51,7 @@ export function CodeEditor(props: Props) {
           <PlainEditor key={draft.key} {...props} onFocusChange={setTyping} />
         )}
       </div>
+      {loading.status.value && <Notice tasks={loading} />}
       <p class="cl-hint" id={hintId}>
         Press Ctrl+Enter to check. Press Escape, then Tab, to leave the editor.
       </p>
@@ -56,7 +60,7 @@ export function CodeEditor(props: Props) {
 }
 
 /** Load CodeMirror once an element is near the viewport. The result stays null if that fails. */
-function useCodeMirror(element: ElementRef) {
+function useCodeMirror(element: ElementRef, tasks: Tasks) {
   const { load } = useServices();
   const [codeMirror, setCodeMirror] = useState<CodeMirror | null>(null);
   useEffect(() => {
@@ -64,7 +68,7 @@ function useCodeMirror(element: ElementRef) {
       (entries) => {
         if (!entries.some((entry) => entry.isIntersecting)) return;
         observer.disconnect();
-        load("editor").then(setCodeMirror, () => {});
+        tasks.run("load", "load the editor", () => load("editor").then(setCodeMirror));
       },
       { rootMargin: PRELOAD_MARGIN },
     );
