@@ -43,6 +43,10 @@ class Site(NamedTuple):
         last: Any = self.node.body[-1] if isinstance(self.node, ast.match_case) else self.node
         return self.lines.start < other.lines.start <= last.end_lineno
 
+    def repeats(self, other: "Site") -> bool:
+        """Return whether another site is part of each iteration of this loop."""
+        return other is not self and self.lines.start <= other.lines.start <= self.node.body[-1].end_lineno
+
 
 class Instrumented(NamedTuple):
     """The code of a copy, the sites that it refers to by index, and its source. Site 0 is the ``def``."""
@@ -142,11 +146,6 @@ def _report(method: str, *arguments: Any) -> ast.Call:
     return ast.Call(ast.Attribute(ast.Name(FRAME, ast.Load()), method, ast.Load()), values, [])
 
 
-def is_test(node: ast.expr | None) -> bool:
-    """Return whether an expression is a comparison, or uses ``and``, ``or`` or ``not``."""
-    return isinstance(node, (ast.Compare, ast.BoolOp)) or isinstance(node, ast.UnaryOp) and type(node.op) is ast.Not
-
-
 def list_targets(statement: ast.stmt) -> list[ast.Name | ast.Attribute]:
     """Return the variables and attributes that a statement assigns, or that it changes as in ``self.votes.add(1)``."""
 
@@ -163,7 +162,7 @@ def list_targets(statement: ast.stmt) -> list[ast.Name | ast.Attribute]:
     match statement:
         case ast.Assign([*_, target]) | ast.AugAssign(target) | ast.AnnAssign(target, value=ast.expr()):
             return visit(target)
-        case ast.Expr(ast.Call(ast.Attribute(ast.Attribute() | ast.Subscript() as target))):
+        case ast.For(target) | ast.Expr(ast.Call(ast.Attribute(ast.Attribute() | ast.Subscript() as target))):
             return visit(target)
     return []
 
@@ -186,10 +185,13 @@ class _Rewriter:
         return [ast.copy_location(part, node) for node in statements for part in self._statement(node)]
 
     def _statement(self, node: Any) -> list[ast.stmt]:
-        new, prefix = _clone(node), []
+        new, header = _clone(node), None
+        if isinstance(node, (ast.FunctionDef, ast.AsyncFunctionDef, ast.ClassDef, ast.Global, ast.Nonlocal)):
+            return [new]
+        for name in "body", "orelse", "finalbody":
+            if hasattr(node, name):
+                setattr(new, name, self._block(getattr(node, name)))
         match node:
-            case ast.FunctionDef() | ast.AsyncFunctionDef() | ast.ClassDef() | ast.Global() | ast.Nonlocal():
-                return [new]
             case ast.If(test) | ast.While(test) | ast.Assert(test):
                 new.test = self._condition(self._add_site(node, test), test)
             case ast.Try() | ast.TryStar():
@@ -197,31 +199,34 @@ class _Rewriter:
                     handler.body = self._block(old.body)
             case ast.Match(subject, cases):
                 new.subject, new.cases = self._expression(subject), [*map(self._case, cases)]
-                prefix = [ast.Expr(_report("enter", self._add_site(node, subject)))]
+                header = self._add_site(node, subject)
             case ast.For(iter=items):
-                new.iter = self._expression(items)
-                prefix = [ast.Expr(_report("enter", self._add_site(node, items)))]
+                new.iter, header = self._expression(items), self._add_site(node, items)
+                new.body[:0] = self._announce(header)
             case ast.With([*_, item]):
-                prefix = [ast.Expr(_report("enter", self._add_site(node, item.context_expr)))]
+                header = self._add_site(node, item.context_expr)
             case _:
                 return self._simple_statement(node, new)
-        for name in "body", "orelse", "finalbody":
-            if hasattr(node, name):
-                setattr(new, name, self._block(getattr(node, name)))
-        return [*prefix, new]
+        return [ast.Expr(_report("enter", header)), new] if header else [new]
 
     def _simple_statement(self, node: Any, new: Any) -> list[ast.stmt]:
         site = self._add_site(node)
         if value := getattr(node, "value", None):
-            new.value = self._test(value) if is_test(value) else self._expression(value)
+            is_test = isinstance(value, (ast.Compare, ast.BoolOp, ast.UnaryOp))
+            new.value = self._test(value) if is_test else self._expression(value)
         match new:
             case ast.Return(ast.expr() as value):
                 new.value = _report("returns", value)
             case ast.Expr(ast.Call(ast.Call(ast.Attribute(ast.Name(name)), arguments))) if name == FRAME:
                 arguments.append(ast.Constant(True))  # the call is a statement; see `Frame.follow`
-        names = [target.id for target in list_targets(node) if isinstance(target, ast.Name)]
-        report = _report("assigned", *(ast.Name(name, ast.Load()) for name in names))
-        return [ast.Expr(_report("enter", site)), new, *([ast.Expr(report)] if list_targets(node) else [])]
+        return self._announce(site, new)
+
+    def _announce(self, site: int, *statement: ast.stmt) -> list[ast.stmt]:
+        """Report a statement and what it assigned. Without one, report the start of an iteration."""
+        targets = list_targets(self.sites[site].node)
+        variables = [ast.Name(target.id, ast.Load()) for target in targets if isinstance(target, ast.Name)]
+        after = [ast.Expr(_report("assigned", *variables))] if targets else []
+        return [ast.Expr(_report("enter", site, not statement)), *statement, *after]
 
     def _case(self, case: ast.match_case) -> ast.match_case:
         """Move the comparisons in a pattern such as ``Promise(self.ballot, vote)`` to its guard, to see the values."""
@@ -252,7 +257,7 @@ class _Rewriter:
 
     def _condition(self, site: int, test: ast.expr | None) -> ast.expr:
         outcome = ast.IfExp(self._test(test), ast.Constant(True), ast.Constant(False)) if test else True
-        return _report("branches", _report("enter", site), outcome)
+        return _report("branches", _report("enter", site, isinstance(self.sites[site].node, ast.While)), outcome)
 
     def _test(self, node: ast.expr) -> ast.expr:
         match node:

@@ -2,12 +2,15 @@
 
 Each handler is called again, through the copies that `instrumentation` makes. A step gets lines only if that call has
 the same result as the one in the run. Nothing here uses `sys.settrace`, so debuggers and coverage keep working.
+
+Calls and iterations, together called scopes, form a tree. A step shows one scope for each function and loop, and only
+if it shows the scopes around that one, so its lines never mix two executions of the same code.
 """
 
 import ast
-from collections.abc import Callable, Iterator
+import reprlib
+from collections.abc import Callable, Iterable
 from copy import copy
-from dataclasses import dataclass, field
 from functools import lru_cache, partial
 from types import CellType, FunctionType, MethodType
 from typing import Any, NamedTuple
@@ -16,27 +19,22 @@ from consensus_lab.model.errors import ProtocolError
 from consensus_lab.model.events import Crash, Drop, Duplicate, get_choices, to_handler_call
 from consensus_lab.model.node import Node
 from consensus_lab.model.support.output import ignore_breakpoints
-from consensus_lab.model.values import ATOMIC_TYPES, Value, freeze
+from consensus_lab.model.values import ATOMIC_TYPES, Value, freeze, thaw
 from consensus_lab.viz._types import JsonObject
-from consensus_lab.viz.scene.instrumentation import (
-    FRAME,
-    Instrumented,
-    Listing,
-    Site,
-    instrument,
-    list_targets,
-)
+from consensus_lab.viz.scene.instrumentation import FRAME, Instrumented, Listing, Site, instrument, list_targets
 from consensus_lab.viz.scene.printer import COLLECTIONS, Chips, to_text
 from consensus_lab.viz.scene.view_model import RunViewModel
 
 MAX_CALLS = 1_000  # distinct ones per run; later steps are not traced
 MAX_STATEMENTS = 20_000  # per step
-MAX_TEXT = 32  # characters of an operand
+MAX_TEXT, MAX_NOTE = 32, 56  # characters of an operand, and of a condition's note
 MAX_COPIED_ITEMS = 100
 UNPRINTABLE = "…"
 SYMBOLS = {ast.Eq: "=", ast.NotEq: "≠", ast.Lt: "<", ast.LtE: "≤", ast.Gt: ">", ast.GtE: "≥"}
 WORDS = {ast.In: ("is not in", "is in"), ast.NotIn: ("is in", "is not in")}  # if false, and if true
 WORDS |= {ast.Is: ("is not", "is"), ast.IsNot: ("is", "is not")}
+# The reasons to show one scope rather than another, strongest first.
+REASONS = FAILURE, PRECEDENCE, DECISION, MESSAGE, FIELD, RESULT, VARIABLE = range(7)
 
 
 class Test(NamedTuple):
@@ -46,24 +44,19 @@ class Test(NamedTuple):
     value: Value
     operands: list[Value]
     fields: set[str]
-
-    @property
-    def is_comparison(self) -> bool:
-        """Whether it compared two values, neither of which is a literal such as None or "leader"."""
-        last = self.node.comparators[-1] if isinstance(self.node, ast.Compare) else None
-        return bool(last) and not (isinstance(last, ast.Constant) and type(last.value) not in (int, float))
+    is_true: bool = True
 
 
-@dataclass
 class Record:
-    """One execution of a site."""
+    """One execution of a site. That of a ``def`` or of a loop's header also stands for the scope that it starts."""
 
-    site: Site
-    listing: Listing
-    tests: list[Test] = field(default_factory=list)
-    values: list[tuple[str, Value]] = field(default_factory=list)  # assigned or returned, by name
-    fields: set[str] = field(default_factory=set)  # the fields that its result depends on
-    outcome: bool | None = None  # of a condition
+    def __init__(self, site: Site, listing: Listing, path: tuple["Record", ...]) -> None:
+        self.site, self.listing, self.path = site, listing, path  # the scopes that it is in, outermost first
+        self.outcome: bool | None = None  # of a condition
+        self.tests: list[Test] = []  # those that explain the outcome
+        self.values: list[tuple[str, Value]] = []  # assigned or returned, by name
+        self.fields: set[str] = set()  # the fields that its result depends on
+        self.score = [0] * len(REASONS)
 
 
 class _TooLong(BaseException):  # not an Exception, so that the handler cannot catch it by accident
@@ -79,11 +72,21 @@ class Frame:
         self.guards: list[Record] = []  # the latest condition, after those that enclose it
         self.sources: dict[str, set[str]] = {}  # the fields that each local variable depends on
         self.result: Record | None = None
-        self.enter(0)
+        path = tracer.stack[-1].record.path if tracer.stack else ()
+        # A recursive call is an alternative to the one that made it, since they can't both be shown.
+        self.callers = next((path[:i] for i, scope in enumerate(path) if scope.site == function.sites[0]), path)
+        self.scopes: list[Record] = []  # this call, then the current iteration of each of its loops
+        self.enter(0, True)
 
-    def enter(self, site: int) -> None:
-        """Start a statement or condition."""
-        self.record = Record(self.function.sites[site], self.function.listing)
+    def enter(self, index: int, is_scope: bool = False) -> None:
+        """Start a statement, condition, call or iteration."""
+        site = self.function.sites[index]
+        while len(self.scopes) > 1 and not self.scopes[-1].site.repeats(site):
+            self.scopes.pop()
+        self.record = Record(site, self.function.listing, ())
+        self.scopes += [self.record] if is_scope else []
+        self.record.path = (*self.callers, *self.scopes)
+        self.tests: dict[ast.expr, Test] = {}
         self.operands: list[Value] = []
         self.results: list[Record] = []  # of the helpers that the current expression has called
         self.tracer.records.append(self.record)
@@ -92,6 +95,7 @@ class Frame:
 
     def follow(self, function: Any, is_statement: bool = False) -> Any:
         """Return a stand-in for a function that is about to be called."""
+        _credit(self.scopes[1:], VARIABLE, is_statement and function is not print)  # as in `items.append(1)`
         return self.tracer.follow(function, self.is_action and is_statement)
 
     def operand(self, value: Any) -> Any:
@@ -100,24 +104,25 @@ class Frame:
         return value
 
     def tested(self, site: int, value: Any) -> Any:
-        """Record a test. If it is a call of a helper that ends with a comparison, record that comparison."""
-        node, results = self.function.sites[site].node, self.results
-        test = Test(node, _take_snapshot(value), self.operands, self._find_fields(node))
-        if isinstance(node, ast.Call) and results and results[-1].tests and results[-1].tests[-1].is_comparison:
-            test = results[-1].tests[-1]._replace(fields=test.fields)
-        self.record.tests.append(test)
+        """Record a test."""
+        node = self.function.sites[site].node
+        self.tests[node] = Test(node, _take_snapshot(value), self.operands, self._find_fields(node))
+        _credit([result.path[-1] for result in self.results if result.values[0][1] is value], RESULT)
         self.operands, self.results = [], []
         return value
 
     def branches(self, _: None, outcome: bool) -> bool:
-        """Finish a condition. One that only rules out a type of message is forgotten."""
+        """Finish a condition. One that only rules out a type of message decides nothing."""
         record, node = self.record, self.record.site.node
         self._finish(node.guard if isinstance(node, ast.match_case) else node.test, outcome)
-        record.outcome = outcome
-        if not outcome and _checks_type(record.tests[-1].node):
-            self.tracer.records[:] = [other for other in self.tracer.records if other is not record]
+        if isinstance(node, ast.While) and not outcome:
+            record.score[PRECEDENCE] = -1  # the test that ends a loop is shown only if there was no iteration
+        tests = [test for test in record.tests if not _checks_type(test.node) and type(test.node) is not ast.Constant]
+        if not tests and not outcome:
+            if isinstance(node, ast.If) and node.col_offset == self.scopes[0].site.node.body[0].col_offset:
+                self.tracer.records.remove(record)  # like a `case` that doesn't match
             return outcome
-        record.tests = [test for test in record.tests if not _checks_type(test.node)]
+        record.tests = tests
         if isinstance(node, ast.Assert) and outcome:
             return outcome
         # Neither a fallback after a failed guard nor the code after a `match` decides how a message is handled.
@@ -127,40 +132,38 @@ class Frame:
         if not is_after_case or record.tests and isinstance(node, ast.match_case):
             self.guards = [*enclosing, record]
             if self.is_action:
-                self.tracer.note_guards()
+                self.tracer.note_guards(RESULT)
         return outcome
 
     def assigned(self, *variables: Any) -> None:
         """Finish a statement that changed `variables` or fields."""
-        node, remaining = self.record.site.node, list(variables)
+        node, values, remaining = self.record.site.node, self.record.values, list(variables)
         for target in list_targets(node):
             if isinstance(target, ast.Name):
-                self.record.values.append((target.id, _take_snapshot(remaining.pop(0))))
+                values.append((target.id, _take_snapshot(remaining.pop(0))))
+                _credit(self.scopes[1:], VARIABLE)
             elif target.attr in self.tracer.fields and _get_name(target.value) == "self":
-                self.record.values.append((target.attr, _take_snapshot(vars(self.tracer.node).get(target.attr))))
-        self._finish(node.value, self.record.values[0][1] if self.record.values else None)
-        self.sources |= {name: self.record.fields for name, _ in self.record.values}
+                values.append((target.attr, _take_snapshot(vars(self.tracer.node).get(target.attr))))
+                _credit(self.record.path, FIELD)
+        is_copy = len(values) == 1 and not isinstance(node, ast.AugAssign)
+        self._finish(getattr(node, "value", None), values[0][1] if is_copy else None)
+        self.sources |= {name: self.record.fields for name, _ in values}
 
     def returns(self, value: Any) -> Any:
         """Finish a ``return`` statement."""
         self.result, node = self.record, self.record.site.node.value
         self.record.values.append((_get_name(node), _take_snapshot(value)))
-        self._finish(node, self.record.values[0][1])
+        self._finish(node, value)
         self.record.fields = self.record.fields.union(*(guard.fields for guard in self.guards))
+        _credit(self.scopes[1:], RESULT)
         return value
 
-    def _finish(self, node: ast.expr | None, value: Value) -> None:
-        """Keep the tests that decided an expression: all those of a true ``and`` or a false ``or``, else the last."""
+    def _finish(self, node: ast.expr | None, value: Any) -> None:
         record = self.record
-        if not record.tests:
-            record.fields = self._find_fields(node) if node else set()
-            return
-        while isinstance(node, ast.UnaryOp) and type(value) is bool:
-            node, value = node.operand, not value
-        if not (isinstance(node, ast.BoolOp) and value is isinstance(node.op, ast.And)):
-            del record.tests[:-1]
-        record.fields = set().union(*(test.fields for test in record.tests))
-        record.tests.sort(key=lambda test: test.is_comparison)
+        if type(value) is bool and (tests := _explain(node, value, self.tests)):
+            record.outcome, record.tests = value, tests
+        reads = [test.fields for test in record.tests or self.tests.values()]
+        record.fields = set().union(*reads) if reads or not node else self._find_fields(node)
 
     def _find_fields(self, node: ast.expr) -> set[str]:
         attributes, variables = _list_names(node)
@@ -172,38 +175,37 @@ class _StepTracer:
     """The recorder for one step: its handler, and then those for the messages that the node sends to itself."""
 
     def __init__(self, load: Callable[[FunctionType], Instrumented | None]) -> None:
-        self._load, self._stack = load, list[Frame]()
-        self._guards: dict[str, list[Record]] = {}  # those in effect at the first decision, the first send and the end
-        self.records: list[Record] = []
+        self._load, self.stack, self.records = load, list[Frame](), list[Record]()
         self.raised: dict[int, tuple[Exception, Record]] = {}  # each exception by ID, with where it was first seen
-        self.first_call: tuple[list[Record], list[Record]] | None = None  # its records, and the deciding guards
+        self.first: list[Record] | None = None  # the records of the first handler, once it has ended
+        self.guards: dict[int, list[Record]] = {}  # those in effect at its first DECISION, first MESSAGE and RESULT
 
     def invoke(self, handler: Any, *arguments: Any) -> Any:
-        self.node = handler.__self__
-        self.fields = self.node.state_defaults
+        self.node, self.fields = handler.__self__, handler.__self__.state_defaults
         try:
             return self.follow(handler, True)(*arguments)
         finally:
-            guards = next((self._guards[at] for at in ("decide", "send", "end") if at in self._guards), [])
-            self.first_call = self.first_call or (self.records[:], guards)
+            self.first = self.records[:] if self.first is None else self.first
 
-    def note_guards(self, at: str = "end") -> None:
+    def note_guards(self, reason: int) -> None:
         """Remember the innermost guards in effect. Those of an action come from the outermost class that has any."""
-        frames = [frame for frame in self._stack if frame.guards]
+        frames = [frame for frame in self.stack if frame.guards]
         frames = [frame for frame in frames if frame.guards[-1].tests] or frames
-        if at != "end":
+        if reason != RESULT:
             frames = [frame for frame in frames if frame.function.listing is frames[0].function.listing]
-        if at == "end" or at not in self._guards:
-            self._guards[at] = frames[-1].guards if frames else []
+            for scope in self.stack[-1].record.path:  # The earliest action counts most.
+                scope.score[reason] = scope.score[reason] or MAX_STATEMENTS - len(self.records)
+        if self.first is None and (reason == RESULT or reason not in self.guards):
+            self.guards[reason] = frames[-1].guards if frames else []
 
     def follow(self, callee: Any, is_action: bool) -> Any:
         function, bound = (callee.__func__, (callee.__self__,)) if type(callee) is MethodType else (callee, ())
         if type(function) is not FunctionType:
             return callee
         if bound and bound[0] is self.node and function.__name__ in ("send", "broadcast", "decide"):
-            self.note_guards("decide" if function.__name__ == "decide" else "send")
+            self.note_guards(DECISION if function.__name__ == "decide" else MESSAGE)
         if function is Node.decide:
-            return partial(self._decide, self._stack[-1].record)
+            return partial(self._decide, self.stack[-1].record)
         if not (instrumented := self._load(function)):
             return callee
 
@@ -213,16 +215,16 @@ class _StepTracer:
             closure = tuple(cells.get(name) or CellType() for name in code.co_freevars)
             clone = FunctionType(code, function.__globals__, None, function.__defaults__, closure)
             clone.__kwdefaults__ = function.__kwdefaults__
-            self._stack.append(frame)
+            self.stack.append(frame)
             try:
                 return clone(*bound, *arguments, **keywords)
             except Exception as error:
                 self.raised.setdefault(id(error), (error, frame.record))
                 raise
             finally:
-                self._stack.pop()
-                if self._stack and frame.result:
-                    self._stack[-1].results.append(frame.result)
+                self.stack.pop()
+                if self.stack and frame.result:
+                    self.stack[-1].results.append(frame.result)
 
         return call
 
@@ -258,10 +260,6 @@ class RunTracer:
             self.code += map(list, listing.rows)
         return self._rows[id(listing)][1]
 
-    def _list_rows(self, record: Record) -> Iterator[int]:
-        rows = self._add_listing(record.listing)
-        return (rows[line] for line in record.site.lines if line in rows)
-
     def trace(self, step: int) -> JsonObject:
         """Return the keys to add to a step, which are none if no code ran or it can't be shown."""
         reaction = id(self._run.reaction(step))  # equal calls, such as heartbeats, share their result
@@ -270,19 +268,27 @@ class RunTracer:
         return self._traces[reaction]
 
     def _trace(self, step: int) -> JsonObject:
-        tracer = self._repeat(step)
-        if not tracer or not tracer.first_call or not tracer.first_call[0]:
+        tracer, failure = self._repeat(step), self._run.reaction(step).local.failure
+        if not tracer or not tracer.first:
             return {}
-        (records, guards), failure = tracer.first_call, self._run.reaction(step).local.failure
-        key = [*tracer.raised.values()][-1][1] if failure and tracer.raised else _choose_key_record(records, guards)
-        shown: dict[int, Record | None] = {}  # each line shows its last execution in the first handler, if any
-        for record in {id(record.site): record for record in [*tracer.records, *records, key]}.values():
-            first, *others = self._list_rows(record)
-            shown |= {first: record} | dict.fromkeys(others)
-        line = next(self._list_rows(key))
-        notes = {row: record and self._describe(record) for row, record in (shown | {line: key}).items()}
-        if failure and key.outcome is None:
-            notes[line] = [{"word": failure.description}]
+        culprit = [*tracer.raised.values()][-1][1] if failure and tracer.raised else None
+        _credit(culprit.path if culprit else (), FAILURE)
+        _credit(tracer.records[:1], PRECEDENCE)  # over the messages that the node sent to itself
+        shown = _select(tracer.records)
+        first = {record.site: record for record in tracer.first if record in shown}
+        guards = [first[guard.site] for guard in min(tracer.guards.items(), default=(0, []))[1] if guard.site in first]
+        key = culprit or _choose_key_record([*first.values()], guards)
+        notes: dict[int, Chips] = {}
+        for record, label in shown.items():
+            rows = self._add_listing(record.listing)
+            row, *others = (rows[line] for line in record.site.lines if line in rows)
+            note = self._describe(record, label)
+            if failure and record is key and key.outcome is None:
+                note, notes[row] = Chips([{"word": failure.description}]), []
+            if record is key or record.tests:  # The strip may show this line without the headers of its scopes.
+                note = note + _locate(record, shown, record is key and record.path[-1] is not tracer.first[0])
+            notes |= {row: notes.get(row) or note} | {other: [] for other in others}
+        line = self._add_listing(key.listing)[key.site.lines.start]
         read = next((sorted(guard.fields) for guard in reversed(guards) if guard.fields), None)
         lines = [[row, note] if note else [row] for row, note in notes.items()]
         return {"lines": lines, "line": line} | ({"read": read} if read else {})
@@ -304,32 +310,51 @@ class RunTracer:
             return tracer if new.description == old.description or new.line == old.line else None
         return tracer if actual[:3] == expected[:3] else None
 
-    def _describe(self, record: Record) -> Chips:
-        """Return the note beside a line: the test that decided it, or else the values that it computed."""
+    def _describe(self, record: Record, label: str) -> Chips:
+        """Return the note beside a line: why its condition held or failed, which scope it starts, or its values."""
+        if record.tests:
+            text = self._describe_condition(record.tests, bool(record.outcome))
+            return [{"word": f"{text} ({label})" if label else text}]
+        if label:
+            texts = (f"{name} = {self._format(value, name)}" for name, value in record.values if name != "_")
+            variables = ", ".join(text for text in texts if UNPRINTABLE not in text)
+            return [{"word": f"{label}: {variables}" if 0 < len(variables) <= MAX_TEXT else label}]
         node = getattr(record.site.node, "value", None)
-        if record.tests and (record.outcome is not None or [type(value) for _, value in record.values] == [bool]):
-            return [{"word": self._describe_test(record.tests[-1])}]
         if not _is_computed(node) or len(record.values) > 1 and all(value is None for _, value in record.values):
             return []
         values = [self._print(value, name) for name, value in record.values if name != "_"]
         return [chip for chips in values if chips != [UNPRINTABLE] for chip in chips]
 
-    def _describe_test(self, test: Test) -> str:
-        if not isinstance(test.node, ast.Compare):
-            name = _get_name(test.node.func if isinstance(test.node, ast.Call) else test.node)
-            text = self._format(test.value, name)
-            return f"{name} is {text}" if name else text
-        nodes = [test.node.left, *test.node.comparators][: len(test.operands)]
-        names = [_get_name(node) for node in nodes]
-        # The operands are of one kind, so a field's name also says how to print the others.
-        name = next((_get_name(node) for node in nodes if isinstance(node, ast.Attribute)), names[0])
-        texts = [self._format(value, "node" if name == "id" else name) for value in test.operands]
-        if not test.is_comparison and names[0] and len(nodes) == 2:
-            return f"{names[0]} is {texts[0]}"
-        text, operators = texts[0], [type(operator) for operator in test.node.ops[: len(texts) - 1]]
-        for i, (operator, operand) in enumerate(zip(operators, texts[1:]), 1):
-            text += f" {SYMBOLS.get(operator) or WORDS[operator][i < len(operators) or test.value is True]} {operand}"
-        return f"{text} is false" if test.value is False and operators[-1] in SYMBOLS else text
+    def _describe_condition(self, tests: list[Test], outcome: bool) -> str:
+        """Describe all the tests that decided a condition. The word "false" appears only if all of it is false."""
+        text = " and ".join(self._describe_test(test, outcome) for test in tests)
+        if not outcome and (len(tests) > 1 or not text.endswith(" is false")):
+            text = f"false, since {text}"
+        is_obvious = outcome and all(type(test.value) is bool and not test.operands for test in tests)
+        return str(outcome).lower() if is_obvious or len(text) > MAX_NOTE else text
+
+    def _describe_test(self, test: Test, outcome: bool) -> str:
+        """Return a true statement about a test, in a condition with the given outcome."""
+        match test.node:
+            case ast.Compare(left, [_], [ast.Constant(None | str() | bool())]) if test.operands[0] is not False:
+                return f"{_abbreviate(left)} is {self._format(test.operands[0], _get_name(left))}"
+            case ast.Compare(left, operators, others):
+                # The operands are of one kind, so a field's name also says how to print the others.
+                name = _get_name(next((part for part in (left, *others) if isinstance(part, ast.Attribute)), left))
+                texts = [self._format(value, "node" if name == "id" else name) for value in test.operands]
+                kinds = [type(operator) for operator in operators]
+                if len(kinds) == 1 and kinds[0] in WORDS:
+                    return f" {WORDS[kinds[0]][test.is_true]} ".join(texts)
+                if len(set(texts)) == 1 and test.is_true == (kinds[-1] in (ast.NotEq, ast.Lt, ast.Gt)):
+                    texts = [reprlib.repr(thaw(value)) for value in test.operands]  # to tell 1 from "1"
+                rest = (f"{SYMBOLS.get(kind) or WORDS[kind][True]} {text}" for kind, text in zip(kinds, texts[1:]))
+                text = " ".join((texts[0], *rest))
+                return text if test.is_true else f"not ({text})" if outcome else f"{text} is false"
+            case node if type(test.value) is bool:
+                name = _abbreviate(node)
+                return f"{name} is true" if test.is_true else f"not {name}" if outcome else f"{name} is false"
+            case node:
+                return f"{_abbreviate(node)} is {self._format(test.value, _get_name(node))}"
 
     def _print(self, value: Value, name: str) -> Chips:
         try:
@@ -346,13 +371,52 @@ class RunTracer:
         return f"({text})" if len(chips) > 1 else text
 
 
+def _credit(scopes: Iterable[Record], reason: int, amount: int = 1) -> None:
+    for scope in scopes:
+        scope.score[reason] += amount
+
+
+def _select(records: list[Record]) -> dict[Record, str]:
+    """Return the records to show, with a label such as "call 2 of 3" for each that was chosen from several scopes."""
+    ranks = {record: (record.score, i) for i, record in enumerate(records) if record is record.path[-1]}
+    chosen: dict[Site, Record] = {}
+    for scope in sorted(ranks, key=lambda scope: [ranks[outer] for outer in scope.path], reverse=True):
+        all(chosen.setdefault(outer.site, outer) is outer for outer in scope.path)  # up to the first conflict
+    shown = {record: "" for record in records if chosen.get(record.path[-1].site) is record.path[-1]}
+    for site, scope in chosen.items():
+        peers = [other for other in ranks if other.site == site and other.outcome is not False]
+        if isinstance(site.node, ast.FunctionDef):
+            shown[scope] = f"call {peers.index(scope) + 1} of {len(peers)}" if len(peers) > 1 else ""
+        elif peers := [other for other in peers if other.path[-2] is scope.path[-2]]:
+            shown[scope] = f"iteration {peers.index(scope) + 1} of {len(peers)}"
+    return shown
+
+
+def _locate(record: Record, shown: dict[Record, str], or_call: bool) -> Chips:
+    """Say which iterations a record is from or, failing that, which call. Leave out any that had no alternative."""
+    labels = [shown[scope] for scope in record.path if scope is not record and not shown[scope].endswith(" of 1")]
+    text = ", ".join([label for label in labels if "iteration" in label] or labels[-1:] * or_call)
+    return [{"word": f"({text})"}] if text else []
+
+
+def _explain(node: ast.expr | None, outcome: bool, tests: dict[ast.expr, Test]) -> list[Test]:
+    """Return the tests that decided an expression: all those of a true ``and`` or a false ``or``, else the last."""
+    match node:
+        case ast.UnaryOp(ast.Not(), operand):
+            return _explain(operand, not outcome, tests)
+        case ast.BoolOp(operator, values):
+            parts = [part for value in values if (part := _explain(value, outcome, tests))]
+            return sum(parts if outcome is isinstance(operator, ast.And) else parts[-1:], [])
+    return [tests[node]._replace(is_true=outcome)] if node in tests else []
+
+
 def _choose_key_record(records: list[Record], guards: list[Record]) -> Record:
     """Return the guard that decided a step. If there was none, prefer a decision, then a computed value."""
     if guards and guards[-1].tests:
         return guards[-1]
     start = next((i for i, record in enumerate(records) if guards and record is guards[-1]), 0)
     later = [record for record in records[start:] if not isinstance(record.site.node, (ast.FunctionDef, ast.Match))]
-    assignments = [record for record in later if record.values and not isinstance(record.site.node, ast.Return)]
+    assignments = [each for each in later if each.values and not isinstance(each.site.node, (ast.Return, ast.For))]
     computed = [record for record in assignments if _is_computed(record.site.node.value)]
     decisions = [record for record in assignments if record.values[0][0] == "decided"]
     return (decisions or computed or later or records)[0]
@@ -368,8 +432,14 @@ def _checks_type(node: ast.expr) -> bool:
     return isinstance(call, ast.Call) and _get_name(call.func) in ("isinstance", "type")
 
 
+def _abbreviate(node: ast.expr) -> str:
+    name = f"{_get_name(node.func)}(…)" if isinstance(node, ast.Call) else _get_name(node)
+    return name or ("it" if FRAME in (source := ast.unparse(node)) else source)
+
+
 def _get_name(node: ast.expr) -> str:
     """Return the name of a variable or attribute, or "" for any other expression."""
+    node = node.target if isinstance(node, ast.NamedExpr) else node
     name = node.id if isinstance(node, ast.Name) else node.attr if isinstance(node, ast.Attribute) else ""
     return "" if name.startswith(FRAME) else name
 

@@ -72,14 +72,12 @@ def run_cell(monkeypatch):
 
 
 def trace_body(run_cell, body):
-    """Return the scene of a proposal whose handler has the given body."""
-    header = "from consensus_lab import Node\nclass P(Node):\n    x: object = 1\n    y: object = 2\n"
-    source = (
-        header
-        + "    def timeout(self, name): pass\n    def propose(self, value):\n"
-        + textwrap.indent(textwrap.dedent(body), " " * 8)
-    )
-    return propose(run_cell(source).P, halt_on_error=True)
+    """Return the scene of a proposal whose handler has the given body. Other methods may precede a blank line."""
+    methods, _, body = textwrap.dedent(body).rpartition("\n\n")
+    members = "x: object = 1\ny: object = 2\ndef receive(self, sender, message): ...\ndef timeout(self, name): ..."
+    members += f"\n{methods}\ndef propose(self, value):\n{textwrap.indent(body, '    ')}"
+    source = "from consensus_lab import Message, Node\nclass Ping(Message): ...\nclass P(Node):\n"
+    return propose(run_cell(source + textwrap.indent(members, "    ")).P, halt_on_error=True)
 
 
 @pytest.fixture(scope="module")
@@ -96,12 +94,15 @@ def test_ignored_message_shows_the_failed_guard_and_no_other_case(late_accept):
     assert scene["steps"][5]["read"] == ["promised"]
 
 
-def test_helpers_and_messages_to_self_are_followed(late_accept):
+def test_helpers_are_followed_and_messages_to_self_give_way_to_the_first_handler(late_accept):
     scene = build_scene(late_accept, valencies=False)
     lines = list_lines(scene, 4)
-    assert get_key_line(scene, 4)[1] == "2 ≥ 2"
-    assert lines["case Accept(ballot, value) if ballot >= self.promised:"] == "1A ≥ 1A"
+    assert get_key_line(scene, 4) == ("if self.is_prepared():", "true")
+    assert lines["return len(self.promises) >= self.majority"] == "2 ≥ 2"
     assert [note for text, note in lines.items() if text.startswith("self.proposal =")] == ["red"]
+    assert lines["def receive(self, sender, message):"] == "call 1 of 3"
+    assert not any(text.startswith("case Accept") for text in lines)
+    assert list_lines(scene, 1)["case Prepare(ballot) if ballot > self.promised:"] == "1A > none"
 
 
 @pytest.mark.parametrize(
@@ -111,19 +112,151 @@ def test_helpers_and_messages_to_self_are_followed(late_accept):
         ("self.x > 0 and self.y == 3", "2 = 3 is false", ["y"]),
         ("self.x == 0 and self.y == 3", "1 = 0 is false", ["x"]),
         ("self.x == 0 or self.y != 3", "2 ≠ 3", ["y"]),
-        ("self.x > 0 and self.y is not None", "1 > 0", ["x", "y"]),
-        ("not (self.x == 0 or self.y == 0)", "2 = 0 is false", ["x", "y"]),
+        ("self.x == 0 or self.y == 0", "false, since 1 = 0 is false and 2 = 0 is false", ["x", "y"]),
+        ("self.x > 0 and self.y is not None", "1 > 0 and y is 2", ["x", "y"]),
+        ("self.x > 0 and (self.y < 0 or self.y > 1)", "1 > 0 and 2 > 1", ["x", "y"]),
+        ("not (self.x == 0 or self.y == 0)", "not (1 = 0) and not (2 = 0)", ["x", "y"]),
+        ("not self.x < self.y", "false, since 1 < 2", ["x", "y"]),
         ("0 <= self.x < 1 < self.y", "0 ≤ 1 < 1 is false", ["x", "y"]),
-        ("value in ('blue', 'amber')", "red is not in (blue, amber)", None),
-        ("self.x is None", "x is 1", ["x"]),
-        ("not self.x", "x is 1", ["x"]),
+        ("value in ('blue', 'amber')", "false, since red is not in (blue, amber)", None),
+        ("value not in ('blue', 'amber')", "red is not in (blue, amber)", None),
+        ("self.x is None", "false, since x is 1", ["x"]),
+        ("not self.x", "false, since x is 1", ["x"]),
         ("copy > 5", "2 > 5 is false", ["y"]),
+        ("str(self.x) == self.x", "'1' = 1 is false", ["x"]),
+        ("(self.x > 5) is not None", "False is not none", ["x"]),
+        ("(gap := self.y - self.x) > 1", "1 > 1 is false", ["x", "y"]),
+        ("gap := self.y - self.x", "gap is 1", ["x", "y"]),
+        ("self.x > 0 if self.y > 5 else self.x < 5", "true", ["x", "y"]),
+        ("any(n > 1 for n in (self.y, self.x))", "true", ["x", "y"]),
+        ("not all([n > 1 for n in (self.y, self.x)])", "true", ["x", "y"]),
+        ("(lambda n: n < 5 and n > 1)(self.x)", "(…) is false", ["x"]),
     ],
 )
-def test_condition_shows_its_deciding_operand(run_cell, test, note, read):
+def test_condition_shows_the_operands_that_explain_its_outcome(run_cell, test, note, read):
     scene = trace_body(run_cell, f"copy = self.y\nif {test}:\n    pass")
     assert get_key_line(scene, 1) == (f"if {test}:", note)
     assert scene["steps"][0].get("read") == read
+
+
+# Each line that should be highlighted ends with "#" and its note. The key line ends with "#!" instead.
+ANNOTATED = {
+    "helper": """
+        def is_big(self, n):  # call 1 of 2
+            return n > 1  # 2 > 1
+
+        if any([self.is_big(n) for n in (2, 0)]):  #! true
+            self.decide(value)  # red
+    """,
+    "elif": """
+        if (  # false, since 1 < 2
+            not self.x < self.y  #
+        ):
+            pass
+        elif self.x == 1: self.y = self.x + 6  #! 1 = 1
+        else:
+            pass
+    """,
+    "assertions": """
+        assert not self.x > self.y  # not (1 > 2)
+        assert self.x > 0 and self.y < 0  #! 2 < 0 is false
+    """,
+    "guards": """
+        match self.x:  #
+            case n if n > 1 or not n:  # false, since 1 > 1 is false and n is 1
+                pass
+            case n if not n > 1:  #! not (1 > 1)
+                pass  #
+    """,
+    "nested type check": """
+        if self.x:  #! x is 1
+            if isinstance(value, int):  # isinstance(…) is false
+                pass
+    """,
+    "augmented assignment": """
+        found = True  #
+        found |= self.x > 5  #! True
+    """,
+    "last change": """
+        best = 0  #
+        for n in 3, 5, 4:  # iteration 2 of 3: n = 5
+            double = 2 * n  # 10
+            if double > best:  #! 10 > 6 (iteration 2 of 3)
+                best = double  # 10
+    """,
+    "local list": """
+        odd = []  #
+        for n in 1, 2:  # iteration 1 of 2: n = 1
+            if n % 2 == 1:  #! 1 = 1 (iteration 1 of 2)
+                odd.append(n)  #
+            else:
+                print(n)
+    """,
+    "no change": """
+        for n in 3, 4:  # iteration 2 of 2: n = 4
+            if n < 0:  #! 4 < 0 is false (iteration 2 of 2)
+                break
+        else:
+            self.x = 0  #
+    """,
+    "first message": """
+        for n in range(4):  # iteration 2 of 4: n = 1
+            if n in (0, 3):  #! false, since 1 is not in (0, 3) (iteration 2 of 4)
+                self.x = n
+                continue
+            self.send(0, Ping())  #
+    """,
+    "while": """
+        while self.x < 3:  #! 2 < 3 (iteration 2 of 2)
+            self.x += self.y // 2  # 3
+    """,
+    "while that never runs": """
+        while self.x > 3:  #! 1 > 3 is false
+            self.x -= 1
+    """,
+    "nested loops and a helper": """
+        def is_six(self, n):  # call 4 of 6
+            return n == 6  # 6 = 6 (iteration 2 of 3, iteration 2 of 2)
+
+        for a in 1, 2, 4:  # iteration 2 of 3: a = 2
+            for b in 5, 3:  # iteration 2 of 2: b = 3
+                if self.is_six(a * b):  #! true (iteration 2 of 3, iteration 2 of 2)
+                    self.x = a  # 2
+    """,
+    "return from a loop": """
+        def find(self):  #
+            total = 0  #
+            for n in 1, 2, 3:  # iteration 2 of 2: n = 2
+                if total > 0:  # 1 > 0 (iteration 2 of 2)
+                    return n  # 2
+                total += n
+
+        self.x = self.find()  #! 2
+    """,
+    "recursion": """
+        def count(self, n):  # call 2 of 3
+            if n == 1:  #! 1 = 1 (call 2 of 3)
+                self.decide(n)  # 1
+            if n > 0:  # 1 > 0
+                self.count(n - 1)  #
+
+        self.count(2)  #
+    """,
+    "failure": """
+        for n in 1, 0:  # iteration 2 of 2: n = 0
+            assert n > 0  #! 0 > 0 is false (iteration 2 of 2)
+            self.decide(value)
+    """,
+}
+
+
+@pytest.mark.parametrize("name", ANNOTATED)
+def test_lines_and_notes_come_from_one_execution(run_cell, name):
+    scene = trace_body(run_cell, ANNOTATED[name])
+    lines = [line.strip() for line in ANNOTATED[name].splitlines() if "#" in line]
+    actual = {line: note for line, note in list_lines(scene, 1).items() if not line.startswith("def receive")}
+    assert actual == {"def propose(self, value):": ""} | {line: line.partition("#")[2].lstrip("! ") for line in lines}
+    assert "#!" in get_key_line(scene, 1)[0]
 
 
 def test_nothing_is_evaluated_twice_and_values_are_copied(run_cell):
