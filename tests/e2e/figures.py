@@ -68,6 +68,11 @@ MEASURE_MOMENTS = """async figure => {
 }"""
 
 
+def seek(scope, position):
+    """Drag a figure's timeline to a position. Whole numbers are its key moments."""
+    scope.locator(".cl-track input").fill(f"{position:g}")
+
+
 def assert_fits(figure, limit):
     name, moments = figure.get_attribute("aria-label"), figure.evaluate(MEASURE_MOMENTS)
     assert moments

@@ -5,7 +5,7 @@ import pytest
 from consensus_book.runs import deliver
 from consensus_lab import Crash, Message, Node, Partition, Propose, Run, System, simulate
 from consensus_lab.widgets import Figure
-from tests.e2e.figures import MEASURE_OVERLAP
+from tests.e2e.figures import MEASURE_OVERLAP, seek
 
 A, B, C = range(3)
 
@@ -44,14 +44,11 @@ MOMENTS = [
 def auction(show):
     def auction(position, **media):
         page = show(Figure(LATE_BID, moments=MOMENTS, roles={"C": "auctioneer"}), **media)
+        page.locator(".cl-cards").wait_for()
         seek(page, position)
         return page
 
     return auction
-
-
-def seek(page, position):
-    page.locator(".cl-track input").fill(str(position))
 
 
 def read(page, selector):
@@ -67,7 +64,7 @@ def test_card_shows_the_fields_that_change(auction):
 
 def test_author_chooses_the_fields(show):
     page = show(Figure(LATE_BID, moments=MOMENTS, fields={"A": ["unused"], "B": [], "C": ["winner"]}, still=1))
-    page.locator(".cl-fig").wait_for()
+    page.locator(".cl-cards").wait_for()
     assert read(page, ".node") == ["A unused 0", "B", "C winner blue"]
 
 

@@ -1,4 +1,4 @@
-"""Tests for the labels of a figure's space-time diagram, and for the view of a single node."""
+"""Tests for the space-time diagram, and for the view of a single node."""
 
 from itertools import combinations
 
@@ -9,7 +9,9 @@ from consensus_book.runs import deliver
 from consensus_lab import Crash, Propose, Run, System, Timeout, constant, simulate
 from consensus_lab.protocols import RotatingCoordinator, TieBreakVote
 from consensus_lab.protocols.voting import Voted, VoteFor
-from consensus_lab.widgets import Figure, Moment
+from consensus_lab.widgets import Figure, Moment, Stage
+from tests.e2e.figures import seek
+from tests.e2e.sharing import go_to, open_tab
 
 A, B, C = range(3)
 PROPOSALS = {A: "red", B: "blue"}
@@ -20,10 +22,6 @@ SLOW = deliver(WAITING.then(Timeout(B, "tie")), (VoteFor, A, C))
 HEARD = deliver(WAITING, (VoteFor, B, C), (Voted, C, B))  # B also decides blue
 
 
-def seek(page, position):
-    page.evaluate("position => figure.widget.playback.seek(position)", position)
-
-
 @pytest.mark.parametrize("width", [1280, 390])
 def test_diagram_labels_what_is_in_focus(show, axe, width):
     run = simulate(System(RotatingCoordinator, 3, PROPOSALS), delay=constant(7), until=12)
@@ -32,7 +30,8 @@ def test_diagram_labels_what_is_in_focus(show, axe, width):
         ("A -> B Estimate", "B ignores it.", ["B.round", "A -> B Estimate"]),
         ("end", "Nobody decides."),
     ]
-    page = show(Figure(run, view="spacetime", fields=["round"], roles={"C": "idle"}, moments=moments), width=width)
+    figure = Figure(run, view="spacetime", fields=["round"], roles={"C": "idle"}, moments=moments)
+    page = show(figure, width=width)
     focused = page.locator(".cl-time .note:not(.recedes)")
     expect(focused).to_have_text(["Estimateround1red"])
     assert page.locator(".focused.ahead").count() == 1 and not page.locator(".focused .stop-bar").count()
@@ -40,7 +39,7 @@ def test_diagram_labels_what_is_in_focus(show, axe, width):
     seek(page, 1)
     assert sorted(focused.all_text_contents()) == ["Estimateround1red", "ignored", "round2", "times out"]
     assert page.locator(".focused .stop-bar").count() == 1
-    assert page.locator(".mark:not(.future)").count() == page.evaluate("figure.widget.stage.step")
+    assert page.locator(".mark:not(.future)").count() == figure.payload["moments"][0][0][1]["k"]
     assert "idle" in page.locator(".node-role").all_text_contents()
     frame = page.locator(".cl-time").bounding_box()
     boxes = [note.bounding_box() for note in page.locator(".cl-time .note").all()]
@@ -51,13 +50,25 @@ def test_diagram_labels_what_is_in_focus(show, axe, width):
     assert axe(page, ".cl-fig") == []
 
 
+def test_sliding_diagram_is_the_same_in_both_directions(show):
+    run = simulate(System(RotatingCoordinator, 3, PROPOSALS), delay=constant(7), max_events=150)
+    page, frames = show(Stage(run)), []
+    open_tab(page, "Diagram")
+    for k in (70, 75, 150, 70, 0, 70):
+        go_to(page, k)
+        frames.append(page.locator(".cl-time").evaluate("svg => svg.outerHTML"))
+    assert frames[0] == frames[3] == frames[5] and len(set(frames)) == 4
+    assert 0 < page.locator(".mark.future").count() < page.locator(".mark").count() < 150
+    assert page.locator(".timerline").count()
+
+
 @pytest.mark.parametrize(("other", "observer", "is_same"), [(SLOW, "B", True), (HEARD, "B", False), (SLOW, "C", False)])
 def test_observer_compares_what_a_node_knows(show, other, observer, is_same):
     moments = [Moment("end", "Both runs end.", observed=True)]
     page = show(Figure({"One": DEAD, "Other": other}, observer=observer, moments=moments))
     first, second = page.locator(".cl-observed").all_inner_texts()
     assert (first == second) == is_same and "crash" not in first
-    assert page.locator(".cl-likeness").inner_text() == f"{observer} can{'’t' * is_same} tell them apart"
+    expect(page.locator(".cl-likeness")).to_have_text(f"{observer} can{'’t' * is_same} tell them apart")
     assert not page.locator("[data-node]:visible, .cl-chip:visible").count()
 
 

@@ -8,7 +8,7 @@ import pytest
 from PIL import Image, ImageChops
 
 from tests.browser import ROOT
-from tests.e2e.figures import MEASURE_OVERLAP, assert_fits, every_screen
+from tests.e2e.figures import MEASURE_OVERLAP, assert_fits, every_screen, seek
 
 CHAPTERS = "consensus", "voting", "flp", "paxos", "replication"
 MIN_CHANGED_PIXELS = 500  # more than a timer's dial or a few dots
@@ -45,7 +45,7 @@ def test_key_moments(site, new_page, name, width, height, limit):
         assert_fits(figure, limit)
         pictures = []
         for i in range(figure.locator(".cl-stops i").count()):
-            figure.locator(".cl-track input").fill(str(i))
+            seek(figure, i)
             caption = figure.locator(".cl-narration > [aria-live]").text_content()
             assert figure.evaluate(MEASURE_OVERLAP) <= MAX_OVERLAP, caption
             if width > 390:

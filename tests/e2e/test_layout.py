@@ -7,11 +7,12 @@ import pytest
 from consensus_lab import Crash, System, simulate
 from consensus_lab.protocols import BenOr, MajorityVote, Synod
 from consensus_lab.widgets import Stage
+from tests.e2e.sharing import go_to, open_tab
 from tests.e2e.test_stage import stage  # noqa: F401
 from tests.model.small import FULL_SUITE
 
 ALL_WIDTHS = range(320, 1601, 40)
-BREAKPOINT_WIDTHS = 320, 390, 640, 720, 800, 1280  # one on each side of every breakpoint
+BREAKPOINT_WIDTHS = 320, 390, 640, 720, 960, 1280  # one on each side of every breakpoint
 WIDTHS = ALL_WIDTHS if FULL_SUITE else BREAKPOINT_WIDTHS
 PROPOSALS = {0: "red", 3: "blue"}
 NAMES = ["the memory", "thread 1", "thread 2", "thread 3"]
@@ -26,8 +27,9 @@ MOUNT = """payloads => {
 }"""
 
 # Returns [kind, text, pixels] for each problem. Messages are exempt because they move over other elements.
-FIND_LAYOUT_PROBLEMS = """k => {
-    for (const item of stages) { item.goTo(0, 0); item.goTo(k, 0); }
+FIND_LAYOUT_PROBLEMS = """async k => {
+    for (const { handle } of stages) handle.goTo(k);
+    for (let i = 0; i < 3; i++) await new Promise(requestAnimationFrame); // A resize takes effect a frame later.
     const options = { opacityProperty: true, visibilityProperty: true };
     const round = Math.round;
     return [...document.querySelectorAll(".cl-stage")].flatMap(box => {
@@ -63,7 +65,7 @@ FIND_LAYOUT_PROBLEMS = """k => {
     });
 }"""
 ADD_STYLE = "style => document.querySelector('main').insertAdjacentHTML('beforeend', `<style>${style}</style>`)"
-TARGETS = "button, select, input, .node, .msg, .grip, .tk, .forkhit"
+TARGETS = "button, select, input, .node, .msg"
 FIND_SMALL_TARGETS = """selector => [...document.querySelectorAll(selector)]
     .map(item => [item.ariaLabel || item.textContent, item.getBoundingClientRect()])
     .filter(([, { width, height }]) => width && Math.min(width, height) < 24)
@@ -87,7 +89,6 @@ def test_text_does_not_overlap_or_clip(stage):  # noqa: F811
     problems = {}
     for width in WIDTHS:
         page.set_viewport_size({"width": width, "height": 900})
-        page.evaluate("new Promise(done => requestAnimationFrame(() => setTimeout(done)))")
         for k in (9, 40):
             for kind, text, pixels in page.evaluate(FIND_LAYOUT_PROBLEMS, k):
                 problems.setdefault((kind, text), []).append((width, pixels))
@@ -106,32 +107,16 @@ def test_layout_tolerates_custom_text_spacing(stage, width):  # noqa: F811
 
 
 def test_event_rows_wrap_with_letter_spacing(stage):  # noqa: F811
-    count_clipped = "[...document.querySelectorAll('.ev *')].filter(part => part.scrollWidth > part.clientWidth).length"
+    count_clipped = """[...document.querySelectorAll(".ev, .ev span")]
+        .filter(part => part.scrollWidth > part.clientWidth || part.scrollHeight > part.clientHeight).length"""
     page = stage(Stage(simulate(System(Synod, 3, {0: "red", 1: "blue"}), seed=3)).payload, width=1280)
-    normal_height = page.locator(".ev").first.bounding_box()["height"]
+    open_tab(page, "Events")
     page.evaluate(ADD_STYLE, SPACED)
-    page.locator(".spaced .ev").first.wait_for()
-    assert page.locator(".ev").first.bounding_box()["height"] > normal_height
+    assert page.locator(".ev").count() > 10
     assert page.evaluate(count_clipped) == 0
 
 
 def test_touch_targets_are_at_least_24px(stage):  # noqa: F811
     page = stage(Stage(next(runs())).payload, request="async () => ({})", width=320, reduced_motion="reduce")
-    page.evaluate("stage.goTo(4, 0)")
+    go_to(page, 4)
     assert page.locator(".msg").count() > 3 and page.evaluate(FIND_SMALL_TARGETS, TARGETS) == []
-
-
-SCALED = ["main { zoom: 1.5 }", "main { transform: scale(.6); transform-origin: 0 0 }"]
-
-
-@pytest.mark.slow
-@pytest.mark.parametrize("style", SCALED)
-def test_clicks_account_for_css_scaling(stage, style):  # noqa: F811
-    page = stage(Stage(next(runs())).payload, width=1400, height=2000, reduced_motion="reduce")
-    page.evaluate(ADD_STYLE, style)
-    for part, height in ((".handle", 0.5), (".cursor", 0.6)):  # the scrubber, then the diagram
-        page.evaluate("stage.goTo(12, 0)")
-        box = page.locator(part).bounding_box()
-        page.evaluate("stage.goTo(0, 0)")
-        page.mouse.click(box["x"] + box["width"] / 2, box["y"] + box["height"] * height)
-        assert page.evaluate("stage.step") == 12

@@ -7,6 +7,7 @@ from consensus_book.voting import vote_in_turn
 from consensus_lab import Crash, Propose, Run, System, Timeout, simulate
 from consensus_lab.protocols import TieBreakVote
 from consensus_lab.widgets import Figure, Stage
+from tests.e2e.figures import seek
 
 A, B, C, D, E = range(5)
 SYSTEM = System(TieBreakVote, 5, {A: "red", D: "blue"}, crashes=1, timeouts=None)
@@ -32,15 +33,11 @@ COUNT_COVERED = """() => {
 def vote(show):
     def vote(position, **media):
         page = show(Figure(TIE, view="ring", moments=MOMENTS), **media)
+        page.locator(".cl-ring").wait_for()
         seek(page, position)
         return page
 
     return vote
-
-
-def seek(page, position):
-    page.locator(".cl-fig").wait_for()
-    page.evaluate("position => figure.widget.playback.seek(position)", position)
 
 
 def test_only_focused_messages_are_pills_and_only_votes_are_filled(vote):
@@ -94,4 +91,4 @@ def test_dot_stays_under_the_pointer_until_it_is_clicked(show):
     message = page.locator(".dot-message").last.get_attribute("data-m")
     page.locator(f".msg[data-m='{message}']").hover()
     page.locator(f".dot-message.hovered[data-m='{message}']").click()
-    assert page.locator(f".msg[data-m='{message}']").get_attribute("aria-pressed") == "true"
+    expect(page.locator(f".msg[data-m='{message}']")).to_have_attribute("aria-pressed", "true")
