@@ -92,7 +92,7 @@ def test_text_does_not_overlap_or_clip(stage):  # noqa: F811
         for k in (9, 40):
             for kind, text, pixels in page.evaluate(FIND_LAYOUT_PROBLEMS, k):
                 problems.setdefault((kind, text), []).append((width, pixels))
-    assert problems == {}
+    assert not problems, problems
 
 
 SPACED = "* { letter-spacing: .12em !important; word-spacing: .16em !important; line-height: 1.5 !important }"

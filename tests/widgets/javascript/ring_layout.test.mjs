@@ -47,6 +47,12 @@ test("messageCurve runs from the edge of the sender to just before the receiver"
   }
 });
 
+test("a ring is crowded once it is so flat that labels would cover nodes", () => {
+  assert.ok(!placeNodes(12, 700, Infinity, false).isCrowded);
+  assert.ok(placeNodes(12, 700, 400, false).isCrowded);
+  assert.ok(!placeNodes(5, 700, 400, false).isCrowded);
+});
+
 test("each lane has a different curve", () => {
   const ring = placeNodes(5, 800, Infinity, false);
   const bends = [0, 1, 2, 3, 4].map((lane) =>

@@ -2,12 +2,15 @@
 
 import type { Message } from "../../scene/types.ts";
 import { round } from "../../shared/values.ts";
-import type { Size } from "../boxes.ts";
+import { coveredArea, square, type Size } from "../boxes.ts";
 import type { Curve, Point } from "../curves.ts";
 import { NARROW_WIDTH, type Context } from "../view.ts";
 
 const SHORT_ROUTE = 180; // pixels; a pill doesn't fit straight between such close neighbors
 const SIDE_LABEL_WIDTH = 176;
+const TYPICAL_LABEL = { width: 80, height: 40 }; // a status and a tally
+/** The space between a node and a label above or below it. */
+export const LABEL_GAP = 9;
 
 /** How far a message's curve bends, by lane, as a fraction of its length. */
 const BENDS = {
@@ -89,8 +92,18 @@ export function placeNodes(n: number, width: number, maxHeight: number, hasOuter
     side: sides[i],
   }));
   const chord = (2 * Math.PI * Math.hypot(rx, ry) * Math.SQRT1_2) / n;
-  const isCrowded = chord < (isNarrow && n > 8 ? 110 : 86);
+  const isCrowded = chord < (isNarrow && n > 8 ? 110 : 86) || hasCoveredNode(nodes, r);
   return { n, width, height, r, rx, cx, cy, nodes, chord, isCrowded } satisfies Ellipse;
+}
+
+/** Return whether a label above or below its node would reach a neighbor, as on a flat ellipse. */
+function hasCoveredNode(nodes: Place[], r: number) {
+  const bodies = nodes.map((node) => square(node, 2 * r));
+  const offset = r + LABEL_GAP + TYPICAL_LABEL.height / 2;
+  return nodes.some(
+    ({ x, y, isUpper, side }) =>
+      !side && coveredArea({ x, y: isUpper ? y - offset : y + offset, ...TYPICAL_LABEL }, bodies),
+  );
 }
 
 /** Return the space between each two labels that are at the same height. */

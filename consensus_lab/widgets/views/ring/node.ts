@@ -9,7 +9,7 @@ import { crossPath } from "../glyphs.ts";
 import { drawDial, findFirstTimer, nodeButton, updateDial, updateNodeButton } from "../nodes.ts";
 import { attrs, circle, g, move, path, s, setText, translate, updateAttributes } from "../svg.ts";
 import type { Context, Frame } from "../view.ts";
-import type { Ring } from "./layout.ts";
+import { LABEL_GAP, type Ring } from "./layout.ts";
 
 const OUTWARD_LEAN = 30; // pixels; keeps labels clear of the messages between neighbors
 const DIAL_RADIUS = 7.5;
@@ -121,7 +121,7 @@ export class RingNode {
     // A name outside the node never moves, so it always leaves room for a tally.
     const hasTally = first === LINES.name ? run.states[run.N][this.#node].tally : this.#tallyWidth;
     const height = LINE_HEIGHT * ((hasTally ? LINES.tally : LINES.status) - first + 1);
-    const top = side ? -height / 2 : isUpper ? -ring.r - 9 - height : ring.r + 9;
+    const top = side ? -height / 2 : isUpper ? -ring.r - LABEL_GAP - height : ring.r + LABEL_GAP;
     const lean = hasTally && run.n < 8 ? (OUTWARD_LEAN * (x - ring.cx)) / (ring.rx || 1) : 0;
     const center = x + (side ? side * (ring.r + 14 + width / 2) : lean);
     return {
