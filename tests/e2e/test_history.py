@@ -132,11 +132,11 @@ def test_messages_wait_at_crashed_receiver_on_ring(stage):  # noqa: F811
 def test_seeking_back_restores_table(stage, log_scene, name):  # noqa: F811
     page = show(stage, synod_scene() if name == "synod" else log_scene)
     go_to(page, 9)
-    read_html = "[...document.querySelectorAll('.cl-history, .msgs')].map(e => e.outerHTML)"
-    before = page.evaluate(read_html)
+    parts = page.locator(".cl-history, .msgs")
+    parts.evaluate_all("parts => { window.before = parts.map(part => part.cloneNode(true)); }")
     for position in "14", "1.3", "9":
         page.get_by_label("Timeline").fill(position)
-    assert page.evaluate(read_html) == before
+    assert parts.evaluate_all("parts => parts.map((part, i) => part.isEqualNode(before[i]))") == [True, True]
 
 
 @pytest.mark.parametrize("name", ["synod", "raft"])

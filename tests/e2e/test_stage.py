@@ -35,7 +35,8 @@ def stage(harness):
     """
 
     def stage(scenes, request="null", fragment="", step=None, tab=None, **media):
-        harness.emulate(**{"width": 892, "reduced_motion": "reduce", **media})
+        # The whole stage is in view, so that no scrolling moves it under the mouse.
+        harness.emulate(**{"width": 892, "height": 1400, "reduced_motion": "reduce", **media})
         page = harness.show("stage", scenes, request=request, fragment=fragment)
         if step is not None:
             go_to(page, step)
@@ -74,8 +75,12 @@ def follow_link(page, fragment):
     )
 
 
-def take_screenshots(page):
-    return [page.locator(part).screenshot() for part in (".cl-main", "[role=tabpanel]")]
+def remember_pictures(page):
+    page.locator(".cl-picture").evaluate_all("all => { window.before = all.map(picture => picture.cloneNode(true)); }")
+
+
+def compare_pictures(page):
+    return page.locator(".cl-picture").evaluate_all("all => all.map((picture, i) => picture.isEqualNode(before[i]))")
 
 
 # -- playback ---------------------------------------------------------------------------------------------------
@@ -114,16 +119,17 @@ def test_pause_stops_animation_frames(stage):
     press(page, "Play")
     page.wait_for_function("document.querySelector('.cl-track input').value >= 3")
     press(page, "Pause")
+    remember_pictures(page)
     assert page.evaluate(COUNT_FRAME_REQUESTS) == 0
-    assert take_screenshots(page) == take_screenshots(page)
+    assert compare_pictures(page) == [True, True]
 
 
-def test_seeking_back_is_pixel_exact(stage):
+def test_seeking_back_draws_the_same_pictures(stage):
     page = stage(sample_payload(), step=5, tab="Diagram", **ANIMATED)
-    before = take_screenshots(page)
+    remember_pictures(page)
     for position in "12.5", "16", "0.3", "5":
         page.locator(".cl-track input").fill(position)
-    assert take_screenshots(page) == before
+    assert compare_pictures(page) == [True, True]
 
 
 def test_reduced_motion_plays_whole_steps(stage):
@@ -216,7 +222,7 @@ def test_focus_stays_in_stage(stage):
 
 
 def test_event_list_scrolls_to_current_step(stage):
-    page = stage(payload(entry("long", [gossip_scene(5, 14, 1000)])), tab="Events", height=1400)
+    page = stage(payload(entry("long", [gossip_scene(5, 14, 1000)])), tab="Events")
     for k in 500, 1000, 3, 501, 891:
         go_to(page, k)
         expect(page.locator(f".ev[aria-selected=true][data-k='{k}']")).to_be_in_viewport(ratio=0.9)

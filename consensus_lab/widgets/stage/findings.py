@@ -112,7 +112,7 @@ def _describe_cause(cause: RootCause, prop: Property) -> str:
     """Describe which events caused a violation and when it became inevitable."""
     text = ""
     if cause.needed:
-        summary = f"{len(cause.needed)} of {format_count(cause.step, 'event')} caused this (highlighted)"
+        summary = f"{len(cause.needed)} of {format_count(cause.step, 'event')} caused this (bold under Events)"
         summary = "All of these events were needed" if len(cause.needed) == cause.step else summary
         text = f"{summary}: without any one of them, {prop.name} is not violated. "
     if cause.inevitable == 0:

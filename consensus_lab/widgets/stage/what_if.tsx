@@ -1,14 +1,18 @@
 /* The "What if" tab: choose the next event, or let the simulator choose. */
 
+import { useRef } from "preact/hooks";
 import { MoveList, useEnabledEvents } from "../panels/moves.tsx";
 import { findBranch, getMoveKey, matchesMove } from "../player/branches.ts";
 import type { Move } from "../scene/types.ts";
 import { isPresent } from "../shared/values.ts";
+import { useKeptFocus } from "../ui/hooks.ts";
 import { Icon } from "../ui/icons.tsx";
 import { useServices } from "../ui/services.ts";
 import type { Props } from "./explore.tsx";
 
 export function WhatIf({ explorer }: Props) {
+  const ref = useRef<HTMLDivElement>(null);
+  useKeptFocus(ref);
   const { request } = useServices();
   const { player, tasks } = explorer;
   const [run, k] = [explorer.run.value, explorer.target.value];
@@ -29,18 +33,20 @@ export function WhatIf({ explorer }: Props) {
 
   return (
     <div class="cl-what-if">
-      <p>{events ? "Choose what happens next." : request ? wait : "This run is recorded."}</p>
-      {events && (
-        <MoveList
-          run={run}
-          k={k}
-          events={events}
-          annotate={nameBranch}
-          isPending={(move) => tasks.isPending(getMoveKey(move))}
-          onMove={(move) => explorer.move(move)}
-          onHover={(target) => (explorer.hovered.value = target)}
-        />
-      )}
+      <div ref={ref} class="cl-next" tabindex={-1}>
+        <p>{events ? "Choose what happens next." : request ? wait : "This run is recorded."}</p>
+        {events && (
+          <MoveList
+            run={run}
+            k={k}
+            events={events}
+            annotate={nameBranch}
+            isPending={(move) => tasks.isPending(getMoveKey(move))}
+            onMove={(move) => explorer.move(move)}
+            onHover={(target) => (explorer.hovered.value = target)}
+          />
+        )}
+      </div>
       {request && (
         <div class="cl-tools">
           <button

@@ -71,8 +71,10 @@ export class Tasks {
       if (!signal.aborted) this.status.value = { text: `${text} to ${purpose}`, isBusy: true };
     };
     this.status.value = { text: label ?? `Asking Python to ${purpose}`, isBusy: true };
-    const canceled = new Promise((_, reject) => (signal.onabort = reject));
-    const reply = await Promise.race([this.#request(message, { signal, progress }), canceled]);
+    const reply = await Promise.race([
+      this.#request(message, { signal, progress }),
+      new Promise((_, reject) => (signal.onabort = reject)),
+    ]);
     await this.#release;
     signal.throwIfAborted();
     if (!reply || reply.error) throw new Error(reply?.error ?? "Python returned no result.");
