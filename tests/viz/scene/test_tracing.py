@@ -422,6 +422,6 @@ def test_searches_do_not_trace(monkeypatch):
 
 
 def test_moment_must_name_a_line_that_ran(late_accept):
-    assert "code" in Figure(late_accept, moments=[("A -> C Accept", "Ignored.", (), ">= self")], code=True).needs
+    assert Figure(late_accept, moments=[("A -> C Accept", "Ignored.", (), ">= self")], code=True).payload["code"]
     with pytest.raises(ValueError, match=r"(?s)line that ran, got 'self.send'.*case Accept"):
         Figure(late_accept, moments=[("A -> C Accept", "Ignored.", (), "self.send")], code=True)
