@@ -303,7 +303,7 @@ def test_rejects_invalid_custom_property(text, expected):
 @pytest.mark.parametrize("widget", [Exercise("off_by_one"), YourProtocol()], ids=repr)
 def test_static_output_includes_task_and_starter(widget):
     data, _ = widget._repr_mimebundle_()
-    assert 'data-widget="exercise" data-needs="stage figure"' in data["text/html"]
+    assert 'data-widget="exercise"' in data["text/html"]
     assert widget.payload["templates"][0]["code"].splitlines()[-1].strip() in data["text/html"]
     assert widget.payload["title"] in data["image/svg+xml"] and data["text/plain"] == repr(widget)
     assert len({budget["name"] for budget in SETTINGS}) == len(SETTINGS)

@@ -1,6 +1,7 @@
 /* The result of a check: the verdict, what the code printed, a run, and each requirement's status. */
 
 import { useEffect, useRef } from "preact/hooks";
+import { findFocused } from "#widgets/ui/hooks.ts";
 import { Icon } from "#widgets/ui/icons.tsx";
 import type { Check, Checked } from "./check.ts";
 import type { CheckResult, Status } from "./payload.ts";
@@ -25,9 +26,10 @@ export function Result({ check, checked: { result, code }, isStale, ...replay }:
   const element = useRef<HTMLDivElement>(null);
 
   useEffect(() => {
-    const isWaiting = element.current!.closest(".cl-task")!.matches(":focus-within");
-    if (isWaiting && !isStale && !result.line)
-      element.current!.scrollIntoView({ block: "nearest" });
+    const isWaiting = findFocused(element.current!.closest(".cl-task")) && !isStale;
+    if (!isWaiting || result.line) return;
+    // The figure has its height by the next frame.
+    requestAnimationFrame(() => element.current?.scrollIntoView({ block: "nearest" }));
   }, []);
 
   /** Turn each "step 7" in a text into a button that shows that step. */
@@ -59,10 +61,10 @@ export function Result({ check, checked: { result, code }, isStale, ...replay }:
       {comparison && <p class="cl-comparison">{comparison}</p>}
       <p class="cl-why">{linkSteps(why)}</p>
       {output && (
-        <figure class="cl-output">
-          <figcaption>Your code printed:</figcaption>
+        <div class="cl-output">
+          Your code printed:
           <pre tabindex={0}>{output}</pre>
-        </figure>
+        </div>
       )}
       {hint && (
         <details class="cl-disclosure">
