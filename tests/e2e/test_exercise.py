@@ -1,7 +1,5 @@
 """Browser tests for exercises in the built book, checked by Pyodide."""
 
-import re
-
 import pytest
 from playwright.sync_api import expect
 
@@ -15,6 +13,11 @@ from tests.test_front_ends import TABLE
 
 FIXED = f"{CATALOG['hand_over'].starter}\n\n{read_solution('hand_over')}"
 INFINITE_LOOP = CATALOG["hand_over"].starter.replace("self.value = value", "sum(iter(int, 1))")  # evades loop guards
+# Lets `window.timeout` replace the minute that a request may take.
+ADJUSTABLE_TIMEOUT = """{
+    const start = setTimeout;
+    window.setTimeout = (action, ms, ...rest) => start(action, ms === 60_000 ? window.timeout ?? ms : ms, ...rest);
+}"""
 
 
 @pytest.fixture(scope="module")
@@ -81,7 +84,7 @@ def test_buggy_protocol_fails_and_fixed_one_passes(exercise):
 def test_page_can_run_protocol_defined_in_chapter(chapter):
     figure = chapter.locator("#failover-and-split-brain [data-widget=figure]")  # runs the chapter's Failover class
     scroll_to_widget(figure)
-    figure.locator(".cl-box").wait_for(state="attached")
+    figure.locator(".cl-fig").wait_for(state="attached")
     while chapter.locator(".cl-open").count():  # reveal outputs hidden by questions
         chapter.locator(".cl-open").first.click()
     stage = explore(figure)
@@ -160,17 +163,12 @@ def test_code_survives_reload_and_reset_is_undoable(page, harness_url):
 def test_textarea_fallback_cancel_and_timeout(site, new_page):
     editor_requests = []
 
-    def patch_timeout(route):
-        text, changes = re.subn(r"\b6e4\b", "(window.timeout??6e4)", route.fetch().text())  # the 60 s timeout
-        assert changes == 1
-        route.fulfill(body=text, content_type="text/javascript")
-
     def block_editor(route):
         editor_requests.append(route.request.url)
         route.fulfill(body="", content_type="text/javascript")
 
     page = new_page(reduced_motion="reduce")
-    page.route("**/*python-*.js*", patch_timeout)
+    page.add_init_script(ADJUSTABLE_TIMEOUT)
     page.route("**/*editor-*.js*", block_editor)
     page.goto(f"{site}/book/consensus.html")
     page.locator("[data-widget] button:visible").first.wait_for()
