@@ -25,7 +25,7 @@ class Figure(Stage):
     runs : Run or mapping of str to Run
         One run, or two by title to play side by side.
     title : str, optional
-        The name used by the debugger, links and screen readers. Runs in a mapping use their keys instead.
+        The name used by Explore, links and screen readers. Runs in a mapping use their keys instead.
     moments : list of Moment or tuple, optional
         The key moments, in order, such as ``("C crashes", "C crashes before it can vote.")``. The figure plays from
         the first to the last. By default, every step is a moment, with a caption that says what happened.

@@ -4,7 +4,7 @@
  */
 
 import { batch, computed, type ReadonlySignal, signal } from "@preact/signals";
-import { useLayoutEffect, useMemo } from "preact/hooks";
+import { useLayoutEffect } from "preact/hooks";
 import { clamp, isMotionAllowed } from "../shared/values.ts";
 import type { ElementRef } from "../ui/hooks.ts";
 
@@ -163,11 +163,4 @@ export class Player {
 /** Run a player while a component's element is on screen. */
 export function useAnimation(ref: ElementRef, player: Player) {
   useLayoutEffect(() => player.watch(ref.current!), [player]);
-}
-
-/** Create a player for a component. `getTimeline` is kept from the first render. */
-export function usePlayer(ref: ElementRef, getTimeline: () => Timeline) {
-  const player = useMemo(() => new Player(getTimeline), []);
-  useAnimation(ref, player);
-  return player;
 }

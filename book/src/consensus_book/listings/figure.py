@@ -22,7 +22,7 @@ class ChapterFigure(Figure):
     runs : Run or mapping of str to Run
         One run, or two by title to play side by side.
     title : str, optional
-        The name used by the debugger, links and screen readers.
+        The name used by Explore, links and screen readers.
     **options
         Passed to `consensus_lab.widgets.Figure`.
     """

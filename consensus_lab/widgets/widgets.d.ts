@@ -1,5 +1,0 @@
-/** A DOM event with a typed target. */
-type TargetedEvent<Kind extends Event, Target extends Element = HTMLElement> = Kind & {
-    target: Target;
-};
-
