@@ -33,20 +33,12 @@ export function Code({ code, label }: { code: string; label: string }) {
   );
 }
 
-interface CounterexampleProps {
-  name: string;
-  scene: Scene;
-  height: number;
-  /** Whether to play the run from its start, instead of showing its end. */
-  autoplay: boolean;
-}
-
-export function Counterexample({ name, scene, height, autoplay }: CounterexampleProps) {
+export function Counterexample(props: { scene: Scene; height: number; autoplay: boolean }) {
+  const { scene, height, autoplay } = props;
   const [current, setCurrent] = useState<{ k: number; run: Run }>();
   const figure = useMemo(() => {
     const step = autoplay && isMotionAllowed() ? 0 : scene.steps.length;
-    const id = `derive-${name}`.toLowerCase();
-    const payload = createFigurePayload(id, scene, { open: { step }, height });
+    const payload = createFigurePayload("derive", scene, { open: { step }, height });
     return <Figure payload={payload} onStep={(k, run) => setCurrent({ k, run })} />;
   }, [scene, height]);
   return (

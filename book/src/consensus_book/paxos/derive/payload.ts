@@ -43,6 +43,3 @@ export interface DerivePayload {
   /** The details of each draft, by name. */
   packed: string;
 }
-
-export const findDraft = ({ drafts }: DerivePayload, name: string) =>
-  drafts.find((draft) => draft.name === name)!;

@@ -4,7 +4,7 @@ import { useState } from "preact/hooks";
 import { createStore, isRecord } from "#widgets/shared/store.ts";
 import { type DerivePayload, type VerdictKind, VERDICTS } from "./payload.ts";
 
-export interface Progress {
+interface Progress {
   /** The index of the current draft. */
   at: number;
   /** The index of the furthest draft that is unlocked. */
@@ -15,17 +15,53 @@ export interface Progress {
   tried: Record<string, string[]>;
 }
 
-export const NO_PROGRESS: Progress = { at: 0, reached: 0, answers: {}, tried: {} };
+export type Derivation = ReturnType<typeof useDerivation>;
 
-/** Return the progress, and a function that changes and saves it. */
-export function useProgress({ steps }: DerivePayload) {
+/** Return the derivation's state and actions. Each action names the section that shows its result. */
+export function useDerivation(
+  { steps, drafts }: DerivePayload,
+  reveal: (section: "draft" | "verdict") => void,
+) {
   const store = createStore("localStorage", "derive", (stored) => sanitize(stored, steps));
   const [progress, setProgress] = useState(store.read);
-  function update(changes: Partial<Progress>) {
+  const [{ fix, autoplay }, setView] = useState({ fix: null as string | null, autoplay: false });
+  const { at, reached, answers, tried } = progress;
+  const [current, next] = steps.slice(at);
+  const find = (name: string) => drafts.find((draft) => draft.name === name)!;
+
+  function change(
+    changes: Partial<Progress>,
+    section: "draft" | "verdict",
+    fix: string | null = null,
+  ) {
     store.write({ ...progress, ...changes });
     setProgress({ ...progress, ...changes });
+    setView({ fix, autoplay: section === "verdict" });
+    reveal(section);
   }
-  return [progress, update] as const;
+  return {
+    ...progress,
+    steps,
+    find,
+    draft: find(current),
+    /** The name of the correct fix, unless this is the last draft. */
+    next,
+    /** The name of the fix that is being tried. */
+    fix,
+    /** Whether a counterexample plays from its start, instead of showing its end. */
+    autoplay,
+    goTo: (at: number) => change({ at }, "draft"),
+    startOver: () => change({ at: 0, reached: 0, answers: {}, tried: {} }, "draft"),
+    predict: (kind: VerdictKind) => change({ answers: { ...answers, [current]: kind } }, "verdict"),
+    /** Try a fix, or return to the draft if the fix is already selected. */
+    toggleFix(name: string) {
+      const changes = {
+        tried: { ...tried, [current]: [...new Set(tried[current]).add(name)] },
+        reached: name === next ? Math.max(reached, at + 1) : reached,
+      };
+      change(changes, "verdict", fix === name ? null : name);
+    },
+  };
 }
 
 /** Drop invalid or outdated entries. */
