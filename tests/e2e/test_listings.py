@@ -189,3 +189,12 @@ def test_suggestions_play_on_a_phone_without_python(chapter_name, site, new_page
             assert min(list_font_sizes(editor)) >= 16
             close_editor(editor)
     assert not [url for url in requests if "pyodide" in url]
+
+
+def test_figure_inside_a_question_has_no_edit_button(page, site):
+    load_page(page, f"{site}/book/consensus.html")
+    question = page.locator("[data-widget=predict]").first
+    scroll_to_widget(question)
+    question.locator("[data-choice='0']").click()
+    question.get_by_role("button", name="Explore").wait_for()
+    assert question.get_by_role("button", name="Edit code").count() == 0

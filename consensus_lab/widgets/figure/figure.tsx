@@ -75,7 +75,12 @@ export function Figure({ payload, address, handle, onStep, onSelect, selected }:
         </div>
         <div ref={footer}>
           <Narration model={model} />
-          <Controls model={model} isObserving={isObserving} onObserve={setObserving} />
+          <Controls
+            model={model}
+            isEditable={!!address}
+            isObserving={isObserving}
+            onObserve={setObserving}
+          />
         </div>
         <Selection model={model} figure={ref} />
       </section>
@@ -115,6 +120,8 @@ function Narration({ model }: { model: FigureModel }) {
 
 function Controls(props: {
   model: FigureModel;
+  /** False inside another widget, such as a question or the editor itself. */
+  isEditable: boolean;
   isObserving: boolean;
   onObserve(on: boolean): void;
 }) {
@@ -123,7 +130,8 @@ function Controls(props: {
   useKeptFocus(ref);
   const hasObserver = isPresent(model.payload.observer);
   const classes = model.payload.entries[0].seeds[0][0].protocol.split(" and ");
-  const openEditor = useServices().findEditor?.(classes);
+  const { findEditor } = useServices();
+  const openEditor = props.isEditable && findEditor?.(classes);
   const reset = "Back to the original run";
   return (
     <div ref={ref}>
