@@ -77,6 +77,15 @@ def test_keeps_running_past_the_recording_and_rewinds(open_lab):
     page.get_by_text("There's no leader yet").wait_for()
 
 
+def test_stops_at_the_end_of_the_recording_without_python(open_lab):
+    page = open_lab(request="null")
+    skip(page, RECORDED_UNTIL - 6)
+    press(page, "Play")
+    expect(page.locator(".cl-note")).to_contain_text("Python isn't available here to continue this run.")
+    assert page.get_by_role("button", name="Play").is_visible()
+    assert page.get_by_role("slider").input_value() == str(RECORDED_UNTIL)
+
+
 def test_missions_two_leaders_and_overwritten_entry(open_lab):
     page = open_lab()
     skip(page, 20)
@@ -178,9 +187,18 @@ def test_actions_are_queued_while_python_is_busy(open_lab):
     with busy_python(page):
         page.get_by_role("button", name="Send a command").click(click_count=2)
         open_menu(page, B)
-        page.get_by_role("button", name="Crash").click()
+        page.get_by_role("button", name="Crash", exact=True).click()
     page.get_by_text("B crashes.").wait_for()
     assert page.locator('[role="cell"][title*="x=3"]').count() == 1
+
+
+def test_settings_show_the_readers_choice_while_python_is_busy(open_lab):
+    page = open_lab(request=SLOW_PYTHON)
+    with busy_python(page):
+        page.get_by_label("Rule turned off").select_option(label="Vote once per term")
+        page.get_by_role("button", name="More…").click()
+        expect(page.get_by_label("Servers", exact=True)).to_have_value("5")
+        expect(page.get_by_label("Rule turned off")).to_have_value('"Vote once per term"')
 
 
 def test_queued_action_on_a_server_that_has_crashed_is_refused(open_lab):
@@ -195,7 +213,7 @@ def test_queued_action_on_a_server_that_has_crashed_is_refused(open_lab):
 def test_reply_between_press_and_release_does_not_lose_the_click(open_lab):
     page = open_lab(request=SLOW_PYTHON)
     slow_click(page, page.get_by_role("button", name="Send a command").click, get_server(page, B))
-    expect(page.get_by_role("button", name="Crash")).to_be_visible()
+    expect(page.get_by_role("button", name="Crash", exact=True)).to_be_visible()
 
 
 @pytest.mark.slow
@@ -211,7 +229,7 @@ def test_every_server_can_be_crashed_with_a_mouse(new_page, site, width, height)
     for node in range(5):
         click(get_server(page, node))
         expect(page.locator(".cl-popup")).to_be_in_viewport(ratio=1)
-        click(page.get_by_role("button", name="Crash"))
+        click(page.get_by_role("button", name="Crash", exact=True))
         page.locator(f'.node[data-node="{node}"][data-state="crashed"]').wait_for()
 
 
@@ -245,7 +263,7 @@ def test_accessible_and_fits_viewport(open_lab, axe, options):
     page = open_lab(**options)
     skip(page, 20)
     page.locator(f'.node[data-node="{B}"]').press("Enter")
-    assert page.get_by_role("button", name="Crash").is_visible() and not axe(page)
+    assert page.get_by_role("button", name="Crash", exact=True).is_visible() and not axe(page)
     assert page.evaluate("document.documentElement.scrollWidth <= innerWidth")
     assert page.locator(".cl-playground").bounding_box()["height"] <= 660
 

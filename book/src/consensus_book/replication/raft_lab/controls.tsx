@@ -3,7 +3,7 @@
 import { useRef, useState } from "preact/hooks";
 import { PlayButton, SpeedSelect } from "#widgets/panels/transport.tsx";
 import { Popup } from "#widgets/ui/popup.tsx";
-import type { LiveRun } from "./live.ts";
+import type { LiveRun, Spec } from "./live.ts";
 
 const TIMEOUTS: Option[] = [
   [true, "Random timeouts"],
@@ -51,18 +51,25 @@ interface Props {
 export function Settings({ live, rules, servers, onSearch }: Props) {
   const moreButton = useRef<HTMLButtonElement>(null);
   const [isOpen, setOpen] = useState(false);
-  const { spec } = live.excerpt.value;
+  // The reader's choice stays in view until Python has applied or refused it.
+  const [chosen, setChosen] = useState(live.excerpt.value.spec);
+  const spec = live.tasks.isPending("start") ? chosen : live.excerpt.value.spec;
 
+  function restart(changes: Partial<Spec>) {
+    setOpen(false);
+    setChosen({ ...spec, ...changes });
+    live.restart(changes);
+  }
+  function search(type: string, purpose: string) {
+    setOpen(false);
+    onSearch(type, purpose);
+  }
   function renderSelect(name: "rule" | "servers" | "randomized", label: string, options: Option[]) {
     return (
       <select
         aria-label={label}
-        // The reader's choice stays in view until Python has applied or refused it.
-        value={live.tasks.isPending("start") ? undefined : JSON.stringify(spec[name])}
-        onChange={({ currentTarget }) => {
-          setOpen(false);
-          live.restart({ [name]: JSON.parse(currentTarget.value) });
-        }}
+        value={JSON.stringify(spec[name])}
+        onChange={({ currentTarget }) => restart({ [name]: JSON.parse(currentTarget.value) })}
       >
         {options.map(([value, text]) => (
           <option value={JSON.stringify(value)}>{text}</option>
@@ -70,10 +77,6 @@ export function Settings({ live, rules, servers, onSearch }: Props) {
       </select>
     );
   }
-  const closeAfter = (action: () => void) => () => {
-    setOpen(false);
-    action();
-  };
 
   return (
     <div class="cl-bar">
@@ -90,19 +93,17 @@ export function Settings({ live, rules, servers, onSearch }: Props) {
       </button>
       {isOpen && (
         <Popup label="More" anchor={() => moreButton.current} onClose={() => setOpen(false)}>
-          <button onClick={closeAfter(() => live.restart({ seed: spec.seed + 1 }))}>
-            Start over
-          </button>
+          <button onClick={() => restart({ seed: spec.seed + 1 })}>Start over</button>
           {renderSelect(
             "servers",
             "Servers",
             servers.map((n) => [n, `${n} servers`]),
           )}
           {renderSelect("randomized", "Election timeouts", TIMEOUTS)}
-          <button onClick={closeAfter(() => onSearch("raft_fuzz", "try random schedules"))}>
+          <button onClick={() => search("raft_fuzz", "try random schedules")}>
             Search for a bug
           </button>
-          <button onClick={closeAfter(() => onSearch("raft_example", "show a known failure"))}>
+          <button onClick={() => search("raft_example", "show a known failure")}>
             Show a known failure
           </button>
         </Popup>
