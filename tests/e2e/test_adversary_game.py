@@ -187,7 +187,7 @@ def test_queued_move_that_is_no_longer_possible_is_refused(game):
     wait_for_step(page, 1)
 
 
-@pytest.mark.parametrize("target", [".cl-moves [data-move]:has-text('B proposes')", ".msg[aria-label$='A to B']"])
+@pytest.mark.parametrize("target", [".cl-moves [data-move]:has-text('A → B Voted')", ".msg[aria-label$='A to B']"])
 def test_reply_between_press_and_release_does_not_lose_the_click(game, target):
     page, _ = game(VOTE, request=SLOW_PYTHON)
     play_move(page, 1, "A proposes red")

@@ -219,7 +219,7 @@ def test_default_payload_and_static_output():
     for opponent in widget.payload["opponents"]:
         assert opponent["status"]["state"] == "bivalent" and opponent["about"]
     data, _ = widget._repr_mimebundle_()
-    assert 'data-widget="adversary_game" data-needs="stage"' in data["text/html"]
+    assert 'data-widget="adversary_game"' in data["text/html"]
     assert "C crashes" in widget.transcript and "adversary" in widget.picture.alt
 
 

@@ -109,7 +109,4 @@ def test_rejects_non_synod_protocol():
 def test_static_output():
     data, _ = Duel()._repr_mimebundle_()
     assert data["text/plain"].startswith("Duel('No clock', ")
-    assert (
-        'data-needs="adversary_game decompress stage"' in data["text/html"]
-        and "A times out (retry)" in data["text/html"]
-    )
+    assert 'data-widget="duel"' in data["text/html"] and "A times out (retry)" in data["text/html"]

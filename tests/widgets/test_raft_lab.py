@@ -80,8 +80,14 @@ def test_forced_timeout_fires_at_once():
 @pytest.mark.sample(every=3)
 @pytest.mark.parametrize("seed", range(10))
 def test_random_actions_preserve_the_past_and_respect_cuts(seed):
-    rng = random.Random(seed)
-    actions = [(time, rng.choice(NODE_ACTIONS + LINK_ACTIONS), *rng.sample(range(5), 2)) for time in range(14, 110, 4)]
+    rng, actions, is_down = random.Random(seed), [], [False] * 5
+    for time in range(14, 110, 4):
+        kind, (node, to) = rng.choice(NODE_ACTIONS + LINK_ACTIONS), rng.sample(range(5), 2)
+        if is_down[node] and kind in ("command", "timeout"):  # these would be refused
+            kind = "restart"
+        if kind in ("crash", "restart"):
+            is_down[node] = kind == "crash"
+        actions.append((time, kind, node, to))
     run, networks = simulate_actions(make_spec(*actions), 130)
     past = play(*actions[:12], until=actions[12][0] - 0.001)
     assert run.rewind(len(past)) == past and "lost" not in get_missions(run)
