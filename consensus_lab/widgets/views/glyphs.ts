@@ -4,25 +4,19 @@ import type { Slot } from "../scene/types.ts";
 import { round } from "../shared/values.ts";
 import { attrs, circle, g, path, s, type Child } from "./svg.ts";
 
-/**
- * The hatch pattern and arrow tip of each palette slot, so that values never differ by color
- * alone. All further values share the last slot and get a text label.
- */
-export const PALETTE: { tip: string; description?: string }[] = [
-  { description: "vertical lines", tip: "M-7.5-4.2 0 0-7.5 4.2Z" },
-  { description: "horizontal lines", tip: "M-6-5 0 0-6 5" },
-  { description: "dots", tip: "M0 0-4.2-3.1A3.4 3.4 0 1 0-4.2 3.1Z" },
-  { description: "diagonal lines", tip: "M-8.5-4.4 0 0-8.5 4.4Z" },
-  { tip: "M-7-2.8 0 0-7 2.8Z" },
+/** Each palette slot has its own arrow tip and hatch pattern, so values never differ by color alone. */
+const ARROW_TIPS = [
+  "M-7.5-4.2 0 0-7.5 4.2Z",
+  "M-6-5 0 0-6 5",
+  "M0 0-4.2-3.1A3.4 3.4 0 1 0-4.2 3.1Z",
+  "M-8.5-4.4 0 0-8.5 4.4Z",
+  "M-7-2.8 0 0-7 2.8Z", // shared by all further values
 ];
 
-export const getArrowTip = (slot: Slot) => PALETTE[slot === "none" ? 4 : slot].tip;
+export const getArrowTip = (slot: Slot) => ARROW_TIPS[slot === "none" ? 4 : slot];
 
 /** Return the selector suffix for a hatch pattern that is made of dots. */
 export const getDotsClass = (slot: Slot) => (slot === 2 ? ".dots" : "");
-
-/** Return whether a slot has a hatch pattern. */
-export const isStriped = (slot: Slot) => slot !== "none" && slot < 4;
 
 /** Return the path data of a slot's hatch pattern: three strokes or five dots. */
 export function hatchPath(slot: Slot, gap: number, length: number, outer = 0.72 * length) {
