@@ -25,7 +25,7 @@ def show_verdict(show):
 
 def test_cycle_repeats_and_counts_rounds(show_verdict):
     page = show_verdict(verdict(Relay, crashes=0))
-    page.get_by_label("Speed").select_option("3")
+    page.get_by_label("Speed").select_option("3×")
     press(page, "Replay the cycle")
     page.wait_for_function("parseInt(document.querySelector('.cl-counterexample b').textContent.slice(6)) >= 3")
     press(page, "Pause")

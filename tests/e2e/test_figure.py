@@ -164,6 +164,17 @@ def test_step_outside_the_narration_is_shown_until_the_reader_moves(show):
     expect(caption(page)).to_have_text(MOMENTS[2][1])
 
 
+def test_click_selects_a_card_that_is_redrawn_while_it_is_pressed(show):
+    page = show(build_figures()["ballots"], reduced_motion="reduce")
+    field = page.locator("[data-node='1'] .field-name").first.element_handle()
+    field.hover()
+    page.mouse.down()
+    page.evaluate("widget.handle.goTo(0)")
+    page.wait_for_function("field => !field.isConnected", arg=field)
+    page.mouse.up()
+    expect(page.locator(".cl-inspector .t")).to_have_text("Node B")
+
+
 def test_two_runs_share_the_timeline(show):
     page = show(build_figures()["two rings"], reduced_motion="reduce")
     press(page, "Previous moment")

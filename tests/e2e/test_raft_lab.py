@@ -178,7 +178,7 @@ def test_failed_action_changes_nothing_and_reports_beside_the_servers(open_lab, 
     expect(page.locator(".cl-cluster .cl-note")).to_contain_text("Python")
     assert not page.locator(".cut").count() and not page.locator(".cl-network").inner_text()
     choose(page, "Rule turned off", "Vote once per term")
-    assert "None" in page.get_by_label("Rule turned off").input_value()
+    expect(page.get_by_label("Rule turned off").locator(":checked")).to_contain_text("None")
 
 
 def test_actions_are_queued_while_python_is_busy(open_lab):
@@ -197,8 +197,8 @@ def test_settings_show_the_readers_choice_while_python_is_busy(open_lab):
     with busy_python(page):
         page.get_by_label("Rule turned off").select_option(label="Vote once per term")
         page.get_by_role("button", name="More…").click()
-        expect(page.get_by_label("Servers", exact=True)).to_have_value("5")
-        expect(page.get_by_label("Rule turned off")).to_have_value('"Vote once per term"')
+        expect(page.get_by_label("Servers", exact=True).locator(":checked")).to_have_text("5 servers")
+        expect(page.get_by_label("Rule turned off").locator(":checked")).to_have_text("Vote once per term")
 
 
 def test_queued_action_on_a_server_that_has_crashed_is_refused(open_lab):

@@ -155,7 +155,7 @@ def test_list_is_requested_on_user_branch(stage):
     deliverable = {event.envelope for event in run.system.enabled_events(run.last) if isinstance(event, Deliver)}
     listed = {run.message_records[offer["msg"]].envelope for offer in offers if offer["kind"] == "deliver"}
     assert listed and listed <= deliverable
-    page.get_by_label("Speed").select_option("0.1")
+    page.get_by_label("Speed").select_option("0.1×")
     press(page, "Replay")
     page.get_by_text("Pause to see the events.").wait_for()  # Python isn't asked during playback.
     assert moves.count() == 0

@@ -88,11 +88,11 @@ def compare_pictures(page):
 
 def test_play_advances_stops_at_the_end_and_replays(stage):
     page = stage(sample_payload(), step=13, **ANIMATED)
-    page.get_by_label("Speed").select_option("10")
+    page.get_by_label("Speed").select_option("10×")
     press(page, "Play")
     page.get_by_role("button", name="Replay").wait_for()
     expect(page.locator(".cl-count")).to_have_text("16 / 16")
-    page.get_by_label("Speed").select_option("0.1")
+    page.get_by_label("Speed").select_option("0.1×")
     press(page, "Replay")
     expect(page.locator(".cl-count")).to_have_text(re.compile(r"^\d / 16"))
     expect_playing(page)
@@ -134,7 +134,7 @@ def test_seeking_back_draws_the_same_pictures(stage):
 
 def test_reduced_motion_plays_whole_steps(stage):
     page = stage(sample_payload())
-    page.get_by_label("Speed").select_option("3")
+    page.get_by_label("Speed").select_option("3×")
     press(page, "Play")
     positions = page.evaluate("""async () => {
         const slider = document.querySelector(".cl-track input"), seen = new Set();
@@ -202,7 +202,7 @@ def test_keyboard_selection(stage):
     expect(message).to_have_attribute("tabindex", "0")
     message.press(" ")
     expect(page.locator(".cl-inspector .t")).to_have_text("VoteFor")
-    page.get_by_label("Speed").select_option("0.1")
+    page.get_by_label("Speed").select_option("0.1×")
     page.evaluate("stage.handle.play()")
     expect(message).to_have_attribute("tabindex", "-1")
 

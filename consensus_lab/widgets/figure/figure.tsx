@@ -8,9 +8,9 @@ import { handlePlayerKey, Transport } from "../panels/transport.tsx";
 import { useAnimation } from "../player/player.ts";
 import { isPresent } from "../shared/values.ts";
 import { Explore } from "../stage/explore.tsx";
+import { Button } from "../ui/controls.tsx";
 import { Dialog } from "../ui/dialog.tsx";
 import { type ElementRef, SUPPRESS_SHORTCUTS, useKeptFocus, useSize } from "../ui/hooks.ts";
-import { Icon } from "../ui/icons.tsx";
 import type { WidgetProps } from "../ui/mount.tsx";
 import { Notice } from "../ui/notice.tsx";
 import { useServices } from "../ui/services.ts";
@@ -136,18 +136,11 @@ function Controls(props: {
   return (
     <div ref={ref}>
       <Transport player={model.player} unit="moment">
-        {model.isForked.value && (
-          <button aria-label={reset} title={reset} onClick={() => model.reset()}>
-            <Icon name="undo" />
-          </button>
-        )}
+        {model.isForked.value && <Button icon="undo" label={reset} onClick={() => model.reset()} />}
         {/* There is room for only one of these two. */}
         {hasObserver && <ObserverButton {...props} />}
         {!hasObserver && openEditor && <EditButton model={model} openEditor={openEditor} />}
-        <button class="cl-explore" onClick={() => model.explore()}>
-          <Icon name="full" />
-          Explore
-        </button>
+        <Button icon="full" text="Explore" class="cl-explore" onClick={() => model.explore()} />
       </Transport>
     </div>
   );
@@ -158,12 +151,16 @@ function EditButton({ model, openEditor }: { model: FigureModel; openEditor(): u
     model.player.pause();
     model.tasks.run("edit", "open the editor", openEditor);
   }
-  const isBusy = model.tasks.isPending("edit") || undefined;
+  const isBusy = model.tasks.isPending("edit");
   return (
-    <button class="cl-edit" title="Edit code" aria-busy={isBusy} onClick={edit}>
-      <Icon name="edit" />
-      <span>Edit code</span>
-    </button>
+    <Button
+      icon="edit"
+      text="Edit code"
+      class="cl-edit"
+      title="Edit code"
+      isBusy={isBusy}
+      onClick={edit}
+    />
   );
 }
 

@@ -7,8 +7,9 @@ import { isInFlight, remainingBudget, type Run } from "../scene/run.ts";
 import type { Chip, Move, NodeState } from "../scene/types.ts";
 import { classes } from "../shared/values.ts";
 import { Chips } from "../ui/chips.tsx";
+import { Button } from "../ui/controls.tsx";
 import { useKeptFocus } from "../ui/hooks.ts";
-import { Icon, NodeIcon, Swatch } from "../ui/icons.tsx";
+import { NodeIcon, Swatch } from "../ui/icons.tsx";
 import { Notice } from "../ui/notice.tsx";
 import { Popup } from "../ui/popup.tsx";
 import type { Tasks } from "../ui/tasks.ts";
@@ -99,9 +100,7 @@ export function Inspector(props: Props) {
           {title}
         </b>
         <span title={subtitle}>{subtitle}</span>
-        <button aria-label="Close the inspector" onClick={onClose}>
-          <Icon name="close" />
-        </button>
+        <Button icon="close" label="Close the inspector" onClick={onClose} />
       </header>
       <dl tabindex={0}>
         {rows.map(([name, value, isChanged]) => (

@@ -75,7 +75,10 @@ export function Picture(props: Props) {
 
   function handlePress(event: PointerEvent) {
     pressed.current = event.button ? null : toTarget(event.target);
-    if (pressed.current && event.isTrusted) ref.current!.setPointerCapture(event.pointerId);
+  }
+  function handleRelease(event: PointerEvent) {
+    // A mouse doesn't click an element that was redrawn while it was pressed.
+    if (event.pointerType === "mouse") setTimeout(() => pressed.current && handleClick(event));
   }
   function handleClick(event: MouseEvent) {
     onSelect?.(pressed.current ?? toTarget(event.target));
@@ -92,6 +95,7 @@ export function Picture(props: Props) {
       ref={ref}
       class="cl-picture"
       onPointerDown={handlePress}
+      onPointerUp={handleRelease}
       onPointerCancel={() => (pressed.current = null)}
       onClick={handleClick}
       onKeyDown={handleKey}

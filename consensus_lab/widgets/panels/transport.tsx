@@ -3,7 +3,7 @@
 import { useComputed } from "@preact/signals";
 import type { ComponentChildren } from "preact";
 import type { Player } from "../player/player.ts";
-import { Icon } from "../ui/icons.tsx";
+import { Button, Select } from "../ui/controls.tsx";
 
 const SNAP_DISTANCE = 0.1; // Dragging this close to a stop lands on it.
 const SPEEDS = [0.1, 0.3, 1, 3, 10];
@@ -27,6 +27,7 @@ export function Transport({ player, unit = "step", children }: Props) {
       <PlayButton player={player} />
       <SkipButton player={player} direction={1} label={forward} />
       <Track player={player} unit={unit} />
+      {unit === "step" && <Counter player={player} />}
       {children}
     </div>
   );
@@ -35,15 +36,14 @@ export function Transport({ player, unit = "step", children }: Props) {
 function SkipButton(props: { player: Player; direction: number; label: string }) {
   const { player, direction, label } = props;
   const isAtLimit = player.position.value === (direction < 0 ? 0 : player.timeline.value.end);
+  const icon = direction < 0 ? "back" : "fwd";
   return (
-    <button
-      aria-label={label}
-      title={label}
+    <Button
+      icon={icon}
+      label={label}
       aria-disabled={isAtLimit}
       onClick={() => player.skip(direction)}
-    >
-      <Icon name={direction < 0 ? "back" : "fwd"} />
-    </button>
+    />
   );
 }
 
@@ -53,11 +53,15 @@ export function PlayButton({ player }: { player: Player }) {
     if (player.playing.value) return "Pause";
     return player.position.value === end && !isGrowing ? "Replay" : "Play";
   }).value;
+  const icon = label === "Replay" ? "reset" : label.toLowerCase();
   return (
-    <button class="cl-toggle" aria-label={label} onClick={() => player.toggle()}>
-      <Icon name={label === "Replay" ? "reset" : label.toLowerCase()} />
-      <span>{label}</span>
-    </button>
+    <Button
+      class="cl-toggle"
+      icon={icon}
+      text={label}
+      label={label}
+      onClick={() => player.toggle()}
+    />
   );
 }
 
@@ -88,17 +92,21 @@ function Track({ player, unit }: Props) {
   );
 }
 
+const Counter = ({ player }: Props) => (
+  <span class="cl-count num">
+    <b>{Math.floor(player.position.value)}</b> / {player.timeline.value.end}
+  </span>
+);
+
 export const SpeedSelect = ({ player }: { player: Player }) => (
-  <select
+  <Select
     class="cl-speed"
-    aria-label="Speed"
+    label="Speed"
+    choices={SPEEDS}
+    format={(speed) => `${speed}×`}
     value={player.speed.value}
-    onChange={({ currentTarget }) => (player.speed.value = Number(currentTarget.value))}
-  >
-    {SPEEDS.map((speed) => (
-      <option value={speed}>{speed}×</option>
-    ))}
-  </select>
+    onChange={(speed) => (player.speed.value = speed)}
+  />
 );
 
 /** Handle a key that controls a player or is in `shortcuts`, unless a control inside needs it. */

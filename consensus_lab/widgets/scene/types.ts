@@ -91,8 +91,6 @@ export interface Fork {
 
 /** Explains a run that never terminates or violates a property. */
 export interface Annotation {
-  /** The height of the explanation, in lines. */
-  lines: number;
   caption: string;
   /** The steps at which the cycle begins and ends, if the run can repeat forever. */
   cycle?: [number, number];

@@ -12,8 +12,8 @@ import { Outcomes } from "../panels/verdicts.tsx";
 import { useAnimation } from "../player/player.ts";
 import { toStepTime } from "../player/stops.ts";
 import { clamp, classes } from "../shared/values.ts";
+import { Button } from "../ui/controls.tsx";
 import { NO_SCROLL, SUPPRESS_SHORTCUTS, useSize } from "../ui/hooks.ts";
-import { Icon } from "../ui/icons.tsx";
 import type { Address } from "../ui/mount.tsx";
 import { Notice } from "../ui/notice.tsx";
 import { Tabs } from "../ui/tabs.tsx";
@@ -79,9 +79,6 @@ export function Explore({ explorer, display = {}, address }: Props) {
         {!selected && <Notice tasks={tasks} />}
         <Caption text={captions[k]} texts={captions} isPlaying={player.playing.value} />
         <Transport player={player}>
-          <span class="cl-count num">
-            <b>{k}</b> / {run.N}
-          </span>
           <SpeedSelect player={player} />
         </Transport>
       </footer>
@@ -168,16 +165,15 @@ function Explanation({ explorer }: Props) {
         {caption}
       </p>
       {cycle && (
-        <button class="cl-button" onClick={replayCycle}>
-          <Icon name="seed" />
-          Replay the cycle
-        </button>
+        <Button icon="seed" text="Replay the cycle" class="cl-button" onClick={replayCycle} />
       )}
       {explorer.session.value.branches.value[alternative] && (
-        <button class="cl-button" onClick={() => explorer.playAlternative()}>
-          <Icon name="branch" />
-          Show the closest correct run
-        </button>
+        <Button
+          icon="branch"
+          text="Show the closest correct run"
+          class="cl-button"
+          onClick={() => explorer.playAlternative()}
+        />
       )}
     </div>
   );

@@ -78,7 +78,6 @@ def explain_run(
     cause = explain_violation(run, prop)
     settled = _find_deciding_step(data["valency"])
     annotation = {
-        "lines": 2,
         "caption": _describe_cause(cause, prop),
         "needed": cause.needed and list(cause.needed),
         "marks": [[k, text] for k, text in ((settled, "settled"), (cause.inevitable, "too late")) if k],
@@ -128,7 +127,7 @@ def _annotate_cycle(run: Run) -> JsonObject:
     """Mark the shortest fair cycle at the end of a run."""
     repeats = (k for k in reversed(range(len(run))) if is_repeat(run.configurations[k], run.last))
     begin = next(k for k in repeats if describe_fair_cycle(run, k))
-    return {"lines": 1, "caption": _describe_fairness(run, begin), "cycle": [begin, len(run)]}
+    return {"caption": _describe_fairness(run, begin), "cycle": [begin, len(run)]}
 
 
 def _describe_fairness(run: Run, begin: int) -> str:

@@ -3,8 +3,10 @@
 import { useRef, useState } from "preact/hooks";
 import { getStatus, PropertyChip } from "../panels/verdicts.tsx";
 import { describeBranch } from "../player/branches.ts";
+import type { Location } from "../player/session.ts";
 import { pluralize, splitCamelCase } from "../shared/text.ts";
 import { isPresent } from "../shared/values.ts";
+import { Button, Select } from "../ui/controls.tsx";
 import { useKeptFocus } from "../ui/hooks.ts";
 import { Icon, SignIcon } from "../ui/icons.tsx";
 import { useServices } from "../ui/services.ts";
@@ -26,16 +28,14 @@ export function Header({ explorer, address }: Props) {
         {sessions.length < 2 ? (
           <span class="cl-title">{session.entry.title}</span>
         ) : (
-          <select
+          <Select
             class="cl-title"
-            aria-label="Run"
-            value={explorer.index.value}
-            onChange={({ currentTarget }) => explorer.openSession(Number(currentTarget.value))}
-          >
-            {sessions.map(({ entry }, i) => (
-              <option value={i}>{entry.title}</option>
-            ))}
-          </select>
+            label="Run"
+            choices={sessions}
+            format={({ entry }) => entry.title}
+            value={session}
+            onChange={(chosen) => explorer.openSession(sessions.indexOf(chosen))}
+          />
         )}
         <span class="cl-meta">
           {run.protocol}, {pluralize(run.n, "node")}, {run.network} network{seed}
@@ -43,20 +43,21 @@ export function Header({ explorer, address }: Props) {
         <div class="cl-tools">
           {session.seeds.value.flat().length > 1 && <BranchPicker explorer={explorer} />}
           {session.canUndo.value && (
-            <button
+            <Button
+              icon="undo"
+              text="Undo"
               title="Undo your last change (Ctrl+Z)"
-              aria-busy={tasks.isPending("undo") || undefined}
+              isBusy={tasks.isPending("undo")}
               onClick={() => explorer.undo()}
-            >
-              <Icon name="undo" />
-              Undo
-            </button>
+            />
           )}
           {address && (
-            <button title="Copy a link to this step" onClick={() => explorer.copyLink(address)}>
-              <Icon name="link" />
-              Copy link
-            </button>
+            <Button
+              icon="link"
+              text="Copy link"
+              title="Copy a link to this step"
+              onClick={() => explorer.copyLink(address)}
+            />
           )}
         </div>
       </div>
@@ -66,29 +67,26 @@ export function Header({ explorer, address }: Props) {
 }
 
 function BranchPicker({ explorer }: Props) {
-  const { seeds, location } = explorer.session.value;
-  function choose(value: string) {
-    const [seed, branch] = value.split(" ").map(Number);
-    explorer.openRun({ seed, branch });
+  const session = explorer.session.value;
+  const [seeds, current] = [session.seeds.value, session.location.value];
+  const locations = seeds.flatMap((runs, seed) => runs.map((_, branch) => ({ seed, branch })));
+  function describe({ seed, branch }: Location) {
+    const runs = seeds[seed];
+    const name = isPresent(runs[0].seed) ? `Seed ${runs[0].seed}` : `Run ${seed + 1}`;
+    if (runs.length < 2) return name;
+    return (seeds.length > 1 ? `${name}. ` : "") + describeBranch(runs[branch], branch);
   }
   return (
-    <select
+    <Select
       class="cl-branches"
-      aria-label="Branch"
-      value={`${location.value.seed} ${location.value.branch}`}
-      onChange={({ currentTarget }) => choose(currentTarget.value)}
-    >
-      {seeds.value.map((branches, seed) =>
-        branches.map((scene, branch) => {
-          const name = isPresent(branches[0].seed) ? `Seed ${branches[0].seed}` : `Run ${seed + 1}`;
-          const parts = [
-            seeds.value.length > 1 && name,
-            branches.length > 1 && describeBranch(scene, branch),
-          ];
-          return <option value={`${seed} ${branch}`}>{parts.filter(Boolean).join(". ")}</option>;
-        }),
-      )}
-    </select>
+      label="Branch"
+      choices={locations}
+      format={describe}
+      value={locations.find(
+        ({ seed, branch }) => seed === current.seed && branch === current.branch,
+      )!}
+      onChange={(location) => explorer.openRun(location)}
+    />
   );
 }
 

@@ -5,8 +5,8 @@ import { MoveList, useEnabledEvents } from "../panels/moves.tsx";
 import { findBranch, getMoveKey, matchesMove } from "../player/branches.ts";
 import type { Move } from "../scene/types.ts";
 import { isPresent } from "../shared/values.ts";
+import { Button } from "../ui/controls.tsx";
 import { useKeptFocus } from "../ui/hooks.ts";
-import { Icon } from "../ui/icons.tsx";
 import { useServices } from "../ui/services.ts";
 import type { Props } from "./explore.tsx";
 
@@ -49,23 +49,21 @@ export function WhatIf({ explorer }: Props) {
       </div>
       {request && (
         <div class="cl-tools">
-          <button
+          <Button
+            icon="run"
+            text="Simulate from here"
             title="Continue from here with a new seed, on a new branch"
-            aria-busy={tasks.isPending("continue") || undefined}
+            isBusy={tasks.isPending("continue")}
             onClick={() => explorer.continue()}
-          >
-            <Icon name="run" />
-            Simulate from here
-          </button>
+          />
           {canSimulate && (
-            <button
+            <Button
+              icon="seed"
+              text="New seed"
               title="Simulate this system from the start"
-              aria-busy={tasks.isPending("seed") || undefined}
+              isBusy={tasks.isPending("seed")}
               onClick={() => explorer.simulateNewSeed()}
-            >
-              <Icon name="seed" />
-              New seed
-            </button>
+            />
           )}
         </div>
       )}

@@ -46,7 +46,6 @@ export function Readout(props: { graph: Graph; marks: Marks; onFollow(to: number
         {outgoing.length ? "Next:" : "Nothing more can happen."}
         {outgoing.map(({ to, label }, i) => (
           <button
-            type="button"
             data-to={to}
             aria-current={i === 0 && outgoing.length > 1} // the one that the down arrow follows
             title={graph.kindOf(to).caption}

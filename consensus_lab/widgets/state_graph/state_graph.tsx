@@ -73,7 +73,6 @@ export function StateGraph({ payload }: WidgetProps<GraphPayload>) {
       <Readout graph={graph} marks={marks} onFollow={select} />
       <footer class="cl-tools">
         <button
-          type="button"
           class={shown ? "close-run" : "go"}
           aria-busy={tasks.isPending(`${selected}`)}
           onClick={toggleRun}
@@ -81,7 +80,7 @@ export function StateGraph({ payload }: WidgetProps<GraphPayload>) {
           {shown ? "Close the run" : [<Icon name="play" />, "Show how to get here"]}
         </button>
         {graph.isCollapsible && (
-          <button type="button" class="all" onClick={() => setCollapsed(!isCollapsed)}>
+          <button class="all" onClick={() => setCollapsed(!isCollapsed)}>
             {isCollapsed ? `Show all ${formatNumber(graph.size)}` : "Show fewer"}
           </button>
         )}

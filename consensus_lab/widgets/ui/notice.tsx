@@ -1,6 +1,6 @@
 import { useRef } from "preact/hooks";
+import { Button } from "./controls.tsx";
 import { useKeptFocus } from "./hooks.ts";
-import { Icon } from "./icons.tsx";
 import type { Tasks } from "./tasks.ts";
 
 /** The progress of a widget's tasks, or the reason why one failed. */
@@ -15,9 +15,7 @@ export function Notice({ tasks, canCancel = true }: { tasks: Tasks; canCancel?: 
       {status?.isBusy && canCancel && <button onClick={() => tasks.cancel()}>Cancel</button>}
       {status?.retry && <button onClick={status.retry}>Try again</button>}
       {status?.isError && (
-        <button class="cl-dismiss" aria-label="Dismiss" onClick={() => tasks.dismiss()}>
-          <Icon name="close" />
-        </button>
+        <Button icon="close" class="cl-dismiss" label="Dismiss" onClick={() => tasks.dismiss()} />
       )}
     </div>
   );

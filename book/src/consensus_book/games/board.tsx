@@ -46,11 +46,7 @@ export function Board({ game, onMove, annotate }: Props) {
           <span class="k num">{k ? `Step ${k}` : "Start"}</span>
           <span>{run.steps[k - 1]?.caption ?? "Nothing has happened yet."}</span>
         </p>
-        <Transport player={player}>
-          <span class="cl-count num">
-            <b>{k}</b> / {run.N}
-          </span>
-        </Transport>
+        <Transport player={player} />
         <Notice tasks={tasks} />
       </div>
     </>

@@ -1,10 +1,10 @@
 /* The layout that the games share. */
 
-import type { ButtonHTMLAttributes, ComponentChildren, Ref } from "preact";
+import type { ComponentChildren, Ref } from "preact";
 import { handlePlayerKey } from "#widgets/panels/transport.tsx";
 import { classes } from "#widgets/shared/values.ts";
+import { Button } from "#widgets/ui/controls.tsx";
 import { SUPPRESS_SHORTCUTS } from "#widgets/ui/hooks.ts";
-import { Icon } from "#widgets/ui/icons.tsx";
 import type { Game } from "./game.ts";
 
 interface Props {
@@ -67,28 +67,19 @@ export function Levels({ label, attribute, levels, current, onSelect }: LevelsPr
   );
 }
 
-type ToolProps = ButtonHTMLAttributes<HTMLButtonElement> & { icon: string; text: string };
-
-export const Tool = ({ icon, text, ...attributes }: ToolProps) => (
-  <button {...attributes}>
-    <Icon name={icon} />
-    <span>{text}</span>
-  </button>
-);
-
 /** The buttons that take back one move or all of them. */
 export function RetryTools({ game, onRestart }: { game: Game; onRestart(): void }) {
   return (
     <>
-      <Tool
+      <Button
         icon="undo"
         text="Undo"
         class="retry"
         aria-disabled={game.k.value === 0 && !game.tasks.isPending()}
-        aria-busy={game.tasks.isPending("undo") || undefined}
+        isBusy={game.tasks.isPending("undo")}
         onClick={() => game.undo()}
       />
-      <Tool icon="reset" text="Start over" class="retry" onClick={onRestart} />
+      <Button icon="reset" text="Start over" class="retry" onClick={onRestart} />
     </>
   );
 }

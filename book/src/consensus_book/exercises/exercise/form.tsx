@@ -1,6 +1,7 @@
 /* The settings above the editor: the template, a custom property and the system to check. */
 
 import { useLayoutEffect, useRef } from "preact/hooks";
+import { Select } from "#widgets/ui/controls.tsx";
 import { NO_SCROLL } from "#widgets/ui/hooks.ts";
 import { type Draft, isEdited } from "./drafts.ts";
 import type { Budget, ExercisePayload, Template } from "./payload.ts";
@@ -39,17 +40,13 @@ export function TemplateForm({ payload, template, draft, onChoose, onSubmit }: T
     <div class="cl-settings">
       <label>
         <span>Start from</span>
-        <select
+        <Select
           ref={menu}
-          value={template.name}
-          onChange={(event) => onChoose(templates[event.currentTarget.selectedIndex])}
-        >
-          {templates.map((option) => (
-            <option value={option.name}>
-              {`${option.title}${isEdited(name, option.name) ? " (edited)" : ""}`}
-            </option>
-          ))}
-        </select>
+          choices={templates}
+          format={(option) => `${option.title}${isEdited(name, option.name) ? " (edited)" : ""}`}
+          value={template}
+          onChange={onChoose}
+        />
       </label>
       {example && (
         <label>
@@ -82,43 +79,25 @@ export function SystemForm({ budgets, settings, onChange }: SystemFormProps) {
   return (
     <div class="cl-settings" role="group" aria-label="The system">
       {budgets.map((budget) => (
-        <Choice
-          {...budget}
-          value={system[budget.name]}
-          onChange={(value) => onChange({ seconds, system: { ...system, [budget.name]: value } })}
-        />
+        <label>
+          <span>{budget.label}</span>
+          <Select
+            choices={budget.choices}
+            format={(_, i) => budget.labels[i]}
+            value={system[budget.name]}
+            onChange={(value) => onChange({ seconds, system: { ...system, [budget.name]: value } })}
+          />
+        </label>
       ))}
-      <Choice
-        label="Time limit"
-        choices={TIME_LIMITS}
-        labels={TIME_LIMITS.map((limit) => `${limit} seconds`)}
-        value={seconds}
-        onChange={(seconds) => onChange({ system, seconds })}
-      />
+      <label>
+        <span>Time limit</span>
+        <Select
+          choices={TIME_LIMITS}
+          format={(limit) => `${limit} seconds`}
+          value={seconds}
+          onChange={(seconds) => onChange({ system, seconds })}
+        />
+      </label>
     </div>
-  );
-}
-
-interface ChoiceProps<T> {
-  label: string;
-  choices: T[];
-  labels: string[];
-  value: T;
-  onChange(value: T): void;
-}
-
-function Choice<T>({ label, choices, labels, value, onChange }: ChoiceProps<T>) {
-  return (
-    <label>
-      <span>{label}</span>
-      <select
-        value={choices.indexOf(value)}
-        onChange={(event) => onChange(choices[event.currentTarget.selectedIndex])}
-      >
-        {labels.map((text, index) => (
-          <option value={index}>{text}</option>
-        ))}
-      </select>
-    </label>
   );
 }

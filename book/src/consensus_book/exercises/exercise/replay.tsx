@@ -154,7 +154,7 @@ export function StepButton({ figure, step, children }: StepButtonProps) {
     figure.current?.goTo(step);
   }
   return (
-    <button type="button" class="cl-step" onClick={show}>
+    <button class="cl-step" onClick={show}>
       {children}
     </button>
   );

@@ -1,6 +1,7 @@
 /* The result of a check: the verdict, what the code printed, a run, and each requirement's status. */
 
 import { useEffect, useRef } from "preact/hooks";
+import { Button } from "#widgets/ui/controls.tsx";
 import { findFocused } from "#widgets/ui/hooks.ts";
 import { Icon } from "#widgets/ui/icons.tsx";
 import type { Check, Checked } from "./check.ts";
@@ -100,16 +101,8 @@ function ResumeButtons({ check, canFuzz }: { check: Check; canFuzz: boolean }) {
   });
   return (
     <div class="cl-result-actions">
-      <button type="button" {...getProps("resume")}>
-        <Icon name="play" />
-        Search further
-      </button>
-      {canFuzz && (
-        <button type="button" title={FUZZ_TOOLTIP} {...getProps("fuzz")}>
-          <Icon name="seed" />
-          Fuzz
-        </button>
-      )}
+      <Button icon="play" text="Search further" {...getProps("resume")} />
+      {canFuzz && <Button icon="seed" text="Fuzz" title={FUZZ_TOOLTIP} {...getProps("fuzz")} />}
     </div>
   );
 }

@@ -2,6 +2,7 @@
 
 import { useRef } from "preact/hooks";
 import { classes } from "#widgets/shared/values.ts";
+import { Button } from "#widgets/ui/controls.tsx";
 import { useAfterRender } from "#widgets/ui/hooks.ts";
 import { Icon } from "#widgets/ui/icons.tsx";
 import { Notice } from "#widgets/ui/notice.tsx";
@@ -42,7 +43,6 @@ export function Toolbar({
       </p>
       <div class="cl-tools">
         <button
-          type="button"
           class={classes("cl-go", isRunning && "checking")}
           onClick={() => (isRunning ? tasks.cancel() : check.start("check"))}
         >
@@ -51,19 +51,10 @@ export function Toolbar({
         </button>
         <Notice tasks={tasks} canCancel={false} />
         {draft.canRestore.value && (
-          <button type="button" ref={restoreButton} onClick={draft.restore}>
-            <Icon name="undo" />
-            Restore my code
-          </button>
+          <Button icon="undo" text="Restore my code" ref={restoreButton} onClick={draft.restore} />
         )}
-        <button type="button" onClick={() => download(fileName, draft.text.value)}>
-          <Icon name="save" />
-          Download
-        </button>
-        <button type="button" disabled={!draft.canReset.value} onClick={reset}>
-          <Icon name="reset" />
-          Reset
-        </button>
+        <Button icon="save" text="Download" onClick={() => download(fileName, draft.text.value)} />
+        <Button icon="reset" text="Reset" disabled={!draft.canReset.value} onClick={reset} />
         <span class="vh" role="status">
           {headline && !isRunning && [`${headline}.`, comparison, why].join(" ")}
         </span>

@@ -3,9 +3,10 @@
 import { useRef, useState } from "preact/hooks";
 import type { Scene } from "#widgets/scene/types.ts";
 import { classes } from "#widgets/shared/values.ts";
+import { Button } from "#widgets/ui/controls.tsx";
 import type { WidgetProps } from "#widgets/ui/mount.tsx";
 import { Board } from "../../games/board.tsx";
-import { GameFrame, Levels, RetryTools, Tool } from "../../games/frame.tsx";
+import { GameFrame, Levels, RetryTools } from "../../games/frame.tsx";
 import { useGame } from "../../games/game.ts";
 import { useHighScore } from "../../games/high_scores.ts";
 import { useAutoplay } from "./autoplay.ts";
@@ -64,15 +65,15 @@ export function AdversaryGame({ payload: { title, opponents } }: WidgetProps<Pay
       />
       <Score {...scored.current} best={best} />
       <div class="cl-tools">
-        <Tool
+        <Button
           icon="bulb"
           text="Hint"
           title="Show where each event leads"
-          aria-busy={game.tasks.isPending("hint") || undefined}
+          isBusy={game.tasks.isPending("hint")}
           onClick={showHint}
         />
         <RetryTools game={game} onRestart={() => start(index)} />
-        <Tool
+        <Button
           icon={isAuto ? "halt" : "faster"}
           text={isAuto ? "Stop" : "Autoplay"}
           onClick={toggleAutoplay}

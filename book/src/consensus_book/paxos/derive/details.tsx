@@ -2,6 +2,7 @@
 
 import { useState } from "preact/hooks";
 import { pluralize } from "#widgets/shared/text.ts";
+import { Button } from "#widgets/ui/controls.tsx";
 import { Icon, SignIcon } from "#widgets/ui/icons.tsx";
 import { Notice } from "#widgets/ui/notice.tsx";
 import { useTasks } from "#widgets/ui/tasks.ts";
@@ -49,15 +50,13 @@ function Search({ name, checked, found }: Draft) {
         )}
       </ul>
       <div class="cl-tools">
-        <button
-          type="button"
+        <Button
+          icon="seed"
+          text="Rerun the search"
           class="cl-search"
-          aria-busy={tasks.isPending("search")}
+          isBusy={tasks.isPending("search")}
           onClick={rerun}
-        >
-          <Icon name="seed" />
-          Rerun the search
-        </button>
+        />
         <span role="status">{result}</span>
         <Notice tasks={tasks} />
       </div>

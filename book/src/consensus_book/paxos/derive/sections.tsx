@@ -1,6 +1,7 @@
 /* The sections of the derivation: the list of drafts, a prediction, a verdict and the fixes. */
 
 import { pluralize } from "#widgets/shared/text.ts";
+import { Button } from "#widgets/ui/controls.tsx";
 import { Icon, SignIcon } from "#widgets/ui/icons.tsx";
 import { type Draft, type VerdictKind, VERDICTS } from "./payload.ts";
 import type { Derivation } from "./progress.ts";
@@ -21,7 +22,6 @@ export function Header(props: Derivation & { title: string }) {
     return (
       <li>
         <button
-          type="button"
           data-step={i}
           disabled={i > reached}
           title={label}
@@ -41,10 +41,7 @@ export function Header(props: Derivation & { title: string }) {
         {items}
       </ol>
       {(reached > 0 || Object.keys(answers).length > 0) && (
-        <button type="button" class="cl-start-over" onClick={props.startOver}>
-          <Icon name="reset" />
-          Start over
-        </button>
+        <Button icon="reset" text="Start over" class="cl-start-over" onClick={props.startOver} />
       )}
     </header>
   );
@@ -56,7 +53,7 @@ export const Prediction = ({ draft, predict }: Derivation) => (
     <p class="cl-checked">Setup: {draft.checked}.</p>
     <div class="cl-guesses" role="group" aria-label="Your prediction">
       {GUESSES.map(([kind, text]) => (
-        <button type="button" class="cl-guess" data-guess={kind} onClick={() => predict(kind)}>
+        <button class="cl-guess" data-guess={kind} onClick={() => predict(kind)}>
           {text}
         </button>
       ))}
@@ -91,7 +88,7 @@ export const Success = ({ at, goTo }: Derivation) => (
       That fixes this bug
     </h5>
     <p>There may be others.</p>
-    <button type="button" class="cl-go" data-go={at + 1} onClick={() => goTo(at + 1)}>
+    <button class="cl-go" data-go={at + 1} onClick={() => goTo(at + 1)}>
       {`Continue to draft ${at + 2}`}
       <Icon name="right" />
     </button>
@@ -106,7 +103,6 @@ export const Fixes = ({ draft, next, fix, tried, find, toggleFix }: Derivation) 
       const status = name === next ? "right" : "wrong";
       return (
         <button
-          type="button"
           class="cl-fix"
           data-fix={name}
           data-status={isTried ? status : undefined}

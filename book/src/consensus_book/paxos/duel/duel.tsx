@@ -2,9 +2,10 @@
 
 import { useState } from "preact/hooks";
 import { unpack } from "#widgets/shared/unpack.ts";
+import { Button } from "#widgets/ui/controls.tsx";
 import type { WidgetProps } from "#widgets/ui/mount.tsx";
 import { Board } from "../../games/board.tsx";
-import { GameFrame, Levels, RetryTools, Tool } from "../../games/frame.tsx";
+import { GameFrame, Levels, RetryTools } from "../../games/frame.tsx";
 import { useGame } from "../../games/game.ts";
 import { useHighScore } from "../../games/high_scores.ts";
 import { type DuelScene, isOver, RANKING, Score } from "./score.tsx";
@@ -65,14 +66,14 @@ export function Duel({ payload: { title, modes, packed } }: WidgetProps<Payload>
       <Score scene={scene} k={k} hasClock={mode.clock} best={best} />
       <div class="cl-tools">
         {mode.clock && (
-          <Tool
+          <Button
             icon="clock"
             text="Let time pass"
-            aria-busy={game.tasks.isPending("clock") || undefined}
+            isBusy={game.tasks.isPending("clock")}
             onClick={advanceClock}
           />
         )}
-        <Tool icon="bulb" text="Show me how" onClick={playDemo} />
+        <Button icon="bulb" text="Show me how" onClick={playDemo} />
         <RetryTools game={game} onRestart={() => start(index, seed + 1)} />
       </div>
       <p class="cl-why" role="status">

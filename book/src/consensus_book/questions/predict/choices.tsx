@@ -10,7 +10,7 @@ export const Mark = ({ correct }: { correct: boolean }) =>
   correct ? <Icon name="check" /> : <SignIcon sign="cross" />;
 
 export const PillButton = (props: { action: string; onClick(): void; children: string }) => (
-  <button type="button" class="cl-pill-button" data-do={props.action} onClick={props.onClick}>
+  <button class="cl-pill-button" data-do={props.action} onClick={props.onClick}>
     {props.children}
   </button>
 );
@@ -33,7 +33,6 @@ export const Choices = ({ choices, guess, isGraded, expanded, onChoose }: Choice
       return (
         <li>
           <button
-            type="button"
             class="cl-choice"
             data-choice={i}
             data-status={status}

@@ -4,8 +4,8 @@ import { useMemo } from "preact/hooks";
 import { Figure } from "#widgets/figure/figure.tsx";
 import { createFigurePayload } from "#widgets/figure/payload.ts";
 import type { Scene } from "#widgets/scene/types.ts";
+import { Button } from "#widgets/ui/controls.tsx";
 import { useUnpacked } from "#widgets/ui/hooks.ts";
-import { Icon } from "#widgets/ui/icons.tsx";
 import { getFeedback } from "./choices.tsx";
 import type { Grade, PredictPayload } from "./payload.ts";
 
@@ -39,10 +39,7 @@ export function Feedback({ payload, guess, expanded, onReset }: FeedbackProps) {
       )}
       <div class="cl-tools">
         {choices && <span class="cl-note">Click a wrong answer to see a run that refutes it.</span>}
-        <button type="button" class="cl-start-over" onClick={onReset}>
-          <Icon name="reset" />
-          Ask me again
-        </button>
+        <Button icon="reset" text="Ask me again" class="cl-start-over" onClick={onReset} />
       </div>
     </>
   );

@@ -66,7 +66,7 @@ export function Predict({ payload }: WidgetProps<PredictPayload>) {
         </div>
       )}
       {canSkip && (
-        <button type="button" class="cl-skip" data-do="skip" onClick={() => setSkipped(!isSkipped)}>
+        <button class="cl-skip" data-do="skip" onClick={() => setSkipped(!isSkipped)}>
           {isSkipped ? "Hide what follows" : "Skip the question and show what follows"}
         </button>
       )}

@@ -2,15 +2,9 @@
 
 import { useRef, useState } from "preact/hooks";
 import { PlayButton, SpeedSelect } from "#widgets/panels/transport.tsx";
+import { Select } from "#widgets/ui/controls.tsx";
 import { Popup } from "#widgets/ui/popup.tsx";
 import type { LiveRun, Spec } from "./live.ts";
-
-const TIMEOUTS: Option[] = [
-  [true, "Random timeouts"],
-  [false, "Identical timeouts"],
-];
-
-type Option = [value: unknown, text: string];
 
 export function Playback({ live }: { live: LiveRun }) {
   return (
@@ -64,29 +58,17 @@ export function Settings({ live, rules, servers, onSearch }: Props) {
     setOpen(false);
     onSearch(type, purpose);
   }
-  function renderSelect(name: "rule" | "servers" | "randomized", label: string, options: Option[]) {
-    return (
-      <select
-        aria-label={label}
-        value={JSON.stringify(spec[name])}
-        onChange={({ currentTarget }) => restart({ [name]: JSON.parse(currentTarget.value) })}
-      >
-        {options.map(([value, text]) => (
-          <option value={JSON.stringify(value)}>{text}</option>
-        ))}
-      </select>
-    );
-  }
 
   return (
     <div class="cl-bar">
       <label>
         Rule turned off
-        {renderSelect(
-          "rule",
-          "Rule turned off",
-          rules.map((rule) => [rule, rule]),
-        )}
+        <Select
+          label="Rule turned off"
+          choices={rules}
+          value={spec.rule}
+          onChange={(rule) => restart({ rule })}
+        />
       </label>
       <button ref={moreButton} onClick={() => setOpen(true)}>
         More…
@@ -94,12 +76,20 @@ export function Settings({ live, rules, servers, onSearch }: Props) {
       {isOpen && (
         <Popup label="More" anchor={() => moreButton.current} onClose={() => setOpen(false)}>
           <button onClick={() => restart({ seed: spec.seed + 1 })}>Start over</button>
-          {renderSelect(
-            "servers",
-            "Servers",
-            servers.map((n) => [n, `${n} servers`]),
-          )}
-          {renderSelect("randomized", "Election timeouts", TIMEOUTS)}
+          <Select
+            label="Servers"
+            choices={servers}
+            format={(n) => `${n} servers`}
+            value={spec.servers}
+            onChange={(servers) => restart({ servers })}
+          />
+          <Select
+            label="Election timeouts"
+            choices={[true, false]}
+            format={(isRandom) => `${isRandom ? "Random" : "Identical"} timeouts`}
+            value={spec.randomized}
+            onChange={(randomized) => restart({ randomized })}
+          />
           <button onClick={() => search("raft_fuzz", "try random schedules")}>
             Search for a bug
           </button>
