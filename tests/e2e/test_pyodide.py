@@ -110,7 +110,6 @@ def test_pyodide_warms_up_and_creates_branches(site, new_page, link):
     for text, source in page.evaluate("requests.slice(0, 4)"):  # the warm-up, then the reader's request
         assert "scene" in json.loads(handle_request_json(text, source))
 
-    page.keyboard.press("Escape")
     open_tab(stage, "What if")
     page.evaluate(SIMULATE_AND_CANCEL)  # the next request starts a new worker
     stage.get_by_text("Canceled. Nothing has changed.").wait_for()
