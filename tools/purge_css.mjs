@@ -4,12 +4,12 @@ import { writeFileSync } from "node:fs";
 import { PurgeCSS } from "purgecss";
 
 const [{ css, file }] = await new PurgeCSS().purge({
-    css: ["_static/theme.css"],
-    content: ["*.html", "book/**/*.html", "_static/*.js", "_static/scripts/*-theme.js"],
-    skippedContentGlobs: ["_static/module-*.js", "_static/widgets-*.js"],
-    // Bootstrap sets these at run time. Scanning its script would keep every Bootstrap rule.
-    safelist: ["active", "disabled", "fade", "show", /^drop(up|down)/, /tooltip/],
-    dynamicAttributes: ["data-bs-popper", "data-popper-placement"],
-    keyframes: true,
+  css: ["_static/theme.css"],
+  content: ["*.html", "book/**/*.html", "_static/*.js", "_static/scripts/*-theme.js"],
+  skippedContentGlobs: ["_static/module-*.js", "_static/widgets-*.js"],
+  // Bootstrap sets these at run time. Scanning its script would keep every Bootstrap rule.
+  safelist: ["active", "disabled", "fade", "show", /^drop(up|down)/, /tooltip/],
+  dynamicAttributes: ["data-bs-popper", "data-popper-placement"],
+  keyframes: true,
 });
 writeFileSync(file, css);

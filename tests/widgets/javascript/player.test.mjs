@@ -8,7 +8,8 @@ globalThis.matchMedia = () => ({ matches: isMotionReduced });
 globalThis.requestAnimationFrame = () => 1; // The tests call `tick` themselves.
 test.beforeEach(() => (isMotionReduced = false));
 
-const createPlayer = (timeline) => new Player(() => ({ end: 3, getDuration: () => 1, ...timeline }));
+const createPlayer = (timeline) =>
+  new Player(() => ({ end: 3, getDuration: () => 1, ...timeline }));
 
 /** Return the position after each interval, in seconds. */
 const trace = (player, ...intervals) =>
