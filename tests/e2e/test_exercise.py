@@ -189,7 +189,7 @@ def test_textarea_fallback_cancel_and_timeout(site, new_page):
     code.fill(INFINITE_LOOP)
     page.evaluate("window.timeout = 300")
     check(exercise)
-    assert "more than 60 seconds, so it was stopped" in exercise.locator(".cl-note").inner_text()
+    assert "more than 60 seconds, so it was stopped" in exercise.locator(".cl-tools .cl-note").inner_text()
     page.evaluate("delete window.timeout")
     code.fill("while True:\n    pass\n")  # A new worker answers, and this time the loop guard is enough.
     check(exercise)

@@ -137,7 +137,7 @@ def test_each_draft_keeps_its_undo_history(chapter):
         enter_code(editor, "# replaced")
     close_editor(editor)
     editor = open_editor(chapter, "Paxos")
-    for key, expected in ("Control+z", "# draft {}"), ("Control+Shift+z", "# replaced"):
+    for key, expected in ("Control+z", "# draft {}"), ("Control+y", "# replaced"):
         for index in 0, 1:
             editor.get_by_label("Start from").select_option(index=index)
             editor.get_by_role("textbox").press(key)

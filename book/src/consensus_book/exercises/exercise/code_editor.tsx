@@ -2,34 +2,22 @@
 
 import { useEffect, useId, useLayoutEffect, useRef, useState } from "preact/hooks";
 import { clamp, classes } from "#widgets/shared/values.ts";
-import { type ElementRef, useLatest } from "#widgets/ui/hooks.ts";
+import type { ElementRef } from "#widgets/ui/hooks.ts";
 import { Notice } from "#widgets/ui/notice.tsx";
 import { useServices } from "#widgets/ui/services.ts";
 import { type Tasks, useTasks } from "#widgets/ui/tasks.ts";
-import type { Checked } from "./check.ts";
-import type { createEditor, Editor, TracedLine } from "./codemirror.ts";
-import type { Draft } from "./drafts.ts";
+import type { createEditor, Editor } from "./codemirror.ts";
+import type { ModelProps } from "./model.ts";
 import { readInput } from "./spaces.ts";
 
 const PRELOAD_MARGIN = "600px"; // Load CodeMirror this close to the viewport.
 
 type CodeMirror = { createEditor: typeof createEditor };
 
-interface Props {
-  draft: Draft;
-  label: string;
-  /** Text that differs from this is highlighted. */
-  original?: string;
-  /** The last check, whose error is marked, and the lines that ran. An edit hides both. */
-  checked: Checked | null;
-  trace: TracedLine[];
-  onSubmit(): void;
-  /** Called when the reader clicks, types or scrolls. */
-  onUse(): void;
-}
-
-export function CodeEditor(props: Props) {
-  const { draft, onUse } = props;
+export function CodeEditor({ model }: ModelProps) {
+  const { key } = model.draft.value;
+  const label = `Your code: ${model.payload.title}`;
+  const pause = () => model.figure.current?.pause(); // A playing run scrolls the editor.
   const host = useRef<HTMLDivElement>(null);
   const hintId = `cl-hint-${useId()}`;
   const loading = useTasks();
@@ -41,14 +29,14 @@ export function CodeEditor(props: Props) {
       <div
         ref={host}
         class={classes("cl-editor", isRich && "rich")}
-        onPointerDown={onUse}
-        onKeyDown={onUse}
-        onWheel={onUse}
+        onPointerDown={pause}
+        onKeyDown={pause}
+        onWheel={pause}
       >
         {isRich ? (
-          <RichEditor key={draft.key} {...props} {...codeMirror} hintId={hintId} />
+          <RichEditor key={key} model={model} label={label} {...codeMirror} hintId={hintId} />
         ) : (
-          <PlainEditor key={draft.key} {...props} onFocusChange={setTyping} />
+          <PlainEditor key={key} model={model} label={label} onFocusChange={setTyping} />
         )}
       </div>
       {loading.status.value && <Notice tasks={loading} />}
@@ -59,7 +47,7 @@ export function CodeEditor(props: Props) {
   );
 }
 
-/** Load CodeMirror once an element is near the viewport. The result stays null if that fails. */
+/** Load CodeMirror once the exercise is near the viewport. The result stays null if that fails. */
 function useCodeMirror(element: ElementRef, tasks: Tasks) {
   const { load } = useServices();
   const [codeMirror, setCodeMirror] = useState<CodeMirror | null>(null);
@@ -72,28 +60,34 @@ function useCodeMirror(element: ElementRef, tasks: Tasks) {
       },
       { rootMargin: PRELOAD_MARGIN },
     );
-    observer.observe(element.current!);
+    observer.observe(element.current!.closest(".cl-task")!);
     return () => observer.disconnect();
   }, []);
   return codeMirror;
 }
 
-function RichEditor(props: Props & CodeMirror & { hintId: string }) {
-  const { draft, label, hintId, original, checked, trace, createEditor } = props;
+type EditorProps = ModelProps & { label: string };
+
+function RichEditor({
+  model,
+  label,
+  hintId,
+  createEditor,
+}: EditorProps & CodeMirror & { hintId: string }) {
+  const [draft, checked, trace] = [model.draft.value, model.checked.value, model.trace.value];
   const [text, starter] = [draft.text.value, draft.starter.value];
-  const result = checked?.code === text ? checked.result : null;
+  const result = model.isStale.value ? null : checked;
   const parent = useRef<HTMLDivElement>(null);
   const editor = useRef<Editor>(null);
-  const latest = useLatest(props);
 
   useLayoutEffect(() => {
     const created = createEditor(parent.current!, {
       key: draft.key,
       text,
-      original,
+      original: model.payload.original,
       attributes: { "aria-label": label, "aria-describedby": hintId },
       onChange: draft.edit,
-      onSubmit: () => latest.current.onSubmit(),
+      onSubmit: model.check,
     });
     editor.current = created;
     return created.destroy;
@@ -101,6 +95,7 @@ function RichEditor(props: Props & CodeMirror & { hintId: string }) {
   // Typing in an earlier step changes the starter code, but isn't this editor's to undo.
   useLayoutEffect(() => editor.current!.setText(text, false), [starter]);
   useLayoutEffect(() => editor.current!.setText(text), [text]);
+  // An edit clears these marks, and they stay cleared until the next result or step.
   useLayoutEffect(() => editor.current!.mark(result?.line, result?.why), [checked]);
   useLayoutEffect(() => {
     editor.current!.trace(result ? trace.filter(({ line }) => line !== result.line) : []);
@@ -112,13 +107,17 @@ function RichEditor(props: Props & CodeMirror & { hintId: string }) {
   );
 }
 
-function PlainEditor(props: Props & { onFocusChange(hasFocus: boolean): void }) {
-  const { draft, label, checked, onSubmit, onFocusChange } = props;
+function PlainEditor({
+  model,
+  label,
+  onFocusChange,
+}: EditorProps & { onFocusChange(on: boolean): void }) {
+  const [draft, checked] = [model.draft.value, model.checked.value];
   const textarea = useRef<HTMLTextAreaElement>(null);
   const lines = draft.text.value.split("\n");
 
   useLayoutEffect(() => {
-    const line = checked?.code === draft.text.value && checked.result.line;
+    const line = !model.isStale.peek() && checked?.line;
     if (!line) return;
     const end = lines.slice(0, line).join("\n").length;
     textarea.current!.setSelectionRange(end - (lines[line - 1] ?? "").length, end);
@@ -128,7 +127,7 @@ function PlainEditor(props: Props & { onFocusChange(hasFocus: boolean): void }) 
     if (event.key !== "Enter" || !(event.ctrlKey || event.metaKey)) return;
     event.preventDefault();
     event.stopPropagation(); // Otherwise a notebook would run the cell.
-    onSubmit();
+    model.check();
   }
   return (
     <textarea

@@ -3,35 +3,15 @@
 import { useLayoutEffect, useRef } from "preact/hooks";
 import { Select } from "#widgets/ui/controls.tsx";
 import { NO_SCROLL } from "#widgets/ui/hooks.ts";
-import { type Draft, isEdited } from "./drafts.ts";
-import type { Budget, ExercisePayload, Template } from "./payload.ts";
+import { isEdited } from "./drafts.ts";
+import type { ModelProps } from "./model.ts";
 import { readInput } from "./spaces.ts";
 
 const TIME_LIMITS = [5, 10, 20, 30]; // seconds
 
-export interface Settings {
-  system: Record<string, unknown>;
-  seconds: number;
-}
-
-export const getDefaultSettings = ({ budgets }: ExercisePayload, template: Template): Settings => ({
-  system: {
-    ...Object.fromEntries(budgets?.map((budget) => [budget.name, budget.default]) ?? []),
-    ...template.system,
-  },
-  seconds: budgets ? 10 : 30, // A correct solution must pass on slow machines too.
-});
-
-interface TemplateFormProps {
-  payload: ExercisePayload;
-  template: Template;
-  draft: Draft;
-  onChoose(template: Template): void;
-  onSubmit(): void;
-}
-
-export function TemplateForm({ payload, template, draft, onChoose, onSubmit }: TemplateFormProps) {
-  const { name, templates, original, example } = payload;
+export function TemplateForm({ model }: ModelProps) {
+  const { name, templates, original, example } = model.payload;
+  const [template, draft] = [model.template.value, model.draft.value];
   const menu = useRef<HTMLSelectElement>(null);
   useLayoutEffect(() => {
     if (original) menu.current!.focus(NO_SCROLL); // A listing's dialog has just opened.
@@ -45,7 +25,7 @@ export function TemplateForm({ payload, template, draft, onChoose, onSubmit }: T
           choices={templates}
           format={(option) => `${option.title}${isEdited(name, option.name) ? " (edited)" : ""}`}
           value={template}
-          onChange={onChoose}
+          onChange={model.choose}
         />
       </label>
       {example && (
@@ -59,7 +39,7 @@ export function TemplateForm({ payload, template, draft, onChoose, onSubmit }: T
             placeholder={example}
             value={draft.property.value}
             onInput={(event) => draft.setProperty(readInput(event.currentTarget, event))}
-            onKeyDown={(event) => event.key === "Enter" && onSubmit()}
+            onKeyDown={(event) => event.key === "Enter" && model.check()}
           />
         </label>
       )}
@@ -68,24 +48,17 @@ export function TemplateForm({ payload, template, draft, onChoose, onSubmit }: T
   );
 }
 
-interface SystemFormProps {
-  budgets: Budget[];
-  settings: Settings;
-  onChange(settings: Settings): void;
-}
-
-export function SystemForm({ budgets, settings, onChange }: SystemFormProps) {
-  const { system, seconds } = settings;
+export function SystemForm({ model: { payload, system, seconds } }: ModelProps) {
   return (
     <div class="cl-settings" role="group" aria-label="The system">
-      {budgets.map((budget) => (
+      {payload.budgets!.map((budget) => (
         <label>
           <span>{budget.label}</span>
           <Select
             choices={budget.choices}
             format={(_, i) => budget.labels[i]}
-            value={system[budget.name]}
-            onChange={(value) => onChange({ seconds, system: { ...system, [budget.name]: value } })}
+            value={system.value[budget.name]}
+            onChange={(value) => (system.value = { ...system.value, [budget.name]: value })}
           />
         </label>
       ))}
@@ -94,8 +67,8 @@ export function SystemForm({ budgets, settings, onChange }: SystemFormProps) {
         <Select
           choices={TIME_LIMITS}
           format={(limit) => `${limit} seconds`}
-          value={seconds}
-          onChange={(seconds) => onChange({ system, seconds })}
+          value={seconds.value}
+          onChange={(value) => (seconds.value = value)}
         />
       </label>
     </div>

@@ -35,7 +35,7 @@ export interface Template {
   result?: CheckResult;
 }
 
-export interface Budget {
+interface Budget {
   name: string;
   label: string;
   choices: unknown[];
@@ -60,7 +60,7 @@ export interface CheckResult {
   output?: string;
 }
 
-export interface CheckRuns extends Pick<FigurePayload, "fields" | "roles"> {
+interface CheckRuns extends Pick<FigurePayload, "fields" | "roles"> {
   /** `step` is where things went wrong. */
   entries: (StagePayload["entries"][number] & { step?: number })[];
 }

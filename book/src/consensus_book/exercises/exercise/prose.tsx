@@ -1,7 +1,9 @@
-/* The small subset of Markdown in which tasks and solutions are written. */
+/* Text for tasks, hints and solutions, in a small subset of Markdown. */
 
-import { useMemo } from "preact/hooks";
+import type { ComponentChildren } from "preact";
+import { classes } from "#widgets/shared/values.ts";
 import { highlight } from "#widgets/ui/highlight.tsx";
+import { Icon } from "#widgets/ui/icons.tsx";
 
 const CODE_BLOCK = /^```\w*\n([^]*?)\n```$/m;
 const INLINE_MARKUP = /(`[^`]+`|\*\*[^*]+\*\*|\*[^*]+\*|\[[^[\]]+\]\(https:[^)]+\))/;
@@ -28,12 +30,23 @@ function renderBlock(text: string) {
   return [paragraph && <p>{renderInline(paragraph)}</p>, list.length > 0 && <ul>{list}</ul>];
 }
 
-const renderProse = (text: string) =>
+/** Paragraphs, lists and fenced code, with inline code, emphasis and HTTPS links. */
+export const Prose = ({ text }: { text: string }) =>
   text.split(CODE_BLOCK).map((part, index) => {
     if (index % 2) return <pre tabindex={0}>{highlight(part)}</pre>;
     return part.trim().split("\n\n").map(renderBlock);
   });
 
-/** Paragraphs, lists and fenced code, with inline code, emphasis and HTTPS links. */
-export const Prose = ({ text }: { text: string }) =>
-  useMemo(() => <>{renderProse(text)}</>, [text]);
+export const Disclosure = (props: {
+  label: string;
+  class?: string;
+  children: ComponentChildren;
+}) => (
+  <details class={classes("cl-disclosure", props.class)}>
+    <summary>
+      <Icon name="right" />
+      {props.label}
+    </summary>
+    {props.children}
+  </details>
+);

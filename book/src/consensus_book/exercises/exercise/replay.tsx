@@ -1,6 +1,6 @@
 /* Plays a checked run, and reports each step's lines and values for the editor to show. */
 
-import { type ComponentChildren, type RefObject, render } from "preact";
+import { render } from "preact";
 import { useEffect, useMemo, useState } from "preact/hooks";
 import { Figure } from "#widgets/figure/figure.tsx";
 import { createFigurePayload, stopAtEveryStep } from "#widgets/figure/payload.ts";
@@ -8,10 +8,9 @@ import type { Run } from "#widgets/scene/run.ts";
 import type { Chips as ChipList, CodeRow, Scene } from "#widgets/scene/types.ts";
 import { isMotionAllowed } from "#widgets/shared/values.ts";
 import { Chips } from "#widgets/ui/chips.tsx";
-import type { Handle } from "#widgets/ui/mount.tsx";
 import { type SendRequest, ServicesContext, useServices } from "#widgets/ui/services.ts";
 import type { TracedLine } from "./codemirror.ts";
-import type { CheckRuns, ExercisePayload } from "./payload.ts";
+import type { Checked, ModelProps } from "./model.ts";
 
 const MAX_STOPS = 60; // Longer runs stop only at major events.
 const DIALOG_HEIGHT = 550; // pixels, for a listing
@@ -59,11 +58,12 @@ function emphasizeEdits(scene: Scene, own: Set<number>, original: string): Scene
   return { ...scene, steps };
 }
 
-function createPayload({ exercise, runs, code, isBesideCode }: ReplayProps, index: number) {
+function createPayload({ model, checked, isBesideCode }: ReplayProps, index: number) {
+  const [{ original }, runs, code] = [model.payload, checked.stage!, checked.code];
   const { step = 0, ...entry } = runs.entries[index];
   const [[first, ...branches]] = entry.seeds;
   const own = findOwnRows(first.code ?? [], code);
-  const scene = emphasizeEdits(first, own, exercise.original ?? code);
+  const scene = emphasizeEdits(first, own, original ?? code);
   const isAllInEditor = scene.steps.every(({ lines = [] }) => lines.every(([row]) => own.has(row)));
   const moments = scene.steps.length <= MAX_STOPS ? stopAtEveryStep(scene) : undefined;
   if (moments && step) moments[0][0][step].text = scene.steps[step - 1].caption; // to rest there longer
@@ -74,35 +74,30 @@ function createPayload({ exercise, runs, code, isBesideCode }: ReplayProps, inde
     moments,
     code: !(isBesideCode && isAllInEditor),
     autoplay: false,
-    ...(exercise.original && { height: DIALOG_HEIGHT }),
+    ...(original && { height: DIALOG_HEIGHT }),
   });
 }
 
-export interface ReplayProps {
-  exercise: ExercisePayload;
-  runs: CheckRuns;
-  /** The code that was checked. */
-  code: string;
+export interface ReplayProps extends ModelProps {
+  checked: Checked;
   /** Whether the editor is in view, and so can replace the figure's code strip. */
   isBesideCode: boolean;
-  /** Whether to name a run even if it is the only one. */
-  isTitled: boolean;
-  figure: RefObject<Handle | null>;
-  onTrace(lines: TracedLine[]): void;
 }
 
-/** A figure of one of a result's runs, which plays from the step where things went wrong. */
-export function Replay(props: ReplayProps) {
-  const { exercise, runs, code, isBesideCode, isTitled, figure, onTrace } = props;
+/** Plays from the step where things went wrong. With `isTitled`, even a single run is named. */
+export function Replay(props: ReplayProps & { isTitled: boolean }) {
+  const { model, isBesideCode, isTitled } = props;
+  const { figure, trace } = model;
+  const [{ entries }, code] = [props.checked.stage!, props.checked.code];
   const [index, setIndex] = useState(0);
   const [position, setPosition] = useState("");
-  const { step = 0 } = runs.entries[index];
+  const { step = 0 } = entries[index];
   const payload = useMemo(() => createPayload(props, index), [index, isBesideCode]);
 
   const { request, load } = useServices();
   const services = useMemo(() => {
     const requestWithCode: SendRequest = (inner, options) =>
-      request!({ type: "with", exercise: exercise.name, code, request: inner }, options);
+      request!({ type: "with", exercise: model.payload.name, code, request: inner }, options);
     return { request: request && requestWithCode, load };
   }, []);
 
@@ -110,30 +105,28 @@ export function Replay(props: ReplayProps) {
     const isAnimated = isMotionAllowed();
     figure.current?.goTo(isAnimated ? Math.max(step - 1, 0) : step); // Let the message arrive.
     if (isAnimated) figure.current?.play();
-    return () => onTrace([]);
+    return () => void (trace.value = []);
   }, [payload]);
 
   function onStep(k: number, run: Run) {
     setPosition(`${k} of ${run.steps.length}`);
-    onTrace(listTracedLines(run, k, code));
+    trace.value = listTracedLines(run, k, code);
   }
   return (
     <div class="cl-scene">
       <div class="cl-runs">
-        {(isTitled || runs.entries.length > 1) && (
+        {(isTitled || entries.length > 1) && (
           <select
             aria-label="Run"
             onChange={(event) => setIndex(event.currentTarget.selectedIndex)}
           >
-            {runs.entries.map(({ title }) => (
+            {entries.map(({ title }) => (
               <option>{title}</option>
             ))}
           </select>
         )}
         {step > 0 && (
-          <StepButton figure={figure} step={step}>
-            Where it went wrong: step {step}
-          </StepButton>
+          <StepButton model={model} step={step} label={`Where it went wrong: step ${step}`} />
         )}
         <span class="cl-position">{position}</span>
       </div>
@@ -146,16 +139,14 @@ export function Replay(props: ReplayProps) {
   );
 }
 
-type StepButtonProps = Pick<ReplayProps, "figure"> & { step: number; children: ComponentChildren };
-
-export function StepButton({ figure, step, children }: StepButtonProps) {
+export function StepButton({ model, step, label }: ModelProps & { step: number; label: string }) {
   function show() {
-    figure.current?.pause();
-    figure.current?.goTo(step);
+    model.figure.current?.pause();
+    model.figure.current?.goTo(step);
   }
   return (
     <button class="cl-step" onClick={show}>
-      {children}
+      {label}
     </button>
   );
 }

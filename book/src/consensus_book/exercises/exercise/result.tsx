@@ -4,8 +4,9 @@ import { useEffect, useRef } from "preact/hooks";
 import { Button } from "#widgets/ui/controls.tsx";
 import { findFocused } from "#widgets/ui/hooks.ts";
 import { Icon } from "#widgets/ui/icons.tsx";
-import type { Check, Checked } from "./check.ts";
+import type { ModelProps } from "./model.ts";
 import type { CheckResult, Status } from "./payload.ts";
+import { Disclosure } from "./prose.tsx";
 import { Replay, type ReplayProps, StepButton } from "./replay.tsx";
 
 const ICONS = { holds: "check", violated: "cross", inconclusive: "question" } as const;
@@ -14,21 +15,17 @@ const FUZZ_TOOLTIP = "Try thousands of random schedules, biased toward common bu
 const getStatus = ({ kind }: CheckResult): Status =>
   kind === "passed" ? "holds" : kind === "inconclusive" ? kind : "violated";
 
-interface Props extends Pick<ReplayProps, "exercise" | "isBesideCode" | "figure" | "onTrace"> {
-  check: Check;
-  checked: Checked;
-  isStale: boolean;
-}
-
-export function Result({ check, checked: { result, code }, isStale, ...replay }: Props) {
-  const { headline, comparison, why, output, hint, stage, lines = [] } = result;
-  const status = getStatus(result);
-  const isPlayground = !!replay.exercise.budgets; // It shows no title.
+export function Result(props: ReplayProps) {
+  const { model, checked } = props;
+  const { headline, comparison, why, output, hint, stage, lines = [] } = checked;
+  const status = getStatus(checked);
+  const isStale = model.isStale.value;
+  const isPlayground = !!model.payload.budgets; // It shows no title.
   const element = useRef<HTMLDivElement>(null);
 
   useEffect(() => {
     const isWaiting = findFocused(element.current!.closest(".cl-task")) && !isStale;
-    if (!isWaiting || result.line) return;
+    if (!isWaiting || checked.line) return;
     // The figure has its height by the next frame.
     requestAnimationFrame(() => element.current?.scrollIntoView({ block: "nearest" }));
   }, []);
@@ -36,12 +33,8 @@ export function Result({ check, checked: { result, code }, isStale, ...replay }:
   /** Turn each "step 7" in a text into a button that shows that step. */
   const linkSteps = (text: string) =>
     text.split(/\b(step \d+)/).map((part, index) => {
-      if (index % 2 === 0 || !stage) return part;
-      return (
-        <StepButton figure={replay.figure} step={Number(part.slice(5))}>
-          {part}
-        </StepButton>
-      );
+      const step = stage && index % 2 ? Number(part.slice(5)) : null;
+      return step === null ? part : <StepButton model={model} step={step} label={part} />;
     });
 
   return (
@@ -68,17 +61,13 @@ export function Result({ check, checked: { result, code }, isStale, ...replay }:
         </div>
       )}
       {hint && (
-        <details class="cl-disclosure">
-          <summary>
-            <Icon name="right" />
-            Hint
-          </summary>
+        <Disclosure label="Hint">
           <p>{linkSteps(hint)}</p>
-        </details>
+        </Disclosure>
       )}
-      {result.can_resume && <ResumeButtons check={check} canFuzz={isPlayground} />}
+      {checked.can_resume && <ResumeButtons model={model} />}
       {isStale && <p class="cl-stale">Your code has changed since this check.</p>}
-      {stage && <Replay {...replay} runs={stage} code={code} isTitled={status !== "violated"} />}
+      {stage && <Replay {...props} isTitled={status !== "violated"} />}
       {lines.length > 0 && (
         <ul class="cl-lines">
           {lines.map(([status, text]) => (
@@ -93,16 +82,18 @@ export function Result({ check, checked: { result, code }, isStale, ...replay }:
   );
 }
 
-function ResumeButtons({ check, canFuzz }: { check: Check; canFuzz: boolean }) {
+function ResumeButtons({ model }: ModelProps) {
   const getProps = (mode: "resume" | "fuzz") => ({
     class: "cl-resume",
-    "aria-busy": check.isPending(mode),
-    onClick: () => check.start(mode),
+    "aria-busy": model.isPending(mode),
+    onClick: () => model.check(mode),
   });
   return (
     <div class="cl-result-actions">
       <Button icon="play" text="Search further" {...getProps("resume")} />
-      {canFuzz && <Button icon="seed" text="Fuzz" title={FUZZ_TOOLTIP} {...getProps("fuzz")} />}
+      {model.payload.budgets && (
+        <Button icon="seed" text="Fuzz" title={FUZZ_TOOLTIP} {...getProps("fuzz")} />
+      )}
     </div>
   );
 }

@@ -6,8 +6,7 @@ import { Button } from "#widgets/ui/controls.tsx";
 import { useAfterRender } from "#widgets/ui/hooks.ts";
 import { Icon } from "#widgets/ui/icons.tsx";
 import { Notice } from "#widgets/ui/notice.tsx";
-import type { Check } from "./check.ts";
-import type { Draft } from "./drafts.ts";
+import type { ModelProps } from "./model.ts";
 
 const NOT_SAVED = "This browser can't save your code. Download it before you leave the page.";
 
@@ -17,18 +16,11 @@ function download(name: string, code: string) {
   setTimeout(() => URL.revokeObjectURL(href), 1000);
 }
 
-export function Toolbar({
-  fileName,
-  draft,
-  check,
-}: {
-  fileName: string;
-  draft: Draft;
-  check: Check;
-}) {
-  const { tasks } = check;
+export function Toolbar({ model }: ModelProps) {
+  const { tasks, payload } = model;
+  const draft = model.draft.value;
   const isRunning = tasks.isPending();
-  const { headline, comparison, why } = check.checked.value?.result ?? {};
+  const { headline, comparison, why } = model.checked.value ?? {};
   const restoreButton = useRef<HTMLButtonElement>(null);
   const afterRender = useAfterRender();
 
@@ -44,7 +36,7 @@ export function Toolbar({
       <div class="cl-tools">
         <button
           class={classes("cl-go", isRunning && "checking")}
-          onClick={() => (isRunning ? tasks.cancel() : check.start("check"))}
+          onClick={() => (isRunning ? tasks.cancel() : model.check())}
         >
           <Icon name={isRunning ? "stop" : "play"} />
           {isRunning ? "Cancel" : "Check"}
@@ -53,7 +45,11 @@ export function Toolbar({
         {draft.canRestore.value && (
           <Button icon="undo" text="Restore my code" ref={restoreButton} onClick={draft.restore} />
         )}
-        <Button icon="save" text="Download" onClick={() => download(fileName, draft.text.value)} />
+        <Button
+          icon="save"
+          text="Download"
+          onClick={() => download(`${payload.name}.py`, draft.text.value)}
+        />
         <Button icon="reset" text="Reset" disabled={!draft.canReset.value} onClick={reset} />
         <span class="vh" role="status">
           {headline && !isRunning && [`${headline}.`, comparison, why].join(" ")}

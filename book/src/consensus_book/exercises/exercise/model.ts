@@ -1,0 +1,92 @@
+/* The state of one editor: its template and draft, the system to check, and the latest result. */
+
+import { batch, computed, signal } from "@preact/signals";
+import { createRef } from "preact";
+import { createStore } from "#widgets/shared/store.ts";
+import type { Handle } from "#widgets/ui/mount.tsx";
+import type { Request } from "#widgets/ui/services.ts";
+import type { Ask, Tasks } from "#widgets/ui/tasks.ts";
+import type { TracedLine } from "./codemirror.ts";
+import { openDraft } from "./drafts.ts";
+import type { CheckResult, ExercisePayload, Template } from "./payload.ts";
+
+/** "resume" continues the previous check, and "fuzz" continues it with random schedules only. */
+const MODES = { check: "Checking", resume: "Searching further", fuzz: "Fuzzing" };
+type Mode = keyof typeof MODES;
+
+/** A result, and the code that it is for. */
+export type Checked = CheckResult & { code: string };
+export type ModelProps = { model: ReturnType<typeof createModel> };
+
+/** Python replies after each requirement, so that it can report its progress. */
+async function askStepwise(ask: Ask, request: Request, label: string): Promise<CheckResult> {
+  const reply = await ask<{ check: CheckResult; progress?: string }>(request, `${label}…`);
+  if (!reply.progress) return reply.check;
+  return askStepwise(ask, { ...request, resume: true }, reply.progress);
+}
+
+/** It opens at the template named `start`, or else at the one that the reader chose last. */
+export function createModel(payload: ExercisePayload, tasks: Tasks, start?: string) {
+  const { name, templates, follows, original, budgets } = payload;
+  const lastChoice = createStore("localStorage", `template ${name}`, (stored) => stored);
+  const template = signal(templates[0]);
+  const draft = computed(() => openDraft(name, template.value, follows));
+  const system = signal(
+    Object.fromEntries(budgets?.map((item) => [item.name, item.default]) ?? []),
+  );
+  const seconds = signal(budgets ? 10 : 30); // A correct solution must pass on slow machines too.
+  const checked = signal<Checked | null>(null);
+
+  function open(chosen: Template) {
+    const { result, code } = (template.value = chosen); // A suggested edit comes with its result.
+    checked.value = result && code === draft.peek().text.peek() ? { ...result, code } : null;
+    system.value = { ...system.peek(), ...chosen.system };
+  }
+  const firstName = start ?? lastChoice.read().name;
+  open(templates.find(({ name }) => name === firstName) ?? templates[0]);
+
+  const createRequest = (mode: Mode) => ({
+    type: "check",
+    exercise: name,
+    original,
+    code: draft.value.text.value,
+    resume: mode !== "check",
+    fuzz_only: mode === "fuzz",
+    stepwise: true,
+    seconds: seconds.value,
+    ...(budgets && { system: system.value, property: draft.value.property.value }),
+  });
+
+  return {
+    payload,
+    tasks,
+    template,
+    draft,
+    system,
+    seconds,
+    checked,
+    isStale: computed(() => checked.value?.code !== draft.value.text.value),
+    /** The figure that plays the result, and the lines that ran in its current step. */
+    figure: createRef<Handle>(),
+    trace: signal<TracedLine[]>([]),
+    choose(chosen: Template) {
+      tasks.reset();
+      batch(() => open(chosen));
+      if (start === undefined) lastChoice.write({ name: chosen.name });
+    },
+    /** Check the draft as it is now. A request that differs from the pending ones waits its turn. */
+    check(mode: Mode = "check") {
+      const request = createRequest(mode);
+      const key = JSON.stringify(request);
+      tasks.run(key, "check your code", async (ask) => {
+        try {
+          checked.value = { ...(await askStepwise(ask, request, MODES[mode])), code: request.code };
+        } catch (error) {
+          if (tasks.isPending(key)) checked.value = null; // It failed, rather than being canceled.
+          throw error;
+        }
+      });
+    },
+    isPending: (mode: Mode) => tasks.isPending(JSON.stringify(createRequest(mode))),
+  };
+}
