@@ -3,9 +3,8 @@
  * requests. It keeps its own reference to postMessage in case user code replaces the global.
  *
  * Python starts from a memory snapshot with the package already imported
- * (tools/pyodide_snapshot.mjs). It falls back to a cold start, as it must in WebKit, where Pyodide
- * calls C functions differently than it did in the snapshot. The snapshot excludes the file system
- * and includes the RNG state, so we still unpack the wheel and reseed.
+ * (tools/pyodide_snapshot.mjs), and falls back to a cold start, as it does in WebKitGTK. The snapshot
+ * excludes the file system and includes the RNG state, so we still unpack the wheel and reseed.
  */
 
 import { getErrorMessage } from "#widgets/shared/values.ts";
