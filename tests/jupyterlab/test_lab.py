@@ -142,3 +142,13 @@ def test_saved_notebook_keeps_its_figures_and_links(page):
     page.locator("[data-widget=figure] img").first.wait_for()
     assert page.get_by_text("model not found").count() == 0
     follow_link(page, "Voting", "book/voting.ipynb")
+
+
+@pytest.mark.slow
+def test_back_closes_explore_and_stays_in_the_notebook(page):
+    run_chapter(page, "book/intro.ipynb")
+    address = page.url
+    explore(page)
+    page.go_back()
+    expect(page.locator(".cl-explorer")).to_have_count(0)
+    assert page.url == address and page.evaluate(f"{NOTEBOOK}.context.path") == "book/intro.ipynb"
