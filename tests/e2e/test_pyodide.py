@@ -117,6 +117,7 @@ def test_pyodide_warms_up_and_creates_branches(site, new_page, link):
     page.evaluate("link => { location.hash = link }", link)
     wait_for_branch(stage, 3, steps=5)
     assert stage.locator(".node[data-state=crashed]").count() == 1 and stage.bounding_box()["y"] < 200
+    open_tab(stage, "What if")
     press(stage, "Simulate from here")
     expect_branch(stage, RECORDED_FORKS + 4)
     branch_from_start(stage)
