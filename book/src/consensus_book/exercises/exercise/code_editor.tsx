@@ -11,6 +11,7 @@ import type { ModelProps } from "./model.ts";
 import { readInput } from "./spaces.ts";
 
 const PRELOAD_MARGIN = "600px"; // Load CodeMirror this close to the viewport.
+const TYPING_PAUSE_MS = 400;
 
 type CodeMirror = { createEditor: typeof createEditor };
 
@@ -79,6 +80,7 @@ function RichEditor({
   const result = model.isStale.value ? null : checked;
   const parent = useRef<HTMLDivElement>(null);
   const editor = useRef<Editor>(null);
+  const shownStarter = useRef(starter);
 
   useLayoutEffect(() => {
     const created = createEditor(parent.current!, {
@@ -92,9 +94,16 @@ function RichEditor({
     editor.current = created;
     return created.destroy;
   }, []);
-  // Typing in an earlier step changes the starter code, but isn't this editor's to undo.
-  useLayoutEffect(() => editor.current!.setText(text, false), [starter]);
-  useLayoutEffect(() => editor.current!.setText(text), [text]);
+  useLayoutEffect(() => {
+    function update(isUndoable: boolean) {
+      shownStarter.current = starter;
+      editor.current!.setText(text, isUndoable);
+    }
+    if (text !== starter || starter === shownStarter.current) return update(true);
+    // The reader is editing an earlier step. Following each keystroke would slow their typing.
+    const timer = setTimeout(() => update(false), TYPING_PAUSE_MS);
+    return () => clearTimeout(timer);
+  }, [text, starter]);
   // An edit clears these marks, and they stay cleared until the next result or step.
   useLayoutEffect(() => editor.current!.mark(result?.line, result?.why), [checked]);
   useLayoutEffect(() => {
