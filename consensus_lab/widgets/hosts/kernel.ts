@@ -7,6 +7,7 @@
  */
 
 import type { Run } from "../scene/run.ts";
+import { createId } from "../shared/values.ts";
 import type { Mount, Mounted } from "../ui/mount.tsx";
 import type { SendRequest } from "../ui/services.ts";
 
@@ -53,7 +54,7 @@ async function hasKernel(model: Model) {
 }
 
 function sendRequest(model: Model, message: object, signal?: AbortSignal): Promise<any> {
-  const id = crypto.getRandomValues(new Uint32Array(4)).join("-");
+  const id = createId();
   return new Promise((resolve, reject) => {
     const cleanUp = () => {
       model.off("msg:custom", onMessage);

@@ -2,7 +2,7 @@
 
 import { useLayoutEffect, useMemo, useRef } from "preact/hooks";
 import type { Run } from "../scene/run.ts";
-import { classes } from "../shared/values.ts";
+import { classes, createId } from "../shared/values.ts";
 import { NodeIcon } from "../ui/icons.tsx";
 import { MARK_SHAPES } from "../views/glyphs.ts";
 import type { Target } from "../views/view.ts";
@@ -10,17 +10,9 @@ import { toTarget } from "./picture.tsx";
 
 const DIRECTIONS: Record<string, number> = { ArrowUp: -1, ArrowDown: 1 };
 
-function Row({
-  run,
-  k,
-  id,
-  isSelected,
-}: {
-  run: Run;
-  k: number;
-  id: string;
-  isSelected?: boolean;
-}) {
+type RowProps = Pick<Props, "run" | "k"> & { id: string; isSelected?: boolean };
+
+function Row({ run, k, id, isSelected }: RowProps) {
   const { text, effect, mark, msg, node, kind, by } = run.steps[k - 1];
   const isCausal = run.annotation?.needed?.includes(k);
   return (
@@ -53,7 +45,7 @@ interface Props {
 
 export function EventList({ run, k, onGoTo, onHover }: Props) {
   const ref = useRef<HTMLDivElement>(null);
-  const id = useMemo(() => `cl-event-${crypto.getRandomValues(new Uint32Array(1))}`, []);
+  const id = useMemo(createId, []);
   // Preact skips the rows that are unchanged, which keeps long runs fast.
   const rows = useMemo(() => run.steps.map((_, i) => <Row run={run} k={i + 1} id={id} />), [run]);
 

@@ -1,6 +1,5 @@
 /* A player's controls. */
 
-import { useComputed } from "@preact/signals";
 import type { ComponentChildren } from "preact";
 import type { Player } from "../player/player.ts";
 import { Button, Select } from "../ui/controls.tsx";
@@ -48,11 +47,7 @@ function SkipButton(props: { player: Player; direction: number; label: string })
 }
 
 export function PlayButton({ player }: { player: Player }) {
-  const label = useComputed(() => {
-    const { end, isGrowing } = player.timeline.value;
-    if (player.playing.value) return "Pause";
-    return player.position.value === end && !isGrowing ? "Replay" : "Play";
-  }).value;
+  const label = player.playing.value ? "Pause" : player.hasEnded.value ? "Replay" : "Play";
   const icon = label === "Replay" ? "reset" : label.toLowerCase();
   return (
     <Button

@@ -35,6 +35,11 @@ export class Player {
   readonly position = computed(() => this.#clamp(this.#position.value));
   /** The position, or where it is gliding to. Rapid clicks build on this. */
   readonly target = computed(() => this.#clamp(this.#glide.value?.to ?? this.position.value));
+  /** Whether playing would start over. */
+  readonly hasEnded = computed(() => {
+    const { end, isGrowing } = this.timeline.value;
+    return this.position.value === end && !isGrowing;
+  });
   #rest = 0;
   #loopStart?: number;
   #isOnScreen = true;
@@ -47,8 +52,8 @@ export class Player {
 
   /** Play, from the start if the position is at the end. */
   play({ loop = false, restFirst = false } = {}) {
-    const { end, loopStart, isGrowing } = this.timeline.value;
-    const isReplay = this.position.value === end && !isGrowing;
+    const { loopStart } = this.timeline.value;
+    const isReplay = this.hasEnded.value;
     batch(() => {
       this.pause();
       if (isReplay) this.seek(loopStart ?? 0);

@@ -14,6 +14,9 @@ export const getErrorMessage = (error: unknown) =>
 /** Return false if the reader prefers reduced motion. */
 export const isMotionAllowed = () => !matchMedia("(prefers-reduced-motion: reduce)").matches;
 
+/** Return an ID that is unique on the page. Preact's `useId` repeats in every widget. */
+export const createId = () => `cl-${crypto.getRandomValues(new Uint32Array(2)).join("-")}`;
+
 /** Join the class names that are present. */
 export const classes = (...names: (string | false | null | undefined)[]) =>
   names.filter(Boolean).join(" ");

@@ -2,16 +2,16 @@
 
 import type { ComponentChildren } from "preact";
 import { useLayoutEffect, useMemo, useRef, useState } from "preact/hooks";
-import { classes } from "../shared/values.ts";
+import { classes, createId } from "../shared/values.ts";
+import { Button } from "./controls.tsx";
 import { SUPPRESS_SHORTCUTS, useEvent } from "./hooks.ts";
-import { Icon } from "./icons.tsx";
 
 /** Return the IDs of the dialogs that are open in the current history entry, innermost last. */
 const listOpen = (): string[] => history.state?.dialogs ?? [];
 
 /** Add a history entry while the component is mounted, and return a function that leaves it. */
 function useHistoryEntry(onLeave: () => void) {
-  const id = useMemo(() => crypto.getRandomValues(new Uint32Array(2)).join("-"), []);
+  const id = useMemo(createId, []);
   const isLeaving = useRef(false); // Going back twice would leave the page.
   useLayoutEffect(() => {
     try {
@@ -68,10 +68,7 @@ export function Dialog(props: Props) {
       {...SUPPRESS_SHORTCUTS}
     >
       <div class="cl-dialog-bar">
-        <button class="cl-close" onClick={leave}>
-          <Icon name="back" />
-          <span>{props.backLabel}</span>
-        </button>
+        <Button icon="back" text={props.backLabel} class="cl-close" onClick={leave} />
         {props.bar}
       </div>
       {isOpen && props.children}

@@ -1,11 +1,12 @@
 import type { ComponentChildren } from "preact";
 import { useMemo, useState } from "preact/hooks";
+import { createId } from "../shared/values.ts";
 
 const DIRECTIONS: Record<string, number> = { ArrowLeft: -1, ArrowRight: 1 };
 
 /** Panels by label, of which one is rendered at a time. Absent panels get no tab. */
 export function Tabs(props: { label: string; panels: Record<string, ComponentChildren> }) {
-  const id = useMemo(() => `cl-tabs-${crypto.getRandomValues(new Uint32Array(1))}`, []);
+  const id = useMemo(createId, []);
   const labels = Object.keys(props.panels).filter((label) => props.panels[label]);
   const [chosen, choose] = useState("");
   const index = Math.max(labels.indexOf(chosen), 0);

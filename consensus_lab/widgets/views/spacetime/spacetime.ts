@@ -1,7 +1,7 @@
 /* The space-time diagram: one lifeline per node, an arrow per message, and a cursor at the present. */
 
 import { createSpanIndex } from "../../scene/timeline.ts";
-import { clamp } from "../../shared/values.ts";
+import { clamp, createId } from "../../shared/values.ts";
 import { createCache } from "../cache.ts";
 import { nodeGlyph } from "../glyphs.ts";
 import { attrs, g, move, path, s, setChildren, translate } from "../svg.ts";
@@ -136,7 +136,7 @@ function clip({ left, right, width, height, bleed, isWindowed }: Layout, ...laye
 }
 
 function drawEdgeFades({ left, right, height, bleed }: Layout) {
-  const id = `cl-fade-${Math.random().toString(36).slice(2)}`;
+  const id = createId();
   const stop = (offset: number) => s("stop", attrs({ offset, "stop-opacity": 1 - offset }));
   const side = (transform: string) =>
     s("rect", attrs({ fill: `url(#${id})`, width: 16, height: height - MARGIN, transform }));

@@ -1,7 +1,7 @@
 /* The text box for a draft: CodeMirror, or a textarea while that is loading or unavailable. */
 
-import { useEffect, useId, useLayoutEffect, useRef, useState } from "preact/hooks";
-import { clamp, classes } from "#widgets/shared/values.ts";
+import { useEffect, useLayoutEffect, useMemo, useRef, useState } from "preact/hooks";
+import { clamp, classes, createId } from "#widgets/shared/values.ts";
 import type { ElementRef } from "#widgets/ui/hooks.ts";
 import { Notice } from "#widgets/ui/notice.tsx";
 import { useServices } from "#widgets/ui/services.ts";
@@ -20,7 +20,7 @@ export function CodeEditor({ model }: ModelProps) {
   const label = `Your code: ${model.payload.title}`;
   const pause = () => model.figure.current?.pause(); // A playing run scrolls the editor.
   const host = useRef<HTMLDivElement>(null);
-  const hintId = `cl-hint-${useId()}`;
+  const hintId = useMemo(createId, []);
   const loading = useTasks();
   const codeMirror = useCodeMirror(host, loading);
   const [isTyping, setTyping] = useState(false); // The textarea stays until it loses the focus.
