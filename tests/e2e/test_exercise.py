@@ -229,6 +229,7 @@ def test_step_follows_a_widget_with_its_own_copy_of_the_bundle(page, harness_url
     later = page.locator("aside")
     later.scroll_into_view_if_needed()
     later.locator(".cm-content").wait_for()
+    assert len({hint.get_attribute("id") for hint in page.locator(".cl-hint").all()}) == 2
     enter_code(page.locator("#here"), "# one")
     expect(later.locator(".cm-content")).to_have_text("# one")
     later.get_by_role("textbox").press("Control+z")  # The edit wasn't made here.

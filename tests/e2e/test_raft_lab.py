@@ -268,6 +268,14 @@ def test_accessible_and_fits_viewport(open_lab, axe, options):
     assert page.locator(".cl-playground").bounding_box()["height"] <= 660
 
 
+@pytest.mark.parametrize("scheme", ["light", "dark"])
+def test_partition_is_described_legibly(open_lab, axe, scheme):
+    page = open_lab(color_scheme=scheme)
+    act(page, A, "Cut off")
+    skip(page, 1)
+    assert page.locator(".cl-network").inner_text() and not axe(page)
+
+
 def test_destroy_restores_fallback(open_lab):
     page = open_lab()
     page.evaluate("widget.destroy()")

@@ -105,6 +105,18 @@ def test_click_replays_run_to_configuration(graph, coordinator):
     expect_run_to(page, payload, point)
 
 
+def test_play_button_follows_a_second_run(graph, coordinator):
+    page, payload = graph(), coordinator.payload
+    point = find_unrecorded_point(payload)
+    click(page, payload, point)
+    expect_run_to(page, payload, point)
+    expect(page.locator(".cl-toggle")).to_have_text("Replay")
+    page.locator(".plot").press("Home")
+    page.locator(".plot").press("Enter")
+    expect(page.get_by_label("Timeline")).to_have_value("0")
+    expect(page.locator(".cl-toggle")).to_have_text("Play")
+
+
 def test_only_recorded_runs_play_without_python(graph, coordinator):
     page, payload = graph(request="null"), coordinator.payload
     point = payload["recorded"][0]["passes"][-2]
