@@ -1,6 +1,6 @@
 /* The figure: a player, one view of one or two runs, and a caption. */
 
-import { useImperativeHandle, useLayoutEffect, useMemo, useRef, useState } from "preact/hooks";
+import { useImperativeHandle, useLayoutEffect, useMemo } from "preact/hooks";
 import { Caption } from "../panels/caption.tsx";
 import { Inspector } from "../panels/inspector.tsx";
 import { findGlyph } from "../panels/picture.tsx";
@@ -32,8 +32,8 @@ interface Props extends WidgetProps<FigurePayload> {
 }
 
 export function Figure({ payload, address, handle, onStep, onSelect, selected }: Props) {
-  const ref = useRef<HTMLElement>(null);
-  const footer = useRef<HTMLDivElement>(null);
+  const { ref, width } = useSize<HTMLElement>();
+  const footer = useSize();
   const tasks = useTasks();
   const model = useMemo(() => new FigureModel(payload, tasks, address?.key), [payload, tasks]);
   const { player, panes } = model;
@@ -41,12 +41,10 @@ export function Figure({ payload, address, handle, onStep, onSelect, selected }:
   useAnimation(ref, player);
   useImperativeHandle(handle ?? null, () => createHandle(model), [model]);
 
-  const [{ width }, footerSize] = [useSize(ref), useSize(footer)];
   const isNarrow = width + 2 < NARROW_WIDTH; // The border is a pixel wide.
   const rows = isNarrow ? panes.length : 1;
   const height = payload.height ?? MAX_HEIGHT[rows > 1 ? "stacked" : isNarrow ? "narrow" : "wide"];
-  const paneHeight = Math.floor((height - footerSize.height) / rows);
-  const [isObserving, setObserving] = useState(false);
+  const paneHeight = Math.floor((height - footer.height) / rows);
   const explorer = model.explorer.value;
 
   return (
@@ -66,21 +64,15 @@ export function Figure({ payload, address, handle, onStep, onSelect, selected }:
               model={model}
               side={side}
               height={paneHeight}
-              isObserving={isObserving}
               selected={selected ?? (model.side.value === side ? model.selected.value : null)}
               onSelect={(target) => (onSelect ? onSelect(target) : model.select(side, target))}
             />
           ))}
           {!model.selected.value && !explorer && <Notice tasks={tasks} />}
         </div>
-        <div ref={footer}>
+        <div ref={footer.ref}>
           <Narration model={model} />
-          <Controls
-            model={model}
-            isEditable={!!address}
-            isObserving={isObserving}
-            onObserve={setObserving}
-          />
+          <Controls model={model} isEditable={!!address} />
         </div>
         <Selection model={model} figure={ref} />
       </section>
@@ -91,7 +83,7 @@ export function Figure({ payload, address, handle, onStep, onSelect, selected }:
           backLabel="Back to the text"
           onClose={() => model.leaveExplorer()}
         >
-          <Explore explorer={explorer} display={payload} address={address} />
+          <Explore explorer={explorer} display={model.display} address={address} />
         </Dialog>
       )}
       {onStep && <StepReporter model={model} onStep={onStep} />}
@@ -118,27 +110,20 @@ function Narration({ model }: { model: FigureModel }) {
   );
 }
 
-function Controls(props: {
-  model: FigureModel;
-  /** False inside another widget, such as a question or the editor itself. */
-  isEditable: boolean;
-  isObserving: boolean;
-  onObserve(on: boolean): void;
-}) {
-  const { model } = props;
-  const ref = useRef<HTMLDivElement>(null);
-  useKeptFocus(ref);
+/** `isEditable` is false inside another widget, such as a question or the editor itself. */
+function Controls({ model, isEditable }: { model: FigureModel; isEditable: boolean }) {
+  const ref = useKeptFocus();
   const hasObserver = isPresent(model.payload.observer);
   const classes = model.payload.entries[0].seeds[0][0].protocol.split(" and ");
   const { findEditor } = useServices();
-  const openEditor = props.isEditable && findEditor?.(classes);
+  const openEditor = isEditable && findEditor?.(classes);
   const reset = "Back to the original run";
   return (
     <div ref={ref}>
       <Transport player={model.player} unit="moment">
         {model.isForked.value && <Button icon="undo" label={reset} onClick={() => model.reset()} />}
         {/* There is room for only one of these two. */}
-        {hasObserver && <ObserverButton {...props} />}
+        {hasObserver && <ObserverButton model={model} />}
         {!hasObserver && openEditor && <EditButton model={model} openEditor={openEditor} />}
         <Button icon="full" text="Explore" class="cl-explore" onClick={() => model.explore()} />
       </Transport>

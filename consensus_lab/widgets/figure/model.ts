@@ -17,7 +17,7 @@ import type { Move, Scene, Stop } from "../scene/types.ts";
 import { clamp, isMotionAllowed } from "../shared/values.ts";
 import { Explorer } from "../stage/explorer.ts";
 import type { Tasks } from "../ui/tasks.ts";
-import type { Target } from "../views/view.ts";
+import type { Display, Target } from "../views/view.ts";
 import type { FigurePayload } from "./payload.ts";
 
 const MAX_FORK_EVENTS = 120; // Some protocols never stop.
@@ -36,6 +36,7 @@ export interface Pane {
 
 export class FigureModel {
   readonly payload: FigurePayload;
+  readonly display: Display;
   readonly tasks: Tasks;
   readonly panes: Pane[];
   readonly player = new Player(() =>
@@ -46,6 +47,8 @@ export class FigureModel {
   readonly selected = signal<Target | null>(null);
   readonly active = computed(() => this.panes[this.side.value]);
   readonly isForked = computed(() => this.panes.some(({ session }) => !session.isOriginal.value));
+  /** Whether the panes show only what the observer sees. */
+  readonly isObserving = signal(false);
   /** The state of Explore, while it is open. */
   readonly explorer = signal<Explorer | null>(null);
   /** A fork has its own timeline, so the other run waits at one of these positions. */
@@ -56,6 +59,7 @@ export class FigureModel {
 
   constructor(payload: FigurePayload, tasks: Tasks, storageKey?: string) {
     this.payload = payload;
+    this.display = { view: payload.view, fields: payload.fields, roles: payload.roles };
     this.tasks = tasks;
     this.panes = createSessions(payload, storageKey).map((session, i) =>
       this.#createPane(session, i),

@@ -105,23 +105,19 @@ function Likeness({ model }: { model: FigureModel }) {
 }
 
 /** The button that switches the view. The narration switches it too. */
-export function ObserverButton(props: {
-  model: FigureModel;
-  isObserving: boolean;
-  onObserve(on: boolean): void;
-}) {
-  const { model, isObserving, onObserve } = props;
+export function ObserverButton({ model }: { model: FigureModel }) {
+  const { isObserving } = model;
   const { around, position } = model.active.value;
   const isRequested = around.value
     .slice(0, position.value % 1 ? 2 : 1)
     .every((stop) => stop.observed);
-  useLayoutEffect(() => onObserve(isRequested), [isRequested]);
+  useLayoutEffect(() => void (isObserving.value = isRequested), [model, isRequested]);
   return (
     <button
       class="cl-observe"
       aria-label={`What ${getName(model)} sees`}
-      aria-pressed={isObserving}
-      onClick={() => onObserve(!isObserving)}
+      aria-pressed={isObserving.value}
+      onClick={() => (isObserving.value = !isObserving.value)}
     >
       <Icon name="eye" />
       <span>

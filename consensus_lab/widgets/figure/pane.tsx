@@ -1,6 +1,6 @@
 /* One run of a figure: a status line, the picture, and the optional strips under it. */
 
-import { useMemo, useRef } from "preact/hooks";
+import { useMemo } from "preact/hooks";
 import { CodeStrip } from "../panels/code.tsx";
 import { getHistoryHeight, History } from "../panels/history.tsx";
 import { Picture } from "../panels/picture.tsx";
@@ -21,17 +21,17 @@ interface Props {
   side: number;
   /** The pixels available. */
   height: number;
-  isObserving: boolean;
   selected: Target | null;
   onSelect(target: Target): void;
 }
 
 export function Pane(props: Props) {
-  const { model, side, height, isObserving } = props;
+  const { model, side, height } = props;
+  const isObserving = model.isObserving.value;
   const { payload } = model;
   const { session, stops, around, k: step } = model.panes[side];
   const [run, k] = [session.run.value, step.value];
-  const head = useRef<HTMLDivElement>(null);
+  const head = useSize();
   // The status of every moment is there but invisible, so that the picture never moves.
   const placeholders = useMemo(
     () => stops.value.map(({ k }) => <Status model={model} side={side} k={k} />),
@@ -39,12 +39,12 @@ export function Pane(props: Props) {
   );
   const hasHead = payload.entries.length > 1 || !!payload.show?.length || !!payload.outcomes;
   const hasCode = payload.code && run.code;
-  const free = height - useSize(head).height - (hasCode ? CODE_HEIGHT : 0);
+  const free = height - head.height - (hasCode ? CODE_HEIGHT : 0);
   const tableHeight = payload.history ? getHistoryHeight(run) : 0;
   const fittedHeight = Math.min(tableHeight, MAX_HISTORY_SHARE * free);
   return (
     <div class={classes("cl-pane", isObserving && "observed")}>
-      <div ref={head}>
+      <div ref={head.ref}>
         {hasHead && (
           <div class="cl-pane-head cl-stack">
             <Status model={model} side={side} k={k} />
@@ -68,12 +68,11 @@ export function Pane(props: Props) {
 
 /** The only part of a pane that renders on every frame. */
 function MovingPicture({ model, side, height, selected, onSelect }: Props) {
-  const { view, fields, roles } = model.payload;
   const { session, u, around } = model.panes[side];
   return (
     <Picture
       run={session.run.value}
-      display={{ view, fields, roles }}
+      display={model.display}
       frame={{ u: u.value, stops: around.value, selected, isPlaying: model.player.playing.value }}
       maxHeight={height}
       onSelect={(target) => target && onSelect(target)}

@@ -32,14 +32,17 @@ export const stopAtEveryStep = ({ steps }: Scene): KeyMoment[][][] => [
   [Array.from({ length: steps.length + 1 }, (_, k) => ({ k }))],
 ];
 
+/** Return the names of the properties that a run violates, for `show`. */
+export const listViolated = ({ properties }: Scene) =>
+  properties.filter(({ violated }) => violated).map(({ name }) => name);
+
 /** Return the payload for a figure of one run inside another widget. */
 export const createFigurePayload = (
   id: string,
   run: Scene,
   overrides?: Partial<FigurePayload>,
 ): FigurePayload => ({
-  version: 1,
-  entries: [{ id, title: run.title, about: "", seeds: [[run]] }],
+  entries: [{ id, title: run.title, seeds: [[run]] }],
   height: FIGURE_HEIGHT + (overrides?.code && run.code ? STRIP_HEIGHT : 0),
   moments: run.steps.length <= MAX_STOPS ? stopAtEveryStep(run) : undefined,
   view: run.names.length > 3 && run.nodes[0].tally ? "ring" : undefined, // as in the chapters' votes

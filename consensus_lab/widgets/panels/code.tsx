@@ -51,15 +51,8 @@ function Line({ run, row, note, isKey, margin = 0 }: LineProps) {
 }
 
 /** A run's source, scrolled to the lines of step k. */
-export function SourcePane({
-  run,
-  k,
-  label = "Source code",
-}: {
-  run: Run;
-  k: number;
-  label?: string;
-}) {
+export function SourcePane(props: { run: Run; k: number; label?: string }) {
+  const { run, k, label = "Source code" } = props;
   const ref = useRef<HTMLDivElement>(null);
   const plain = useMemo(() => run.code?.map((_, row) => <Line run={run} row={row} />), [run]);
   const notes = getNotes(run, k);
@@ -104,8 +97,7 @@ function chooseRows(code: CodeRow[], notes: Map<number, Chip[]>, key: number) {
 
 /** The strip under a figure's picture. `line` is text in the line to show, if it ran. */
 export function CodeStrip({ run, k, line = "" }: { run: Run; k: number; line?: string }) {
-  const ref = useRef<HTMLDivElement>(null);
-  const { width } = useSize(ref);
+  const { ref, width } = useSize();
   const step = run.steps[k - 1];
   const notes = getNotes(run, k);
   const key = [step?.line, ...notes.keys()].find((row) => run.code?.[row!]?.[1].includes(line));

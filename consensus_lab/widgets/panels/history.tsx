@@ -1,6 +1,6 @@
 /* The history strip: a table of ballots or of aligned logs, with the latest part in view. */
 
-import { useMemo, useRef } from "preact/hooks";
+import { useMemo } from "preact/hooks";
 import { chipsText } from "../scene/chips.ts";
 import type { Run } from "../scene/run.ts";
 import type { Ruler } from "../shared/text.ts";
@@ -16,7 +16,7 @@ const HEADING_WIDTH = 116; // in pixels, including the strip's padding
 const [MIN_ENTRY_WIDTH, MAX_ENTRY_WIDTH] = [27, 120];
 const MAX_ENTRIES = 16; // as in log_table.py
 
-/** Return the strip's height in pixels, as in panels.css. */
+/** Return the strip's height in pixels, as in history.css. */
 export const getHistoryHeight = ({ history }: Run) => (history ? 33 + 26 * history.lines : 0);
 
 /** Choose how many columns to show. Abridge log entries if that lets all fit, or if few would. */
@@ -36,9 +36,8 @@ function fitColumns({ columns, changes }: Table, stripWidth: number, ruler: Rule
 
 /** The table after step k. The run must have a history. */
 export function History({ run, k }: { run: Run; k: number }) {
-  const ref = useRef<HTMLDivElement>(null);
+  const { ref, ...size } = useSize();
   const table = run.history!;
-  const size = useSize(ref);
   const { width, count, isAbridged } = useMemo(
     () => fitColumns(table, size.width, ref.current && getRuler(ref.current)),
     [table, size.width],

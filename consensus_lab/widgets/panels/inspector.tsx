@@ -1,6 +1,6 @@
 /* The inspector: the fields of a node or a message, and what the reader can do to it. */
 
-import { useRef, useState } from "preact/hooks";
+import { useState } from "preact/hooks";
 import { getMoveKey } from "../player/branches.ts";
 import { chipsText } from "../scene/chips.ts";
 import { isInFlight, remainingBudget, type Run } from "../scene/run.ts";
@@ -117,8 +117,7 @@ export function Inspector(props: Props) {
 }
 
 function Actions({ run, k, target, tasks, actions, onMove }: Props & { actions: Action[] }) {
-  const ref = useRef<HTMLDivElement>(null);
-  useKeptFocus(ref);
+  const ref = useKeptFocus();
   const [isProposing, setProposing] = useState(false);
   function propose(value: string) {
     setProposing(false);

@@ -1,19 +1,16 @@
 /* The events that can happen next, as buttons. Faults are in groups that start out folded. */
 
 import type { ComponentChildren } from "preact";
-import { useLayoutEffect, useRef, useState } from "preact/hooks";
+import { useState } from "preact/hooks";
 import { getMoveKey } from "../player/branches.ts";
-import { type EnabledEvent, getEnabledEvents } from "../scene/enabled_events.ts";
+import type { EnabledEvent } from "../scene/enabled_events.ts";
 import { formatMessage, remainingBudget, type Run } from "../scene/run.ts";
-import type { Move, Moves } from "../scene/types.ts";
-import { getErrorMessage } from "../shared/values.ts";
+import type { Move } from "../scene/types.ts";
 import { useKeptFocus } from "../ui/hooks.ts";
 import { Icon, NodeIcon, Swatch } from "../ui/icons.tsx";
-import { useServices } from "../ui/services.ts";
+import type { Tasks } from "../ui/tasks.ts";
 import type { Target } from "../views/view.ts";
 import { toTarget } from "./picture.tsx";
-
-export { getMoveKey };
 
 const GROUPS = {
   again: "Deliver again",
@@ -23,51 +20,22 @@ const GROUPS = {
   restart: "Restart",
 };
 
-/** Return the events enabled after step k, or null until Python lists those of an unrecorded run. */
-export function useEnabledEvents(
-  run: Run,
-  k: number,
-  isWanted = true,
-  onError?: (message: string) => void,
-) {
-  const { request } = useServices();
-  const [fetched, setFetched] = useState<{ run: Run; k: number; next: Moves } | null>(null);
-  const next = run.next ?? (fetched?.run === run && fetched.k === k ? fetched.next : null);
-  useLayoutEffect(() => {
-    if (next || !isWanted || !request) return;
-    let isCurrent = true;
-    request({ type: "moves", run: run.run, at: k }).then(
-      ({ next, error }) => isCurrent && (next ? setFetched({ run, k, next }) : onError?.(error)),
-      (error) => isCurrent && onError?.(getErrorMessage(error)),
-    );
-    return () => void (isCurrent = false);
-  }, [run, k, isWanted]);
-  return next ? getEnabledEvents({ ...run, next }, k) : null;
-}
-
-export function toMove({ kind, id, text }: EnabledEvent): Move {
-  if (["deliver", "drop", "duplicate"].includes(kind)) return { kind, msg: id };
-  if (kind === "propose") return { kind, node: id, value: text };
-  return kind === "timeout" ? { kind, node: id, name: text } : { kind, node: id };
-}
-
 interface Props {
   run: Run;
   k: number;
   events: EnabledEvent[];
+  tasks: Tasks;
   /** The groups that start out open. */
   openGroups?: string[];
   onMove(move: Move): void;
   onHover?(target: Target | null): void;
-  isPending?(move: Move): boolean;
   /** Return what to add to a move's button. */
   annotate?(move: Move): { attributes?: object; label?: ComponentChildren } | null;
 }
 
 export function MoveList(props: Props) {
   const { run, k, events, onHover } = props;
-  const ref = useRef<HTMLUListElement>(null);
-  useKeptFocus(ref);
+  const ref = useKeptFocus<HTMLUListElement>();
   const isArmed = run.states[k].some(({ timers, state }) => timers?.length && state !== "crashed");
   const hover = ({ target }: Event) => onHover?.(toTarget(target));
   return (
@@ -79,8 +47,8 @@ export function MoveList(props: Props) {
       onFocusIn={hover}
       onPointerLeave={() => onHover?.(null)}
     >
-      {renderButtons(props, undefined)}
-      {isArmed && !events.some(({ kind }) => kind === "timeout") && (
+      {renderButtons(props)}
+      {isArmed && !events.some(({ move }) => move.kind === "timeout") && (
         <Remark text="Timers" reason={describeBudget(run, k, "timeout") || "can't be fired here"} />
       )}
       {Object.entries(GROUPS).map(([group, title]) => (
@@ -127,8 +95,8 @@ function Group({ group, title, ...props }: Props & { group: string; title: strin
 }
 
 /** Render a group's moves. Their keys keep a button in place between a press and its release. */
-function renderButtons({ run, events, onMove, isPending, annotate }: Props, group?: string) {
-  const moves = events.filter((event) => event.group === group).map(toMove);
+function renderButtons({ run, events, tasks, onMove, annotate }: Props, group?: string) {
+  const moves = events.filter((event) => event.group === group).map(({ move }) => move);
   return moves.map((move) => {
     const [glyph, label] = labelMove(run, move);
     const annotation = annotate?.(move);
@@ -140,7 +108,7 @@ function renderButtons({ run, events, onMove, isPending, annotate }: Props, grou
           data-move={JSON.stringify(move)}
           data-m={move.msg}
           data-at={move.node}
-          aria-busy={isPending?.(move) || undefined}
+          aria-busy={tasks.isPending(getMoveKey(move)) || undefined}
           onClick={() => onMove(move)}
           {...annotation?.attributes}
         >

@@ -48,13 +48,12 @@ interface Props {
 
 export function Picture(props: Props) {
   const { run, frame, display = {}, maxHeight = Infinity, zoom = 1, onSelect, onHover } = props;
-  const ref = useRef<HTMLDivElement>(null);
+  const { ref, width } = useSize();
   const pressed = useRef<Target | null>(null); // It may move or be redrawn before the click.
-  const { width } = useSize(ref);
   const view = useMemo(() => {
     if (!width || maxHeight <= 0) return null;
     const size = { width: width / zoom, maxHeight: maxHeight / zoom };
-    const view = createView(run, { ...display, ...size, ruler: getRuler(ref.current!) });
+    const view = createView({ ...display, ...size, run, ruler: getRuler(ref.current!) });
     view.el.setAttribute("height", `${Number(view.el.getAttribute("height")) * zoom}`);
     return view;
   }, [run, width, maxHeight, zoom, JSON.stringify(display)]);

@@ -111,8 +111,9 @@ export function handlePlayerKey(
   shortcuts: Record<string, () => void> = {},
 ) {
   const target = event.target as Element;
-  if (event.defaultPrevented || event.altKey || event.ctrlKey || event.metaKey) return;
-  if (target.closest("form, select")) return;
+  const hasCtrl = event.ctrlKey || event.metaKey;
+  if (event.defaultPrevented || event.altKey || target.closest(hasCtrl ? "form" : "form, select"))
+    return;
   const isOnSlider = target.matches("input");
   const actions: Record<string, false | (() => void)> = {
     ArrowLeft: () => player.skip(-1),
@@ -124,7 +125,7 @@ export function handlePlayerKey(
     " ": !target.closest("button, summary") && (() => player.toggle()),
     ...shortcuts,
   };
-  const action = actions[event.key];
+  const action = actions[hasCtrl ? `Ctrl+${event.key}` : event.key];
   if (!action) return;
   event.preventDefault();
   event.stopPropagation();

@@ -2,7 +2,7 @@
 
 import { batch, computed, signal } from "@preact/signals";
 import { indexScene } from "../scene/run.ts";
-import type { Move, RunJson, Scene } from "../scene/types.ts";
+import type { Move, Scene } from "../scene/types.ts";
 import { createStore } from "../shared/store.ts";
 import type { Request } from "../ui/services.ts";
 import { findBranch, matchesMove } from "./branches.ts";
@@ -15,7 +15,6 @@ export interface Entry {
   seeds: Scene[][];
 }
 export interface StagePayload {
-  version: number;
   open?: Partial<Record<"entry" | "seed" | "branch" | "step", number>>;
   entries: Entry[];
   source?: string;
@@ -125,7 +124,7 @@ export class Session {
 /** Open the storage for a session's seeds. They are dropped if the recorded runs have changed. */
 function openStore(key: string, recorded: Scene[][]) {
   const store = createStore("sessionStorage", `branches ${key}`, (stored) => stored);
-  const getVersion = () => JSON.stringify(recorded.flat().map(({ run }): RunJson => run));
+  const getVersion = () => JSON.stringify(recorded.flat().map(({ run }) => run));
   return {
     read() {
       const { version, seeds } = store.read();

@@ -1,42 +1,43 @@
 /* Decodes the events enabled at a step from the step ranges stored in a scene. */
 
 import { isInFlight, type Run } from "./run.ts";
-import type { MoveRow, Moves } from "./types.ts";
+import type { Message, Move, MoveRow, Moves } from "./types.ts";
 
 export interface EnabledEvent {
-  kind: string;
-  /** A message or node ID. */
-  id: number;
-  /** A value or timer name. */
-  text?: string;
+  move: Move;
   /** Only uncommon events have a group. */
   group?: string;
 }
 
+function toMove(kind: string, [id, , , text]: MoveRow): Move {
+  if (kind === "drop") return { kind, msg: id };
+  if (kind === "propose") return { kind, node: id, value: text };
+  return kind === "timeout" ? { kind, node: id, name: text } : { kind, node: id };
+}
+
 /** Return the events enabled after k steps. */
-export function getEnabledEvents(run: Run & { next: Moves }, k: number): EnabledEvent[] {
+export function getEnabledEvents(run: Run, next: Moves, k: number): EnabledEvent[] {
   const isEnabled = ([, first, last]: MoveRow) => first <= k && k <= (last ?? run.N);
-  const isPending = ({ id }: { id: number }) => isInFlight(run.messages[id], k);
+  const isPending = (m: Message) => isInFlight(m, k);
   const decode = (kind: string, group?: string) =>
-    (run.next[kind] ?? []).filter(isEnabled).map(([id, , , text]) => ({ kind, id, text, group }));
+    (next[kind] ?? []).filter(isEnabled).map((row) => ({ move: toMove(kind, row), group }));
+  const offer = (kind: string, messages: Message[], group?: string) =>
+    messages.map(({ id }) => ({ move: { kind, msg: id }, group }));
 
   // A message that has no rows of its own can be delivered whenever it is in flight.
-  const listed = new Set(run.next.deliver?.map(([id]) => id));
-  const enabled = new Set(decode("deliver").map(({ id }) => id));
-  const deliveries = run.messages
-    .filter((m) => (listed.has(m.id) ? enabled.has(m.id) : isPending(m)))
-    .map(({ id }) => ({ kind: "deliver", id }));
+  const listed = new Set(next.deliver?.map(([id]) => id));
+  const enabled = new Set(next.deliver?.filter(isEnabled).map(([id]) => id));
+  const deliverable = run.messages.filter((m) =>
+    listed.has(m.id) ? enabled.has(m.id) : isPending(m),
+  );
+  const repeatable = deliverable.filter((m) => !isPending(m));
   const droppable = run.network === "lossy" ? run.messages.filter(isPending) : [];
   return [
     ...decode("propose"),
-    ...deliveries.filter(isPending),
+    ...offer("deliver", deliverable.filter(isPending)),
     ...decode("timeout"),
-    ...deliveries.flatMap((event) => (isPending(event) ? [] : [{ ...event, group: "again" }])),
-    ...["drop", "duplicate"].flatMap((kind) =>
-      droppable.map(({ id }) => ({ kind, id, group: kind })),
-    ),
-    ...decode("drop", "drop"),
-    ...decode("crash", "crash"),
-    ...decode("restart", "restart"),
+    ...offer("deliver", repeatable, "again"),
+    ...["drop", "duplicate"].flatMap((kind) => offer(kind, droppable, kind)),
+    ...["drop", "crash", "restart"].flatMap((kind) => decode(kind, kind)),
   ];
 }

@@ -84,11 +84,6 @@ export interface Violation extends Property {
   violated: number;
 }
 
-export interface Fork {
-  branch: number;
-  step: number;
-}
-
 /** Explains a run that never terminates or violates a property. */
 export interface Annotation {
   caption: string;
@@ -134,7 +129,7 @@ export interface Scene {
   properties: Property[];
   valency: [step: number, outcomes: string[] | null][] | null;
   budgets?: Record<string, number | null>;
-  fork?: Fork;
+  fork?: { branch: number; step: number };
   /** The events enabled at each step. Only recorded runs include this. */
   next?: Moves | null;
   annotation?: Annotation;

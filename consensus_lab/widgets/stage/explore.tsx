@@ -1,6 +1,6 @@
 /* Explore: a large picture of a run at any step, with the code and other panels in tabs beside it. */
 
-import { useLayoutEffect, useMemo, useRef } from "preact/hooks";
+import { useLayoutEffect, useMemo } from "preact/hooks";
 import { Caption, listCaptions } from "../panels/caption.tsx";
 import { SourcePane } from "../panels/code.tsx";
 import { EventList } from "../panels/events.tsx";
@@ -33,22 +33,14 @@ export interface Props {
 }
 
 export function Explore({ explorer, display = {}, address }: Props) {
-  const ref = useRef<HTMLElement>(null);
+  const { ref, width } = useSize<HTMLElement>();
   const { player, tasks } = explorer;
   const [run, k, selected] = [explorer.run.value, explorer.k.value, explorer.selected.value];
   const captions = useMemo(() => listCaptions(run), [run]);
-  const isWide = useSize(ref).width >= WIDE_WIDTH;
-  const { view, fields, roles } = display;
+  const isWide = width >= WIDE_WIDTH;
   useAnimation(ref, player);
   // In a dialog, the arrow keys work at once.
   useLayoutEffect(() => void (ref.current!.closest("dialog") && ref.current!.focus(NO_SCROLL)), []);
-
-  function handleKey(event: KeyboardEvent) {
-    const isUndo = (event.ctrlKey || event.metaKey) && event.key === "z";
-    if (!isUndo || (event.target as Element).closest("form")) return handlePlayerKey(event, player);
-    event.preventDefault();
-    explorer.undo();
-  }
 
   return (
     <section
@@ -56,7 +48,7 @@ export function Explore({ explorer, display = {}, address }: Props) {
       class={classes("cl-box", isWide && "wide")}
       aria-label={`${explorer.session.value.entry.title}: a run of ${run.protocol}`}
       tabindex={-1}
-      onKeyDown={handleKey}
+      onKeyDown={(event) => handlePlayerKey(event, player, { "Ctrl+z": () => explorer.undo() })}
       {...SUPPRESS_SHORTCUTS}
     >
       <Header explorer={explorer} address={address} />
@@ -69,7 +61,7 @@ export function Explore({ explorer, display = {}, address }: Props) {
         )}
         <Canvas
           explorer={explorer}
-          display={{ view: view === "ring" ? view : "cards", fields, roles }}
+          display={{ ...display, view: display.view === "ring" ? "ring" : "cards" }}
           isFitted={isWide}
         />
         {run.history && <History run={run} k={k} />}
@@ -121,8 +113,7 @@ function Details({ explorer }: Props) {
 
 /** A view of the run. If `isFitted`, the layout gives it a height to fill. */
 function Canvas({ explorer, display, isFitted }: Props & { isFitted: boolean }) {
-  const ref = useRef<HTMLDivElement>(null);
-  const { width, height } = useSize(ref);
+  const { ref, width, height } = useSize();
   const { player, selected, hovered } = explorer;
   const run = explorer.run.value;
   const room = Math.min(width / NATURAL_SIZE.width, height / NATURAL_SIZE.height);

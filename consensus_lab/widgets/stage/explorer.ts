@@ -88,15 +88,12 @@ export class Explorer {
   /* -- Changing the run -- */
 
   move(move: Move) {
-    this.#change(
-      getMoveKey(move),
-      describeMove(this.run.value, move),
-      async (session, k, fetch) => {
-        const step = await session.apply(move, k, fetch);
-        this.player.seek(k);
-        this.player.goTo(step, MOVE_SECONDS);
-      },
-    );
+    const purpose = describeMove(this.run.value, move);
+    this.#change(getMoveKey(move), purpose, async (session, k, fetch) => {
+      const step = await session.apply(move, k, fetch);
+      this.player.seek(k);
+      this.player.goTo(step, MOVE_SECONDS);
+    });
   }
   undo() {
     this.#change("undo", "undo", (session) => {

@@ -1,6 +1,6 @@
 /* The header of Explore: which run this is, how to choose another, and its properties. */
 
-import { useRef, useState } from "preact/hooks";
+import { useState } from "preact/hooks";
 import { getStatus, PropertyChip } from "../panels/verdicts.tsx";
 import { describeBranch } from "../player/branches.ts";
 import type { Location } from "../player/session.ts";
@@ -15,8 +15,7 @@ import type { Props } from "./explore.tsx";
 const MAX_CHIPS = 3; // If more properties hold, they share a chip.
 
 export function Header({ explorer, address }: Props) {
-  const ref = useRef<HTMLDivElement>(null);
-  useKeptFocus(ref);
+  const ref = useKeptFocus();
   const { sessions, tasks } = explorer;
   const [session, run] = [explorer.session.value, explorer.run.value];
   const seed = isPresent(run.seed) ? `, seed ${run.seed}` : "";
@@ -91,8 +90,7 @@ function BranchPicker({ explorer }: Props) {
 }
 
 export function Properties({ explorer }: Props) {
-  const ref = useRef<HTMLDivElement>(null);
-  useKeptFocus(ref);
+  const ref = useKeptFocus();
   const [isExpanded, setExpanded] = useState(false);
   const { request } = useServices();
   const [run, k] = [explorer.run.value, explorer.k.value];
@@ -125,13 +123,12 @@ export function Properties({ explorer }: Props) {
         </button>
       )}
       {request && !run.annotation && statuses.includes("violated") && (
-        <button
+        <Button
+          text="Why?"
           class="cl-button"
-          aria-busy={explorer.tasks.isPending("why") || undefined}
+          isBusy={explorer.tasks.isPending("why")}
           onClick={() => explorer.explain()}
-        >
-          Why?
-        </button>
+        />
       )}
     </div>
   );

@@ -1,23 +1,43 @@
 /* The "What if" tab: choose the next event, or let the simulator choose. */
 
-import { useRef } from "preact/hooks";
-import { MoveList, useEnabledEvents } from "../panels/moves.tsx";
-import { findBranch, getMoveKey, matchesMove } from "../player/branches.ts";
-import type { Move } from "../scene/types.ts";
-import { isPresent } from "../shared/values.ts";
+import { useLayoutEffect, useState } from "preact/hooks";
+import { MoveList } from "../panels/moves.tsx";
+import { findBranch, matchesMove } from "../player/branches.ts";
+import { getEnabledEvents } from "../scene/enabled_events.ts";
+import type { Run } from "../scene/run.ts";
+import type { Move, Moves } from "../scene/types.ts";
+import { getErrorMessage, isPresent } from "../shared/values.ts";
 import { Button } from "../ui/controls.tsx";
 import { useKeptFocus } from "../ui/hooks.ts";
 import { useServices } from "../ui/services.ts";
 import type { Props } from "./explore.tsx";
 
+/** Return the events that are enabled now, or null until Python lists those of an unrecorded run. */
+function useEnabledEvents(explorer: Props["explorer"]) {
+  const { request } = useServices();
+  const { player, tasks } = explorer;
+  const [run, k, isPlaying] = [explorer.run.value, explorer.target.value, player.playing.value];
+  const [fetched, setFetched] = useState<{ run: Run; k: number; next: Moves } | null>(null);
+  const next = run.next ?? (fetched?.run === run && fetched.k === k ? fetched.next : null);
+  useLayoutEffect(() => {
+    if (next || isPlaying || !request) return;
+    let isCurrent = true;
+    request({ type: "moves", run: run.run, at: k }).then(
+      ({ next, error }) => isCurrent && (next ? setFetched({ run, k, next }) : tasks.warn(error)),
+      (error) => isCurrent && tasks.warn(getErrorMessage(error)),
+    );
+    return () => void (isCurrent = false);
+  }, [run, k, isPlaying]);
+  return next && getEnabledEvents(run, next, k);
+}
+
 export function WhatIf({ explorer }: Props) {
-  const ref = useRef<HTMLDivElement>(null);
-  useKeptFocus(ref);
+  const ref = useKeptFocus();
   const { request } = useServices();
   const { player, tasks } = explorer;
   const [run, k] = [explorer.run.value, explorer.target.value];
   const { branches, location } = explorer.session.value;
-  const events = useEnabledEvents(run, k, !player.playing.value, (error) => tasks.warn(error));
+  const events = useEnabledEvents(explorer);
   // A scripted run can be simulated afresh if its system says what the nodes propose.
   const canSimulate =
     isPresent(branches.value[0].seed) || (!run.annotation && !!run.run.system?.proposals?.length);
@@ -41,7 +61,7 @@ export function WhatIf({ explorer }: Props) {
             k={k}
             events={events}
             annotate={nameBranch}
-            isPending={(move) => tasks.isPending(getMoveKey(move))}
+            tasks={tasks}
             onMove={(move) => explorer.move(move)}
             onHover={(target) => (explorer.hovered.value = target)}
           />

@@ -94,13 +94,7 @@ export function Highlights({ graph, layout, marks }: DrawingProps & { marks: Mar
   const ringed = [...new Set([target, selected, current])].filter(isVisible);
   return (
     <g>
-      <path
-        class="trail"
-        d={trail
-          .slice(1)
-          .map((b, i) => join(trail[i], b))
-          .join("")}
-      />
+      <path class="trail" d={trail.map((b, i) => join(trail[i - 1] ?? b, b)).join("")} />
       <path class="outgoing" d={outgoing.map((b) => join(target, b)).join("")} />
       <Points
         graph={graph}

@@ -1,6 +1,5 @@
 /* The text around a state graph: its heading, its legend and the description of a point. */
 
-import { useRef } from "preact/hooks";
 import { pluralize } from "../shared/text.ts";
 import { useKeptFocus } from "../ui/hooks.ts";
 import { getDotKind, Sample } from "./dots.tsx";
@@ -32,8 +31,7 @@ export const Legend = ({ graph }: { graph: Graph }) => (
 /** Describe the target, and list the events that can follow the selected point. */
 export function Readout(props: { graph: Graph; marks: Marks; onFollow(to: number): void }) {
   const { graph, marks, onFollow } = props;
-  const element = useRef<HTMLDivElement>(null);
-  useKeptFocus(element);
+  const element = useKeptFocus();
   const outgoing = graph.edges[marks.selected];
   return (
     <div ref={element} class="readout" tabIndex={-1}>

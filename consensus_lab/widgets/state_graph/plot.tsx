@@ -21,9 +21,8 @@ interface PlotProps {
 }
 
 export function Plot({ graph, marks, isCollapsed, ...handlers }: PlotProps) {
-  const element = useRef<HTMLDivElement>(null);
+  const { ref: element, width } = useSize();
   const svg = useRef<SVGSVGElement>(null);
-  const { width } = useSize(element);
   const layout = useMemo(
     () => width > 0 && computeLayout(graph, width, isCollapsed),
     [width, isCollapsed],

@@ -23,8 +23,9 @@ export function useLatest<T>(value: T) {
   return ref;
 }
 
-/** Return an element's size in pixels. It is zero at first, and known before the first paint. */
-export function useSize(ref: ElementRef) {
+/** Return a ref and its element's size in pixels, which is zero until just before the first paint. */
+export function useSize<E extends HTMLElement = HTMLDivElement>() {
+  const ref = useRef<E>(null);
   const [width, setWidth] = useState(0);
   const [height, setHeight] = useState(0);
   useLayoutEffect(() => {
@@ -40,7 +41,7 @@ export function useSize(ref: ElementRef) {
     observer.observe(element);
     return () => observer.disconnect();
   }, []);
-  return { width, height };
+  return { ref, width, height };
 }
 
 /** Return a function that defers an action, such as moving the focus, until the DOM is updated. */
@@ -75,10 +76,11 @@ export function useEvent<E extends Event>(
 }
 
 /**
- * If a render removes the focused control from an element, focus the one that took its place, or
- * else the nearest focusable ancestor. Otherwise a keyboard user would be sent to the page's top.
+ * Return a ref for an element. If a render removes the focused control from it, focus the one that
+ * took its place, or else the nearest focusable ancestor, so that a keyboard user keeps their place.
  */
-export function useKeptFocus(ref: ElementRef) {
+export function useKeptFocus<E extends HTMLElement = HTMLDivElement>() {
+  const ref = useRef<E>(null);
   const listControls = (): HTMLElement[] => [...(ref.current?.querySelectorAll("button") ?? [])];
   const focused = findFocused(ref.current);
   const index = focused ? listControls().indexOf(focused) : -1;
@@ -88,4 +90,5 @@ export function useKeptFocus(ref: ElementRef) {
     const next = controls[index] ?? controls.at(-1) ?? ref.current?.closest("[tabindex]");
     next?.focus(NO_SCROLL);
   });
+  return ref;
 }

@@ -1,12 +1,10 @@
-import { useRef } from "preact/hooks";
 import { Button } from "./controls.tsx";
 import { useKeptFocus } from "./hooks.ts";
 import type { Tasks } from "./tasks.ts";
 
 /** The progress of a widget's tasks, or the reason why one failed. */
 export function Notice({ tasks, canCancel = true }: { tasks: Tasks; canCancel?: boolean }) {
-  const ref = useRef<HTMLDivElement>(null);
-  useKeptFocus(ref);
+  const ref = useKeptFocus();
   const status = tasks.status.value;
   return (
     <div ref={ref} class="cl-note" role="status">

@@ -12,14 +12,11 @@ export const NOTE_HEIGHT = 18;
 /** Draw the text below a pill that tells what became of the message. */
 export const drawNote = (pill: Size) => s("text.pill-note", attrs({ y: pill.height / 2 + 14 }));
 
-/** The path data of a route's end: an arrowhead, or a bar if the receiver doesn't act. */
-export interface RouteEnds {
-  arrow: string;
-  bar: string;
-}
-
-/** Create the line that a message follows, which is solid behind it and dotted ahead of it. */
-export function createRoute(curve: Curve, ends: RouteEnds) {
+/**
+ * Create the line that a message follows, which is solid behind it and dotted ahead of it. `ends`
+ * has the path data of its arrowhead, and of the bar that replaces it if the receiver doesn't act.
+ */
+export function createRoute(curve: Curve, ends: { arrow: string; bar: string }) {
   const transform = `${translate(curve[4], curve[5])}rotate(${getDirection(curve, 1)})`;
   const [ahead, behind, end] = [path("ahead"), path("behind"), path("end", "", { transform })];
 

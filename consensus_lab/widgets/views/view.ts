@@ -19,16 +19,13 @@ export interface Display {
   isDetailed?: boolean;
 }
 
-export interface Settings extends Display {
+/** What every part of a view is built from. */
+export interface Context extends Display {
+  run: Run;
   /** In pixels, like `maxHeight`. */
   width: number;
   maxHeight: number;
   ruler: Ruler;
-}
-
-/** What every part of a view is built from. */
-export interface Context extends Settings {
-  run: Run;
 }
 
 /** A moment to draw. */

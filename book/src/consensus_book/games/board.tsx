@@ -2,7 +2,7 @@
 
 import { type Signal, useSignal } from "@preact/signals";
 import type { ComponentProps } from "preact";
-import { getMoveKey, MoveList } from "#widgets/panels/moves.tsx";
+import { MoveList } from "#widgets/panels/moves.tsx";
 import { Picture } from "#widgets/panels/picture.tsx";
 import { Transport } from "#widgets/panels/transport.tsx";
 import { toStepTime } from "#widgets/player/stops.ts";
@@ -35,7 +35,7 @@ export function Board({ game, onMove, annotate }: Props) {
             events={game.events.value}
             openGroups={["crash"]}
             annotate={annotate}
-            isPending={(move) => tasks.isPending(getMoveKey(move))}
+            tasks={tasks}
             onMove={onMove}
             onHover={(target) => (hovered.value = target)}
           />

@@ -1,7 +1,9 @@
 /* The layout that the games share. */
 
-import type { ComponentChildren, Ref } from "preact";
+import type { ComponentChildren } from "preact";
+import { useRef } from "preact/hooks";
 import { handlePlayerKey } from "#widgets/panels/transport.tsx";
+import { useAnimation } from "#widgets/player/player.ts";
 import { classes } from "#widgets/shared/values.ts";
 import { Button } from "#widgets/ui/controls.tsx";
 import { SUPPRESS_SHORTCUTS } from "#widgets/ui/hooks.ts";
@@ -9,7 +11,6 @@ import type { Game } from "./game.ts";
 
 interface Props {
   game: Game;
-  elementRef: Ref<HTMLElement>;
   title: string;
   goal: string;
   /** How the game stands, for its styles. */
@@ -18,21 +19,20 @@ interface Props {
   children: ComponentChildren;
 }
 
-export function GameFrame({ game, elementRef, title, goal, state, ...props }: Props) {
-  function handleKey(event: KeyboardEvent) {
-    if (event.key === "z" && (event.ctrlKey || event.metaKey)) {
-      event.preventDefault();
-      game.undo();
-    } else handlePlayerKey(event, game.player, { Backspace: () => game.undo() });
-  }
+export function GameFrame({ game, title, goal, state, ...props }: Props) {
+  const ref = useRef<HTMLElement>(null);
+  const undo = () => game.undo();
+  useAnimation(ref, game.player);
   return (
     <section
-      ref={elementRef}
+      ref={ref}
       class={classes("cl-game", props.class)}
       aria-label={title}
       data-state={state}
       tabindex={-1}
-      onKeyDown={handleKey}
+      onKeyDown={(event) =>
+        handlePlayerKey(event, game.player, { "Ctrl+z": undo, Backspace: undo })
+      }
       {...SUPPRESS_SHORTCUTS}
     >
       <h3 class="cl-title">{title}</h3>

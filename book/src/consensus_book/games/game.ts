@@ -1,10 +1,9 @@
 /* The state of a game: a run with a single branch, which the reader extends one move at a time. */
 
 import { batch, computed, type Signal, signal } from "@preact/signals";
-import { useMemo, useRef } from "preact/hooks";
-import { toMove } from "#widgets/panels/moves.tsx";
+import { useMemo } from "preact/hooks";
 import { describeMove, getMoveKey, matchesMove } from "#widgets/player/branches.ts";
-import { Player, useAnimation } from "#widgets/player/player.ts";
+import { Player } from "#widgets/player/player.ts";
 import { everyStep } from "#widgets/player/stops.ts";
 import { getEnabledEvents } from "#widgets/scene/enabled_events.ts";
 import { indexScene, type Run } from "#widgets/scene/run.ts";
@@ -27,10 +26,9 @@ export class Game<S extends Scene = Scene> {
   }));
   /** The step that the reader acts on. The picture may still be on its way there. */
   readonly k = computed(() => Math.floor(this.player.target.value));
-  readonly events = computed(() => {
-    const run = this.run.value;
-    return getEnabledEvents({ ...run, next: run.next ?? {} }, this.k.value);
-  });
+  readonly events = computed(() =>
+    getEnabledEvents(this.run.value, this.scene.value.next ?? {}, this.k.value),
+  );
 
   constructor(tasks: Tasks, start: S) {
     this.tasks = tasks;
@@ -58,7 +56,7 @@ export class Game<S extends Scene = Scene> {
     this.tasks.run(getMoveKey(move), purpose, async (ask) => {
       const [run, k] = [this.run.value, this.k.value];
       if (matchesMove(run.steps[k], move)) return this.player.goTo(k + 1, SECONDS_PER_STEP);
-      if (!this.events.value.some((event) => isSameMove(run, toMove(event), move)))
+      if (!this.events.value.some((event) => isSameMove(run, event.move, move)))
         throw new Error(`It's no longer possible to ${purpose}.`);
       await this.extend(ask, { ...request, event: move });
     });
@@ -90,11 +88,7 @@ function isSameMove({ messages }: Run, ...moves: [Move, Move]) {
   return a === b;
 }
 
-/** Return a game, and a ref for the element that shows it. */
 export function useGame<S extends Scene>(start: S) {
-  const ref = useRef<HTMLElement>(null);
   const tasks = useTasks();
-  const game = useMemo(() => new Game(tasks, start), []);
-  useAnimation(ref, game.player);
-  return [game, ref] as const;
+  return useMemo(() => new Game(tasks, start), []);
 }

@@ -14,7 +14,6 @@ import { createCache } from "../cache.ts";
 import { attrs, g, s, setChildren } from "../svg.ts";
 import type { Context, Frame, View } from "../view.ts";
 import { Card } from "./card.ts";
-import { measureCard, type CardSize } from "./contents.ts";
 import { drawCuts } from "./cuts.ts";
 import { buildKeyframe, type Keyframe } from "./keyframes.ts";
 import { arrangeCards, type Arrangement } from "./layout.ts";
@@ -24,7 +23,7 @@ import { planRoutes, type Router } from "./routes.ts";
 export class CardsView implements View {
   readonly el: SVGSVGElement;
   readonly #context: Context;
-  readonly #arrangement: Arrangement<CardSize>;
+  readonly #arrangement: Arrangement;
   readonly #getRoute: Router;
   readonly #cards: Card[];
   readonly #layers = { cuts: g(), routes: g(), messages: s("g.msgs") };
@@ -34,14 +33,10 @@ export class CardsView implements View {
   readonly #cacheCuts = createCache();
 
   constructor(context: Context) {
-    const { run } = context;
-    const hasClients = `${run.shown[0]}` !== `${run.shown[run.n - 1]}`;
     this.#context = context;
-    this.#arrangement = arrangeCards({ ...context, n: run.n, hasClients }, (node, maxWidth) =>
-      measureCard(context, node, maxWidth),
-    );
+    this.#arrangement = arrangeCards(context);
     const { width, height, scale, boxes } = this.#arrangement;
-    this.#getRoute = planRoutes(run, this.#arrangement);
+    this.#getRoute = planRoutes(context.run, this.#arrangement);
     this.#cards = boxes.map((box, node) => new Card(context, node, box, box.y < height / 2));
     this.el = s(
       "svg.cl-cards",

@@ -1,31 +1,25 @@
 /* Decides where the cards go. */
 
+import type { Run } from "../../scene/run.ts";
 import { clamp } from "../../shared/values.ts";
 import type { Box, Size } from "../boxes.ts";
+import type { Context } from "../view.ts";
+import { measureCard, type CardSize } from "./contents.ts";
 
 const MARGIN = { x: 12, y: 20 };
 const WIDE_WIDTH = 560;
 const SCALES = [1, 0.92, 0.86, 0.8, 0.75, 0.7]; // tried in order until the picture fits
 
 /** A picture that is displayed at `scale` times its size. */
-export interface Arrangement<Card extends Size = Size> extends Size {
+export interface Arrangement extends Size {
   scale: number;
-  boxes: (Card & Box)[];
+  boxes: (CardSize & Box)[];
 }
-
-interface Space {
-  n: number;
-  /** Whether the last two of five nodes go next to the first two. */
-  hasClients: boolean;
-  width: number;
-  maxHeight: number;
-}
-
-type Measure<Card> = (node: number, maxWidth: number) => Card;
 
 /** Return each card's horizontal position, from 0 to 1, and its row. */
 // prettier-ignore
-function listPlaces({ n, hasClients }: Space, isWide: boolean) {
+function listPlaces({ n, shown }: Run, isWide: boolean) {
+  const hasClients = `${shown[0]}` !== `${shown[n - 1]}`; // the last two go next to the first two
   if (n === 1) return [[0.5, 0]];
   if (n === 2) return [[0, 0], [1, isWide ? 0 : 1]];
   if (n === 3) return [[0, 0], [1, 0], [0.5, 1]];
@@ -37,26 +31,27 @@ function listPlaces({ n, hasClients }: Space, isWide: boolean) {
 }
 
 /** Arrange up to five cards in rows, with room for pills between the rows, and scale them to fit. */
-export function arrangeCards<Card extends Size>(space: Space, measure: Measure<Card>) {
-  let arrangement!: Arrangement<Card>;
-  for (const scale of SCALES.slice(space.width < WIDE_WIDTH ? 1 : 0)) {
-    arrangement = arrangeAtScale(space, measure, scale);
+export function arrangeCards(context: Context) {
+  let arrangement!: Arrangement;
+  for (const scale of SCALES.slice(context.width < WIDE_WIDTH ? 1 : 0)) {
+    arrangement = arrangeAtScale(context, scale);
     if (arrangement.scale > scale - 0.005) break;
   }
   return arrangement;
 }
 
-function arrangeAtScale<Card extends Size>(space: Space, measure: Measure<Card>, scale: number) {
-  const { n, maxHeight } = space;
-  const width = space.width / scale;
+function arrangeAtScale(context: Context, scale: number) {
+  const { run, maxHeight } = context;
+  const width = context.width / scale;
   const inner = width - 2 * MARGIN.x;
-  const isWide = space.width >= WIDE_WIDTH;
-  const places = listPlaces(space, isWide);
+  const isWide = context.width >= WIDE_WIDTH;
+  const places = listPlaces(run, isWide);
   const sizes = places.map(([, row], i) => {
     const count = places.filter((place) => place[1] === row).length;
-    const columns = n === 5 ? Math.max(count, 2) : count;
+    const columns = run.n === 5 ? Math.max(count, 2) : count;
     const share = isWide ? 0.38 : 0.66;
-    return measure(i, Math.floor(Math.min(share * inner, (inner - 14 * (columns - 1)) / columns)));
+    const maxWidth = Math.min(share * inner, (inner - 14 * (columns - 1)) / columns);
+    return measureCard(context, i, Math.floor(maxWidth));
   });
 
   const rowCount = Math.max(...places.map(([, row]) => row)) + 1;
@@ -65,7 +60,7 @@ function arrangeAtScale<Card extends Size>(space: Space, measure: Measure<Card>,
   );
   const taken = rowHeights.reduce((sum, height) => sum + height, 2 * MARGIN.y);
   // Three wide cards leave their bottom corners free, and three rows leave the sides free.
-  const [least, ideal] = isWide && n === 3 ? [24, 124] : rowCount > 2 ? [64, 84] : [80, 124];
+  const [least, ideal] = isWide && run.n === 3 ? [24, 124] : rowCount > 2 ? [64, 84] : [80, 124];
   const gapCount = Math.max(rowCount - 1, 1);
   const gap = clamp((maxHeight / scale - taken) / gapCount, least, ideal);
   const height = Math.floor(taken + gap * gapCount);

@@ -3,7 +3,7 @@
  * the result, whose run plays beside the code. Checking happens in Python.
  */
 
-import { useMemo, useRef } from "preact/hooks";
+import { useMemo } from "preact/hooks";
 import { useSize } from "#widgets/ui/hooks.ts";
 import { useTasks } from "#widgets/ui/tasks.ts";
 import { CodeEditor } from "./code_editor.tsx";
@@ -57,8 +57,7 @@ const Task = ({ title, task, bounds }: ExercisePayload) => (
 function Workspace({ model }: ModelProps) {
   const { scope, bounds } = model.payload;
   const checked = model.checked.value;
-  const element = useRef<HTMLDivElement>(null);
-  const { width } = useSize(element);
+  const { ref: element, width } = useSize();
   const isWide = width > 0 && getComputedStyle(element.current!).display === "grid";
   return (
     <div ref={element} class="cl-work">

@@ -25,7 +25,7 @@ interface Payload {
 export function AdversaryGame({ payload: { title, opponents } }: WidgetProps<Payload>) {
   const [index, setIndex] = useState(0);
   const opponent = opponents[index];
-  const [game, ref] = useGame(opponent.start);
+  const game = useGame(opponent.start);
   const [status, saveStatus] = useStatus(game, opponent.status);
   const [hint, showHint] = useHint(game);
   const isReaderRun = useRef(true); // Autoplay sets no high scores.
@@ -50,7 +50,6 @@ export function AdversaryGame({ payload: { title, opponents } }: WidgetProps<Pay
   return (
     <GameFrame
       game={game}
-      elementRef={ref}
       title={title}
       goal={GOAL}
       state={scored.current.status.state}

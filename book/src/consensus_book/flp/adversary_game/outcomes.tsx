@@ -1,6 +1,6 @@
 /* Labels for the list of moves: where each move leads, and how long the oldest has waited. */
 
-import { getMoveKey } from "#widgets/panels/moves.tsx";
+import { getMoveKey } from "#widgets/player/branches.ts";
 import type { Run } from "#widgets/scene/run.ts";
 import type { Move } from "#widgets/scene/types.ts";
 import { NodeIcon, SignIcon, Swatch } from "#widgets/ui/icons.tsx";

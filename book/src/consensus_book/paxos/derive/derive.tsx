@@ -17,7 +17,7 @@ const NARROW_WIDTH = 620; // pixels; in narrower widgets, the fixes go below the
 const FIGURE_HEIGHT = { crowded: 350, normal: 385 };
 
 export function Derive({ payload }: WidgetProps<DerivePayload>) {
-  const box = useRef<HTMLElement>(null);
+  const { ref: box, width } = useSize<HTMLElement>();
   const sections = {
     draft: useRef<HTMLHeadingElement>(null),
     verdict: useRef<HTMLDivElement>(null),
@@ -36,7 +36,7 @@ export function Derive({ payload }: WidgetProps<DerivePayload>) {
   const isFixed = fix === next;
   const isRevealed = !!guess && !isFixed;
   const kind = isFixed ? "holds" : shown.found.kind;
-  const height = FIGURE_HEIGHT[useSize(box).width < NARROW_WIDTH && !fix ? "crowded" : "normal"];
+  const height = FIGURE_HEIGHT[width < NARROW_WIDTH && !fix ? "crowded" : "normal"];
 
   return (
     <section ref={box} class="cl-derive-box" aria-label={payload.title}>

@@ -23,7 +23,7 @@ export function Duel({ payload: { title, modes, packed } }: WidgetProps<Payload>
   const [{ index, seed }, setLevel] = useState({ index: 0, seed: 1 });
   const [demo, setDemo] = useState<DuelScene | null>(null);
   const mode = modes[index];
-  const [game, ref] = useGame(mode.start);
+  const game = useGame(mode.start);
   const [scene, k] = [game.scene.value, game.k.value];
   const [, outbid] = scene.duel.standings[k];
   const best = useHighScore("duel", RANKING, mode.name, (scene !== demo && outbid) || null);
@@ -49,13 +49,7 @@ export function Duel({ payload: { title, modes, packed } }: WidgetProps<Payload>
   }
 
   return (
-    <GameFrame
-      game={game}
-      elementRef={ref}
-      title={title}
-      goal={GOAL}
-      state={isOver(scene, k) ? "decided" : "open"}
-    >
+    <GameFrame game={game} title={title} goal={GOAL} state={isOver(scene, k) ? "decided" : "open"}>
       <Levels
         label="Strategy"
         attribute="data-bid"

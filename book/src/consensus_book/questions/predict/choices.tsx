@@ -9,9 +9,9 @@ export const getFeedback = (correct: boolean) =>
 export const Mark = ({ correct }: { correct: boolean }) =>
   correct ? <Icon name="check" /> : <SignIcon sign="cross" />;
 
-export const PillButton = (props: { action: string; onClick(): void; children: string }) => (
+export const PillButton = (props: { action: string; text: string; onClick(): void }) => (
   <button class="cl-pill-button" data-do={props.action} onClick={props.onClick}>
-    {props.children}
+    {props.text}
   </button>
 );
 

@@ -2,7 +2,7 @@
 
 import { useMemo } from "preact/hooks";
 import { Figure } from "#widgets/figure/figure.tsx";
-import { createFigurePayload } from "#widgets/figure/payload.ts";
+import { createFigurePayload, listViolated } from "#widgets/figure/payload.ts";
 import type { Scene } from "#widgets/scene/types.ts";
 import { Button } from "#widgets/ui/controls.tsx";
 import { useUnpacked } from "#widgets/ui/hooks.ts";
@@ -50,7 +50,7 @@ function Refutation(props: { payload: PredictPayload; name: string; text?: strin
   const { belief, why, step } = payload.beliefs[name];
   const scene = useUnpacked<Record<string, Scene>>(payload.packed)?.[name];
   const figure = useMemo(() => {
-    const show = scene?.properties.filter(({ violated }) => violated).map(({ name }) => name);
+    const show = scene && listViolated(scene);
     return scene && createFigurePayload(`not-${name}`, scene, { open: { step }, show });
   }, [scene]);
   return (

@@ -41,18 +41,9 @@ export interface Question {
   why: string;
 }
 
-export interface ReviewPayload {
-  title: string;
-  questions: Question[];
-}
-
 export interface QuizQuestion extends Question {
   name: string;
   topic: string;
   /** The chapter that teaches the topic. */
   page: string;
-}
-
-export interface QuizPayload {
-  questions: QuizQuestion[];
 }

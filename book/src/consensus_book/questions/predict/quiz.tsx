@@ -4,14 +4,14 @@ import { useState } from "preact/hooks";
 import type { WidgetProps } from "#widgets/ui/mount.tsx";
 import { type Answer, openAnswerStore } from "./answers.ts";
 import { Choices, Mark, PillButton } from "./choices.tsx";
-import type { QuizPayload, QuizQuestion } from "./payload.ts";
+import type { QuizQuestion } from "./payload.ts";
 import { Intro, Prompt, Series } from "./series.tsx";
 
 const TITLE = "Final quiz";
 const DONT_KNOW = { text: "I don’t know.", correct: false };
 const store = openAnswerStore("quiz");
 
-export function Quiz({ payload: { questions } }: WidgetProps<QuizPayload>) {
+export function Quiz({ payload: { questions } }: WidgetProps<{ questions: QuizQuestion[] }>) {
   const count = questions.length;
   const [answers, setAnswers] = useState(store.read);
   const unanswered = questions.findIndex(({ name }) => !(name in answers));
@@ -59,14 +59,14 @@ export function Quiz({ payload: { questions } }: WidgetProps<QuizPayload>) {
       )}
       <div class="cl-steps">
         {question && index > 0 && (
-          <PillButton action="back" onClick={() => setIndex(index - 1)}>
-            Back
-          </PillButton>
+          <PillButton action="back" text="Back" onClick={() => setIndex(index - 1)} />
         )}
         {guess !== null && (
-          <PillButton action="next" onClick={() => setIndex(index + 1)}>
-            {index + 1 < count ? "Next" : "Done"}
-          </PillButton>
+          <PillButton
+            action="next"
+            text={index + 1 < count ? "Next" : "Done"}
+            onClick={() => setIndex(index + 1)}
+          />
         )}
         {summary && <DeleteButton onDelete={deleteAnswers} />}
       </div>
@@ -109,9 +109,8 @@ function DeleteButton({ onDelete }: { onDelete(): void }) {
   return (
     <PillButton
       action={isConfirming ? "confirm-delete" : "delete"}
+      text={isConfirming ? "Really delete them?" : "Delete my answers"}
       onClick={isConfirming ? onDelete : () => setConfirming(true)}
-    >
-      {isConfirming ? "Really delete them?" : "Delete my answers"}
-    </PillButton>
+    />
   );
 }

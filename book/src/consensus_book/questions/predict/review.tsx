@@ -4,10 +4,11 @@ import { useState } from "preact/hooks";
 import { pluralize } from "#widgets/shared/text.ts";
 import type { WidgetProps } from "#widgets/ui/mount.tsx";
 import { Choices, getFeedback, PillButton } from "./choices.tsx";
-import type { ReviewPayload } from "./payload.ts";
+import type { Question } from "./payload.ts";
 import { Intro, Prompt, Series } from "./series.tsx";
 
-export function Review({ payload: { title, questions } }: WidgetProps<ReviewPayload>) {
+export function Review({ payload }: WidgetProps<{ title: string; questions: Question[] }>) {
+  const { title, questions } = payload;
   const [index, setIndex] = useState(-1);
   const [guesses, setGuesses] = useState<number[]>([]);
   const grades = guesses.map((guess, i) => questions[i].choices[guess].correct);
@@ -35,9 +36,11 @@ export function Review({ payload: { title, questions } }: WidgetProps<ReviewPayl
           <p class="cl-feedback">{feedback}</p>
           <p>{question.why}</p>
           <div class="cl-steps">
-            <PillButton action="next" onClick={next}>
-              {index + 1 < questions.length ? "Next" : "Done"}
-            </PillButton>
+            <PillButton
+              action="next"
+              text={index + 1 < questions.length ? "Next" : "Done"}
+              onClick={next}
+            />
           </div>
         </>
       )}

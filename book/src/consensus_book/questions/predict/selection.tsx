@@ -57,9 +57,11 @@ export function SelectionField({ payload, selection, guess, onAnswer }: Selectio
           <p class="cl-selection">You picked {describe(scene, kind, guess)}.</p>
         )}
         {guess === null && kind === "step" && (
-          <PillButton action="pick-step" onClick={() => onAnswer(step.current)}>
-            Pick the current step
-          </PillButton>
+          <PillButton
+            action="pick-step"
+            text="Pick the current step"
+            onClick={() => onAnswer(step.current)}
+          />
         )}
       </div>
     </>

@@ -40,9 +40,7 @@ export const Intro = (props: { title: string; text: string; label: string; onAsk
       <b>{props.title}: </b>
       {props.text}
     </p>
-    <PillButton action="ask" onClick={props.onAsk}>
-      {props.label}
-    </PillButton>
+    <PillButton action="ask" text={props.label} onClick={props.onAsk} />
   </div>
 );
 

@@ -34,15 +34,8 @@ const TimeSlider = ({ live }: { live: LiveRun }) => (
   />
 );
 
-interface Props {
-  live: LiveRun;
-  rules: string[];
-  servers: number[];
-  /** Called with the type of a request for a counterexample, and its purpose. */
-  onSearch(type: string, purpose: string): void;
-}
-
-export function Settings({ live, rules, servers, onSearch }: Props) {
+export function Settings(props: { live: LiveRun; rules: string[]; servers: number[] }) {
+  const { live, rules, servers } = props;
   const moreButton = useRef<HTMLButtonElement>(null);
   const [isOpen, setOpen] = useState(false);
   // The reader's choice stays in view until Python has applied or refused it.
@@ -56,7 +49,7 @@ export function Settings({ live, rules, servers, onSearch }: Props) {
   }
   function search(type: string, purpose: string) {
     setOpen(false);
-    onSearch(type, purpose);
+    live.search(type, purpose);
   }
 
   return (

@@ -7,6 +7,7 @@
 
 import { batch, computed, type Signal, signal, useSignal, useSignalEffect } from "@preact/signals";
 import { useLayoutEffect, useMemo } from "preact/hooks";
+import { type FigurePayload, listViolated } from "#widgets/figure/payload.ts";
 import { Player, useAnimation } from "#widgets/player/player.ts";
 import { indexScene } from "#widgets/scene/run.ts";
 import type { Scene } from "#widgets/scene/types.ts";
@@ -58,6 +59,8 @@ export class LiveRun {
   /** The furthest time that the run has reached, and the last one that the reader asked to see. */
   readonly latest = signal(START_TIME);
   readonly sought = signal(START_TIME);
+  /** A run that breaks a property, while the reader is looking at it. */
+  readonly counterexample = signal<FigurePayload | null>(null);
 
   readonly run = computed(() => {
     const { scene } = this.excerpt.value;
@@ -97,6 +100,15 @@ export class LiveRun {
       if (time !== this.sought.value) return; // The slider has moved on.
       if (start <= time && time <= end) this.player.seek(time);
       else await this.#load(ask, time);
+    });
+  }
+  /** Ask for a counterexample with a request of the given type. */
+  search(type: string, purpose: string) {
+    this.player.pause();
+    this.tasks.run(type, purpose, async (ask) => {
+      const { stage } = await ask<{ stage: FigurePayload }>({ type, ...this.excerpt.value.spec });
+      const show = listViolated(stage.entries[0].seeds[0][0]);
+      this.counterexample.value = { ...stage, history: true, show, autoplay: true };
     });
   }
 
@@ -148,7 +160,7 @@ function usePrefetch({ tasks, excerpt, player, time }: LiveRun) {
     if (failure.value?.after !== excerpt.value)
       background.run("next", "continue this run", prefetch);
     else if (remaining === 0) {
-      tasks.status.value = { text: failure.value.text, isError: true };
+      tasks.warn(failure.value.text);
       failure.value = null;
       player.pause();
     }

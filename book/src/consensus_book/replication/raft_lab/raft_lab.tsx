@@ -1,9 +1,6 @@
 /* The Raft playground: a cluster that keeps running while the reader interferes with it. */
 
-import { useRef, useState } from "preact/hooks";
 import { Figure } from "#widgets/figure/figure.tsx";
-import type { FigurePayload } from "#widgets/figure/payload.ts";
-import type { StagePayload } from "#widgets/player/session.ts";
 import { Dialog } from "#widgets/ui/dialog.tsx";
 import { SUPPRESS_SHORTCUTS, useSize } from "#widgets/ui/hooks.ts";
 import type { WidgetProps } from "#widgets/ui/mount.tsx";
@@ -23,20 +20,9 @@ interface Payload {
 }
 
 export function RaftLab({ payload: { servers, rules, missions, excerpt } }: WidgetProps<Payload>) {
-  const ref = useRef<HTMLElement>(null);
+  const { ref, width } = useSize<HTMLElement>();
   const live = useLiveRun(ref, excerpt);
-  const { width } = useSize(ref);
-  const [counterexample, setCounterexample] = useState<FigurePayload | null>(null);
-
-  function findCounterexample(type: string, purpose: string) {
-    live.player.pause();
-    live.tasks.run(type, purpose, async (ask) => {
-      const { stage } = await ask<{ stage: StagePayload }>({ type, ...live.excerpt.value.spec });
-      const { properties } = stage.entries[0].seeds[0][0];
-      const show = properties.filter(({ violated }) => violated).map(({ name }) => name);
-      setCounterexample({ ...stage, history: true, show, autoplay: true });
-    });
-  }
+  const counterexample = live.counterexample.value;
 
   return (
     <>
@@ -52,13 +38,13 @@ export function RaftLab({ payload: { servers, rules, missions, excerpt } }: Widg
         <Cluster live={live} height={RING_HEIGHT[width < NARROW_WIDTH ? "narrow" : "wide"]} />
         <Details live={live} />
         <Playback live={live} />
-        <Settings live={live} rules={rules} servers={servers} onSearch={findCounterexample} />
+        <Settings live={live} rules={rules} servers={servers} />
       </section>
       {counterexample && (
         <Dialog
           label="Counterexample"
           backLabel="Back to the playground"
-          onClose={() => setCounterexample(null)}
+          onClose={() => (live.counterexample.value = null)}
         >
           <p>{counterexample.entries[0].about}</p>
           <Figure payload={counterexample} />
