@@ -1,7 +1,6 @@
 """Tests for the exercise widgets and their request handlers."""
 
 import json
-import re
 from dataclasses import replace
 
 import pytest
@@ -315,8 +314,8 @@ def test_unknown_exercise_lists_choices():
 
 
 def test_module_request_serves_only_bundles():
-    assert re.search(r"export\{[\w$]+ as mount\}", handle_request({"type": "module", "name": "stage"})["module"])
-    for name in ("../answer", "stage.js", "answer", None, ["stage"]):
+    assert "createEditor" in handle_request({"type": "module", "name": "editor"})["module"]
+    for name in ("../answer", "editor.js", "answer", None, ["editor"]):
         assert set(handle_request({"type": "module", "name": name})) == {"error"}
 
 
