@@ -3,6 +3,7 @@
 import json
 import shutil
 
+import consensus_book.widgets  # noqa: F401  adds the book's bundles
 from consensus_lab.widgets.base import find_bundles, read_styles
 from consensus_lab.widgets.dispatch import handle_request
 
