@@ -116,36 +116,31 @@ function Controls({ model, isEditable }: { model: FigureModel; isEditable: boole
   const hasObserver = isPresent(model.payload.observer);
   const classes = model.payload.entries[0].seeds[0][0].protocol.split(" and ");
   const { findEditor } = useServices();
-  const openEditor = isEditable && findEditor?.(classes);
+  const openEditor = isEditable ? findEditor?.(classes) : undefined;
   const reset = "Back to the original run";
+  function edit() {
+    model.player.pause();
+    model.tasks.run("edit", "open the editor", openEditor!);
+  }
   return (
     <div ref={ref}>
       <Transport player={model.player} unit="moment">
         {model.isForked.value && <Button icon="undo" label={reset} onClick={() => model.reset()} />}
         {/* There is room for only one of these two. */}
         {hasObserver && <ObserverButton model={model} />}
-        {!hasObserver && openEditor && <EditButton model={model} openEditor={openEditor} />}
+        {!hasObserver && openEditor && (
+          <Button
+            icon="edit"
+            text="Edit code"
+            class="cl-edit"
+            title="Edit code"
+            isBusy={model.tasks.isPending("edit")}
+            onClick={edit}
+          />
+        )}
         <Button icon="full" text="Explore" class="cl-explore" onClick={() => model.explore()} />
       </Transport>
     </div>
-  );
-}
-
-function EditButton({ model, openEditor }: { model: FigureModel; openEditor(): unknown }) {
-  function edit() {
-    model.player.pause();
-    model.tasks.run("edit", "open the editor", openEditor);
-  }
-  const isBusy = model.tasks.isPending("edit");
-  return (
-    <Button
-      icon="edit"
-      text="Edit code"
-      class="cl-edit"
-      title="Edit code"
-      isBusy={isBusy}
-      onClick={edit}
-    />
   );
 }
 

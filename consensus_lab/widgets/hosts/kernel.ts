@@ -53,24 +53,15 @@ async function hasKernel(model: Model) {
   return !comms || Object.keys(comms).length > 0;
 }
 
-function sendRequest(model: Model, message: object, signal?: AbortSignal): Promise<any> {
+/** The kernel replies to every request, even one that the reader has canceled. */
+function sendRequest(model: Model, message: object): Promise<any> {
   const id = createId();
-  return new Promise((resolve, reject) => {
-    const cleanUp = () => {
-      model.off("msg:custom", onMessage);
-      signal?.removeEventListener("abort", onAbort);
-    };
-    const onAbort = () => {
-      cleanUp();
-      reject(signal?.reason);
-    };
-    const onMessage = (response?: { id: string; answer: string }) => {
+  return new Promise((resolve) => {
+    function onMessage(response?: { id: string; answer: string }) {
       if (response?.id !== id) return;
-      cleanUp();
+      model.off("msg:custom", onMessage);
       resolve(JSON.parse(response.answer));
-    };
-    if (signal?.aborted) return onAbort();
-    signal?.addEventListener("abort", onAbort);
+    }
     model.on("msg:custom", onMessage);
     model.send({ id, request: JSON.stringify(message) });
   });
@@ -89,7 +80,7 @@ export function createWidget({ mount }: { mount: Mount }, kind: string) {
   function render({ model, el }: { model: Model; el: HTMLElement }) {
     const bundles: Record<string, Promise<unknown>> = {};
     const load = (name: string) => (bundles[name] ??= fetchBundle(model, name));
-    let request: SendRequest | null = (data, options) => sendRequest(model, data, options?.signal);
+    let request: SendRequest | null = (data) => sendRequest(model, data);
     let widget: Mounted | undefined;
     let shown: { k: number; run: object } | undefined;
 

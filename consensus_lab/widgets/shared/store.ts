@@ -30,5 +30,11 @@ export function createStore<T>(
   };
 }
 
+/** Return the valid entries of a stored record. */
+export function keepValid(stored: unknown, isValid: (value: any, key: string) => boolean) {
+  const entries = Object.entries(isRecord(stored) ? stored : {});
+  return Object.fromEntries(entries.filter(([key, value]) => isValid(value, key)));
+}
+
 export const isRecord = (x: unknown): x is Record<string, any> =>
   typeof x === "object" && x !== null && !Array.isArray(x);

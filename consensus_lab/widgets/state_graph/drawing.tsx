@@ -4,6 +4,7 @@ import { classes } from "../shared/values.ts";
 import { Dots, getDotKind } from "./dots.tsx";
 import { formatNumber, type Graph } from "./graph.ts";
 import type { Layout } from "./layout.ts";
+import type { ModelProps } from "./model.ts";
 
 interface DrawingProps {
   graph: Graph;
@@ -39,11 +40,8 @@ export function Drawing({ graph, layout }: DrawingProps) {
       .map(({ to }) => {
         const { valency, sign } = graph.kindOf(to);
         const slot = !sign && valency?.length === 1 ? graph.slots.get(valency[0]) : "none";
-        return {
-          slot,
-          settles: graph.isBivalent(from) && !graph.isBivalent(to),
-          d: curve(from, to),
-        };
+        const settles = graph.isBivalent(from) && !graph.isBivalent(to);
+        return { slot, settles, d: curve(from, to) };
       }),
   );
   const bundles = groupBy(edges, ({ slot, settles }) => `${slot} ${settles}`);
@@ -75,19 +73,13 @@ export function Drawing({ graph, layout }: DrawingProps) {
   );
 }
 
-export interface Marks {
-  selected: number;
-  /** The point that is described: the one under the pointer, or else the selected one. */
-  target: number;
-  /** The points on the way to the selected one, or those that the open run visits. */
-  trail: number[];
-  /** The point that the open run is at, or else the selected one. */
-  current: number;
-}
-
-export function Highlights({ graph, layout, marks }: DrawingProps & { marks: Marks }) {
+/** The way to the selected point or along the open run, and the events that can follow the target. */
+export function Highlights({ model, layout }: ModelProps & { layout: Layout }) {
   const { x, y, radius, curve, isVisible } = layout;
-  const { selected, target, trail, current } = marks;
+  const [graph, selected, target] = [model.graph, model.selected.value, model.target.value];
+  const replay = model.isFollowing.value ? model.replay.value : undefined;
+  const trail = replay?.trail ?? graph.pathTo(selected).map(graph.pointOf);
+  const current = (replay && model.reached.value) ?? selected;
   const join = (a: number, b: number) =>
     a !== b && isVisible(a) && isVisible(b) ? curve(a, b) : "";
   const outgoing = graph.edges[target].map(({ to }) => to);

@@ -1,20 +1,9 @@
-/* The text around a state graph: its heading, its legend and the description of a point. */
+/* The text around a state graph: its legend and the description of a point. */
 
-import { pluralize } from "../shared/text.ts";
 import { useKeptFocus } from "../ui/hooks.ts";
 import { getDotKind, Sample } from "./dots.tsx";
-import type { Marks } from "./drawing.tsx";
 import { describeOutlook, describePoint, formatNumber, type Graph } from "./graph.ts";
-
-export function Heading({ graph }: { graph: Graph }) {
-  const total = graph.kinds.reduce((sum, { count }) => sum + count, 0);
-  return (
-    <header class="cl-head">
-      <span class="cl-title">{graph.title}</span>
-      <span class="cl-meta num">{pluralize(total, "configuration")}</span>
-    </header>
-  );
-}
+import type { ModelProps } from "./model.ts";
 
 export const Legend = ({ graph }: { graph: Graph }) => (
   <ul class="legend" aria-label="What the dots mean">
@@ -29,16 +18,16 @@ export const Legend = ({ graph }: { graph: Graph }) => (
 );
 
 /** Describe the target, and list the events that can follow the selected point. */
-export function Readout(props: { graph: Graph; marks: Marks; onFollow(to: number): void }) {
-  const { graph, marks, onFollow } = props;
+export function Readout({ model }: ModelProps) {
+  const [graph, target] = [model.graph, model.target.value];
   const element = useKeptFocus();
-  const outgoing = graph.edges[marks.selected];
+  const outgoing = graph.edges[model.selected.value];
   return (
     <div ref={element} class="readout" tabIndex={-1}>
-      <p class="where">{describePoint(graph, marks.target)}</p>
+      <p class="where">{describePoint(graph, target)}</p>
       <p class="outlook">
-        <Sample graph={graph} kind={getDotKind(graph, marks.target)} />
-        {describeOutlook(graph, marks.target)}
+        <Sample graph={graph} kind={getDotKind(graph, target)} />
+        {describeOutlook(graph, target)}
       </p>
       <div class="next">
         {outgoing.length ? "Next:" : "Nothing more can happen."}
@@ -47,7 +36,7 @@ export function Readout(props: { graph: Graph; marks: Marks; onFollow(to: number
             data-to={to}
             aria-current={i === 0 && outgoing.length > 1} // the one that the down arrow follows
             title={graph.kindOf(to).caption}
-            onClick={() => onFollow(to)}
+            onClick={() => model.select(to)}
           >
             <Sample graph={graph} kind={getDotKind(graph, to)} />
             {label}

@@ -2,25 +2,18 @@
 
 import { useMemo, useRef } from "preact/hooks";
 import { SUPPRESS_SHORTCUTS, useSize } from "../ui/hooks.ts";
-import { Drawing, Highlights, type Marks } from "./drawing.tsx";
+import { Drawing, Highlights } from "./drawing.tsx";
 import type { Graph } from "./graph.ts";
 import { computeLayout } from "./layout.ts";
+import type { ModelProps } from "./model.ts";
 
 const HIT_RADIUS = 26; // pixels
 const HELP =
   "Down follows an event, up goes back, left and right move within a layer, and Enter shows the run.";
 
-interface PlotProps {
-  graph: Graph;
-  marks: Marks;
-  isCollapsed: boolean;
-  onHover(point: number | null): void;
-  onClick(point: number): void;
-  onMove(point: number): void;
-  onEnter(): void;
-}
-
-export function Plot({ graph, marks, isCollapsed, ...handlers }: PlotProps) {
+export function Plot({ model, onClick }: ModelProps & { onClick(point: number): void }) {
+  const { graph, selected, hovered } = model;
+  const isCollapsed = model.isCollapsed.value;
   const { ref: element, width } = useSize();
   const svg = useRef<SVGSVGElement>(null);
   const layout = useMemo(
@@ -39,15 +32,15 @@ export function Plot({ graph, marks, isCollapsed, ...handlers }: PlotProps) {
     const nearest = distances.indexOf(Math.min(...distances.filter((d) => d < HIT_RADIUS)));
     return nearest < 0 ? null : nearest;
   }
-  function onClick(event: MouseEvent) {
+  function handleClick(event: MouseEvent) {
     const point = findNearest(event);
-    if (point !== null) handlers.onClick(point);
+    if (point !== null) onClick(point);
   }
   function onKeyDown(event: KeyboardEvent) {
     if (event.ctrlKey || event.metaKey || event.altKey) return;
-    const neighbors = findNeighbors(graph, marks.selected);
-    if (event.key === "Enter" || event.key === " ") handlers.onEnter();
-    else if (event.key in neighbors) handlers.onMove(neighbors[event.key] ?? marks.selected);
+    const neighbors = findNeighbors(graph, selected.value);
+    if (event.key === "Enter" || event.key === " ") model.open();
+    else if (event.key in neighbors) model.select(neighbors[event.key] ?? selected.value);
     else return;
     event.preventDefault();
   }
@@ -60,17 +53,17 @@ export function Plot({ graph, marks, isCollapsed, ...handlers }: PlotProps) {
       role="application"
       aria-label={`State graph. ${graph.caption} ${HELP}`}
       {...SUPPRESS_SHORTCUTS}
-      onClick={onClick}
+      onClick={handleClick}
       onKeyDown={onKeyDown}
       onPointerMove={(event) =>
-        handlers.onHover(event.pointerType === "mouse" ? findNearest(event) : null)
+        (hovered.value = event.pointerType === "mouse" ? findNearest(event) : null)
       }
-      onPointerLeave={() => handlers.onHover(null)}
+      onPointerLeave={() => (hovered.value = null)}
     >
       {layout && (
         <svg ref={svg} viewBox={`0 0 ${width} ${layout.height}`} aria-hidden>
           {drawing}
-          <Highlights graph={graph} layout={layout} marks={marks} />
+          <Highlights model={model} layout={layout} />
         </svg>
       )}
     </div>

@@ -3,12 +3,15 @@
  * run that reaches it.
  */
 
-import { useMemo, useRef, useState } from "preact/hooks";
+import { useMemo, useRef } from "preact/hooks";
+import { Figure } from "../figure/figure.tsx";
+import { pluralize } from "../shared/text.ts";
 import { classes } from "../shared/values.ts";
 import { useAfterRender } from "../ui/hooks.ts";
 import { Icon } from "../ui/icons.tsx";
 import type { WidgetProps } from "../ui/mount.tsx";
 import { Notice } from "../ui/notice.tsx";
+import { useTasks } from "../ui/tasks.ts";
 import {
   createGraph,
   describeOutlook,
@@ -16,41 +19,28 @@ import {
   formatNumber,
   type GraphPayload,
 } from "./graph.ts";
-import { Heading, Legend, Readout } from "./panels.tsx";
+import { GraphModel } from "./model.ts";
+import { Legend, Readout } from "./panels.tsx";
 import { Plot } from "./plot.tsx";
-import { useReplay } from "./replay.tsx";
 
 const SIDE_BY_SIDE_WIDTH = 620; // pixels; in narrower widgets, a run replaces the graph
 
 export function StateGraph({ payload }: WidgetProps<GraphPayload>) {
-  const graph = useMemo(() => createGraph(payload), [payload]);
+  const tasks = useTasks();
+  const model = useMemo(() => new GraphModel(createGraph(payload), tasks), [payload, tasks]);
+  const { graph, isCollapsed } = model;
+  const [selected, shown] = [model.selected.value, model.replay.value];
+  const total = graph.kinds.reduce((sum, { count }) => sum + count, 0);
   const box = useRef<HTMLElement>(null);
   const afterRender = useAfterRender();
-  const [isCollapsed, setCollapsed] = useState(graph.isCollapsible);
-  const [selected, setSelected] = useState(0);
-  const [hovered, setHovered] = useState<number | null>(null);
-  const { tasks, shown, current, open, close } = useReplay(graph);
-  const isFollowing = shown?.point === selected;
-  const marks = {
-    selected,
-    target: hovered ?? selected,
-    trail: isFollowing ? shown.trail : graph.pathTo(selected).map(graph.pointOf),
-    current: (isFollowing ? current : undefined) ?? selected,
-  };
 
-  function select(point: number) {
-    setSelected(point);
-    setHovered(null);
-    tasks.dismiss();
-    if (!graph.core.has(point)) setCollapsed(false);
-  }
   function onClick(point: number) {
-    select(point);
-    if (box.current!.offsetWidth >= SIDE_BY_SIDE_WIDTH) open(point);
+    model.select(point);
+    if (box.current!.offsetWidth >= SIDE_BY_SIDE_WIDTH) model.open();
   }
   function toggleRun() {
-    if (shown) close();
-    else open(selected, () => afterRender(() => box.current!.scrollIntoView({ block: "nearest" })));
+    if (shown) model.close();
+    else model.open(() => afterRender(() => box.current!.scrollIntoView({ block: "nearest" })));
   }
 
   return (
@@ -59,18 +49,20 @@ export function StateGraph({ payload }: WidgetProps<GraphPayload>) {
       class={classes("cl-map", shown && "replaying")}
       aria-label={`State graph: ${graph.title}`}
     >
-      <Heading graph={graph} />
+      <header class="cl-head">
+        <span class="cl-title">{graph.title}</span>
+        <span class="cl-meta num">{pluralize(total, "configuration")}</span>
+      </header>
       <Legend graph={graph} />
       <div class="panes">
-        <Plot
-          {...{ graph, marks, isCollapsed, onClick }}
-          onHover={setHovered}
-          onMove={select}
-          onEnter={() => open(selected)}
-        />
-        {shown && <div class="scene cl-stage">{shown.figure}</div>}
+        <Plot model={model} onClick={onClick} />
+        {shown && (
+          <div class="scene cl-stage">
+            <Figure payload={shown.payload} onStep={model.onStep} />
+          </div>
+        )}
       </div>
-      <Readout graph={graph} marks={marks} onFollow={select} />
+      <Readout model={model} />
       <footer class="cl-tools">
         <button
           class={shown ? "close-run" : "go"}
@@ -80,14 +72,14 @@ export function StateGraph({ payload }: WidgetProps<GraphPayload>) {
           {shown ? "Close the run" : [<Icon name="play" />, "Show how to get here"]}
         </button>
         {graph.isCollapsible && (
-          <button class="all" onClick={() => setCollapsed(!isCollapsed)}>
-            {isCollapsed ? `Show all ${formatNumber(graph.size)}` : "Show fewer"}
+          <button class="all" onClick={() => (isCollapsed.value = !isCollapsed.value)}>
+            {isCollapsed.value ? `Show all ${formatNumber(graph.size)}` : "Show fewer"}
           </button>
         )}
         <Notice tasks={tasks} />
       </footer>
       <span class="vh" role="status">
-        {isFollowing
+        {model.isFollowing.value
           ? "The figure shows how to get here."
           : `${describePoint(graph, selected)} ${describeOutlook(graph, selected)}`}
       </span>

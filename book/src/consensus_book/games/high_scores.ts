@@ -1,7 +1,7 @@
 /* The reader's best score at each level of a game, kept for the lifetime of the tab. */
 
 import { useLayoutEffect, useMemo, useState } from "preact/hooks";
-import { createStore } from "#widgets/shared/store.ts";
+import { createStore, keepValid } from "#widgets/shared/store.ts";
 
 export interface Ranking<Score> {
   /** Checks what was stored. */
@@ -16,8 +16,7 @@ export function useHighScore<Score>(
   level: string,
   score: Score | null,
 ): Score | undefined {
-  const sanitize = (stored: object): Record<string, Score> =>
-    Object.fromEntries(Object.entries(stored).filter(([, value]) => isScore(value)));
+  const sanitize = (stored: object): Record<string, Score> => keepValid(stored, isScore);
   const store = useMemo(() => createStore("sessionStorage", storeName, sanitize), []);
   const [best, setBest] = useState(store.read);
   useLayoutEffect(() => {

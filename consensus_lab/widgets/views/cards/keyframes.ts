@@ -30,7 +30,7 @@ export interface Pose extends Spot {
 
 export type Keyframe = Map<Message, Pose>;
 
-export interface Board {
+interface Board {
   run: Run;
   arrangement: Arrangement;
   getShape(m: Message): { curve: Curve; pill: Size };

@@ -26,7 +26,7 @@ export interface Place extends Point {
   side: number;
 }
 
-export interface Ellipse extends Size {
+export interface Ring extends Size {
   n: number;
   /** The radius of a node. */
   r: number;
@@ -38,9 +38,6 @@ export interface Ellipse extends Size {
   chord: number;
   /** Whether status labels would overlap neighboring nodes. */
   isCrowded: boolean;
-}
-
-export interface Ring extends Ellipse {
   labelWidth: number;
   /** The font size of each node's name, or 0 if it doesn't fit inside the node. */
   fontSizes: number[];
@@ -93,7 +90,7 @@ export function placeNodes(n: number, width: number, maxHeight: number, hasOuter
   }));
   const chord = (2 * Math.PI * Math.hypot(rx, ry) * Math.SQRT1_2) / n;
   const isCrowded = chord < (isNarrow && n > 8 ? 110 : 86) || hasCoveredNode(nodes, r);
-  return { n, width, height, r, rx, cx, cy, nodes, chord, isCrowded } satisfies Ellipse;
+  return { n, width, height, r, rx, cx, cy, nodes, chord, isCrowded };
 }
 
 /** Return whether a label above or below its node would reach a neighbor, as on a flat ellipse. */
@@ -118,7 +115,7 @@ const listLabelGaps = (nodes: Place[]) =>
 /** Return the curve from a message's sender to just before its receiver. */
 export function messageCurve(
   { from, to, lane }: Pick<Message, "from" | "to" | "lane">,
-  { n, r, cx, cy, nodes }: Ellipse,
+  { n, r, cx, cy, nodes }: Ring,
 ): Curve {
   const [a, b] = [nodes[from], nodes[to]];
   const [dx, dy] = [b.x - a.x, b.y - a.y];

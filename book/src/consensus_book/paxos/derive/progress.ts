@@ -1,7 +1,7 @@
 /* The reader's progress through the drafts, which is kept in the browser. */
 
 import { useState } from "preact/hooks";
-import { createStore, isRecord } from "#widgets/shared/store.ts";
+import { createStore, keepValid } from "#widgets/shared/store.ts";
 import { type DerivePayload, type VerdictKind, VERDICTS } from "./payload.ts";
 
 interface Progress {
@@ -67,17 +67,14 @@ export function useDerivation(
 /** Drop invalid or outdated entries. */
 function sanitize({ at, reached, answers, tried }: Record<string, any>, steps: string[]): Progress {
   const toIndex = (x: number, max: number) => (Number.isInteger(x) && x >= 0 && x <= max ? x : 0);
-  const keep = (record: unknown, isValid: (value: any) => boolean) =>
-    Object.fromEntries(
-      Object.entries(isRecord(record) ? record : {}).filter(
-        ([name, value]) => steps.includes(name) && isValid(value),
-      ),
-    );
   const furthest = toIndex(reached, steps.length - 1);
   return {
     at: toIndex(at, furthest),
     reached: furthest,
-    answers: keep(answers, (value) => Object.hasOwn(VERDICTS, value)),
-    tried: keep(tried, Array.isArray),
+    answers: keepValid(
+      answers,
+      (kind, name) => steps.includes(name) && Object.hasOwn(VERDICTS, kind),
+    ),
+    tried: keepValid(tried, (fixes, name) => steps.includes(name) && Array.isArray(fixes)),
   };
 }
