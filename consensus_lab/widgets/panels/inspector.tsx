@@ -151,10 +151,10 @@ function Actions({ run, k, target, tasks, actions, onMove }: Props & { actions: 
 }
 
 function ProposalForm({ run, onPropose }: { run: Run; onPropose(value: string): void }) {
-  const [text, setText] = useState("");
-  function submit(event: Event) {
+  function submit(event: Event & { currentTarget: HTMLFormElement }) {
     event.preventDefault();
-    if (text.trim()) onPropose(text.trim());
+    const text = event.currentTarget.proposal.value.trim();
+    if (text) onPropose(text);
   }
   return (
     <form class="cl-acts" onSubmit={submit}>
@@ -165,13 +165,12 @@ function ProposalForm({ run, onPropose }: { run: Run; onPropose(value: string): 
         </button>
       ))}
       <input
-        value={text}
+        name="proposal"
         required
         maxlength={60}
         placeholder="another value"
         aria-label="Another value"
         autocomplete="off"
-        onInput={({ currentTarget }) => setText(currentTarget.value)}
       />
       <button>Propose</button>
     </form>

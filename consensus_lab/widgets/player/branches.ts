@@ -3,10 +3,8 @@
 import { formatMessage, type Run } from "../scene/run.ts";
 import type { Move, RunJson, Scene, Step } from "../scene/types.ts";
 
-type Branch = Pick<Scene, "fork" | "steps">;
-
 /** Return the last step that two branches have in common. */
-export function lastCommonStep(branches: Branch[], first: number, second: number): number {
+export function lastCommonStep(branches: Scene[], first: number, second: number): number {
   if (first === second) return Infinity;
   const { fork } = branches[Math.max(first, second)]; // A parent comes before its children.
   if (!fork) return 0;
@@ -24,7 +22,7 @@ export const matchesMove = (step: Step | undefined, { kind, msg, node, name, val
  * Return the branch that forks from `current` at step k with this move, or -1. A drop also matches
  * a branch that drops the same message later.
  */
-export const findBranch = (branches: Branch[], current: number, move: Move, k: number) =>
+export const findBranch = (branches: Scene[], current: number, move: Move, k: number) =>
   branches.findIndex(
     ({ fork, steps }) =>
       fork?.branch === current &&
@@ -49,7 +47,7 @@ export function findClosestBranch(seeds: Scene[][], run: RunJson) {
   return matches.sort((a, b) => b.step - a.step || +b.isIdentical - +a.isIdentical).at(0);
 }
 
-export function describeBranch({ fork, steps }: Branch, index: number) {
+export function describeBranch({ fork, steps }: Scene, index: number) {
   if (!fork) return `Branch ${index + 1}: the original run`;
   const first = steps[fork.step]?.text ?? "ends";
   return `Branch ${index + 1}: ${first}, after step ${fork.step} of branch ${fork.branch + 1}`;

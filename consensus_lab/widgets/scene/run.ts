@@ -22,8 +22,6 @@ export interface Run extends Omit<Scene, "messages" | "valency">, StepTimes {
   n: number;
   uStart: number;
   uEnd: number;
-  /** The display time at which the cycle begins, if the run can repeat forever. */
-  cycleStart: number | null;
   hasTimeouts: boolean;
   /** The state of each node after k steps, by k and then by node. */
   states: NodeState[][];
@@ -66,7 +64,6 @@ export function indexScene(scene: Scene, { T, U }: StepTimes = buildTimeline(sce
     T,
     uStart: U[0],
     uEnd: U[N] + TAIL,
-    cycleStart: annotation?.cycle ? U[annotation.cycle[0]] : null,
     hasTimeouts: steps.some(({ kind }) => kind === "timeout"),
     valency: listValencies(scene),
     messages,
@@ -158,11 +155,8 @@ function createLanes() {
 }
 
 /** Return how many more events of a kind are allowed after k steps, or Infinity if unlimited. */
-export const remainingBudget = (
-  { budgets = {}, steps }: Pick<Scene, "budgets" | "steps">,
-  k: number,
-  kind: string,
-) => (budgets[kind] ?? Infinity) - steps.slice(0, k).filter((step) => step.kind === kind).length;
+export const remainingBudget = ({ budgets = {}, steps }: Run, k: number, kind: string) =>
+  (budgets[kind] ?? Infinity) - steps.slice(0, k).filter((step) => step.kind === kind).length;
 
 export const formatMessage = (m: Message) => `${m.label} ${chipsText(m.content)}`.trim();
 

@@ -1,6 +1,6 @@
 /* Layered layout of a state graph, with one layer per depth. */
 
-import { round } from "../shared/values.ts";
+import { clamp, round } from "../shared/values.ts";
 import type { Graph } from "./graph.ts";
 
 const VERTICAL_MARGIN = 24;
@@ -36,16 +36,13 @@ export function computeLayout(graph: Graph, width: number, isCollapsed: boolean)
   const pitch = count ? 36 : ROW_HEIGHT;
   const wrappedHeight = plan.reduce((sum, { rows }) => sum + (rows - 1) * pitch, 0);
   const targetHeight = points.flat().length < pointCount ? COLLAPSED_HEIGHT : FULL_HEIGHT;
-  const layerGap = Math.max(
-    count ? 44 : 20,
-    Math.min(56, (targetHeight - wrappedHeight) / layers.length),
-  );
+  const layerGap = clamp((targetHeight - wrappedHeight) / layers.length, count ? 44 : 20, 56);
   const minDistance = Math.min(
     ...plan.map(({ n, rows, dx }) =>
       n < 2 ? 99 : rows > 1 ? Math.min(dx * rows, Math.hypot(dx, pitch)) : dx,
     ),
   );
-  const r = round(Math.max(2.6, Math.min(7.5, minDistance * 0.42)));
+  const r = round(clamp(minDistance * 0.42, 2.6, 7.5));
   const x = Array<number>(pointCount).fill(NaN);
   const y = [...x];
   const labels = [];

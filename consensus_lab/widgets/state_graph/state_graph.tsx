@@ -65,7 +65,7 @@ export function StateGraph({ payload }: WidgetProps<GraphPayload>) {
       <Readout model={model} />
       <footer class="cl-tools">
         <button
-          class={shown ? "close-run" : "go"}
+          class={shown ? "close-run" : "go cl-accented"}
           aria-busy={tasks.isPending(`${selected}`)}
           onClick={toggleRun}
         >

@@ -32,8 +32,6 @@ interface Props {
   label: string;
   backLabel: string;
   class?: string;
-  /** Controls to put beside the back button. */
-  bar?: ComponentChildren;
   /** Called when the dialog should no longer be rendered. */
   onClose(): void;
   children: ComponentChildren;
@@ -69,7 +67,6 @@ export function Dialog(props: Props) {
     >
       <div class="cl-dialog-bar">
         <Button icon="back" text={props.backLabel} class="cl-close" onClick={leave} />
-        {props.bar}
       </div>
       {isOpen && props.children}
     </dialog>

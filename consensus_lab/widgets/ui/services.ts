@@ -25,8 +25,5 @@ export interface Services {
   findEditor?(classes: string[]): (() => unknown) | undefined;
 }
 
-export const ServicesContext = createContext<Services>({
-  request: null,
-  load: (name) => Promise.reject(new Error(`No host can load the bundle ${name}.`)),
-});
+export const ServicesContext = createContext<Services>(null!); // `mount` provides it.
 export const useServices = () => useContext(ServicesContext);

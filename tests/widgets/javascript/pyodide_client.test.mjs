@@ -1,6 +1,6 @@
 import assert from "node:assert/strict";
 import test, { beforeEach, mock } from "node:test";
-import { createPyodideClient } from "../../../book/src/consensus_book/hosts/pyodide_client.ts";
+import { PyodideClient } from "../../../book/src/consensus_book/hosts/pyodide_client.ts";
 
 /* Fake workers whose replies are scripted by each test. */
 let workers = [];
@@ -27,7 +27,7 @@ globalThis.location = { protocol: "http:" };
 mock.method(console, "info", () => {});
 mock.timers.enable({ apis: ["setTimeout"] });
 
-const createClient = () => createPyodideClient(() => new FakeWorker(), { wheel: "w.whl" });
+const createClient = () => new PyodideClient(() => new FakeWorker(), { wheel: "w.whl" }).request;
 let request;
 beforeEach(() => {
   workers = [];

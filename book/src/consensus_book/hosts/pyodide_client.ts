@@ -29,7 +29,8 @@ interface PendingRequest {
 const createRetryableError = (message: string) =>
   Object.assign(new Error(message), { again: true });
 
-class PyodideClient {
+/** The first request opens a worker. */
+export class PyodideClient {
   #openWorker: () => Worker;
   #urls: RuntimeUrls;
   #pending = new Map<number, PendingRequest>(); // by ID, oldest first
@@ -134,7 +135,3 @@ class PyodideClient {
     this.#timeOldestRequest();
   }
 }
-
-/** Return a function that sends a request to Python. The first call opens a worker. */
-export const createPyodideClient = (openWorker: () => Worker, urls: RuntimeUrls) =>
-  new PyodideClient(openWorker, urls).request;

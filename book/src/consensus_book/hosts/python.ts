@@ -2,7 +2,7 @@
 
 import type { StagePayload } from "#widgets/player/session.ts";
 import type { SendRequest } from "#widgets/ui/services.ts";
-import { createPyodideClient } from "./pyodide_client.ts";
+import { PyodideClient } from "./pyodide_client.ts";
 import type { RuntimeUrls } from "./worker.ts";
 
 /** The bundled worker.ts, which tools/bundle.mjs substitutes. */
@@ -12,7 +12,7 @@ declare const WORKER_SOURCE: string;
 export function connect(urls: RuntimeUrls) {
   // A worker from a Blob URL inherits the page's Content-Security-Policy.
   const url = URL.createObjectURL(new Blob([WORKER_SOURCE], { type: "text/javascript" }));
-  return createPyodideClient(() => new Worker(url, { type: "module" }), urls);
+  return new PyodideClient(() => new Worker(url, { type: "module" }), urls).request;
 }
 
 /**

@@ -113,10 +113,7 @@ const listLabelGaps = (nodes: Place[]) =>
   );
 
 /** Return the curve from a message's sender to just before its receiver. */
-export function messageCurve(
-  { from, to, lane }: Pick<Message, "from" | "to" | "lane">,
-  { n, r, cx, cy, nodes }: Ring,
-): Curve {
+export function messageCurve({ from, to, lane }: Message, { n, r, cx, cy, nodes }: Ring): Curve {
   const [a, b] = [nodes[from], nodes[to]];
   const [dx, dy] = [b.x - a.x, b.y - a.y];
   const length = Math.hypot(dx, dy) || 1;

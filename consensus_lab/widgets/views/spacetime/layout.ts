@@ -53,6 +53,8 @@ export function layOutDiagram({ run, ruler, width, maxHeight, isDetailed, ...dis
     /** The display time that is visible at once. */
     span,
     pixelsPerUnit,
+    /** Return the earliest display time that is visible when the cursor is at u. */
+    getWindowStart: (u: number) => clamp(u - span / 2, run.uStart, run.uEnd - span),
     /** Return the distance from the start of the run to a display time. */
     toX: (u: number) => round((u - run.uStart) * pixelsPerUnit),
     toY: (node: number) => top + rowHeight * node,

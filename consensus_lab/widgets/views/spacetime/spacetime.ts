@@ -1,7 +1,7 @@
 /* The space-time diagram: one lifeline per node, an arrow per message, and a cursor at the present. */
 
 import { createSpanIndex } from "../../scene/timeline.ts";
-import { clamp, createId } from "../../shared/values.ts";
+import { createId } from "../../shared/values.ts";
 import { createCache } from "../cache.ts";
 import { nodeGlyph } from "../glyphs.ts";
 import { attrs, g, move, path, s, setChildren, translate } from "../svg.ts";
@@ -61,10 +61,10 @@ export class SpacetimeView implements View {
 
   draw(frame: Frame) {
     const { run } = this.#context;
-    const { left, pixelsPerUnit } = this.#layout;
+    const { left, pixelsPerUnit, getWindowStart } = this.#layout;
     const { u, stops = [], focus, selected, hovered } = frame;
     const k = run.stepAt(u);
-    const start = this.#getWindowStart(u);
+    const start = getWindowStart(u);
     for (const layer of Object.values(this.#layers))
       move(layer, -(start - run.uStart) * pixelsPerUnit, 0);
     for (const part of [this.#veil, this.#cursor])
@@ -73,7 +73,8 @@ export class SpacetimeView implements View {
     const keys = [k, focus, ...stops];
     this.#cacheStep(keys, () => {
       this.#showItems(k);
-      this.#showGlyphs(k);
+      for (const [node, { state, value }] of run.states[k].entries())
+        this.#glyphs[node].replaceChildren(nodeGlyph(state, run.slot(value), 5.5));
       if (!this.#context.isDetailed) this.#showLabels(k, frame);
     });
     this.#cacheHighlights([selected?.msg, hovered?.msg, ...keys], () => {
@@ -84,17 +85,12 @@ export class SpacetimeView implements View {
     });
   }
 
-  /** Return the earliest display time that is visible when the cursor is at u. */
-  #getWindowStart(u: number) {
-    const [{ run }, { span }] = [this.#context, this.#layout];
-    return clamp(u - span / 2, run.uStart, run.uEnd - span);
-  }
-
   /** Keep only the items in the DOM that can be visible between step k and the next. */
   #showItems(k: number) {
     const { U, N, uEnd, stepAt } = this.#context.run;
-    const first = stepAt(this.#getWindowStart(U[k])) - 1;
-    const last = stepAt(this.#getWindowStart(U[k + 1] ?? uEnd) + this.#layout.span) + 1;
+    const { span, getWindowStart } = this.#layout;
+    const first = stepAt(getWindowStart(U[k])) - 1;
+    const last = stepAt(getWindowStart(U[k + 1] ?? uEnd) + span) + 1;
     const items = this.#findItems(Math.max(first, 0), Math.min(last, N));
     this.#items = new Map(items.map((item) => [item, this.#items.get(item) ?? item.draw()]));
     for (const [{ step = 0 }, el] of this.#items) el.classList.toggle("future", step > k);
@@ -104,17 +100,11 @@ export class SpacetimeView implements View {
     }
   }
 
-  #showGlyphs(k: number) {
-    const { states, slot } = this.#context.run;
-    for (const [node, { state, value }] of states[k].entries())
-      this.#glyphs[node].replaceChildren(nodeGlyph(state, slot(value), 5.5));
-  }
-
   #showLabels(k: number, frame: Frame) {
-    const { left, right, height, bleed, toX } = this.#layout;
+    const { left, right, height, bleed, toX, getWindowStart } = this.#layout;
     // Lay them out for the window at the stop, or at the step, so that they hold still within a step.
     const u = frame.stops?.find((stop) => stop.k === k)?.u ?? this.#context.run.U[k];
-    const x = toX(this.#getWindowStart(u));
+    const x = toX(getWindowStart(u));
     const bounds = {
       left: x + 3 - bleed,
       right: x + right - left + 8,

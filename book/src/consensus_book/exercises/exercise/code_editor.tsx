@@ -8,6 +8,7 @@ import { useServices } from "#widgets/ui/services.ts";
 import { type Tasks, useTasks } from "#widgets/ui/tasks.ts";
 import type { createEditor, Editor } from "./codemirror.ts";
 import type { ModelProps } from "./model.ts";
+import type { ExercisePayload } from "./payload.ts";
 import { readInput } from "./spaces.ts";
 
 const PRELOAD_MARGIN = "600px"; // Load CodeMirror this close to the viewport.
@@ -17,7 +18,6 @@ type CodeMirror = { createEditor: typeof createEditor };
 
 export function CodeEditor({ model }: ModelProps) {
   const { key } = model.draft.value;
-  const label = `Your code: ${model.payload.title}`;
   const pause = () => model.figure.current?.pause(); // A playing run scrolls the editor.
   const host = useRef<HTMLDivElement>(null);
   const hintId = useMemo(createId, []);
@@ -35,9 +35,9 @@ export function CodeEditor({ model }: ModelProps) {
         onWheel={pause}
       >
         {isRich ? (
-          <RichEditor key={key} model={model} label={label} {...codeMirror} hintId={hintId} />
+          <RichEditor key={key} model={model} {...codeMirror} hintId={hintId} />
         ) : (
-          <PlainEditor key={key} model={model} label={label} onFocusChange={setTyping} />
+          <PlainEditor key={key} model={model} onFocusChange={setTyping} />
         )}
       </div>
       {loading.status.value && <Notice tasks={loading} />}
@@ -67,14 +67,9 @@ function useCodeMirror(element: ElementRef, tasks: Tasks) {
   return codeMirror;
 }
 
-type EditorProps = ModelProps & { label: string };
+const getLabel = ({ title }: ExercisePayload) => `Your code: ${title}`;
 
-function RichEditor({
-  model,
-  label,
-  hintId,
-  createEditor,
-}: EditorProps & CodeMirror & { hintId: string }) {
+function RichEditor({ model, hintId, createEditor }: ModelProps & CodeMirror & { hintId: string }) {
   const [draft, checked, trace] = [model.draft.value, model.checked.value, model.trace.value];
   const [text, starter] = [draft.text.value, draft.starter.value];
   const result = model.isStale.value ? null : checked;
@@ -87,7 +82,7 @@ function RichEditor({
       key: draft.key,
       text,
       original: model.payload.original,
-      attributes: { "aria-label": label, "aria-describedby": hintId },
+      attributes: { "aria-label": getLabel(model.payload), "aria-describedby": hintId },
       onChange: draft.edit,
       onSubmit: model.check,
     });
@@ -116,11 +111,7 @@ function RichEditor({
   );
 }
 
-function PlainEditor({
-  model,
-  label,
-  onFocusChange,
-}: EditorProps & { onFocusChange(on: boolean): void }) {
+function PlainEditor({ model, onFocusChange }: ModelProps & { onFocusChange(on: boolean): void }) {
   const [draft, checked] = [model.draft.value, model.checked.value];
   const textarea = useRef<HTMLTextAreaElement>(null);
   const lines = draft.text.value.split("\n");
@@ -141,7 +132,7 @@ function PlainEditor({
   return (
     <textarea
       ref={textarea}
-      aria-label={label}
+      aria-label={getLabel(model.payload)}
       spellcheck={false}
       autocapitalize="off"
       wrap="off"

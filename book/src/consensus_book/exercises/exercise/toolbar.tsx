@@ -35,7 +35,7 @@ export function Toolbar({ model }: ModelProps) {
       </p>
       <div class="cl-tools">
         <button
-          class={classes("cl-go", isRunning && "checking")}
+          class={classes("cl-go", isRunning ? "checking" : "cl-accented")}
           onClick={() => (isRunning ? tasks.cancel() : model.check())}
         >
           <Icon name={isRunning ? "stop" : "play"} />

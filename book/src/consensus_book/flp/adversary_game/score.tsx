@@ -12,11 +12,7 @@ import { isOver, type Status } from "./status.ts";
 
 const MAX_ROUND_MARKS = 24; // More would not fit.
 
-interface Result {
-  kept: number;
-  rounds: number;
-  stuck?: boolean;
-}
+type Result = Pick<Status, "kept" | "rounds"> & { stuck?: boolean };
 
 export const toResult = ({ kept, rounds, state }: Status): Result => ({
   kept,

@@ -69,7 +69,7 @@ export function Listing({ payload: { name, title, questions } }: WidgetProps<Lis
     <div role="group" aria-label={`Edit ${title}`} onPointerEnter={preload}>
       {templates.map((question) => (
         <button
-          class={question ? undefined : "cl-edit"}
+          class={question ? undefined : "cl-edit cl-accented"}
           aria-busy={tasks.isPending(question)}
           onClick={() => tasks.run(question, "edit", () => openEditor(name, services, question))}
         >

@@ -88,7 +88,7 @@ export const Success = ({ at, goTo }: Derivation) => (
       That fixes this bug
     </h5>
     <p>There may be others.</p>
-    <button class="cl-go" data-go={at + 1} onClick={() => goTo(at + 1)}>
+    <button class="cl-go cl-accented" data-go={at + 1} onClick={() => goTo(at + 1)}>
       {`Continue to draft ${at + 2}`}
       <Icon name="right" />
     </button>

@@ -15,7 +15,7 @@ export const PillButton = (props: { action: string; text: string; onClick(): voi
   </button>
 );
 
-interface ChoicesProps {
+export interface ChoicesProps {
   choices: Choice[];
   guess: number | null;
   /** Whether to mark the choices as correct or wrong. */

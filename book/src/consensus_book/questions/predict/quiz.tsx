@@ -3,7 +3,7 @@
 import { useState } from "preact/hooks";
 import type { WidgetProps } from "#widgets/ui/mount.tsx";
 import { type Answer, openAnswerStore } from "./answers.ts";
-import { Choices, Mark, PillButton } from "./choices.tsx";
+import { Mark, PillButton } from "./choices.tsx";
 import type { QuizQuestion } from "./payload.ts";
 import { Intro, Prompt, Series } from "./series.tsx";
 
@@ -17,6 +17,7 @@ export function Quiz({ payload: { questions } }: WidgetProps<{ questions: QuizQu
   const unanswered = questions.findIndex(({ name }) => !(name in answers));
   const [index, setIndex] = useState(unanswered < 0 ? count : -1);
   const question = questions[index];
+  const choices = question && [...question.choices, DONT_KNOW];
   const guess = answers[question?.name]?.answer ?? null;
   const score = questions.filter(({ name }) => answers[name]?.correct).length;
   const summary = index === count ? `${score} of ${count} right.` : "";
@@ -26,7 +27,7 @@ export function Quiz({ payload: { questions } }: WidgetProps<{ questions: QuizQu
     setAnswers(next);
   }
   function choose(answer: number) {
-    const { correct } = question.choices[answer] ?? DONT_KNOW;
+    const { correct } = choices[answer];
     save({ ...answers, [question.name]: { answer, correct } });
   }
   function deleteAnswers() {
@@ -44,11 +45,7 @@ export function Quiz({ payload: { questions } }: WidgetProps<{ questions: QuizQu
           onAsk={() => setIndex(unanswered)}
         />
       )}
-      {question && (
-        <Prompt questions={questions} index={index}>
-          <Choices choices={[...question.choices, DONT_KNOW]} guess={guess} onChoose={choose} />
-        </Prompt>
-      )}
+      {question && <Prompt {...{ questions, index, choices, guess }} onChoose={choose} />}
       {summary && <p class="cl-feedback">{summary}</p>}
       {summary && (
         <ul class="cl-topics">

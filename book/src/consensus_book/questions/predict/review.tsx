@@ -3,7 +3,7 @@
 import { useState } from "preact/hooks";
 import { pluralize } from "#widgets/shared/text.ts";
 import type { WidgetProps } from "#widgets/ui/mount.tsx";
-import { Choices, getFeedback, PillButton } from "./choices.tsx";
+import { getFeedback, PillButton } from "./choices.tsx";
 import type { Question } from "./payload.ts";
 import { Intro, Prompt, Series } from "./series.tsx";
 
@@ -22,14 +22,14 @@ export function Review({ payload }: WidgetProps<{ title: string; questions: Ques
     <Series title={title} screen={`${index} ${feedback}`} announcement={feedback || score || ""}>
       {index < 0 && <Intro title={title} text={intro} label="Ask me" onAsk={next} />}
       {question && (
-        <Prompt questions={questions} index={index}>
-          <Choices
-            choices={question.choices}
-            guess={guesses[index] ?? null}
-            isGraded={!!feedback}
-            onChoose={(guess) => setGuesses([...guesses, guess])}
-          />
-        </Prompt>
+        <Prompt
+          questions={questions}
+          index={index}
+          choices={question.choices}
+          guess={guesses[index] ?? null}
+          isGraded={!!feedback}
+          onChoose={(guess) => setGuesses([...guesses, guess])}
+        />
       )}
       {feedback && (
         <>

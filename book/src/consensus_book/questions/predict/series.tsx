@@ -4,7 +4,7 @@ import type { ComponentChildren } from "preact";
 import { useLayoutEffect, useRef } from "preact/hooks";
 import { NO_SCROLL } from "#widgets/ui/hooks.ts";
 import { Icon } from "#widgets/ui/icons.tsx";
-import { PillButton } from "./choices.tsx";
+import { Choices, type ChoicesProps, PillButton } from "./choices.tsx";
 import type { Question } from "./payload.ts";
 
 interface SeriesProps {
@@ -44,20 +44,16 @@ export const Intro = (props: { title: string; text: string; label: string; onAsk
   </div>
 );
 
-interface PromptProps {
-  questions: Question[];
-  index: number;
-  children: ComponentChildren;
-}
-
-/** A numbered question, with its choices as children. */
-export const Prompt = ({ questions, index, children }: PromptProps) => (
+/** A question, with its number and its choices. */
+export const Prompt = (props: ChoicesProps & { questions: Question[]; index: number }) => (
   <>
     <p class="cl-name">
       <Icon name="question" />
-      {`${index + 1} of ${questions.length}`}
+      {`${props.index + 1} of ${props.questions.length}`}
     </p>
-    <p class="cl-prompt">{questions[index].prompt}</p>
-    <div class="cl-field">{children}</div>
+    <p class="cl-prompt">{props.questions[props.index].prompt}</p>
+    <div class="cl-field">
+      <Choices {...props} />
+    </div>
   </>
 );

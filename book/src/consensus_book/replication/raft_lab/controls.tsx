@@ -2,7 +2,7 @@
 
 import { useRef, useState } from "preact/hooks";
 import { PlayButton, SpeedSelect } from "#widgets/panels/transport.tsx";
-import { Select } from "#widgets/ui/controls.tsx";
+import { Button, Select } from "#widgets/ui/controls.tsx";
 import { Popup } from "#widgets/ui/popup.tsx";
 import type { LiveRun, Spec } from "./live.ts";
 
@@ -12,13 +12,12 @@ export function Playback({ live }: { live: LiveRun }) {
       <PlayButton player={live.player} />
       <TimeSlider live={live} />
       <SpeedSelect player={live.player} />
-      <button
+      <Button
+        text="Send a command"
         class="cl-primary"
-        aria-busy={live.tasks.isPending("command") || undefined}
+        isBusy={live.tasks.isPending("command")}
         onClick={() => live.act({ kind: "command" })}
-      >
-        Send a command
-      </button>
+      />
     </div>
   );
 }
@@ -47,10 +46,10 @@ export function Settings(props: { live: LiveRun; rules: string[]; servers: numbe
     setChosen({ ...spec, ...changes });
     live.restart(changes);
   }
-  function search(type: string, purpose: string) {
+  const search = (type: string, purpose: string) => () => {
     setOpen(false);
     live.search(type, purpose);
-  }
+  };
 
   return (
     <div class="cl-bar">
@@ -63,9 +62,7 @@ export function Settings(props: { live: LiveRun; rules: string[]; servers: numbe
           onChange={(rule) => restart({ rule })}
         />
       </label>
-      <button ref={moreButton} onClick={() => setOpen(true)}>
-        More…
-      </button>
+      <Button text="More…" ref={moreButton} onClick={() => setOpen(true)} />
       {isOpen && (
         <Popup label="More" anchor={() => moreButton.current} onClose={() => setOpen(false)}>
           <button onClick={() => restart({ seed: spec.seed + 1 })}>Start over</button>
@@ -83,12 +80,11 @@ export function Settings(props: { live: LiveRun; rules: string[]; servers: numbe
             value={spec.randomized}
             onChange={(randomized) => restart({ randomized })}
           />
-          <button onClick={() => search("raft_fuzz", "try random schedules")}>
-            Search for a bug
-          </button>
-          <button onClick={() => search("raft_example", "show a known failure")}>
-            Show a known failure
-          </button>
+          <Button text="Search for a bug" onClick={search("raft_fuzz", "try random schedules")} />
+          <Button
+            text="Show a known failure"
+            onClick={search("raft_example", "show a known failure")}
+          />
         </Popup>
       )}
     </div>
