@@ -10,17 +10,17 @@ import { toTarget } from "./picture.tsx";
 
 const DIRECTIONS: Record<string, number> = { ArrowUp: -1, ArrowDown: 1 };
 
-type RowProps = Pick<Props, "run" | "k"> & { id: string; isSelected?: boolean };
+type RowProps = Pick<Props, "run" | "k"> & { id: string; when: "past" | "now" | "future" };
 
-function Row({ run, k, id, isSelected }: RowProps) {
+function Row({ run, k, id, when }: RowProps) {
   const { text, effect, mark, msg, node, kind, by } = run.steps[k - 1];
   const isCausal = run.annotation?.needed?.includes(k);
   return (
     <div
       id={`${id}-${k}`}
-      class={classes("ev num", mark && mark !== "vote" && "major", isCausal && "causal")}
+      class={classes("ev num", when, mark && mark !== "vote" && "major", isCausal && "causal")}
       role="option"
-      aria-selected={!!isSelected}
+      aria-selected={when === "now"}
       data-k={k}
       data-m={msg}
     >
@@ -47,7 +47,9 @@ export function EventList({ run, k, onGoTo, onHover }: Props) {
   const ref = useRef<HTMLDivElement>(null);
   const id = useMemo(createId, []);
   // Preact skips the rows that are unchanged, which keeps long runs fast.
-  const rows = useMemo(() => run.steps.map((_, i) => <Row run={run} k={i + 1} id={id} />), [run]);
+  const createRows = (when: RowProps["when"]) =>
+    run.steps.map((_, i) => <Row run={run} k={i + 1} id={id} when={when} />);
+  const [past, future] = useMemo(() => [createRows("past"), createRows("future")], [run]);
 
   useLayoutEffect(() => {
     const list = ref.current!;
@@ -69,7 +71,7 @@ export function EventList({ run, k, onGoTo, onHover }: Props) {
   return (
     <div
       ref={ref}
-      class={classes("cl-list", k === 0 && "unstarted")}
+      class="cl-list"
       role="listbox"
       aria-label="Events of the run"
       aria-activedescendant={k ? `${id}-${k}` : undefined}
@@ -79,7 +81,9 @@ export function EventList({ run, k, onGoTo, onHover }: Props) {
       onPointerOver={({ target }) => onHover(toTarget(target))}
       onPointerLeave={() => onHover(null)}
     >
-      {rows.map((row, i) => (i + 1 === k ? <Row run={run} k={k} id={id} isSelected /> : row))}
+      {past.map((row, i) =>
+        i + 1 === k ? <Row run={run} k={k} id={id} when="now" /> : i < k ? row : future[i],
+      )}
     </div>
   );
 }
