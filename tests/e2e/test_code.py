@@ -4,6 +4,7 @@ import pytest
 from playwright.sync_api import expect
 
 from consensus_book.runs import deliver
+from consensus_book.widgets import Exercise
 from consensus_lab import Propose, Run, System
 from consensus_lab.protocols import Synod
 from consensus_lab.protocols.paxos.synod import Accept, Prepare, Promise
@@ -62,3 +63,11 @@ def test_source_pane_follows_the_run_in_explore(show, axe, width):
 
 def test_stage_has_a_source_pane(show):
     expect(show(Stage(RUN, step=6)).locator(".cl-source .key")).to_contain_text(GUARD)
+
+
+def test_line_numbers_have_room_inside_another_widget(show):
+    page = show(Exercise("hand_over"), reduced_motion="reduce")
+    page.get_by_role("button", name="Check").click()
+    page.get_by_role("button", name="Explore").click()
+    number, text = (page.locator(f".cl-source .{part}").first.bounding_box() for part in ("number", "text"))
+    assert number["x"] + number["width"] <= text["x"]

@@ -52,7 +52,7 @@ def fork(page, k=4):
     go_to(page, k)
     page.locator(".node").nth(2).dispatch_event("click")
     press(page, "Crash")
-    expect_step(page, k + 1)
+    expect(page.locator(".cl-narration > [aria-live]")).to_contain_text("To go on, open the What if tab.")
     page.keyboard.press("Escape")
     simulate_branch(page)
     go_to(page, k + 1)

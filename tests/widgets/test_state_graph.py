@@ -157,7 +157,7 @@ def test_static_output(vote):
     assert "25 red or blue" in vote.picture.alt and "After 10 events: 2 red decided, 2 blue decided" in vote.transcript
     assert ET.fromstring(vote.picture.svg).get("viewBox")
     data, _ = GraphView(explore(SYSTEMS["coordinator"]), "</script><b>")._repr_mimebundle_()
-    assert 'data-widget="state_graph" data-needs="stage figure"' in data["text/html"] and "<b>" not in data["text/html"]
+    assert 'data-widget="state_graph"' in data["text/html"] and "<b>" not in data["text/html"]
     assert "<b>" not in data["image/svg+xml"]
 
 

@@ -36,7 +36,11 @@ export function Explore({ explorer, display = {}, address }: Props) {
   const { ref, width } = useSize<HTMLElement>();
   const { player, tasks } = explorer;
   const [run, k, selected] = [explorer.run.value, explorer.k.value, explorer.selected.value];
-  const captions = useMemo(() => listCaptions(run), [run]);
+  const captions = useMemo(() => {
+    const captions = listCaptions(run);
+    if (run.steps.at(-1)?.by === "reader") captions[run.N] += " To go on, open the What if tab.";
+    return captions;
+  }, [run]);
   const isWide = width >= WIDE_WIDTH;
   useAnimation(ref, player);
   // In a dialog, the arrow keys work at once.

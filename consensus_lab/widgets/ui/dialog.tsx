@@ -1,4 +1,7 @@
-/* The one modal dialog. It has its own history entry, so the browser's Back closes it. */
+/*
+ * The one modal dialog. It has its own history entry, so the browser's Back closes it. Neither
+ * Forward nor a reload opens it again.
+ */
 
 import type { ComponentChildren } from "preact";
 import { useLayoutEffect, useMemo, useRef, useState } from "preact/hooks";
