@@ -29,7 +29,7 @@ def test_wrong_answer_shows_counterexample(page):
     check(exercise)
     assert get_headline(exercise) == "Withdrawal is violated"
     stage = explore(exercise)
-    stage.locator("[data-do=end]").click()
+    stage.get_by_label("Timeline").press("End")
     stage.locator(".cl-chip.violated", has_text="Withdrawal").wait_for()
     exercise.get_by_role("button", name="Back to the text").click()  # the next test shares this page
 
