@@ -7,6 +7,7 @@ from playwright.sync_api import expect
 
 from consensus_book.exercises.exercise import handlers as exercise
 from consensus_book.widgets import YourProtocol
+from tests.e2e.harness import open_widget
 from tests.e2e.test_exercise import enter_code
 
 COUNTS = """class Counts(Node):
@@ -32,7 +33,7 @@ def start_check(show, monkeypatch):
     def start_check(seconds=0.2, **options):
         monkeypatch.setattr(exercise, "_read_seconds", lambda message: seconds if message["seconds"] == 10 else None)
         page = show(YourProtocol(), **{"width": 892, **options})
-        page.locator("textarea, .cm-content").first.fill("from consensus_lab import Message, Node\n\n\n" + COUNTS)
+        page.locator(".cm-content").fill("from consensus_lab import Message, Node\n\n\n" + COUNTS)
         page.get_by_role("button", name="Check").click()
         page.get_by_role("button", name="Search further").wait_for()
         return page
@@ -92,3 +93,17 @@ def test_clicks_wait_their_turn_while_python_is_busy(show):
         ["# second", "mine", False, False],
     ]
     expect(page.get_by_role("button", name="Check")).to_be_visible()
+
+
+def test_check_is_not_lost_when_codemirror_replaces_the_textarea(page, harness_url):
+    downloads = []
+    page.route("**/editor.js", lambda route: downloads.append(route))
+    open_widget(page, YourProtocol(), harness_url, request="() => new Promise(() => {})")
+    page.locator("textarea").fill(COUNTS)
+    while not downloads:
+        page.evaluate("new Promise(requestAnimationFrame)")
+    downloads[0].continue_()
+    page.wait_for_function("consensusLab.editor")
+    page.get_by_role("button", name="Check").click()
+    page.locator(".cm-content", has_text="class Counts").wait_for()
+    assert page.evaluate("requests.map(request => request.code)") == [COUNTS]

@@ -13,6 +13,7 @@ import { readInput } from "./spaces.ts";
 
 const PRELOAD_MARGIN = "600px"; // Load CodeMirror this close to the viewport.
 const TYPING_PAUSE_MS = 400;
+const CLICK_MS = 1000;
 
 type CodeMirror = { createEditor: typeof createEditor };
 
@@ -129,6 +130,10 @@ function PlainEditor({ model, onFocusChange }: ModelProps & { onFocusChange(on: 
     event.stopPropagation(); // Otherwise a notebook would run the cell.
     model.check();
   }
+  /** CodeMirror has another height, so wait for the click that took the focus to end. */
+  function handleBlur({ target }: FocusEvent) {
+    setTimeout(() => onFocusChange((target as Element).matches(":focus")), CLICK_MS);
+  }
   return (
     <textarea
       ref={textarea}
@@ -141,7 +146,7 @@ function PlainEditor({ model, onFocusChange }: ModelProps & { onFocusChange(on: 
       onInput={(event) => draft.edit(readInput(event.currentTarget, event))}
       onKeyDown={onKeyDown}
       onFocus={() => onFocusChange(true)}
-      onBlur={() => onFocusChange(false)}
+      onBlur={handleBlur}
     />
   );
 }
