@@ -66,10 +66,7 @@ class AppendEntries(InTerm):
         """The template for the message's pill."""
         if self.entries:
             return "T{term} with {entries}" + (" after #{prev_log_index}" if self.prev_log_index else "")
-        if not self.prev_log_index:
-            return "T{term} heartbeat"
-        commit = " commit {leader_commit}" if self.leader_commit else ""
-        return "T{term} after #{prev_log_index} of T{prev_log_term}" + commit
+        return "T{term} heartbeat" + (", committed up to #{leader_commit}" if self.leader_commit else "")
 
 
 class AppendEntriesReply(InTerm):

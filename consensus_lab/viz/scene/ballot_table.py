@@ -14,14 +14,27 @@ acceptors have promised a later one for that to happen. Quorums are majorities u
 
 from collections import defaultdict
 from collections.abc import Iterator
+from typing import NamedTuple
 
 from consensus_lab.model.events import Deliver
 from consensus_lab.model.values import Value, sort_canonically
 from consensus_lab.protocols.quorums import has_quorum
-from consensus_lab.viz.scene.printer import NONE, Chip, to_box
-from consensus_lab.viz.scene.view_model import Cell, RunViewModel
+from consensus_lab.viz._types import JsonObject
+from consensus_lab.viz.scene.logs import has_log
+from consensus_lab.viz.scene.printer import NONE, Chip, Chips, to_box, to_text
+from consensus_lab.viz.scene.view_model import RunViewModel
 
 NO_PROMISE = -1  # lower than every row
+MAX_ROWS = 4  # visible at once
+
+
+class Cell(NamedTuple):
+    """What one cell of the table shows from a step on."""
+
+    step: int
+    row: int
+    column: int
+    chips: Chips
 
 
 class BallotTable:
@@ -33,20 +46,38 @@ class BallotTable:
         The node of each column, between the first column and the last.
     ballots : list
         The ballot of each row.
+    choices : list of (int, set of int, str, str)
+        The step, the quorum, the ballot and the value of each time that a value is chosen.
     """
 
     def __init__(self, view_model: RunViewModel) -> None:
         self._view_model, classes = view_model, view_model.system.classes
-        self.acceptors = [i for i, cls in enumerate(classes) if cls.state_defaults.keys() & {"promised", "accepted"}]
+        self.acceptors = [
+            i
+            for i, cls in enumerate(classes)
+            if cls.state_defaults.keys() & {"promised", "accepted"} and not has_log(cls)
+        ]
         self._first_steps = self._find_first_steps()
         self.ballots = sort_canonically(self._first_steps)
         self._rows = {ballot: row for row, ballot in enumerate(self.ballots)}
-        # What has happened so far, as `iter_cells` goes through the run:
+        # What has happened so far, as `_iter_cells` goes through the run:
         self._promises = dict.fromkeys(self.acceptors, NO_PROMISE)  # acceptor -> row
         self._votes: dict[int, dict[int, set[Value]]] = defaultdict(dict)  # row -> acceptor -> the values it accepted
         self._chosen: dict[int, dict[Value, Chip]] = defaultdict(dict)  # row -> value -> how it is printed
+        self.choices: list[tuple[int, set[int], str, str]] = []
+        self._changes, shown = [], {}
+        for cell in self._iter_cells():
+            if shown.get(cell[1:3], []) != cell.chips:
+                shown[cell[1:3]] = cell.chips
+                self._changes.append(list(cell))
 
-    def iter_cells(self) -> Iterator[Cell]:
+    def encode(self) -> JsonObject | None:
+        """Return the scene's "history", or None if the run has no ballots."""
+        columns = ["ballot", *(self._view_model.names[i] for i in self.acceptors), "outcome"]
+        lines = min(len(self.ballots), MAX_ROWS)
+        return {"lines": lines, "columns": columns, "changes": self._changes} if lines else None
+
+    def _iter_cells(self) -> Iterator[Cell]:
         """Go through the run once, and yield what the cells show at each step of an acceptor."""
         for row, ballot in enumerate(self.ballots):
             yield Cell(self._first_steps[ballot], row, 0, [self._print("ballot", ballot)])
@@ -57,7 +88,7 @@ class BallotTable:
             vote = fields.get("accepted")
             if type(vote) is tuple and len(vote) == 2 and vote[0] in self._rows:
                 row, value = self._rows[vote[0]], vote[1]
-                self._record_vote(row, node, value)
+                self._record_vote(step, row, node, value)
                 yield Cell(step, row, column, [{"word": "accepted"}, self._print("value", value)])
             if promise > old_promise and node not in self._votes[promise]:
                 yield Cell(step, promise, column, [{"word": "promised"}])
@@ -75,10 +106,12 @@ class BallotTable:
                 first_steps[ballot] = min(step, first_steps.get(ballot, step))
         return first_steps
 
-    def _record_vote(self, row: int, node: int, value: Value) -> None:
+    def _record_vote(self, step: int, row: int, node: int, value: Value) -> None:
         self._votes[row].setdefault(node, set()).add(value)
-        if self._is_quorum({voter for voter, values in self._votes[row].items() if value in values}):
-            self._chosen[row][value] = self._print("value", value)
+        voters = {voter for voter, values in self._votes[row].items() if value in values}
+        if value not in self._chosen[row] and self._is_quorum(voters):
+            chip = self._chosen[row][value] = self._print("value", value)
+            self.choices.append((step, voters, to_text([self._print("ballot", self.ballots[row])]), to_text([chip])))
 
     def _iter_refusal(self, step: int, node: int, promise: int) -> Iterator[Cell]:
         """Yield "ignored" or "rejected" if in this step the acceptor turns down a ballot older than its promise."""

@@ -3,6 +3,7 @@
 The JavaScript implements no protocol rules, so everything it displays is computed here. README.md gives the format.
 """
 
+import re
 from collections.abc import Collection, Iterable
 from typing import Any
 
@@ -16,10 +17,11 @@ from consensus_lab.model.system import System
 from consensus_lab.model.values import show
 from consensus_lab.protocols.raft.properties import FIGURE_3, is_raft
 from consensus_lab.viz._types import JsonObject
+from consensus_lab.viz.scene.ballot_table import BallotTable
 from consensus_lab.viz.scene.captions import Narrator
 from consensus_lab.viz.scene.enabled_events import tabulate_enabled_events
-from consensus_lab.viz.scene.history import build_history
-from consensus_lab.viz.scene.log_table import has_log
+from consensus_lab.viz.scene.logs import has_log, iter_changes, list_servers
+from consensus_lab.viz.scene.majorities import list_majorities
 from consensus_lab.viz.scene.printer import to_text
 from consensus_lab.viz.scene.text import get_field_verbs
 from consensus_lab.viz.scene.tracing import RunTracer
@@ -27,6 +29,16 @@ from consensus_lab.viz.scene.view_model import RunViewModel
 
 MAX_CARD_FIELDS = 4
 SIGNS = {"Agreement": "ne", "Validity": "cross", "Termination": "none"}
+HEADLINES = {
+    "Validity": "Nobody proposed that value",
+    "Termination": "Stuck forever",
+    "ElectionSafety": "Two leaders in one term",
+    "LeaderAppendOnly": "The leader rewrote its log",
+    "LogMatching": "Matching logs differ",
+    "LeaderCompleteness": "The leader lacks a committed entry",
+    "StateMachineSafety": "Two entries applied at one index",
+    "Linearizable": "No order explains these answers",
+}
 
 
 def build_scene(
@@ -75,6 +87,7 @@ def build_scene(
         "names": list(view_model.names),
         "values": [[text, slot] for text, slot in view_model.labels.slots.items()],
         "nodes": [views.build(0, i) for i in system.nodes],
+        "durable": [[name for name in cls.durable if name in cls.state_defaults] for cls in system.classes],
         "shown": _select_card_fields(view_model, steps),
         "steps": steps,
         "messages": _encode_messages(view_model),
@@ -86,7 +99,15 @@ def build_scene(
         "run": encode_run(run) | ({"manual_steps": sorted(manual_steps)} if manual_steps else {}),
     }
     proposals = view_model.labels.texts if len(view_model.labels.texts) < len(view_model.labels.slots) else None
-    extras = {"code": tracer and tracer.code or None, "history": build_history(view_model), "proposals": proposals}
+    ballots, servers, changes = BallotTable(view_model), list_servers(view_model), list(iter_changes(view_model))
+    extras = {
+        "code": tracer and tracer.code or None,
+        "proposals": proposals,
+        "clients": [i for i, cls in enumerate(system.classes) if cls.client] or None,
+        "history": ballots.encode(),
+        "logs": {"servers": servers, "changes": [change.encode() for change in changes]} if servers else None,
+        "majorities": list_majorities(view_model, ballots, changes) or None,
+    }
     data |= {name: part for name, part in extras.items() if part is not None}
     return data | {"next": tabulate_enabled_events(run)} if moves else data
 
@@ -136,7 +157,7 @@ class _NodeViewBuilder:
             label = view_model.get_role(step, node) or label
         view = {"state": state, "value": decided[0] if decided else held and held.label, "status": label}
         if tally is not None:
-            view["tally"] = tally
+            view["vote"] = view_model.get_vote(step, node)
         timers = self._list_timers(step, node)
         if timers:
             view["timers"] = timers
@@ -261,6 +282,9 @@ def check_property(prop: Property, run: Run) -> JsonObject:
         nodes = sorted(set(violation.nodes))
         between = nodes if len(nodes) == 2 and not prop.eventual else []
         verdict |= {"violated": violation.step, "between": between, "why": violation.reason}
+        verdict["headline"] = HEADLINES.get(prop.name, violation.reason)
+        if index := re.search(r"\bat index (\d+)", violation.reason):
+            verdict["index"] = int(index[1])
     return verdict
 
 

@@ -10,6 +10,8 @@ from consensus_lab.model.values import Value, show
 
 COLOR_SLOTS = {"red": 0, "blue": 1, "amber": 2, "violet": 3}  # positions in the palette
 FALLBACK_SLOT = 4  # shared by all remaining values once the palette is exhausted
+TERM_SLOTS = (1, 2, 3, 0)  # repeated from term 1 on
+MAX_TERMS = 99  # older terms are gray
 
 
 class ValueLabels:
@@ -20,7 +22,8 @@ class ValueLabels:
     texts : list of str
         Every label, in the order of first use.
     slots : dict of str to int
-        The palette position of each label.
+        The palette position of each label. If the nodes have terms, color shows the term instead, as in "T2", unless
+        the values are colors themselves.
     indivisible : dict
         The labels by (type, value), for `Printer`. It would otherwise split a proposal such as ``(1, 2)`` into a box
         per item. Commands are left out, since they read better field by field.
@@ -34,6 +37,9 @@ class ValueLabels:
         commands = [text for value, text in pairs if _is_command(value)]
         self.texts = list(dict.fromkeys(self._labels.values()))
         self.slots = assign_color_slots(self.texts, commands)
+        if (terms := _list_terms(run)) and not self.slots.keys() & COLOR_SLOTS.keys():
+            self.slots = dict.fromkeys(self.texts, FALLBACK_SLOT)
+            self.slots |= {f"T{term}": TERM_SLOTS[(term - 1) % len(TERM_SLOTS)] for term in terms}
         self.indivisible = {(type(value), value): text for value, text in pairs if text not in commands}
 
     def get(self, value: Value) -> str | None:
@@ -57,6 +63,17 @@ def _iter_values(run: Run) -> Iterator[Value]:
         yield from local.decisions
 
 
+def _list_terms(run: Run) -> list[int]:
+    """Return the terms up to the highest one that a server with a log reaches."""
+    terms = set()
+    for node, cls in enumerate(run.system.classes):
+        if {"current_term", "log"} <= cls.state_defaults.keys():
+            position = list(cls.state_defaults).index("current_term")
+            terms |= {configuration.local_states[node].fields[position] for configuration in run.configurations}
+    last = max((term for term in terms if type(term) is int), default=0)
+    return list(range(max(1, last - MAX_TERMS), last + 1))
+
+
 def _is_command(value: Value) -> bool:
     """Return whether a proposed value is a state machine's command, or a client's sequence of them."""
     return isinstance(value[0] if isinstance(value, tuple) and value else value, Message)
@@ -65,14 +82,14 @@ def _is_command(value: Value) -> bool:
 def assign_color_slots(texts: Sequence[str], commands: Collection[str] = ()) -> dict[str, int]:
     """Map value labels to palette slots: color names get the matching slot, and other labels the next free one.
 
-    `commands` are neutral unless they name one color. The colors that they name become values too.
+    If `commands` name colors, those become values too, and a command is neutral unless it names exactly one.
 
     >>> assign_color_slots(["Ada", "Write red", "Read"], commands=["Write red", "Read"])
     {'Ada': 1, 'Write red': 0, 'Read': 4, 'red': 0}
     """
     fixed, labels = dict(COLOR_SLOTS), list(texts)
-    for command in commands:
-        colors = [word for word in re.findall(r"\w+", command) if word in COLOR_SLOTS]
+    named = {command: [word for word in re.findall(r"\w+", command) if word in COLOR_SLOTS] for command in commands}
+    for command, colors in named.items() if any(named.values()) else ():
         fixed.setdefault(command, COLOR_SLOTS[colors[0]] if len(colors) == 1 else FALLBACK_SLOT)
         labels += colors
     taken = {fixed[label] for label in labels if label in fixed}

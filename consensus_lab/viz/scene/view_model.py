@@ -7,7 +7,7 @@ Steps count from 1; step 0 is the initial configuration.
 
 import re
 from collections.abc import Callable, Collection, Iterator
-from typing import Any, NamedTuple, TypeVar
+from typing import Any, TypeVar
 
 from consensus_lab.model.events import Deliver, Event, Propose, describe
 from consensus_lab.model.local_state import LocalState
@@ -23,16 +23,6 @@ T = TypeVar("T")
 
 REFUSAL = re.compile(r"Nack|Reject|Refus|Denied|Deny|Stale|^No$")  # in the name of a message
 CONSENT = re.compile(r"^ok$|success|granted|accepted|approved")  # in the name of its field
-
-
-class Cell(NamedTuple):
-    """What one cell of a table of ballots or logs shows from a step on."""
-
-    step: int
-    row: int
-    column: int
-    chips: Chips
-    is_tentative: bool = False
 
 
 class RunViewModel:
@@ -54,10 +44,6 @@ class RunViewModel:
     def print_field(self, name: str, value: Value) -> Chips:
         """Print a field of a node or message. The value must be frozen, because the result is cached."""
         return self._memoize(f"field {name}", value, lambda value: self.to_chips(value, name))
-
-    def print_entry(self, entry: Value) -> Chips:
-        """Print one item of a `log` field."""
-        return self._memoize("entry", entry, lambda entry: self.to_chips([entry], "log"))
 
     def print_content(self, message: Message) -> Chips:
         """Print what follows a message's name on its pill."""
@@ -127,6 +113,11 @@ class RunViewModel:
     def get_tally(self, step: int, node: int) -> list[str | None] | None:
         """Return the vote that `node` has received from each node, or None if it keeps no tally."""
         return self.get_appearance(step, node).tally
+
+    def get_vote(self, step: int, node: int) -> str | None:
+        """Return the label of the vote that `node` has cast, if its protocol counts votes."""
+        _, held, tally = self.get_appearance(step, node)
+        return held.label if held and tally is not None else None
 
     def format_message(self, message: Message) -> str:
         """Format a message for the event list."""

@@ -12,7 +12,7 @@ from consensus_lab.viz.scene.scene import default_properties
 from consensus_lab.widgets.figure.moments import Moment, list_every_step, locate_moments
 from consensus_lab.widgets.stage.stage import Entries, Stage, count_shared_events
 
-View = Literal["cards", "ring", "spacetime"]
+View = Literal["cards", "ring", "logs", "spacetime"]
 Moments = Sequence[Moment | tuple[Any, ...]]
 MAX_CARDS = 5
 
@@ -29,19 +29,20 @@ class Figure(Stage):
     moments : list of Moment or tuple, optional
         The key moments, in order, such as ``("C crashes", "C crashes before it can vote.")``. The figure plays from
         the first to the last. By default, every step is a moment, with a caption that says what happened.
-    view : {"cards", "ring", "spacetime"}, optional
-        What to draw. Defaults to cards for up to five nodes, and a ring for more.
+    view : {"cards", "ring", "logs", "spacetime"}, optional
+        What to draw. Defaults to aligned logs if the nodes have any, a ring for a vote among four or more, and
+        otherwise cards for up to five nodes.
     fields : list of str, or mapping of node name to list of str, optional
         The fields to show on each node that has them. Defaults to those that change during the run.
-    roles : mapping of str to str, optional
-        A word for some of the nodes, by name, such as ``{"C": "coordinator"}``.
+    roles : mapping of str to str or tuple of str, optional
+        A word for some of the nodes, by name, such as ``{"C": "coordinator"}``. A tuple has one for each of two runs.
     observer : str, optional
         The name of a node. Adds a "What B sees" button, which hides everything but that node's own events and state,
         and says whether it can tell two runs apart. ``Moment(..., observed=True)`` switches it on.
     code : bool, default False
         Whether to show the lines of code that handled the current step.
     history : bool, default False
-        Whether to show a table of the ballots or logs under the picture.
+        Whether to show a table of the ballots under the picture.
     show : list of Property or str, optional
         The properties whose status is displayed. Without a kernel, only built-in ones are checked on a reader's fork.
     outcomes : bool, default False
@@ -86,7 +87,7 @@ class Figure(Stage):
         moments: Moments = (),
         view: View | None = None,
         fields: Sequence[str] | Mapping[str, Sequence[str]] | None = None,
-        roles: Mapping[str, str] | None = None,
+        roles: Mapping[str, str | tuple[str, str]] | None = None,
         observer: str | None = None,
         code: bool = False,
         history: bool = False,
@@ -103,10 +104,9 @@ class Figure(Stage):
             raise ValueError("branches require a single run, got two")
         systems = [run.system for run in panes.values()]
         size = max(system.n for system in systems)
-        view = view or ("cards" if size <= MAX_CARDS else "ring")
         if view == "cards" and size > MAX_CARDS:
             raise ValueError(f'cards show at most {MAX_CARDS} nodes, got {size}; use view="ring"')
-        if view not in get_args(View):
+        if view not in (None, *get_args(View)):
             raise ValueError(f"view must be one of {', '.join(map(repr, get_args(View)))}, got {view!r}")
         narrations = [moments, *(narration for _, narration in branches)]
         self._narrations = [_parse_moments(narration, len(panes)) for narration in narrations]
@@ -143,7 +143,9 @@ class Figure(Stage):
         main, *forks = runs
         scenes = [self._record_scene(run, title) for run in runs]
         if self._options["history"] and "history" not in scenes[0]:
-            raise ValueError(f"history requires ballots or logs, got a run of {scenes[0]['protocol']} with neither")
+            raise ValueError(f"history requires ballots, got a run of {scenes[0]['protocol']}, which has none")
+        if self._options["view"] == "logs" and "logs" not in scenes[0]:
+            raise ValueError(f"this view requires logs, got a run of {scenes[0]['protocol']}; choose another view")
         for fork, scene in zip(forks, scenes[1:]):
             step = count_shared_events(fork, main)
             if step == len(fork) or not fork.system.is_equivalent(main.system):
@@ -171,10 +173,11 @@ class Figure(Stage):
     def fallback_html(self) -> str:
         """The space-time diagram of each run, with the narration as a caption."""
         images, payload = "", self.payload
-        for entry, (moments, *_) in zip(payload["entries"], payload["moments"]):
+        for side, (entry, (moments, *_)) in enumerate(zip(payload["entries"], payload["moments"])):
+            roles = [role if isinstance(role, str) else role[side] for role in payload["roles"]]
             focus = {i for moment in moments for i in moment["focus"]["messages"]} if self._narrations[0] else None
             fields = payload["fields"] if payload["view"] == "spacetime" else ()
-            images += draw_scene(entry["seeds"][0][0], fields, payload["roles"], focus).image
+            images += draw_scene(entry["seeds"][0][0], fields, roles, focus).image
         caption = escape(" ".join(moment.caption for moment in self._narrations[0]))
         transcript = f"<summary>{self.heading}</summary><pre>{escape(self.transcript)}</pre>"
         return f"<figure>{images}<figcaption>{caption}</figcaption></figure><details>{transcript}</details>"

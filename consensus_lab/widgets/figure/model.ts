@@ -36,7 +36,8 @@ export interface Pane {
 
 export class FigureModel {
   readonly payload: FigurePayload;
-  readonly display: Display;
+  /** By pane. */
+  readonly displays: Display[];
   readonly tasks: Tasks;
   readonly panes: Pane[];
   readonly player = new Player(() =>
@@ -59,7 +60,10 @@ export class FigureModel {
 
   constructor(payload: FigurePayload, tasks: Tasks, storageKey?: string) {
     this.payload = payload;
-    this.display = { view: payload.view, fields: payload.fields, roles: payload.roles };
+    const { view, fields, roles, show } = payload;
+    this.displays = payload.entries.map((_, side) => {
+      return { view, fields, show, roles: roles?.map((role) => (Array.isArray(role) ? role[side] : role)) };
+    });
     this.tasks = tasks;
     this.panes = createSessions(payload, storageKey).map((session, i) =>
       this.#createPane(session, i),

@@ -8,6 +8,7 @@ from consensus_lab.model.configuration import Configuration
 from consensus_lab.model.events import Deliver, Drop, Duplicate, Propose, describe
 from consensus_lab.model.properties import Property
 from consensus_lab.model.run import Run
+from consensus_lab.viz.scene.logs import MAX_ENTRIES, has_log
 
 Condition = str | int | Callable[[Configuration], object] | None
 MAX_LISTED_STEPS = 40  # in error messages
@@ -29,9 +30,10 @@ class Moment(NamedTuple):
     caption : str
         The text under the picture.
     focus : list of str, optional
-        What the caption is about: nodes (``"C"``), fields (``"C.promised"``) and messages (``"Accept"`` or
-        ``"A -> C Accept"``) that are in flight or have arrived since the previous moment. The rest of the picture
-        recedes. Defaults to the node that takes the step, and the message that it receives or else those it sends.
+        What the caption is about: nodes (``"C"``), fields (``"C.promised"``), log entries (``"C.log[2]"``) and
+        messages (``"Accept"`` or ``"A -> C Accept"``) that are in flight or have arrived since the previous moment.
+        Other messages aren't drawn. Defaults to the node that takes the step, and the message that it receives or else
+        those it sends.
     line : str, optional
         Part of a line of code that ran in this step, for the code strip to show.
     observed : bool, default False
@@ -113,7 +115,9 @@ def _list_targets(run: Run, since: int, k: int) -> dict[str, dict[str, list[Any]
     targets: dict[str, dict[str, list[Any]]] = {}
     for node, (name, cls) in enumerate(zip(run.system.names, run.system.classes)):
         targets[name] = {"nodes": [node]}
-        targets |= {f"{name}.{field}": {"nodes": [node], "fields": [[node, field]]} for field in cls.state_defaults}
+        entries = [f"log[{i + 1}]" for i in range(MAX_ENTRIES) if has_log(cls)]
+        for field in (*cls.state_defaults, *entries):
+            targets[f"{name}.{field}"] = {"nodes": [node], "fields": [[node, field]]}
     for i, record in enumerate(run.message_records):
         if record.sent <= k and (record.end is None or record.end >= min(since + 1, k)):
             name = describe(Deliver(record.envelope), run.system.names)

@@ -14,7 +14,6 @@ import type { FigureModel } from "./model.ts";
 import { Observed } from "./observer.tsx";
 
 const CODE_HEIGHT = 79; // pixels, as in panels.css
-const MAX_HISTORY_SHARE = 0.45; // of the height; a longer table is scaled down
 
 interface Props {
   model: FigureModel;
@@ -41,7 +40,6 @@ export function Pane(props: Props) {
   const hasCode = payload.code && run.code;
   const free = height - head.height - (hasCode ? CODE_HEIGHT : 0);
   const tableHeight = payload.history ? getHistoryHeight(run) : 0;
-  const fittedHeight = Math.min(tableHeight, MAX_HISTORY_SHARE * free);
   return (
     <div class={classes("cl-pane", isObserving && "observed")}>
       <div ref={head.ref}>
@@ -53,12 +51,8 @@ export function Pane(props: Props) {
         )}
       </div>
       <div class="cl-view">
-        <MovingPicture {...props} height={Math.floor(free - fittedHeight)} />
-        {tableHeight > 0 && (
-          <div style={{ zoom: fittedHeight / tableHeight }}>
-            <History run={run} k={k} />
-          </div>
-        )}
+        <MovingPicture {...props} height={Math.floor(free - tableHeight)} />
+        {tableHeight > 0 && <History run={run} k={k} />}
       </div>
       {hasCode && <CodeStrip run={run} k={k} line={getFocus(run, around.value, k).line} />}
       {isObserving && <Observed model={model} side={side} />}
@@ -72,7 +66,7 @@ function MovingPicture({ model, side, height, selected, onSelect }: Props) {
   return (
     <Picture
       run={session.run.value}
-      display={model.display}
+      display={model.displays[side]}
       frame={{ u: u.value, stops: around.value, selected, isPlaying: model.player.playing.value }}
       maxHeight={height}
       onSelect={(target) => target && onSelect(target)}

@@ -8,12 +8,14 @@ const FIGURE_HEIGHT = 410; // pixels
 const STRIP_HEIGHT = 80;
 const MAX_STOPS = 16; // Longer runs stop only at major events.
 
-export interface FigurePayload extends StagePayload, Display {
+export interface FigurePayload extends StagePayload, Omit<Display, "roles"> {
+  /** By node. A list has a role for each entry. */
+  roles?: (string | string[])[];
   /** The narration, by entry and branch. Without it, each step's own caption is shown. */
   moments?: KeyMoment[][][];
   /** Whether to show the lines of code that ran. */
   code?: boolean;
-  /** Whether to show the ballot table or the aligned logs. */
+  /** Whether to show the ballot table. */
   history?: boolean;
   /** The node whose view of the run the reader can switch to. */
   observer?: number | null;
@@ -45,7 +47,6 @@ export const createFigurePayload = (
   entries: [{ id, title: run.title, seeds: [[run]] }],
   height: FIGURE_HEIGHT + (overrides?.code && run.code ? STRIP_HEIGHT : 0),
   moments: run.steps.length <= MAX_STOPS ? stopAtEveryStep(run) : undefined,
-  view: run.names.length > 3 && run.nodes[0].tally ? "ring" : undefined, // as in the chapters' votes
   autoplay: true,
   ...overrides,
 });

@@ -12,6 +12,7 @@ export const chipsText = (chips: Chips) =>
 
 /** Return the palette slot of a value that a chip names, preferring a color to the shared gray. */
 export function findSlot({ values }: Pick<Scene, "values">, chip: Chip): Slot {
-  const slots = values.flatMap(([value, slot]) => ([chip].flat().includes(value) ? [slot] : []));
+  const texts = [chip, chipText(chip)].flat();
+  const slots = values.flatMap(([value, slot]) => (texts.includes(value) ? [slot] : []));
   return slots.length ? Math.min(...slots) : "none";
 }

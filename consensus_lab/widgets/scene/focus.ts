@@ -1,7 +1,9 @@
-/* Decides which nodes, fields and messages a picture emphasizes. Everything else recedes. */
+/* Decides which nodes, fields and messages a picture emphasizes. */
 
 import type { Run } from "./run.ts";
 import type { Focus, KeyMoment, Stop } from "./types.ts";
+
+const MAX_SHOWN_STEPS = 5; // Between moments that are further apart, steps pass too quickly to read.
 
 /**
  * Return the focus at step k: that of the key moment at k, if there is one, or else the node that
@@ -15,8 +17,10 @@ export function getFocus(run: Run, stops: KeyMoment[], k: number): Focus {
   const focus = [current, next].find((moment) => moment?.k === k)?.focus;
   if (focus) return focus;
   const step = run.steps[k - 1];
-  const handled =
-    step?.msg === undefined
+  const isHurried = !!next?.focus && next.k - current.k > MAX_SHOWN_STEPS;
+  const handled = isHurried
+    ? []
+    : step?.msg === undefined
       ? run.visibleMessages(k, k).flatMap((m) => (m.sent === k ? [m.id] : []))
       : [step.msg];
   const awaited = next?.focus?.messages.filter((id) => run.messages[id]?.sent <= k) ?? [];
@@ -24,7 +28,7 @@ export function getFocus(run: Run, stops: KeyMoment[], k: number): Focus {
     nodes: step && !["drop", "duplicate"].includes(step.kind) ? [step.node] : [],
     messages: [...new Set([...handled, ...awaited])],
     fields: [],
-    since: Math.max(k - 1, 0),
+    since: next?.focus ? current.k : Math.max(k - 1, 0),
   };
 }
 

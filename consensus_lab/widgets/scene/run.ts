@@ -7,10 +7,6 @@ import type { Field, Message, NodeState, Property, Scene, Slot, Violation } from
 
 /** How far along its path a message is dropped. */
 export const DROP_PROGRESS = 0.58;
-/** How long a dropped message stays visible, in display time. */
-export const DROP_DURATION = 0.7;
-/** The travel time of a message that is never delivered. */
-const UNDELIVERED_DURATION = 1.3;
 /** The slot shared by the values that have no color of their own. */
 const SHARED_SLOT = 4;
 
@@ -23,6 +19,7 @@ export interface Run extends Omit<Scene, "messages" | "valency">, StepTimes {
   uStart: number;
   uEnd: number;
   hasTimeouts: boolean;
+  hasCrashes: boolean;
   /** The state of each node after k steps, by k and then by node. */
   states: NodeState[][];
   /** The outcomes that are still possible after k steps, if known. */
@@ -65,6 +62,7 @@ export function indexScene(scene: Scene, { T, U }: StepTimes = buildTimeline(sce
     uStart: U[0],
     uEnd: U[N] + TAIL,
     hasTimeouts: steps.some(({ kind }) => kind === "timeout"),
+    hasCrashes: steps.some(({ kind }) => kind === "crash"),
     valency: listValencies(scene),
     messages,
     violations,
@@ -106,14 +104,8 @@ function listValencies({ valency, steps }: Scene) {
 
 function listMessages(
   scene: Scene,
-  { N, U, states, stepAt, slot }: Pick<Run, "N" | "U" | "states" | "stepAt" | "slot">,
+  { N, U, slot }: Pick<Run, "N" | "U" | "slot">,
 ) {
-  // downtime[k][i] counts the steps before k after which node i was crashed.
-  const downtime = [scene.names.map(() => 0)];
-  for (const nodes of states)
-    downtime.push(downtime.at(-1)!.map((sum, i) => sum + Number(nodes[i].state === "crashed")));
-  const takeLane = createLanes();
-
   return scene.messages.map((row, id): Message => {
     const [from, to, label, value, sent, end = null, fate, fields, content] = row;
     const [u0, u1] = [U[sent], end === null ? null : U[end]];
@@ -128,30 +120,14 @@ function listMessages(
       sent,
       end,
       fate,
-      awaitsRestart: fate === "deliver" && end !== null && downtime[end][to] > downtime[sent][to],
       fields: fields ?? [],
       content: content ?? [],
       u0,
       u1,
       a: sent,
-      b: end === null ? N : fate === "drop" ? stepAt(U[end] + DROP_DURATION) : end,
-      lane: takeLane(from, to, u0, u1 ?? u0 + 2),
+      b: end ?? N,
     };
   });
-}
-
-/** Return a function that reserves the first lane between two nodes that is free at `start`. */
-function createLanes() {
-  const pairs = new Map<string, number[]>(); // the time until which each lane is taken
-  return (from: number, to: number, start: number, end: number) => {
-    const pair = `${Math.min(from, to)} ${Math.max(from, to)}`;
-    const takenUntil = pairs.get(pair) ?? [];
-    let lane = 0;
-    while (takenUntil[lane] > start) lane++;
-    takenUntil[lane] = end;
-    pairs.set(pair, takenUntil);
-    return lane;
-  };
 }
 
 /** Return how many more events of a kind are allowed after k steps, or Infinity if unlimited. */
@@ -172,15 +148,3 @@ export function getOutcome({ steps }: Run, { end, fate }: Message, k = Infinity)
 
 /** Return whether a message ended without any effect. */
 export const isStopped = (outcome: Outcome | null) => outcome !== null && outcome !== "received";
-
-/** Return the fraction of its path that a message has covered at time u, or -1 if it is hidden. */
-export function messageProgress({ fate, u0, u1, awaitsRestart }: Message, u: number) {
-  if (u < u0) return -1;
-  if (u1 !== null && fate === "deliver" && (!awaitsRestart || u >= u1))
-    return u < u1 ? (u - u0) / (u1 - u0) : -1;
-  if (u1 !== null && fate === "drop") {
-    if (u < u1) return (DROP_PROGRESS * (u - u0)) / (u1 - u0);
-    return u < u1 + DROP_DURATION ? DROP_PROGRESS : -1;
-  }
-  return (u - u0) / UNDELIVERED_DURATION;
-}

@@ -20,7 +20,8 @@ export interface NodeState {
   state: "undecided" | "voted" | "decided" | "crashed";
   value: string | null;
   status: string;
-  tally?: (string | null)[];
+  /** The vote that it has cast. Absent unless the protocol counts votes. */
+  vote?: string | null;
   timers?: Timer[];
   fields: Field[];
 }
@@ -82,7 +83,30 @@ export interface Property {
 
 export interface Violation extends Property {
   violated: number;
+  /** What went wrong, in a few words. */
+  headline: string;
+  /** The log index at which it did. */
+  index?: number;
 }
+
+/** The nodes that choose a `value`, commit the entry at an `index`, or else elect a leader. */
+export interface Majority {
+  step: number;
+  nodes: number[];
+  text: string;
+  value?: string;
+  index?: number;
+}
+
+/** What a server has at an index from a step on. Without a `command`, it has nothing there. */
+export type LogChange = [
+  step: number,
+  node: number,
+  index: number,
+  stamp?: string,
+  command?: string,
+  isCommitted?: boolean,
+];
 
 /** Explains a run that never terminates or violates a property. */
 export interface Annotation {
@@ -99,14 +123,13 @@ export interface Annotation {
   branch?: Scene;
 }
 
-/** A table of ballots or of log entries, as it changes during a run. */
+/** The table of ballots, as it changes during a run. */
 export interface HistoryTable {
   /** The height of the table, in lines. */
   lines: number;
-  /** The headings of a ballot table. A log's columns are numbered instead. */
-  columns?: string[];
+  columns: string[];
   /** Column 0 names the row. */
-  changes: [step: number, row: number, column: number, contents: Chips, isTentative?: 1][];
+  changes: [step: number, row: number, column: number, contents: Chips][];
 }
 
 export interface Scene {
@@ -119,6 +142,9 @@ export interface Scene {
   /** The values that the user can propose, if not all of `values`. */
   proposals?: string[];
   nodes: NodeState[];
+  clients?: number[];
+  /** The fields of each node that survive a crash. */
+  durable: string[][];
   /** The default fields on each node's card. */
   shown: string[][];
   steps: Step[];
@@ -134,6 +160,8 @@ export interface Scene {
   next?: Moves | null;
   annotation?: Annotation;
   history?: HistoryTable;
+  logs?: { servers: number[]; changes: LogChange[] };
+  majorities?: Majority[];
   run: RunJson;
 }
 
@@ -179,15 +207,11 @@ export interface Message extends Span {
   /** The step that delivered or dropped it. */
   end: number | null;
   fate?: "deliver" | "drop" | null;
-  /** Whether delivery is delayed until the receiver restarts. */
-  awaitsRestart: boolean;
   fields: Field[];
   /** What follows the name on the message's pill. */
   content: Chips;
   u0: number;
   u1: number | null;
-  /** Separates concurrent messages between the same two nodes. */
-  lane: number;
 }
 
 /** What a picture emphasizes. Events and changes after step `since` are marked. */

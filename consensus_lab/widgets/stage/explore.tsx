@@ -65,7 +65,7 @@ export function Explore({ explorer, display = {}, address }: Props) {
         )}
         <Canvas
           explorer={explorer}
-          display={{ ...display, view: display.view === "ring" ? "ring" : "cards" }}
+          display={{ ...display, view: run.logs || display.view === "spacetime" ? null : display.view }}
           isFitted={isWide}
         />
         {run.history && <History run={run} k={k} />}

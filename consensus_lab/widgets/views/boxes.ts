@@ -20,6 +20,10 @@ export interface Spot {
   covered: number;
 }
 
+const SLIDES = [0, -0.2, 0.2, -0.4, 0.4]; // sideways, as fractions of a box's width
+const LIFTS = [0, -12, 12, -26, 26, -40, 40]; // pixels
+const SAMPLES = Array.from({ length: 19 }, (_, i) => (i + 1) / 20); // fractions of a curve
+
 export const square = ({ x, y }: Point, size = 1): Box => ({ x, y, width: size, height: size });
 
 export const overlapArea = (a: Box, b: Box, padding = 0) =>
@@ -33,28 +37,43 @@ export const coveredArea = (box: Box, obstacles: Box[], padding = 0) =>
 export const cheapest = <T extends { cost: number }>(candidates: T[]) =>
   candidates.reduce((a, b) => (b.cost < a.cost ? b : a));
 
+/** Return the smallest box around others, grown by a padding. */
+export function enclose(boxes: Box[], padding = 0): Box {
+  const left = Math.min(...boxes.map(({ x, width }) => x - width / 2)) - padding;
+  const right = Math.max(...boxes.map(({ x, width }) => x + width / 2)) + padding;
+  const top = Math.min(...boxes.map(({ y, height }) => y - height / 2)) - padding;
+  const bottom = Math.max(...boxes.map(({ y, height }) => y + height / 2)) + padding;
+  return { x: (left + right) / 2, y: (top + bottom) / 2, width: right - left, height: bottom - top };
+}
+
 /**
- * Return the spot on a curve, near the fraction `ideal`, where a box covers the least. The box may
- * slide sideways as long as it stays on the curve and in the picture.
+ * Return the spot on a curve, near the fraction `ideal`, where a box covers no obstacle and the
+ * least of the other curves. The box leaves its curve only if there is no room on it.
  */
 export function findSpot(
   curve: Curve,
-  { width, height, ideal }: Size & { ideal: number },
+  { width, height }: Size,
+  ideal: number,
   obstacles: Box[],
+  others: Curve[],
   picture: Size,
 ): Spot {
-  const tip = square(pointAt(curve, 1), 22);
+  const tips = [curve, ...others].map((line) => square(pointAt(line, 1), 20));
+  const lines = others.flatMap((line) => SAMPLES.map((f) => square(pointAt(line, f), 4)));
   const candidates = [];
-  for (let f = 0.05; f < 0.96; f += 0.05)
-    for (const slide of [0, -0.2, 0.2, -0.4, 0.4]) {
-      const point = pointAt(curve, f);
-      const x = clamp(point.x + slide * width, width / 2 + 4, picture.width - width / 2 - 4);
-      const y = clamp(point.y, height / 2 + 2, picture.height - height / 2 - 2);
-      const box = { x, y, width, height };
-      const covered = coveredArea(box, obstacles, 4);
-      const cost =
-        covered + 2 * overlapArea(box, tip) + 200 * Math.abs(f - ideal) + 60 * Math.abs(slide);
-      candidates.push({ box, f, shift: { x: x - point.x, y: y - point.y }, covered, cost });
-    }
+  for (const lift of LIFTS) {
+    for (const f of SAMPLES)
+      for (const slide of SLIDES) {
+        const point = pointAt(curve, f);
+        const x = clamp(point.x + slide * width, width / 2 + 4, picture.width - width / 2 - 4);
+        const y = clamp(point.y + lift, height / 2 + 2, picture.height - height / 2 - 2);
+        const box = { x, y, width, height };
+        const covered = coveredArea(box, obstacles, 3);
+        const hidden = covered ? 1e4 + covered : coveredArea(box, tips) + coveredArea(box, lines);
+        const cost = hidden + 200 * Math.abs(f - ideal) + 60 * Math.abs(slide) + 3 * Math.abs(lift);
+        candidates.push({ box, f, shift: { x: x - point.x, y: y - point.y }, covered, cost });
+      }
+    if (cheapest(candidates).cost < 40) break;
+  }
   return cheapest(candidates);
 }

@@ -85,7 +85,7 @@ export function drawChips(
 
 /**
  * Draw a message as a pill with its name and contents, centered on the origin. Inside an element
- * with the class `recedes` it is muted, and inside one with `stopped` it is dashed.
+ * with the class `stopped` it is dashed.
  */
 export function drawPill(context: ChipContext, { label, content }: Message, maxWidth: number) {
   const name = context.ruler.truncate(label, maxWidth - 20, FONT_SIZE, 650);

@@ -4,11 +4,15 @@ import type { Run } from "../scene/run.ts";
 import type { NodeState, Timer } from "../scene/types.ts";
 import { clamp } from "../shared/values.ts";
 import { attrs, circle, updateAttribute, updateAttributes } from "./svg.ts";
-import type { Frame } from "./view.ts";
+import type { Context, Frame } from "./view.ts";
 
 /** Return the timer that is due first. Timers without a due time come last. */
-export const findFirstTimer = ({ timers }: NodeState) =>
+const findFirstTimer = ({ timers }: NodeState) =>
   timers?.toSorted((a, b) => (a[2] ?? Number.MAX_VALUE) - (b[2] ?? Number.MAX_VALUE))[0];
+
+/** Return the timer to show. Unless detailed, timers matter only if one fires, and until a decision. */
+export const getTimer = ({ run, isDetailed }: Context, state: NodeState) =>
+  isDetailed || (run.hasTimeouts && state.state !== "decided") ? findFirstTimer(state) : undefined;
 
 /** Draw a pie of radius r that shrinks as a timer runs out. */
 export const drawDial = (r: number) =>

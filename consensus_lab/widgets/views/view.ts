@@ -12,9 +12,11 @@ export type Target = { node: number; msg?: undefined } | { msg: number; node?: u
 
 /** The author's choices for a picture. `fields` and `roles` are by node. */
 export interface Display {
-  view?: "cards" | "ring" | "spacetime";
+  view?: "cards" | "ring" | "logs" | "spacetime" | null;
   fields?: (string[] | null)[];
   roles?: string[];
+  /** The names of the properties whose violation is outlined in preference to others. */
+  show?: string[];
   /** Whether to draw everything, such as idle timers and the future, and not only the story. */
   isDetailed?: boolean;
 }

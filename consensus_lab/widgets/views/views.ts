@@ -1,23 +1,26 @@
 /* Chooses and creates the view of a run. */
 
-import { CardsView } from "./cards/cards.ts";
-import { RingView } from "./ring/ring.ts";
+import type { Run } from "../scene/run.ts";
+import { createCards } from "./cards/cards.ts";
+import { createLogs } from "./logs/logs.ts";
+import { NetworkView } from "./network/network.ts";
+import { createRing } from "./ring/ring.ts";
 import { SpacetimeView } from "./spacetime/spacetime.ts";
 import type { Context, View } from "./view.ts";
 
 const MAX_CARDS = 5;
+const BOARDS = { cards: createCards, ring: createRing, logs: createLogs };
 
-const VIEWS: Record<NonNullable<Context["view"]>, new (context: Context) => View> = {
-  cards: CardsView,
-  ring: RingView,
-  spacetime: SpacetimeView,
-};
+function chooseBoard({ logs, n, nodes }: Run) {
+  if (logs) return "logs";
+  return n > MAX_CARDS || (n > 3 && "vote" in nodes[0]) ? "ring" : "cards";
+}
 
-/** Create the view that the context asks for, or the ring if there are too many nodes for cards. */
+/** Create the view that the context asks for, or else the one that suits its run. */
 export function createView(context: Context): View {
-  const { run, view: name = "cards", isDetailed = false } = context;
-  const View = VIEWS[name === "cards" && run.n > MAX_CARDS ? "ring" : name];
-  const view = new View(context);
-  view.el.classList.toggle("detailed", isDetailed);
+  const name = context.view ?? chooseBoard(context.run);
+  const view =
+    name === "spacetime" ? new SpacetimeView(context) : new NetworkView(context, BOARDS[name](context));
+  view.el.classList.toggle("detailed", !!context.isDetailed);
   return view;
 }

@@ -8,36 +8,36 @@ import { createCache } from "../cache.ts";
 import { CHIP_HEIGHT, drawChips, LINE_HEIGHT } from "../chips.ts";
 import { drawDial, nodeButton, updateDial, updateNodeButton } from "../nodes.ts";
 import { attrs, circle, g, s, translate, updateAttributes } from "../svg.ts";
-import type { Context, Frame } from "../view.ts";
-import { getBadgeWidth, getField, getIndent, getStatus, getTimer } from "./contents.ts";
-import { layOutHeader, PADDING, type CardSize, type Row } from "./contents.ts";
+import type { Frame } from "../view.ts";
+import { getBadgeWidth, getCardTimer, getField, getIndent, getStatus } from "./contents.ts";
+import { layOutHeader, PADDING, type CardContext, type CardSize, type Row } from "./contents.ts";
+import { drawDisk } from "./disk.ts";
 
 const DIAL_RADIUS = 7;
 
 export class Card {
   readonly el: SVGElement;
-  readonly #context: Context;
+  readonly #context: CardContext;
   readonly #node: number;
   readonly #box: Box & CardSize;
-  /** Whether events are written on the top edge or on the bottom one. */
-  readonly #isOnTop: boolean;
   readonly #content = g();
   readonly #dial = drawDial(DIAL_RADIUS);
   readonly #cacheContent = createCache();
   #timer?: Timer;
 
-  constructor(context: Context, node: number, box: Box & CardSize, isOnTop: boolean) {
+  constructor(context: CardContext, node: number, box: Box & CardSize) {
     this.#context = context;
     this.#node = node;
     this.#box = box;
-    this.#isOnTop = isOnTop;
     const { x, y, width, height } = box;
     const badgeWidth = getBadgeWidth(context, node);
     const name = context.ruler.truncate(context.run.names[node], 80, 15, 650);
+    const isClient = context.run.clients?.includes(node);
     this.el = g(
       nodeButton(node),
       attrs({ transform: translate(x - width / 2, y - height / 2) }),
-      s("rect.card-frame", attrs({ width, height, rx: 10 })),
+      s("rect.card-frame", attrs({ width, height, rx: isClient ? 19 : 10 })),
+      s("rect.card-header", attrs({ width, height: 38, rx: 10 })),
       s("rect.card-badge", attrs({ x: 8, y: 6, width: badgeWidth, height: 26, rx: 13 })),
       s("text.card-name", attrs({ x: 8 + badgeWidth / 2, y: 24.3 }), name),
       this.#content,
@@ -63,13 +63,15 @@ export class Card {
     );
     const hasNewStatus = getStatus(context, node, before) !== getStatus(context, node, state);
     const event = step && describeEvent(step);
-    const timer = (this.#timer = getTimer(context, state));
+    const timer = (this.#timer = getCardTimer(context, state));
     const values = rows.map(({ name }) => `. ${name}: ${print(state, name)}`).join("");
 
     updateAttributes(this.el, {
       class: classes(
         "node card-node",
-        isInFocus ? "focus" : focus.nodes.length + focus.messages.length > 0 && "recedes",
+        isInFocus && "focus",
+        run.clients?.includes(node) && "client",
+        state.status === "leader" && "leader",
         timer && "armed",
         timer && (timer[2] === null || run.seed === null) && "anytime", // a script has no clock
       ),
@@ -91,44 +93,50 @@ export class Card {
   }
 
   #drawHeader(state: NodeState, isNew: boolean) {
-    const [context, timer, { width }] = [this.#context, this.#timer, this.#box];
-    const { chips, space } = layOutHeader(context, this.#node, state, width);
-    const words = drawChips(context, chips, space);
-    const transform = translate(getBadgeWidth(context, this.#node) + 14, 9);
-    const hasRoom = timer && context.ruler.width(timer[0], 12) + 10 < space - words.width;
+    const [context, { width }] = [this.#context, this.#box];
+    const { chips, term, dialWidth, taken } = layOutHeader(context, this.#node, state);
+    const transform = translate(getBadgeWidth(context, this.#node) + 13, 9);
+    const words = drawChips(context, chips, width - taken);
+    const termChip = drawChips(context, term);
     return g(
       g(attrs({ class: classes("card-status", isNew && "changed"), transform }), words.el),
-      timer &&
+      g(attrs({ transform: translate(width - 8 - termChip.width, 9) }), termChip.el),
+      dialWidth > 0 &&
         g(
-          attrs({ transform: translate(width - PADDING - DIAL_RADIUS, 19) }),
-          hasRoom && s("text.card-timer", attrs({ x: -12, y: 4 }), timer[0]),
+          attrs({ transform: translate(width - PADDING - DIAL_RADIUS - termChip.width, 19) }),
           circle("timer0", DIAL_RADIUS, { transform: "rotate(-90)" }),
           this.#dial,
         ),
     );
   }
 
-  #drawRow(state: NodeState, { name, top, height }: Row, marks: string) {
-    const { width } = this.#box;
-    const options = { indent: getIndent(name), alignRight: true };
-    const chips = drawChips(this.#context, getField(state, name), width - 2 * PADDING, options);
+  #drawRow(state: NodeState, row: Row, marks: string) {
+    const [{ run }, { width }, { name, top, height }] = [this.#context, this.#box, row];
+    const [value, initial] = [state, run.nodes[this.#node]].map((from) => getField(from, name));
+    const isVolatile = !run.durable[this.#node].includes(name);
+    const isErased = state.state === "crashed" && isVolatile && chipsText(value) !== chipsText(initial);
+    const options = { indent: getIndent(row), alignRight: true };
+    const shown = isErased ? [{ word: "erased" }] : value;
+    const chips = drawChips(this.#context, shown, width - 2 * PADDING, options);
+    const style = classes("field", marks, isErased && "erased");
     return g(
-      attrs({ class: classes("field", marks), "data-field": name, transform: translate(0, top) }),
+      attrs({ class: style, "data-field": name, transform: translate(0, top) }),
       s("rect", attrs({ x: 5, width: width - 10, height, rx: 6 })),
       s("text.field-name", attrs({ x: PADDING, y: 17 }), name),
+      row.isOnDisk && g(attrs({ transform: translate(getIndent(row) - 1, 12.5) }), drawDisk()),
       g(attrs({ transform: translate(PADDING, (LINE_HEIGHT + 1 - CHIP_HEIGHT) / 2) }), chips.el),
     );
   }
 
   #drawEvent(event: string) {
-    const [{ ruler }, { width, height }] = [this.#context, this.#box];
+    const [{ ruler }, { width }] = [this.#context, this.#box];
     const text = ruler.truncate(event, width - 28, 12, 650);
     const tagWidth = ruler.width(text, 12, 650) + 18;
     return s(
       "g.card-event",
-      attrs({ transform: translate(width - 6 - tagWidth, this.#isOnTop ? -13 : height - 5) }),
-      s("rect", attrs({ width: tagWidth, height: 19, rx: 9.5 })),
-      s("text", attrs({ x: 9, y: 13.6 }), text),
+      attrs({ transform: translate(width - 6 - tagWidth, -12) }),
+      s("rect", attrs({ width: tagWidth, height: 18, rx: 9 })),
+      s("text", attrs({ x: 9, y: 13.2 }), text),
     );
   }
 }
@@ -137,6 +145,5 @@ export class Card {
 function describeEvent({ kind, value, printed, name }: Step) {
   if (kind === "propose") return `proposes ${printed ?? value}`;
   if (kind === "timeout") return `${name} timeout`;
-  if (kind === "crash") return "crashes";
   if (kind === "restart") return "restarts";
 }

@@ -1,101 +1,101 @@
-/*
- * The cards view: each node is a card of its variables, and each message a pill on its way to one.
- *
- * Every step has a keyframe that gives each message a free spot on its route. A frame interpolates
- * between two keyframes, so a message waits on its route until the step that delivers it.
- */
+/* The board on which each node is a card of its variables. */
 
-import { getFocus } from "../../scene/focus.ts";
-import { findCuts } from "../../scene/network.ts";
-import type { Message } from "../../scene/types.ts";
-import { clamp, isMotionAllowed } from "../../shared/values.ts";
-import type { Box } from "../boxes.ts";
-import { createCache } from "../cache.ts";
-import { attrs, g, s, setChildren } from "../svg.ts";
-import type { Context, Frame, View } from "../view.ts";
+import type { Run } from "../../scene/run.ts";
+import { clamp } from "../../shared/values.ts";
+import type { Box, Size } from "../boxes.ts";
+import type { Board } from "../network/board.ts";
+import { attrs, g, s, translate } from "../svg.ts";
+import type { Context } from "../view.ts";
 import { Card } from "./card.ts";
-import { drawCuts } from "./cuts.ts";
-import { buildKeyframe, type Keyframe } from "./keyframes.ts";
-import { arrangeCards, type Arrangement } from "./layout.ts";
-import { createMessage, type CardMessage } from "./message.ts";
-import { planRoutes, type Router } from "./routes.ts";
+import { measureCard, type CardSize } from "./contents.ts";
+import { drawDisk } from "./disk.ts";
+import { MAX_PILL_WIDTH, planRoutes } from "./routes.ts";
 
-export class CardsView implements View {
-  readonly el: SVGSVGElement;
-  readonly #context: Context;
-  readonly #arrangement: Arrangement;
-  readonly #getRoute: Router;
-  readonly #cards: Card[];
-  readonly #layers = { cuts: g(), routes: g(), messages: s("g.msgs") };
-  /** The messages of the current step and the next. */
-  readonly #messages = new Map<Message, CardMessage>();
-  readonly #cacheStep = createCache<Keyframe[]>();
-  readonly #cacheCuts = createCache();
+const MARGIN = { x: 14, y: 22 };
+const WIDE_WIDTH = 560;
+const MIN_SCALE = 0.92; // keeps the smallest text at 11 pixels
+const MIN_CARD_WIDTH = 150;
 
-  constructor(context: Context) {
-    this.#context = context;
-    this.#arrangement = arrangeCards(context);
-    const { width, height, scale, boxes } = this.#arrangement;
-    this.#getRoute = planRoutes(context.run, this.#arrangement);
-    this.#cards = boxes.map((box, node) => new Card(context, node, box, box.y < height / 2));
-    this.el = s(
-      "svg.cl-cards",
-      attrs({ viewBox: `0 0 ${width} ${height}`, height: Math.floor(height * scale) }),
-      attrs({ role: "group", "aria-label": "Nodes and messages in flight" }),
-      this.#layers.cuts,
-      this.#layers.routes,
-      g(this.#cards.map((card) => card.el)),
-      this.#layers.messages,
-    );
-  }
+/** A picture that is displayed at `scale` times its size. */
+export interface Arrangement extends Size {
+  scale: number;
+  boxes: (CardSize & Box)[];
+}
 
-  draw(frame: Frame) {
-    const { run } = this.#context;
-    const { boxes } = this.#arrangement;
-    const { u, stops = [], focus } = frame;
-    const k = run.stepAt(u);
-    const cuts = frame.cuts ?? findCuts(run, k);
-    this.#cacheCuts([`${cuts}`], () =>
-      setChildren(this.#layers.cuts, drawCuts(cuts, boxes, this.#getRoute)),
-    );
-    const [current, next] = this.#cacheStep([k, focus, ...stops], () => this.#showStep(k, frame));
+/** Return each card's horizontal position, from 0 to 1, and its row. */
+// prettier-ignore
+function listPlaces({ n, shown }: Run, isWide: boolean) {
+  const hasClients = `${shown[0]}` !== `${shown[n - 1]}`; // the last two go next to the first two
+  if (n === 1) return [[0.5, 0]];
+  if (n === 2) return [[0, 0], [1, isWide ? 0 : 1]];
+  if (n === 3) return [[0, 0], [1, 0], [0.5, 1]];
+  if (n === 4) return [[0, 0], [1, 0], [0, 1], [1, 1]];
+  if (!isWide && hasClients) return [[0, 1], [1, 1], [1, 2], [0, 0], [1, 0]];
+  if (!isWide) return [[0, 0], [1, 0], [0.5, 1], [0, 2], [1, 2]];
+  if (hasClients) return [[0, 0], [1, 0], [0.5, 1], [0, 1], [1, 1]];
+  return [[0, 0], [1, 0], [0, 1], [0.5, 1], [1, 1]];
+}
 
-    const isMoving = k < run.N && isMotionAllowed();
-    const elapsed = isMoving ? clamp((u - run.U[k]) / (run.U[k + 1] - run.U[k]), 0, 1) : 0;
-    const t = elapsed * elapsed * (3 - 2 * elapsed); // ease in and out
-    const obstacles: Box[] = [...boxes];
-    for (const card of this.#cards) card.draw(frame);
-    for (const [m, from] of current)
-      this.#getMessage(m).draw(frame, { k, t, from, to: next.get(m) }, obstacles);
-  }
-
-  /** Show the cards and messages of step k, and return the keyframes of that step and the next. */
-  #showStep(k: number, { stops = [], focus }: Frame) {
-    const { run } = this.#context;
-    const board = { run, arrangement: this.#arrangement, getShape: this.#getMessage };
-    const focusAt = (step: number) => focus ?? getFocus(run, stops, step);
-    const [current, next] = [k, k + 1].map((step): Keyframe => {
-      return step <= run.N ? buildKeyframe(board, stops, step, focusAt(step)) : new Map();
-    });
-    for (const card of this.#cards) card.showStep(k, focusAt(k));
-    for (const m of this.#messages.keys())
-      if (!current.has(m) && !next.has(m)) this.#messages.delete(m);
-
-    // Stack pills over dots, and those in focus on top.
-    const rank = (m: Message) => (current.get(m)?.isPill ? 1 : 0) + (next.get(m)?.isPill ? 2 : 0);
-    const messages = [...current.keys()].reverse();
-    const routes = messages.map((m) => this.#getMessage(m).route);
-    const stack = messages.sort((a, b) => rank(a) - rank(b)).map((m) => this.#getMessage(m).el);
-    setChildren(this.#layers.routes, routes);
-    setChildren(this.#layers.messages, stack);
-    return [current, next];
-  }
-
-  readonly #getMessage = (m: Message) => {
-    if (!this.#messages.has(m)) {
-      const curve = this.#getRoute(m.from, m.to);
-      this.#messages.set(m, createMessage(this.#context, m, curve, this.#arrangement.width));
-    }
-    return this.#messages.get(m)!;
+export function createCards(context: Context): Board {
+  const { run, width, maxHeight } = context;
+  const full = arrangeCards(context, 1);
+  const fits = width >= WIDE_WIDTH && full.height <= maxHeight;
+  const arrangement = fits ? full : arrangeCards(context, MIN_SCALE);
+  const { boxes, height } = arrangement;
+  const cards = boxes.map((box, node) => new Card(context, node, box));
+  const hasKey = run.hasCrashes && boxes.some(({ rows }) => rows.some((row) => row.isOnDisk));
+  const key = { x: 46, y: height - 11, width: 76, height: 16 };
+  const keyText = s("text", attrs({ x: 10, y: 4.5 }), "on disk");
+  // A tag on a card's top edge names its last event.
+  const obstacles = boxes.map((box) => ({ ...box, y: box.y - 5, height: box.height + 12 }));
+  return {
+    ...arrangement,
+    name: "cl-cards",
+    el: g(
+      cards.map((card) => card.el),
+      hasKey && s("g.key", attrs({ transform: translate(key.x - 24, key.y) }), drawDisk(), keyText),
+    ),
+    radius: 10,
+    obstacles: hasKey ? [...obstacles, key] : obstacles,
+    getRoute: planRoutes(run, arrangement),
+    maxPillWidth: Math.min(MAX_PILL_WIDTH, arrangement.width - 16),
+    showStep: (k, focus) => cards.forEach((card) => card.showStep(k, focus)),
+    draw: (frame) => cards.forEach((card) => card.draw(frame)),
   };
+}
+
+/** Arrange up to five cards in rows, with room for pills between the rows. */
+function arrangeCards(context: Context, scale: number): Arrangement {
+  const { run, maxHeight } = context;
+  const width = context.width / scale;
+  const inner = width - 2 * MARGIN.x;
+  const isWide = context.width >= WIDE_WIDTH;
+  const places = listPlaces(run, isWide);
+  const sizes = places.map(([, row], i) => {
+    const count = places.filter((place) => place[1] === row).length;
+    const columns = run.n === 5 ? Math.max(count, 2) : count;
+    const share = isWide ? 0.38 : 0.66;
+    const maxWidth = Math.min(share * inner, (inner - 14 * (columns - 1)) / columns);
+    return measureCard(context, i, MIN_CARD_WIDTH, Math.floor(maxWidth));
+  });
+
+  const rowCount = Math.max(...places.map(([, row]) => row)) + 1;
+  const rowHeights = Array.from({ length: rowCount }, (_, row) =>
+    Math.max(...sizes.map(({ height }, i) => (places[i][1] === row ? height : 0))),
+  );
+  const taken = rowHeights.reduce((sum, height) => sum + height, 2 * MARGIN.y);
+  // Three wide cards leave their bottom corners free, and three rows leave the sides free.
+  const [least, ideal] = isWide && run.n === 3 ? [48, 110] : rowCount > 2 ? [72, 90] : [112, 140];
+  const gapCount = Math.max(rowCount - 1, 1);
+  const gap = clamp((maxHeight / scale - taken) / gapCount, least, ideal);
+  const height = Math.floor(taken + gap * gapCount);
+
+  const boxes = sizes.map((size, i) => {
+    const [across, row] = places[i];
+    const top = rowHeights.slice(0, row).reduce((sum, above) => sum + above + gap, MARGIN.y);
+    const slack = rowCount === 1 ? gap / 2 : (rowHeights[row] - size.height) * (row / gapCount);
+    const x = MARGIN.x + size.width / 2 + across * (inner - size.width);
+    return { ...size, x, y: top + slack + size.height / 2 };
+  });
+  return { width, height, scale, boxes };
 }

@@ -5,11 +5,10 @@ import type { Chips, NodeState } from "../../scene/types.ts";
 import { clamp } from "../../shared/values.ts";
 import type { Size } from "../boxes.ts";
 import { LINE_HEIGHT, measureChips, wrapChips } from "../chips.ts";
-import { findFirstTimer } from "../nodes.ts";
+import { getTimer } from "../nodes.ts";
 import type { Context } from "../view.ts";
 
 export const PADDING = 11;
-const MIN_WIDTH = 168;
 const HEADER_HEIGHT = 38;
 const NAME_CHARACTER_WIDTH = 7.6; // of the monospaced font in cards.css
 
@@ -18,6 +17,13 @@ export interface Row {
   name: string;
   top: number;
   height: number;
+  /** Whether to mark it as durable, which matters only in a run with a crash. */
+  isOnDisk: boolean;
+}
+
+export interface CardContext extends Context {
+  /** Whether the card heads a row of a table. It then has its term in its header. */
+  isRow?: boolean;
 }
 
 export interface CardSize extends Size {
@@ -25,7 +31,8 @@ export interface CardSize extends Size {
 }
 
 /** Return the width that a field's name takes. */
-export const getIndent = (name: string) => name.length * NAME_CHARACTER_WIDTH + 6;
+export const getIndent = ({ name, isOnDisk }: Pick<Row, "name" | "isOnDisk">) =>
+  name.length * NAME_CHARACTER_WIDTH + (isOnDisk ? 22 : 6);
 
 export const getField = ({ fields }: NodeState, name: string) =>
   fields.find((field) => field[0] === name)?.[1] ?? [];
@@ -34,58 +41,65 @@ export const getBadgeWidth = ({ run, ruler }: Context, node: number) =>
   clamp(ruler.width(run.names[node], 15, 650) + 14, 26, 92);
 
 /** Return the words in a card's header. The ring's "voted red" would only repeat a field. */
-export function getStatus({ roles }: Context, node: number, state: NodeState) {
+export function getStatus({ run, roles }: Context, node: number, state: NodeState) {
   if (state.state === "crashed" || state.state === "decided") return state.status;
-  const role = chipsText(getField(state, "role"));
-  return roles?.[node] || (role === "none" ? "" : role);
+  const role = state.status === "leader" ? state.status : chipsText(getField(state, "role"));
+  return roles?.[node] || (role === "none" ? "" : role) || (run.clients?.includes(node) ? "client" : "");
 }
 
-/** Return the timer to show. Unless detailed, timers matter only if one fires, and until a decision. */
-export const getTimer = ({ run, isDetailed }: Context, state: NodeState) =>
-  isDetailed || (run.hasTimeouts && state.state !== "decided") ? findFirstTimer(state) : undefined;
+/** Return the timer on a card. A scripted run of a log has too many that never fire. */
+export const getCardTimer = (context: Context, state: NodeState) =>
+  context.run.logs && !context.isDetailed && context.run.seed === null ? undefined : getTimer(context, state);
 
-/** Return the chips in a card's header, and the width that they may take. */
-export function layOutHeader(context: Context, node: number, state: NodeState, cardWidth: number) {
+/** Return the chips in a card's header, and the width of everything else in it. */
+export function layOutHeader(context: CardContext, node: number, state: NodeState) {
   const status = getStatus(context, node, state);
   const [, verb, value] = status.match(/^(decided) (.*)/s) ?? [];
   const chips: Chips = verb ? [{ word: verb }, value] : [{ word: status }];
-  const space = cardWidth - getBadgeWidth(context, node) - (getTimer(context, state) ? 40 : 20);
-  return { chips, space };
+  const term = context.isRow ? getField(state, "current_term").map((term) => `T${term}`) : [];
+  const dialWidth = getCardTimer(context, state) ? 20 : 0;
+  const termWidth = measureChips(context.ruler, term);
+  return { chips, term, dialWidth, taken: getBadgeWidth(context, node) + 22 + dialWidth + termWidth };
+}
+
+const listStates = ({ run }: Context, node: number) =>
+  new Set(run.states.map((states) => states[node]));
+
+const getMaximum = (context: Context, node: number, measure: (state: NodeState) => number) =>
+  Math.max(...[...listStates(context, node)].map(measure));
+
+const listFields = ({ run, fields }: Context, node: number) =>
+  (fields?.[node] ?? run.shown[node])
+    .filter((name) => name !== "role") // it is in the header
+    .filter((name) => run.nodes[node].fields.some((field) => field[0] === name))
+    .map((name) => ({ name, isOnDisk: run.hasCrashes && run.durable[node].includes(name) }));
+
+/** Return the width that a node's card needs for nothing to wrap at any step. */
+export function measureRow(context: CardContext, node: number) {
+  const [{ ruler }, fields] = [context, listFields(context, node)];
+  const widest = getMaximum(context, node, (state) => {
+    const { chips, taken } = layOutHeader(context, node, state);
+    const rows = fields.map((row) => measureChips(ruler, getField(state, row.name), getIndent(row)));
+    return Math.max(taken + measureChips(ruler, chips) + 2, ...rows.map((row) => row + 2 * PADDING));
+  });
+  return Math.ceil(widest);
 }
 
 /** Return the size that a node's card needs at every step of the run, and the place of each field. */
-export function measureCard(context: Context, node: number, maxWidth: number): CardSize {
-  const { run, ruler } = context;
-  const changes = [run.nodes[node], ...run.steps.flatMap(({ set }) => set?.[node] ?? [])];
-  const getMaximum = (measure: (state: NodeState) => number) =>
-    changes.reduce((most, state) => Math.max(most, measure(state)), 0);
-  const names = (context.fields?.[node] ?? run.shown[node])
-    .filter((name) => name !== "role") // it is in the header
-    .filter((name) => run.nodes[node].fields.some((field) => field[0] === name));
-
-  const widest = getMaximum((state) => {
-    const timer = getTimer(context, state);
-    const header = getStatus(context, node, state) + (timer ? ` ${timer[0]} ()` : "");
-    return Math.max(
-      getBadgeWidth(context, node) + 26 + ruler.width(header, 13, 650),
-      ...names.map((name) => measureChips(ruler, getField(state, name), getIndent(name))),
-    );
-  });
-  const width = Math.min(maxWidth, Math.max(MIN_WIDTH, Math.ceil(widest) + 2 * PADDING));
-
-  const headerLines = getMaximum((state) => {
-    const { chips, space } = layOutHeader(context, node, state, width);
-    return wrapChips(ruler, chips, space).length;
+export function measureCard(context: CardContext, node: number, min: number, max: number): CardSize {
+  const { ruler } = context;
+  const width = Math.min(max, Math.max(min, measureRow(context, node)));
+  const headerLines = getMaximum(context, node, (state) => {
+    const { chips, taken } = layOutHeader(context, node, state);
+    return wrapChips(ruler, chips, width - taken).length;
   });
   const rows: Row[] = [];
   let top = HEADER_HEIGHT + (headerLines - 1) * LINE_HEIGHT;
-  for (const name of names) {
-    const lines = getMaximum(
-      (state) =>
-        wrapChips(ruler, getField(state, name), width - 2 * PADDING, getIndent(name)).length,
-    );
-    const height = lines * LINE_HEIGHT + 1;
-    rows.push({ name, top, height });
+  for (const field of listFields(context, node)) {
+    const wrap = (state: NodeState) =>
+      wrapChips(ruler, getField(state, field.name), width - 2 * PADDING, getIndent(field));
+    const height = getMaximum(context, node, (state) => wrap(state).length) * LINE_HEIGHT + 1;
+    rows.push({ ...field, top, height });
     top += height + 1;
   }
   return { width, height: top + (rows.length ? 5 : 0), rows };

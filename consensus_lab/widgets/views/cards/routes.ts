@@ -5,15 +5,13 @@ import type { Run } from "../../scene/run.ts";
 import { clamp } from "../../shared/values.ts";
 import { cheapest, coveredArea, overlapArea, square } from "../boxes.ts";
 import { pointAt, sliceCurve, type Curve } from "../curves.ts";
-import type { Arrangement } from "./layout.ts";
+import type { Router } from "../network/board.ts";
+import type { Arrangement } from "./cards.ts";
 
 export const MAX_PILL_WIDTH = 420;
 const BENDS = Array.from({ length: 23 }, (_, i) => 30 * (i - 11)); // pixels
 const SAMPLES = Array.from({ length: 48 }, (_, i) => i / 48); // fractions of a curve
 const IDEAL_LENGTH = 190;
-
-/** Returns the curve from one card's edge to another's. */
-export type Router = (from: number, to: number) => Curve;
 
 interface Link {
   from: number;

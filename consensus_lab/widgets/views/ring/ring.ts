@@ -1,84 +1,134 @@
-/* The ring view: nodes on an ellipse, and messages that travel between them in real time. */
+/* The board for a vote: a ring of circles, and one tally that they all share. */
 
-import { findCuts } from "../../scene/network.ts";
-import { classes } from "../../shared/values.ts";
-import type { Box } from "../boxes.ts";
-import { createCache } from "../cache.ts";
-import { attrs, g, s } from "../svg.ts";
-import type { Context, Frame, View } from "../view.ts";
-import { listTravelers, trackMessages, type Traveler } from "./flights.ts";
-import { layOutRing, type Ring } from "./layout.ts";
-import { getEmphasis, selectFlights, type Emphasis } from "./narration.ts";
-import { RingNode } from "./node.ts";
-import { drawConflict, drawCut, drawTimeout } from "./signs.ts";
-import { Traffic } from "./traffic.ts";
+import type { Focus } from "../../scene/types.ts";
+import { clamp, classes } from "../../shared/values.ts";
+import { square, type Box } from "../boxes.ts";
+import type { Curve, Point } from "../curves.ts";
+import type { Board } from "../network/board.ts";
+import { drawDial, getTimer, nodeButton, updateDial, updateNodeButton } from "../nodes.ts";
+import { attrs, circle, g, s, translate, updateAttributes } from "../svg.ts";
+import type { Context, Frame } from "../view.ts";
+import { layOutTally } from "./tally.ts";
 
-export class RingView implements View {
-  readonly el: SVGSVGElement;
-  readonly #context: Context;
-  readonly #ring: Ring;
-  readonly #nodes: RingNode[];
-  readonly #traffic: Traffic;
-  readonly #layers = { cuts: g(), conflicts: s("g.conflict"), timeouts: s("g.card-event.timeout") };
-  readonly #cacheTravelers = createCache<Traveler[]>();
-  readonly #cacheSigns = createCache<Box[]>();
-  readonly #cacheCuts = createCache();
+const WIDE_WIDTH = 520; // pixels; narrower rings have their labels above and below, and the tally under them
+const MAX_HEIGHT = 380;
+const LABEL = { width: 86, height: 34 }; // two lines
+const MAX_LABELED_NODES = 9;
 
-  constructor(context: Context) {
-    const ring = (this.#ring = layOutRing(context));
-    this.#context = context;
-    this.#nodes = ring.nodes.map((_, node) => new RingNode(context, ring, node));
-    this.#traffic = new Traffic(context, ring);
-    this.el = s(
-      "svg.cl-ring",
-      attrs({ viewBox: `0 0 ${ring.width} ${ring.height}`, height: ring.height }),
-      attrs({ role: "group", "aria-label": "Nodes and messages in flight" }),
-      this.#layers.cuts,
-      this.#traffic.routes,
-      this.#layers.conflicts,
-      this.#traffic.el,
-      g(
-        attrs({ class: classes("nodes", ring.isCrowded && "crowded") }),
-        this.#nodes.map(({ el }) => el),
+export function createRing(context: Context): Board {
+  const { run, width, maxHeight } = context;
+  const { n } = run;
+  const isWide = width >= WIDE_WIDTH;
+  const r = n <= 5 ? (isWide ? 27 : 23) : n <= 9 ? 21 : 15;
+  const tally = layOutTally(context, isWide);
+  const footer = isWide ? 0 : tally.height;
+  const height = clamp(maxHeight, 250 + footer, MAX_HEIGHT + footer);
+
+  // Three or four nodes have a side at the top, and others a corner.
+  const angles = run.names.map((_, i) => ((2 * i - Number(n <= 4)) * Math.PI) / n);
+  const units = angles.map((angle) => ({ x: Math.sin(angle), y: -Math.cos(angle) }));
+  const sides = units.map(({ x }) => (isWide && Math.abs(x) > 0.3 ? Math.sign(x) : 0));
+  const margin = { x: isWide ? r + LABEL.width + 22 : 47, y: r + (isWide ? 18 : LABEL.height + 9) };
+  const halfWidth = Math.min(width / 2 - margin.x, 240);
+  const top = sides[0] ? margin.y : r + LABEL.height + 9;
+  const xs = stretch(units.map(({ x }) => x), width / 2 - halfWidth, width / 2 + halfWidth); // prettier-ignore
+  const ys = stretch(units.map(({ y }) => y), top, height - footer - margin.y); // prettier-ignore
+  const center = { x: width / 2, y: ys.reduce((sum, y) => sum + y) / n };
+  const boxes = units.map((_, i) => square({ x: xs[i], y: ys[i] }, 2 * r));
+  const labels = boxes.map(({ x, y }, i): Box => {
+    if (sides[i]) return { ...LABEL, x: x + sides[i] * (r + 12 + LABEL.width / 2), y };
+    return { ...LABEL, x, y: y + (units[i].y < 0.01 ? -1 : 1) * (r + 7 + LABEL.height / 2) };
+  });
+  const nodes = boxes.map((box, i) => createNode(context, i, box, labels[i]));
+  const tallyBox = { ...tally, ...(isWide ? center : { x: center.x, y: height - footer / 2 - 2 }) };
+  const tallyLayer = s("g.tally", attrs({ transform: translate(tallyBox.x, tallyBox.y) }));
+  const grown = boxes.map((box) => square(box, box.width + 4));
+
+  return {
+    name: "cl-ring",
+    el: g(tallyLayer, nodes.map(({ el }) => el)), // prettier-ignore
+    width,
+    height,
+    scale: 1,
+    boxes,
+    radius: r,
+    obstacles: [...grown, ...(n <= MAX_LABELED_NODES ? labels : []), tallyBox],
+    maxPillWidth: Math.min(240, width - 16),
+    getRoute: (from, to) => planRoute(boxes[from], boxes[to], r, isWide && tally.width ? center : null),
+    showStep(k, focus) {
+      tallyLayer.replaceChildren(tally.draw(k));
+      for (const node of nodes) node.showStep(k, focus);
+    },
+    draw: (frame) => nodes.forEach((node) => node.draw(frame)),
+  };
+}
+
+/** Map numbers onto a range, so that they fill it. */
+function stretch(values: number[], from: number, to: number) {
+  const [min, max] = [Math.min(...values), Math.max(...values)];
+  const toFraction = (value: number) => (max - min < 1e-6 ? 0.5 : (value - min) / (max - min));
+  return values.map((value) => from + (to - from) * toFraction(value));
+}
+
+/** Return a curve that keeps to the right, so that it differs from the way back, and avoids the tally. */
+function planRoute(a: Point, b: Point, r: number, tally: Point | null): Curve {
+  const [dx, dy] = [b.x - a.x, b.y - a.y];
+  const length = Math.hypot(dx, dy) || 1;
+  const offset = tally ? ((tally.y - a.y) * dx - (tally.x - a.x) * dy) / length : Infinity;
+  const bend = Math.abs(offset) < 20 ? 120 : 20;
+  const [x, y] = [(a.x + b.x) / 2 - (dy / length) * bend, (a.y + b.y) / 2 + (dx / length) * bend];
+  function leave(node: Point, distance: number) {
+    const reach = Math.hypot(x - node.x, y - node.y) || 1;
+    return [node.x + ((x - node.x) / reach) * distance, node.y + ((y - node.y) / reach) * distance];
+  }
+  return [...leave(a, r + 5), x, y, ...leave(b, r + 7)];
+}
+
+function createNode(context: Context, node: number, { x, y, width }: Box, label: Box) {
+  const { run, ruler, roles } = context;
+  const r = width / 2;
+  const size = ruler.width(run.names[node], 18, 650) < 1.5 * r ? 18 : 12;
+  const name = ruler.truncate(run.names[node], 2 * r - 4, size, 650);
+  const [dial, words] = [drawDial(7), s("g.words")];
+  const el = g(
+    nodeButton(node),
+    attrs({ transform: translate(x, y) }),
+    circle("hit", r + 7),
+    circle("body", r),
+    s("text.name", attrs({ "font-size": size, y: 0.35 * size }), name),
+    g(attrs({ transform: translate(-r * 0.85, r * 0.85) }), circle("timer0", 7), dial),
+    run.n <= MAX_LABELED_NODES && words,
+  );
+  let timer: ReturnType<typeof getTimer>;
+
+  function showStep(k: number, focus: Focus) {
+    const state = run.states[k][node];
+    const isInFocus = focus.nodes.includes(node);
+    const steps = isInFocus ? run.steps.slice(focus.since, k) : [];
+    const hasTimedOut = steps.some((step) => step.node === node && step.kind === "timeout");
+    const isIdle = state.status === "undecided";
+    const lines = [hasTimedOut && "timed out", isIdle ? roles?.[node] : state.status].filter(Boolean);
+    // The lines stay next to the node.
+    const [dx, dy] = [label.x - x, label.y - y];
+    const first = dy - 8 * (lines.length - 1) - Math.sign(dy) * 8 * (2 - lines.length) + 4.5;
+    const anchor = dy ? "middle" : dx > 0 ? "start" : "end";
+    const place = { x: dy ? 0 : dx - (Math.sign(dx) * label.width) / 2, "text-anchor": anchor };
+    words.replaceChildren(
+      ...lines.map((line, row) =>
+        s("text", attrs({ ...place, y: first + 16 * row }), ruler.truncate(`${line}`, label.width + 4, 13)),
       ),
-      this.#layers.timeouts,
     );
+    timer = getTimer(context, state);
+    updateAttributes(el, {
+      class: classes("node", isInFocus && "focus", timer && "armed", timer?.[2] === null && "anytime"),
+      "data-state": state.state,
+      "data-slot": run.slot(state.value),
+      "aria-label": `${run.names[node]}: ${state.status}`,
+    });
   }
-
-  draw(frame: Frame) {
-    const { run } = this.#context;
-    const k = run.stepAt(frame.u);
-    const cuts = frame.cuts ?? findCuts(run, k);
-    this.#cacheCuts([`${cuts}`], () =>
-      this.#layers.cuts.replaceChildren(...cuts.map((link) => drawCut(this.#ring, link))),
-    );
-
-    const emphasis = getEmphasis(this.#context, frame, k);
-    const travelers = this.#cacheTravelers([k], () => listTravelers(run, k));
-    const { flights, unread } = trackMessages(run, travelers, frame.u);
-    for (const [i, node] of this.#nodes.entries())
-      node.draw(frame, run.states[k][i], emphasis.nodes.includes(i), unread[i]);
-    const obstacles = this.#cacheSigns([k, emphasis.since, `${emphasis.nodes}`, `${unread}`], () =>
-      this.#showSigns(k, emphasis),
-    );
-    this.#traffic.draw(frame, selectFlights(run, frame, k, flights), emphasis.messages, obstacles);
+  function draw(frame: Frame) {
+    updateDial(dial, run, timer, frame.u);
+    updateNodeButton(el, node, frame);
   }
-
-  /** Show the conflicts and timeouts of step k, and return everything that pills should avoid. */
-  #showSigns(k: number, { nodes, since }: Emphasis) {
-    const { run, ruler } = this.#context;
-    const labels = this.#nodes.flatMap(({ obstacles }) => obstacles);
-    const conflicts = run.conflicts
-      .filter(({ violated }) => violated <= k)
-      .map((property, j, all) =>
-        drawConflict(this.#ring, property, j - (all.length - 1) / 2, labels),
-      );
-    const timeouts = run.steps
-      .slice(since, k)
-      .filter(({ kind, node }) => kind === "timeout" && nodes.includes(node))
-      .map(({ node }) => drawTimeout(this.#ring, node, ruler));
-    this.#layers.conflicts.replaceChildren(...conflicts.map(({ el }) => el));
-    this.#layers.timeouts.replaceChildren(...timeouts.map(({ el }) => el));
-    return [...labels, ...[...conflicts, ...timeouts].flatMap(({ box }) => box ?? [])];
-  }
+  return { el, showStep, draw };
 }

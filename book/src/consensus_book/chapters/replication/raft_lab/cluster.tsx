@@ -10,14 +10,14 @@ import type { Action, LiveRun } from "./live.ts";
 import { MessageMenu, ServerMenu } from "./menus.tsx";
 
 const SYMBOLS = { "?": "vote request", "•": "heartbeat", "+": "entries", "✓": "yes", "−": "no" };
+const NEWS_TIME = 7; // how long a majority stays outlined, in simulated time
+const HEIGHT = 320; // pixels
 
 interface Props {
   live: LiveRun;
-  /** The ring's height in pixels. */
-  height: number;
 }
 
-export function Cluster({ live, height }: Props) {
+export function Cluster({ live }: Props) {
   const ref = useRef<HTMLDivElement>(null);
   // The message is kept because the next excerpt numbers them differently.
   const [menu, setMenu] = useState<{ target: Target; message?: Message } | null>(null);
@@ -34,9 +34,8 @@ export function Cluster({ live, height }: Props) {
       class="cl-cluster"
       onPointerDown={({ target }) => toTarget(target)?.msg !== undefined && live.player.pause()}
     >
-      <Ring
+      <Logs
         live={live}
-        height={height}
         onSelect={(target) => setMenu(target && { target, message: messages[target.msg ?? -1] })}
       />
       <p class="cl-symbols">
@@ -65,19 +64,19 @@ export function Cluster({ live, height }: Props) {
   );
 }
 
-function Ring({ live, height, onSelect }: Props & { onSelect(target: Target | null): void }) {
+function Logs({ live, onSelect }: Props & { onSelect(target: Target | null): void }) {
   const frame = {
     u: live.time.value,
     isPlaying: live.player.playing.value,
-    focus: { nodes: [], messages: [], fields: [], since: live.k.value },
+    focus: { nodes: [], messages: [], fields: [], since: live.run.value.stepAt(live.time.value - NEWS_TIME) },
     cuts: live.network.value.cut,
   };
   return (
     <Picture
       run={live.run.value}
       frame={frame}
-      display={{ view: "ring", isDetailed: true }}
-      maxHeight={height}
+      display={{ isDetailed: true }}
+      maxHeight={HEIGHT}
       onSelect={onSelect}
     />
   );

@@ -207,18 +207,12 @@ def _skip_steps(run: Run, count: int) -> Run:
 
 
 def _build_compact_scene(run: Run) -> JsonObject:
-    """Build a scene with a term in each status and a symbol per message, and without captions, pills or colors."""
+    """Build a scene with a symbol per message, and without captions or pills."""
     scene = build_scene(run, properties=FIGURE_3, valencies=False, code=False)
-    updates = [(int(i), view) for step in scene["steps"] for i, view in step.get("set", {}).items()]
-    terms = {}
-    for i, view in [*enumerate(scene["nodes"]), *updates]:
-        (terms[i],) = dict(view["fields"]).get("current_term") or [terms[i]]
-        if view["state"] != "crashed":
-            view["status"] += f", T{terms[i]}"
+    for view in [*scene["nodes"], *(view for step in scene["steps"] for view in step.get("set", {}).values())]:
         view["fields"] = [field for field in view["fields"] if field[0] in SHOWN_FIELDS]
     return scene | {
         "run": None,
-        "values": [],
         "steps": [{key: step[key] for key in step if key not in ("caption", "text")} for step in scene["steps"]],
         "messages": [[*row[:3], None, *row[4:8]] for row in scene["messages"]],
         "symbols": [_get_symbol(record.envelope.message) for record in run.message_records],

@@ -108,7 +108,7 @@ export class LiveRun {
     this.tasks.run(type, purpose, async (ask) => {
       const { stage } = await ask<{ stage: FigurePayload }>({ type, ...this.excerpt.value.spec });
       const show = listViolated(stage.entries[0].seeds[0][0]);
-      this.counterexample.value = { ...stage, history: true, show, autoplay: true };
+      this.counterexample.value = { ...stage, show, autoplay: true };
     });
   }
 

@@ -1,16 +1,14 @@
 /* The Raft playground: a cluster that keeps running while the reader interferes with it. */
 
+import { useRef } from "preact/hooks";
 import { Figure } from "#widgets/figure/figure.tsx";
 import { Dialog } from "#widgets/ui/dialog.tsx";
-import { SUPPRESS_SHORTCUTS, useSize } from "#widgets/ui/hooks.ts";
+import { SUPPRESS_SHORTCUTS } from "#widgets/ui/hooks.ts";
 import type { WidgetProps } from "#widgets/ui/mount.tsx";
 import { Cluster } from "./cluster.tsx";
 import { Playback, Settings } from "./controls.tsx";
 import { type Excerpt, useLiveRun } from "./live.ts";
-import { Details, type Mission, Missions } from "./story.tsx";
-
-const NARROW_WIDTH = 618; // pixels inside the border, as in raft_lab.css
-const RING_HEIGHT = { narrow: 286, wide: 400 };
+import { type Mission, Missions, Story } from "./story.tsx";
 
 interface Payload {
   servers: number[];
@@ -20,7 +18,7 @@ interface Payload {
 }
 
 export function RaftLab({ payload: { servers, rules, missions, excerpt } }: WidgetProps<Payload>) {
-  const { ref, width } = useSize<HTMLElement>();
+  const ref = useRef<HTMLElement>(null);
   const live = useLiveRun(ref, excerpt);
   const counterexample = live.counterexample.value;
 
@@ -35,8 +33,8 @@ export function RaftLab({ payload: { servers, rules, missions, excerpt } }: Widg
         {...SUPPRESS_SHORTCUTS}
       >
         <Missions live={live} missions={missions} />
-        <Cluster live={live} height={RING_HEIGHT[width < NARROW_WIDTH ? "narrow" : "wide"]} />
-        <Details live={live} />
+        <Cluster live={live} />
+        <Story live={live} />
         <Playback live={live} />
         <Settings live={live} rules={rules} servers={servers} />
       </section>

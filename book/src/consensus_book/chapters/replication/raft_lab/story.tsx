@@ -1,13 +1,12 @@
-/* What the run has come to: the missions, the logs and the narration. */
+/* What the run has come to: the missions and the narration. */
 
 import { useRef, useState } from "preact/hooks";
-import { History } from "#widgets/panels/history.tsx";
 import { joinWords } from "#widgets/shared/text.ts";
 import { Icon } from "#widgets/ui/icons.tsx";
 import { Popup } from "#widgets/ui/popup.tsx";
 import type { LiveRun } from "./live.ts";
 
-const VISIBLE_NOTES = 4;
+const VISIBLE_NOTES = 2;
 
 export interface Mission {
   id: string;
@@ -49,18 +48,16 @@ export function Missions({ live, missions }: { live: LiveRun; missions: Mission[
   );
 }
 
-export function Details({ live }: { live: LiveRun }) {
+export function Story({ live }: { live: LiveRun }) {
   const [run, k] = [live.run.value, live.k.value];
   const violation = run.violations.find(({ violated }) => violated <= k);
   const notes = live.notes.value.slice(-VISIBLE_NOTES).reverse();
   return (
-    <div class="cl-details">
-      <History run={run} k={k} />
       <div class="cl-story">
         <p class="cl-violation" role="status">
           {violation && `${violation.name} is violated: ${violation.why}.`}
         </p>
-        <p class="cl-network" role="status">
+        <p class="cl-outage" role="status">
           {describeNetwork(live)}
         </p>
         <div class="cl-notes">
@@ -70,7 +67,6 @@ export function Details({ live }: { live: LiveRun }) {
           {!notes.length && <p>There's no leader yet, so every timer is running down.</p>}
         </div>
       </div>
-    </div>
   );
 }
 

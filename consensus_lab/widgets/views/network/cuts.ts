@@ -1,17 +1,21 @@
-/* Draws the links that are down between cards. */
+/* Draws the links that are down. */
 
-import { coveredArea, type Box } from "../boxes.ts";
+import { coveredArea, enclose, type Box } from "../boxes.ts";
 import { curveToPath, pointAt } from "../curves.ts";
 import { crossPath } from "../glyphs.ts";
 import { attrs, path, s, translate } from "../svg.ts";
-import type { Router } from "./routes.ts";
+import type { Board } from "./board.ts";
 
 /** Draw a fence around the nodes that a partition cuts off, or else cross out each link. */
-export function drawCuts(links: number[][], boxes: Box[], getRoute: Router) {
+export function drawCuts(links: number[][], { boxes, getRoute, table }: Board) {
   const cut = new Set(links.map(String));
   const fence = findFence(cut, boxes);
-  if (fence) return [drawFence(fence)];
-  return links
+  if (fence && table) return { elements: [drawFence(fence)], boxes: [] };
+  if (fence) {
+    const label = { x: fence.x, y: fence.y + fence.height / 2, width: 64, height: 16 };
+    return { elements: [drawFence(fence, "partition")], boxes: [label] };
+  }
+  const elements = links
     .filter(([from, to]) => from < to || !cut.has(`${to},${from}`))
     .map(([from, to]) => {
       const curve = getRoute(from, to);
@@ -23,6 +27,7 @@ export function drawCuts(links: number[][], boxes: Box[], getRoute: Router) {
         path("", crossPath(6), { transform: translate(x, y) }),
       );
     });
+  return { elements, boxes: [] };
 }
 
 /** Return the smallest box that is crossed by exactly the links that are cut, if there is one. */
@@ -32,7 +37,7 @@ function findFence(cut: Set<string>, boxes: Box[]): Box | undefined {
   const fences = nodes.flatMap((first) => {
     const inside = nodes.filter((i) => !cut.has(`${first},${i}`));
     const outside = nodes.filter((i) => !inside.includes(i));
-    const fence = enclose(getBoxes(inside));
+    const fence = enclose(getBoxes(inside), 5);
     const isExact =
       cut.size === 2 * inside.length * outside.length &&
       outside.every((j) => inside.every((i) => cut.has(`${i},${j}`) && cut.has(`${j},${i}`)));
@@ -41,19 +46,10 @@ function findFence(cut: Set<string>, boxes: Box[]): Box | undefined {
   return fences.sort((a, b) => a.width * a.height - b.width * b.height)[0];
 }
 
-function enclose(boxes: Box[]): Box {
-  const left = Math.min(...boxes.map(({ x, width }) => x - width / 2)) - 6;
-  const right = Math.max(...boxes.map(({ x, width }) => x + width / 2)) + 6;
-  const top = Math.min(...boxes.map(({ y, height }) => y - height / 2)) - 8;
-  const bottom = Math.max(...boxes.map(({ y, height }) => y + height / 2)) + 8;
-  const [width, height] = [right - left, bottom - top];
-  return { x: (left + right) / 2, y: (top + bottom) / 2, width, height };
-}
-
-const drawFence = ({ x, y, width, height }: Box) =>
+const drawFence = ({ x, y, width, height }: Box, label?: string) =>
   s(
     "g.fence",
     attrs({ transform: translate(x - width / 2, y - height / 2) }),
     s("rect", attrs({ width, height, rx: 14 })),
-    s("text", attrs({ x: 16, y: 4 }), "partition"),
+    label && s("text", attrs({ x: width / 2, y: height + 7, "text-anchor": "middle" }), label),
   );

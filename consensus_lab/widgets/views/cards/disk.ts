@@ -1,0 +1,6 @@
+/* The sign for a field that is on disk. */
+
+import { path } from "../svg.ts";
+
+export const drawDisk = () =>
+  path("disk", "M-5-3.5a5 2 0 0 0 10 0a5 2 0 0 0-10 0v7a5 2 0 0 0 10 0v-7M-5 0a5 2 0 0 0 10 0");

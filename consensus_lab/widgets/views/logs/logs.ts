@@ -1,0 +1,158 @@
+/* The board for replicated logs: a row for each server, with the entries aligned by index. */
+
+import { findSlot } from "../../scene/chips.ts";
+import type { Run } from "../../scene/run.ts";
+import type { Focus, LogChange } from "../../scene/types.ts";
+import { clamp, classes } from "../../shared/values.ts";
+import type { Box } from "../boxes.ts";
+import { Card } from "../cards/card.ts";
+import { measureCard, measureRow } from "../cards/contents.ts";
+import { drawDisk } from "../cards/disk.ts";
+import type { Board } from "../network/board.ts";
+import { attrs, g, s, translate } from "../svg.ts";
+import type { Context } from "../view.ts";
+
+const WIDE_WIDTH = 560;
+const HEADING_HEIGHT = 36;
+const LABEL_HEIGHT = 38; // under the table, for an outline's label
+const DOCK_HEIGHT = 92; // for two pills
+const PILL_ROOM = 190; // the narrowest margin that has pills in it
+const ARC_ROOM = 30; // the narrowest margin
+const CELL = { height: 38, min: 16, max: 104, ideal: 72 }; // widths include the gap
+const MAX_COLUMNS = 16; // as in logs.py
+/** A row shows these fields in its own way. */
+const BUILT_IN_FIELDS = ["log", "accepted", "current_term", "commit_index"];
+
+export function createLogs(context: Context): Board {
+  const { run, ruler, width, maxHeight } = context;
+  const { servers, changes } = run.logs!;
+  const edge = width < WIDE_WIDTH ? 6 : 16;
+  const fields = run.shown.map((shown, node) =>
+    (context.fields?.[node] ?? (servers.includes(node) ? [] : shown)).filter(
+      (name) => !BUILT_IN_FIELDS.includes(name),
+    ),
+  );
+  const cardContext = { ...context, fields, isRow: true };
+  const cardWidth = Math.min(Math.max(...run.names.map((_, i) => measureRow(cardContext, i))), 0.47 * width);
+  const sizes = run.names.map((_, node) => measureCard(cardContext, node, cardWidth, cardWidth));
+
+  const left = edge + cardWidth + edge / 2 + 6;
+  const longest = changes.reduce((most, [, , index]) => Math.max(most, index), 2);
+  const room = width - left - ARC_ROOM;
+  const columns = Math.min(longest, MAX_COLUMNS, Math.floor(room / CELL.min));
+  const widest = Math.max(0, ...changes.map(([, , , , text = ""]) => ruler.width(text, 13, 650)));
+  const wanted = clamp(widest + 18, CELL.ideal, CELL.max);
+  const hasPills = !run.symbols;
+  const isDocked = hasPills && left + columns * Math.max(widest + 14, 48) + PILL_ROOM > width;
+  const pitch = Math.min(wanted, (isDocked || !hasPills ? room : width - left - PILL_ROOM) / columns);
+  const right = left + columns * pitch;
+
+  const fixed = HEADING_HEIGHT + LABEL_HEIGHT + (isDocked ? DOCK_HEIGHT : 0);
+  const taken = sizes.reduce((sum, { height }) => sum + height, fixed);
+  const gap = clamp((maxHeight - taken) / run.n, 12, run.n > 3 ? 16 : 28);
+  let bottom = HEADING_HEIGHT - gap;
+  const boxes = sizes.map((size) => {
+    bottom += gap + size.height;
+    return { ...size, x: edge + cardWidth / 2, y: bottom - size.height / 2 };
+  });
+  const cards = boxes.map((box, node) => new Card(cardContext, node, box));
+  const getRowY = (node: number) => boxes[node].y - boxes[node].height / 2 + CELL.height / 2;
+
+  /** Return the first index in view after step k. */
+  const findFirst = (k: number) =>
+    changes.reduce((most, [step, , i]) => (step <= k ? Math.max(most, i - columns + 1) : most), 1);
+  const getCell = (node: number, column: number): Box => ({
+    x: left + (column + 0.5) * pitch,
+    y: getRowY(node),
+    width: pitch - (pitch < 30 ? 2 : 7),
+    height: CELL.height,
+  });
+
+  function drawTable(k: number, focus: Focus) {
+    const first = findFirst(k);
+    const entries = new Map<string, LogChange>();
+    for (const change of changes) if (change[0] <= k) entries.set(`${change[1]} ${change[2]}`, change);
+    return Array.from({ length: columns }, (_, column) => {
+      const index = first + column;
+      const heading = column || pitch < 56 ? index : `index ${index}`;
+      const cells = servers.map((node) => {
+        const isNamed = focus.fields.some(([i, name]) => i === node && name === `log[${index}]`);
+        return drawEntry(context, getCell(node, column), entries.get(`${node} ${index}`), isNamed);
+      });
+      const isNumbered = pitch > 20 || index < 10 || index % 2;
+      return g(isNumbered && s("text.index", attrs({ x: getCell(0, column).x, y: 25 }), heading), cells);
+    });
+  }
+
+  const table = g();
+  const height = bottom + LABEL_HEIGHT + 8 + (isDocked ? DOCK_HEIGHT : 0);
+  return {
+    name: "cl-logs",
+    el: g(drawKey(run, edge), cards.map(({ el }) => el), table), // prettier-ignore
+    width,
+    height,
+    scale: 1,
+    boxes,
+    radius: 10,
+    obstacles: [{ x: right / 2, y: bottom / 2, width: right + 16, height: bottom }],
+    maxPillWidth: isDocked ? width - 12 : width - right - 20,
+    getRoute(from, to) {
+      // Messages down the table take the inner lane, and those that go up the outer one.
+      const [y0, y1, down] = [getRowY(from), getRowY(to), Math.sign(to - from)];
+      const reach = (0.5 + 0.1 * Math.min(Math.abs(to - from), 4) - 0.1 * down) * (width - right - 12);
+      const x = right + 4;
+      return [x, y0 + 7 * down, x + 2 * Math.min(reach, 170), (y0 + y1) / 2, x, y1 - 7 * down].map(
+        (value, i) => value + (i % 2) * 4 * down,
+      );
+    },
+    table: {
+      getCell(node, index, k) {
+        const column = index - findFirst(k);
+        return column >= 0 && column < columns ? getCell(node, column) : undefined;
+      },
+      labelY: bottom + LABEL_HEIGHT / 2 + 6,
+      dockTop: isDocked ? bottom + LABEL_HEIGHT + 6 : undefined,
+    },
+    showStep(k, focus) {
+      for (const card of cards) card.showStep(k, focus);
+      table.replaceChildren(...drawTable(k, focus));
+    },
+    draw: (frame) => cards.forEach((card) => card.draw(frame)),
+  };
+}
+
+/** Draw an entry, or the empty place for one. A narrow entry shows only its term. */
+function drawEntry({ run, ruler }: Context, box: Box, change: LogChange | undefined, isNamed: boolean) {
+  const [, node = 0, index, stamp = "", command, isCommitted] = change ?? [];
+  const { width, height } = box;
+  const hasEntry = command !== undefined;
+  const isNarrow = width < 34;
+  const brief = stamp && width < 22 ? stamp.replace(/^T/, "") : stamp;
+  const lines = isNarrow ? [brief] : [stamp, ruler.truncate(command ?? "", width - 4, 13, 650)];
+  const shown = lines.filter(Boolean);
+  const description = `${stamp} ${command}, ${isCommitted ? "committed" : "not known to be committed"}`;
+  return g(
+    attrs({
+      class: classes("entry", !hasEntry && "empty", isCommitted && "committed", isNamed && "named"),
+      "data-slot": hasEntry ? findSlot(run, [stamp, command]) : null,
+      transform: translate(box.x, box.y),
+    }),
+    hasEntry && attrs({ role: "img", "aria-label": `${run.names[node]}, index ${index}: ${description}` }),
+    s("rect", attrs({ x: -width / 2, y: -height / 2, width, height, rx: Math.min(6, width / 4) })),
+    shown.map((line, row) =>
+      s(row === 0 && stamp ? "text.stamp" : "text", attrs({ y: 4.5 + 16 * row - 8 * (shown.length - 1) }), line),
+    ),
+  );
+}
+
+/** Say what a solid entry means and, if a server crashes, whether its log is on disk. */
+function drawKey({ logs, durable, hasCrashes }: Run, x: number) {
+  const isOnDisk = hasCrashes && durable[logs!.servers[0]].includes("log");
+  return s(
+    "g.key",
+    attrs({ transform: translate(x + 2, 14) }),
+    s("rect", attrs({ width: 13, height: 13, rx: 3 })),
+    s("text", attrs({ x: 18, y: 11 }), "committed"),
+    isOnDisk && g(attrs({ transform: translate(92, 6.5) }), drawDisk(), s("text", attrs({ x: 10, y: 4.5 }), "on disk")),
+  );
+}

@@ -1,0 +1,38 @@
+/* A board arranges and draws the nodes. The network view adds the messages and the outlines. */
+
+import type { Focus } from "../../scene/types.ts";
+import type { Box, Size } from "../boxes.ts";
+import type { Curve } from "../curves.ts";
+import type { Frame } from "../view.ts";
+
+/** Returns the curve from one node's edge to another's. */
+export type Router = (from: number, to: number) => Curve;
+
+export interface Board extends Size {
+  /** The class of the picture. */
+  name: string;
+  el: SVGElement;
+  /** How much smaller than its size the picture is displayed. */
+  scale: number;
+  /** The box of each node, and the radius of its corners. */
+  boxes: Box[];
+  radius: number;
+  /** Everything that pills and labels must not cover. */
+  obstacles: Box[];
+  getRoute: Router;
+  maxPillWidth: number;
+  /** Present if the nodes are the rows of a table. */
+  table?: Table;
+  /** Show the nodes after step k. */
+  showStep(k: number, focus: Focus): void;
+  draw(frame: Frame): void;
+}
+
+export interface Table {
+  /** Return the box of a log entry after step k, if its column is in view. */
+  getCell(node: number, index: number, k: number): Box | undefined;
+  /** The place under the table for an outline's label. */
+  labelY: number;
+  /** Where pills are listed, if there is no room for them on their routes. */
+  dockTop?: number;
+}
