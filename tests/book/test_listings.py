@@ -24,7 +24,6 @@ LISTINGS = {  # page -> the library's versions of the classes that it lists
     "flp": [InRound, Estimate, Adopt, Adopted, Decision, protocols.RotatingCoordinator],
     "deeper/randomized": [voting.Report, voting.Suggest, protocols.BenOr],
 }
-DRAFTS = {"Two ballots", "Asking first"}  # figures of broken code that has no listing
 DISPLAY_ATTRIBUTES = {"caption", "label", "card_fields", "format_field"}  # these only affect how a run is shown
 COLLAPSED_CODE = re.compile(r"```python\n([^`]*)```\s*</details>")
 
@@ -39,10 +38,11 @@ def find_listing(page, name):
     return listing
 
 
-def read_visible_text(page):
-    """Return the prose and code that a reader can see or expand."""
+def read_visible_text(page, end=None):
+    """Return the prose and code that a reader can see or expand, before the cell at index `end`."""
     hidden = {"remove-cell", "remove-input"}
-    return "\n".join(cell.source for cell in read_cells(page) if hidden.isdisjoint(cell.metadata.get("tags", ())))
+    cells = read_cells(page)[:end]
+    return "\n".join(cell.source for cell in cells if hidden.isdisjoint(cell.metadata.get("tags", ())))
 
 
 def list_quoted_lines(figure):
@@ -88,19 +88,20 @@ def test_printed_methods_match_raft():
         assert ast.unparse(method) == ast.unparse(library)
 
 
-def test_code_strips_quote_lines_that_the_page_prints():
+def test_code_strips_quote_only_lines_that_the_reader_has_met():
     def squeeze(code):
-        return re.sub(r"[\s()]", "", code)  # A page may wrap a long line.
+        return re.sub(r"[\s()]|#.*", "", code)  # A page may wrap a long line, or explain it.
 
     quoted = {
-        (page, line)
+        (page, index, line)
         for page in CHAPTERS
-        for figure in read_payloads(read_cells(page), "figure")
-        if figure["code"] and figure["entries"][0]["title"] not in DRAFTS
+        for index, cell in enumerate(read_cells(page))
+        for figure in read_payloads([cell], "figure")
+        if figure["code"]
         for line in list_quoted_lines(figure)
     }
-    texts = {page: squeeze(read_visible_text(page)) for page in CHAPTERS}
-    assert quoted and not {(page, line) for page, line in quoted if squeeze(line) not in texts[page]}
+    assert quoted
+    assert not {(page, line) for page, i, line in quoted if squeeze(line) not in squeeze(read_visible_text(page, i))}
 
 
 @pytest.mark.parametrize("page", CHAPTERS)

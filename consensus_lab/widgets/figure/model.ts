@@ -62,7 +62,12 @@ export class FigureModel {
     this.payload = payload;
     const { view, fields, roles, show } = payload;
     this.displays = payload.entries.map((_, side) => {
-      return { view, fields, show, roles: roles?.map((role) => (Array.isArray(role) ? role[side] : role)) };
+      return {
+        view,
+        fields,
+        show,
+        roles: roles?.map((role) => (Array.isArray(role) ? role[side] : role)),
+      };
     });
     this.tasks = tasks;
     this.panes = createSessions(payload, storageKey).map((session, i) =>

@@ -18,7 +18,10 @@ export function History({ run, k }: { run: Run; k: number }) {
     if (!change) return <div role="cell" />;
     const [step, , column, chips] = change;
     return (
-      <div role={(column ? "cell" : "rowheader") as "cell"} class={k > 0 && step === k ? "new" : ""}>
+      <div
+        role={(column ? "cell" : "rowheader") as "cell"}
+        class={k > 0 && step === k ? "new" : ""}
+      >
         <Chips run={run} chips={chips} />
       </div>
     );

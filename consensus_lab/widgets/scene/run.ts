@@ -102,10 +102,7 @@ function listValencies({ valency, steps }: Scene) {
   return valencies;
 }
 
-function listMessages(
-  scene: Scene,
-  { N, U, slot }: Pick<Run, "N" | "U" | "slot">,
-) {
+function listMessages(scene: Scene, { N, U, slot }: Pick<Run, "N" | "U" | "slot">) {
   return scene.messages.map((row, id): Message => {
     const [from, to, label, value, sent, end = null, fate, fields, content] = row;
     const [u0, u1] = [U[sent], end === null ? null : U[end]];

@@ -65,7 +65,10 @@ export function Explore({ explorer, display = {}, address }: Props) {
         )}
         <Canvas
           explorer={explorer}
-          display={{ ...display, view: run.logs || display.view === "spacetime" ? null : display.view }}
+          display={{
+            ...display,
+            view: run.logs || display.view === "spacetime" ? null : display.view,
+          }}
           isFitted={isWide}
         />
         {run.history && <History run={run} k={k} />}

@@ -43,7 +43,12 @@ export function enclose(boxes: Box[], padding = 0): Box {
   const right = Math.max(...boxes.map(({ x, width }) => x + width / 2)) + padding;
   const top = Math.min(...boxes.map(({ y, height }) => y - height / 2)) - padding;
   const bottom = Math.max(...boxes.map(({ y, height }) => y + height / 2)) + padding;
-  return { x: (left + right) / 2, y: (top + bottom) / 2, width: right - left, height: bottom - top };
+  return {
+    x: (left + right) / 2,
+    y: (top + bottom) / 2,
+    width: right - left,
+    height: bottom - top,
+  };
 }
 
 /**

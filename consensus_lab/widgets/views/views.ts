@@ -20,7 +20,9 @@ function chooseBoard({ logs, n, nodes }: Run) {
 export function createView(context: Context): View {
   const name = context.view ?? chooseBoard(context.run);
   const view =
-    name === "spacetime" ? new SpacetimeView(context) : new NetworkView(context, BOARDS[name](context));
+    name === "spacetime"
+      ? new SpacetimeView(context)
+      : new NetworkView(context, BOARDS[name](context));
   view.el.classList.toggle("detailed", !!context.isDetailed);
   return view;
 }

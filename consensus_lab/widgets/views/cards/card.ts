@@ -114,7 +114,8 @@ export class Card {
     const [{ run }, { width }, { name, top, height }] = [this.#context, this.#box, row];
     const [value, initial] = [state, run.nodes[this.#node]].map((from) => getField(from, name));
     const isVolatile = !run.durable[this.#node].includes(name);
-    const isErased = state.state === "crashed" && isVolatile && chipsText(value) !== chipsText(initial);
+    const isErased =
+      state.state === "crashed" && isVolatile && chipsText(value) !== chipsText(initial);
     const options = { indent: getIndent(row), alignRight: true };
     const shown = isErased ? [{ word: "erased" }] : value;
     const chips = drawChips(this.#context, shown, width - 2 * PADDING, options);

@@ -44,12 +44,16 @@ export const getBadgeWidth = ({ run, ruler }: Context, node: number) =>
 export function getStatus({ run, roles }: Context, node: number, state: NodeState) {
   if (state.state === "crashed" || state.state === "decided") return state.status;
   const role = state.status === "leader" ? state.status : chipsText(getField(state, "role"));
-  return roles?.[node] || (role === "none" ? "" : role) || (run.clients?.includes(node) ? "client" : "");
+  return (
+    roles?.[node] || (role === "none" ? "" : role) || (run.clients?.includes(node) ? "client" : "")
+  );
 }
 
 /** Return the timer on a card. A scripted run of a log has too many that never fire. */
 export const getCardTimer = (context: Context, state: NodeState) =>
-  context.run.logs && !context.isDetailed && context.run.seed === null ? undefined : getTimer(context, state);
+  context.run.logs && !context.isDetailed && context.run.seed === null
+    ? undefined
+    : getTimer(context, state);
 
 /** Return the chips in a card's header, and the width of everything else in it. */
 export function layOutHeader(context: CardContext, node: number, state: NodeState) {
@@ -59,7 +63,12 @@ export function layOutHeader(context: CardContext, node: number, state: NodeStat
   const term = context.isRow ? getField(state, "current_term").map((term) => `T${term}`) : [];
   const dialWidth = getCardTimer(context, state) ? 20 : 0;
   const termWidth = measureChips(context.ruler, term);
-  return { chips, term, dialWidth, taken: getBadgeWidth(context, node) + 22 + dialWidth + termWidth };
+  return {
+    chips,
+    term,
+    dialWidth,
+    taken: getBadgeWidth(context, node) + 22 + dialWidth + termWidth,
+  };
 }
 
 const listStates = ({ run }: Context, node: number) =>
@@ -79,14 +88,24 @@ export function measureRow(context: CardContext, node: number) {
   const [{ ruler }, fields] = [context, listFields(context, node)];
   const widest = getMaximum(context, node, (state) => {
     const { chips, taken } = layOutHeader(context, node, state);
-    const rows = fields.map((row) => measureChips(ruler, getField(state, row.name), getIndent(row)));
-    return Math.max(taken + measureChips(ruler, chips) + 2, ...rows.map((row) => row + 2 * PADDING));
+    const rows = fields.map((row) =>
+      measureChips(ruler, getField(state, row.name), getIndent(row)),
+    );
+    return Math.max(
+      taken + measureChips(ruler, chips) + 2,
+      ...rows.map((row) => row + 2 * PADDING),
+    );
   });
   return Math.ceil(widest);
 }
 
 /** Return the size that a node's card needs at every step of the run, and the place of each field. */
-export function measureCard(context: CardContext, node: number, min: number, max: number): CardSize {
+export function measureCard(
+  context: CardContext,
+  node: number,
+  min: number,
+  max: number,
+): CardSize {
   const { ruler } = context;
   const width = Math.min(max, Math.max(min, measureRow(context, node)));
   const headerLines = getMaximum(context, node, (state) => {

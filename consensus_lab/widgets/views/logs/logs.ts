@@ -33,7 +33,10 @@ export function createLogs(context: Context): Board {
     ),
   );
   const cardContext = { ...context, fields, isRow: true };
-  const cardWidth = Math.min(Math.max(...run.names.map((_, i) => measureRow(cardContext, i))), 0.47 * width);
+  const cardWidth = Math.min(
+    Math.max(...run.names.map((_, i) => measureRow(cardContext, i))),
+    0.47 * width,
+  );
   const sizes = run.names.map((_, node) => measureCard(cardContext, node, cardWidth, cardWidth));
 
   const left = edge + cardWidth + edge / 2 + 6;
@@ -44,7 +47,10 @@ export function createLogs(context: Context): Board {
   const wanted = clamp(widest + 18, CELL.ideal, CELL.max);
   const hasPills = !run.symbols;
   const isDocked = hasPills && left + columns * Math.max(widest + 14, 48) + PILL_ROOM > width;
-  const pitch = Math.min(wanted, (isDocked || !hasPills ? room : width - left - PILL_ROOM) / columns);
+  const pitch = Math.min(
+    wanted,
+    (isDocked || !hasPills ? room : width - left - PILL_ROOM) / columns,
+  );
   const right = left + columns * pitch;
 
   const fixed = HEADING_HEIGHT + LABEL_HEIGHT + (isDocked ? DOCK_HEIGHT : 0);
@@ -71,7 +77,8 @@ export function createLogs(context: Context): Board {
   function drawTable(k: number, focus: Focus) {
     const first = findFirst(k);
     const entries = new Map<string, LogChange>();
-    for (const change of changes) if (change[0] <= k) entries.set(`${change[1]} ${change[2]}`, change);
+    for (const change of changes)
+      if (change[0] <= k) entries.set(`${change[1]} ${change[2]}`, change);
     return Array.from({ length: columns }, (_, column) => {
       const index = first + column;
       const heading = column || pitch < 56 ? index : `index ${index}`;
@@ -80,7 +87,10 @@ export function createLogs(context: Context): Board {
         return drawEntry(context, getCell(node, column), entries.get(`${node} ${index}`), isNamed);
       });
       const isNumbered = pitch > 20 || index < 10 || index % 2;
-      return g(isNumbered && s("text.index", attrs({ x: getCell(0, column).x, y: 25 }), heading), cells);
+      return g(
+        isNumbered && s("text.index", attrs({ x: getCell(0, column).x, y: 25 }), heading),
+        cells,
+      );
     });
   }
 
@@ -99,7 +109,8 @@ export function createLogs(context: Context): Board {
     getRoute(from, to) {
       // Messages down the table take the inner lane, and those that go up the outer one.
       const [y0, y1, down] = [getRowY(from), getRowY(to), Math.sign(to - from)];
-      const reach = (0.5 + 0.1 * Math.min(Math.abs(to - from), 4) - 0.1 * down) * (width - right - 12);
+      const reach =
+        (0.5 + 0.1 * Math.min(Math.abs(to - from), 4) - 0.1 * down) * (width - right - 12);
       const x = right + 4;
       return [x, y0 + 7 * down, x + 2 * Math.min(reach, 170), (y0 + y1) / 2, x, y1 - 7 * down].map(
         (value, i) => value + (i % 2) * 4 * down,
@@ -122,7 +133,12 @@ export function createLogs(context: Context): Board {
 }
 
 /** Draw an entry, or the empty place for one. A narrow entry shows only its term. */
-function drawEntry({ run, ruler }: Context, box: Box, change: LogChange | undefined, isNamed: boolean) {
+function drawEntry(
+  { run, ruler }: Context,
+  box: Box,
+  change: LogChange | undefined,
+  isNamed: boolean,
+) {
   const [, node = 0, index, stamp = "", command, isCommitted] = change ?? [];
   const { width, height } = box;
   const hasEntry = command !== undefined;
@@ -137,10 +153,15 @@ function drawEntry({ run, ruler }: Context, box: Box, change: LogChange | undefi
       "data-slot": hasEntry ? findSlot(run, [stamp, command]) : null,
       transform: translate(box.x, box.y),
     }),
-    hasEntry && attrs({ role: "img", "aria-label": `${run.names[node]}, index ${index}: ${description}` }),
+    hasEntry &&
+      attrs({ role: "img", "aria-label": `${run.names[node]}, index ${index}: ${description}` }),
     s("rect", attrs({ x: -width / 2, y: -height / 2, width, height, rx: Math.min(6, width / 4) })),
     shown.map((line, row) =>
-      s(row === 0 && stamp ? "text.stamp" : "text", attrs({ y: 4.5 + 16 * row - 8 * (shown.length - 1) }), line),
+      s(
+        row === 0 && stamp ? "text.stamp" : "text",
+        attrs({ y: 4.5 + 16 * row - 8 * (shown.length - 1) }),
+        line,
+      ),
     ),
   );
 }
@@ -153,6 +174,11 @@ function drawKey({ logs, durable, hasCrashes }: Run, x: number) {
     attrs({ transform: translate(x + 2, 14) }),
     s("rect", attrs({ width: 13, height: 13, rx: 3 })),
     s("text", attrs({ x: 18, y: 11 }), "committed"),
-    isOnDisk && g(attrs({ transform: translate(92, 6.5) }), drawDisk(), s("text", attrs({ x: 10, y: 4.5 }), "on disk")),
+    isOnDisk &&
+      g(
+        attrs({ transform: translate(92, 6.5) }),
+        drawDisk(),
+        s("text", attrs({ x: 10, y: 4.5 }), "on disk"),
+      ),
   );
 }

@@ -30,7 +30,9 @@ function listOutlines({ run, show = [] }: Context, k: number, { since }: Focus):
   const past = run.majorities?.filter(({ step }) => step <= k) ?? [];
   const latest = past.at(-1);
   if (latest && latest.value === undefined) return latest.step > since ? [latest] : [];
-  return [...new Map(past.map((majority) => [majority.value, majority])).values()].slice(-MAX_VALUES);
+  return [...new Map(past.map((majority) => [majority.value, majority])).values()].slice(
+    -MAX_VALUES,
+  );
 }
 
 /** Return the drawings that go behind and in front of the nodes, and the boxes of the labels. */
@@ -44,7 +46,9 @@ export function drawOutlines(
   for (const outline of listOutlines(context, k, focus)) {
     const { nodes, sign, index } = outline;
     const style = getStyle(context.run, outline);
-    const members = nodes.map((i) => (index && board.table?.getCell(i, index, k)) || board.boxes[i]);
+    const members = nodes.map(
+      (i) => (index && board.table?.getCell(i, index, k)) || board.boxes[i],
+    );
     const label = drawLabel(context, outline, board.width - 12);
     const { width, height } = label;
     let box: Box;
@@ -101,7 +105,8 @@ function findRoom(box: Box, obstacles: Box[], { width, height }: Board): Box {
   const candidates = [{ ...box, x: width / 2, cost: Infinity }];
   for (let x = box.width / 2 + 5; x < width - box.width / 2 - 4; x += SEARCH_STEP)
     for (let y = box.height / 2 + 3; y < height - box.height / 2 - 2; y += SEARCH_STEP / 2) {
-      const cost = 5 * coveredArea({ ...box, x, y }, obstacles, 5) + Math.hypot(x - box.x, y - box.y);
+      const cost =
+        5 * coveredArea({ ...box, x, y }, obstacles, 5) + Math.hypot(x - box.x, y - box.y);
       candidates.push({ ...box, x, y, cost });
     }
   return cheapest(candidates);

@@ -54,7 +54,8 @@ export function createRing(context: Context): Board {
     radius: r,
     obstacles: [...grown, ...(n <= MAX_LABELED_NODES ? labels : []), tallyBox],
     maxPillWidth: Math.min(240, width - 16),
-    getRoute: (from, to) => planRoute(boxes[from], boxes[to], r, isWide && tally.width ? center : null),
+    getRoute: (from, to) =>
+      planRoute(boxes[from], boxes[to], r, isWide && tally.width ? center : null),
     showStep(k, focus) {
       tallyLayer.replaceChildren(tally.draw(k));
       for (const node of nodes) node.showStep(k, focus);
@@ -107,7 +108,9 @@ function createNode(context: Context, node: number, { x, y, width }: Box, label:
     const steps = isInFocus ? run.steps.slice(focus.since, k) : [];
     const hasTimedOut = steps.some((step) => step.node === node && step.kind === "timeout");
     const isIdle = state.status === "undecided";
-    const lines = [hasTimedOut && "timed out", isIdle ? roles?.[node] : state.status].filter(Boolean);
+    const lines = [hasTimedOut && "timed out", isIdle ? roles?.[node] : state.status].filter(
+      Boolean,
+    );
     // The lines stay next to the node.
     const [dx, dy] = [label.x - x, label.y - y];
     const first = dy - 8 * (lines.length - 1) - Math.sign(dy) * 8 * (2 - lines.length) + 4.5;
@@ -115,12 +118,21 @@ function createNode(context: Context, node: number, { x, y, width }: Box, label:
     const place = { x: dy ? 0 : dx - (Math.sign(dx) * label.width) / 2, "text-anchor": anchor };
     words.replaceChildren(
       ...lines.map((line, row) =>
-        s("text", attrs({ ...place, y: first + 16 * row }), ruler.truncate(`${line}`, label.width + 4, 13)),
+        s(
+          "text",
+          attrs({ ...place, y: first + 16 * row }),
+          ruler.truncate(`${line}`, label.width + 4, 13),
+        ),
       ),
     );
     timer = getTimer(context, state);
     updateAttributes(el, {
-      class: classes("node", isInFocus && "focus", timer && "armed", timer?.[2] === null && "anytime"),
+      class: classes(
+        "node",
+        isInFocus && "focus",
+        timer && "armed",
+        timer?.[2] === null && "anytime",
+      ),
       "data-state": state.state,
       "data-slot": run.slot(state.value),
       "aria-label": `${run.names[node]}: ${state.status}`,

@@ -15,7 +15,9 @@ export function layOutTally({ run, ruler, width: maxWidth }: Context, isStacked:
     for (const [node, { vote }] of states.entries())
       if (vote && !votes.get(vote)?.has(node))
         votes.set(vote, (votes.get(vote) ?? new Map()).set(node, k));
-  const values = run.values.flatMap(([value]) => (votes.has(value) ? [value] : [])).slice(0, MAX_ROWS);
+  const values = run.values
+    .flatMap(([value]) => (votes.has(value) ? [value] : []))
+    .slice(0, MAX_ROWS);
 
   const names = values.map((value) => ruler.truncate(value, 64, 13, 650));
   const indent = Math.max(0, ...names.map((name) => ruler.width(name, 13, 650))) + 8;

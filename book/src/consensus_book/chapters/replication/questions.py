@@ -90,7 +90,8 @@ QUESTIONS = (
     Question(
         "an-old-entry",
         "In a five-server Raft cluster, the leader of term 4 has an uncommitted entry from term 2. It copies the "
-        "entry until three servers have it. What would it take to lose that entry now?",
+        "entry until three servers have it. A fourth server, which led term 3, is down. What would it take to lose "
+        "that entry now?",
         (
             Choice("A disk failure on some of those three servers.", wrong=copies_are_enough),
             Choice("An ordinary crash, followed by an election."),

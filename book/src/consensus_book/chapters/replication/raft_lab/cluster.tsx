@@ -68,7 +68,12 @@ function Logs({ live, onSelect }: Props & { onSelect(target: Target | null): voi
   const frame = {
     u: live.time.value,
     isPlaying: live.player.playing.value,
-    focus: { nodes: [], messages: [], fields: [], since: live.run.value.stepAt(live.time.value - NEWS_TIME) },
+    focus: {
+      nodes: [],
+      messages: [],
+      fields: [],
+      since: live.run.value.stepAt(live.time.value - NEWS_TIME),
+    },
     cuts: live.network.value.cut,
   };
   return (

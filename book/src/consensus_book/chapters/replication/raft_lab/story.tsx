@@ -53,20 +53,20 @@ export function Story({ live }: { live: LiveRun }) {
   const violation = run.violations.find(({ violated }) => violated <= k);
   const notes = live.notes.value.slice(-VISIBLE_NOTES).reverse();
   return (
-      <div class="cl-story">
-        <p class="cl-violation" role="status">
-          {violation && `${violation.name} is violated: ${violation.why}.`}
-        </p>
-        <p class="cl-outage" role="status">
-          {describeNetwork(live)}
-        </p>
-        <div class="cl-notes">
-          {notes.map(({ text }) => (
-            <p>{text}</p>
-          ))}
-          {!notes.length && <p>There's no leader yet, so every timer is running down.</p>}
-        </div>
+    <div class="cl-story">
+      <p class="cl-violation" role="status">
+        {violation && `${violation.name} is violated: ${violation.why}.`}
+      </p>
+      <p class="cl-outage" role="status">
+        {describeNetwork(live)}
+      </p>
+      <div class="cl-notes">
+        {notes.map(({ text }) => (
+          <p>{text}</p>
+        ))}
+        {!notes.length && <p>There's no leader yet, so every timer is running down.</p>}
       </div>
+    </div>
   );
 }
 
