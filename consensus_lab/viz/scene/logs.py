@@ -12,11 +12,12 @@ that a server knows to be committed. Its `log` has one of two shapes:
 - A dict of the chosen entries by slot, as in Multi-Paxos. `accepted` then holds the tentative ones.
 """
 
-from collections.abc import Iterator
-from typing import Any, NamedTuple
+from collections.abc import Iterable, Iterator
+from typing import NamedTuple
 
 from consensus_lab.model.node import Node
 from consensus_lab.model.values import Value
+from consensus_lab.viz._types import JsonObject
 from consensus_lab.viz.scene.printer import list_parts, to_text
 from consensus_lab.viz.scene.view_model import RunViewModel
 
@@ -40,10 +41,6 @@ class Change(NamedTuple):
     position: int
     entry: Entry | None
 
-    def encode(self) -> list[Any]:
-        """Return the change as a row of a scene's "logs"."""
-        return [*self[:3], *(self.entry or ())]
-
 
 SNAPSHOT = Entry("", "snapshot", True)
 
@@ -57,6 +54,15 @@ def has_log(cls: type[Node]) -> bool:
 def list_servers(view_model: RunViewModel) -> list[int]:
     """Return the nodes that have a log."""
     return [i for i, cls in enumerate(view_model.system.classes) if has_log(cls)]
+
+
+def encode_logs(view_model: RunViewModel, changes: Iterable[Change]) -> JsonObject | None:
+    """Return the scene's "logs", or None if no node has one."""
+    if not (servers := list_servers(view_model)):
+        return None
+    has_slots = isinstance(view_model.get_fields(0, servers[0])["log"], dict)
+    words = ["slot", "chosen"] if has_slots else ["index", "committed"]
+    return {"servers": servers, "words": words, "changes": [[*change[:3], *(change.entry or ())] for change in changes]}
 
 
 def iter_changes(view_model: RunViewModel) -> Iterator[Change]:

@@ -20,7 +20,7 @@ from consensus_lab.viz._types import JsonObject
 from consensus_lab.viz.scene.ballot_table import BallotTable
 from consensus_lab.viz.scene.captions import Narrator
 from consensus_lab.viz.scene.enabled_events import tabulate_enabled_events
-from consensus_lab.viz.scene.logs import has_log, iter_changes, list_servers
+from consensus_lab.viz.scene.logs import encode_logs, has_log, iter_changes
 from consensus_lab.viz.scene.majorities import list_majorities
 from consensus_lab.viz.scene.printer import to_text
 from consensus_lab.viz.scene.text import get_field_verbs
@@ -99,13 +99,13 @@ def build_scene(
         "run": encode_run(run) | ({"manual_steps": sorted(manual_steps)} if manual_steps else {}),
     }
     proposals = view_model.labels.texts if len(view_model.labels.texts) < len(view_model.labels.slots) else None
-    ballots, servers, changes = BallotTable(view_model), list_servers(view_model), list(iter_changes(view_model))
+    ballots, changes = BallotTable(view_model), list(iter_changes(view_model))
     extras = {
         "code": tracer and tracer.code or None,
         "proposals": proposals,
         "clients": [i for i, cls in enumerate(system.classes) if cls.client] or None,
         "history": ballots.encode(),
-        "logs": {"servers": servers, "changes": [change.encode() for change in changes]} if servers else None,
+        "logs": encode_logs(view_model, changes),
         "majorities": list_majorities(view_model, ballots, changes) or None,
     }
     data |= {name: part for name, part in extras.items() if part is not None}

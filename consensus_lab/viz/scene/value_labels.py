@@ -10,7 +10,7 @@ from consensus_lab.model.values import Value, show
 
 COLOR_SLOTS = {"red": 0, "blue": 1, "amber": 2, "violet": 3}  # positions in the palette
 FALLBACK_SLOT = 4  # shared by all remaining values once the palette is exhausted
-TERM_SLOTS = (1, 2, 3, 0)  # repeated from term 1 on
+TERM_SLOTS = (1, 2, 3, 0, 4)  # repeated from term 1 on
 MAX_TERMS = 99  # older terms are gray
 
 

@@ -160,7 +160,8 @@ export interface Scene {
   next?: Moves | null;
   annotation?: Annotation;
   history?: HistoryTable;
-  logs?: { servers: number[]; changes: LogChange[] };
+  /** `words` are the protocol's terms for a position in the log and for a permanent entry. */
+  logs?: { servers: number[]; words: [string, string]; changes: LogChange[] };
   majorities?: Majority[];
   run: RunJson;
 }

@@ -100,10 +100,19 @@ export class Card {
     const termChip = drawChips(context, term);
     return g(
       g(attrs({ class: classes("card-status", isNew && "changed"), transform }), words.el),
-      g(attrs({ transform: translate(width - 8 - termChip.width, 9) }), termChip.el),
+      s(
+        "g.card-status",
+        attrs({ transform: translate(width - 9 - termChip.width, 9) }),
+        termChip.el,
+      ),
       dialWidth > 0 &&
         g(
-          attrs({ transform: translate(width - PADDING - DIAL_RADIUS - termChip.width, 19) }),
+          attrs({
+            transform: translate(
+              width - PADDING - DIAL_RADIUS - (termChip.width && termChip.width + 4),
+              19,
+            ),
+          }),
           circle("timer0", DIAL_RADIUS, { transform: "rotate(-90)" }),
           this.#dial,
         ),

@@ -8,7 +8,7 @@ import { attrs, g, s, translate } from "../svg.ts";
 import type { Context } from "../view.ts";
 import { Card } from "./card.ts";
 import { measureCard, type CardSize } from "./contents.ts";
-import { drawDisk } from "./disk.ts";
+import { drawDiskKey } from "./disk.ts";
 import { MAX_PILL_WIDTH, planRoutes } from "./routes.ts";
 
 const MARGIN = { x: 14, y: 22 };
@@ -45,7 +45,6 @@ export function createCards(context: Context): Board {
   const cards = boxes.map((box, node) => new Card(context, node, box));
   const hasKey = run.hasCrashes && boxes.some(({ rows }) => rows.some((row) => row.isOnDisk));
   const key = { x: 46, y: height - 11, width: 76, height: 16 };
-  const keyText = s("text", attrs({ x: 10, y: 4.5 }), "on disk");
   // A tag on a card's top edge names its last event.
   const obstacles = boxes.map((box) => ({ ...box, y: box.y - 5, height: box.height + 12 }));
   return {
@@ -53,7 +52,7 @@ export function createCards(context: Context): Board {
     name: "cl-cards",
     el: g(
       cards.map((card) => card.el),
-      hasKey && s("g.key", attrs({ transform: translate(key.x - 24, key.y) }), drawDisk(), keyText),
+      hasKey && s("g.key", attrs({ transform: translate(key.x - 24, key.y) }), drawDiskKey()),
     ),
     radius: 10,
     obstacles: hasKey ? [...obstacles, key] : obstacles,

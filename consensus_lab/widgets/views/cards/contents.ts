@@ -6,7 +6,7 @@ import { clamp } from "../../shared/values.ts";
 import type { Size } from "../boxes.ts";
 import { LINE_HEIGHT, measureChips, wrapChips } from "../chips.ts";
 import { getTimer } from "../nodes.ts";
-import type { Context } from "../view.ts";
+import { NARROW_WIDTH, type Context } from "../view.ts";
 
 export const PADDING = 11;
 const HEADER_HEIGHT = 38;
@@ -60,9 +60,12 @@ export function layOutHeader(context: CardContext, node: number, state: NodeStat
   const status = getStatus(context, node, state);
   const [, verb, value] = status.match(/^(decided) (.*)/s) ?? [];
   const chips: Chips = verb ? [{ word: verb }, value] : [{ word: status }];
-  const term = context.isRow ? getField(state, "current_term").map((term) => `T${term}`) : [];
+  const terms = context.isRow ? getField(state, "current_term") : [];
+  const term = terms.map((term) => ({
+    word: (context.width < NARROW_WIDTH ? "T" : "term ") + term,
+  }));
   const dialWidth = getCardTimer(context, state) ? 20 : 0;
-  const termWidth = measureChips(context.ruler, term);
+  const termWidth = term.length && measureChips(context.ruler, term) + 8;
   return {
     chips,
     term,

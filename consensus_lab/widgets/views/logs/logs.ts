@@ -1,31 +1,30 @@
 /* The board for replicated logs: a row for each server, with the entries aligned by index. */
 
 import { findSlot } from "../../scene/chips.ts";
-import type { Run } from "../../scene/run.ts";
 import type { Focus, LogChange } from "../../scene/types.ts";
 import { clamp, classes } from "../../shared/values.ts";
 import type { Box } from "../boxes.ts";
 import { Card } from "../cards/card.ts";
 import { measureCard, measureRow } from "../cards/contents.ts";
-import { drawDisk } from "../cards/disk.ts";
+import { drawDiskKey } from "../cards/disk.ts";
 import type { Board } from "../network/board.ts";
 import { attrs, g, s, translate } from "../svg.ts";
 import type { Context } from "../view.ts";
 
 const WIDE_WIDTH = 560;
-const HEADING_HEIGHT = 36;
+const HEADING_HEIGHT = 40;
 const LABEL_HEIGHT = 38; // under the table, for an outline's label
 const DOCK_HEIGHT = 92; // for two pills
 const PILL_ROOM = 190; // the narrowest margin that has pills in it
 const ARC_ROOM = 30; // the narrowest margin
-const CELL = { height: 38, min: 16, max: 104, ideal: 72 }; // widths include the gap
+const CELL = { height: 38, min: 16, max: 104, ideal: 86 }; // widths include the gap
 const MAX_COLUMNS = 16; // as in logs.py
 /** A row shows these fields in its own way. */
 const BUILT_IN_FIELDS = ["log", "accepted", "current_term", "commit_index"];
 
 export function createLogs(context: Context): Board {
   const { run, ruler, width, maxHeight } = context;
-  const { servers, changes } = run.logs!;
+  const { servers, words, changes } = run.logs!;
   const edge = width < WIDE_WIDTH ? 6 : 16;
   const fields = run.shown.map((shown, node) =>
     (context.fields?.[node] ?? (servers.includes(node) ? [] : shown)).filter(
@@ -81,7 +80,7 @@ export function createLogs(context: Context): Board {
       if (change[0] <= k) entries.set(`${change[1]} ${change[2]}`, change);
     return Array.from({ length: columns }, (_, column) => {
       const index = first + column;
-      const heading = column || pitch < 56 ? index : `index ${index}`;
+      const heading = column || pitch < 56 ? index : `${words[0]} ${index}`;
       const cells = servers.map((node) => {
         const isNamed = focus.fields.some(([i, name]) => i === node && name === `log[${index}]`);
         return drawEntry(context, getCell(node, column), entries.get(`${node} ${index}`), isNamed);
@@ -98,7 +97,7 @@ export function createLogs(context: Context): Board {
   const height = bottom + LABEL_HEIGHT + 8 + (isDocked ? DOCK_HEIGHT : 0);
   return {
     name: "cl-logs",
-    el: g(drawKey(run, edge), cards.map(({ el }) => el), table), // prettier-ignore
+    el: g(drawKey(context, edge), cards.map(({ el }) => el), table), // prettier-ignore
     width,
     height,
     scale: 1,
@@ -167,18 +166,15 @@ function drawEntry(
 }
 
 /** Say what a solid entry means and, if a server crashes, whether its log is on disk. */
-function drawKey({ logs, durable, hasCrashes }: Run, x: number) {
-  const isOnDisk = hasCrashes && durable[logs!.servers[0]].includes("log");
+function drawKey({ run: { logs, durable, hasCrashes }, ruler }: Context, x: number) {
+  const { servers, words } = logs!;
+  const transform = translate(ruler.width(words[1], 12) + 34, 6.5);
+  const isOnDisk = hasCrashes && durable[servers[0]].includes("log");
   return s(
     "g.key",
-    attrs({ transform: translate(x + 2, 14) }),
+    attrs({ transform: translate(x + 2, 11) }),
     s("rect", attrs({ width: 13, height: 13, rx: 3 })),
-    s("text", attrs({ x: 18, y: 11 }), "committed"),
-    isOnDisk &&
-      g(
-        attrs({ transform: translate(92, 6.5) }),
-        drawDisk(),
-        s("text", attrs({ x: 10, y: 4.5 }), "on disk"),
-      ),
+    s("text", attrs({ x: 18, y: 11 }), words[1]),
+    isOnDisk && g(attrs({ transform }), drawDiskKey()),
   );
 }

@@ -3,7 +3,7 @@
 import type { Run } from "../../scene/run.ts";
 import type { Focus, Majority } from "../../scene/types.ts";
 import { clamp, round } from "../../shared/values.ts";
-import { cheapest, coveredArea, enclose, type Box } from "../boxes.ts";
+import { cheapest, coveredArea, enclose, square, type Box } from "../boxes.ts";
 import { curveToPath, pointAt, type Point } from "../curves.ts";
 import { signDisc } from "../glyphs.ts";
 import { attrs, g, path, s, translate } from "../svg.ts";
@@ -56,7 +56,7 @@ export function drawOutlines(
       const stem = Math.max(...members.map((member) => member.x + member.width / 2), 0) + 3;
       const x = clamp(stem || board.width / 2, width / 2 + 6, board.width - width / 2 - 6);
       box = { x, y: board.table.labelY, width, height };
-      if (members.length) inFront.push(g(style, drawBrackets(members, stem, box.y)));
+      if (members.length) inFront.push(g(style, drawBrackets(nodes, members, stem, box.y)));
     } else {
       const link = sign && members.length === 2 && board.getRoute(nodes[0], nodes[1]);
       const whole = { x: board.width / 2, y: board.height / 2 };
@@ -64,7 +64,12 @@ export function drawOutlines(
       // A majority's label leaves the middle of the picture to the messages.
       const away = (axis: "x" | "y") => center[axis] + (sign ? 0 : center[axis] - whole[axis]);
       const target = { x: away("x"), y: away("y") };
-      box = findRoom({ ...target, width, height }, [...obstacles, ...boxes], board);
+      box = findRoom(
+        { ...target, width, height },
+        [...obstacles, ...boxes],
+        sign ? [] : listTraffic(context.run, board),
+        board,
+      );
       behind.push(g(style, sign ? drawLink(members, box, board) : drawHull(members, box, board)));
     }
     boxes.push(box);
@@ -100,16 +105,25 @@ function drawLabel({ ruler }: Context, { text, sign }: Outline, maxWidth: number
   return { el, width, height };
 }
 
-/** Return the free place in the picture that is nearest to a box. */
-function findRoom(box: Box, obstacles: Box[], { width, height }: Board): Box {
-  const candidates = [{ ...box, x: width / 2, cost: Infinity }];
-  for (let x = box.width / 2 + 5; x < width - box.width / 2 - 4; x += SEARCH_STEP)
-    for (let y = box.height / 2 + 3; y < height - box.height / 2 - 2; y += SEARCH_STEP / 2) {
-      const cost =
-        5 * coveredArea({ ...box, x, y }, obstacles, 5) + Math.hypot(x - box.x, y - box.y);
-      candidates.push({ ...box, x, y, cost });
+/** Return points along the routes that the run's messages take. */
+function listTraffic({ messages }: Run, { getRoute }: Board) {
+  const links = new Map(messages.map(({ from, to }) => [`${from} ${to}`, getRoute(from, to)]));
+  return [...links.values()].flatMap((curve) =>
+    [0.2, 0.4, 0.6, 0.8].map((f) => square(pointAt(curve, f), 8)),
+  );
+}
+
+/** Return the free place in the picture that is nearest to a box, and away from traffic if possible. */
+function findRoom(box: Box, obstacles: Box[], traffic: Box[], { width, height }: Board): Box {
+  let best = { ...box, x: width / 2, cost: Infinity };
+  for (let x = box.width / 2 + 10; x < width - box.width / 2 - 5; x += SEARCH_STEP)
+    for (let y = box.height / 2 + 6; y < height - box.height / 2 - 5; y += SEARCH_STEP / 2) {
+      const place = { ...box, x, y, cost: Math.hypot(x - box.x, y - box.y) };
+      if (place.cost < best.cost) place.cost += 50 * coveredArea(place, obstacles, 5);
+      if (place.cost < best.cost) place.cost += coveredArea(place, traffic, 6);
+      if (place.cost < best.cost) best = place;
     }
-  return cheapest(candidates);
+  return best;
 }
 
 const grow = ({ x, y, width, height }: Box, by: number, rx: number, className = "") =>
@@ -159,13 +173,11 @@ function findConvexHull(points: Point[]) {
 }
 
 /** Outline each group of adjacent rows, and join them with a line down to the label. */
-function drawBrackets(members: Box[], x: number, labelY: number) {
+function drawBrackets(nodes: number[], members: Box[], x: number, labelY: number) {
   const groups: Box[][] = [];
-  for (const box of members) {
-    const above = groups.at(-1)?.at(-1);
-    if (above && box.y - above.y < (box.height + above.height) / 2 + 30) groups.at(-1)!.push(box);
+  for (const [i, box] of members.entries())
+    if (nodes[i - 1] === nodes[i] - 1) groups.at(-1)!.push(box);
     else groups.push([box]);
-  }
   const outlines = groups.map((group) => grow(enclose(group), 3, 9, "edge"));
   return [outlines, path("edge", `M${x} ${members[0].y}V${labelY}`)];
 }

@@ -13,6 +13,7 @@ import { layOutTally } from "./tally.ts";
 const WIDE_WIDTH = 520; // pixels; narrower rings have their labels above and below, and the tally under them
 const MAX_HEIGHT = 380;
 const LABEL = { width: 86, height: 34 }; // two lines
+const TALLY_CLEARANCE = 66; // between its center and the middle of a route
 const MAX_LABELED_NODES = 9;
 
 export function createRing(context: Context): Board {
@@ -76,7 +77,8 @@ function planRoute(a: Point, b: Point, r: number, tally: Point | null): Curve {
   const [dx, dy] = [b.x - a.x, b.y - a.y];
   const length = Math.hypot(dx, dy) || 1;
   const offset = tally ? ((tally.y - a.y) * dx - (tally.x - a.x) * dy) / length : Infinity;
-  const bend = Math.abs(offset) < 20 ? 120 : 20;
+  const detour = 2 * Math.max(0, TALLY_CLEARANCE - Math.abs(offset));
+  const bend = offset > 20 ? 12 - detour : Math.max(detour, 20);
   const [x, y] = [(a.x + b.x) / 2 - (dy / length) * bend, (a.y + b.y) / 2 + (dx / length) * bend];
   function leave(node: Point, distance: number) {
     const reach = Math.hypot(x - node.x, y - node.y) || 1;
