@@ -27,9 +27,9 @@ def build_figures():
         "ring": Figure(SPLIT, "Split", view="ring", moments=MOMENTS, show=["Termination"], outcomes=True),
         "spacetime": Figure(late, view="spacetime", **options),
         "ballots": Figure(paxos, history=True, **options),
-        "logs": Figure(raft, history=True, **options),
+        "logs": Figure(raft, **options),
         "two rings": Figure(pair, view="ring", show=["Agreement"], **options | {"still": -1}),
-        "two logs": Figure({"Left": raft, "Right": raft}, history=True, **options),
+        "two logs": Figure({"Left": raft, "Right": raft}, **options),
         "seven nodes": Figure(seven, show=["Agreement"], **options),
         "two diagrams": Figure({"Left": paxos, "Right": paxos}, view="spacetime", **options),
     }
@@ -39,7 +39,7 @@ def build_figures():
 MEASURE_OVERLAP = """figure => {
     const boxes = selector => [...figure.querySelectorAll(selector)]
         .map(part => part.getBoundingClientRect()).filter(({ width }) => width);
-    const pills = boxes(".msg.focus .pill-frame, .msgs > * > * > .pill-frame");
+    const pills = boxes(".msg.focus .pill-frame");
     const obstacles = [...pills, ...boxes(".card-frame, .node .body")];
     const shared = (a, b) => Math.max(0, Math.min(a.right, b.right) - Math.max(a.left, b.left))
         * Math.max(0, Math.min(a.bottom, b.bottom) - Math.max(a.top, b.top));

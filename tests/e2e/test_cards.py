@@ -2,7 +2,9 @@
 
 import pytest
 
+from consensus_book.chapters.paxos import ManyBallots
 from consensus_lab import Message, Node, Partition, Propose, Run, Script, System, simulate
+from consensus_lab.protocols.paxos import Accept
 from consensus_lab.widgets import Figure
 from tests.e2e.figures import MEASURE_OVERLAP, seek
 
@@ -58,7 +60,7 @@ def test_card_shows_the_fields_that_change(auction):
     page = auction(1)
     assert read(page, ".node[data-node='2']") == ["C auctioneer highest 2 winner blue"]
     assert read(page, ".field.changed") == ["highest 2", "winner blue"]
-    assert [node.get_attribute("data-node") for node in page.locator(".node.recedes").all()] == ["0", "1"]
+    assert [node.get_attribute("data-node") for node in page.locator(".node.focus").all()] == ["2"]
 
 
 def test_author_chooses_the_fields(show):
@@ -68,10 +70,10 @@ def test_author_chooses_the_fields(show):
 
 
 def test_slow_message_waits(auction):
-    assert sorted(read(auction(1), ".msg.focus")) == [
-        "Bid amount 1 color red delayed",
-        "Bid amount 2 color blue received",
-    ]
+    page = auction(1)
+    assert sorted(read(page, ".msg.focus")) == ["Bid amount 1 color red", "Bid amount 2 color blue"]
+    assert page.locator(".route[data-slot='0'] .ahead").get_attribute("d"), "the rest of its way is dotted"
+    assert not page.locator(".route[data-slot='1'] .ahead").get_attribute("d")
 
 
 def test_ignored_message_stops_at_the_field_that_it_failed(auction):
@@ -82,7 +84,7 @@ def test_ignored_message_stops_at_the_field_that_it_failed(auction):
 
 def test_crash_is_written_on_the_card(auction):
     page = auction(3)
-    assert read(page, ".card-event") == ["crashes"]
+    assert read(page, ".node[data-state=crashed]") == ["A crashed highest 0 winner none"]
     assert page.locator(".node[data-state=crashed]").get_attribute("data-node") == "0"
 
 
@@ -104,7 +106,7 @@ def test_pills_stay_off_the_cards(auction, axe, width, scheme):
 
 
 @pytest.mark.parametrize("scheme", ["light", "dark"])
-def test_receding_text_is_readable(show, scheme):
+def test_text_on_cards_is_readable(show, scheme):
     """Axe doesn't measure the contrast of SVG text."""
     moments = [("end", "Only A is in focus.", ["A"])]
     runs = {"Red": Script(START).deliver(A, C, Bid).run, "Blue": LATE_BID}
@@ -117,7 +119,7 @@ def test_receding_text_is_readable(show, scheme):
             const [r, g, b] = [...context.getImageData(0, 0, 1, 1).data].map(c => ((c / 255 + 0.055) / 1.055) ** 2.4);
             return 0.2126 * r + 0.7152 * g + 0.0722 * b + 0.05;
         };
-        return [...document.querySelectorAll(".node.recedes text")].map(text => {
+        return [...document.querySelectorAll(".node:not([data-state=crashed]) text")].map(text => {
             const box = text.matches(".card-name, .chip > *") && text.previousElementSibling;
             const pair = [text, box || text.closest(".node").firstChild].map(luminance);
             return Math.max(...pair) / Math.min(...pair);
@@ -132,3 +134,26 @@ def test_partition_is_fenced_off_and_blocks_messages(show):
     fence, card = page.locator(".fence rect").bounding_box(), page.locator(".card-frame").first.bounding_box()
     assert 0 < card["x"] - fence["x"] < 12 and 0 < fence["width"] - card["width"] < 24
     assert "Bid amount 1 color red blocked" in read(page, ".msg")
+
+
+def test_crash_erases_the_fields_that_are_not_on_disk(show):
+    class Saving(Auction):
+        durable = ("winner",)
+
+    run = Script(System(Saving, 3, {B: "blue"}, crashes=1)).propose(B, "blue").deliver(B, C, Bid).crash(C).run
+    page = show(Figure(run, moments=[("end", "C crashes.")]))
+    assert read(page, ".node[data-state=crashed]") == ["C crashed highest erased winner blue"]
+    assert page.locator(".node[data-state=crashed] .field:has(.disk)").get_attribute("data-field") == "winner"
+
+
+def test_majority_stays_outlined_until_a_violation_replaces_it(show):
+    script = Script(System(ManyBallots, 3, {A: "red", B: "blue"})).propose(A, "red").exchange(A, C, Accept)
+    run = script.propose(B, "blue").exchange(B, C, Accept).run
+    moments = [(condition, "") for condition in ("start", "A -> C", "B -> C", "end")]
+    page, outlines = show(Figure(run, moments=moments)), []
+    for position in range(4):
+        seek(page, position)
+        labels = page.locator(".outline:has(.label)").all()
+        outlines.append([(label.get_attribute("data-nodes"), label.text_content()) for label in labels])
+    red, blue = ("0 2", "red is chosen: 2 of 3 in 1A"), ("1 2", "blue is chosen: 2 of 3 in 1B")
+    assert outlines == [[], [red], [red, blue], [("0 1", "A decided red, B decided blue")]]

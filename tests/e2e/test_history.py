@@ -1,7 +1,6 @@
-"""Tests for the history strip, using scenes from real runs."""
+"""Tests for the ballot table and the aligned logs, using scenes from real runs."""
 
 import json
-import re
 
 import pytest
 
@@ -43,7 +42,7 @@ def log_scene():
 def show(stage, data, **options):  # noqa: F811
     """Show a scene and wait for its table."""
     page = stage(payload(entry("run", [data])), **options)
-    page.locator(".cl-history").wait_for()
+    page.locator(".cl-history, .cl-logs").wait_for()
     return page
 
 
@@ -83,12 +82,18 @@ def test_only_latest_ballots_are_shown(stage):  # noqa: F811
     assert page.get_by_role("rowheader").all_inner_texts() == ["6B", "7A", "8B", "9A"]
 
 
-@pytest.mark.parametrize("width", [390, 1280])
-def test_short_logs_show_full_commands(stage, log_scene, width):  # noqa: F811
-    page = show(stage, log_scene, width=width)
+def read_entries(page, selector=""):
+    return page.locator(f".entry:not(.empty){selector}").all_text_contents()
+
+
+def test_logs_are_aligned_by_index_and_colored_by_term(stage, log_scene):  # noqa: F811
+    page = show(stage, log_scene)
     go_to(page, len(log_scene["steps"]))
-    assert read_rows(page)[-1] == "committed T1 x=1 T2 y=2 T2 Get x"
-    assert page.locator(".cl-history .chip").evaluate_all("all => all.every(e => e.scrollWidth <= e.clientWidth)")
+    assert read_entries(page, ".committed") == [*["T1x=1"] * 3, *["T2y=2"] * 3, *["T2Get x"] * 3]
+    entries = page.locator(".entry").all()
+    places = [(entry.bounding_box()["x"], entry.get_attribute("data-slot")) for entry in entries]
+    assert [len(set(places[i : i + 3])) for i in (0, 3, 6)] == [1, 1, 1]
+    assert [slot for _, slot in places[::3]] == ["1", "2", "2"]
 
 
 @pytest.mark.slow
@@ -96,43 +101,32 @@ def test_long_logs_show_their_latest_terms_on_a_phone(stage):  # noqa: F811
     run = figure_7()
     page = show(stage, build_scene(run, valencies=False), width=390)
     go_to(page, len(run))
-    headings, *rows = read_rows(page)
-    assert headings.endswith("9 10 11 12") and any(row.endswith("T6 T7 T7") for row in rows)
-
-
-def test_stale_messages_are_hidden(stage):  # noqa: F811
-    run = figure_7()
-    page = show(stage, build_scene(run, valencies=False))
-    go_to(page, len(run))
-    assert len(run.last.in_flight) > 100 and 0 < page.locator(".cl-ring .msg").count() < 7
+    assert read_entries(page, "[aria-label^='d, ']")[-3:] == ["6", "7", "7"]
+    assert len(run.last.in_flight) > 100 and page.locator(".msg").count() < 30
 
 
 def test_log_rows_show_roles_and_uncommitted_entries(stage, log_scene):  # noqa: F811
     page = show(stage, log_scene)
-    go_to(page, next(step for step, *cell in log_scene["history"]["changes"] if cell[:2] == [2, 2]))
-    assert read_rows(page)[1:] == [
-        "A crashed T1 x=1", "B leader T1 x=1 T2 y=2", "C follower T1 x=1 T2 y=2", "committed T1 x=1",
-    ]  # fmt: skip
-    assert page.locator(".cl-history .tentative").all_inner_texts() == ["T2 y=2"] * 2
-    assert page.locator(".cl-history .new").all_inner_texts() == ["T2 y=2"]
+    go_to(page, next(step for step, *place in log_scene["logs"]["changes"] if place[:2] == [2, 2]))
+    headers = page.locator(".node:not(.client) .card-status:first-child").all_text_contents()
+    assert headers == ["crashed", "leader", "follower"] and page.locator(".node.client").count() == 1
+    assert read_entries(page, ":not(.committed)") == ["T2y=2"] * 2
 
 
-def test_messages_wait_at_crashed_receiver_on_ring(stage):  # noqa: F811
-    log_scene = raft_scene(until=62, servers=5)
+def test_commit_outlines_the_entries_that_make_a_majority(stage, log_scene):  # noqa: F811
     page = show(stage, log_scene)
-    restart = next(k for k, step in enumerate(log_scene["steps"]) if step["kind"] == "restart")
-    go_to(page, restart)
-    waiting = [m for m in log_scene["messages"] if m[1] == 0 and m[4] < restart and m[5] > restart]
-    label = page.locator(".node").first.get_attribute("aria-label")
-    count = int(re.fullmatch(r"A: crashed, (\d+) unread", label)[1])
-    assert len(waiting) - 3 <= count <= len(waiting), "all but those that were just sent"
+    go_to(page, next(majority["step"] for majority in log_scene["majorities"] if majority.get("index") == 2))
+    assert page.locator(".outline .label").text_content() == "y=2 is committed: 2 of 3"
+    outline, entry = page.locator(".outline rect.edge").bounding_box(), page.locator(".entry").nth(4).bounding_box()
+    assert 0 < entry["x"] - outline["x"] < 8 and 0 < entry["y"] - outline["y"] < 8
+    assert 2 < outline["height"] / entry["height"] < 3
 
 
 @pytest.mark.parametrize("name", ["synod", "raft"])
 def test_seeking_back_restores_table(stage, log_scene, name):  # noqa: F811
     page = show(stage, synod_scene() if name == "synod" else log_scene)
     go_to(page, 9)
-    parts = page.locator(".cl-history, .msgs")
+    parts = page.locator(".cl-history, .msgs, .cl-logs > :has(.entry)")
     parts.evaluate_all("parts => { window.before = parts.map(part => part.cloneNode(true)); }")
     for position in "14", "1.3", "9":
         page.get_by_label("Timeline").fill(position)
@@ -164,7 +158,7 @@ def test_long_role_does_not_squeeze_entries(stage, log_scene, width):  # noqa: F
     long_role = json.dumps("a follower with a very long role description that cannot possibly fit in its row")
     page = show(stage, json.loads(json.dumps(log_scene).replace('"follower"', long_role)), width=width)
     go_to(page, 50)
-    assert page.locator(".cl-history [role=cell]").first.bounding_box()["width"] > 50
+    assert page.locator(".entry").first.bounding_box()["width"] > 35
 
 
 def test_table_escapes_markup(stage):  # noqa: F811

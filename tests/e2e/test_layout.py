@@ -37,7 +37,7 @@ FIND_LAYOUT_PROBLEMS = """async k => {
         const texts = document.createTreeWalker(box, NodeFilter.SHOW_TEXT);
         for (let text; (text = texts.nextNode()); ) {
             const label = text.data.trim(), parent = text.parentElement;
-            if (!label || parent.closest(".vh, option, .msg, .arrived, .cl-list, .cl-source")) continue;
+            if (!label || parent.closest(".vh, option, .msg, .cl-list, .cl-source")) continue;
             if (!parent.checkVisibility(options)) continue;
             const cut = parent.scrollWidth - parent.clientWidth;
             if (cut > 1 && getComputedStyle(parent).textOverflow === "ellipsis") faults.push(["cut off", label, cut]);

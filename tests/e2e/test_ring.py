@@ -1,5 +1,8 @@
 """Tests for the ring view of a vote."""
 
+from itertools import combinations
+from math import dist
+
 import pytest
 from playwright.sync_api import expect
 
@@ -24,7 +27,7 @@ COUNT_COVERED = """() => {
     const boxes = selector => [...document.querySelectorAll(selector)].map(e => e.getBoundingClientRect());
     const overlaps = (a, b) => Math.min(a.right, b.right) - Math.max(a.left, b.left) > 8
         && Math.min(a.bottom, b.bottom) - Math.max(a.top, b.top) > 8;
-    const pills = boxes(".pill-frame"), all = [...pills, ...boxes(".body, .node-status, .tally")];
+    const pills = boxes(".pill-frame"), all = [...pills, ...boxes(".body, .words text, .tally")];
     return pills.filter(a => all.some(b => a !== b && overlaps(a, b))).length;
 }"""
 
@@ -40,29 +43,41 @@ def vote(show):
     return vote
 
 
-def test_only_focused_messages_are_pills_and_only_votes_are_filled(vote):
-    page = vote(1)
-    request, cast = page.locator(".arrived"), page.locator(".msg:not(.dot-message)")
-    expect(request).to_have_text(["VoteForred"])
-    expect(cast).to_have_text(["Votedred"])
-    expect(page.locator(".dot-message")).to_have_attribute("aria-label", "Message VoteFor red, A to E")
-    fills = [pill.locator(".pill-frame").evaluate("e => getComputedStyle(e).fill") for pill in (request, cast)]
-    assert fills[0] == "rgb(255, 255, 255)" != fills[1]
+def test_only_focused_messages_are_drawn(vote):
+    expect(vote(1).locator(".msg")).to_have_text(["Votedred", "VoteForred"])
+
+
+def test_broadcast_has_one_pill(vote):
+    page = vote(0)
+    expect(page.locator(".route")).to_have_count(4)
+    expect(page.locator(".msg:not(.bare)")).to_have_text(["VoteForred"])
 
 
 def test_ignored_message_stops_at_its_receiver(vote):
-    expect(vote(2).locator(".arrived.stopped")).to_have_text(["VoteForblueignored"])
+    expect(vote(2).locator(".msg.stopped")).to_have_text(["VoteForblueignored"])
 
 
 def test_focused_message_to_a_crashed_node_is_not_hidden(vote):
-    expect(vote(3).locator(".msg:not(.dot-message)")).to_have_attribute("aria-label", "Message VoteFor red, A to C")
+    expect(vote(3).locator(".msg")).to_have_attribute("aria-label", "Message VoteFor red, A to C")
 
 
-def test_tally_and_timeout_are_written_out(vote):
+def test_tally_has_a_place_for_each_vote_that_a_majority_needs(vote):
     page = vote(4)
-    expect(page.locator(".node[data-focused=true] .node-status")).to_have_text(["decided blue"])
-    expect(page.locator(f".node[data-node='{B}'] .tally .chip")).to_have_text(["2 red", "2 blue"])
-    expect(page.locator(".timeout")).to_have_text("timeout")
+    expect(page.locator(".tally [role=img]")).to_have_text(["redAB", "blueDE"])
+    expect(page.locator(".tally .open")).to_have_count(2)
+    expect(page.locator(".node.focus .words text")).to_have_text(["timed out", "decided blue"])
+
+
+@pytest.mark.parametrize("width", [320, 860])
+@pytest.mark.parametrize("n", [1, 2, 3, 4, 7, 12])
+def test_nodes_stay_in_the_picture_and_apart(show, n, width):
+    page = show(Figure(simulate(System(TieBreakVote, n, {A: "red"})).rewind(1), view="ring"), width=width)
+    picture = page.locator(".cl-ring").bounding_box()
+    boxes = [body.bounding_box() for body in page.locator(".body").all()]
+    assert len(boxes) == n
+    for axis, size in ("x", "width"), ("y", "height"):
+        assert all(0 <= box[axis] - picture[axis] <= picture[size] - box[size] for box in boxes)
+    assert all(dist((a["x"], a["y"]), (b["x"], b["y"])) > a["width"] for a, b in combinations(boxes, 2))
 
 
 @pytest.mark.parametrize("width", [390, 790])
@@ -86,9 +101,9 @@ def test_is_accessible(vote, axe, scheme):
     assert not axe(vote(1, color_scheme=scheme), "#here")
 
 
-def test_dot_stays_under_the_pointer_until_it_is_clicked(show):
+def test_bare_arrow_gets_a_pill_when_it_is_clicked(show):
     page = show(Stage(simulate(System(TieBreakVote, 7, {A: "red", D: "blue"}), seed=3), step=6))
-    message = page.locator(".dot-message").last.get_attribute("data-m")
+    message = page.locator(".msg.bare").last.get_attribute("data-m")
     page.locator(f".msg[data-m='{message}']").hover()
-    page.locator(f".dot-message.hovered[data-m='{message}']").click()
-    expect(page.locator(f".msg[data-m='{message}']")).to_have_attribute("aria-pressed", "true")
+    page.locator(f".bare.hovered[data-m='{message}']").click()
+    expect(page.locator(f".msg:not(.bare)[data-m='{message}']")).to_have_attribute("aria-pressed", "true")

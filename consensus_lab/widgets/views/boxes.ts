@@ -20,6 +20,7 @@ export interface Spot {
   covered: number;
 }
 
+const EDGE = 10; // pixels between a spot and the edge of the picture
 const SLIDES = [0, -0.2, 0.2, -0.4, 0.4]; // sideways, as fractions of a box's width
 const LIFTS = [0, -12, 12, -26, 26, -40, 40]; // pixels
 const SAMPLES = Array.from({ length: 19 }, (_, i) => (i + 1) / 20); // fractions of a curve
@@ -70,8 +71,12 @@ export function findSpot(
     for (const f of SAMPLES)
       for (const slide of SLIDES) {
         const point = pointAt(curve, f);
-        const x = clamp(point.x + slide * width, width / 2 + 4, picture.width - width / 2 - 4);
-        const y = clamp(point.y + lift, height / 2 + 2, picture.height - height / 2 - 2);
+        const x = clamp(
+          point.x + slide * width,
+          width / 2 + EDGE,
+          picture.width - width / 2 - EDGE,
+        );
+        const y = clamp(point.y + lift, height / 2 + EDGE, picture.height - height / 2 - EDGE);
         const box = { x, y, width, height };
         const covered = coveredArea(box, obstacles, 3);
         const hidden = covered ? 1e4 + covered : coveredArea(box, tips) + coveredArea(box, lines);

@@ -1,4 +1,4 @@
-"""The history strip's tables of ballots and logs."""
+"""The ballot table, the logs and the majorities of a scene."""
 
 import json
 
@@ -6,8 +6,10 @@ import pytest
 
 from consensus_book.chapters.paxos.bugs import SharedBallots
 from consensus_book.chapters.paxos.derivation import DETOURS, DRAFTS
-from consensus_lab import Crash, Deliver, Propose, Restart, Run, System, Timeout, simulate
-from consensus_lab.protocols import MajorityVote, Synod
+from consensus_book.chapters.replication.raft_bugs import CommitsOldTerms
+from consensus_book.chapters.replication.raft_scenarios import figure_8
+from consensus_lab import Crash, Deliver, Propose, Restart, Run, Script, System, Timeout, simulate
+from consensus_lab.protocols import MajorityVote, Raft, Synod
 from consensus_lab.protocols.paxos.synod import Accept, Prepare, Promise
 from consensus_lab.protocols.paxos.synod_learners import BroadcastSynod
 from consensus_lab.protocols.paxos.synod_proposers import BackoffSynod, EagerSynod, LeaderSynod
@@ -17,6 +19,7 @@ from consensus_lab.protocols.replication.clients import Client
 from consensus_lab.protocols.replication.multi_paxos import MultiPaxos
 from consensus_lab.protocols.replication.replicated_log import ReplicatedLog
 from consensus_lab.protocols.state_machines import Put
+from consensus_lab.protocols.voting import VoteFor
 from consensus_lab.viz.scene.printer import to_text
 from consensus_lab.viz.scene.scene import build_scene
 from tests.viz.scene.test_scene import check_scene
@@ -39,14 +42,14 @@ def start_ballot(protocol=Synod, n=3):
 
 
 def read_history(run):
-    """Return the text of the strip's cells at the end of a run, as {row: {column: text}}; "?" marks tentative ones."""
+    """Return the text of the strip's cells at the end of a run, as {row: {column: text}}."""
     data = build_scene(run, valencies=False)
     check_scene(data)
     table, latest = {}, {}
-    for step, row, column, chips, *tentative in data["history"]["changes"]:
+    for step, row, column, chips in data["history"]["changes"]:
         assert latest.get((row, column), 0) <= step <= len(run), "a cell's changes are in order"
         latest[row, column] = step
-        table.setdefault(row, {})[column] = to_text(chips) + "?" * len(tentative)
+        table.setdefault(row, {})[column] = to_text(chips)
     return [{column: text for column, text in table[row].items() if text} for row in sorted(table)]
 
 
@@ -55,8 +58,8 @@ def choose_red(protocol=Synod):
     return deliver(deliver(deliver(start_ballot(protocol), Prepare, (0, 1)), Promise, (1, 0)), Accept, (0, 1))
 
 
-def test_protocol_without_ballots_or_logs_has_no_history():
-    assert "history" not in build_scene(simulate(System(MajorityVote, 3, TWO), seed=1), valencies=False)
+def test_protocol_without_ballots_or_logs_has_neither():
+    assert not {"history", "logs"} & build_scene(simulate(System(MajorityVote, 3, TWO), seed=1)).keys()
 
 
 @pytest.mark.parametrize("draft", [*DRAFTS, *DETOURS], ids=lambda draft: draft.protocol.__name__)
@@ -128,26 +131,38 @@ def copy_log(*commands):
     return deliver(run.then(*(Propose(0, command) for command in commands)), Copy, (0, 1))
 
 
-def test_entry_is_committed_once_a_server_knows():
-    assert read_history(copy_log("red"))[-1] == {0: "committed"}
-    assert read_history(deliver(copy_log("red"), Copied, (1, 0))) == [
-        {0: "A leader", 1: "1 red"}, {0: "B follower", 1: "1 red?"}, {0: "C follower"}, {0: "committed", 1: "1 red"},
-    ]  # fmt: skip
+def read_logs(run):
+    """Return each server's log at the end of a run, as {index: text}; "?" marks an entry that isn't committed."""
+    data = build_scene(run, valencies=False)["logs"]
+    logs = {node: {} for node in data["servers"]}
+    for _, node, index, *entry in data["changes"]:
+        logs[node][index] = entry and f"{entry[0]} {entry[1]}".strip() + "?" * (not entry[2])
+    return [{index: text for index, text in log.items() if text} for log in logs.values()]
 
 
-def test_committed_entry_outlives_the_logs_that_lose_it():
+def read_majorities(run):
+    majorities = build_scene(run, valencies=False, code=False).get("majorities", [])
+    return [("".join(run.system.names[i] for i in majority["nodes"]), majority["text"]) for majority in majorities]
+
+
+def test_entry_is_committed_once_its_server_knows():
+    assert read_logs(copy_log("red")) == [{1: "T1 red?"}, {1: "T1 red?"}, {}]
+    assert read_logs(deliver(copy_log("red"), Copied, (1, 0))) == [{1: "T1 red"}, {1: "T1 red?"}, {}]
+
+
+def test_entries_are_replaced_and_lost():
     run = deliver(copy_log("red", "amber"), Copied, (1, 0)).then(Crash(0), Propose(2, "blue"))
-    assert read_history(run)[0] == {0: "A crashed", 1: "1 red", 2: "1 amber"}
-    a, b, _, committed = read_history(deliver(run.then(Restart(0)), Copy, (2, 1)))
-    assert (a, b) == ({0: "A follower"}, {0: "B follower", 1: "1 blue?"})
-    assert committed == {0: "committed", 1: "1 red", 2: "1 amber"}
+    assert read_logs(run)[0] == {1: "T1 red", 2: "T1 amber"}
+    assert read_logs(deliver(run.then(Restart(0)), Copy, (2, 1)))[:2] == [{}, {1: "T1 blue?"}]
 
 
 @pytest.mark.parametrize("protocol", [MultiPaxos, ReplicatedLog])
 def test_slot_shows_vote_until_it_is_chosen(protocol):
     run = simulate(System(protocol, 3, {0: "red"}), seed=1)
-    cells = [read_history(run.rewind(k))[1].get(1) for k in range(len(run) + 1)]
+    cells = [read_logs(run.rewind(k))[1].get(1) for k in range(len(run) + 1)]
     assert list(dict.fromkeys(cells)) == [None, "1A red?", "red"]
+    ((nodes, text),) = read_majorities(run)
+    assert len(nodes) >= 2 and text == f"red is chosen: {len(nodes)} of 3"
 
 
 def test_compacted_entries_keep_later_ones_aligned():
@@ -155,12 +170,46 @@ def test_compacted_entries_keep_later_ones_aligned():
         snapshot_threshold = 1
 
     run = simulate(System([Compacting] * 3 + [Client], proposals={3: tuple(Put("x", i) for i in (1, 2, 3))}), until=60)
-    *servers, committed = read_history(run)
-    assert all([row[1], row[2], row[3]] == ["snapshot", "snapshot", "T1 x=3"] for row in servers)
-    assert committed[3] == "T1 x=3"
+    assert read_logs(run) == [{1: "snapshot", 2: "snapshot", 3: "T1 x=3"}] * 3
 
 
 def test_log_data_size_is_linear():
     system = System([*[Copying] * 3, Asking], proposals={3: Set("x", 1)})
     run = simulate(system, seed=1, faults=[(float(t), Propose(3, Set("x", t))) for t in range(1, 40)])
-    assert len(run) > 150 and len(json.dumps(build_scene(run, valencies=False)["history"])) < 60 * len(run)
+    assert len(run) > 150 and len(json.dumps(build_scene(run, valencies=False)["logs"])) < 60 * len(run)
+
+
+def test_majority_is_found_before_any_node_knows():
+    assert read_majorities(choose_red().rewind(3)) == []
+    assert read_majorities(choose_red()) == [("AB", "red is chosen: 2 of 3 in 1A")]
+
+
+def test_votes_in_different_ballots_are_no_majority():
+    script = Script(System(Synod, 3, {0: "red", 2: "red"})).propose(0, "red").exchange(0, 1, Prepare)
+    run = script.propose(2, "red").exchange(2, 1, Prepare).run
+    assert [node.accepted and node.accepted[1] for node in run.last] == ["red", None, "red"]
+    assert read_majorities(run) == []
+
+
+def test_vote_is_won_by_the_first_majority_even_if_a_voter_has_crashed():
+    script = Script(System(MajorityVote, 5, TWO, crashes=1)).propose(0, "red").propose(1, "blue")
+    assert read_majorities(script.deliver(0, 2, VoteFor).crash(2).run) == []
+    run = script.deliver(0, 4, VoteFor).deliver(0, 3, VoteFor).run
+    assert read_majorities(run) == [("ACE", "red wins: 3 of 5")]
+
+
+def test_figure_8_has_its_elections_commit_and_violation():
+    run = figure_8(CommitsOldTerms)
+    majorities = read_majorities(run)
+    assert ("S3S4S5", "S5 wins term 3: 3 of 5") in majorities and ("S1S2S3", "y is committed: 3 of 5") in majorities
+    (lost,) = [prop for prop in build_scene(run, valencies=False)["properties"] if prop["name"] == "LeaderCompleteness"]
+    assert (lost["between"], lost["index"], lost["headline"]) == ([0, 4], 2, "The leader lacks a committed entry")
+    assert not any(text.startswith("y is") for _, text in read_majorities(figure_8()))
+
+
+def test_terms_have_colors_unless_the_values_are_colors():
+    def read_colors(value):
+        run = simulate(System(Raft, 3, {0: value}), seed=1, until=20)
+        return dict(build_scene(run, valencies=False, code=False)["values"])
+
+    assert read_colors("x") == {"x": 4, "T1": 1} and read_colors("red") == {"red": 0}

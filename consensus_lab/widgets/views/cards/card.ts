@@ -8,16 +8,16 @@ import { createCache } from "../cache.ts";
 import { CHIP_HEIGHT, drawChips, LINE_HEIGHT } from "../chips.ts";
 import { drawDial, nodeButton, updateDial, updateNodeButton } from "../nodes.ts";
 import { attrs, circle, g, s, translate, updateAttributes } from "../svg.ts";
-import type { Frame } from "../view.ts";
+import type { Context, Frame } from "../view.ts";
 import { getBadgeWidth, getCardTimer, getField, getIndent, getStatus } from "./contents.ts";
-import { layOutHeader, PADDING, type CardContext, type CardSize, type Row } from "./contents.ts";
+import { layOutHeader, PADDING, type CardSize, type Row } from "./contents.ts";
 import { drawDisk } from "./disk.ts";
 
 const DIAL_RADIUS = 7;
 
 export class Card {
   readonly el: SVGElement;
-  readonly #context: CardContext;
+  readonly #context: Context;
   readonly #node: number;
   readonly #box: Box & CardSize;
   readonly #content = g();
@@ -25,7 +25,7 @@ export class Card {
   readonly #cacheContent = createCache();
   #timer?: Timer;
 
-  constructor(context: CardContext, node: number, box: Box & CardSize) {
+  constructor(context: Context, node: number, box: Box & CardSize) {
     this.#context = context;
     this.#node = node;
     this.#box = box;
@@ -37,7 +37,7 @@ export class Card {
       nodeButton(node),
       attrs({ transform: translate(x - width / 2, y - height / 2) }),
       s("rect.card-frame", attrs({ width, height, rx: isClient ? 19 : 10 })),
-      s("rect.card-header", attrs({ width, height: 38, rx: 10 })),
+      s("rect.card-header", attrs({ width, height: box.rows.length ? 36 : 38, rx: 10 })),
       s("rect.card-badge", attrs({ x: 8, y: 6, width: badgeWidth, height: 26, rx: 13 })),
       s("text.card-name", attrs({ x: 8 + badgeWidth / 2, y: 24.3 }), name),
       this.#content,

@@ -7,14 +7,16 @@ import type { Board } from "../network/board.ts";
 import { attrs, g, s, translate } from "../svg.ts";
 import type { Context } from "../view.ts";
 import { Card } from "./card.ts";
-import { measureCard, type CardSize } from "./contents.ts";
+import { measureCard, measureRow, type CardSize } from "./contents.ts";
 import { drawDiskKey } from "./disk.ts";
 import { MAX_PILL_WIDTH, planRoutes } from "./routes.ts";
 
 const MARGIN = { x: 14, y: 22 };
+const LABEL_HEIGHT = 28; // under the cards, for the label of a majority
 const WIDE_WIDTH = 560;
 const MIN_SCALE = 0.92; // keeps the smallest text at 11 pixels
-const MIN_CARD_WIDTH = 150;
+const MAX_COMMON_WIDTH = 200;
+const MIN_CARD_WIDTH = 168;
 
 /** A picture that is displayed at `scale` times its size. */
 export interface Arrangement extends Size {
@@ -57,7 +59,7 @@ export function createCards(context: Context): Board {
     radius: 10,
     obstacles: hasKey ? [...obstacles, key] : obstacles,
     getRoute: planRoutes(run, arrangement),
-    maxPillWidth: Math.min(MAX_PILL_WIDTH, arrangement.width - 16),
+    maxPillWidth: Math.min(MAX_PILL_WIDTH, arrangement.width - 20),
     showStep: (k, focus) => cards.forEach((card) => card.showStep(k, focus)),
     draw: (frame) => cards.forEach((card) => card.draw(frame)),
   };
@@ -70,19 +72,24 @@ function arrangeCards(context: Context, scale: number): Arrangement {
   const inner = width - 2 * MARGIN.x;
   const isWide = context.width >= WIDE_WIDTH;
   const places = listPlaces(run, isWide);
+  // Cards are equally wide, unless one needs much more room than the others.
+  const widths = places.map((_, i) => measureRow(context, i));
+  const common = clamp(Math.max(...widths), MIN_CARD_WIDTH, MAX_COMMON_WIDTH);
   const sizes = places.map(([, row], i) => {
     const count = places.filter((place) => place[1] === row).length;
     const columns = run.n === 5 ? Math.max(count, 2) : count;
     const share = isWide ? 0.38 : 0.66;
     const maxWidth = Math.min(share * inner, (inner - 14 * (columns - 1)) / columns);
-    return measureCard(context, i, MIN_CARD_WIDTH, Math.floor(maxWidth));
+    return measureCard(context, i, common, Math.floor(maxWidth));
   });
 
   const rowCount = Math.max(...places.map(([, row]) => row)) + 1;
   const rowHeights = Array.from({ length: rowCount }, (_, row) =>
     Math.max(...sizes.map(({ height }, i) => (places[i][1] === row ? height : 0))),
   );
-  const taken = rowHeights.reduce((sum, height) => sum + height, 2 * MARGIN.y);
+  const hasLabels = !!run.majorities && !(isWide && run.n === 3);
+  const margins = 2 * MARGIN.y + (hasLabels ? LABEL_HEIGHT : 0);
+  const taken = rowHeights.reduce((sum, height) => sum + height, margins);
   // Three wide cards leave their bottom corners free, and three rows leave the sides free.
   const [least, ideal] = isWide && run.n === 3 ? [48, 110] : rowCount > 2 ? [72, 90] : [112, 140];
   const gapCount = Math.max(rowCount - 1, 1);

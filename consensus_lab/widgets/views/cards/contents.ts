@@ -21,11 +21,6 @@ export interface Row {
   isOnDisk: boolean;
 }
 
-export interface CardContext extends Context {
-  /** Whether the card heads a row of a table. It then has its term in its header. */
-  isRow?: boolean;
-}
-
 export interface CardSize extends Size {
   rows: Row[];
 }
@@ -56,11 +51,12 @@ export const getCardTimer = (context: Context, state: NodeState) =>
     : getTimer(context, state);
 
 /** Return the chips in a card's header, and the width of everything else in it. */
-export function layOutHeader(context: CardContext, node: number, state: NodeState) {
+export function layOutHeader(context: Context, node: number, state: NodeState) {
   const status = getStatus(context, node, state);
   const [, verb, value] = status.match(/^(decided) (.*)/s) ?? [];
   const chips: Chips = verb ? [{ word: verb }, value] : [{ word: status }];
-  const terms = context.isRow ? getField(state, "current_term") : [];
+  const hasRow = listFields(context, node).some(({ name }) => name === "current_term");
+  const terms = hasRow ? [] : getField(state, "current_term");
   const term = terms.map((term) => ({
     word: (context.width < NARROW_WIDTH ? "T" : "term ") + term,
   }));
@@ -87,7 +83,7 @@ const listFields = ({ run, fields }: Context, node: number) =>
     .map((name) => ({ name, isOnDisk: run.hasCrashes && run.durable[node].includes(name) }));
 
 /** Return the width that a node's card needs for nothing to wrap at any step. */
-export function measureRow(context: CardContext, node: number) {
+export function measureRow(context: Context, node: number) {
   const [{ ruler }, fields] = [context, listFields(context, node)];
   const widest = getMaximum(context, node, (state) => {
     const { chips, taken } = layOutHeader(context, node, state);
@@ -103,12 +99,7 @@ export function measureRow(context: CardContext, node: number) {
 }
 
 /** Return the size that a node's card needs at every step of the run, and the place of each field. */
-export function measureCard(
-  context: CardContext,
-  node: number,
-  min: number,
-  max: number,
-): CardSize {
+export function measureCard(context: Context, node: number, min: number, max: number): CardSize {
   const { ruler } = context;
   const width = Math.min(max, Math.max(min, measureRow(context, node)));
   const headerLines = getMaximum(context, node, (state) => {

@@ -14,7 +14,8 @@ import type { Context } from "../view.ts";
 const WIDE_WIDTH = 560;
 const HEADING_HEIGHT = 40;
 const LABEL_HEIGHT = 38; // under the table, for an outline's label
-const DOCK_HEIGHT = 92; // for two pills
+const DOCK_HEIGHT = { min: 36, max: 72 }; // for one pill or two, besides the label
+const MIN_CARD_WIDTH = 132;
 const PILL_ROOM = 190; // the narrowest margin that has pills in it
 const ARC_ROOM = 30; // the narrowest margin
 const CELL = { height: 38, min: 16, max: 104, ideal: 86 }; // widths include the gap
@@ -31,9 +32,9 @@ export function createLogs(context: Context): Board {
       (name) => !BUILT_IN_FIELDS.includes(name),
     ),
   );
-  const cardContext = { ...context, fields, isRow: true };
+  const cardContext = { ...context, fields };
   const cardWidth = Math.min(
-    Math.max(...run.names.map((_, i) => measureRow(cardContext, i))),
+    Math.max(...run.names.map((_, i) => measureRow(cardContext, i)), MIN_CARD_WIDTH),
     0.47 * width,
   );
   const sizes = run.names.map((_, node) => measureCard(cardContext, node, cardWidth, cardWidth));
@@ -52,9 +53,12 @@ export function createLogs(context: Context): Board {
   );
   const right = left + columns * pitch;
 
-  const fixed = HEADING_HEIGHT + LABEL_HEIGHT + (isDocked ? DOCK_HEIGHT : 0);
+  const fixed = HEADING_HEIGHT + LABEL_HEIGHT + 8;
   const taken = sizes.reduce((sum, { height }) => sum + height, fixed);
-  const gap = clamp((maxHeight - taken) / run.n, 12, run.n > 3 ? 16 : 28);
+  const dock = isDocked
+    ? clamp(maxHeight - taken - 12 * run.n, DOCK_HEIGHT.min, DOCK_HEIGHT.max)
+    : 0;
+  const gap = clamp((maxHeight - taken - dock) / run.n, 11, run.n > 3 ? 16 : 26);
   let bottom = HEADING_HEIGHT - gap;
   const boxes = sizes.map((size) => {
     bottom += gap + size.height;
@@ -94,7 +98,7 @@ export function createLogs(context: Context): Board {
   }
 
   const table = g();
-  const height = bottom + LABEL_HEIGHT + 8 + (isDocked ? DOCK_HEIGHT : 0);
+  const height = bottom + LABEL_HEIGHT + 8 + dock;
   return {
     name: "cl-logs",
     el: g(drawKey(context, edge), cards.map(({ el }) => el), table), // prettier-ignore
@@ -121,7 +125,7 @@ export function createLogs(context: Context): Board {
         return column >= 0 && column < columns ? getCell(node, column) : undefined;
       },
       labelY: bottom + LABEL_HEIGHT / 2 + 6,
-      dockTop: isDocked ? bottom + LABEL_HEIGHT + 6 : undefined,
+      dockTop: isDocked ? bottom + 12 : undefined,
     },
     showStep(k, focus) {
       for (const card of cards) card.showStep(k, focus);
@@ -141,15 +145,17 @@ function drawEntry(
   const [, node = 0, index, stamp = "", command, isCommitted] = change ?? [];
   const { width, height } = box;
   const hasEntry = command !== undefined;
-  const isNarrow = width < 34;
+  const size = width < 56 ? 12 : 13;
+  const isNarrow = width < 42 && ruler.width(command ?? "", size, 650) > width - 3;
   const brief = stamp && width < 22 ? stamp.replace(/^T/, "") : stamp;
-  const lines = isNarrow ? [brief] : [stamp, ruler.truncate(command ?? "", width - 4, 13, 650)];
+  const lines = isNarrow ? [brief] : [brief, ruler.truncate(command ?? "", width - 3, size, 650)];
   const shown = lines.filter(Boolean);
   const description = `${stamp} ${command}, ${isCommitted ? "committed" : "not known to be committed"}`;
   return g(
     attrs({
       class: classes("entry", !hasEntry && "empty", isCommitted && "committed", isNamed && "named"),
       "data-slot": hasEntry ? findSlot(run, [stamp, command]) : null,
+      "font-size": size,
       transform: translate(box.x, box.y),
     }),
     hasEntry &&

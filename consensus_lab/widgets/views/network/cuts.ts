@@ -1,6 +1,6 @@
 /* Draws the links that are down. */
 
-import { coveredArea, enclose, type Box } from "../boxes.ts";
+import { coveredArea, enclose, square, type Box } from "../boxes.ts";
 import { curveToPath, pointAt } from "../curves.ts";
 import { crossPath } from "../glyphs.ts";
 import { attrs, path, s, translate } from "../svg.ts";
@@ -15,19 +15,17 @@ export function drawCuts(links: number[][], { boxes, getRoute, table }: Board) {
     const label = { x: fence.x, y: fence.y + fence.height / 2, width: 64, height: 16 };
     return { elements: [drawFence(fence, "partition")], boxes: [label] };
   }
-  const elements = links
-    .filter(([from, to]) => from < to || !cut.has(`${to},${from}`))
-    .map(([from, to]) => {
-      const curve = getRoute(from, to);
-      const { x, y } = pointAt(curve, 0.5);
-      return s(
-        "g.severed",
-        attrs({ "data-link": `${from} ${to}` }),
-        path("wire", curveToPath(curve)),
-        path("", crossPath(6), { transform: translate(x, y) }),
-      );
-    });
-  return { elements, boxes: [] };
+  const severed = links.filter(([from, to]) => from < to || !cut.has(`${to},${from}`));
+  const crosses = severed.map(([from, to]) => square(pointAt(getRoute(from, to), 0.5), 14));
+  const elements = severed.map(([from, to], i) =>
+    s(
+      "g.severed",
+      attrs({ "data-link": `${from} ${to}` }),
+      path("wire", curveToPath(getRoute(from, to))),
+      path("", crossPath(6), { transform: translate(crosses[i].x, crosses[i].y) }),
+    ),
+  );
+  return { elements, boxes: table ? [] : crosses };
 }
 
 /** Return the smallest box that is crossed by exactly the links that are cut, if there is one. */

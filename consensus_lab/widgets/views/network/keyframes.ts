@@ -45,7 +45,8 @@ export function buildKeyframe(scenery: Scenery, frame: Frame, k: number, focus: 
   const messages = [...focused, ...others].filter((m) => m.from !== m.to); // not a start signal
   const obstacles = [...scenery.obstacles];
   const lines = focused.flatMap((m) => (m.from === m.to ? [] : [getShape(m).curve]));
-  let dockY = board.table?.dockTop;
+  const bottoms = obstacles.map(({ y, height }) => y + height / 2 + 5);
+  let dockY = board.table?.dockTop && Math.max(board.table.dockTop, ...bottoms);
 
   /** Return a free place for a pill, on its route or else in the dock. */
   function place(m: Message, note: string, ideal: number) {

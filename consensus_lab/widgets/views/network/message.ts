@@ -29,9 +29,7 @@ export type MessageShape = ReturnType<typeof createMessage>;
 export function createMessage(context: Context, board: Board, m: Message) {
   const { run } = context;
   const link = `${run.names[m.from]} to ${run.names[m.to]}`;
-  const isDocked = board.table?.dockTop !== undefined;
-  const content = isDocked ? [...m.content, { word: `(${link})` }] : m.content;
-  const pill = drawPill(context, { ...m, content }, board.maxPillWidth);
+  const pill = drawPill(context, m, board.maxPillWidth);
   const curve = board.getRoute(m.from, m.to);
   const note = s("text.pill-note", attrs({ y: pill.height / 2 + 13 }));
   const route = createRoute(curve, m);

@@ -31,7 +31,9 @@ export class NetworkView implements View {
 
   constructor(context: Context, board: Board) {
     const { hulls, cuts, routes, labels, messages } = this.#layers;
-    const { width, height, scale } = board;
+    const { width, height } = board;
+    // A figure grows instead, so that its text stays legible.
+    const scale = Math.min(board.scale, context.isDetailed ? context.maxHeight / height : 1);
     this.#context = context;
     this.#board = board;
     this.el = s(

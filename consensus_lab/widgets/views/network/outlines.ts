@@ -120,7 +120,7 @@ function findRoom(box: Box, obstacles: Box[], traffic: Box[], { width, height }:
     for (let y = box.height / 2 + 6; y < height - box.height / 2 - 5; y += SEARCH_STEP / 2) {
       const place = { ...box, x, y, cost: Math.hypot(x - box.x, y - box.y) };
       if (place.cost < best.cost) place.cost += 50 * coveredArea(place, obstacles, 5);
-      if (place.cost < best.cost) place.cost += coveredArea(place, traffic, 6);
+      if (place.cost < best.cost) place.cost += 2 * coveredArea(place, traffic, 6);
       if (place.cost < best.cost) best = place;
     }
   return best;
