@@ -47,14 +47,14 @@ def test_empty_and_long_runs_fit_without_moments(show, width, height, limit):
         assert_fits(show(Figure(runs), width=width, height=height).locator(".cl-fig"), limit)
 
 
-def test_ring_at_rest_shows_only_messages_that_a_caption_has_mentioned(show):
+def test_figure_at_rest_shows_only_the_messages_of_its_caption(show):
     moments = [("A proposes", "A asks.", ["A -> B VoteFor"]), ("D proposes", "So does D.", ["D"]), ("end", "It ends.")]
     page = show(Figure(SPLIT, view="ring", moments=moments))
+    expect(page.locator(".msg")).to_have_attribute("aria-label", re.compile("VoteFor.*A to B"))
     seek(page, 1)
-    expect(page.locator(".msg")).to_have_count(1)
-    expect(page.locator(".dot-message")).to_have_attribute("aria-label", re.compile("VoteFor.*A to B"))
+    expect(page.locator(".msg")).to_have_count(0)
     seek(page, 1.2)
-    expect(page.locator(".dot-message.vote").first).to_be_attached()
+    expect(page.locator(".msg.bare").first).to_be_attached()
 
 
 def test_moving_pills_stay_off_cards_and_inside_the_picture(show):
@@ -66,7 +66,7 @@ def test_moving_pills_stay_off_cards_and_inside_the_picture(show):
             slider.value = 0.1 + i / 200;
             slider.dispatchEvent(new Event("input"));
             await new Promise(resolve => setTimeout(resolve));
-            const pills = [...figure.querySelectorAll(".msg:not(.small) .pill-frame")];
+            const pills = [...figure.querySelectorAll(".msg:not(.bare) .pill-frame")];
             const boxes = pills.map(pill => pill.getBoundingClientRect());
             const isClipped = boxes.some(({{ left, right }}) => left < frame.left || right > frame.right);
             frames.push({{ count: pills.length, isClipped, overlap: ({MEASURE_OVERLAP})(figure) }});
@@ -84,10 +84,10 @@ def test_arrows_pass_behind_labels(show):
     expect(page.locator(".note ~ .focused")).to_have_count(0)
 
 
-@pytest.mark.parametrize(("name", "view"), [("ring", "cl-ring"), ("spacetime", "cl-time"), ("logs", "cl-cards")])
+@pytest.mark.parametrize(("name", "view"), [("ring", "cl-ring"), ("spacetime", "cl-time"), ("logs", "cl-logs")])
 def test_figure_renders_one_view_and_nothing_of_explore(show, name, view):
     page = show(build_figures()[name])
-    expect(page.locator(".cl-picture > svg")).to_have_class(view)
+    expect(page.locator(".cl-picture > svg")).to_contain_class(view)
     assert page.locator(".cl-box, dialog, .cl-popup").count() == 0
 
 

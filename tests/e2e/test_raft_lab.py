@@ -34,7 +34,7 @@ def choose(page, name, label):
 
 
 def get_server(page, node):
-    return page.locator(f'.node[data-node="{node}"] .name')
+    return page.locator(f'.node[data-node="{node}"] .card-name')
 
 
 def open_menu(page, node):
@@ -94,9 +94,9 @@ def test_missions_two_leaders_and_overwritten_entry(open_lab):
     assert not read_data(page, "[data-done]", "mission")
     skip(page, 20)
     assert read_data(page, "[data-done]", "mission") == {"two-leaders"}
-    assert page.locator('.node[data-role="leader"]').count() == 2
-    assert page.locator('[role="cell"][title*="x=2"]').count() == 1
-    assert page.locator(".cl-network").inner_text() == "A can't reach B, C, D, and E."
+    assert page.locator(".node.leader").count() == 2
+    assert page.locator('.entry[aria-label*="x=2"]').count() == 1
+    assert page.locator(".cl-outage").inner_text() == "A can't reach B, C, D, and E."
     press(page, "Send a command")
     act(page, A, "Reconnect")
     skip(page, 15)
@@ -155,9 +155,8 @@ def test_display_matches_run_after_random_actions(open_lab, seed):
                 press(page, "Send a command")  # discards the later actions
         spec, now, logs = page.evaluate(
             """opening => {
-                const [indexes, ...servers] = [...document.querySelector(".cl-history").children].slice(0, -1);
-                const findLast = row => [...row.children].findLastIndex(cell => cell.querySelector(".chip"));
-                const lengths = servers.map(row => +indexes.children[findLast(row)]?.textContent || 0);
+                const findLast = name => [...document.querySelectorAll(`.entry[aria-label^="${name},"]`)].at(-1);
+                const lengths = [..."ABCDE"].map(name => +findLast(name)?.ariaLabel.match(/\\d+/)[0] || 0);
                 return [requests.at(-1) ?? opening, document.querySelector("[type=range]").valueAsNumber, lengths];
             }""",
             OPENING,
@@ -165,7 +164,11 @@ def test_display_matches_run_after_random_actions(open_lab, seed):
         history.append((spec["actions"][-1]["time"], crashed, isolated, blocked))
         run, networks = simulate_actions(spec, now + 0.0005)  # displayed times are rounded
         cut = blocked | {(a, b) for a, b in permutations(range(5), 2) if len({a, b} & isolated) == 1}
-        assert read_data(page, ".cut", "link") == {f"{a} {b}" for a, b in cut} and networks[-1].cut_links(5) == cut
+        assert networks[-1].cut_links(5) == cut
+        if page.locator(".fence").count():
+            assert cut and cut == {(b, a) for a, b in cut}
+        else:
+            assert read_data(page, ".severed", "link") == {f"{a} {b}" for a, b in cut if a < b or (b, a) not in cut}
         assert read_data(page, '.node[data-state="crashed"]', "node") == set(map(str, crashed))
         shown = run.rewind(sum(round(time, 3) <= now for time in run.times))
         assert logs == [len(server.log) for server in shown.last]
@@ -176,7 +179,7 @@ def test_failed_action_changes_nothing_and_reports_beside_the_servers(open_lab, 
     page = open_lab(request=python)
     act(page, A, "Cut off")
     expect(page.locator(".cl-cluster .cl-note")).to_contain_text("Python")
-    assert not page.locator(".cut").count() and not page.locator(".cl-network").inner_text()
+    assert not page.locator(".severed, .fence").count() and not page.locator(".cl-outage").inner_text()
     choose(page, "Rule turned off", "Vote once per term")
     expect(page.get_by_label("Rule turned off").locator(":checked")).to_contain_text("None")
 
@@ -189,7 +192,7 @@ def test_actions_are_queued_while_python_is_busy(open_lab):
         open_menu(page, B)
         page.get_by_role("button", name="Crash", exact=True).click()
     page.get_by_text("B crashes.").wait_for()
-    assert page.locator('[role="cell"][title*="x=3"]').count() == 1
+    assert page.locator('.entry[aria-label*="x=3"]').count() == 1
 
 
 def test_settings_show_the_readers_choice_while_python_is_busy(open_lab):
@@ -255,7 +258,7 @@ def test_drops_a_message(open_lab):
     skip(page, 5.5)
     page.locator('.msg[aria-label$="A to B"] .coin').click()
     press(page, "Drop what's in flight from A to B")
-    assert page.locator(".msg.lost").count() == 1
+    assert page.locator(".msg.stopped").count() == 1
 
 
 @pytest.mark.parametrize("options", [{}, {"color_scheme": "dark", "width": 390}])
@@ -273,7 +276,7 @@ def test_partition_is_described_legibly(open_lab, axe, scheme):
     page = open_lab(color_scheme=scheme)
     act(page, A, "Cut off")
     skip(page, 1)
-    assert page.locator(".cl-network").inner_text() and not axe(page)
+    assert page.locator(".cl-outage").inner_text() and not axe(page)
 
 
 def test_destroy_restores_fallback(open_lab):
@@ -289,7 +292,9 @@ def test_leader_and_replies_are_filled_in(open_lab):
     def read_fills(selector):
         return set(page.locator(selector).evaluate_all("all => all.map(e => getComputedStyle(e).fill)"))
 
-    (hollow,), (leader,) = (read_fills(f'.node[data-role="{role}"] .body') for role in ("follower", "leader"))
+    (hollow,), (leader,) = (
+        read_fills(f".node{part}") for part in (":not(.leader) .card-frame", ".leader .card-header")
+    )
     (request,), (reply,) = (read_fills(f'.msg:has([data-symbol="{symbol}"]) .coin') for symbol in "•✓")
     assert request == hollow and hollow not in (leader, reply)
 
@@ -299,7 +304,9 @@ def test_menus_leave_their_server_visible(open_lab, width):
     page = open_lab(width=width)
     for node in range(5):
         open_menu(page, node)
-        menu, body = (page.locator(part).bounding_box() for part in (".cl-popup", f'.node[data-node="{node}"] .body'))
+        menu, body = (
+            page.locator(part).bounding_box() for part in (".cl-popup", f'.node[data-node="{node}"] .card-frame')
+        )
         assert any(
             menu[start] >= body[start] + body[size] or menu[start] + menu[size] <= body[start]
             for start, size in [("x", "width"), ("y", "height")]

@@ -256,15 +256,12 @@ def test_hovering_an_event_or_an_arrow_highlights_its_message(stage):
 
 
 @pytest.mark.parametrize("width", [390, 892])
-def test_violation_sign_avoids_nodes_and_labels(stage, width):
+def test_violation_label_avoids_nodes_and_labels(stage, width):
     covered = """() => {
         const boxes = selector => [...document.querySelectorAll(selector)].map(item => item.getBoundingClientRect());
-        const middle = ({ x, y, width }) => [x + width / 2, y + width / 2];
-        const [sign] = boxes(".conflict .sign circle"), [x, y] = middle(sign), r = sign.width / 2;
-        const clamp = (value, least, most) => Math.min(Math.max(value, least), most);
-        const away = (to_x, to_y) => Math.hypot(x - to_x, y - to_y);
-        return boxes(".node .node-status").some(b => away(clamp(x, b.left, b.right), clamp(y, b.top, b.bottom)) < r)
-            || boxes(".node .body").some(b => away(...middle(b)) < r + b.width / 2);
+        const [a] = boxes(".violation .label > rect");
+        return boxes(".words text, .body, .tally").some(
+            b => a.left < b.right && b.left < a.right && a.top < b.bottom && b.top < a.bottom);
     }"""
     pairs = [(n, pair) for n in (6, 7) for pair in ((0, 1), (1, 2), (0, 2), (1, n - 1), (0, n - 1))]
     scenes = [split_vote_scene("ABCDEFG"[:n]) for n, _ in pairs]

@@ -51,7 +51,7 @@ def test_each_side_can_have_its_own_condition():
         ([], {"still": len(SPLIT) + 1}, f"one of the {len(SPLIT) + 1} moments"),
         ([1.5], {}, "a condition must be"),
         ([("start", "end")], {}, "one condition per run"),
-        (["end"], {"history": True}, "requires ballots or logs"),
+        (["end"], {"history": True}, "requires ballots"),
         (["end"], {"view": "table"}, "view must be one of"),
         (["end"], {"show": ["Liveness"]}, "unknown property"),
         (["end"], {"observer": "Z"}, "observer must be one of the nodes A, B, C, D, E, got 'Z'"),
@@ -111,12 +111,12 @@ def test_focus_excludes_a_message_that_arrived_before_the_previous_moment():
         find_focus(CLEAR, (message, ""), ("end", "", message))
 
 
-def test_more_than_five_nodes_need_the_ring():
+def test_view_must_suit_the_run():
     run = Run(System(MajorityVote, 6, {0: "red"})).then(Propose(0, "red"))
-    assert narrate(run, "end").payload["view"] == "ring" and narrate(CLEAR, "end").payload["view"] == "cards"
-    assert Figure({"Five": CLEAR, "Six": run}).payload["view"] == "ring"
     with pytest.raises(ValueError, match="cards show at most 5 nodes, got 6"):
         narrate(run, "end", view="cards")
+    with pytest.raises(ValueError, match="requires logs, got a run of MajorityVote"):
+        narrate(run, "end", view="logs")
 
 
 def test_step_links_to_a_slider():

@@ -117,9 +117,9 @@ def test_committed_entry_is_lost_only_without_its_rule(rule):
 def test_late_excerpt_is_short_and_labels_old_terms():
     spec = make_spec((15, "command"), (25, "timeout", B))
     scene = handle_request({"type": "raft_live", "time": 500} | spec)["excerpt"]["scene"]
-    entries = [chips for _, _, column, chips, *_ in scene["history"]["changes"] if column]
-    assert len(scene["steps"]) < 250 and entries == [[["T1", "x=1"]]] * 6, "five logs, and the committed entries"
-    assert {view["status"] for view in scene["nodes"]} == {"leader, T2", "follower, T2"}
+    entries = [entry for _, _, *entry in scene["logs"]["changes"]]
+    assert len(scene["steps"]) < 250 and entries == [[1, "T1", "x=1", True]] * 5
+    assert ["T1", 1] in scene["values"] and {view["status"] for view in scene["nodes"]} == {"leader", "follower"}
 
 
 def test_continued_run_is_bounded():

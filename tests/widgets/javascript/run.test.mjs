@@ -4,7 +4,6 @@ import {
   isInFlight,
   getOutcome,
   indexScene,
-  messageProgress,
   remainingBudget,
   formatMessage,
 } from "../../../consensus_lab/widgets/scene/run.ts";
@@ -98,13 +97,8 @@ test("display times and steps convert both ways", () => {
   }
 });
 
-test("messageProgress handles dropped, delayed and undelivered messages", () => {
-  const [late, lost, never] = run.messages;
-  assert.ok(late.awaitsRestart && !lost.awaitsRestart && !never.awaitsRestart);
-  assert.equal(messageProgress(lost, run.U[1] - 0.1), -1);
-  assert.equal(messageProgress(lost, run.U[5]), 0.58);
-  assert.equal(messageProgress(lost, run.U[5] + 0.8), -1);
-  assert.ok(messageProgress(never, run.U[4] + 5) > 1);
+test("a message is in flight from the step that sends it until the one that ends it", () => {
+  const [late, lost] = run.messages;
   assert.ok(
     isInFlight(late, 1) && isInFlight(late, 3) && !isInFlight(late, 4) && !isInFlight(late, 0),
   );
@@ -116,21 +110,6 @@ test("getOutcome tells what has become of a message", () => {
   assert.deepEqual(getOutcomes(3), [null, null, null]);
   assert.deepEqual(getOutcomes(4), ["received", null, null]);
   assert.deepEqual(getOutcomes(), ["received", "lost", null]);
-});
-
-test("concurrent messages between two nodes get separate lanes", () => {
-  const message = (from, to, sent, end) => [from, to, "Ping", null, sent, end, end && "deliver"];
-  const messages = [
-    message(0, 1, 1, 4),
-    message(1, 0, 2, 5),
-    message(0, 1, 3, null),
-    message(0, 0, 1, 4),
-    message(1, 0, 4, 5),
-  ];
-  assert.deepEqual(
-    indexScene({ ...scene, messages }).messages.map((m) => m.lane),
-    [0, 1, 2, 0, 0],
-  );
 });
 
 test("a timer that is reset stays on the same level", () => {

@@ -24,7 +24,7 @@ const MAX_COLUMNS = 16; // as in logs.py
 const BUILT_IN_FIELDS = ["log", "accepted", "current_term", "commit_index"];
 
 export function createLogs(context: Context): Board {
-  const { run, ruler, width, maxHeight } = context;
+  const { run, width, maxHeight } = context;
   const { servers, words, changes } = run.logs!;
   const edge = width < WIDE_WIDTH ? 6 : 16;
   const fields = run.shown.map((shown, node) =>
@@ -40,17 +40,7 @@ export function createLogs(context: Context): Board {
   const sizes = run.names.map((_, node) => measureCard(cardContext, node, cardWidth, cardWidth));
 
   const left = edge + cardWidth + edge / 2 + 6;
-  const longest = changes.reduce((most, [, , index]) => Math.max(most, index), 2);
-  const room = width - left - ARC_ROOM;
-  const columns = Math.min(longest, MAX_COLUMNS, Math.floor(room / CELL.min));
-  const widest = Math.max(0, ...changes.map(([, , , , text = ""]) => ruler.width(text, 13, 650)));
-  const wanted = clamp(widest + 18, CELL.ideal, CELL.max);
-  const hasPills = !run.symbols;
-  const isDocked = hasPills && left + columns * Math.max(widest + 14, 48) + PILL_ROOM > width;
-  const pitch = Math.min(
-    wanted,
-    (isDocked || !hasPills ? room : width - left - PILL_ROOM) / columns,
-  );
+  const { columns, pitch, isDocked } = fitColumns(context, width - left);
   const right = left + columns * pitch;
 
   const fixed = HEADING_HEIGHT + LABEL_HEIGHT + 8;
@@ -132,6 +122,29 @@ export function createLogs(context: Context): Board {
       table.replaceChildren(...drawTable(k, focus));
     },
     draw: (frame) => cards.forEach((card) => card.draw(frame)),
+  };
+}
+
+/** Choose how many columns to show and how wide, and whether that leaves room for pills beside them. */
+function fitColumns({ run: { logs, symbols }, ruler }: Context, space: number) {
+  if (symbols) {
+    // A live run has no pills, and logs that keep growing.
+    const room = 0.72 * space;
+    const columns = Math.max(3, Math.floor(room / 56));
+    return { columns, pitch: room / columns, isDocked: false };
+  }
+  const longest = logs!.changes.reduce((most, [, , index]) => Math.max(most, index), 2);
+  const columns = Math.min(longest, MAX_COLUMNS, Math.floor((space - ARC_ROOM) / CELL.min));
+  const widest = Math.max(
+    0,
+    ...logs!.changes.map(([, , , , text = ""]) => ruler.width(text, 13, 650)),
+  );
+  const isDocked = columns * clamp(widest + 14, 48, CELL.max) + PILL_ROOM > space;
+  const room = space - (isDocked ? ARC_ROOM : PILL_ROOM);
+  return {
+    columns,
+    pitch: Math.min(clamp(widest + 18, CELL.ideal, CELL.max), room / columns),
+    isDocked,
   };
 }
 

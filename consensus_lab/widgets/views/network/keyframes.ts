@@ -87,7 +87,7 @@ export function buildKeyframe(scenery: Scenery, frame: Frame, k: number, focus: 
 /** Return the messages to draw besides those in focus. A narrated figure has none at its stops. */
 function listBackground(run: Run, { stops = [], focus }: Frame, k: number) {
   const story = getNarration(stops, k);
-  const inFlight = run.visibleMessages(k, k).filter((m) => isInFlight(m, k));
+  const inFlight = run.visibleMessages(k, k).filter((m) => isInFlight(m, k) || m.fate === "drop");
   if (!story)
     return inFlight
       .filter((m) => (m.symbol ? m.fate : !focus && getNote(run, m, k) !== "blocked"))

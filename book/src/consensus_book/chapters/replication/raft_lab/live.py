@@ -43,7 +43,7 @@ LOOKBEHIND, LOOKAHEAD = 10, 40  # the extent of an excerpt, in virtual time
 LEAD_IN = 21  # an excerpt's scene starts this much earlier, to include the start of every timer
 MAX_RUN_EVENTS = 12_000  # about 20 minutes at normal speed
 MAX_EXCERPT_EVENTS = 2_000
-SHOWN_FIELDS = {"current_term", "voted_for", "commit_index", "next_index", "match_index"}
+SHOWN_FIELDS = {"role", "current_term", "voted_for", "commit_index", "next_index", "match_index"}
 
 
 class NetworkState(NamedTuple):
@@ -189,7 +189,7 @@ def _read_actions(spec: JsonObject, system: System) -> list[JsonObject]:
 
 def _skip_steps(run: Run, count: int) -> Run:
     """Return a run without its first `count` steps. The result can be drawn but not replayed."""
-    rest = Run(run.system, run.events[count:], run.times[count:])
+    rest = Run(run.system, run.events[count:], run.times[count:], seed=run.seed)
     rest.trace = run.trace[count:]
     rest.message_records = tuple(
         record._replace(sent=max(0, record.sent - count), end=record.end and record.end - count)
