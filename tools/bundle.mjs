@@ -10,6 +10,7 @@ const WIDGETS = "consensus_lab/widgets";
 const BOOK = "book/src/consensus_book";
 const ENTRIES = {
   [WIDGETS]: {
+    "fonts.css": "fonts.css",
     "library.js": "library.ts",
     "library.css": "library.css",
     "page.js": "hosts/page.ts",
@@ -26,6 +27,7 @@ const OPTIONS = {
   bundle: true,
   minify: true,
   target: ["safari16.4", "chrome111", "firefox115"],
+  loader: { ".woff2": "dataurl" },
   legalComments: "none",
   write: false,
 };

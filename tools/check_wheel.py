@@ -14,7 +14,7 @@ assert package.is_relative_to(sys.prefix), f"imported {package} instead of the i
 system = System(MajorityVote, n=4, proposals={0: "red", 1: "blue"})
 assert len(explore(system, engine="compiled")) == len(explore(system, engine="python"))
 
-for name in "kernel.js", "library.js", "library.css":
+for name in "fonts.css", "kernel.js", "library.js", "library.css":
     assert (package / "widgets" / "bundles" / name).is_file(), f"{name} is missing from the wheel"
 
 book = Path(consensus_book.__file__).parent

@@ -15,8 +15,8 @@ OWN = "'self' file:"  # Browsers disagree about what 'self' means for a page ope
 POLICY = (
     "default-src 'none'; "
     f"script-src {OWN} 'wasm-unsafe-eval' 'unsafe-hashes'{{hashes}}; "
-    f"style-src {OWN} 'unsafe-inline'; img-src {OWN} data:; font-src {OWN}; connect-src {OWN}; worker-src blob:; "
-    f"form-action {OWN}; base-uri 'none'"
+    f"style-src {OWN} 'unsafe-inline'; img-src {OWN} data:; font-src {OWN} data:; connect-src {OWN}; "
+    f"worker-src blob:; form-action {OWN}; base-uri 'none'"
 )
 # The theme's onclick attributes. Every page allows both, because the search page parses the other pages.
 EVENT_HANDLERS = ("toggleFullScreen()", "window.print()")

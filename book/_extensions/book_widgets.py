@@ -1,4 +1,4 @@
-"""Add the widgets' scripts, styles and Python runtime to the built book.
+"""Add the widgets' scripts, styles, fonts and Python runtime to the built book.
 
 A widget's output is a ``<div data-widget="KIND">`` that holds its payload, a picture and a transcript. A page's first
 widget with a picture is drawn while the rest of the page is still loading (see ``first_frame.js``), so its bundle is
@@ -20,7 +20,7 @@ from sphinx.errors import ExtensionError
 
 from consensus_book import widgets
 from consensus_lab.viz.scene.compression import unpack
-from consensus_lab.widgets.base import find_bundles, read_bundle, read_styles, render_payload_script
+from consensus_lab.widgets.base import find_bundles, read_bundle, render_payload_script
 
 ROOT = Path(__file__).resolve().parent.parent.parent
 PYODIDE = ROOT / "node_modules" / "pyodide"
@@ -45,6 +45,7 @@ def write_assets(app):
         raise ExtensionError(f"the widgets have not been built; run `pip install .` in {ROOT}")
     sources = {name: read_bundle(f"{name}.js") for name in PAGE_BUNDLES} | app.config.widget_sources
     scripts = {name: write_with_digest(folder, f"module-{name}.js", source) for name, source in sources.items()}
+    app.add_css_file(write_with_digest(folder, "fonts.css", read_bundle("fonts.css")))
     wheel = write_wheel(folder, bundles=False)
     shutil.copytree(PYODIDE, folder / "pyodide", ignore=shutil.ignore_patterns("*.html", "*.map", "*.ts"))
     python = {"pyodide": "pyodide/", "wheel": wheel, "memory": Path(wheel).with_suffix(".memory").name}
@@ -79,7 +80,8 @@ def add_to_page(app, pagename, templatename, context, doctree):
     url = context["pathto"](f"_static/{write_with_digest(static, 'widgets.js', script)}", resource=True)
     tags = f'<script>\n{FIRST_FRAME_SCRIPT}</script>\n<script src="{url}"></script>\n'
     context["metatags"] = context.get("metatags", "") + tags
-    styles = read_styles(*(BUNDLES.get(element["kind"], "library") for element in elements))
+    bundles = dict.fromkeys(("library", *(BUNDLES.get(element["kind"], "library") for element in elements)))
+    styles = "".join(read_bundle(f"{name}.css") for name in bundles)
     app.add_css_file(write_with_digest(static, "widgets.css", styles))
 
 

@@ -123,8 +123,8 @@ def read_bundle(file: str) -> str:
 
 
 def read_styles(*bundles: str) -> str:
-    """Return the CSS of some bundles, after the library's, which every widget needs."""
-    return "".join(read_bundle(f"{name}.css") for name in dict.fromkeys(("library", *bundles)))
+    """Return the CSS of some bundles, after the fonts and the library's, which every widget needs."""
+    return "".join(read_bundle(f"{name}.css") for name in dict.fromkeys(("fonts", "library", *bundles)))
 
 
 @handler("module")

@@ -17,7 +17,7 @@ PAGE = """<!doctype html><html lang="en"><meta charset="utf-8"><title>Widget har
 <main><h1>Widget harness</h1><h2>Here</h2><div id="here"><p>Static fallback</p></div></main>
 <script src="library.js"></script><script src="book.js"></script><script src="page.js"></script>
 <script type="module">
-  const { createLinks, createLoader } = consensusLab.page;
+  const { createLinks, createLoader, loadFonts } = consensusLab.page;
   const main = document.querySelector("main"), before = main.innerHTML;
   const mounted = new Map(), payloads = new WeakMap(); // by element
   const load = createLoader(name => `${name}.js`), links = createLinks(async place => payloads.get(place));
@@ -31,6 +31,7 @@ PAGE = """<!doctype html><html lang="en"><meta charset="utf-8"><title>Widget har
     scrollTo(0, 0);
   };
   window.show = async ({ kind, payload, request }) => {
+    await loadFonts();
     clear();
     const { mount } = consensusLab[%(library_kinds)s.includes(kind) ? "library" : "book"];
     const answer = eval(`(${request})`);

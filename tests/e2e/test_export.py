@@ -35,3 +35,18 @@ def test_standalone_html_shows_image_without_javascript(new_page, tmp_path):
     page.goto(path.as_uri())
     assert page.locator("img").evaluate("image => image.naturalWidth") > 0
     assert page.locator("b").count() == 0
+
+
+LIST_LOADED_FONTS = "[...document.fonts].filter(font => font.status === 'loaded').map(font => font.family)"
+
+
+def test_standalone_html_loads_its_fonts_before_measuring_text(page, tmp_path):
+    page.add_init_script(f"""
+        const {{ measureText }} = CanvasRenderingContext2D.prototype;
+        CanvasRenderingContext2D.prototype.measureText = function (text) {{
+            window.first ??= {{ font: this.font, loaded: {LIST_LOADED_FONTS} }};
+            return measureText.call(this, text);
+        }};""")
+    export_and_open(page, tmp_path / "run.html", Figure(simulate(System(MajorityVote, 3, {0: "red"}))))
+    first = page.evaluate("window.first")
+    assert "Inter Variable" in first["font"] and first["loaded"] == ["Inter Variable", "Source Code Pro Variable"]

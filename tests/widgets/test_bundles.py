@@ -31,10 +31,14 @@ def test_theme_styles_work_in_safari_16():
 
 @pytest.mark.parametrize(
     ("name", "authors"),
-    [("library", ["Jason Miller", "Preact Team", "Floating UI"]), ("editor", ["Marijn Haverbeke"])],
+    [
+        ("library.js", ["Jason Miller", "Preact Team", "Floating UI"]),
+        ("editor.js", ["Marijn Haverbeke"]),
+        ("fonts.css", ["The Inter Project Authors", "Google Inc.", "SIL OPEN FONT LICENSE"]),
+    ],
 )
 def test_bundles_include_the_licenses_of_their_packages(name, authors):
-    _, licenses = base.read_bundle(f"{name}.js").split("/*! ")
+    _, licenses = base.read_bundle(name).split("/*! ")
     assert all(author in licenses for author in authors)
 
 

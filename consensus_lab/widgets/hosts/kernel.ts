@@ -7,6 +7,7 @@
  */
 
 import type { Run } from "../scene/run.ts";
+import { loadFonts } from "../shared/text.ts";
 import { createId } from "../shared/values.ts";
 import type { Mount, Mounted } from "../ui/mount.tsx";
 import type { SendRequest } from "../ui/services.ts";
@@ -77,7 +78,8 @@ async function fetchBundle(model: Model, name: string) {
 
 /** Return the anywidget front end for one kind of widget. */
 export function createWidget({ mount }: { mount: Mount }, kind: string) {
-  function render({ model, el }: { model: Model; el: HTMLElement }) {
+  async function render({ model, el }: { model: Model; el: HTMLElement }) {
+    await loadFonts();
     const bundles: Record<string, Promise<unknown>> = {};
     const load = (name: string) => (bundles[name] ??= fetchBundle(model, name));
     let request: SendRequest | null = (data) => sendRequest(model, data);

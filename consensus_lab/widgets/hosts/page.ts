@@ -1,6 +1,7 @@
 /* The host for static pages. It mounts each widget's element, and sends its requests to Pyodide. */
 
 import { getErrorMessage } from "../shared/values.ts";
+import { loadFonts } from "../shared/text.ts";
 import { unpack } from "../shared/unpack.ts";
 import type { SendRequest, Services } from "../ui/services.ts";
 import type { Address, Mount, Mounted, MountOptions } from "../ui/mount.tsx";
@@ -8,7 +9,7 @@ import { keepScrollPosition, mountLazily, waitForPaint } from "./lazy_mount.ts";
 import { createLinks, listWidgets } from "./links.ts";
 import { createLoader } from "./loader.ts";
 
-export { createLinks, createLoader };
+export { createLinks, createLoader, loadFonts };
 
 /** What book_widgets.py knows about the site. URLs are relative to this script. */
 interface Site {
@@ -94,6 +95,7 @@ function createMounter(
         showLoadError(element, error, () => mount(element));
       }),
       getPayload(element),
+      loadFonts(),
     ]);
     if (!bundle) return;
     const { request } = services;

@@ -2,9 +2,14 @@
 
 export type Ruler = ReturnType<typeof createRuler>;
 
+/** Load the fonts of fonts.css. A host waits for this, so that text is measured as it is drawn. */
+export const loadFonts = () =>
+  document.fonts.load('1em "Inter Variable", "Source Code Pro Variable"').catch(() => {});
+
 /** Create helpers that measure and truncate text on a canvas, without forcing a layout. */
 export function createRuler(family: string) {
   const context = document.createElement("canvas").getContext("2d")!;
+  context.textRendering = "geometricPrecision"; // as in ui.css
   const widths = new Map<string, number>();
   let font = "";
 

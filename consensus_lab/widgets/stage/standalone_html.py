@@ -14,7 +14,7 @@ SVG_DATA_URL = re.compile(r'"data:image/svg\+xml;base64,([\w+/=]+)"')
 PAGE = """<!doctype html>
 <html lang="en"><meta charset="utf-8"><meta name="viewport" content="width=device-width, initial-scale=1">
 <title>{title}</title><link rel="icon" href="data:,">
-<style>body {{ margin: 0 auto; max-width: 1000px; padding: 0 8px; font: 16px/1.5 system-ui, sans-serif }}
+<style>body {{ margin: 0 auto; max-width: 1000px; padding: 0 8px; font: 16px/1.5 var(--sans) }}
 @media (prefers-color-scheme: dark) {{ body {{ background: #14181e; color: #e9edf1 }} }}
 {style}</style>
 <main>{stage}</main>
