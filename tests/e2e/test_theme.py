@@ -20,7 +20,7 @@ STORAGE_FULL = "Storage.prototype.setItem = () => { throw new DOMException('full
 @pytest.mark.parametrize("name", [WIDGET_PAGES[0], "book/glossary.html"])
 def test_icons_menus_and_tooltips_render(name, site, page):
     load_page(page, f"{site}/{name}")
-    page.wait_for_function("[...document.fonts].some(font => /Awesome/.test(font.family) && font.status === 'loaded')")
+    page.wait_for_function("[...document.fonts].some(font => font.family === 'Icons' && font.status === 'loaded')")
     for icon in ("fa-magnifying-glass", "fa-github", "fa-download", "fa-circle-half-stroke"):
         box = page.locator(f".{icon}:visible").first.bounding_box()
         assert 10 < box["height"] < 30 and box["width"] > 8
