@@ -18,8 +18,8 @@ POLICY = (
     f"style-src {OWN} 'unsafe-inline'; img-src {OWN} data:; font-src {OWN} data:; connect-src {OWN}; "
     f"worker-src blob:; form-action {OWN}; base-uri 'none'"
 )
-# The theme's onclick attributes. Every page allows both, because the search page parses the other pages.
-EVENT_HANDLERS = ("toggleFullScreen()", "window.print()")
+# The theme's onclick attributes and script links. Every page allows all, because the search page parses the others.
+EVENT_HANDLERS = ("toggleFullScreen()", "window.print()", "javascript:SphinxHighlight.hideSearchWords()")
 TAG = '<meta http-equiv="Content-Security-Policy" content="{}" />'
 # The charset must be within the first kilobyte, so the policy goes after it, in place of an earlier build's.
 POSITION = re.compile(rf"(<meta charset=[^>]*>|\A(?!.*<meta charset=))(?:{TAG.format('[^>]*')})?", re.DOTALL)
