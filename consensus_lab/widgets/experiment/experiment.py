@@ -22,7 +22,7 @@ if TYPE_CHECKING:
 
 PRECOMPUTE_VARIABLE = "CONSENSUS_LAB_PRECOMPUTE"
 PLOT_STYLE = {"figure.figsize": (5, 3.7), "font.size": 12, "legend.fontsize": 11}  # legible on a phone
-LINE_COLORS = "violet", "amber-line", "ink", "ink-3"  # red and blue stand for proposed values
+LINE_COLORS = "accent", "ink", "amber-line", "ink-3"  # red, blue and violet stand for proposed values
 NO_MATPLOTLIB = (
     "Plots require matplotlib. Run <code>%pip install matplotlib</code> while online, and then rerun this cell."
 )
