@@ -182,7 +182,8 @@ def load_page(page, url):
 
 
 def scroll_to_widget(widget):
-    """Scroll a widget into view, which mounts it."""
+    """Scroll a widget into view, which mounts it. It may be folded away after a question."""
+    widget.evaluate("element => element.dispatchEvent(new Event('beforematch', { bubbles: true }))")
     widget.evaluate("element => (element.closest('.cell') ?? element).scrollIntoView()")
 
 

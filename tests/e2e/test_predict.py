@@ -4,6 +4,7 @@ import pytest
 from playwright.sync_api import expect
 
 from consensus_book.widgets import Predict, Review
+from tests.browser import load_page
 from tests.e2e.harness import open_widget
 
 PHONE = {"width": 320, "color_scheme": "dark"}
@@ -61,36 +62,67 @@ def test_wrong_answer_is_labeled(ask):
     expect(page.locator(".cl-refutation q")).to_have_css("font-weight", "400")
 
 
-@pytest.mark.parametrize("cell", ["cell", "jp-Cell"], ids=["book", "notebook"])
-def test_what_follows_is_blurred_until_answered_skipped_or_scrolled_to(ask, cell):
+# In the book a heading starts a section. In a notebook it can be in the middle of a cell.
+ANSWER, HEADING = '<p id="answer"><a href="#">Neither.</a></p>', '<h2 id="next">Next</h2><p id="later">Later</p>'
+FOLLOWING = {"cell": f"{ANSWER}<section>{HEADING}</section>", "jp-Cell": f"<div><div>{ANSWER}{HEADING}</div></div>"}
+
+
+@pytest.mark.parametrize("cell", FOLLOWING, ids=["book", "notebook"])
+def test_text_up_to_the_next_heading_is_folded(ask, cell):
     page = ask("any-rule")
     page.evaluate(
-        """name => {
+        """([name, following]) => {
             const cell = Object.assign(document.createElement("div"), { className: name });
-            const answer = Object.assign(document.createElement("p"), { id: "answer", style: "height: 200vh" });
-            answer.append(Object.assign(document.createElement("a"), { href: "#", textContent: "Neither." }));
             cell.append(document.querySelector("#here"));
-            document.querySelector("main").append(cell, answer);
+            document.querySelector("main").append(cell);
+            cell.insertAdjacentHTML("afterend", following);
         }""",
-        cell,
+        [cell, FOLLOWING[cell]],
     )
     answer = page.locator("#answer")
+    skip, hide = (page.get_by_role("button", name=name).click for name in ("Answer or skip", "Hide what follows"))
+    skip()
+    hide()
     for reveal, undo in [
-        (page.get_by_role("button", name="Skip").click, page.get_by_role("button", name="Hide").click),
-        (lambda: answer.evaluate("answer => answer.scrollIntoView()"), lambda: page.evaluate("scrollTo(0, 0)")),
-        (answer.locator("a").focus, answer.locator("a").blur),
+        (skip, hide),
+        (lambda: page.evaluate("location.hash = 'answer'"), hide),
         (page.locator("[data-choice='2']").click, page.get_by_role("button", name="Ask me again").click),
+        (lambda: page.emulate_media(media="print"), lambda: page.emulate_media(media="null")),
     ]:
-        expect(answer).not_to_have_css("filter", "none")
+        expect(answer).to_be_hidden()
+        assert page.locator("#next").is_visible() and page.locator("#later").is_visible()
         reveal()
-        expect(answer).to_have_css("filter", "none")
-        undo()
-    expect(answer).not_to_have_css("filter", "none")
-    page.emulate_media(media="print")
-    try:
-        expect(answer).to_have_css("filter", "none")
-    finally:
-        page.emulate_media(media="null")
+        try:
+            expect(answer.locator("a")).to_be_visible()
+        finally:
+            undo()
+
+
+@pytest.fixture
+def voting(site, new_page):
+    """Return a function that opens the voting chapter, and returns the page and a question in it."""
+
+    def open_chapter(suffix=""):
+        page = new_page(reduced_motion="reduce")
+        load_page(page, f"{site}/book/voting.html{suffix}")
+        return page, page.locator("#does-an-odd-number-of-nodes-help > .cell:has(.cl-predict)")
+
+    return open_chapter
+
+
+def test_search_hits_show_through_a_fold(voting):
+    page, question = voting("?highlight=the#does-an-odd-number-of-nodes-help")
+    question.get_by_role("button", name="Answer or skip").wait_for()
+    expect(question.locator("~ p[hidden] .highlighted").first).to_be_visible()
+    page.get_by_role("link", name="Hide Search Matches").dispatch_event("click")
+    expect(question.locator("~ p").first).to_be_hidden()
+
+
+def test_text_above_a_linked_heading_stays_in_place(voting):
+    page, question = voting("#experiment-a-bigger-cluster")
+    question.locator(".cl-question").wait_for()
+    expect(page.get_by_role("heading", name="Experiment: a bigger cluster")).to_be_in_viewport()
+    assert question.locator("~ p").first.is_visible()
 
 
 def test_answer_persists_until_reset(ask):

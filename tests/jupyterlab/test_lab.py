@@ -80,9 +80,9 @@ def test_course_widgets_work_in_jupyterlab(page):
     question = widget("question")
     next_cell = page.locator(".jp-Cell:has(.cl-review)")
     question.evaluate("question => question.scrollIntoView({ block: 'center' })")
-    expect(next_cell).not_to_have_css("filter", "none")
+    expect(next_cell).to_be_hidden()
     question.locator("[data-choice='0']").click()
-    expect(next_cell).to_have_css("filter", "none")
+    expect(next_cell).to_be_visible()
     question.locator(".cl-refutation .cl-fig").wait_for()
 
     review = widget("review")

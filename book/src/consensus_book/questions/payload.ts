@@ -26,7 +26,7 @@ export interface PredictPayload {
   name: string;
   prompt: string;
   why: string;
-  /** Whether what follows is blurred until the question is answered or skipped. */
+  /** Whether what follows is folded until the question is answered or skipped. */
   spoiler: boolean;
   choices?: (Choice & Grade)[];
   selection?: Selection;

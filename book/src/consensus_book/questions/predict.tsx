@@ -1,18 +1,16 @@
 /* A question whose answer is revealed after the reader guesses. A run refutes each wrong answer. */
 
-import { useEffect, useRef, useState } from "preact/hooks";
-import { classes } from "#widgets/shared/values.ts";
-import { type ElementRef, NO_SCROLL, useAfterRender } from "#widgets/ui/hooks.ts";
+import { useRef, useState } from "preact/hooks";
+import { NO_SCROLL, useAfterRender } from "#widgets/ui/hooks.ts";
 import { Icon } from "#widgets/ui/icons.tsx";
 import type { WidgetProps } from "#widgets/ui/mount.tsx";
 import { openAnswerStore } from "./answers.ts";
 import { Choices, getFeedback } from "./choices.tsx";
 import { Feedback, grade } from "./feedback.tsx";
+import { useFold } from "./fold.ts";
 import type { PredictPayload } from "./payload.ts";
 import { SelectionField } from "./selection.tsx";
 
-/* A reader who has scrolled the question into the top quarter of the screen has skipped it. */
-const READING_AREA = { rootMargin: "-25% 0px 0px" };
 const store = openAnswerStore("predictions");
 
 export function Predict({ payload }: WidgetProps<PredictPayload>) {
@@ -22,11 +20,9 @@ export function Predict({ payload }: WidgetProps<PredictPayload>) {
   const afterRender = useAfterRender();
   const [guess, setGuess] = useState<number | null>(() => store.read()[name]?.answer ?? null);
   const [expanded, setExpanded] = useState(guess);
-  const [isSkipped, setSkipped] = useState(false);
   const isAnswered = guess !== null;
   const canSkip = payload.spoiler && !isAnswered;
-  // The stylesheet blurs the cells after a question that is being asked.
-  const isAsking = useIsInReadingArea(box) && canSkip && !isSkipped;
+  const [isFolded, setFolded] = useFold(box, canSkip);
 
   function save(answer: number | null) {
     const answers = store.read(); // Other questions write to the store too.
@@ -35,7 +31,6 @@ export function Predict({ payload }: WidgetProps<PredictPayload>) {
     store.write(answers);
     setGuess(answer);
     setExpanded(answer);
-    setSkipped(false);
   }
   function submit(answer: number) {
     save(answer);
@@ -51,7 +46,7 @@ export function Predict({ payload }: WidgetProps<PredictPayload>) {
   const onChoose = isAnswered ? (i: number) => setExpanded(expanded === i ? null : i) : submit;
 
   return (
-    <section ref={box} class={classes("cl-question", isAsking && "cl-asking")} aria-label="Predict">
+    <section ref={box} class="cl-question" aria-label="Predict">
       <p class="cl-name">
         <Icon name="question" />
         Predict
@@ -66,8 +61,9 @@ export function Predict({ payload }: WidgetProps<PredictPayload>) {
         </div>
       )}
       {canSkip && (
-        <button class="cl-skip" data-do="skip" onClick={() => setSkipped(!isSkipped)}>
-          {isSkipped ? "Hide what follows" : "Skip the question and show what follows"}
+        <button class="cl-skip" aria-expanded={!isFolded} onClick={() => setFolded(!isFolded)}>
+          <Icon name={isFolded ? "right" : "down"} />
+          {isFolded ? "Answer or skip to read on" : "Hide what follows"}
         </button>
       )}
       <div ref={result} class="cl-result" tabIndex={-1} hidden={!isAnswered}>
@@ -78,17 +74,4 @@ export function Predict({ payload }: WidgetProps<PredictPayload>) {
       </span>
     </section>
   );
-}
-
-function useIsInReadingArea(element: ElementRef) {
-  const [isInside, setInside] = useState(false);
-  useEffect(() => {
-    const observer = new IntersectionObserver(
-      (entries) => setInside(entries.at(-1)!.isIntersecting),
-      READING_AREA,
-    );
-    observer.observe(element.current!);
-    return () => observer.disconnect();
-  }, []);
-  return isInside;
 }

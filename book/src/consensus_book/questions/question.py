@@ -68,7 +68,7 @@ class Question:
     why : str
         An explanation of the correct answer.
     has_spoiler : bool
-        Whether the content that follows gives the answer away, and is blurred until the reader answers or skips.
+        Whether the content that follows gives the answer away, and is folded until the reader answers or skips.
     """
 
     name: str
