@@ -3,7 +3,7 @@
 import pytest
 from playwright.sync_api import expect
 
-from consensus_book.widgets import Exercise
+from consensus_book.widgets import Derive, Exercise
 from consensus_lab import Propose, Run, Script, System
 from consensus_lab.protocols import Synod
 from consensus_lab.protocols.paxos.synod import Accept, Prepare, Promise
@@ -70,3 +70,13 @@ def test_line_numbers_have_room_inside_another_widget(show):
     page.get_by_role("button", name="Explore").click()
     number, text = (page.locator(f".cl-source .{part}").first.bounding_box() for part in ("number", "text"))
     assert number["x"] + number["width"] <= text["x"]
+
+
+@pytest.mark.parametrize("width", [1280, 390])
+def test_source_pane_in_derive_shows_whole_lines(show, width):
+    page = show(Derive(), width=width, reduced_motion="reduce")
+    page.locator(".cl-guess").first.click()
+    pane = page.locator(".cl-source")
+    assert pane.locator(".key").evaluate(IS_INSIDE)
+    top, height = pane.evaluate("pane => [pane.scrollTop, pane.clientHeight]")
+    assert top > 0 and top % 22 == height % 22 == 0  # the height of a line

@@ -61,8 +61,9 @@ export function SourcePane(props: { run: Run; k: number; label?: string }) {
     const pane = ref.current!;
     const line = pane.children[key] as HTMLElement | undefined;
     if (!line) return;
-    const position = (line.offsetTop - pane.scrollTop) / pane.clientHeight;
-    if (position < 0.1 || position > 0.6) pane.scrollTop = line.offsetTop - pane.clientHeight / 3;
+    const room = Math.max(pane.clientHeight - line.offsetHeight, 1);
+    const position = (line.offsetTop - pane.scrollTop) / room;
+    if (position < 0.1 || position > 0.6) pane.scrollTop = line.offsetTop - room / 3;
   }, [run, k]);
   return (
     <div ref={ref} class="cl-code cl-source" role="group" aria-label={label} tabindex={0}>

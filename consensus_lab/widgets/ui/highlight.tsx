@@ -1,5 +1,7 @@
 /* Highlights Python in the same way as the book's listings and the editor. */
 
+import type { ComponentChild } from "preact";
+
 const KEYWORDS =
   "and as assert async await break case class continue def del elif else except finally for from " +
   "global if import in is lambda match nonlocal not or pass raise return try while with yield";
@@ -8,9 +10,32 @@ const STRING = /(?:\b[bfr])?(?:"""[^]*?(?:"""|$)|"(?:\\.|[^"\\\n])*"|'(?:\\.|[^'
 const KEYWORD = new RegExp(`\\b(?:${KEYWORDS.replaceAll(" ", "|")})\\b`);
 const TOKENS = new RegExp(`(${COMMENT.source})|(${STRING.source})|(${KEYWORD.source})`);
 const CLASSES = ["", "cl-comment", "cl-string", "cl-keyword"]; // plain text, then each group
+const INDENT = /^[-+]? */gm;
 
-/** Split Python source into text and colored elements. */
-export const highlight = (source: string) =>
-  source
-    .split(TOKENS)
-    .map((part = "", i) => (part && i % 4 ? <span class={CLASSES[i % 4]}>{part}</span> : part));
+/** Let a line break after a call's parenthesis, instead of in the middle of a name. */
+const allowBreaks = (text: string) =>
+  text.split(/(?<=\w\()(?!\))/).map((part, i) => [i > 0 && <wbr />, part]);
+
+/** Split Python source into lines of text and colored elements. */
+export function highlight(source: string) {
+  const lines: ComponentChild[][] = [[]];
+  for (const [i, token = ""] of source.split(TOKENS).entries())
+    for (const [j, text] of token.split("\n").entries()) {
+      if (j) lines.push([]);
+      if (text)
+        lines.at(-1)!.push(i % 4 ? <span class={CLASSES[i % 4]}>{text}</span> : allowBreaks(text));
+    }
+  return lines;
+}
+
+/** Python source or the lines of a diff, for a `pre`. Long lines wrap with a hanging indent. */
+export function Lines({ source }: { source: string }) {
+  const indents = source.split("\n").map((text) => text.match(INDENT)![0]);
+  return highlight(source.replace(INDENT, "")).map((line, i) => (
+    <span class="line" data-mark={indents[i][0]} style={{ "--indent": indents[i].length }}>
+      <span class="cl-indent">{indents[i]}</span>
+      {line}
+      {"\n"}
+    </span>
+  ));
+}

@@ -2,7 +2,7 @@
 
 import type { ComponentChildren } from "preact";
 import { classes } from "#widgets/shared/values.ts";
-import { highlight } from "#widgets/ui/highlight.tsx";
+import { Lines } from "#widgets/ui/highlight.tsx";
 import { Icon } from "#widgets/ui/icons.tsx";
 
 const CODE_BLOCK = /^```\w*\n([^]*?)\n```$/m;
@@ -33,7 +33,12 @@ function renderBlock(text: string) {
 /** Paragraphs, lists and fenced code, with inline code, emphasis and HTTPS links. */
 export const Prose = ({ text }: { text: string }) =>
   text.split(CODE_BLOCK).map((part, index) => {
-    if (index % 2) return <pre tabindex={0}>{highlight(part)}</pre>;
+    if (index % 2)
+      return (
+        <pre>
+          <Lines source={part} />
+        </pre>
+      );
     return part.trim().split("\n\n").map(renderBlock);
   });
 

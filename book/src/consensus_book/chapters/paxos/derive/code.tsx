@@ -7,9 +7,7 @@ import { SourcePane } from "#widgets/panels/code.tsx";
 import type { Run } from "#widgets/scene/run.ts";
 import type { Scene } from "#widgets/scene/types.ts";
 import { isMotionAllowed } from "#widgets/shared/values.ts";
-import { highlight } from "#widgets/ui/highlight.tsx";
-
-const DIFF_CLASSES: Record<string, string> = { "+": "add", "-": "del" };
+import { Lines } from "#widgets/ui/highlight.tsx";
 
 /** Source code or a unified diff. */
 export function Code({ code, label }: { code: string; label: string }) {
@@ -17,18 +15,8 @@ export function Code({ code, label }: { code: string; label: string }) {
   // Blank context lines are omitted from diffs.
   const lines = first.startsWith("@@") ? rest.filter((text) => text !== " ") : [first, ...rest];
   return (
-    <pre key={code} class="cl-code" tabIndex={0} role="region" aria-label={label}>
-      <code>
-        {lines.map((text) =>
-          text.startsWith("@@") ? (
-            <span class="gap" aria-hidden>
-              ⋯
-            </span>
-          ) : (
-            <span class={DIFF_CLASSES[text[0]]}>{highlight(text || " ")}</span>
-          ),
-        )}
-      </code>
+    <pre class="cl-code" role="region" aria-label={label}>
+      <Lines source={lines.map((text) => (text.startsWith("@@") ? "  ⋯" : text)).join("\n")} />
     </pre>
   );
 }
