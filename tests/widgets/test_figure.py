@@ -58,6 +58,7 @@ def test_each_side_can_have_its_own_condition():
         (["end"], {"fields": ["vtoe"]}, "fields must be among vote, votes, got 'vtoe'"),
         (["end"], {"roles": {"Z": "leader"}}, "the keys of roles must be among the nodes A, B, C, D, E, got 'Z'"),
         (["end"], {"still": 1}, "'still' must be"),
+        (["end"], {"speed": 0}, "speed must be positive, got 0"),
         (["end"], {"branches": [(SPLIT, [("end", "")])]}, "diverge"),
     ],
 )

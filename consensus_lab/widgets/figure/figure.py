@@ -51,7 +51,9 @@ class Figure(Stage):
         The index of the moment to show first. Use -1 for the last one.
     autoplay : bool, default False
         Whether to start playing, unless the reader prefers reduced motion. The `moments` loop until the reader takes
-        over.
+        over, unless `still` is the last one: then they play once.
+    speed : float, default 1
+        The playback rate. At 2, both the motion and the pauses for reading take half as long.
     branches : list of (Run, moments), optional
         Narrated forks of a single run. Clicking the node at which one diverges plays it, without calling Python.
 
@@ -95,6 +97,7 @@ class Figure(Stage):
         outcomes: bool = False,
         still: int = 0,
         autoplay: bool = False,
+        speed: float = 1,
         branches: Sequence[tuple[Run, Moments]] = (),
     ) -> None:
         panes = dict(runs) if isinstance(runs, Mapping) else {title: runs}
@@ -108,6 +111,8 @@ class Figure(Stage):
             raise ValueError(f'cards show at most {MAX_CARDS} nodes, got {size}; use view="ring"')
         if view not in (None, *get_args(View)):
             raise ValueError(f"view must be one of {', '.join(map(repr, get_args(View)))}, got {view!r}")
+        if not speed > 0:
+            raise ValueError(f"speed must be positive, got {speed!r}; use 1 for the usual pace")
         narrations = [moments, *(narration for _, narration in branches)]
         self._narrations = [_parse_moments(narration, len(panes)) for narration in narrations]
         self._show = [show] if isinstance(show, (str, Property)) else show
@@ -122,6 +127,7 @@ class Figure(Stage):
             "outcomes": outcomes,
             "still": still,
             "autoplay": autoplay,
+            "speed": speed,
         }
         super().__init__({name: [run, *(fork for fork, _ in branches)] for name, run in panes.items()})
 

@@ -74,12 +74,13 @@ export class FigureModel {
       this.#createPane(session, i),
     );
     this.player.position.subscribe(() => (this.#outlier.value = null));
+    this.player.speed.value = payload.speed ?? 1;
     this.player.seek(payload.still ?? 0);
     const { k, text } = this.panes[0].around.value[0];
     const step = payload.open?.step ?? k;
     if (step !== k && (step || text)) this.#showStep(0, step);
     else if (payload.autoplay && isMotionAllowed())
-      this.player.play({ loop: !!text, restFirst: !!text });
+      this.player.play({ loop: !!text && !this.player.hasEnded.value, restFirst: !!text });
   }
 
   #createPane(session: Session, side: number): Pane {

@@ -25,6 +25,7 @@ export interface FigurePayload extends StagePayload, Omit<Display, "roles"> {
   /** The index of the moment to show first. */
   still?: number;
   autoplay?: boolean;
+  speed?: number;
   /** The maximum height in pixels. */
   height?: number;
 }
