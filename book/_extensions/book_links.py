@@ -5,6 +5,7 @@ Pages are also read in JupyterLab and on GitHub, so they use Markdown that needs
 - ``[[Lamport, 2001](URL)]`` and ``[Lamport (2001)](URL)`` cite the entry of ``references.bib`` that has this URL.
 - ``[text](glossary.md#split-vote)`` refers to the term under that heading of the glossary.
 - ``[text](paxos.ipynb#Why-Paxos-is-safe)`` spells the heading as JupyterLab does.
+- ``[text](paxos.ipynb#edit=what-if-it-crashes)`` opens a listing's editor at the suggested edit with that question.
 - A link to the repository in ``_config.yml`` follows the fork that builds the book; see ``book_repository.py``.
 
 This extension rewrites them to MyST as Sphinx reads each page.
@@ -28,6 +29,7 @@ PARENTHETICAL_CITATION = re.compile(rf"\[{CITATION}(?:; {CITATION})*\]")
 TEXTUAL_CITATION = re.compile(r"\[[^][]+ \(\d{4}\)\]\((https?://[^)]+)\)")
 GLOSSARY_LINK = re.compile(r"\[([^][]+)\]\([./]*glossary\.md#([^)]+)\)")
 GLOSSARY_ENTRY = re.compile(r"((?:^### .+\n)+)\n(.+\n)", re.MULTILINE)
+EDIT_LINK = re.compile(r"\[([^][]+)\]\(([\w./]+)\.ipynb(#edit=[\w-]+)\)")
 FRAGMENT = re.compile(r"(\]\([^():#]*#)([^)]+)")
 BIBLIOGRAPHY_LINK = "The entries are in [references.bib](references.bib)."
 
@@ -55,6 +57,7 @@ def convert_links(text, keys, terms):
     text = PARENTHETICAL_CITATION.sub(lambda match: cite("p", re.findall(CITATION, match[0])), text)
     text = TEXTUAL_CITATION.sub(lambda match: cite("t", [match[1]]), text)
     text = GLOSSARY_LINK.sub(lambda m: f"{{term}}`{m[1]} <{terms[m[2]]}>`" if m[2] in terms else m[0], text)
+    text = EDIT_LINK.sub(r'<a href="\2.html\3">\1</a>', text)
     text = FRAGMENT.sub(lambda match: match[1] + re.sub(r"[^\w-]", "", match[2].lower()), text)
     text = text.replace(f"]({REPOSITORY['url']}/tree/{REPOSITORY['branch']}/", "](repo:")
     return text.replace(BIBLIOGRAPHY_LINK, "```{bibliography}\n```")

@@ -100,9 +100,10 @@ def add_buttons(app, doctree, docname):
     for listing in list_listings(docname):
         code = read_code(listing)
         [block] = [block for block in doctree.findall(nodes.literal_block) if block.astext() == code]
-        questions = [suggestion.question for suggestion in listing.suggestions]
-        payload = render_payload_script({"name": listing.name, "title": listing.title, "questions": questions})
-        html = f'<div class="cl-listing" data-widget="listing">{payload}</div>'
+        entries = [{"id": nodes.make_id(edit.question), "question": edit.question} for edit in listing.suggestions]
+        payload = render_payload_script({"name": listing.name, "title": listing.title, "entries": entries})
+        anchors = "".join(f'<span id="edit={entry["id"]}"></span>' for entry in entries)
+        html = f'{anchors}<div class="cl-listing" data-widget="listing">{payload}</div>'
         block.parent.parent.append(nodes.raw("", html, format="html"))  # after the cell's input
 
 

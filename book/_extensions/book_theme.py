@@ -36,9 +36,10 @@ ACCESSIBILITY_FIXES = {
     'role="doc-biblioentry"': 'role="listitem"',
     '<th class="head"><p></p></th>': "<td></td>",
 }
-CODE_BLOCK = re.compile(r'<div class="highlight"><pre>.*?</pre>', re.DOTALL)
+CODE_BLOCK = re.compile(r'(?<=<div class="highlight"><pre>).*?(?=</pre>)', re.DOTALL)
 # book.css gives these tokens no color, and they would make up half of a chapter's elements.
 UNSTYLED_TOKEN = re.compile(r'<span class="(?:n|nb|nc|nd|nf|nn|bp|fm|kc|mi|mf|o|p|w)">([^<]*)</span>')
+LONG_CALL = re.compile(r"[\w.]{12}\((?!\))")  # A line may break after this, instead of in the middle of a name.
 EAGER_SVG = re.compile(r'<img (?![^<>]*loading=)([^<>]*)src="data:image/svg\+xml;base64,([\w+/=\s]+)"')
 
 
@@ -46,8 +47,18 @@ def rewrite_body(app, pagename, templatename, context, doctree):
     body = context.get("body", "")
     for old, new in ACCESSIBILITY_FIXES.items():
         body = body.replace(old, new)
-    body = CODE_BLOCK.sub(lambda block: UNSTYLED_TOKEN.sub(r"\1", block[0]), body)
+    body = CODE_BLOCK.sub(rewrite_code, body)
     context["body"] = EAGER_SVG.sub(make_lazy, body)
+
+
+def rewrite_code(block):
+    """Give each line an element that knows its indentation, so that book.css can wrap it with a hanging indent."""
+    code = UNSTYLED_TOKEN.sub(r"\1", block[0]).removeprefix("<span></span>")
+    lines = LONG_CALL.sub(r"\g<0><wbr>", code).split("\n")
+    indents = [len(re.match(" *", re.sub("<[^>]*>", "", line))[0]) for line in lines]
+    return "\n".join(
+        line and f'<span class="line" style="--indent:{indent}">{line}</span>' for line, indent in zip(lines, indents)
+    )
 
 
 def make_lazy(image):

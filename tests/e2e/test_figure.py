@@ -275,17 +275,31 @@ def test_stage_description_is_dropped_on_a_branch(show):
 def test_first_screen_moves_and_crashes_without_python(site, new_page, width, height, limit):
     page = new_page(width=width, height=height)
     page.goto(f"{site}/book/intro.html")
-    page.wait_for_function("document.querySelector('.cl-track input')?.value > 0")
-    expect(page.locator(".cl-fig")).to_be_in_viewport(ratio=1)
+    page.get_by_role("button", name="Pause").wait_for()
+    page.get_by_role("button", name="Replay").wait_for()  # It plays once, and stays at its ending.
+    assert "Two against two" in caption(page).inner_text()
+    for part in ".bd-article h1 + p", ".cl-fig", ".cl-start p":
+        expect(page.locator(part).first).to_be_in_viewport(ratio=1)
     for i, name in enumerate("ABCDE"):
         page.locator(f".node[data-node='{i}'] .hit").click(force=True)
-        assert f"{name} crashes" in caption(page).inner_text()
-        assert page.locator(".node[data-state=crashed]").get_attribute("data-node") == str(i)
+        expect(caption(page)).to_contain_text("C stays up" if name == "C" else f"{name} crashes")
+        expect(page.locator(".node[data-state=crashed]")).to_have_count(int(name != "C"))
+        expect(page.locator(f".node[data-state=crashed][data-node='{i}']")).to_have_count(int(name != "C"))
     assert_fits(page.locator(".cl-fig"), limit)
     assert not page.workers
 
 
-def test_first_screen_respects_reduced_motion(site, new_page):
+def test_first_screen_reaches_its_ending_in_eight_simulated_seconds(site, new_page):
+    page = new_page()
+    page.clock.install(time=0)
+    page.clock.pause_at(1)
+    page.goto(f"{site}/book/intro.html")
+    page.get_by_role("button", name="Pause").wait_for()
+    page.clock.run_for(8_000)
+    expect(page.get_by_role("button", name="Replay")).to_be_visible()
+
+
+def test_first_screen_shows_its_ending_with_reduced_motion(site, new_page):
     page = new_page(reduced_motion="reduce")
     page.goto(f"{site}/book/intro.html")
-    assert page.locator(".cl-toggle").inner_text() == "Play" and page.locator(".msg").count() > 0
+    assert page.locator(".cl-toggle").inner_text() == "Replay" and "Two against two" in caption(page).inner_text()

@@ -200,3 +200,36 @@ def test_figure_inside_a_question_has_no_edit_button(page, site):
     question.locator("[data-choice='0']").click()
     question.get_by_role("button", name="Explore").wait_for()
     assert question.get_by_role("button", name="Edit code").count() == 0
+
+
+def test_first_screen_links_to_a_suggested_edit_and_keeps_the_draft(site, new_page):
+    page = new_page(reduced_motion="reduce")
+    load_page(page, f"{site}/book/paxos.html")
+    enter_code(open_editor(page, "Paxos"), f"{PAXOS}\n# mine")
+    load_page(page, f"{site}/book/intro.html")
+    page.get_by_role("link", name="Break Paxos").click()
+    editor = page.locator(".cl-listing-dialog")
+    assert get_headline(editor) == "Agreement is violated" and download_code(editor) == OLDEST_VOTE
+    close_editor(editor)
+    assert download_code(open_editor(page, "Paxos")) == f"{PAXOS}\n# mine"
+
+
+# Return how far each wrapped line's later rows start to the right of its first character.
+MEASURE_HANGING_INDENTS = """lines => lines.flatMap(line => {
+    const range = new Range(), texts = document.createTreeWalker(line, NodeFilter.SHOW_TEXT);
+    while (texts.nextNode() && !texts.currentNode.data.trim());
+    range.selectNodeContents(line);
+    range.setStart(texts.currentNode, texts.currentNode.data.search(/\\S/));
+    const [first, ...rest] = range.getClientRects();
+    return rest.filter(({ top }) => top >= first.bottom).map(({ left }) => left - first.left);
+})"""
+
+
+def test_listings_wrap_with_a_hanging_indent_on_a_phone(site, new_page):
+    page = new_page(width=390)
+    load_page(page, f"{site}/book/paxos.html")
+    assert page.locator(".bd-article pre").evaluate_all("all => all.every(pre => pre.scrollWidth <= pre.clientWidth)")
+    listing = page.locator(".cell_input pre", has_text="class Paxos(")
+    assert listing.text_content() == f"{PAXOS}\n"  # which the Copy button copies
+    indents = listing.locator(".line").evaluate_all(MEASURE_HANGING_INDENTS)
+    assert len(indents) > 10 and min(indents) > 20

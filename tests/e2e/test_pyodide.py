@@ -29,7 +29,7 @@ def first_run(book):
 def link(book):
     """Return a link to a branch of the first run in which node C crashes after step 4."""
     fork = Run.from_object(first_run(book)).rewind(4).then(Crash(2))
-    return encode_link(json.loads(fork.to_json()), 5, "a-clear-vote")
+    return encode_link(json.loads(fork.to_json()), 5, "a-split-vote")
 
 
 def wait_for_branch(stage, number, steps):

@@ -1,6 +1,7 @@
 /*
  * Links to a run on a page: `#run=ID&nth=2&step=5`. The host finds the widget from `run` and, if
- * several widgets show that run, from `nth`. The widget interprets the rest.
+ * several widgets show that run, from `nth`. The widget interprets the rest. A link to a
+ * listing's suggested edit, `#edit=ID`, works the same way.
  */
 
 import type { Mounted } from "../ui/mount.tsx";
@@ -33,9 +34,11 @@ export function createLinks(
   /** Open the run in the URL's fragment, if any. */
   async function follow(mount: (element: HTMLElement) => Promise<Mounted | undefined>) {
     const query = new URLSearchParams(location.hash.slice(1));
-    if (!query.has("run")) return;
-    const element = (await findWidgets(query.get("run")))[(Number(query.get("nth")) || 1) - 1];
+    const id = query.get("run") ?? query.get("edit");
+    if (!id) return;
+    const element = (await findWidgets(id))[(Number(query.get("nth")) || 1) - 1];
     if (!element) return;
+    element.dispatchEvent(new Event("beforematch", { bubbles: true })); // It may be folded away.
     const widget = await mount(element);
     element.scrollIntoView({ block: "start" });
     widget?.handle?.openLink(query);

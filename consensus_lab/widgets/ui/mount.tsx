@@ -18,10 +18,10 @@ export interface Handle {
   pause(): void;
   openLink(query: URLSearchParams): void;
 }
-export interface WidgetProps<Payload> {
+export interface WidgetProps<Payload, Controls = Handle> {
   payload: Payload;
   address?: Address;
-  handle?: Ref<Handle>;
+  handle?: Ref<Controls>;
   /** Called when another step or run is shown. */
   onStep?(k: number, run: Run): void;
 }

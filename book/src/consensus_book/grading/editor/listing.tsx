@@ -3,9 +3,10 @@
  * results load on demand, and the listing itself always shows the original code.
  */
 
+import { useImperativeHandle } from "preact/hooks";
 import { Dialog } from "#widgets/ui/dialog.tsx";
 import { Icon } from "#widgets/ui/icons.tsx";
-import { createMount, type WidgetProps } from "#widgets/ui/mount.tsx";
+import { createMount, type Handle, type WidgetProps } from "#widgets/ui/mount.tsx";
 import { Notice } from "#widgets/ui/notice.tsx";
 import { type Services, useServices } from "#widgets/ui/services.ts";
 import { useTasks } from "#widgets/ui/tasks.ts";
@@ -56,13 +57,23 @@ export async function openEditor(name: string, services: Services, start = "") {
 interface ListingPayload {
   name: string;
   title: string;
-  questions: string[];
+  /** The suggested edits. */
+  entries: { id: string; question: string }[];
 }
 
-export function Listing({ payload: { name, title, questions } }: WidgetProps<ListingPayload>) {
+export function Listing({
+  payload,
+  handle,
+}: WidgetProps<ListingPayload, Pick<Handle, "openLink">>) {
+  const { name, title, entries } = payload;
   const services = useServices();
   const tasks = useTasks();
-  const templates = ["", ...questions];
+  const templates = ["", ...entries.map(({ question }) => question)];
+  const open = (question: string) =>
+    tasks.run(question, "edit", () => openEditor(name, services, question));
+  useImperativeHandle(handle ?? null, () => ({
+    openLink: (query) => open(entries.find(({ id }) => id === query.get("edit"))?.question ?? ""),
+  }));
   useDraftSync();
   const preload = () => loadEditor(name, services).catch(() => {}); // A click reports failures.
   return (
@@ -71,7 +82,7 @@ export function Listing({ payload: { name, title, questions } }: WidgetProps<Lis
         <button
           class={question ? undefined : "cl-edit cl-accented"}
           aria-busy={tasks.isPending(question)}
-          onClick={() => tasks.run(question, "edit", () => openEditor(name, services, question))}
+          onClick={() => open(question)}
         >
           {!question && <Icon name="edit" />}
           <span>{question || "Edit"}</span>
