@@ -68,7 +68,7 @@ sphinx:
         <h1>Page not found</h1>
         <p>This page may have moved. Try the table of contents or the search.</p>
     sitemap_url_scheme: "{link}"
-    ogp_image_alt: Five nodes on a ring. Four have decided red, and one blue.
+    ogp_image_alt: Five nodes on a ring. Two voted red, two voted blue and the fifth has crashed, so the vote is stuck.
     ogp_social_cards: { enable: false }
     ogp_enable_meta_description: true
     ogp_custom_meta_tags: ['<meta name="twitter:card" content="summary_large_image" />']

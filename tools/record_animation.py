@@ -1,48 +1,57 @@
-"""Record the README's animation from a real figure in a browser: ``python -m tools.record_animation``."""
+"""Record the README's animation and the social card from the first figure: ``python -m tools.record_animation``."""
 
 import io
 from pathlib import Path
 from tempfile import TemporaryDirectory
 
+import nbformat
 from PIL import Image
 from playwright.sync_api import sync_playwright
 
-from consensus_lab import System, simulate
-from consensus_lab.protocols import MajorityVote
-from consensus_lab.widgets import Figure
+from tools.cache import ROOT
+from tools.cells import find_dependencies, run_cell
 from tools.install_browser import find_chromium
 
-OUTPUT = Path(__file__).resolve().parent.parent / "docs" / "split-vote.gif"
+ANIMATION, CARD = ROOT / "docs" / "split-vote.gif", ROOT / "book" / "_static" / "card.png"
 WIDTH = 760  # pixels
-FRAMES_PER_MOMENT, FRAME_MS, REST_MS = 20, 80, 2_200
+FRAMES_PER_MOMENT, FRAME_MS, REST_MS, ENDING_MS = 25, 80, 1_200, 4_000
 COLORS = 96
 HIDE_CONTROLS = ".cl-transport { height: 12px; padding: 0 !important; overflow: hidden; opacity: 0 }"
 
+CARD_SIZE, CARD_SCALE = {"width": 960, "height": 504}, 1.25  # 1200 by 630 pixels
+CARD_TEXT = "Try to make five computers agree, watch it fail, and fix it until you’ve reinvented Paxos."
+CARD_STYLE = f"""
+    body {{ height: 100vh; padding: 0 24px 0 48px; display: grid; grid-template: 1fr 1fr / 340px 1fr; gap: 16px 24px }}
+    body::before {{ content: "Consensus Lab"; align-self: end; margin-bottom: 24px; font: 700 44px/1 var(--sans) }}
+    body::after {{ content: "{CARD_TEXT}"; margin-top: -24px; font-size: 24px; line-height: 1.35; color: #4d5864 }}
+    main {{ grid-area: 1 / 2 / 3; align-self: center; min-width: 0 }}
+    .cl-stage .cl-fig {{ border: 0; > :not(.cl-panes) {{ display: none }} }}
+"""
+
 
 def build_figure():
-    run = simulate(System(MajorityVote, 4, {0: "red", 2: "blue"}), seed=0)
-    assert not run.decisions
-    moments = [
-        ("start", "A proposes red, and C proposes blue.", ["A", "C", "VoteFor"]),
-        (lambda nodes: all(node.vote for node in nodes), "B and D vote for the color they hear first.", ["B", "D"]),
-        ("end", "It's two against two. A color needs three votes, so nobody can decide.", ["A", "B", "C", "D"]),
-    ]
-    return Figure(run, "A split vote", view="ring", moments=moments)
+    """Run the cells of the introduction that define `figure`, and return it."""
+    cells, namespace = nbformat.read(ROOT / "book" / "intro.ipynb", as_version=4).cells, {}
+    for cell in find_dependencies("figure", cells):
+        run_cell(cell.source, cell.id, namespace)
+    return namespace["figure"]
 
 
-def capture_frames(figure):
+def capture_frames(page, moment_count):
     """Drag the figure's slider from the first moment to the last, and return a screenshot of each position."""
-    with TemporaryDirectory() as folder, sync_playwright() as playwright:
-        figure.to_html(path := Path(folder) / "figure.html")
-        browser = playwright.chromium.launch(executable_path=find_chromium(playwright))
-        page = browser.new_page(viewport={"width": WIDTH, "height": 800})
-        page.goto(path.as_uri())
-        frames = []
-        for i in range(FRAMES_PER_MOMENT * (len(figure.steps) - 1) + 1):
-            page.get_by_label("Timeline").first.fill(f"{i / FRAMES_PER_MOMENT:g}")
-            screenshot = page.locator(".cl-fig").screenshot(animations="disabled", style=HIDE_CONTROLS)
-            frames.append(Image.open(io.BytesIO(screenshot)).convert("RGB"))
-        return frames
+    frames = []
+    for i in range(FRAMES_PER_MOMENT * (moment_count - 1) + 1):
+        page.get_by_label("Timeline").first.fill(f"{i / FRAMES_PER_MOMENT:g}")
+        screenshot = page.locator(".cl-fig").screenshot(animations="disabled", style=HIDE_CONTROLS)
+        frames.append(Image.open(io.BytesIO(screenshot)).convert("RGB"))
+    return frames
+
+
+def save_card(page):
+    """Save the figure's last moment beside the book's title."""
+    page.add_style_tag(content=CARD_STYLE)
+    page.wait_for_timeout(1_000)  # The picture is laid out again at its new width.
+    page.screenshot(path=CARD, animations="disabled")
 
 
 def save_gif(frames):
@@ -53,9 +62,25 @@ def save_gif(frames):
         sheet.paste(frame, (0, i * height))
     palette = sheet.quantize(COLORS, Image.Quantize.FASTOCTREE)
     first, *rest = (palette.crop((0, i * height, width, (i + 1) * height)) for i in range(len(frames)))
-    durations = [FRAME_MS if i % FRAMES_PER_MOMENT else REST_MS for i in range(len(frames))]
-    first.save(OUTPUT, save_all=True, append_images=rest, duration=durations, loop=0)
+    durations = [FRAME_MS if i % FRAMES_PER_MOMENT else REST_MS for i in range(len(frames) - 1)] + [ENDING_MS]
+    first.save(ANIMATION, save_all=True, append_images=rest, duration=durations, loop=0)
+
+
+def main():
+    figure = build_figure()
+    with TemporaryDirectory() as folder, sync_playwright() as playwright:
+        figure.to_html(path := Path(folder) / "figure.html")
+        browser = playwright.chromium.launch(executable_path=find_chromium(playwright))
+
+        def open_page(**options):
+            page = browser.new_page(**options)
+            page.goto(path.as_uri())
+            page.locator(".cl-picture > svg").wait_for()
+            return page
+
+        save_gif(capture_frames(open_page(viewport={"width": WIDTH, "height": 800}), len(figure.steps)))
+        save_card(open_page(viewport=CARD_SIZE, device_scale_factor=CARD_SCALE, reduced_motion="reduce"))
 
 
 if __name__ == "__main__":
-    save_gif(capture_frames(build_figure()))
+    main()
