@@ -6,6 +6,7 @@ from itertools import pairwise
 import pytest
 from PIL import Image, ImageChops
 
+from tests.browser import scroll_to_widget
 from tests.e2e.figures import assert_fits, every_screen
 from tests.e2e.legibility import list_pages, visit_moments
 
@@ -29,7 +30,7 @@ def test_key_moments(site, new_page, name, width, height, limit):
     widgets = page.locator("[data-widget=figure]").all()
     assert widgets
     for widget in widgets:
-        widget.evaluate("widget => widget.scrollIntoView({ behavior: 'instant' })")
+        scroll_to_widget(widget)
         figure = widget.locator(".cl-fig")
         assert_fits(figure, limit)
         pictures = [
