@@ -143,6 +143,15 @@ def test_failed_assert_is_marked_and_playable(page, harness_url):
     page.locator(".cl-scene").get_by_text("It prints “got canceled”").locator("visible=true").first.wait_for()
 
 
+def test_counterexample_rests_where_it_went_wrong(show):
+    page = show(Exercise("hand_over"))
+    page.get_by_role("button", name="Check").click()
+    step = page.get_by_role("button", name="Where it went wrong").inner_text().split()[-1]
+    page.locator(".cl-position", has_text="of").wait_for()
+    assert page.locator(".cl-position").inner_text().startswith(f"{step} of")
+    assert not page.get_by_role("button", name="Pause").count()
+
+
 def test_code_survives_reload_and_reset_is_undoable(page, harness_url):
     code = page.locator(".cm-content")
     open_widget(page, Exercise("hand_over"), harness_url, request="null")

@@ -36,7 +36,7 @@ def test_answer_is_revealed_after_one_click(ask):
     assert stored == {"three-and-a-crash": {"answer": 2, "correct": False}}
 
 
-def test_wrong_answers_play_their_refutations(ask):
+def test_wrong_answers_show_their_refutations(ask):
     page = ask("three-and-a-crash")
     page.get_by_role("button", name="voted the same way").click()
     assert "Right" in get_feedback(page) and page.locator(".cl-refutation").count() == 0
@@ -47,10 +47,19 @@ def test_wrong_answers_play_their_refutations(ask):
         page.get_by_role("button", name=answer).click()
         expect(page.locator(".cl-refutation q")).to_contain_text(belief)
         expect(page.locator(".cl-refutation .cl-fig .node")).to_have_count(3)
-    page.locator(".cl-refutation").get_by_label("Timeline").press("End")
     expect(page.locator(".cl-refutation .node[data-state=decided]")).to_have_count(2)  # it works without that node
     page.get_by_role("button", name="third node to recover").click()
     expect(page.locator(".cl-refutation")).to_have_count(0)
+
+
+@pytest.mark.parametrize("width", [760, 390])
+def test_refutation_is_as_wide_as_the_text_and_rests_on_its_key_moment(ask, width):
+    page = ask("two-clicks", width=width, reduced_motion="no-preference")
+    page.locator("[data-choice='0']").click()
+    figure = page.locator(".cl-refutation .cl-fig")
+    expect(figure.locator(".cl-narration > [aria-live]")).to_contain_text("B’s got through the network faster")
+    assert figure.get_by_role("button", name="Replay").is_visible()
+    assert figure.bounding_box()["width"] >= page.locator("#here").bounding_box()["width"] - 8
 
 
 def test_wrong_answer_is_labeled(ask):
@@ -175,7 +184,7 @@ def test_answer_by_selecting_message(ask):
 
 def test_answer_by_selecting_step(ask):
     page = ask("when-is-it-settled")
-    for _ in range(5):
+    for _ in range(4):
         page.locator(".cl-question-stage").get_by_label("Next moment").click()
     page.get_by_role("button", name="Pick the current step").click()
     assert "You picked step 5." in page.locator(".cl-field").inner_text() and "Right" in get_feedback(page)

@@ -70,11 +70,11 @@ def test_duel(screen):
 
 
 @pytest.mark.sample("phone")
-def test_exercise_result(screen):
+def test_exercise_counterexample(screen):
     page = screen(Exercise("hand_over"))
     page.get_by_role("button", name="Check").click()
     page.locator(".cl-fig").wait_for()
-    assert_fits(page, ".cl-result")
+    assert_fits(page, ".cl-scene")
 
 
 @pytest.mark.sample("phone")

@@ -4,8 +4,6 @@ import type { StagePayload } from "../player/session.ts";
 import type { KeyMoment, Scene } from "../scene/types.ts";
 import type { Display } from "../views/view.ts";
 
-const FIGURE_HEIGHT = 410; // pixels
-const STRIP_HEIGHT = 80;
 const MAX_STOPS = 16; // Longer runs stop only at major events.
 
 export interface FigurePayload extends StagePayload, Omit<Display, "roles"> {
@@ -46,7 +44,6 @@ export const createFigurePayload = (
   overrides?: Partial<FigurePayload>,
 ): FigurePayload => ({
   entries: [{ id, title: run.title, seeds: [[run]] }],
-  height: FIGURE_HEIGHT + (overrides?.code && run.code ? STRIP_HEIGHT : 0),
   moments: run.steps.length <= MAX_STOPS ? stopAtEveryStep(run) : undefined,
   autoplay: true,
   ...overrides,

@@ -8,6 +8,8 @@ import { pluralize } from "../shared/text.ts";
 import type { Tasks } from "../ui/tasks.ts";
 import type { Graph, Recording } from "./graph.ts";
 
+const FIGURE_HEIGHT = 410; // pixels, to fit under the graph
+
 export type ModelProps = { model: GraphModel };
 
 export class GraphModel {
@@ -46,7 +48,11 @@ export class GraphModel {
     const show = ({ scene, passes }: Recording) => {
       if (this.#wanted !== point) return;
       const title = `${graph.title}: after ${pluralize(graph.depth[point], "event")}`;
-      const options = { autoplay: false, open: { step: passes.indexOf(point) } };
+      const options = {
+        autoplay: false,
+        open: { step: passes.indexOf(point) },
+        height: FIGURE_HEIGHT,
+      };
       const payload = createFigurePayload("state", { ...scene, title }, options);
       this.replay.value = { point, trail: passes.map(graph.pointOf), payload };
       onShown?.();

@@ -18,13 +18,21 @@ def render_html(widget):
 
 @pytest.mark.sample(every=5)
 @pytest.mark.parametrize("name", QUESTIONS)
-def test_question_includes_run_for_each_misconception(name):
+def test_each_misconception_has_a_narrated_figure_that_opens_on_its_last_moment(name):
     payload = Predict(name).payload
-    runs = unpack(payload["packed"])
-    assert set(payload["beliefs"]) == set(runs) - {""}
-    for name, belief in payload["beliefs"].items():
-        assert belief["step"] <= len(runs[name]["steps"])
-        Run.from_object(runs[name]["run"])
+    figures = unpack(payload["packed"])
+    assert set(payload["beliefs"]) == set(figures) - {""}
+    for figure in map(figures.get, payload["beliefs"]):
+        [[moments]], [entry] = figure["moments"], figure["entries"]
+        assert figure["open"]["step"] == moments[-1]["k"] > 0
+        assert all(moment["text"] and len(moment["focus"]["messages"]) <= 3 for moment in moments)
+        Run.from_object(entry["seeds"][0][0]["run"])
+
+
+def test_majority_is_drawn_in_the_refutation_but_not_in_the_question():
+    figures = unpack(Predict("when-is-it-settled").payload["packed"])
+    drawn = {name for name, figure in figures.items() if "majorities" in figure["entries"][0]["seeds"][0][0]}
+    assert drawn == {"settled-when-decided"}
 
 
 def test_static_question_collapses_answer():

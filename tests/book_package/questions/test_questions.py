@@ -5,6 +5,7 @@ import pytest
 from consensus_book.chapters.flp import questions as flp
 from consensus_book.chapters.paxos import questions as paxos
 from consensus_book.chapters.paxos.proposer_duel import compute_standings
+from consensus_book.chapters.replication import questions as replication
 from consensus_book.chapters.voting import questions as voting
 from consensus_book.questions.catalog import CHAPTERS, QUESTIONS
 from consensus_book.questions.question import PointAndClickQuestion, Question
@@ -14,9 +15,9 @@ from consensus_lab.protocols import MajorityVote
 
 MISCONCEPTIONS = {belief.name: belief for question in QUESTIONS.values() for belief in question.misconceptions}
 DECISION_COUNTS = {  # number of nodes that decide, for runs that violate no property
-    "concurrent-requests-conflict": 3, "first-sent-wins": 3, "dead-take-it-along": 3, "all-are-needed": 2,
-    "late-is-lost": 5, "early-timeouts-do-damage": 3, "settled-when-decided": 3,
-    "promised-is-chosen": 1, "one-leader": 3, "leader-knows": 0,
+    "concurrent-requests-conflict": 3, "first-sent-wins": 3,
+    "late-is-lost": 5, "early-timeouts-do-damage": 3, "settled-when-decided": 2,
+    "promised-is-chosen": 1, "leader-knows": 0,
     "splits-are-certain": 4, "all-must-vote": 2,
 }  # fmt: skip
 
@@ -25,12 +26,23 @@ DECISION_COUNTS = {  # number of nodes that decide, for runs that violate no pro
 def test_misconception_has_replayable_refutation(name):
     belief = MISCONCEPTIONS[name]
     run = belief.run
-    violations = run.check(belief.properties) if belief.properties else run.violations
+    violations = run.violations | run.check([p for p in belief.options.get("show", ()) if not isinstance(p, str)])
     assert bool(violations) != (name in DECISION_COUNTS)
     if name in DECISION_COUNTS:
         assert len(run.decisions) == DECISION_COUNTS[name] and len(set(run.decisions.values())) <= 1
     assert list(Run.from_json(run.to_json()).events) == list(run.events)
-    assert -len(run) - 1 <= belief.step <= len(run)
+
+
+@pytest.mark.parametrize(
+    "belief, decisions", [(voting.loss_is_a_lie, {2: "red"}), (voting.broken_link, {1: "blue", 2: "blue"})]
+)
+def test_network_faults_leave_nodes_waiting_but_in_agreement(belief, decisions):
+    assert belief.run.decisions == decisions and all(record.end for record in belief.run.message_records)
+
+
+def test_run_of_an_old_entry_ends_as_it_is_overwritten():
+    *_, before, after = replication.copies_are_enough.run.configurations
+    assert [server.term_at(2) for server in (before[0], before[1], before[2], after[1])] == [2, 2, 2, 3]
 
 
 def test_every_question_has_a_refutation():
@@ -68,9 +80,9 @@ def test_correct_choice_position_varies():
 
 
 def test_when_is_it_settled_answer():
-    settled = next(step for step, values in enumerate(compute_valencies(flp.simulate_vote())) if len(values) == 1)
+    settled = next(step for step, values in enumerate(compute_valencies(flp.build_vote())) if len(values) == 1)
     assert (settled,) == QUESTIONS["when-is-it-settled"].correct
-    assert not flp.simulate_vote().configurations[settled].decisions
+    assert not flp.build_vote().configurations[settled].decisions
 
 
 def test_which_message_answer():
@@ -92,6 +104,6 @@ def test_how_many_splits_answer():
 def test_point_and_click_answers_are_in_range():
     for question in QUESTIONS.values():
         if isinstance(question, PointAndClickQuestion):
-            run = question.make_run()
+            run = question.illustration.run
             count = {"msg": len(run.message_records), "step": len(run) + 1}[question.kind]
             assert all(0 <= number < count for number in question.correct)

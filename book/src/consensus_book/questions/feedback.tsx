@@ -1,9 +1,7 @@
 /* Grades a prediction, explains the answer and refutes a misconception with a run. */
 
-import { useMemo } from "preact/hooks";
 import { Figure } from "#widgets/figure/figure.tsx";
-import { createFigurePayload, listViolated } from "#widgets/figure/payload.ts";
-import type { Scene } from "#widgets/scene/types.ts";
+import type { FigurePayload } from "#widgets/figure/payload.ts";
 import { Button } from "#widgets/ui/controls.tsx";
 import { useUnpacked } from "#widgets/ui/hooks.ts";
 import { getFeedback } from "./choices.tsx";
@@ -38,7 +36,9 @@ export function Feedback({ payload, guess, expanded, onReset }: FeedbackProps) {
         <Refutation key={expanded} payload={payload} name={refuted.wrong} text={refuted.why} />
       )}
       <div class="cl-tools">
-        {choices && <span class="cl-note">Click a wrong answer to see a run that refutes it.</span>}
+        {choices && !refuted?.wrong && (
+          <span class="cl-note">Click a wrong answer to see a run that refutes it.</span>
+        )}
         <Button icon="reset" text="Ask me again" class="cl-start-over" onClick={onReset} />
       </div>
     </>
@@ -47,21 +47,13 @@ export function Feedback({ payload, guess, expanded, onReset }: FeedbackProps) {
 
 function Refutation(props: { payload: PredictPayload; name: string; text?: string }) {
   const { payload, name, text } = props;
-  const { belief, why, step } = payload.beliefs[name];
-  const scene = useUnpacked<Record<string, Scene>>(payload.packed)?.[name];
-  const figure = useMemo(() => {
-    const show = scene && listViolated(scene);
-    return scene && createFigurePayload(`not-${name}`, scene, { open: { step }, show });
-  }, [scene]);
+  const figure = useUnpacked<Record<string, FigurePayload>>(payload.packed)?.[name];
   return (
     <div class="cl-refutation">
       <p>
         <b>Misconception: </b>
-        <q>{belief}</q>
-      </p>
-      <p>
-        <b>Counterexample: </b>
-        {text || why}
+        <q>{payload.beliefs[name]}</q>
+        {text && ` ${text}`}
       </p>
       <div class="cl-stage">{figure && <Figure payload={figure} />}</div>
     </div>

@@ -17,7 +17,6 @@ export interface Selection {
   kind: "msg" | "step";
   correct: number[];
   answer: string;
-  step: number;
   /** The grades of wrong answers. Null stands for any other answer. */
   wrong: [number | null, Grade][];
 }
@@ -30,8 +29,8 @@ export interface PredictPayload {
   spoiler: boolean;
   choices?: (Choice & Grade)[];
   selection?: Selection;
-  beliefs: Record<string, { belief: string; why: string; step: number }>;
-  /** The scene that refutes each belief. The scene of `selection` has the empty name. */
+  beliefs: Record<string, string>;
+  /** The figure that refutes each belief. The figure of `selection` has the empty name. */
   packed: string;
 }
 

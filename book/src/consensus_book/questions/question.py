@@ -1,47 +1,53 @@
 """Question types, and the misconceptions that explain wrong answers."""
 
-from collections.abc import Callable
+from collections.abc import Callable, Sequence
 from dataclasses import dataclass, field
 from functools import cached_property
-from itertools import count
 from typing import Any
 
-from consensus_lab import Property, Run, System, explore, simulate
+from consensus_lab import Run
 
 RED_AND_BLUE = {0: "red", 1: "blue"}
 
 
-@dataclass(frozen=True)
-class Misconception:
-    """A false belief about consensus, with a run that refutes it.
+class Illustration:
+    """A narrated run, which is built only when a question shows it.
 
-    Attributes
+    Parameters
     ----------
-    name : str
-        A kebab-case ID, used in links.
-    belief : str
-        The belief, phrased as someone who holds it would.
-    why : str
-        A short explanation of what the run shows.
     make_run : callable
         Builds the run.
-    step : int
-        The step to show first; -1 is the last.
-    properties : tuple of Property
-        The properties to display. Defaults to those of the protocol.
+    moments : list of tuple
+        The key moments, as for `consensus_lab.widgets.Figure`.
+    **options
+        Passed to the figure. Unless `still` says otherwise, it opens on its last moment.
     """
 
-    name: str
-    belief: str
-    why: str
-    make_run: Callable[[], Run]
-    step: int = 0
-    properties: tuple[Property, ...] = ()
+    def __init__(self, make_run: Callable[[], Run], moments: Sequence[tuple[Any, ...]], **options: Any) -> None:
+        self._make_run, self.options = make_run, {"moments": moments, "still": -1} | options
 
     @cached_property
     def run(self) -> Run:
-        """The run that refutes the belief."""
-        return self.make_run()
+        """The run to show."""
+        return self._make_run()
+
+
+class Misconception(Illustration):
+    """A false belief about consensus, with a narrated run that refutes it.
+
+    Parameters
+    ----------
+    name : str
+        A kebab-case ID.
+    belief : str
+        The belief, phrased as someone who holds it would.
+    *args, **options
+        See `Illustration`. The reader sees the last moment first, so its caption has to refute the belief by itself.
+    """
+
+    def __init__(self, name: str, belief: str, *args: Any, **options: Any) -> None:
+        super().__init__(*args, **options)
+        self.name, self.belief = name, belief
 
 
 @dataclass(frozen=True)
@@ -98,27 +104,24 @@ class PointAndClickQuestion:
         See `Question`.
     kind : {"msg", "step"}
         The type of item to select.
-    make_run : callable
-        Builds the run to display.
+    illustration : Illustration
+        The figure to select in.
     correct : tuple of int
         Indexes of the correct items.
     answer : str
         The correct answer as text.
     wrong : mapping of int to Choice
         Feedback for each wrong selection. The key None is the fallback.
-    step : int
-        The step to show first; -1 is the last.
     """
 
     name: str
     prompt: str
     kind: str
-    make_run: Callable[[], Run]
+    illustration: Illustration
     correct: tuple[int, ...]
     answer: str
     why: str
     wrong: dict[int | None, Choice] = field(hash=False)
-    step: int = -1
     has_spoiler: bool = True
 
     @property
@@ -160,13 +163,3 @@ class QuizQuestion:
     def answer(self) -> str:
         """The correct answer as text."""
         return next(choice.text for choice in self.choices if choice.correct)
-
-
-def find_counterexample(system: System, prop: Property) -> Run:
-    """Return the shortest run that violates a property."""
-    return explore(system, properties=[prop], stop_on_violation=True).violations[prop.name]
-
-
-def find_run(system: System, predicate: Callable[[Run], bool], **options: Any) -> Run:
-    """Simulate with increasing seeds and return the first run that satisfies `predicate`."""
-    return next(run for seed in count() if predicate(run := simulate(system, seed, **options)))

@@ -1,8 +1,8 @@
 /* A prediction that is answered by selecting a message or a step in a figure. */
 
-import { useMemo, useRef } from "preact/hooks";
+import { useRef } from "preact/hooks";
 import { Figure } from "#widgets/figure/figure.tsx";
-import { createFigurePayload, stopAtEveryStep } from "#widgets/figure/payload.ts";
+import type { FigurePayload } from "#widgets/figure/payload.ts";
 import type { Scene } from "#widgets/scene/types.ts";
 import { useUnpacked } from "#widgets/ui/hooks.ts";
 import type { Target } from "#widgets/views/view.ts";
@@ -24,9 +24,9 @@ interface SelectionFieldProps {
 
 export function SelectionField({ payload, selection, guess, onAnswer }: SelectionFieldProps) {
   const { kind } = selection;
-  const scene = useUnpacked<Record<string, Scene>>(payload.packed)?.[""];
-  const figure = useMemo(() => scene && createFigure(payload.name, scene, selection), [scene]);
-  const step = useRef(selection.step);
+  const figure = useUnpacked<Record<string, FigurePayload>>(payload.packed)?.[""];
+  const scene = figure?.entries[0].seeds[0][0];
+  const step = useRef(0);
   const isRefuted = guess !== null && !!grade(payload, guess).wrong;
   const picked = guess !== null && kind === "msg" ? { msg: guess } : undefined;
 
@@ -63,19 +63,6 @@ export function SelectionField({ payload, selection, guess, onAnswer }: Selectio
       </div>
     </>
   );
-}
-
-function createFigure(name: string, scene: Scene, { kind, step }: Selection) {
-  // Stop at every step, so that the timeline doesn't give the answer away.
-  const moments = stopAtEveryStep(scene);
-  if (kind === "msg") {
-    // Any message in flight may be the answer, so none of them recedes.
-    const messages = scene.messages.flatMap(([, , , , , end], i) => (end === null ? [i] : []));
-    const nodes = scene.names.map((_, i) => i);
-    const since = scene.steps.length;
-    moments[0][0][since].focus = { nodes, messages, fields: [], since };
-  }
-  return createFigurePayload(`predict-${name}`, scene, { moments, still: step, autoplay: false });
 }
 
 function describe({ names, messages }: Scene, kind: Selection["kind"], answer: number) {

@@ -9,13 +9,13 @@ from consensus_book.chapters.posttest import POSTTEST
 from consensus_book.questions.catalog import CHAPTERS, QUESTIONS
 from consensus_book.questions.question import (
     Choice,
-    Misconception,
+    Illustration,
     PointAndClickQuestion,
     Question,
     QuizQuestion,
 )
-from consensus_lab.widgets import BaseWidget
-from consensus_lab.widgets.handlers import build_scene, pack
+from consensus_lab.widgets import BaseWidget, Figure
+from consensus_lab.widgets.handlers import pack
 
 REVIEW_TITLE, REVIEW_LENGTH = "Before you go on", 5
 
@@ -146,34 +146,32 @@ def _format_answers(questions: Sequence[Question | QuizQuestion]) -> str:
 
 
 def _encode_prediction(question: Question | PointAndClickQuestion) -> dict[str, Any]:
-    runs = {belief.name: _build_refutation_scene(belief) for belief in question.misconceptions}
+    figures = {belief.name: _encode_figure(belief, "A counterexample") for belief in question.misconceptions}
     data: dict[str, Any] = {
         "version": 1,
         "name": question.name,
         "prompt": question.prompt,
         "why": question.why,
         "spoiler": question.has_spoiler,
+        "beliefs": {belief.name: belief.belief for belief in question.misconceptions},
     }
     match question:
         case Question():
             data["choices"] = [_encode_choice(choice) for choice in question.choices]
         case PointAndClickQuestion():
-            run = question.make_run()
-            runs[""] = build_scene(run, "Where is it?", valencies=False, moves=True)
+            figures[""] = _encode_figure(question.illustration, "Where is it?")
+            figures[""]["entries"][0]["seeds"][0][0].pop("majorities", None)  # An outline would give the answer away.
             data["selection"] = {
                 "kind": question.kind, "correct": question.correct, "answer": question.answer,
-                "step": question.step % (len(run) + 1),
                 "wrong": [[number, _encode_choice(choice)] for number, choice in question.wrong.items()],
             }  # fmt: skip
-    data["beliefs"] = {
-        belief.name: {"belief": belief.belief, "why": belief.why, "step": belief.step % (len(belief.run) + 1)}
-        for belief in question.misconceptions
-    }
-    return data | {"packed": pack(runs)}
+    return data | {"packed": pack(figures)}
 
 
-def _build_refutation_scene(misconception: Misconception) -> dict[str, Any]:
-    return build_scene(misconception.run, "A counterexample", properties=misconception.properties or None, moves=True)
+def _encode_figure(illustration: Illustration, title: str) -> dict[str, Any]:
+    figure = Figure(illustration.run, title, **illustration.options)
+    figure.close()  # It's never displayed by itself.
+    return figure.payload
 
 
 def _encode_choice(choice: Choice) -> dict[str, Any]:

@@ -1,49 +1,64 @@
 """Questions and misconceptions for the introduction and the consensus chapter."""
 
-from consensus_book.chapters.voting import Failover
-from consensus_book.questions.question import Choice, Misconception, Question, find_counterexample, find_run
-from consensus_lab import Agreement, Crash, Run, System, exponential, simulate
-from consensus_lab.protocols import Coordinator, MajorityVote
+from consensus_book.chapters.voting import Failover, hold_vote
+from consensus_book.questions.question import Choice, Misconception, Question
+from consensus_lab import Run, Script, System, simulate
+from consensus_lab.protocols import Coordinator
 
-CLICKS = {0: "shipped", 1: "canceled"}
+A, B, C, D, E = range(5)
+CLICKS = {A: "shipped", B: "canceled"}
 COORDINATOR_SYSTEM = System(Coordinator, 3, CLICKS, crashes=1)
+FIELDS, ROLES = {"A": [], "B": [], "C": ["value"]}, {"A": "warehouse", "B": "customer", "C": "coordinator"}
 
 
-def _has_late_decision(run: Run) -> bool:
-    """Return whether all five nodes decide in an unusually slow run."""
-    return run.times[-1] > 8 and len(run.decisions) == 5
+def _build_split_brain() -> Run:
+    """Build a run in which the backup takes over from a coordinator that is only slow."""
+    script = Script(System(Failover, 3, CLICKS, timeouts=1)).propose(A, "shipped").propose(B, "canceled")
+    return script.fire(B, "no answer").deliver(A, C).run
 
 
 timeout_proves_death = Misconception(
-    "timeout-proves-death", "A node that doesn’t answer in time has crashed.",
-    "In this run, C is the coordinator and B is the backup. C is fine, but a timer fires before it answers, so B "
-    "picks a different value.",
-    lambda: find_counterexample(System(Failover, 3, CLICKS, timeouts=1), Agreement()),
+    "timeout-proves-death", "A node that doesn’t answer in time has crashed.", _build_split_brain, [
+        ("start", "A asks to ship and B asks to cancel. Both requests are slow to reach C."),
+        ("B decides", "B’s timer fires. It takes over and decides to cancel.", ["B.value", "-> C Initialize"]),
+        ("C decides", "C was slow to answer, but it never crashed. It ships the order that B has already canceled.",
+         ["B.value", "C.value", "A -> C"]),
+    ], fields=FIELDS | {"B": ["value"]}, roles={"B": "backup", "C": "coordinator"}, show=["Agreement"],
 )  # fmt: skip
 late_is_lost = Misconception(
     "late-is-lost", "A message that arrives late doesn’t count.",
-    "Some of these votes take a long time to arrive. The protocol has no deadline, so the nodes wait for them and "
-    "then decide the same value.",
-    lambda: find_run(System(MajorityVote, 5, {0: "red", 3: "blue"}), _has_late_decision, delay=exponential(2.0)),
+    lambda: hold_vote(5, {A: "red", D: "blue"}, {B: A, E: D, C: A}), [
+        ("E vote = blue", "It’s two against two, and the requests for C’s vote are stuck in the network.",
+         ["C", "-> C VoteFor"]),
+        ("C vote = red", "At last, A’s request arrives. There’s no deadline, so C votes red.", ["C", "A -> C VoteFor"]),
+        ("end", "C’s vote came long after the others, but it still counts. All five nodes decide red.", [*"ABCDE"]),
+    ],
 )  # fmt: skip
 odd_has_a_winner = Misconception(
     "odd-has-a-winner", "With an odd number of voters, there’s always a winner.",
-    "That’s true for two colors if everyone votes. Here one node crashes first, and the other four split evenly.",
-    lambda: find_run(
-        System(MajorityVote, 5, {0: "red", 3: "blue"}), lambda run: not run.decisions, faults=[(1.2, Crash(2))]
-    ),
+    lambda: hold_vote(5, {A: "red", D: "blue"}, {B: A, E: D}), [
+        ("C crashes", "A proposes red and D proposes blue. C crashes before it can vote.", [*"ACD"]),
+        ("B vote = red", "B hears about red first, so it votes red."),
+        ("E vote = blue", "E hears about blue first, so it votes blue."),
+        ("end", "One crash was enough. Without C it’s two against two, and neither color can win.", [*"ABCDE"]),
+    ], show=["Termination"],
 )  # fmt: skip
-
 concurrent_requests_conflict = Misconception(
     "concurrent-requests-conflict", "Simultaneous requests can get different answers from one coordinator.",
-    "A and B send their requests at the same moment, but C handles them one at a time. By the second request, it "
-    "already has a value.",
-    lambda: simulate(COORDINATOR_SYSTEM, 1),
+    lambda: simulate(COORDINATOR_SYSTEM, 1), [
+        ("start", "A asks to ship and B asks to cancel, at almost the same moment."),
+        ("C decides", "C handles one request at a time. It takes A’s, and stores “shipped.”", ["C.value", "A -> C"]),
+        ("B -> C", "By the second request, C already has a value, so it ignores B."),
+        ("end", "C accepted only one of the two requests, so both people see “shipped.”", [*"ABC", "Final"]),
+    ], fields=FIELDS, roles=ROLES,
 )  # fmt: skip
 first_sent_wins = Misconception(
-    "first-sent-wins", "The request that’s sent first wins.",
-    "A sends its request first, but B’s gets through the network faster. C only sees the order in which they arrive.",
-    lambda: simulate(COORDINATOR_SYSTEM, 2),
+    "first-sent-wins", "The request that’s sent first wins.", lambda: simulate(COORDINATOR_SYSTEM, 2), [
+        ("A proposes", "The warehouse clicks first, and A asks C to ship."),
+        ("B proposes", "A millisecond later, B asks C to cancel.", ["B", "Initialize"]),
+        ("C decides", "A sent its request first, but B’s got through the network faster. C cancels the order.",
+         ["C.value", "Initialize"]),
+    ], fields=FIELDS, roles=ROLES,
 )  # fmt: skip
 
 INTRO = (
@@ -83,8 +98,7 @@ QUESTIONS = (
             Choice("It’s settled twice, with different results."),
             Choice(
                 "It’s settled twice, with the same result each time.",
-                "The backup can’t repeat an answer that it hasn’t received. In this run, B takes over before "
-                "hearing from C.",
+                "The backup can’t repeat an answer that it hasn’t received.",
                 wrong=timeout_proves_death,
             ),
         ),

@@ -1,7 +1,6 @@
 """Questions and misconceptions for the Paxos chapter."""
 
-from collections.abc import Callable
-from typing import Any
+from functools import partial
 
 from consensus_book.chapters.paxos import (
     AdoptEarliest,
@@ -11,13 +10,19 @@ from consensus_book.chapters.paxos import (
     Paxos,
     PromiseOnly,
 )
-from consensus_book.chapters.paxos.derivation import find_draft
-from consensus_book.questions.question import RED_AND_BLUE, Choice, Misconception, PointAndClickQuestion, Question
+from consensus_book.questions.question import (
+    RED_AND_BLUE,
+    Choice,
+    Illustration,
+    Misconception,
+    PointAndClickQuestion,
+    Question,
+)
 from consensus_lab import Node, Run, Script, System
 from consensus_lab.protocols.paxos import Accept, Prepare, Promise
 
 A, B, C, D, E = range(5)
-RETRY_STEP = 17  # where A starts its second ballot in `_build_conflicting_votes`
+paxos_misconception = partial(Misconception, fields=["promised", "accepted"], show=["Agreement"])
 
 
 def _build_preempted_ballot() -> Run:
@@ -42,54 +47,89 @@ def build_pending_accepts() -> Run:
     return script.deliver(B, C, Prepare).deliver(B, A, Prepare).deliver(C, B, Promise).run
 
 
-def _defer_counterexample(protocol: type[Node]) -> Callable[[], Any]:
-    """Return a function that computes the counterexample for a draft of the synod."""
-    return lambda: find_draft(protocol).counterexample
+def _build_second_ballot(protocol: type[Node], reboots: bool = False) -> Run:
+    """Build a run in which A and C choose red, and B then runs a higher ballot with C."""
+    script = Script(System(protocol, 3, RED_AND_BLUE, crashes=1, restarts=1))
+    script.propose(A, "red").exchange(A, C, Prepare).exchange(A, C, Accept)
+    if reboots:
+        script.reboot(C)
+    return script.propose(B, "blue").exchange(B, C, Prepare).exchange(B, C, Accept).run
 
 
-promised_is_chosen = Misconception(
-    "promised-is-chosen",
-    "Once a majority has promised, the proposer’s value is chosen.",
-    "A gets its promises and proposes red. But C promises a higher ballot before the request arrives, so it ignores "
-    "A. Blue is chosen instead.",
-    _build_preempted_ballot,
-    step=3,
-)
-my_ballot_my_value = Misconception(
-    "my-ballot-my-value",
-    "The proposer with the highest ballot gets to use its own value.",
-    "Here each proposer ignores the reported votes. The lower ballot chooses one value, and the higher ballot "
-    "chooses another.",
-    _defer_counterexample(PromiseOnly),
-)
-most_votes_win = Misconception(
-    "most-votes-win",
-    "A proposer should adopt the value with the most reported votes.",
-    "A hears of two votes for red and one for blue, and picks red. But the two nodes it didn’t hear from also voted "
-    "for blue, so blue was already chosen.",
-    lambda: _build_conflicting_votes(AdoptMostCommon),
-    step=RETRY_STEP,
-)
-first_vote_wins = Misconception(
-    "first-vote-wins",
-    "A proposer should adopt the earliest reported vote.",
-    "Ballot 1A fails but leaves votes for red behind. Ballot 1B chooses blue. When A retries with the earliest vote, "
-    "red is chosen too.",
-    lambda: _build_conflicting_votes(AdoptEarliest),
-)
-promise_in_memory = Misconception(
-    "promise-in-memory",
-    "Votes have to be on disk, but promises can stay in memory.",
-    "A node promises to ignore lower ballots, restarts, and then votes in one. Two values are chosen.",
-    _defer_counterexample(ForgetsPromise),
-)
-vote_in_memory = Misconception(
-    "vote-in-memory",
-    "One node can forget its vote, since the others remember theirs.",
-    "Two majorities may share only one node. When that node forgets its vote, the next proposer is told that nobody "
-    "has voted.",
-    _defer_counterexample(ForgetsVote),
-)
+def _build_broken_promise() -> Run:
+    """Build a run in which C restarts between promising B's ballot and receiving A's Accept."""
+    script = Script(System(ForgetsPromise, 3, RED_AND_BLUE, crashes=1, restarts=1))
+    script.propose(A, "red").exchange(A, C, Prepare).propose(B, "blue").exchange(B, C, Prepare)
+    return script.reboot(C).exchange(A, C, Accept).exchange(B, C, Accept).run
+
+
+RED_IS_CHOSEN = "A -> C Accept", "A and C accept red in ballot 1A, so red is chosen.", ["A", "C", "A -> C Accept"]
+CONFLICTING_VOTES = [
+    ("A -> C Accept", "Ballot 1A gets only two votes for red, from A and C.", ["A", "C", "A -> C Accept"]),
+    ("B -> E Accept", "B, D and E accept blue in ballot 1B, so blue is chosen.", [*"BDE", "B -> E Accept"]),
+]
+
+promised_is_chosen = paxos_misconception(
+    "promised-is-chosen", "Once a majority has promised, the proposer’s value is chosen.", _build_preempted_ballot, [
+        ("C -> A Promise", "In this run, A has promises from a majority, and asks C to accept red.",
+         ["A", "C -> A Promise", "A -> C Accept"]),
+        ("B -> C Prepare", "B’s Prepare gets there first, and C promises 1B.",
+         ["C", "B -> C Prepare", "A -> C Accept"]),
+        ("A -> C Accept", "So C ignores A’s Accept."),
+        ("B -> C Accept", "A had a majority’s promises for red, but C promised a higher ballot before it could vote. "
+         "Blue is chosen instead.", [*"ABC", "B -> C Accept"]),
+    ], show=[],
+)  # fmt: skip
+my_ballot_my_value = paxos_misconception(
+    "my-ballot-my-value", "The proposer with the highest ballot gets to use its own value.",
+    lambda: _build_second_ballot(PromiseOnly), [
+        RED_IS_CHOSEN,
+        ("C -> B Promise", "B starts the higher ballot 1B. C reports its vote for red, but B sticks with blue."),
+        ("end", "Red was already chosen when B used its own value in a higher ballot. Now A and B disagree.",
+         ["A", "B", "C -> B Accepted"]),
+    ], fields=["accepted"],
+)  # fmt: skip
+most_votes_win = paxos_misconception(
+    "most-votes-win", "A proposer should adopt the value with the most reported votes.",
+    lambda: _build_conflicting_votes(AdoptMostCommon), [
+        *CONFLICTING_VOTES,
+        ("D -> A Promise", "A hears of two votes for red and one for blue, and picks red. But the two nodes it didn’t "
+         "hear from also voted for blue, so blue was already chosen.", ["A", "C -> A Promise", "D -> A Promise"]),
+    ], fields=["accepted"], show=[],
+)  # fmt: skip
+first_vote_wins = paxos_misconception(
+    "first-vote-wins", "A proposer should adopt the earliest reported vote.",
+    lambda: _build_conflicting_votes(AdoptEarliest), [
+        *CONFLICTING_VOTES,
+        ("D -> A Promise", "A hears of red in 1A and blue in 1B, and picks the earlier one. But ballot 1A failed, and "
+         "1B has already chosen blue.", ["A", "C -> A Promise", "D -> A Promise"]),
+    ], fields=["accepted"], show=[],
+)  # fmt: skip
+promise_in_memory = paxos_misconception(
+    "promise-in-memory", "Votes have to be on disk, but promises can stay in memory.", _build_broken_promise, [
+        ("B -> C Prepare", "C promises 1B, while A’s Accept for 1A is still in flight.",
+         ["C", "B -> C Prepare", "A -> C Accept"]),
+        ("C restarts", "C crashes and restarts, with no memory of its promise.", ["C.promised", "A -> C Accept"]),
+        ("A -> C Accept", "The old Accept arrives, and nothing stops it. Red is chosen.", ["A", "C", "A -> C Accept"]),
+        ("end", "C forgot its promise to B, and voted for red in a lower ballot. B relied on that promise and chose "
+         "blue, so A and B disagree.", [*"ABC"]),
+    ],
+)  # fmt: skip
+vote_in_memory = paxos_misconception(
+    "vote-in-memory", "One node can forget its vote, since the others remember theirs.",
+    lambda: _build_second_ballot(ForgetsVote, reboots=True), [
+        RED_IS_CHOSEN,
+        ("C restarts", "C crashes and restarts, with no memory of its vote.", ["C.accepted"]),
+        ("C -> B Promise", "C tells B that it has accepted nothing, so B goes ahead with blue."),
+        ("end", "C was the only node in both majorities, and it forgot its vote for red. Nobody told B, so blue is "
+         "chosen too.", [*"ABC"]),
+    ],
+)  # fmt: skip
+pending_accepts = Illustration(build_pending_accepts, [
+    ("B -> A Prepare", "B has started ballot 1B, and both A and C have promised it.", ["A", "C", "Promise"]),
+    ("end", "C’s promise has reached B, which accepts blue. Three messages are still in flight.",
+     [*"ABC", "A -> B Promise", "Accept"]),
+], fields=["promised", "accepted"])  # fmt: skip
 
 QUESTIONS = (
     Question(
@@ -122,7 +162,7 @@ QUESTIONS = (
         "B has finished phase 1 of Paxos and accepted blue. Find a message whose arrival would make blue the chosen "
         "value.",
         "msg",
-        build_pending_accepts,
+        pending_accepts,
         (4, 5),
         "Either Accept message will do.",
         "B has already accepted blue, so one more vote makes a majority. A or C casts that vote when the Accept "

@@ -1,8 +1,5 @@
 """Questions and misconceptions for the replication chapter."""
 
-from collections.abc import Callable
-from functools import partial
-
 from consensus_book.chapters.replication import (
     CommitsOldTerms,
     FastReads,
@@ -11,47 +8,67 @@ from consensus_book.chapters.replication import (
     read_during_partition,
 )
 from consensus_book.chapters.replication.log_bugs import Pick
-from consensus_book.chapters.replication.raft_scenarios import SCENARIOS
+from consensus_book.chapters.replication.raft_scenarios import figure_8
+from consensus_book.chapters.replication.raft_script import RaftScript
 from consensus_book.questions.question import Choice, Misconception, Question
 from consensus_lab import Run, System, explore
-from consensus_lab.protocols import Raft
 from consensus_lab.protocols.paxos import within
-from consensus_lab.protocols.raft import FIGURE_3, with_history
+from consensus_lab.protocols.raft import LeaderCompleteness, with_history
 from consensus_lab.protocols.replication import SameStates
 
-raft_misconception = partial(Misconception, properties=FIGURE_3)
+A, B, C = range(3)
 
 
-def _defer_scenario(variant: type[Raft]) -> Callable[[], Run]:
-    """Return a function that builds the scenario in which a buggy Raft variant violates a property."""
-    return lambda: SCENARIOS[variant](with_history(variant))
+def _build_blind_election() -> Run:
+    """Build a run in which A commits an entry with C and crashes, and C then votes for B."""
+    script = RaftScript(with_history(VotesBlindly), "ABC")
+    script.elect(A, B, C)
+    script.settle().propose(A, "x")
+    script.replicate(A, C)
+    script.drop().crash(A)
+    script.elect(B, C)
+    return script.run
 
 
 same_log_same_state = Misconception(
     "same-log-same-state", "Replicas with the same log are always in the same state.",
-    "Both replicas apply the same command, but each makes its own random choice, and they pick different users.",
     lambda: explore(
         System(within(PicksWhenApplied, 1), 2, {0: Pick("today", ("Ada", "Grace"))}), properties=[SameStates()]
-    ).violations["SameStates"],
-    properties=(SameStates(),),
+    ).violations["SameStates"], [
+        ("B -> A Accepted", "The command is chosen. A applies it, and its random number generator picks Ada.",
+         ["A.log", "A.state"]),
+        ("end", "Both replicas applied the same command, but each made its own random choice. A picked Ada, and B "
+         "picked Grace.", ["A.state", "B.state"]),
+    ], view="cards", fields=["log", "state"], show=[SameStates()],
 )  # fmt: skip
 leader_knows = Misconception(
     "leader-knows", "The leader always has the latest data, so it can answer reads from memory.",
-    "A is cut off by a partition. The others pick a new leader and change the value, but A doesn’t know that and "
-    "returns the old one.",
-    lambda: read_during_partition(FastReads), step=22,
+    lambda: read_during_partition(FastReads), [
+        ("B role = leader", "A partition has cut off A and Alice. B wins term 2, but A doesn’t hear about it.",
+         ["A.current_term", "B.current_term"]),
+        ("B -> Bob Answer", "Bob writes blue, and B tells him that it’s done.", ["Bob", "B.state", "B -> Bob Answer"]),
+        ("A -> Alice Answer", "A still thinks it’s the leader, so it tells Alice that the value is red. Bob has "
+         "already changed it to blue.", ["Alice", "A.state", "B.state", "A -> Alice Answer"]),
+    ], view="cards", fields=["current_term", "state", "answers"],
 )  # fmt: skip
-anybody_may_lead = raft_misconception(
-    "anybody-may-lead", "Any Raft server can become the leader and catch up afterward.",
-    "A Raft leader never fetches entries from its followers. In this run, voters don’t compare logs, so B is elected "
-    "without a committed entry.",
-    _defer_scenario(VotesBlindly),
+anybody_may_lead = Misconception(
+    "anybody-may-lead", "Any Raft server can become the leader and catch up afterward.", _build_blind_election, [
+        ("A commit_index = 1", "A commits x on itself and C. B never gets it.", ["A.log[1]", "C.log[1]"]),
+        ("B -> C RequestVote", "A has crashed, and B asks for votes. C votes for it without comparing their logs."),
+        ("B role = leader", "With C’s vote, B leads without the committed entry x. A leader never fetches entries "
+         "from its followers, so B can’t catch up.", ["B", "C.log[1]", "C -> B RequestVoteReply"]),
+    ], show=[LeaderCompleteness()],
 )  # fmt: skip
-copies_are_enough = raft_misconception(
+copies_are_enough = Misconception(
     "copies-are-enough", "An entry is committed as soon as a majority has it.",
-    "An old entry reaches three of five servers. A server with an entry from a later term still wins the next "
-    "election and overwrites it.",
-    _defer_scenario(CommitsOldTerms), step=101,
+    lambda: figure_8(with_history(CommitsOldTerms)).rewind(129), [
+        ("S1 commit_index = 2", "S1 leads term 4. Its entry y, from term 2, is on three servers, so it commits y.",
+         ["S1.log[2]", "S2.log[2]", "S3.log[2]"]),
+        ("S5 role = leader", "S1 crashes. S5’s last entry is from term 3, which beats term 2, so S5 wins the election.",
+         ["S2.log[2]", "S3.log[2]", "S5.log[2]"]),
+        ("end", "Three of five servers had y, and no disk failed. But S5 won an ordinary election with z, from a later "
+         "term, and now overwrites y.", ["S1.log[2]", "S2.log[2]", "S5 -> S2 AppendEntries term=5, prev_log_index=1"]),
+    ], show=[LeaderCompleteness()],
 )  # fmt: skip
 
 QUESTIONS = (
@@ -63,7 +80,7 @@ QUESTIONS = (
             Choice("They get the same user, though some may find out later.", wrong=same_log_same_state),
             Choice(
                 "They get the user that the proposer’s replica picks.",
-                "Replicas share commands, but they never share results. Here each one picks a different user.",
+                "Replicas share commands, but they never share results.",
                 wrong=same_log_same_state,
             ),
             Choice("They each pick a user, and nothing makes them match."),
@@ -80,8 +97,7 @@ QUESTIONS = (
             Choice("C votes for B, which can catch up once it’s the leader.", wrong=anybody_may_lead),
             Choice(
                 "C votes for B, and the entry may be dropped.",
-                "A client may already have been told that the write succeeded. Here C votes for B anyway, and the new"
-                " leader lacks a committed entry.",
+                "A client may already have been told that the write succeeded.",
                 wrong=anybody_may_lead,
             ),
         ),

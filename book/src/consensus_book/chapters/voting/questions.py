@@ -1,72 +1,96 @@
 """Questions and misconceptions for the voting chapter."""
 
-from consensus_book.questions.question import (
-    RED_AND_BLUE,
-    Choice,
-    Misconception,
-    Question,
-    find_counterexample,
-    find_run,
-)
-from consensus_lab import Agreement, Crash, Run, System, Termination, exponential, simulate
+from consensus_book.chapters.voting import hold_vote
+from consensus_book.questions.question import RED_AND_BLUE, Choice, Misconception, Question
+from consensus_lab import Run, Script, System
 from consensus_lab.protocols import MajorityVote, TieBreakVote
+from consensus_lab.protocols.voting import Voted, VoteFor
 
-A_AND_D_PROPOSE = {0: "red", 3: "blue"}
-A, B, C = range(3)
-
-
-def _is_undecided(run: Run) -> bool:
-    return not run.decisions
+A, B, C, D = range(4)
+A_AND_D_PROPOSE = {A: "red", D: "blue"}
 
 
-def _has_disagreement(run: Run) -> bool:
-    return "Agreement" in run.violations
+def _start(system: System) -> Script:
+    return Script(system).propose(A, system.proposals[A]).propose(B, system.proposals[B])
+
+
+def _build_tie_break() -> Run:
+    """Build a run in which A breaks a tie for blue, and C then completes a majority for red."""
+    script = _start(System(TieBreakVote, 3, {A: "blue", B: "red"}, timeouts=1)).deliver_all((B, A), (A, B))
+    return script.fire(A, "tie").deliver(B, C, Voted).deliver(B, C, VoteFor).run
+
+
+def _build_lost_vote() -> Run:
+    """Build a run in which C casts the deciding vote, and the others never hear of it."""
+    script = _start(System(MajorityVote, 3, RED_AND_BLUE, network="lossy"))
+    return script.deliver_all((B, A), (A, B), (A, C), (B, C)).drop().run
+
+
+def _build_broken_link() -> Run:
+    """Build a run in which A can't hear the deciding vote."""
+    return _start(System(MajorityVote, 3, RED_AND_BLUE, links=[{A, B}, {B, C}])).settle().run
 
 
 loss_is_a_lie = Misconception(
-    "loss-is-a-lie", "Lost messages can make a majority vote disagree.",
-    "Several messages are lost here, and nobody decides. Losing a vote can hide a majority, but it can’t create a "
-    "second one.",
-    lambda: find_run(System(MajorityVote, 5, A_AND_D_PROPOSE, network="lossy"), _is_undecided, loss=0.3),
+    "loss-is-a-lie", "Lost messages can make a majority vote disagree.", _build_lost_vote, [
+        ("C decides", "C casts the second vote for red, and decides.", ["C", "C -> A Voted", "C -> B Voted"]),
+        ("end", "C’s vote never reaches A or B, so they keep waiting. Losing a vote can hide a majority, but it can’t "
+         "create a second one.", [*"ABC", "C -> A Voted", "C -> B Voted"]),
+    ], show=["Agreement"],
 )  # fmt: skip
 splits_are_rare = Misconception(
-    "splits-are-rare", "A split vote takes very bad luck.",
-    "All four nodes are healthy and every message arrives, but it’s two against two. With two simultaneous proposals,"
-    " that happens half the time.",
-    lambda: find_run(System(MajorityVote, 4, A_AND_D_PROPOSE), _is_undecided),
+    "splits-are-rare", "A split vote takes very bad luck.", lambda: hold_vote(4, A_AND_D_PROPOSE, {B: A, C: D}), [
+        ("B vote = red", "A proposes red and D proposes blue. B happens to hear about red first."),
+        ("C vote = blue", "C is just as likely to hear about either color first. This time it’s blue."),
+        ("end", "Nothing failed, but B and C heard about different colors first, so it’s two against two. That "
+         "happens half the time.", [*"ABCD"]),
+    ], show=["Termination"],
 )  # fmt: skip
 enough_are_left = Misconception(
     "enough-are-left", "As long as a majority of the nodes are up, a vote has a winner.",
-    "Two of the three nodes are up, but they voted for different colors. The vote that would settle it never comes.",
-    lambda: find_counterexample(System(MajorityVote, 3, RED_AND_BLUE, crashes=1), Termination()),
+    lambda: hold_vote(3, RED_AND_BLUE, {}), [
+        ("C crashes", "A votes red and B votes blue. C crashes before it can vote.", [*"ABC"]),
+        ("end", "A and B are up and have heard from each other, but it’s one against one. Without C’s vote, nobody "
+         "decides anything.", [*"ABC"]),
+    ], show=["Termination"],
 )  # fmt: skip
 splits_are_certain = Misconception(
     "splits-are-certain", "Two simultaneous proposals nearly always split the vote.",
-    "Both of the other nodes happen to hear the same request first, so that color gets three votes.",
-    lambda: find_run(System(MajorityVote, 4, A_AND_D_PROPOSE), lambda run: bool(run.decisions)),
+    lambda: hold_vote(4, A_AND_D_PROPOSE, {B: A, C: A}), [
+        ("B vote = red", "A proposes red and D proposes blue. B happens to hear about red first."),
+        ("C vote = red", "C is just as likely to hear about either color first. This time it’s red too."),
+        ("end", "B and C both heard about red first, so red wins with three votes. They agree like this half the time.",
+         [*"ABCD"]),
+    ],
 )  # fmt: skip
 all_must_vote = Misconception(
-    "all-must-vote", "A vote can’t finish until every node has voted.",
-    "C crashes before voting, and never recovers. A and B both vote red, and two votes out of three are enough.",
-    lambda: simulate(System(MajorityVote, 3, {A: "red"}, crashes=1), 1, faults=[(0.0, Crash(C))]),
+    "all-must-vote", "A vote can’t finish until every node has voted.", lambda: hold_vote(3, {A: "red"}, {B: A}), [
+        ("C crashes", "A votes red. C crashes before it can vote.", ["A", "C", "A -> B VoteFor"]),
+        ("B vote = red", "B votes red too."),
+        ("end", "C never recovers, but A and B both voted red. Two votes out of three are enough.", [*"ABC"]),
+    ],
 )  # fmt: skip
 better_rule = Misconception(
-    "better-rule", "A clever enough tie-break rule would be safe.",
-    "Imagine any rule in place of this one. It sees one red vote and one blue vote, and has to pick a winner. The "
-    "missing vote can give the other color a majority.",
-    lambda: find_counterexample(System(TieBreakVote, 3, RED_AND_BLUE, timeouts=1), Agreement()),
+    "better-rule", "A clever enough tie-break rule would be safe.", _build_tie_break, [
+        ("B -> A Voted", "A has seen one vote for each color, and C is silent.", ["A", "B -> A Voted"]),
+        ("A decides", "Any rule has to pick a winner here. Siding with the lowest-numbered voter gives blue."),
+        ("C decides", "A broke the tie for blue, but then C gave red a majority. Whichever color a rule picks, the "
+         "missing vote can go the other way.", ["A", "C", "B -> C VoteFor"]),
+    ], show=["Agreement"],
 )  # fmt: skip
 wait_longer = Misconception(
-    "wait-longer", "A long enough timeout makes a tie-break safe.",
-    "These nodes wait six times as long as an average message takes, and a vote still arrives too late. A longer "
-    "timeout makes that less likely, but can’t rule it out.",
-    lambda: find_run(System(TieBreakVote, 3, RED_AND_BLUE), _has_disagreement, delay=exponential(1 / 3)),
+    "wait-longer", "A long enough timeout makes a tie-break safe.", _build_tie_break, [
+        ("B -> A Voted", "A has seen one vote for each color, and C is silent.", ["A", "B -> A Voted"]),
+        ("A decides", "A waits an hour and picks blue. B’s request still hasn’t reached C.", ["A", "B -> C VoteFor"]),
+        ("C decides", "A waited an hour and picked blue, but B’s request took even longer. Now it reaches C, which "
+         "gives red a majority.", ["A", "C", "B -> C VoteFor"]),
+    ], show=["Agreement"],
 )  # fmt: skip
 broken_link = Misconception(
-    "broken-link", "Nodes that can’t reach each other end up with different answers.",
-    "A and C can’t reach each other, though both can reach B. A node that’s missing votes keeps waiting, but it never"
-    " decides the wrong value.",
-    lambda: find_counterexample(System(MajorityVote, 3, RED_AND_BLUE, links=[{A, B}, {B, C}]), Termination()),
+    "broken-link", "Nodes that can’t reach each other end up with different answers.", _build_broken_link, [
+        ("C vote = blue", "A and C can’t reach each other. C only hears B’s request, so it votes blue."),
+        ("end", "B and C decide blue. A can’t hear C’s vote, so it keeps waiting, but it never decides red.", [*"ABC"]),
+    ], show=["Agreement"],
 )  # fmt: skip
 
 QUESTIONS = (

@@ -2,7 +2,8 @@
 
 from collections.abc import Mapping
 
-from consensus_lab import Deliver, Run, Script
+from consensus_lab import Crash, Deliver, Propose, Run, Script, System
+from consensus_lab.protocols import MajorityVote
 
 
 def vote_in_turn(run: Run, first_heard: Mapping[int, int]) -> Run:
@@ -18,3 +19,10 @@ def vote_in_turn(run: Run, first_heard: Mapping[int, int]) -> Run:
                 script.apply(Deliver(envelope))
         script.deliver_all((proposer, voter))
     return script.settle().run
+
+
+def hold_vote(n: int, proposals: Mapping[int, str], first_heard: Mapping[int, int]) -> Run:
+    """Run `vote_in_turn` among `n` nodes. Those that neither propose nor are in `first_heard` crash before voting."""
+    crashes = [Crash(node) for node in range(n) if node not in {*proposals, *first_heard}]
+    start = Run(System(MajorityVote, n, proposals, crashes=1))
+    return vote_in_turn(start.then(*(Propose(*proposal) for proposal in proposals.items()), *crashes), first_heard)

@@ -13,7 +13,6 @@ import type { TracedLine } from "./codemirror.ts";
 import type { Checked, ModelProps } from "./model.ts";
 
 const MAX_STOPS = 60; // Longer runs stop only at major events.
-const DIALOG_HEIGHT = 550; // pixels, for a listing
 
 /**
  * Return the indexes of the rows of a run's source that are lines of `code`. The others belong to
@@ -73,8 +72,8 @@ function createPayload({ model, checked, isBesideCode }: ReplayProps, index: num
     roles: runs.roles,
     moments,
     code: !(isBesideCode && isAllInEditor),
+    open: { step: step || (checked.kind === "passed" ? 1 : scene.steps.length) },
     autoplay: false,
-    ...(original && { height: DIALOG_HEIGHT }),
   });
 }
 
@@ -84,7 +83,7 @@ export interface ReplayProps extends ModelProps {
   isBesideCode: boolean;
 }
 
-/** Plays from the step where things went wrong. With `isTitled`, even a single run is named. */
+/** Opens where things went wrong, or plays a correct run. With `isTitled`, even a single run is named. */
 export function Replay(props: ReplayProps & { isTitled: boolean }) {
   const { model, isBesideCode, isTitled } = props;
   const { figure, trace } = model;
@@ -92,7 +91,7 @@ export function Replay(props: ReplayProps & { isTitled: boolean }) {
   const [index, setIndex] = useState(0);
   const [position, setPosition] = useState("");
   const { step = 0 } = entries[index];
-  const isNote = props.checked.kind === "passed" && step > 0; // The rest of its run is uneventful.
+  const hasPassed = props.checked.kind === "passed";
   const payload = useMemo(() => createPayload(props, index), [index, isBesideCode]);
 
   const { request, load } = useServices();
@@ -103,9 +102,7 @@ export function Replay(props: ReplayProps & { isTitled: boolean }) {
   }, []);
 
   useEffect(() => {
-    const isAnimated = isMotionAllowed() && !isNote;
-    figure.current?.goTo(isAnimated ? Math.max(step - 1, 0) : step); // Let the message arrive.
-    if (isAnimated) figure.current?.play();
+    if (hasPassed && !step && isMotionAllowed()) figure.current?.play();
     return () => void (trace.value = []);
   }, [payload]);
 
@@ -126,7 +123,7 @@ export function Replay(props: ReplayProps & { isTitled: boolean }) {
             ))}
           </select>
         )}
-        {step > 0 && !isNote && (
+        {step > 0 && !hasPassed && (
           <StepButton model={model} step={step} label={`Where it went wrong: step ${step}`} />
         )}
         <span class="cl-position">{position}</span>
