@@ -9,6 +9,7 @@ from consensus_lab import Crash, Script, System, Timeout, constant, simulate
 from consensus_lab.protocols import RotatingCoordinator, TieBreakVote
 from consensus_lab.protocols.voting import Voted, VoteFor
 from consensus_lab.widgets import Figure, Moment, Stage
+from tests.book.variables import read_cells, read_payloads
 from tests.e2e.figures import seek
 from tests.e2e.sharing import go_to, open_tab
 
@@ -18,6 +19,7 @@ TIE_BREAK = System(TieBreakVote, 3, PROPOSALS, crashes=1, timeouts=None)
 WAITING = Script(TIE_BREAK).propose(A, "red").propose(B, "blue").deliver(A, B, Voted).run
 DEAD = WAITING.then(Crash(C), Timeout(B, "tie"))
 SLOW = Script(WAITING).fire(B, "tie").deliver(A, C, VoteFor).run
+MEASURE = "parts => parts.map(part => ({ text: part.textContent, ...part.getBoundingClientRect().toJSON() }))"
 HEARD = Script(WAITING).deliver(B, C, VoteFor).deliver(C, B, Voted).run  # B also decides blue
 
 
@@ -31,22 +33,52 @@ def test_diagram_labels_what_is_in_focus(show, axe, width):
     ]
     figure = Figure(run, view="spacetime", fields=["round"], roles={"C": "idle"}, moments=moments)
     page = show(figure, width=width)
-    focused = page.locator(".cl-time .note:not(.recedes)")
-    expect(focused).to_have_text(["Estimateround1red"])
+    notes = page.locator(".cl-time .note")
+    expect(notes).to_have_text(["Estimateround1red"])
     assert page.locator(".focused.ahead").count() == 1 and not page.locator(".focused .stop-bar").count()
     seek(page, 2)
     seek(page, 1)
-    assert sorted(focused.all_text_contents()) == ["Estimateround1red", "ignored", "round2", "times out"]
+    expect(notes).to_have_text(["ignored", "Estimateround1red"])
+    expect(page.locator(".cl-time .field")).to_have_text(["round2", "round2", "idle", "round0"])
+    expect(page.locator(".cl-time .named")).to_have_text(["round2"])
     assert page.locator(".focused .stop-bar").count() == 1
     assert page.locator(".mark:not(.future)").count() == figure.payload["moments"][0][0][1]["k"]
-    assert "idle" in page.locator(".node-role").all_text_contents()
-    frame = page.locator(".cl-time").bounding_box()
-    boxes = [note.bounding_box() for note in page.locator(".cl-time .note").all()]
-    assert all(frame["x"] <= box["x"] <= frame["x"] + frame["width"] - box["width"] for box in boxes)
-    for a, b in combinations(boxes, 2):
-        overlaps = [min(a[i] + a[n], b[i] + b[n]) - max(a[i], b[i]) for i, n in (("x", "width"), ("y", "height"))]
-        assert min(overlaps) <= 4
     assert axe(page, ".cl-fig") == []
+
+
+def test_phases_are_equally_wide_and_the_axis_follows(show):
+    system = System(RotatingCoordinator, 3, PROPOSALS)
+    run = simulate(system, delay=constant(1), after=simulate(system, delay=constant(7), until=10))
+    phases = [("A proposes", "A round = 3", "slow"), ("A round = 3", "end", "fast")]
+    page = show(Figure(run, view="spacetime", phases=phases, moments=[("end", "They decide.")]))
+    expect(page.locator(".phase")).to_have_text(["slow", "fast"])
+    slow, fast = (band.bounding_box() for band in page.locator(".phase rect").all())
+    assert slow["width"] == pytest.approx(fast["width"], abs=1)
+    assert page.locator(".tick").all_text_contents()[:7] == ["0", "2", "4", "6", "8", "10", "12"]
+    ten = page.locator(".tick", has_text="10").bounding_box()
+    assert ten["x"] + ten["width"] / 2 == pytest.approx(fast["x"], abs=3)
+
+
+@pytest.mark.parametrize("width", [1280, 390])
+@pytest.mark.parametrize("chapter", ["flp", "replication", "deeper/timing"])
+def test_book_diagrams_are_legible_at_every_moment(harness, chapter, width):
+    payloads = [payload for payload in read_payloads(read_cells(chapter), "figure") if payload["view"] == "spacetime"]
+    assert payloads
+    harness.emulate(width=width)
+    for payload in payloads:
+        page = harness.show("figure", payload)
+        assert payload["still"] == 0
+        for i, moment in enumerate(payload["moments"][0][0]):
+            seek(page, i)
+            messages = [payload["entries"][0]["seeds"][0][0]["messages"][m] for m in moment["focus"]["messages"]]
+            assert set(page.locator(".cl-time .pill-name").all_text_contents()) == {m[2] for m in messages}
+            frame, *boxes = page.locator(".cl-time, .cl-time text").evaluate_all(MEASURE)
+            for box in boxes:
+                assert frame["left"] <= box["left"] and box["right"] <= frame["right"]
+                assert frame["top"] <= box["top"] and box["bottom"] <= frame["bottom"]
+            for a, b in combinations(boxes, 2):
+                across = min(a["right"], b["right"]) - max(a["left"], b["left"])
+                assert min(across, min(a["bottom"], b["bottom"]) - max(a["top"], b["top"])) <= 1, (a, b)
 
 
 def test_sliding_diagram_is_the_same_in_both_directions(show):

@@ -279,15 +279,18 @@ class _Diagram:
                 yield x0 + (x1 - x0) * fraction, y + 4, to_text([name, *content])
 
     def _draw_axis(self) -> str:
-        y = self.bottom + 26
-        ticks, numbers, next_free_x = [], [], 0
+        """Draw the time axis, with the simulated times of as many steps as fit."""
+        y = self.bottom + 28
+        line, numbers, free, shown = f"M{self.left} {y}H{self.right}m-5 -3l5 3l-5 3", "", 0.0, None
         for k in range(self.first + 1, self.last + 1):
-            ticks.append(f"M{self.x(k)} {y}v{6 if k % 5 == 0 else 3}")
-            if k % 5 == 0 and self.x(k) >= next_free_x:
-                numbers.append(draw_text(self.x(k), y + 17, k, "step mid"))
-                next_free_x = self.x(k) + 18
-        label = draw_text(MARGIN, y + 17, "step", "step") if numbers else ""
-        return f'<path class="thin" d="{"".join(ticks)}"/>{"".join(numbers)}{label}'
+            x, time = self.x(k), f"{round(self.steps[k - 1]['t'], 1):g}"
+            half = estimate_width(time, 11) / 2 + 8
+            if time != shown and x - half >= free:
+                line += f"M{x} {y}v4"
+                numbers += draw_text(x, y + 16, time, "step mid")
+                free = x + half
+            shown = time
+        return f'<path class="thin" d="{line}"/>{numbers}{draw_text(self.right + 12, y + 4, "time", "step")}'
 
     def _draw_labels(self) -> Iterator[str]:
         yield from (draw_text(MARGIN, self.y(i) + 19, role, "step") for i, role in enumerate(self.roles) if role)

@@ -9,7 +9,7 @@ from consensus_lab.model.run import Run
 from consensus_lab.model.system import System
 from consensus_lab.viz.figures.spacetime import draw_scene
 from consensus_lab.viz.scene.scene import default_properties
-from consensus_lab.widgets.figure.moments import Moment, list_every_step, locate_moments
+from consensus_lab.widgets.figure.moments import Condition, Moment, find_steps, list_every_step, locate_moments
 from consensus_lab.widgets.stage.stage import Entries, Stage, count_shared_events
 
 View = Literal["cards", "ring", "logs", "spacetime"]
@@ -36,6 +36,10 @@ class Figure(Stage):
         The fields to show on each node that has them. Defaults to those that change during the run.
     roles : mapping of str to str or tuple of str, optional
         A word for some of the nodes, by name, such as ``{"C": "coordinator"}``. A tuple has one for each of two runs.
+    phases : list of (condition, condition, str), optional
+        Periods for the space-time diagram to bracket, such as ``("A proposes", "A decides", "one round trip")``. Each
+        lasts from the first step that matches one `Moment` condition to the next step that matches the other.
+        They are drawn equally wide.
     observer : str, optional
         The name of a node. Adds a "What B sees" button, which hides everything but that node's own events and state,
         and says whether it can tell two runs apart. ``Moment(..., observed=True)`` switches it on.
@@ -90,6 +94,7 @@ class Figure(Stage):
         view: View | None = None,
         fields: Sequence[str] | Mapping[str, Sequence[str]] | None = None,
         roles: Mapping[str, str | tuple[str, str]] | None = None,
+        phases: Sequence[tuple[Condition, Condition, str]] = (),
         observer: str | None = None,
         code: bool = False,
         history: bool = False,
@@ -115,6 +120,7 @@ class Figure(Stage):
             raise ValueError(f"speed must be positive, got {speed!r}; use 1 for the usual pace")
         narrations = [moments, *(narration for _, narration in branches)]
         self._narrations = [_parse_moments(narration, len(panes)) for narration in narrations]
+        self._phases = phases
         self._show = [show] if isinstance(show, (str, Property)) else show
         self._options: dict[str, Any] = {
             "view": view,
@@ -152,6 +158,8 @@ class Figure(Stage):
             raise ValueError(f"history requires ballots, got a run of {scenes[0]['protocol']}, which has none")
         if self._options["view"] == "logs" and "logs" not in scenes[0]:
             raise ValueError(f"this view requires logs, got a run of {scenes[0]['protocol']}; choose another view")
+        for *ends, label in self._phases:
+            scenes[0].setdefault("phases", []).append([*find_steps(main, ends, self._list_properties(main)), label])
         for fork, scene in zip(forks, scenes[1:]):
             step = count_shared_events(fork, main)
             if step == len(fork) or not fork.system.is_equivalent(main.system):

@@ -159,6 +159,8 @@ export interface Scene {
   /** The events enabled at each step. Only recorded runs include this. */
   next?: Moves | null;
   annotation?: Annotation;
+  /** Ranges of steps that the space-time diagram brackets. */
+  phases?: [first: number, last: number, label: string][];
   history?: HistoryTable;
   /** `words` are the protocol's terms for a position in the log and for a permanent entry. */
   logs?: { servers: number[]; words: [string, string]; changes: LogChange[] };

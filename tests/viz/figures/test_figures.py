@@ -1,6 +1,7 @@
 """Space-time diagrams, state graphs and matplotlib pictures."""
 
 import io
+import re
 import subprocess
 import sys
 import xml.etree.ElementTree as ET
@@ -32,6 +33,12 @@ def check_svg(picture, max_size):
 @given(runs())
 def test_arbitrary_run_renders(run):
     check_svg(draw_run(run), 25_000)
+
+
+def test_axis_shows_simulated_time():
+    run = simulate(System(MajorityVote, 3, {0: "red"}), delay=constant(2.5))
+    svg = draw_run(run).svg
+    assert re.findall(r'class="step mid"[^>]*>([^<]*)<', svg) == ["0", "2.5", "5"] and ">time<" in svg
 
 
 def test_svg_is_valid_xml_for_any_name():

@@ -22,7 +22,8 @@ export interface Item extends Span {
   step?: number;
 }
 
-export function listItems({ run, isDetailed }: Context, layout: Layout): Item[] {
+export function listItems(context: Context, layout: Layout): Item[] {
+  const { run, isDetailed } = context;
   const lines = run.names.flatMap((_, node) => [
     ...listLifelines(run, layout, node),
     ...(isDetailed ? listTimers(run, layout, node) : []), // otherwise the timeouts are labeled
@@ -40,7 +41,7 @@ export function listItems({ run, isDetailed }: Context, layout: Layout): Item[] 
     return kind === "drop" ? [] : [{ a: k, b: k, step: k, layer: "marks", draw }];
   });
   const annotations = [...listConflicts(run, layout), ...listAnnotations(run, layout)];
-  return [...lines, ...arrows, ...marks, ...annotations];
+  return [...listPhases(context, layout), ...lines, ...arrows, ...marks, ...annotations];
 }
 
 const listLifelines = (run: Run, { toX, toY }: Layout, node: number) =>
@@ -61,27 +62,26 @@ const listTimers = (run: Run, { toX, toY }: Layout, node: number) =>
       const [x0, x1] = [toX(run.U[a]), toX(hasEnded ? run.U[b] : deadline)];
       const y = toY(node) - 9 - 2.5 * (level % 3);
       const style = due === null ? "timerline.anytime" : "timerline";
-      return g(
-        path(style, `M${x0} ${y + 4}V${y}H${x1}V${y + 3}`),
-        !level && x1 - x0 > 40 && s("text.timer-label", attrs({ x: x0 + 4, y: y - 3 }), "timer"),
-      );
+      return path(style, `M${x0} ${y + 4}V${y}H${x1}V${y + 3}`);
     }
     return { a, b, layer: "timers", draw };
   });
 
 function drawMark(run: Run, { toX, toY }: Layout, k: number) {
   const step = run.steps[k - 1];
-  const shape = MARK_SHAPES[step.mark] ?? (step.kind === "timeout" && "alarm");
   const node = step.kind === "duplicate" ? run.messages[step.msg].from : step.node;
+  const { value } = run.states[k][node];
+  const isLogEntry = step.mark === "decide" && !value; // a log server shows no decision
+  const shape = !isLogEntry && (MARK_SHAPES[step.mark] ?? (step.kind === "timeout" && "alarm"));
   const attributes = {
-    class: classes("mark", !shape && "dot", !run.isCausal(k) && "dimmed"),
+    class: classes("mark", !shape && `dot ${step.kind}`, !run.isCausal(k) && "dimmed"),
     transform: translate(toX(run.U[k]), toY(node)),
   };
   if (!shape) return s("circle", attrs({ ...attributes, r: 2.25 }));
   return g(
     attrs(attributes),
     shape !== "down" && circle("disc", shape === "decided" ? 10.5 : 7.5),
-    nodeGlyph(shape, run.slot(run.states[k][node]?.value), 6),
+    nodeGlyph(shape, run.slot(value), 6),
   );
 }
 
@@ -91,32 +91,38 @@ const listConflicts = (run: Run, { toX, toY }: Layout) =>
     return { a: k, b: k, layer: "timers", draw: () => path("violation-line", d) };
   });
 
-/** List what explains a counterexample: a bracket under its cycle, and lines at its decisive steps. */
-function listAnnotations({ annotation, U, n }: Run, { toX, toY }: Layout) {
-  const y = toY(n - 1) + 24;
+/** List a line at each decisive step of a counterexample. */
+const listAnnotations = ({ annotation, U, n }: Run, { toX, toY }: Layout) =>
+  (annotation?.marks ?? []).map(([k, label], i): Item => {
+    const bottom = toY(n - 1) + 28 + 16 * i;
+    const draw = () =>
+      s(
+        "g.since",
+        attrs({ "data-k": k }),
+        path("line", `M${toX(U[k])} ${toY(0) - 12}V${bottom}`),
+        s("text", attrs({ x: toX(U[k]) + 6, y: bottom }), label),
+      );
+    return { a: k, b: k, layer: "marks", draw };
+  });
 
-  function drawBracket(x0: number, x1: number) {
-    const tip = `M${x0 - 3.5} ${y + 1}L${x0} ${y - 5}L${x0 + 3.5} ${y + 1}`;
-    return s(
-      "g.cycle",
-      path("span", `M${x0 + 1} ${y - 4}V${y + 6}H${x1 - 1}V${y - 4}${tip}`),
-      s("text", attrs({ x: (x0 + x1) / 2, y: y + 21 }), "repeats forever"),
-    );
-  }
-  const drawMarker = (k: number, label: string, bottom: number) =>
-    s(
-      "g.since",
-      attrs({ "data-k": k }),
-      path("line", `M${toX(U[k])} ${toY(0) - 12}V${bottom + 6}`),
-      s("text", attrs({ transform: translate(toX(U[k]) + 6, bottom + 10) }), label),
-    );
-
-  const items: Item[] = [];
-  if (annotation?.cycle) {
-    const [a, b] = annotation.cycle;
-    items.push({ a, b, layer: "marks", draw: () => drawBracket(toX(U[a]), toX(U[b])) });
-  }
-  for (const [i, [k, label]] of (annotation?.marks ?? []).entries())
-    items.push({ a: k, b: k, layer: "marks", draw: () => drawMarker(k, label, y + 16 * i) });
-  return items;
+/** List a bracket over each of the author's phases, and over a counterexample's cycle. */
+function listPhases({ run, ruler }: Context, { toX, axis }: Layout) {
+  const cycle = run.annotation?.cycle;
+  const phases = cycle ? [[...cycle, "repeats forever"] as const] : (run.phases ?? []);
+  return phases.map(([a, b, label]): Item => {
+    function draw() {
+      const [x0, x1] = [toX(run.U[a]) + 1.5, toX(run.U[b]) - 1.5];
+      const isWide = ruler.width(label, 13, 600) > x1 - x0 - 6;
+      const lines = isWide ? label.replace(" ", "\n").split("\n") : [label];
+      return s(
+        "g.phase",
+        s("rect", attrs({ x: x0, y: 38, width: Math.max(x1 - x0, 0), height: axis - 38 })),
+        path("", `M${x0} 43V38H${x1}V43`),
+        lines.map((line, i) =>
+          s("text", attrs({ x: (x0 + x1) / 2, y: 33 - 15 * (lines.length - 1 - i) }), line),
+        ),
+      );
+    }
+    return { a, b, layer: "marks", draw };
+  });
 }

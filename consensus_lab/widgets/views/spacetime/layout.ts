@@ -2,7 +2,9 @@
 
 import type { Run } from "../../scene/run.ts";
 import { clamp, round } from "../../shared/values.ts";
+import { LINE_HEIGHT, wrapChips } from "../chips.ts";
 import { NARROW_WIDTH, type Context } from "../view.ts";
+import { listFields } from "./margins.ts";
 
 /** The number of steps that a long run shows at a time. */
 const WINDOW_STEPS = { min: 32, max: 80 };
@@ -13,19 +15,29 @@ const ROW_HEIGHT = { min: 20, max: 156, maxDetailed: 104 };
 export type Layout = ReturnType<typeof layOutDiagram>;
 
 /** The node names start at `edge`, and the lifelines run from `left` to `right`. */
-export function layOutDiagram({ run, ruler, width, maxHeight, isDetailed, ...display }: Context) {
+export function layOutDiagram(context: Context) {
+  const { run, ruler, width, maxHeight, isDetailed } = context;
   const isNarrow = width < NARROW_WIDTH;
-  const names = run.names.map((name) => ruler.truncate(name, 92, 13, 650));
-  const roles = display.roles ?? [];
-  const nameWidth = Math.ceil(Math.max(...names.map((name) => ruler.width(name, 13, 650))));
-  const roleWidths = roles.map((role) => Math.ceil(ruler.width(role, 12)) + 14);
-  const edge = isNarrow ? 16 : 20;
-  const left = edge + Math.max(nameWidth + (isNarrow ? 26 : 34), ...roleWidths);
-  const right = width - 22;
+  const names = run.names.map((name) => ruler.truncate(name, 92, 15, 650));
+  const fieldWidth = isNarrow ? 84 : 124;
+  // The lines of text under each node's name, in each state that it is ever in.
+  const margins = names.map((_, i) =>
+    [...new Set(run.states.map((nodes) => nodes[i]))].map((state) =>
+      listFields(context, i, state).flatMap(({ chips }) => wrapChips(ruler, chips, fieldWidth)),
+    ),
+  );
+  const widths = [
+    ...names.map((name) => ruler.width(name, 15, 650)),
+    ...new Set(margins.flat(2).map((line) => line.width)),
+  ];
+  const edge = isNarrow ? 12 : 20;
+  const left = edge + Math.ceil(Math.max(...widths)) + (isNarrow ? 12 : 18);
+  const right = width - edge;
 
-  const top = 40; // the first lifeline
-  const hasTwoLabelRows = !isDetailed && (display.fields?.[run.n - 1]?.length ?? 0) > 1;
-  const bottom = run.annotation || hasTwoLabelRows ? 58 : 38;
+  const top = run.phases || run.annotation?.cycle ? 80 : 40; // the first lifeline
+  const drop = (isDetailed ? 20 : 38) + 16 * (run.annotation?.marks?.length ?? 0); // to the axis
+  const lastRows = Math.max(...new Set(margins[run.n - 1].map(({ length }) => length)));
+  const bottom = Math.max(drop + 26, 16 + LINE_HEIGHT * lastRows);
   const rowHeight = clamp(
     Math.floor((maxHeight - top - bottom) / (run.n - 1)),
     ROW_HEIGHT.min,
@@ -37,17 +49,29 @@ export function layOutDiagram({ run, ruler, width, maxHeight, isDetailed, ...dis
   const isWindowed = run.N > MAX_SQUEEZE * windowSteps;
   const span = isWindowed ? medianSpan(run, windowSteps) : run.uEnd - run.uStart;
   const pixelsPerUnit = (right - left) / span;
+  // Each phase is stretched or squeezed to their mean length, so that a quick one stays legible.
+  const phases = (isWindowed ? [] : (run.phases ?? [])).map(([a, b]) => [
+    run.U[a],
+    run.U[b] - run.U[a],
+  ]);
+  const mean = phases.reduce((sum, [, length]) => sum + length / phases.length, 0);
+  const stretch = (u: number) =>
+    phases.reduce(
+      (v, [start, length]) => v + clamp((u - start) / (length || 1), 0, 1) * (mean - length),
+      u,
+    );
   return {
     width,
     height: top + rowHeight * (run.n - 1) + bottom,
     names,
-    roles,
-    nameWidth,
+    fieldWidth,
+    /** The height at which the time axis runs. */
+    axis: top + rowHeight * (run.n - 1) + drop,
     edge,
     left,
     right,
     /** How far marks may extend to the left of `left`. */
-    bleed: isWindowed ? 3 : 12,
+    bleed: isWindowed ? 3 : 8,
     /** Whether only a part of the run is visible, which slides as time passes. */
     isWindowed,
     /** The display time that is visible at once. */
@@ -56,7 +80,7 @@ export function layOutDiagram({ run, ruler, width, maxHeight, isDetailed, ...dis
     /** Return the earliest display time that is visible when the cursor is at u. */
     getWindowStart: (u: number) => clamp(u - span / 2, run.uStart, run.uEnd - span),
     /** Return the distance from the start of the run to a display time. */
-    toX: (u: number) => round((u - run.uStart) * pixelsPerUnit),
+    toX: (u: number) => round((stretch(u) - run.uStart) * pixelsPerUnit),
     toY: (node: number) => top + rowHeight * node,
   };
 }

@@ -1,16 +1,17 @@
 /* The space-time diagram: one lifeline per node, an arrow per message, and a cursor at the present. */
 
+import { getFocus, getNarration } from "../../scene/focus.ts";
 import { createSpanIndex } from "../../scene/timeline.ts";
 import { createId } from "../../shared/values.ts";
 import { createCache } from "../cache.ts";
-import { nodeGlyph } from "../glyphs.ts";
 import { attrs, g, move, path, s, setChildren, translate } from "../svg.ts";
 import type { Context, Frame, View } from "../view.ts";
 import { listItems, type Item } from "./items.ts";
 import { drawLabels } from "./labels.ts";
 import { layOutDiagram, type Layout } from "./layout.ts";
+import { drawFields, drawTicks } from "./margins.ts";
 
-const MARGIN = 6; // pixels above and below the cursor
+const MARGIN = 2; // pixels above the diagram
 const DESCRIPTION = "Space-time diagram: one line per node, with time running left to right";
 
 export class SpacetimeView implements View {
@@ -20,7 +21,7 @@ export class SpacetimeView implements View {
   readonly #findItems: (a: number, b: number) => Item[];
   /** These slide with the window. */
   readonly #layers = { lifelines: g(), timers: g(), arrows: g(), marks: g(), labels: g() };
-  readonly #glyphs: SVGElement[];
+  readonly #fields = g();
   readonly #veil: SVGElement;
   readonly #cursor: SVGElement;
   readonly #cacheStep = createCache();
@@ -29,53 +30,47 @@ export class SpacetimeView implements View {
 
   constructor(context: Context) {
     const layout = (this.#layout = layOutDiagram(context));
-    const { width, height, names, roles, edge, toY } = layout;
+    const { width, height, names, edge, left, right, axis, toY } = layout;
     const { lifelines, timers, arrows, marks, labels } = this.#layers;
     this.#context = context;
     this.#findItems = createSpanIndex(listItems(context, layout), context.run.N);
-    this.#glyphs = names.map((_, i) =>
-      g(attrs({ transform: translate(edge + layout.nameWidth + 15, toY(i)), "data-at": i })),
-    );
     this.#veil = s("rect.veil", attrs({ y: MARGIN, width, height: height - MARGIN }));
     this.#cursor = g(
       !context.isDetailed && names.map((_, i) => path("guide", `M10 ${toY(i)}H${width}`)),
-      path("cursor", `M0 ${MARGIN}V${height - MARGIN}`),
+      path("cursor", `M0 ${toY(0) - 12}V${axis}`),
     );
     this.el = s(
       "svg.cl-time",
       attrs({ viewBox: `0 0 ${width} ${height}`, height }),
       attrs({ role: "group", "aria-label": DESCRIPTION }),
       names.map((name, i) =>
-        s("text.node-label", attrs({ x: edge, y: toY(i) + 4.6, "data-at": i }), name),
+        s("text.node-label", attrs({ x: edge, y: toY(i) + 5, "data-at": i }), name),
       ),
-      roles.map((role, i) => s("text.node-role", attrs({ x: edge, y: toY(i) + 23 }), role)),
-      this.#glyphs,
+      this.#fields,
       clip(layout, lifelines, timers, arrows),
       this.#veil,
       clip(layout, marks),
       layout.isWindowed && drawEdgeFades(layout),
-      this.#cursor,
+      s("svg", attrs({ width: right + 1 }), this.#cursor),
+      path("axis", `M${left} ${axis}H${right}m-6 -3.5l6 3.5l-6 3.5`),
+      s("text.axis-name", attrs({ x: right, y: axis + 17 }), "time"),
       clip(layout, labels),
     );
   }
 
   draw(frame: Frame) {
     const { run } = this.#context;
-    const { left, pixelsPerUnit, getWindowStart } = this.#layout;
+    const { left, toX, getWindowStart } = this.#layout;
     const { u, stops = [], focus, selected, hovered } = frame;
     const k = run.stepAt(u);
-    const start = getWindowStart(u);
-    for (const layer of Object.values(this.#layers))
-      move(layer, -(start - run.uStart) * pixelsPerUnit, 0);
-    for (const part of [this.#veil, this.#cursor])
-      move(part, left + (u - start) * pixelsPerUnit, 0);
+    const start = toX(getWindowStart(u));
+    for (const layer of Object.values(this.#layers)) move(layer, -start, 0);
+    for (const part of [this.#veil, this.#cursor]) move(part, left + toX(u) - start, 0);
 
     const keys = [k, focus, ...stops];
     this.#cacheStep(keys, () => {
       this.#showItems(k);
-      for (const [node, { state, value }] of run.states[k].entries())
-        this.#glyphs[node].replaceChildren(nodeGlyph(state, run.slot(value), 5.5));
-      if (!this.#context.isDetailed) this.#showLabels(k, frame);
+      this.#showLabels(k, frame);
     });
     this.#cacheHighlights([selected?.msg, hovered?.msg, ...keys], () => {
       for (const arrow of this.el.querySelectorAll<SVGElement>(".arr")) {
@@ -100,18 +95,26 @@ export class SpacetimeView implements View {
     }
   }
 
-  #showLabels(k: number, frame: Frame) {
-    const { left, right, height, bleed, toX, getWindowStart } = this.#layout;
+  #showLabels(k: number, { stops = [], ...frame }: Frame) {
+    const { run, isDetailed } = this.#context;
+    const layout = this.#layout;
+    // On the way to a caption, only its messages get pills.
+    const narration = getNarration(stops, k);
+    const horizon = narration && k > narration.current.k ? narration.next.k : k;
+    const [now, ahead] = [k, horizon].map((step) => frame.focus ?? getFocus(run, stops, step));
+    const focus = { ...now, messages: ahead.messages.filter((id) => run.messages[id].sent <= k) };
     // Lay them out for the window at the stop, or at the step, so that they hold still within a step.
-    const u = frame.stops?.find((stop) => stop.k === k)?.u ?? this.#context.run.U[k];
-    const x = toX(getWindowStart(u));
-    const bounds = {
-      left: x + 3 - bleed,
-      right: x + right - left + 8,
-      top: MARGIN,
-      bottom: height - 2,
-    };
-    setChildren(this.#layers.labels, drawLabels(this.#context, this.#layout, bounds, frame));
+    const x = layout.toX(layout.getWindowStart(stops.find((stop) => stop.k === k)?.u ?? run.U[k]));
+    const [left, right] = [x + 2 - layout.bleed, x + layout.right - layout.left + 6];
+    const sheet = { ...this.#context, layout, k, focus, left, right };
+    setChildren(this.#layers.labels, [
+      ...drawTicks(sheet),
+      ...(isDetailed ? [] : drawLabels(sheet)),
+    ]);
+    setChildren(
+      this.#fields,
+      run.names.flatMap((_, node) => drawFields(sheet, node)),
+    );
   }
 }
 
