@@ -3,21 +3,13 @@
 ``scene`` computes the data and captions that widgets display, and ``figures`` draws static images.
 """
 
-from consensus_lab.viz.figures.glyphs import (
-    GLYPH_CSS,
-    define_glyph,
-    draw_text,
-    draw_violation_symbol,
-    estimate_width,
-    render_svg,
-    wrap,
-)
+from consensus_lab.viz.figures.glyphs import draw_text, draw_violation_symbol, render_svg
 from consensus_lab.viz.figures.picture import Picture
 from consensus_lab.viz.figures.spacetime import draw_run
 from consensus_lab.viz.figures.style import FONT, SLOTS, color, style
 from consensus_lab.viz.scene.view_model import format_label
 
 __all__ = [
-    "FONT", "GLYPH_CSS", "Picture", "SLOTS", "color", "define_glyph", "draw_run", "draw_text", "draw_violation_symbol",
-    "estimate_width", "format_label", "render_svg", "style", "wrap",
+    "FONT", "Picture", "SLOTS", "color", "draw_run", "draw_text", "draw_violation_symbol", "format_label", "render_svg",
+    "style",
 ]  # fmt: skip

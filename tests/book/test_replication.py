@@ -1,14 +1,13 @@
 """The runs in the replication chapter and its deeper pages do what the text says."""
 
-import re
 from collections import Counter
+from dataclasses import replace
 
 import pytest
 
 from consensus_book.chapters.replication import (
     BUGS,
     SCENARIOS,
-    draw_history,
     figure_7,
     questions,
     simulate_constrained_election,
@@ -55,7 +54,7 @@ def chapter():
 
 @pytest.fixture(scope="module")
 def building():
-    return load_variables("building_on_the_log", "stale, fenced, history, read_during_partition")
+    return load_variables("building_on_the_log", "stale, fenced, history, sooner, read_during_partition")
 
 
 def test_cancel_wins_on_every_replica(chapter):
@@ -125,9 +124,11 @@ def test_overlapping_quorums_let_both_clients_win():
     assert linearize(history, RegisterMachine()).status == "holds"
 
 
-def test_history_shows_every_result(building):
-    labels = re.findall(r'class="label"[^>]*>([^<]*)<', draw_history(building.history).svg)
-    assert labels == ["Write red → red", "Write blue → blue", "Read → red"]
+def test_stale_read_is_linearizable_only_if_it_overlaps_the_write(building):
+    assert [op.answer for op in building.history] == ["red", "blue", "red"]
+    assert linearize(building.history, RegisterMachine()).status == "violated"
+    for answer in "red", "blue":
+        assert linearize([*building.sooner[:2], replace(building.sooner[2], answer=answer)], RegisterMachine())
 
 
 def test_late_write_is_fenced(building):

@@ -35,11 +35,29 @@ def test_halves_are_not_majorities_with_the_keyboard(show):
     expect(page.get_by_role("status")).to_contain_text("Red needs 1 more vote and blue needs 1 more vote, but")
 
 
+def test_later_ballot_misses_red_only_if_it_was_not_chosen(show):
+    page = show(Majorities("ballots"), request="null")
+    status = page.get_by_role("status")
+    replies = [page.get_by_role("button", name=f"{name} answers") for name in "EDC"]
+    replies[0].click()
+    replies[1].click()
+    expect(status).to_have_text("The proposer needs 1 more answer, but everyone who’s left voted for red.")
+    replies[2].press("Space")
+    expect(status).to_have_text("Red was chosen. The proposer hears about red from C.")
+    assert [reply.inner_text() for reply in replies] == ["none", "none", "red"]
+    page.get_by_role("button", name="C voted red").press("Space")
+    expect(status).to_have_text("The proposer misses red, but red wasn’t chosen. It needs 1 more vote.")
+    page.get_by_role("button", name="A answers").press("Space")
+    expect(status).to_have_text("The proposer hears about red from A, although red wasn’t chosen.")
+
+
+@pytest.mark.parametrize(("story", "action"), [("votes", "votes blue"), ("ballots", "answers")])
 @pytest.mark.parametrize("scheme", ["light", "dark"])
-def test_largest_cluster_fits_a_phone_and_is_accessible(show, axe, scheme):
-    page = show(Majorities(), width=390, color_scheme=scheme, reduced_motion="reduce")
+def test_largest_cluster_fits_a_phone_and_is_accessible(show, axe, scheme, story, action):
+    page = show(Majorities(story), width=390, color_scheme=scheme, reduced_motion="reduce")
     page.get_by_role("button", name="7 nodes").click()
-    toggle(page, "D", "blue")
+    for name in "DE":
+        page.get_by_role("button", name=f"{name} {action}").click()
     assert page.evaluate("document.documentElement.scrollWidth <= innerWidth")
     assert not axe(page, "#here")
 

@@ -11,6 +11,7 @@ import { Quiz } from "./questions/quiz.tsx";
 import { Review } from "./questions/review.tsx";
 import { RaftLab } from "./chapters/replication/raft_lab/raft_lab.tsx";
 import { Majorities } from "./chapters/voting/majorities/majorities.tsx";
+import { LinearizationPoints } from "./chapters/replication/linearization_points/linearization_points.tsx";
 
 export { openEditor } from "./grading/editor/listing.tsx";
 
@@ -23,6 +24,7 @@ export const mount = createMount({
   duel: Duel,
   raft_lab: RaftLab,
   majorities: Majorities,
+  linearization_points: LinearizationPoints,
   exercise: Exercise,
   listing: Listing,
 });

@@ -6,6 +6,7 @@ import consensus_book.hosts.handlers  # noqa: F401  registers the requests that 
 from consensus_book.chapters.flp.adversary_game.adversary_game import AdversaryGame
 from consensus_book.chapters.paxos.derive.derive import Derive
 from consensus_book.chapters.paxos.duel.duel import Duel
+from consensus_book.chapters.replication.linearization_points.linearization_points import LinearizationPoints
 from consensus_book.chapters.replication.raft_lab.raft_lab import RaftLab
 from consensus_book.chapters.voting.majorities.majorities import Majorities
 from consensus_book.grading.editor.chapter_figure import ChapterFigure
@@ -19,6 +20,7 @@ __all__ = [
     "Derive",
     "Duel",
     "Exercise",
+    "LinearizationPoints",
     "Majorities",
     "Predict",
     "Quiz",

@@ -1,6 +1,5 @@
-"""The replication chapter's buggy variants, scripted runs and history diagram, and the Raft playground."""
+"""The replication chapter's buggy variants and scripted runs, and the Raft playground."""
 
-from consensus_book.chapters.replication.history_diagram import draw_history
 from consensus_book.chapters.replication.inherited_entry import inherit_in_multi_paxos, inherit_in_raft
 from consensus_book.chapters.replication.lock_service import Acquire, Grant, LockService
 from consensus_book.chapters.replication.log_bugs import AppliesPastGaps, Pick, PicksWhenApplied, RenumbersRetries
@@ -43,7 +42,7 @@ __all__ = [
     "AppendsBlindly", "AppliesPastGaps", "BUGS", "ChangesEarly", "CommitsOldTerms", "AlwaysTruncates",
     "DISRUPTIVE_SERVER_LINKS", "ElectsByHalf", "ForgetsItsLease", "ForgetsItsLog", "ForgetsItsTerm", "ForgetsItsVote",
     "FourMembers", "LongestLogLeads", "RenumbersRetries", "AcceptsStaleTerms", "OneByOne", "Pick", "PicksWhenApplied",
-    "SCENARIOS", "RaftScript", "SlowClockRaft", "VotesAgain", "VotesBlindly", "draw_history", "figure_7",
+    "SCENARIOS", "RaftScript", "SlowClockRaft", "VotesAgain", "VotesBlindly", "figure_7",
     "figure_8", "later_term", "simulate_constrained_election", "simulate_disruptive_server",
     "simulate_isolated_leader", "FastReads", "read_during_partition", "Acquire", "Grant", "LockService",
     "inherit_in_multi_paxos", "inherit_in_raft",

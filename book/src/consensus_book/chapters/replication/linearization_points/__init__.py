@@ -1,0 +1,1 @@
+"""The widget in which the reader picks linearization points."""
