@@ -1,7 +1,5 @@
 """Tests for the space-time diagram, and for the view of a single node."""
 
-from itertools import combinations
-
 import pytest
 from playwright.sync_api import expect
 
@@ -11,6 +9,7 @@ from consensus_lab.protocols.voting import Voted, VoteFor
 from consensus_lab.widgets import Figure, Moment, Stage
 from tests.book.variables import read_cells, read_payloads
 from tests.e2e.figures import seek
+from tests.e2e.legibility import find_defects
 from tests.e2e.sharing import go_to, open_tab
 
 A, B, C = range(3)
@@ -19,7 +18,6 @@ TIE_BREAK = System(TieBreakVote, 3, PROPOSALS, crashes=1, timeouts=None)
 WAITING = Script(TIE_BREAK).propose(A, "red").propose(B, "blue").deliver(A, B, Voted).run
 DEAD = WAITING.then(Crash(C), Timeout(B, "tie"))
 SLOW = Script(WAITING).fire(B, "tie").deliver(A, C, VoteFor).run
-MEASURE = "parts => parts.map(part => ({ text: part.textContent, ...part.getBoundingClientRect().toJSON() }))"
 HEARD = Script(WAITING).deliver(B, C, VoteFor).deliver(C, B, Voted).run  # B also decides blue
 
 
@@ -72,13 +70,7 @@ def test_book_diagrams_are_legible_at_every_moment(harness, chapter, width):
             seek(page, i)
             messages = [payload["entries"][0]["seeds"][0][0]["messages"][m] for m in moment["focus"]["messages"]]
             assert set(page.locator(".cl-time .pill-name").all_text_contents()) == {m[2] for m in messages}
-            frame, *boxes = page.locator(".cl-time, .cl-time text").evaluate_all(MEASURE)
-            for box in boxes:
-                assert frame["left"] <= box["left"] and box["right"] <= frame["right"]
-                assert frame["top"] <= box["top"] and box["bottom"] <= frame["bottom"]
-            for a, b in combinations(boxes, 2):
-                across = min(a["right"], b["right"]) - max(a["left"], b["left"])
-                assert min(across, min(a["bottom"], b["bottom"]) - max(a["top"], b["top"])) <= 1, (a, b)
+            assert find_defects(page.locator(".cl-time")) == []
 
 
 def test_sliding_diagram_is_the_same_in_both_directions(show):

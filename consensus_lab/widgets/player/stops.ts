@@ -61,12 +61,11 @@ export function toPosition(stops: Stop[], { U }: Pick<Run, "U">, k: number) {
  * diagram, the stop comes slightly later, when the arrows have left their sender.
  */
 export const placeStops = ({ U, N, uEnd, steps }: Run, moments: KeyMoment[], hasPills: boolean) =>
-  moments.map((moment, i): Stop => {
+  moments.map((moment): Stop => {
     const { k } = moment;
     const delay = hasPills ? 0 : steps[k - 1]?.kind === "deliver" ? 0.25 : 0.5;
     const u = k === N && delay ? uEnd : U[k] + Math.min(delay, 0.8 * ((U[k + 1] ?? uEnd) - U[k]));
-    const mentioned = moments.slice(0, i + 1).flatMap(({ focus }) => focus?.messages ?? []);
-    return { ...moment, u, mentioned };
+    return { ...moment, u };
   });
 
 /** Choose moments for a run that has no narration: the fork, the next major events and the end. */

@@ -239,6 +239,4 @@ export interface KeyMoment {
 /** A key moment at its display time. */
 export interface Stop extends KeyMoment {
   u: number;
-  /** The messages in focus at this stop or an earlier one. */
-  mentioned: number[];
 }
