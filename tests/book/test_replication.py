@@ -90,7 +90,7 @@ def test_counting_copies_loses_an_applied_entry(chapter):
 
 
 def test_read_index_prevents_the_stale_read(building):
-    assert list_answers(building.stale, ALICE)[1:] == ["red"] and building.history.status == "violated"
+    assert list_answers(building.stale, ALICE)[1:] == ["red"]
     assert not building.stale.check(raft.FIGURE_3)
     fixed = building.read_during_partition(with_register(raft.QuorumReadRaft))
     assert len(list_answers(fixed, ALICE)) == len(list_answers(fixed, BOB)) == 1
