@@ -1,6 +1,6 @@
 /* Decides which nodes, fields and messages a picture emphasizes. */
 
-import type { Run } from "./run.ts";
+import { isInFlight, type Run } from "./run.ts";
 import type { Focus, KeyMoment, Stop } from "./types.ts";
 
 const MAX_SHOWN_STEPS = 5; // Between moments that are further apart, steps pass too quickly to read.
@@ -31,6 +31,14 @@ export function getFocus(run: Run, stops: KeyMoment[], k: number): Focus {
     since: next?.focus ? current.k : Math.max(k - 1, 0),
   };
 }
+
+/** Return the focus at step k, widened to every message on its way to a node that is up. */
+export const getFullFocus = (run: Run, k: number): Focus => ({
+  ...getFocus(run, [], k),
+  messages: run.messages
+    .filter((m) => isInFlight(m, k) && run.states[k][m.to].state !== "crashed")
+    .map(({ id }) => id),
+});
 
 /** Return the stops before and after step k if the author chose their focus, or else null. */
 export function getNarration([current, next = current]: Stop[], k: number) {

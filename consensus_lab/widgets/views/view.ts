@@ -19,6 +19,8 @@ export interface Display {
   show?: string[];
   /** Whether to draw everything, such as idle timers and the future, and not only the story. */
   isDetailed?: boolean;
+  /** Show every deliverable message, and from step `since` on, move no card or pill. For games. */
+  fixed?: { since: number };
 }
 
 /** What every part of a view is built from. */

@@ -58,7 +58,7 @@ export function createCards(context: Context): Board {
     ),
     radius: 10,
     obstacles: hasKey ? [...obstacles, key] : obstacles,
-    getRoute: planRoutes(run, arrangement),
+    getRoute: planRoutes(context.fixed ? { ...run, messages: [] } : run, arrangement),
     maxPillWidth: Math.min(MAX_PILL_WIDTH, arrangement.width - 20),
     showStep: (k, focus) => cards.forEach((card) => card.showStep(k, focus)),
     draw: (frame) => cards.forEach((card) => card.draw(frame)),
@@ -67,33 +67,38 @@ export function createCards(context: Context): Board {
 
 /** Arrange up to five cards in rows, with room for pills between the rows. */
 function arrangeCards(context: Context, scale: number): Arrangement {
-  const { run, maxHeight } = context;
+  const { run, maxHeight, fixed } = context;
   const width = context.width / scale;
   const inner = width - 2 * MARGIN.x;
   const isWide = context.width >= WIDE_WIDTH;
   const places = listPlaces(run, isWide);
   // Cards are equally wide, unless one needs much more room than the others.
-  const widths = places.map((_, i) => measureRow(context, i));
+  const widths = places.map((_, i) => (fixed ? MAX_COMMON_WIDTH : measureRow(context, i)));
   const common = clamp(Math.max(...widths), MIN_CARD_WIDTH, MAX_COMMON_WIDTH);
   const sizes = places.map(([, row], i) => {
     const count = places.filter((place) => place[1] === row).length;
     const columns = run.n === 5 ? Math.max(count, 2) : count;
     const share = isWide ? 0.38 : 0.66;
     const maxWidth = Math.min(share * inner, (inner - 14 * (columns - 1)) / columns);
-    return measureCard(context, i, common, Math.floor(maxWidth));
+    return measureCard(
+      context,
+      i,
+      common,
+      Math.floor(fixed ? Math.min(common, maxWidth) : maxWidth),
+    );
   });
 
   const rowCount = Math.max(...places.map(([, row]) => row)) + 1;
   const rowHeights = Array.from({ length: rowCount }, (_, row) =>
     Math.max(...sizes.map(({ height }, i) => (places[i][1] === row ? height : 0))),
   );
-  const hasLabels = !!run.majorities && !(isWide && run.n === 3);
+  const hasLabels = !!run.majorities && !fixed && !(isWide && run.n === 3);
   const margins = 2 * MARGIN.y + (hasLabels ? LABEL_HEIGHT : 0);
   const taken = rowHeights.reduce((sum, height) => sum + height, margins);
   // Three wide cards leave their bottom corners free, and three rows leave the sides free.
   const [least, ideal] = isWide && run.n === 3 ? [48, 110] : rowCount > 2 ? [72, 90] : [112, 140];
   const gapCount = Math.max(rowCount - 1, 1);
-  const gap = clamp((maxHeight / scale - taken) / gapCount, least, ideal);
+  const gap = clamp((maxHeight / scale - taken) / gapCount, least, fixed ? Infinity : ideal);
   const height = Math.floor(taken + gap * gapCount);
 
   const boxes = sizes.map((size, i) => {

@@ -6,10 +6,11 @@ import { DROP_PROGRESS, formatMessage, getOutcome, isInFlight } from "../../scen
 import { isStopped, type Run } from "../../scene/run.ts";
 import type { Focus, Message } from "../../scene/types.ts";
 import { clamp } from "../../shared/values.ts";
-import { findSpot, square, type Box, type Size } from "../boxes.ts";
+import { coveredArea, findSpot, square, type Box, type Size } from "../boxes.ts";
 import { lowerCurve, pointAt, type Curve, type Point } from "../curves.ts";
 import type { Frame } from "../view.ts";
 import type { Board } from "./board.ts";
+import { findRoom } from "./outlines.ts";
 
 export const NOTE_HEIGHT = 17;
 const MAX_BACKGROUND_MESSAGES = 24; // the latest of those that aren't in focus
@@ -22,6 +23,7 @@ export interface Pose {
   f: number;
   /** How far its pill is from that point, if it has one. */
   shift?: Point;
+  box?: Box;
   /** What became of it, if it had no effect. */
   note: string;
   isInFocus: boolean;
@@ -33,6 +35,8 @@ interface Scenery {
   run: Run;
   board: Board;
   obstacles: Box[];
+  /** In a fixed picture, the poses that pills keep, unless something now covers them. */
+  previous?: Keyframe;
   getShape(m: Message): { curve: Curve; pill: Size };
 }
 
@@ -62,14 +66,22 @@ export function buildKeyframe(scenery: Scenery, frame: Frame, k: number, focus: 
     }
     const avoided = lines.filter((line) => line !== curve);
     const spot = findSpot(lowerCurve(curve, below / 2), size, ideal, obstacles, avoided, board);
-    if (spot.covered) return;
-    obstacles.push(spot.box, square(pointAt(curve, 1), 8));
-    return spot;
+    // A fixed picture's pills name their receivers, so they may stray from their routes.
+    const box = spot.covered && scenery.previous ? findRoom(spot.box, obstacles, board) : spot.box;
+    if (coveredArea(box, obstacles, 3)) return;
+    obstacles.push(box, square(pointAt(curve, 1), 8));
+    const shift = { x: spot.shift.x + box.x - spot.box.x, y: spot.shift.y + box.y - spot.box.y };
+    return { f: spot.f, shift, box };
   }
 
   const keyframe: Keyframe = new Map();
+  for (const [m, pose] of scenery.previous ?? [])
+    if (messages.includes(m) && pose.box && !coveredArea(pose.box, scenery.obstacles)) {
+      keyframe.set(m, pose);
+      obstacles.push(pose.box);
+    }
   const getLabel = (m: Message) => `${m.from} ${formatMessage(m)} ${getNote(run, m, k)}`;
-  for (const m of messages) {
+  for (const m of messages.filter((m) => !keyframe.has(m))) {
     const [note, isInFocus] = [getNote(run, m, k), focused.includes(m)];
     const copies = focused.filter((other) => getLabel(other) === getLabel(m));
     const isShared = !frame.focus && (copies.length > MAX_LABELED_COPIES || !!board.table);

@@ -29,7 +29,8 @@ export type MessageShape = ReturnType<typeof createMessage>;
 export function createMessage(context: Context, board: Board, m: Message) {
   const { run } = context;
   const link = `${run.names[m.from]} to ${run.names[m.to]}`;
-  const pill = drawPill(context, m, board.maxPillWidth);
+  const content = context.fixed ? [...m.content, { word: `→ ${run.names[m.to]}` }] : m.content;
+  const pill = drawPill(context, { ...m, content }, board.maxPillWidth);
   const curve = board.getRoute(m.from, m.to);
   const note = s("text.pill-note", attrs({ y: pill.height / 2 + 13 }));
   const route = createRoute(curve, m);
@@ -48,7 +49,7 @@ export function createMessage(context: Context, board: Board, m: Message) {
   function draw(frame: Frame, { k, t, from, to: next }: Transition, obstacles: Box[]) {
     // A message that the next step delivers out of focus travels on to its receiver.
     const isDue = m.end === k + 1 && m.fate === "deliver";
-    const to = next ?? (isDue ? { ...from, f: 1, shift: undefined } : from);
+    const to = next ?? (isDue ? { ...from, f: 1, shift: context.fixed && from.shift } : from);
     const look = t > HANDOVER ? to : from;
     const eased = look.isInFocus ? t * t * (3 - 2 * t) : t;
     const f = mix(from.f, to.f, eased);

@@ -5,7 +5,7 @@
  * between two keyframes, so a message waits on its route until the step that delivers it.
  */
 
-import { getFocus } from "../../scene/focus.ts";
+import { getFocus, getFullFocus } from "../../scene/focus.ts";
 import { findCuts } from "../../scene/network.ts";
 import type { Message } from "../../scene/types.ts";
 import { clamp, isMotionAllowed } from "../../shared/values.ts";
@@ -27,6 +27,8 @@ export class NetworkView implements View {
   readonly #layers = { hulls: g(), cuts: g(), routes: g(), labels: g(), messages: s("g.msgs") };
   /** The messages of the current step and the next. */
   readonly #messages = new Map<Message, MessageShape>();
+  /** The keyframes of a fixed picture, each of which builds on the one before. */
+  readonly #history: Keyframe[] = [];
   readonly #cacheStep = createCache<{ current: Keyframe; next: Keyframe; obstacles: Box[] }>();
 
   constructor(context: Context, board: Board) {
@@ -62,16 +64,24 @@ export class NetworkView implements View {
   /** Show step k, and return the keyframes of that step and the next. */
   #showStep(k: number, frame: Frame) {
     const [context, board, layers] = [this.#context, this.#board, this.#layers];
-    const { run } = context;
+    const { run, fixed } = context;
     const cuts = drawCuts(frame.cuts ?? findCuts(run, k), board);
-    const [now, later] = [k, Math.min(k + 1, run.N)].map((step) => {
-      const focus = frame.focus ?? getFocus(run, frame.stops ?? [], step);
-      const fixed = [...board.obstacles, ...cuts.boxes];
-      const outlines = drawOutlines(context, board, { k: step, focus }, fixed);
-      const obstacles = [...fixed, ...outlines.boxes];
-      const scenery = { run, board, obstacles, getShape: this.#getMessage };
-      return { focus, outlines, obstacles, poses: buildKeyframe(scenery, frame, step, focus) };
-    });
+    const layOut = (step: number, previous?: Keyframe) => {
+      const focus = fixed
+        ? getFullFocus(run, step)
+        : (frame.focus ?? getFocus(run, frame.stops ?? [], step));
+      const taken = [...board.obstacles, ...cuts.boxes];
+      const outlines = drawOutlines(context, board, { k: step, focus }, taken);
+      const obstacles = [...taken, ...outlines.boxes];
+      const scenery = { run, board, obstacles, previous, getShape: this.#getMessage };
+      const poses = buildKeyframe(scenery, fixed ? { ...frame, focus } : frame, step, focus);
+      return { focus, outlines, obstacles, poses };
+    };
+    const history = this.#history;
+    for (let step = history.length; fixed && step <= k; step++)
+      history.push(step < fixed.since ? new Map() : layOut(step, history[step - 1]).poses);
+    const now = layOut(k, history[k - 1]);
+    const later = layOut(Math.min(k + 1, run.N), history[k]);
     board.showStep(k, now.focus);
     for (const m of this.#messages.keys())
       if (!now.poses.has(m) && !later.poses.has(m)) this.#messages.delete(m);
