@@ -6,7 +6,8 @@ from statistics import mean
 
 import pytest
 
-from consensus_book.chapters.flp.adversary_game.handlers import compute_status, play_round
+from consensus_book.chapters.flp.adversary_game.adversary_game import play_round
+from consensus_book.chapters.flp.adversary_game.handlers import build_opening, judge
 from consensus_book.chapters.flp.questions import simulate_recovery
 from consensus_book.exercises import CATALOG
 from consensus_lab import Crash, Deliver, Run, System, explore, simulate
@@ -49,11 +50,11 @@ def test_slow_and_crashed_nodes_look_the_same():
 
 @pytest.mark.slow
 def test_adversary_keeps_rotating_coordinator_bivalent():
-    run = Run(System(RotatingCoordinator, 3, PROPOSALS, crashes=1, timeouts=None))
+    run = build_opening(System(RotatingCoordinator, 3, PROPOSALS, crashes=1, timeouts=None))
     for _ in range(10):
         run = play_round(run)
-    status = compute_status(run)
-    assert not run.last.crashed and status["state"] == "bivalent" and status["rounds"] >= 10
+    status = judge(run)
+    assert not run.last.crashed and not status.ending and int(status.score[1].split()[0]) >= 10
 
 
 def test_rounds_fail_until_network_recovers():

@@ -2,7 +2,7 @@
 
 import pytest
 
-from consensus_book.chapters.flp.adversary import compute_prospects, pending_events, play_adversary, suggest_move
+from consensus_book.chapters.flp.adversary import Outlook, pending_events, play_adversary, suggest_move
 from consensus_lab import Crash, Deliver, Envelope, Propose, ProtocolError, Run, System, Timeout, explore
 from consensus_lab.protocols import BenOr, Coordinator, MajorityVote, RotatingCoordinator, TieBreakVote
 from consensus_lab.protocols.voting.coordinator import Initialize
@@ -71,33 +71,32 @@ def test_no_hint_after_decision():
 
 @pytest.mark.sample("Coordinator", "MajorityVote")
 @pytest.mark.parametrize("protocol", [Coordinator, MajorityVote, TieBreakVote])
-def test_prospects_match_exhaustive_search(protocol):
+def test_outlook_matches_exhaustive_search(protocol):
     system = System(protocol, 3, PROPOSALS, crashes=1, timeouts=None)
-    graph = explore(system, reduce=False)
-    run = Run(system)
+    graph, run = explore(system, reduce=False), Run(system)
     for _ in range(4):
-        prospects = compute_prospects(run.last)
-        assert [prospect.event for prospect in prospects] == list(system.enabled_events(run.last))
-        for event, valency, stuck in prospects:
-            exact = graph.valency(system.step(run.last, event))
-            assert valency == exact or (valency is None and protocol is TieBreakVote)
-            assert stuck is None or stuck or exact
-        run = run.then(prospects[0].event)
+        for _, config in system.successors(run.last):
+            values, is_exact = Outlook(config).values(config)
+            assert values == graph.valency(config) and (is_exact or protocol is TieBreakVote)
+        run = run.then(system.enabled_events(run.last)[0])
 
 
-def test_prospects_of_coordinator_race():
-    system = System(Coordinator, 3, PROPOSALS, crashes=1)
+def test_outlook_of_coordinator_race():
+    run = Run(System(Coordinator, 3, PROPOSALS, crashes=1)).then(Propose(0, "red"), Propose(1, "blue"))
+    outlook = Outlook(run.last)
+    for event, values, is_blocked in [
+        (Deliver(Envelope(0, 2, Initialize("red"))), {"red"}, False),
+        (Deliver(Envelope(1, 2, Initialize("blue"))), {"blue"}, False),
+        (Crash(2), set(), True),
+    ]:
+        config = run.then(event).last
+        assert outlook.values(config) == (values, True) and outlook.is_blocked(config) == is_blocked
+
+
+def test_outlook_finds_a_value_that_wins_only_without_its_rival():
+    system = System(RotatingCoordinator, 3, PROPOSALS, timeouts=None)
     config = Run(system).then(Propose(0, "red"), Propose(1, "blue")).last
-    seen = {prospect.event: prospect[1:] for prospect in compute_prospects(config)}
-    assert seen[Deliver(Envelope(0, 2, Initialize("red")))] == ({"red"}, False)
-    assert seen[Deliver(Envelope(1, 2, Initialize("blue")))] == ({"blue"}, False)
-    assert seen[Crash(2)] == (frozenset(), True)
-
-
-def test_unbounded_prospects_are_unknown_or_bivalent():
-    system = System(BenOr, 3, PROPOSALS)
-    for prospect in compute_prospects(system.initial()):
-        assert prospect.valency in (None, {"red", "blue"}) and not prospect.stuck
+    assert Outlook(config, max_states=0).is_bivalent(config)
 
 
 def test_rearmed_timer_moves_to_back_of_queue():

@@ -33,23 +33,23 @@ def slow_click(page, start_request, target):
     page.mouse.up()
 
 
-def get_button(page, name):
-    return page.locator(".cl-game > .cl-tools").get_by_role("button", name=name)
+def get_button(game, name):
+    return game.get_by_role("button", name=name, exact=True)
 
 
-def get_move(page, text):
-    return page.locator(".cl-moves [data-move]", has_text=text).first
+def get_message(game, text):
+    """Return the pill whose label has `text`, such as "Voted red, A to B"."""
+    return game.locator(f".msg[aria-label*='{text}']").first
 
 
-def get_step(page):
-    return int(page.locator(".cl-count b").text_content())
+def get_node(game, name):
+    return game.locator(f"[data-node='{'ABC'.index(name)}']")
 
 
-def wait_for_step(page, k):
-    """Wait until the game shows step `k` and its score."""
-    expect(page.locator(".cl-game:not(.thinking) .cl-count b")).to_have_text(str(k))
+def deliver(game, *texts):
+    for text in texts:
+        get_message(game, text).click()
 
 
-def play_move(page, k, text):
-    get_move(page, text).click()
-    wait_for_step(page, k)
+def expect_score(game, text):
+    expect(game.locator(".cl-score > :first-child")).to_have_text(text)

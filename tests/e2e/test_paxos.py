@@ -6,6 +6,7 @@ import pytest
 
 from consensus_book.exercises import CATALOG
 from tests.browser import page_factory, scroll_to_widget
+from tests.e2e.games import deliver
 from tests.e2e.sharing import explore
 from tests.e2e.test_exercise import check, enter_code, get_headline
 
@@ -43,12 +44,6 @@ def test_derive_and_duel_work_with_pyodide(page):
     derive.get_by_role("button", name="Rerun the search").click()
     derive.get_by_text(re.compile(r"\d configurations in .* the same as recorded")).wait_for()
     duel.scroll_into_view_if_needed()
-    duel.get_by_role("button", name="Backoff").click()
-    moves = duel.locator(".cl-moves")
-    moves.locator("[data-move]", has_text="B proposes blue").click()
-    moves.locator("[data-move]", has_text="B → C Prepare").click()
-    moves.locator("[data-move]", has_text="C → B Promise").wait_for()
-    duel.get_by_role("button", name="Let time pass").click()
-    moves.locator("[data-move]", has_text="C → B Promise").click()
-    moves.locator("[data-move]", has_text="B → C Accept").first.click()
-    duel.locator(".cl-game-status", has_text="Nobody knows it yet").wait_for()
+    duel.get_by_label("Level").select_option(label="Backoff")
+    deliver(duel, "Prepare 1B, B to C", "C to B", "Accept 1B blue, B to C")  # the last move isn't recorded
+    duel.locator(".cl-ending", has_text="Nobody knows it yet").wait_for()

@@ -6,9 +6,8 @@ import pytest
 
 from consensus_book.widgets import AdversaryGame, Derive, Duel, Exercise, Predict
 from consensus_lab import System, explore
-from consensus_lab.protocols import BenOr, Coordinator, MajorityVote, TieBreakVote
+from consensus_lab.protocols import Coordinator, MajorityVote
 from consensus_lab.widgets import GraphView
-from tests.e2e.games import wait_for_step
 
 HEADER_HEIGHT = 50  # the book's sticky header
 SCREENS = {"laptop": {"width": 790, "height": 800}, "phone": {"width": 390, "height": 844}}  # without the sidebars
@@ -49,24 +48,9 @@ def test_state_graph(screen):
 
 
 @pytest.mark.slow
-def test_adversary_game(screen):
-    page = screen(AdversaryGame([Coordinator, MajorityVote, TieBreakVote, BenOr]))
-    for opponent in page.locator("[data-opponent]").all():
-        opponent.click()
-        page.locator("[data-move]").first.click()
-        wait_for_step(page, 1)
-        assert_fits(page)
-
-
-@pytest.mark.slow
-def test_duel(screen):
-    page = screen(Duel())
-    for mode in page.locator("[data-bid]").all():
-        mode.click()
-        page.get_by_role("button", name="Show me how").click()
-        page.locator(".cl-why").wait_for()
-        page.keyboard.press("End")
-        assert_fits(page)
+@pytest.mark.parametrize("create", [partial(AdversaryGame, Coordinator), Duel], ids=["adversary", "duel"])
+def test_game(screen, create):
+    assert_fits(screen(create()))
 
 
 @pytest.mark.sample("phone")

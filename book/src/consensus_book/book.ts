@@ -3,9 +3,8 @@
 import { createMount } from "#widgets/ui/mount.tsx";
 import { Exercise } from "./grading/editor/exercise.tsx";
 import { Listing } from "./grading/editor/listing.tsx";
-import { AdversaryGame } from "./chapters/flp/adversary_game/adversary_game.tsx";
+import { Game } from "./games/game.tsx";
 import { Derive } from "./chapters/paxos/derive/derive.tsx";
-import { Duel } from "./chapters/paxos/duel/duel.tsx";
 import { Predict } from "./questions/predict.tsx";
 import { Quiz } from "./questions/quiz.tsx";
 import { Review } from "./questions/review.tsx";
@@ -20,8 +19,8 @@ export const mount = createMount({
   review: Review,
   quiz: Quiz,
   derive: Derive,
-  adversary_game: AdversaryGame,
-  duel: Duel,
+  adversary_game: Game,
+  duel: Game,
   raft_lab: RaftLab,
   majorities: Majorities,
   linearization_points: LinearizationPoints,

@@ -25,12 +25,10 @@ interface Props {
   k: number;
   events: EnabledEvent[];
   tasks: Tasks;
-  /** The groups that start out open. */
-  openGroups?: string[];
   onMove(move: Move): void;
   onHover?(target: Target | null): void;
   /** Return what to add to a move's button. */
-  annotate?(move: Move): { attributes?: object; label?: ComponentChildren } | null;
+  annotate?(move: Move): ComponentChildren;
 }
 
 export function MoveList(props: Props) {
@@ -73,7 +71,7 @@ const Remark = ({ text, reason }: { text: string; reason?: string }) => (
 );
 
 function Group({ group, title, ...props }: Props & { group: string; title: string }) {
-  const [isOpen, setOpen] = useState(!!props.openGroups?.includes(group));
+  const [isOpen, setOpen] = useState(false);
   const budget = describeBudget(props.run, props.k, group);
   const count = props.events.filter((event) => event.group === group).length;
   if (!count) return budget.startsWith("none") ? <Remark text={title} reason={budget} /> : null;
@@ -99,7 +97,6 @@ function renderButtons({ run, events, tasks, onMove, annotate }: Props, group?: 
   const moves = events.filter((event) => event.group === group).map(({ move }) => move);
   return moves.map((move) => {
     const [glyph, label] = labelMove(run, move);
-    const annotation = annotate?.(move);
     return (
       <li key={getMoveKey(move)}>
         <button
@@ -110,11 +107,10 @@ function renderButtons({ run, events, tasks, onMove, annotate }: Props, group?: 
           data-at={move.node}
           aria-busy={tasks.isPending(getMoveKey(move)) || undefined}
           onClick={() => onMove(move)}
-          {...annotation?.attributes}
         >
           {glyph}
           <span class="tx">{label}</span>
-          {annotation?.label}
+          {annotate?.(move)}
         </button>
       </li>
     );

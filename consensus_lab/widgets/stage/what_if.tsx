@@ -48,7 +48,7 @@ export function WhatIf({ explorer }: Props) {
     const name = matchesMove(run.steps[k], move)
       ? "this branch"
       : other >= 0 && `branch ${other + 1}`;
-    return name ? { label: <span class="ef">{name}</span> } : null;
+    return name && <span class="ef">{name}</span>;
   }
 
   return (

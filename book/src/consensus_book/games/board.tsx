@@ -1,77 +1,75 @@
-/* Where a game is played: the picture, the moves, the caption and the playback controls. */
+/* The picture of a game, whose messages and nodes are the controls. */
 
-import { type Signal, useSignal } from "@preact/signals";
-import type { ComponentProps } from "preact";
-import { MoveList } from "#widgets/panels/moves.tsx";
-import { Picture } from "#widgets/panels/picture.tsx";
-import { Transport } from "#widgets/panels/transport.tsx";
+import { useRef, useState } from "preact/hooks";
+import { findGlyph, Picture } from "#widgets/panels/picture.tsx";
+import { describeMove, getMoveKey } from "#widgets/player/branches.ts";
 import { toStepTime } from "#widgets/player/stops.ts";
 import type { Move } from "#widgets/scene/types.ts";
-import { Notice } from "#widgets/ui/notice.tsx";
+import { Button } from "#widgets/ui/controls.tsx";
+import { Popup } from "#widgets/ui/popup.tsx";
 import type { Target } from "#widgets/views/view.ts";
-import type { Game } from "./game.ts";
+import type { GameModel } from "./model.ts";
 
-const PICTURE_HEIGHT = 260; // pixels
+const PICTURE_HEIGHT = 420; // pixels
 
-interface Props extends Pick<ComponentProps<typeof MoveList>, "annotate"> {
-  game: Game;
-  onMove(move: Move): void;
-}
-
-export function Board({ game, onMove, annotate }: Props) {
+export function Board({ game }: { game: GameModel }) {
   const { player, tasks } = game;
-  const [run, k] = [game.run.value, game.k.value];
-  const hovered = useSignal<Target | null>(null);
-  return (
-    <>
-      {/* Playback stops at the press, so that the same move is there at the release. */}
-      <div class="cl-scene" onPointerDown={({ target }) => isMove(target) && game.stop()}>
-        <GamePicture game={game} hovered={hovered} onMove={onMove} />
-        <div class="cl-next">
-          <b>Can happen next</b>
-          <MoveList
-            run={run}
-            k={k}
-            events={game.events.value}
-            openGroups={["crash"]}
-            annotate={annotate}
-            tasks={tasks}
-            onMove={onMove}
-            onHover={(target) => (hovered.value = target)}
-          />
-        </div>
-      </div>
-      <div class="cl-playback">
-        <p class="cl-caption" aria-live={player.playing.value ? "off" : "polite"}>
-          <span class="k num">{k ? `Step ${k}` : "Start"}</span>
-          <span>{run.steps[k - 1]?.caption ?? "Nothing has happened yet."}</span>
-        </p>
-        <Transport player={player} />
-        <Notice tasks={tasks} />
-      </div>
-    </>
-  );
-}
+  const ref = useRef<HTMLDivElement>(null);
+  const [menu, setMenu] = useState<Target | null>(null);
+  const [hovered, setHovered] = useState<Target | null>(null);
+  const [run, { status }] = [game.run.value, game.position.value];
+  // Of several identical messages, only the oldest has a move.
+  const identify = (msg = -1) => {
+    const m = run.messages[msg];
+    return m && JSON.stringify([m.from, m.to, m.label, m.fields]);
+  };
+  const listMoves = ({ node, msg }: Target) =>
+    status.moves.filter((move) => move.node === node && identify(move.msg) === identify(msg));
+  const marked = status.moves.find((move) => tasks.isPending(getMoveKey(move)));
 
-const isMove = (target: EventTarget | null) => (target as Element).closest("button, [data-m]");
+  function play(move: Move) {
+    setMenu(null);
+    game.move(move);
+  }
+  function select(target: Target | null) {
+    const moves = target ? listMoves(target) : [];
+    game.stop();
+    if (moves.length > 1) setMenu(target);
+    else if (moves.length) play(moves[0]);
+  }
 
-/** The picture, in which clicking a message delivers it. */
-function GamePicture({ game, hovered, onMove }: Props & { hovered: Signal<Target | null> }) {
-  const { position, playing } = game.player;
-  const run = game.run.value;
   return (
-    <Picture
-      run={run}
-      frame={{
-        u: toStepTime(run, position.value),
-        hovered: hovered.value,
-        isPlaying: playing.value,
-      }}
-      display={{ isDetailed: true }}
-      maxHeight={PICTURE_HEIGHT}
-      onSelect={(target) =>
-        target?.msg !== undefined && onMove({ kind: "deliver", msg: target.msg })
-      }
-    />
+    <div ref={ref} class="cl-board" data-ended={!!status.ending}>
+      <Picture
+        run={run}
+        frame={{
+          u: toStepTime(run, player.position.value),
+          hovered,
+          selected: menu ?? ((marked ?? game.hint.value?.move) as Target | undefined),
+        }}
+        display={{
+          fields: game.level.value.fields,
+          isDetailed: true,
+          fixed: { since: game.path[0].status.at },
+        }}
+        maxHeight={PICTURE_HEIGHT}
+        onSelect={select}
+        onHover={setHovered}
+      />
+      {menu && (
+        <Popup
+          anchor={() => findGlyph(ref.current, menu)}
+          label="Moves"
+          onClose={() => setMenu(null)}
+        >
+          {listMoves(menu).map((move) => (
+            <Button
+              text={move.name ? `fire the ${move.name} timer` : describeMove(run, move)}
+              onClick={() => play(move)}
+            />
+          ))}
+        </Popup>
+      )}
+    </div>
   );
 }

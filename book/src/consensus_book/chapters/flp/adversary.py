@@ -8,10 +8,10 @@ crash budget, it can only delay the decision.
 """
 
 from collections.abc import Iterator, Sequence
-from itertools import islice
+from itertools import islice, permutations
 from typing import NamedTuple
 
-from consensus_lab import Configuration, Crash, ProtocolError, Run, System, Termination, Timeout
+from consensus_lab import Configuration, Crash, Deliver, Envelope, ProtocolError, Run, System, Termination, Timeout
 from consensus_lab.checker import BoundedValency, iter_shortest_paths
 from consensus_lab.model import Event, Reaction, Value, canonical_key, without_choices
 from consensus_lab.text import describe
@@ -19,6 +19,7 @@ from consensus_lab.text import describe
 MAX_STATES = 6_000  # the largest graph that is explored exhaustively
 EVENT_BUDGET = 40_000  # events across all sampled schedules, per round
 MAX_DETOUR_STATES = 400  # configurations to search for each detour
+MAX_RETRY_EVENTS = 24  # events in each schedule that leaves out a node
 
 
 class Outlook(BoundedValency):
@@ -27,6 +28,7 @@ class Outlook(BoundedValency):
     def __init__(self, start: Configuration, max_states: int = MAX_STATES) -> None:
         super().__init__(start, max_states, EVENT_BUDGET)
         self.explore_from(start)
+        self._witnessed[start] = frozenset(self.graph.values())  # even an incomplete search finds some decisions
         self._can_decide = self.graph.find_possible_deciders() if self.exact else []
         self._terminating = set()  # configurations from which a sampled schedule let every live node decide
 
@@ -34,6 +36,33 @@ class Outlook(BoundedValency):
         super().record_sample(path)
         if not Termination().undecided(path[-1]):
             self._terminating.update(path)
+
+    def find_witness(self, config: Configuration, target: Value) -> bool:
+        """Also let the others start afresh without each node, which random schedules rarely do."""
+        if super().find_witness(config, target):
+            return True
+        for absent, starter in permutations(self.system.nodes, 2):
+            for held in (set(config.in_flight), set()):
+                self.record_sample(self._retry_without(config, absent, starter, held))
+                if target in self._get_known_values(config):
+                    return True
+        return False
+
+    def _retry_without(
+        self, config: Configuration, absent: int, starter: int, held: set[Envelope]
+    ) -> list[Configuration]:
+        """Deliver what isn't `held` and doesn't involve `absent`. Whenever that runs out, time out `starter`."""
+        path = [config]
+        while len(path) <= MAX_RETRY_EVENTS and self.events_left and not path[-1].decisions:
+            self.events_left -= 1
+            events = list(self.system.non_fault_events(path[-1]))
+            deliveries = [e for e in events if isinstance(e, Deliver) and e.envelope not in held]
+            allowed = [e for e in deliveries if absent not in (e.envelope.sender, e.envelope.receiver)]
+            allowed += [e for e in events if isinstance(e, Timeout) and e.node == starter]
+            if not allowed:
+                break
+            path.append(self.system.step(path[-1], next(iter(self.system.expand_choices(path[-1], allowed[0])))))
+        return path
 
     def is_bivalent(self, config: Configuration) -> bool:
         """Return whether at least two different decisions are known to be reachable."""
@@ -62,26 +91,6 @@ class Hint(NamedTuple):
 
     event: Event
     reason: str
-
-
-class Prospect(NamedTuple):
-    """An enabled event and its consequences. None means unknown."""
-
-    event: Event
-    valency: frozenset[Value] | None  # the values that can still be decided afterward
-    stuck: bool | None  # whether some live node can then never decide
-
-
-def compute_prospects(configuration: Configuration) -> tuple[Prospect, ...]:
-    """Return a Prospect for each enabled event, in the order of `System.enabled_events`."""
-    system = configuration.system
-    valency = Outlook(configuration)
-    prospects = []
-    for event, successor in system.successors(configuration):
-        analysis = valency if valency.exact or valency.values(successor)[1] else Outlook(successor)
-        values, exact = analysis.values(successor)
-        prospects.append(Prospect(event, values if exact else None, analysis.is_blocked(successor)))
-    return tuple(prospects)
 
 
 def suggest_move(run: Run) -> Hint | None:

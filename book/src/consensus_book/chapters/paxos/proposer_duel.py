@@ -91,18 +91,17 @@ def choose_adversary_event(run: Run) -> Event | None:
     """Choose an event to expedite in order to prolong the duel under bounded delays, or None to wait.
 
     The adversary rushes the newest ballot's Prepare and delays its other messages. It also rushes the messages of
-    older ballots, so that their proposers quickly learn that they were outbid and try again.
+    older ballots, oldest first, so that their proposers quickly learn that they were outbid and try again.
     """
     for node, value in sorted(run.last.pending):
         return Propose(node, value)
     latest = max(run.last.state(i)["promised"] for i in run.system.nodes)
+    rushed = []
     for envelope in run.last.in_flight:
         message: Any = envelope.message  # every type not skipped below has a ballot
-        if isinstance(message, Decided | Request):
-            continue
-        if message.ballot < latest or isinstance(message, Prepare):
-            return Deliver(envelope)
-    return None
+        if not isinstance(message, Decided | Request) and (message.ballot < latest or isinstance(message, Prepare)):
+            rushed.append((message.ballot, Deliver(envelope)))
+    return min(rushed, key=lambda pair: pair[0])[1] if rushed else None
 
 
 def simulate_duel(protocol: type[Node], seed: int = 0, max_events: int = 200) -> Run:

@@ -4,19 +4,26 @@ import re
 from collections.abc import Mapping
 from typing import Any
 
-from consensus_book.chapters.flp.adversary_game.handlers import compute_status, play_round
+from consensus_book.chapters.flp.adversary import play_adversary
+from consensus_book.chapters.flp.adversary_game.handlers import RULES, build_hint, build_opening
+from consensus_book.games.positions import MAX_EVENTS, build_demo, build_position
 from consensus_lab import Node, ProtocolError, Run, System
+from consensus_lab.model import without_choices
 from consensus_lab.protocols import BenOr, Coordinator, MajorityVote, TieBreakVote
 from consensus_lab.user_code import collect_source
 from consensus_lab.viz import Picture, draw_run
 from consensus_lab.widgets import BaseWidget
-from consensus_lab.widgets.handlers import build_scene
+from consensus_lab.widgets.handlers import apply_with_random_choices
 
 OPPONENTS = {
     "Coordinator": Coordinator, "Majority vote": MajorityVote, "Tie-break": TieBreakVote, "Ben-Or": BenOr,
 }  # fmt: skip
 PROPOSALS = {0: "red", 1: "blue"}
-PICTURE_ROUNDS = 3
+GOAL = "How long can you keep both colors possible?"
+MORAL = "Every message arrives and every timer fires, but always just too late to settle anything."
+DEMO_ROUNDS = 4
+RECORDED_MOVES = 2
+CARD_FIELDS = 2
 Opponent = type[Node] | System
 Opponents = Opponent | list[Opponent] | tuple[Opponent, ...] | Mapping[str, Opponent]
 
@@ -45,8 +52,9 @@ class AdversaryGame(BaseWidget):
     def __init__(self, opponents: Opponents | None = None, *, title: str = "You are the network") -> None:
         self._systems = _build_systems(OPPONENTS if opponents is None else opponents)
         self._classes = list(dict.fromkeys(cls for system in self._systems.values() for cls in system.classes))
-        entries = [_encode_opponent(name, system) for name, system in self._systems.items()]
-        payload, source = {"version": 1, "title": title, "opponents": entries}, collect_source(self._classes)
+        self._demos = {name: _play_demo(system) for name, system in self._systems.items()}
+        levels = [_build_level(name, demo) for name, demo in self._demos.items()]
+        payload, source = {"version": 1, "title": title, "levels": levels}, collect_source(self._classes)
         super().__init__(payload=payload | ({"source": source} if source else {}))
 
     def __repr__(self) -> str:
@@ -55,13 +63,13 @@ class AdversaryGame(BaseWidget):
     @property
     def picture(self) -> Picture:
         """A space-time diagram of the adversary playing against the first opponent."""
-        name, system = next(iter(self._systems.items()))
-        return draw_run(_play_demo(system), f"The adversary against {name}")
+        name, demo = next(iter(self._demos.items()))
+        return draw_run(demo, f"The adversary against {name}")
 
     @property
     def transcript(self) -> str:
         """The pictured run, with one line per event."""
-        return str(_play_demo(next(iter(self._systems.values()))))
+        return str(next(iter(self._demos.values())))
 
     @property
     def protocols(self) -> list[type[Node]]:
@@ -91,19 +99,36 @@ def _format_name(opponent: Opponent) -> str:
     return " and ".join(re.sub(r"(?<=[a-z])(?=[A-Z])", " ", getattr(cls, "__name__", "")) for cls in classes)
 
 
-def _encode_opponent(name: str, system: System) -> dict[str, Any]:
-    run = Run(system)
-    about = (system.classes[0].__doc__ or "").strip().split("\n\n")[0]
+def _build_level(name: str, demo: Run) -> dict[str, Any]:
+    opening = build_opening(demo.system)
     return {
         "name": name,
-        "about": " ".join(about.split()),
-        "start": build_scene(run, moves=True),
-        "status": compute_status(run),
+        "goal": GOAL,
+        "fields": [_select_fields(cls) for cls in demo.system.classes],
+        "request": {"type": "adversary"},
+        "start": build_position(opening, RULES, RECORDED_MOVES) | {"hint": build_hint(opening)},
+        "demo": build_demo(demo, RULES, len(opening), MORAL),
     }
 
 
+def _select_fields(cls: type[Node]) -> list[str]:
+    """Choose the fields on a card. Collections are left out, because the card would grow with them."""
+    names = [name for name, default in cls.state_defaults.items() if isinstance(default, int | str | None)]
+    return [name for name in names if name != "role"][:CARD_FIELDS]
+
+
 def _play_demo(system: System) -> Run:
-    run = Run(system)
-    for _ in range(PICTURE_ROUNDS):
+    run = build_opening(system)
+    for _ in range(DEMO_ROUNDS):
         run = play_round(run)
+    return run
+
+
+def play_round(prefix: Run) -> Run:
+    """Extend a run by one round of the adversary, which orders events but does not control coin flips."""
+    run = prefix
+    for event in play_adversary(prefix.system, 1, start=prefix, max_events=MAX_EVENTS).events[len(prefix) :]:
+        run = apply_with_random_choices(run, without_choices(event))
+        if run.events[-1] != event:
+            break  # the rest of the plan assumed a different coin flip
     return run

@@ -1,200 +1,100 @@
 """Handle the adversary game, in which the player schedules events to keep a run bivalent.
 
-`consensus_book.chapters.flp.adversary` does the analysis. This module describes its results and keeps score in events
+`consensus_book.chapters.flp.adversary` does the analysis. This module describes its results and keeps score in moves
 and fair rounds. A round ends once every event that was pending at its start has happened.
 """
 
-from bisect import bisect_left
-from collections.abc import Callable, Collection
-from functools import cache, partial
-from typing import Any
-
-from consensus_book.chapters.flp.adversary import (
-    Outlook,
-    compute_prospects,
-    find_round_boundaries,
-    pending_events,
-    play_adversary,
-    suggest_move,
-)
-from consensus_lab import Configuration, Crash, ProtocolError, Run
+from consensus_book.chapters.flp.adversary import Outlook, find_round_boundaries, pending_events, suggest_move
+from consensus_book.games.positions import Ending, Rules, Status, build_position
+from consensus_lab import Crash, Deliver, Propose, Run, System
 from consensus_lab.model import Value, without_choices
-from consensus_lab.text import capitalize, describe, join_words, show
+from consensus_lab.text import describe, format_count, join_words, show
 from consensus_lab.widgets.handlers import (
     Context,
     JsonObject,
     apply_with_random_choices,
-    build_scene,
     event_to_request,
     handler,
     read_event,
     read_prefix,
 )
 
-MAX_EVENTS = 300  # enough to show that the run could continue forever
-
-join_phrases = partial(join_words, serial_comma=True)
+LONG_WAIT = 6  # the number of events after which the player is reminded of the oldest one
 
 
-@handler("play")
-def handle_play(request: JsonObject, context: Context) -> JsonObject:
+@handler("adversary")
+def handle_adversary(request: JsonObject, context: Context) -> JsonObject:
     """Apply one event chosen by the player."""
     prefix = read_prefix(request, context)
-    run = apply_with_random_choices(prefix, read_event(request.get("event"), prefix))
-    return {"scene": build_scene(run, moves=True)}
-
-
-@handler("status")
-def handle_status(request: JsonObject, context: Context) -> JsonObject:
-    """Return the game status at the requested step."""
-    return {"status": compute_status(read_prefix(request, context))}
+    return build_position(RULES.play(prefix, read_event(request.get("event"), prefix)), RULES)
 
 
 @handler("hint")
 def handle_hint(request: JsonObject, context: Context) -> JsonObject:
     """Suggest the next event, if one is enabled."""
-    run = read_prefix(request, context)
+    return {"hint": build_hint(read_prefix(request, context))}
+
+
+def build_hint(run: Run) -> JsonObject | None:
+    """Return the adversary's next move and its reason, or None if it has no move."""
     hint = suggest_move(run)
-    return {"hint": hint and {"event": event_to_request(run, hint.event), "why": hint.reason}}
+    return hint and {"move": event_to_request(run, hint.event), "text": hint.reason}
 
 
-@handler("adversary")
-def handle_adversary(request: JsonObject, context: Context) -> JsonObject:
-    """Let the adversary play one more round."""
-    prefix = read_prefix(request, context)
-    if len(prefix) >= MAX_EVENTS:
-        raise ProtocolError(f"the game has reached its limit of {MAX_EVENTS} events")
-    run = play_round(prefix)
-    return {"scene": build_scene(run, moves=True), "status": compute_status(run)}
-
-
-def play_round(prefix: Run) -> Run:
-    """Extend a run by one round of the adversary, which orders events but does not control coin flips."""
-    run = prefix
-    for event in play_adversary(prefix.system, 1, start=prefix, max_events=MAX_EVENTS).events[len(prefix) :]:
-        run = apply_with_random_choices(run, without_choices(event))
-        if run.events[-1] != event:
-            break  # the rest of the plan assumed a different coin flip
+def build_opening(system: System) -> Run:
+    """Return the run that a game starts from: every proposal is made, and the messages that do nothing are delivered."""
+    run = Run(system)
+    for node, value in system.proposals.items():
+        run = apply_with_random_choices(run, Propose(node, value))
+    for event in system.enabled_events(run.last):
+        if isinstance(event, Deliver) and not run.last.decisions and event == without_choices(event):
+            reaction, after = system.react(run.last, event)
+            if after.local_states == run.last.local_states and not reaction.sent:
+                run = run.then(event)
     return run
 
 
-def compute_status(run: Run) -> JsonObject:
-    """Return the score and the outcomes of each enabled event."""
-    game = _Game(run)
-    bivalent_steps = game.find_first(lambda state: state != "bivalent") - 1
-    *earlier_rounds, round_start = find_round_boundaries(run.rewind(max(bivalent_steps, 0)))
-    due, pending = pending_events(run.rewind(round_start)), pending_events(run)
-    remaining = sum(since <= round_start for since in pending.values())
-    oldest = next(iter(pending), None)
-    return {
-        "at": len(run),
-        "state": game.analyze(len(run))[0],
-        "caption": game.describe(),
-        "kept": bivalent_steps,
-        "rounds": len(earlier_rounds),
-        "round": [len(due) - remaining, len(due)],
-        "oldest": oldest and {"event": event_to_request(run, oldest), "waits": len(run) - pending[oldest]},
-        "moves": _list_outcomes(run),
-    }
+def judge(run: Run) -> Status:
+    """Return the score and the enabled events. The game ends as soon as the run isn't known to be bivalent."""
+    config = run.last
+    outlook = Outlook(config, max_states=0)  # sampling is enough to prove bivalence
+    if not outlook.is_bivalent(config):
+        outlook = Outlook(config)
+    order = list(run.system.proposals.values())
+    values = sorted(outlook.values(config)[0], key=lambda v: (order.index(v) if v in order else len(order), show(v)))
+    ending = _find_ending(run, outlook, values)
+
+    start = len(build_opening(run.system))
+    rounds = sum(start < step <= len(run) - bool(ending) for step in find_round_boundaries(run))
+    score = [format_count(len(run) - start, "move"), format_count(rounds, "fair round")]
+    chips = [{"word": "Can still end in" if len(values) > 1 else "Ends in"}, *map(show, values)] if values else []
+    if ending:
+        return Status(chips, score, ending=ending)
+    oldest, since = next(iter(pending_events(run).items()), (None, len(run)))
+    wait = len(run) - max(since, start)
+    remark = f"Waiting for {wait} moves: {describe(oldest, run.system.names)}." if oldest and wait >= LONG_WAIT else ""
+    return Status(chips, score, list(dict.fromkeys(map(without_choices, run.system.enabled_events(config)))), remark)
 
 
-def _classify(c: Configuration, values: Collection[Value] | None, stuck: bool | None) -> str:
-    """Classify a configuration by its valency (None if unknown) and whether a node can never decide."""
-    if c.decisions:
-        return "decided"
-    if values is not None and len(values) > 1:
-        return "bivalent"
-    if stuck or values is not None and not values:
-        return "stuck"
-    return "unknown" if values is None else "univalent"
+def _find_ending(run: Run, outlook: Outlook, values: list[Value]) -> Ending | None:
+    config, names = run.last, run.system.names
+    if config.decisions:
+        node, value = next(iter(config.decisions.items()))
+        others = join_words([show(other) for other in values if other != value]) if len(values) > 1 else ""
+        warning = f" But {others} can be decided as well: this protocol can disagree." if others else ""
+        return Ending(f"Game over: {show(value)} wins", f"{names[node]} has decided {show(value)}.{warning}", value)
+    if len(values) > 1:
+        return None
+    last = run.events[-1] if run.events else None
+    cause = f"That step ({describe(without_choices(last), names)})" if last else "The start"
+    if values:
+        proof = "No other value can win now." if outlook.exact else "Our search finds no way for another value to win."
+        return Ending(f"Game over: {show(values[0])} wins", f"{cause} settled it. {proof}", values[0])
+    if not outlook.exact:
+        return Ending("Game over: stuck", "Our search finds no way for any value to win.")
+    live = join_words([names[i] for i in run.system.nodes if config.local_states[i].up])
+    reason = f"The protocol depends on {names[last.node]}." if isinstance(last, Crash) else f"{cause} was a dead end."
+    return Ending("Game over: stuck", f"{reason} Now {live} can never decide, so no value can win.")
 
 
-def _list_outcomes(run: Run) -> list[list[Any]]:
-    """Return [event, outcomes] for each enabled event, merging its random choices."""
-    c, rows = run.last, {}
-    for (event, successor), prospect in zip(c.system.successors(c), compute_prospects(c)):
-        state = _classify(successor, prospect.valency, prospect.stuck)
-        values = (
-            successor.decisions.values() if state == "decided" else prospect.valency if state == "univalent" else ()
-        )
-        outcome = [state, join_phrases(sorted({show(value) for value in values})) if values else None]
-        _, outcomes = rows.setdefault(without_choices(event), (event, []))
-        if outcome not in outcomes:
-            outcomes.append(outcome)
-    return [[event_to_request(run, event), outcomes] for event, outcomes in rows.values()]
-
-
-class _Game:
-    """The state of an adversary game: a run and its valency at each step."""
-
-    def __init__(self, run: Run) -> None:
-        self.run, self.names = run, run.system.names
-        self.analyze = cache(self._analyze)
-
-    def _analyze(self, step: int) -> tuple[str, frozenset[Value]]:
-        """Return the classification and the valency after `step`."""
-        c = self.run.configurations[step]
-        valency = Outlook(c)
-        values, exact = valency.values(c)
-        return _classify(c, values if exact or len(values) > 1 else None, valency.is_blocked(c)), values
-
-    def find_first(self, predicate: Callable[[str], bool]) -> int:
-        """Return the first step whose classification satisfies `predicate`, or ``len(run) + 1``.
-
-        Binary search is valid because a run never regains bivalence.
-        """
-        if not predicate(self.analyze(len(self.run))[0]):
-            return len(self.run) + 1
-        return bisect_left(range(len(self.run)), True, key=lambda k: predicate(self.analyze(k)[0]))
-
-    def describe(self) -> str:
-        """Describe the current state and the step that determined it."""
-        run = self.run
-        state, values = self.analyze(len(run))
-        if state == "bivalent":
-            return f"{capitalize(join_phrases(self._sort_labels(values)))} can still be decided."
-        if state == "unknown":
-            return "The search is incomplete, so it is unknown whether more than one value can still be decided."
-        k = self.find_first(lambda state: state not in ("bivalent", "unknown"))
-        settled, settled_values = self.analyze(k)
-        describe_cause = {"univalent": self._describe_univalent, "stuck": self._describe_stuck}.get(settled)
-        cause = describe_cause(k, settled_values) if describe_cause else ""
-        if state == "decided":
-            conclusion = self._describe_decision(values)
-        else:
-            conclusion = "And now the others are stuck, too." if state != settled else ""
-        return f"{cause} {conclusion}".strip()
-
-    def _describe_univalent(self, step: int, values: frozenset[Value]) -> str:
-        clause = f"only {join_phrases(self._sort_labels(values))} can be decided"
-        return f"{self._describe_step(step)} settled it: {clause}." if step else f"From the start {clause}."
-
-    def _describe_stuck(self, step: int, values: frozenset[Value]) -> str:
-        c = self.run.configurations[step]
-        undecided = [self.names[i] for i in c.system.nodes if c.local_states[i].up and i not in c.decisions]
-        clause = "some node can never decide" if values else f"{join_phrases(undecided)} can never decide"
-        if step and isinstance(self.run.events[step - 1], Crash):
-            crashed = self.names[self.run.events[step - 1].node]
-            return (
-                f"The protocol depends on {crashed}. It crashed at step {step}, and {clause}, no matter what happens."
-            )
-        return (
-            f"{self._describe_step(step)} left it stuck: {clause}, no matter what happens."
-            if step
-            else f"From the start {clause}."
-        )
-
-    def _describe_step(self, step: int) -> str:
-        event = self.run.events[step - 1]
-        return f"Step {step}, taken by {self.names[event.node]} ({describe(without_choices(event), self.names)}),"
-
-    def _describe_decision(self, values: frozenset[Value]) -> str:
-        c = self.run.last
-        summary = join_phrases([f"{self.names[i]} has decided {show(value)}" for i, value in c.decisions.items()])
-        others = self._sort_labels(values - {value for local in c.local_states for value in local.decisions})
-        warning = f" But {join_phrases(others)} can be decided as well: this protocol can disagree." if others else ""
-        return f"{summary}.{warning}"
-
-    def _sort_labels(self, values: frozenset[Value]) -> list[str]:
-        order = {value: k for k, value in enumerate(self.run.system.proposals.values())}
-        return [show(value) for value in sorted(values, key=lambda value: (order.get(value, len(order)), show(value)))]
+RULES = Rules(judge, apply_with_random_choices)

@@ -1,38 +1,38 @@
 """A game that demonstrates livelock between two Paxos proposers, and ways to avoid it."""
 
-from consensus_book.chapters.paxos.duel.handlers import build_duel_scene
+from consensus_book.chapters.paxos.duel.handlers import create_rules
 from consensus_book.chapters.paxos.proposer_duel import build_duel, simulate_duel
-from consensus_lab import Run, System
+from consensus_book.games.positions import build_demo, build_position
+from consensus_lab import Propose, Run, System
 from consensus_lab.protocols import BackoffSynod, EagerSynod, LeaderSynod, Synod
 from consensus_lab.viz import Picture, draw_run
 from consensus_lab.widgets import BaseWidget
-from consensus_lab.widgets.handlers import pack
 
 PICTURE_BALLOTS = 4
-MODES = {  # name -> (protocol, has a clock, description, demo caption, demo run factory)
+RECORDED_MOVES = 2
+MODES = {  # name -> (protocol, has a clock, goal, why the demo never ends, demo run factory)
     "No clock": (
         Synod, False,
-        "You control the timers, and you can delay a message for as long as you like.",
+        "Outbid every ballot before a majority accepts it. You can delay a message for as long as you like.",
         "Every message arrives and no node crashes, yet nothing is chosen. This is the livelock that FLP predicts.",
-        lambda: build_duel(8),
+        lambda: build_duel(4),
     ),
     "Instant retry": (
         EagerSynod, True,
-        "Messages arrive within two time units, and timers fire on schedule. An outbid proposer retries at once.",
-        "A clock alone does not help: two proposers that retry immediately can outbid each other forever.",
-        lambda: simulate_duel(EagerSynod, max_events=60),
+        "Each message arrives within two time units, and an outbid proposer retries at once.",
+        "A clock alone doesn't help: two proposers that retry at once can outbid each other forever.",
+        lambda: simulate_duel(EagerSynod, max_events=26),
     ),
     "Backoff": (
         BackoffSynod, True,
-        "Delays are bounded, and an outbid proposer waits a random one to eight units before it bids again.",
-        "You control the messages, but the waits are random. Sooner or later one proposer waits long enough "
-        "for the other to finish its ballot.",
+        "Each message arrives within two time units, and an outbid proposer waits a random one to eight units.",
+        "",
         lambda: simulate_duel(BackoffSynod),
     ),
     "Leader": (
         LeaderSynod, True,
-        "Delays are bounded, and both proposers forward their values to C. They bid only after a timeout.",
-        "There is nobody to outbid. You can only delay messages, and the clock limits that.",
+        "Each message arrives within two time units. A and B forward their values to C, and bid only after a timeout.",
+        "",
         lambda: simulate_duel(LeaderSynod),
     ),
 }  # fmt: skip
@@ -53,20 +53,22 @@ class Duel(BaseWidget):
     bundle = "book"
 
     def __init__(self) -> None:
-        modes, demos = [], []
-        for name, (protocol, clock, about, caption, make_demo) in MODES.items():
-            start = Run(System(protocol, 3, {0: "red", 1: "blue"}, timeouts=None))
-            modes.append(
+        levels = []
+        for name, (protocol, has_clock, goal, moral, make_demo) in MODES.items():
+            rules, run = create_rules(has_clock), Run(System(protocol, 3, {0: "red", 1: "blue"}, timeouts=None))
+            for node, value in run.system.proposals.items():
+                run = rules.play(run, Propose(node, value))
+            levels.append(
                 {
                     "name": name,
-                    "clock": clock,
-                    "about": about,
-                    "shows": caption,
-                    "start": build_duel_scene(start, clock),
+                    "goal": goal,
+                    "fields": [["promised", "accepted"]] * run.system.n,
+                    "request": {"type": "duel", "clock": has_clock},
+                    "start": build_position(run, rules, RECORDED_MOVES),
+                    "demo": build_demo(make_demo(), rules, 1, moral),
                 }
             )
-            demos.append(build_duel_scene(make_demo(), clock))
-        super().__init__(payload={"version": 1, "title": "The duel", "modes": modes, "packed": pack(demos)})
+        super().__init__(payload={"version": 1, "title": "The duel", "levels": levels})
 
     def __repr__(self) -> str:
         return f"Duel({', '.join(map(repr, MODES))})"

@@ -1,0 +1,1 @@
+"""What the adversary game and the duel share."""

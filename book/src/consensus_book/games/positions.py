@@ -1,0 +1,86 @@
+"""Build the positions that a game's board shows, and record its opening so that play can start without Python.
+
+``hosts/requests.md`` gives the format.
+"""
+
+from collections.abc import Callable, Sequence
+from typing import Any, NamedTuple
+
+from consensus_lab import Run
+from consensus_lab.model import Event, Value
+from consensus_lab.text import show
+from consensus_lab.widgets.handlers import JsonObject, build_scene, event_to_request
+
+MAX_EVENTS = 300  # enough to show that a run could continue forever
+WAIT = {"kind": "wait"}
+
+
+class Ending(NamedTuple):
+    """How a game ended, and the value that won, if any did."""
+
+    title: str
+    text: str
+    value: Value = None
+
+
+class Status(NamedTuple):
+    """How a game stands after a run."""
+
+    outlook: list[Any]  # chips, as in a scene
+    score: list[str]
+    moves: Sequence[Event | None] = ()  # None lets time pass
+    remark: str = ""
+    ending: Ending | None = None
+
+
+class Rules(NamedTuple):
+    """The functions that define a game."""
+
+    judge: Callable[[Run], Status]
+    play: Callable[[Run, Any], Run]  # takes one of the status's moves
+
+
+def build_position(run: Run, rules: Rules, depth: int = 0) -> JsonObject:
+    """Return the position after a run, along with those that are up to `depth` moves away."""
+    status = rules.judge(run)
+    position: JsonObject = {"scene": _build_board(run), "status": _encode_status(run, status)}
+    if depth and status.moves:
+        position["next"] = [build_position(rules.play(run, move), rules, depth - 1) for move in status.moves]
+    return position
+
+
+def build_demo(run: Run, rules: Rules, first_step: int, moral: str) -> JsonObject:
+    """Return the positions of a run from `first_step` to the end of the game, which share one scene.
+
+    If the run stops before the game ends, `moral` says why it could go on forever.
+    """
+    statuses = []
+    for step in range(first_step, len(run) + 1):
+        prefix = run.rewind(step)
+        status = rules.judge(prefix)
+        if step == len(run):
+            status = status._replace(ending=status.ending or Ending("And so on, forever", moral))
+        statuses.append(_encode_status(prefix, status))
+        if status.ending:
+            break
+    return {"scene": _build_board(run), "statuses": statuses}
+
+
+def _build_board(run: Run) -> JsonObject:
+    scene = build_scene(run, valencies=False, code=False)
+    scene.pop("history", None)
+    return scene
+
+
+def _encode_status(run: Run, status: Status) -> JsonObject:
+    ending = status.ending
+    if not ending and len(run) >= MAX_EVENTS:
+        ending = Ending("Still undecided", f"The game stops here, after {len(run)} events.")
+    return {
+        "at": len(run),
+        "outlook": status.outlook,
+        "score": status.score,
+        "moves": [] if ending else [event_to_request(run, move) if move else WAIT for move in status.moves],
+        "remark": status.remark,
+        "ending": ending and ending._asdict() | {"value": None if ending.value is None else show(ending.value)},
+    }
