@@ -10,7 +10,7 @@ from consensus_book.chapters.flp.adversary_game.adversary_game import play_round
 from consensus_book.chapters.flp.adversary_game.handlers import build_opening, judge
 from consensus_book.chapters.flp.questions import simulate_recovery
 from consensus_book.exercises import CATALOG
-from consensus_lab import Crash, Deliver, Run, System, explore, simulate
+from consensus_lab import Crash, Deliver, System, explore, simulate
 from consensus_lab.checker import analyze_crash
 from consensus_lab.model import without_choices
 from consensus_lab.protocols import Coordinator, MajorityVote, RotatingCoordinator

@@ -67,7 +67,8 @@ export function buildKeyframe(scenery: Scenery, frame: Frame, k: number, focus: 
     const avoided = lines.filter((line) => line !== curve);
     const spot = findSpot(lowerCurve(curve, below / 2), size, ideal, obstacles, avoided, board);
     // A fixed picture's pills name their receivers, so they may stray from their routes.
-    const box = spot.covered && scenery.previous ? findRoom(spot.box, obstacles, board) : spot.box;
+    const box =
+      spot.covered && scenery.previous ? findRoom(spot.box, obstacles, [], board) : spot.box;
     if (coveredArea(box, obstacles, 3)) return;
     obstacles.push(box, square(pointAt(curve, 1), 8));
     const shift = { x: spot.shift.x + box.x - spot.box.x, y: spot.shift.y + box.y - spot.box.y };

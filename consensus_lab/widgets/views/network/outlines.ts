@@ -114,7 +114,12 @@ function listTraffic({ messages }: Run, { getRoute }: Board) {
 }
 
 /** Return the free place in the picture that is nearest to a box, and away from traffic if possible. */
-function findRoom(box: Box, obstacles: Box[], traffic: Box[], { width, height }: Board): Box {
+export function findRoom(
+  box: Box,
+  obstacles: Box[],
+  traffic: Box[],
+  { width, height }: Board,
+): Box {
   let best = { ...box, x: width / 2, cost: Infinity };
   for (let x = box.width / 2 + 10; x < width - box.width / 2 - 5; x += SEARCH_STEP)
     for (let y = box.height / 2 + 6; y < height - box.height / 2 - 5; y += SEARCH_STEP / 2) {

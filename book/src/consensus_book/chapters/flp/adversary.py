@@ -95,7 +95,13 @@ class Hint(NamedTuple):
 
 def suggest_move(run: Run) -> Hint | None:
     """Return the adversary's next move, or None if a node has decided or nothing can happen."""
-    return _Adversary(run.last).choose_move(run.last, list(pending_events(run)))
+    config, pending = run.last, list(pending_events(run))
+    # The oldest event is usually harmless, and sampling proves that much faster than a search.
+    sampler = _Adversary(config, max_states=0)
+    for event in run.system.expand_choices(config, pending[0]) if pending and not config.decisions else ():
+        if sampler.valency.is_bivalent(run.system.step(config, event)):
+            return Hint(event, sampler.explain_detour(pending[0], 0))
+    return _Adversary(config).choose_move(config, pending)
 
 
 def play_adversary(system: System, rounds: int = 10, *, start: Run | None = None, max_events: int = 2_000) -> Run:
@@ -179,9 +185,9 @@ def _update_pending(
 
 
 class _Adversary:
-    def __init__(self, start: Configuration) -> None:
+    def __init__(self, start: Configuration, max_states: int = MAX_STATES) -> None:
         self.system, self.names = start.system, start.system.names
-        self.valency = Outlook(start)
+        self.valency = Outlook(start, max_states)
         self._plan, self._no_detour_for = [], None  # _plan is the rest of the current detour
 
     def choose_move(self, config: Configuration, pending: list[Event]) -> Hint | None:
@@ -193,7 +199,7 @@ class _Adversary:
             detour = self._plan if self._plan and self._plan[-1][0] == oldest else self._find_detour(config, oldest)
             if detour:
                 self._plan, self._no_detour_for = detour[1:], None
-                return Hint(detour[0][1], self._explain_detour(oldest, len(detour) - 1))
+                return Hint(detour[0][1], self.explain_detour(oldest, len(detour) - 1))
         self._no_detour_for = oldest
         return self._find_blocking_crash(config) or self._pick_delaying_move(config, pending)
 
@@ -218,7 +224,7 @@ class _Adversary:
                     return [*path, (oldest, event)]
         return None
 
-    def _explain_detour(self, oldest: Event, length: int) -> str:
+    def explain_detour(self, oldest: Event, length: int) -> str:
         label = describe(oldest, self.names)
         if not length:
             return f"{label}: this event has waited longest, and it leaves two decisions possible."

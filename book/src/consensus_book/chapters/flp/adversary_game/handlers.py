@@ -42,7 +42,7 @@ def build_hint(run: Run) -> JsonObject | None:
 
 
 def build_opening(system: System) -> Run:
-    """Return the run that a game starts from: every proposal is made, and the messages that do nothing are delivered."""
+    """Return the start of a game: every proposal is made, and the messages that do nothing are delivered."""
     run = Run(system)
     for node, value in system.proposals.items():
         run = apply_with_random_choices(run, Propose(node, value))
