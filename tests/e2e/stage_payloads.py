@@ -24,6 +24,7 @@ class SceneBuilder:
         self.extra |= {
             "valency": None,
             "shown": [["vote"] for _ in self.names],
+            "durable": [[] for _ in self.names],
             "properties": [],
             "budgets": {"crash": None, "restart": None, "timeout": None},
             "run": {"version": 1, "title": "split"},
@@ -52,7 +53,7 @@ class SceneBuilder:
         self.messages[message][5:7] = [len(self.steps), kind]
 
     def json(self, **extra):
-        nodes = [view(tally=[None] * len(self.names), timers=[]) for _ in self.names]
+        nodes = [view(vote=None, timers=[]) for _ in self.names]
         return (
             {"names": self.names, "nodes": nodes, "steps": self.steps, "messages": self.messages} | self.extra | extra
         )
@@ -66,6 +67,7 @@ def make_property(name, sign, violated=None, between=(), eventual=False, met=Non
         "met": met,
         "between": list(between),
         "why": "example reason",
+        "headline": "example headline",
     }
     return data | ({"eventual": True} if eventual else {})
 
@@ -96,7 +98,7 @@ def split_vote_scene(names="ABC", values=("red", "blue"), title="A split vote", 
         changed=view("voted", blue),
     )
     back, ack = s.send(c, a, "VoteFor", blue), s.send(c, b, "Ack", None)
-    s.end("deliver", to_b, mark="vote", effect=f"votes {red}", changed=view("voted", red, tally=[red, None, None]))
+    s.end("deliver", to_b, mark="vote", effect=f"votes {red}", changed=view("voted", red, vote=red))
     lost = s.send(b, c, "Voted", red)
     s.end("deliver", back, caption=f"{names[a]} hears of {blue}. It has already voted.")
     s.end("deliver", ack)
@@ -156,7 +158,7 @@ def gossip_scene(nodes, in_flight, steps, seed=1, **extra):
         time, message = due.pop()
         receiver, value = s.messages[message][1], s.messages[message][3]
         state = rng.choice(["voted"] * 9 + ["decided"]) if rng.random() < 0.2 else None
-        changed = state and view(state, value, tally=[rng.choice([None, "red", "blue"]) for _ in range(nodes)])
+        changed = state and view(state, value, vote=value)
         mark = {"voted": "vote", "decided": "decide", None: ""}[state]
         s.end("deliver", message, after=time - s.time, mark=mark, changed=changed)
         gossip(receiver)

@@ -79,13 +79,17 @@ def build_scene(
     tracer = RunTracer(view_model) if code else None
     if tracer:
         steps = [step | tracer.trace(k) for k, step in enumerate(steps, 1)]
+    colors = dict(view_model.labels.slots)
+    for step in steps:
+        if "printed" in step:  # A command has the same color however it is written.
+            colors.setdefault(step["printed"], colors[step["value"]])
     data = {
         "title": title or protocol,
         "protocol": protocol,
         "network": system.network.name,
         "seed": run.seed,
         "names": list(view_model.names),
-        "values": [[text, slot] for text, slot in view_model.labels.slots.items()],
+        "values": [[text, slot] for text, slot in colors.items()],
         "nodes": [views.build(0, i) for i in system.nodes],
         "durable": [[name for name in cls.durable if name in cls.state_defaults] for cls in system.classes],
         "shown": _select_card_fields(view_model, steps),
@@ -98,7 +102,7 @@ def build_scene(
         },
         "run": encode_run(run) | ({"manual_steps": sorted(manual_steps)} if manual_steps else {}),
     }
-    proposals = view_model.labels.texts if len(view_model.labels.texts) < len(view_model.labels.slots) else None
+    proposals = view_model.labels.texts if len(view_model.labels.texts) < len(colors) else None
     ballots, changes = BallotTable(view_model), list(iter_changes(view_model))
     extras = {
         "code": tracer and tracer.code or None,

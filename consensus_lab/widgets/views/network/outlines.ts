@@ -3,7 +3,7 @@
 import type { Run } from "../../scene/run.ts";
 import type { Focus, Majority } from "../../scene/types.ts";
 import { clamp, round } from "../../shared/values.ts";
-import { cheapest, coveredArea, enclose, square, type Box } from "../boxes.ts";
+import { coveredArea, enclose, square, type Box } from "../boxes.ts";
 import { curveToPath, pointAt, type Point } from "../curves.ts";
 import { signDisc } from "../glyphs.ts";
 import { attrs, g, path, s, translate } from "../svg.ts";
@@ -70,7 +70,7 @@ export function drawOutlines(
         sign ? [] : listTraffic(context.run, board),
         board,
       );
-      behind.push(g(style, sign ? drawLink(members, box, board) : drawHull(members, box, board)));
+      behind.push(g(style, sign ? drawLink(members, box, board) : drawHull(members, board)));
     }
     boxes.push(box);
     inFront.push(g(style, attrs({ transform: translate(box.x, box.y) }), label.el));
@@ -145,19 +145,17 @@ const drawLink = (members: Box[], label: Box, { radius }: Board) =>
     grow(member, 4, radius + 4, "edge filled"),
   ]);
 
-/** Shade the smallest convex area around a majority, and ring each member. */
-function drawHull(members: Box[], label: Box, { radius }: Board) {
+/** Shade the smallest convex area around a majority, except around other nodes, and ring each member. */
+function drawHull(members: Box[], { boxes, radius }: Board) {
   const corners = members.flatMap(({ x, y, width, height }) =>
     [-1, 1].flatMap((i) =>
       [-1, 1].map((j) => ({ x: x + i * (width / 2 - radius), y: y + j * (height / 2 - radius) })),
     ),
   );
   const hull = findConvexHull(corners).map(({ x, y }) => `${round(x)} ${round(y)}`);
-  const distance = ({ x, y }: Point) => Math.hypot(x - label.x, y - label.y);
-  const nearest = cheapest(members.map((member) => ({ ...member, cost: distance(member) })));
   return [
     path("hull", `M${hull.join("L")}Z`, { "stroke-width": 2 * (radius + HULL_PADDING) }),
-    path("edge", `M${nearest.x} ${nearest.y}L${label.x} ${label.y}`),
+    boxes.filter((box) => !members.includes(box)).map((box) => grow(box, 7, radius + 7, "gap")),
     members.map((member) => grow(member, 3, radius + 3, "edge filled")),
   ];
 }

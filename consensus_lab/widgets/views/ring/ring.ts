@@ -29,11 +29,13 @@ export function createRing(context: Context): Board {
   const angles = run.names.map((_, i) => ((2 * i - Number(n <= 4)) * Math.PI) / n);
   const units = angles.map((angle) => ({ x: Math.sin(angle), y: -Math.cos(angle) }));
   const sides = units.map(({ x }) => (isWide && Math.abs(x) > 0.3 ? Math.sign(x) : 0));
-  const margin = { x: isWide ? r + LABEL.width + 22 : 47, y: r + (isWide ? 18 : LABEL.height + 9) };
-  const halfWidth = Math.min(width / 2 - margin.x, 240);
-  const top = sides[0] ? margin.y : r + LABEL.height + 9;
-  const xs = stretch(units.map(({ x }) => x), width / 2 - halfWidth, width / 2 + halfWidth); // prettier-ignore
-  const ys = stretch(units.map(({ y }) => y), top, height - footer - margin.y); // prettier-ignore
+  const halfWidth = Math.min(width / 2 - (isWide ? r + LABEL.width + 22 : 52), 240);
+  const [top, bottom] = [-1, 1].map((direction) => {
+    const hasLabel = units.some(({ y }, i) => !sides[i] && y * direction > 0);
+    return r + (hasLabel ? LABEL.height + 9 : 20);
+  });
+  const xs = stretch(units, "x", width / 2 - halfWidth, width / 2 + halfWidth);
+  const ys = stretch(units, "y", top, height - footer - bottom);
   const center = { x: width / 2, y: ys.reduce((sum, y) => sum + y) / n };
   const boxes = units.map((_, i) => square({ x: xs[i], y: ys[i] }, 2 * r));
   const labels = boxes.map(({ x, y }, i): Box => {
@@ -65,8 +67,9 @@ export function createRing(context: Context): Board {
   };
 }
 
-/** Map numbers onto a range, so that they fill it. */
-function stretch(values: number[], from: number, to: number) {
+/** Map one coordinate of some points onto a range, so that they fill it. */
+function stretch(points: Point[], axis: "x" | "y", from: number, to: number) {
+  const values = points.map((point) => point[axis]);
   const [min, max] = [Math.min(...values), Math.max(...values)];
   const toFraction = (value: number) => (max - min < 1e-6 ? 0.5 : (value - min) / (max - min));
   return values.map((value) => from + (to - from) * toFraction(value));
