@@ -96,10 +96,8 @@ def test_read_index_prevents_the_stale_read(building):
     assert len(list_answers(fixed, ALICE)) == len(list_answers(fixed, BOB)) == 1
 
 
-def test_refutations_open_at_their_turning_points():
-    commit, partition = questions.copies_are_enough, questions.leader_knows
-    assert [c[A].commit_index for c in commit.run.configurations[commit.step - 1 : commit.step + 1]] == [0, 2]
-    assert partition.run.times[partition.step - 1] == partition.run.outages[0].start
+def test_refutation_shows_a_stale_read():
+    partition = questions.leader_knows
     assert (list_answers(partition.run, BOB), list_answers(partition.run, ALICE)) == (["blue"], ["red", "red"])
 
 

@@ -27,7 +27,10 @@ class Members(Message):
 
     servers: frozenset[int]
 
-    label = "{servers}"
+    @property
+    def label(self) -> str:
+        """The text of the entry in a figure."""
+        return f"{len(self.servers)} nodes"
 
 
 class AddServer(Message):
@@ -35,11 +38,15 @@ class AddServer(Message):
 
     server: int
 
+    label = "add {server}"
+
 
 class RemoveServer(Message):
     """A command that asks the leader to remove a server."""
 
     server: int
+
+    label = "remove {server}"
 
 
 class MembershipRaft(Raft):

@@ -47,7 +47,7 @@ class BallotTable:
     ballots : list
         The ballot of each row.
     choices : list of (int, set of int, str, str)
-        The step, the quorum, the ballot and the value of each time that a value is chosen.
+        The step, the quorum, the ballot and the value of each vote that completes or joins a quorum.
     """
 
     def __init__(self, view_model: RunViewModel) -> None:
@@ -107,9 +107,10 @@ class BallotTable:
         return first_steps
 
     def _record_vote(self, step: int, row: int, node: int, value: Value) -> None:
-        self._votes[row].setdefault(node, set()).add(value)
-        voters = {voter for voter, values in self._votes[row].items() if value in values}
-        if value not in self._chosen[row] and self._is_quorum(voters):
+        if value in self._votes[row].setdefault(node, set()):
+            return
+        self._votes[row][node].add(value)
+        if self._is_quorum(voters := {voter for voter, values in self._votes[row].items() if value in values}):
             chip = self._chosen[row][value] = self._print("value", value)
             self.choices.append((step, voters, to_text([self._print("ballot", self.ballots[row])]), to_text([chip])))
 

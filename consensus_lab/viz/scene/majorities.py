@@ -7,6 +7,7 @@ A majority is a fact about several nodes at once, and it can hold before any nod
 - A candidate *wins* an election with the votes that it has counted.
 - An entry is *committed* when the first server says so. Its majority is the servers that have it at that moment.
 
+The first two grow with each further vote.
 The last two show what the protocol relied on, so in a buggy protocol they can be too small.
 """
 
@@ -39,7 +40,7 @@ def _iter_votes(view_model: RunViewModel) -> Iterator[JsonObject]:
     for step, node, _ in view_model.iter_fields(view_model.system.nodes):
         if (value := view_model.get_vote(step, node)) and node not in voters[value]:
             voters[value].add(node)
-            if len(voters[value]) == n // 2 + 1:
+            if len(voters[value]) > n // 2:
                 yield _encode(step, voters[value], f"{value} wins: {len(voters[value])} of {n}", value=value)
 
 

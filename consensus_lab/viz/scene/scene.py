@@ -38,6 +38,7 @@ HEADLINES = {
     "LeaderCompleteness": "The leader lacks a committed entry",
     "StateMachineSafety": "Two entries applied at one index",
     "Linearizable": "No order explains these answers",
+    "SameStates": "Same log, different states",
 }
 
 

@@ -34,8 +34,8 @@ class Figure(Stage):
         otherwise cards for up to five nodes.
     fields : list of str, or mapping of node name to list of str, optional
         The fields to show on each node that has them. Defaults to those that change during the run.
-    roles : mapping of str to str or tuple of str, optional
-        A word for some of the nodes, by name, such as ``{"C": "coordinator"}``. A tuple has one for each of two runs.
+    roles : mapping of str to str, optional
+        A word for some of the nodes, by name, such as ``{"C": "coordinator"}``.
     phases : list of (condition, condition, str), optional
         Periods for the space-time diagram to bracket, such as ``("A proposes", "A decides", "one round trip")``. Each
         lasts from the first step that matches one `Moment` condition to the next step that matches the other.
@@ -93,7 +93,7 @@ class Figure(Stage):
         moments: Moments = (),
         view: View | None = None,
         fields: Sequence[str] | Mapping[str, Sequence[str]] | None = None,
-        roles: Mapping[str, str | tuple[str, str]] | None = None,
+        roles: Mapping[str, str] | None = None,
         phases: Sequence[tuple[Condition, Condition, str]] = (),
         observer: str | None = None,
         code: bool = False,
@@ -187,11 +187,10 @@ class Figure(Stage):
     def fallback_html(self) -> str:
         """The space-time diagram of each run, with the narration as a caption."""
         images, payload = "", self.payload
-        for side, (entry, (moments, *_)) in enumerate(zip(payload["entries"], payload["moments"])):
-            roles = [role if isinstance(role, str) else role[side] for role in payload["roles"]]
+        for entry, (moments, *_) in zip(payload["entries"], payload["moments"]):
             focus = {i for moment in moments for i in moment["focus"]["messages"]} if self._narrations[0] else None
             fields = payload["fields"] if payload["view"] == "spacetime" else ()
-            images += draw_scene(entry["seeds"][0][0], fields, roles, focus).image
+            images += draw_scene(entry["seeds"][0][0], fields, payload["roles"], focus).image
         caption = escape(" ".join(moment.caption for moment in self._narrations[0]))
         transcript = f"<summary>{self.heading}</summary><pre>{escape(self.transcript)}</pre>"
         return f"<figure>{images}<figcaption>{caption}</figcaption></figure><details>{transcript}</details>"

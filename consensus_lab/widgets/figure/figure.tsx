@@ -83,11 +83,7 @@ export function Figure({ payload, address, handle, onStep, onSelect, selected }:
           backLabel="Back to the text"
           onClose={() => model.leaveExplorer()}
         >
-          <Explore
-            explorer={explorer}
-            display={model.displays[explorer.index.value]}
-            address={address}
-          />
+          <Explore explorer={explorer} display={model.display} address={address} />
         </Dialog>
       )}
       {onStep && <StepReporter model={model} onStep={onStep} />}

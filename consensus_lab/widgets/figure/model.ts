@@ -36,8 +36,7 @@ export interface Pane {
 
 export class FigureModel {
   readonly payload: FigurePayload;
-  /** By pane. */
-  readonly displays: Display[];
+  readonly display: Display;
   readonly tasks: Tasks;
   readonly panes: Pane[];
   readonly player = new Player(() =>
@@ -61,14 +60,7 @@ export class FigureModel {
   constructor(payload: FigurePayload, tasks: Tasks, storageKey?: string) {
     this.payload = payload;
     const { view, fields, roles, show } = payload;
-    this.displays = payload.entries.map((_, side) => {
-      return {
-        view,
-        fields,
-        show,
-        roles: roles?.map((role) => (Array.isArray(role) ? role[side] : role)),
-      };
-    });
+    this.display = { view, fields, roles, show };
     this.tasks = tasks;
     this.panes = createSessions(payload, storageKey).map((session, i) =>
       this.#createPane(session, i),

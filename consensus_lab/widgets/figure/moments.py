@@ -33,7 +33,8 @@ class Moment(NamedTuple):
         What the caption is about: nodes (``"C"``), fields (``"C.promised"``), log entries (``"C.log[2]"``) and
         messages (``"Accept"`` or ``"A -> C Accept"``) that are in flight or have arrived since the previous moment.
         Other messages aren't drawn. Defaults to the node that takes the step, and the message that it receives or else
-        those it sends.
+        those it sends. ``"C: tosses a coin"`` also tags the node with some words, and ``"C: crashed | asleep"`` has
+        different words for each of two runs.
     line : str, optional
         Part of a line of code that ran in this step, for the code strip to show.
     observed : bool, default False
@@ -68,7 +69,10 @@ def locate_moments(
             if moment.focus:
                 focus = {"nodes": [], "messages": [], "fields": []}
             for item in _list_focus(moment):
-                matches = [targets[item]] if item in targets else _find_messages(targets, item)
+                name, _, tag = item.partition(": ")
+                if tag and name in run.system.names and (words := (tag.split("|") * 2)[side].strip()):
+                    focus.setdefault("tags", []).append([run.system.names.index(name), words])
+                matches = [targets[name]] if name in targets else _find_messages(targets, item)
                 for key, values in (pair for match in matches for pair in match.items()):
                     focus[key] += [value for value in values if value not in focus[key]]
                 if matches:
@@ -77,12 +81,24 @@ def locate_moments(
                     unmatched[i, item] += "".join(f"\n  {name}" for name in targets if "→" in name)
             focus |= {"since": since} | ({"line": moment.line} if moment.line else {})
             located[-1].append({"k": k, "text": moment.caption, "focus": focus, "observed": moment.observed})
+        _keep_awaited_messages(run, located[-1])
     for (i, item), messages in unmatched.items():
         advice = f"the messages at that moment are:{messages}" if messages else "there are no messages at that moment"
         raise ValueError(
             f"the focus of {moments[i].caption!r} must be a node, field or message, got {item!r}; {advice}"
         )
     return located
+
+
+def _keep_awaited_messages(run: Run, moments: list[dict[str, Any]]) -> None:
+    """Keep a message in focus between two moments that are about it, for as long as it is in flight."""
+    shown = [moment["focus"]["messages"] for moment in moments]
+    for i, moment in enumerate(moments[1:], 1):
+        later = {message for messages in shown[i + 1 :] for message in messages}
+        for message in shown[i - 1]:
+            end = run.message_records[message].end
+            if message in later and message not in shown[i] and (end is None or end > moment["k"]):
+                shown[i].append(message)
 
 
 def list_every_step(scenes: Sequence[dict[str, Any]]) -> list[list[dict[str, Any]]]:

@@ -66,7 +66,7 @@ function MovingPicture({ model, side, height, selected, onSelect }: Props) {
   return (
     <Picture
       run={session.run.value}
-      display={model.displays[side]}
+      display={model.display}
       frame={{ u: u.value, stops: around.value, selected, isPlaying: model.player.playing.value }}
       maxHeight={height}
       onSelect={(target) => target && onSelect(target)}

@@ -6,9 +6,7 @@ import type { Display } from "../views/view.ts";
 
 const MAX_STOPS = 16; // Longer runs stop only at major events.
 
-export interface FigurePayload extends StagePayload, Omit<Display, "roles"> {
-  /** By node. A list has a role for each entry. */
-  roles?: (string | string[])[];
+export interface FigurePayload extends StagePayload, Display {
   /** The narration, by entry and branch. Without it, each step's own caption is shown. */
   moments?: KeyMoment[][][];
   /** Whether to show the lines of code that ran. */

@@ -223,6 +223,8 @@ export interface Focus {
   messages: number[];
   fields: [node: number, name: string][];
   since: number;
+  /** Words to show on nodes, in place of their last events. */
+  tags?: [node: number, text: string][];
   /** Text in the line of code to show. */
   line?: string;
 }

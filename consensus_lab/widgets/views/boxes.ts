@@ -87,3 +87,14 @@ export function findSpot(
   }
   return cheapest(candidates);
 }
+
+/** Return the free place in a picture that is nearest to a box. */
+export function findRoom(box: Box, obstacles: Box[], { width, height }: Size): Box {
+  let best = { ...box, cost: Infinity };
+  for (let x = box.width / 2 + EDGE; x < width - box.width / 2 - 5; x += 8)
+    for (let y = box.height / 2 + 6; y < height - box.height / 2 - 5; y += 4) {
+      const place = { ...box, x, y, cost: Math.hypot(x - box.x, y - box.y) };
+      if (place.cost < best.cost && !coveredArea(place, obstacles, 5)) best = place;
+    }
+  return best;
+}

@@ -1,7 +1,7 @@
 /* The parts of a node that the cards and the ring share: its timer and its button. */
 
 import type { Run } from "../scene/run.ts";
-import type { NodeState, Timer } from "../scene/types.ts";
+import type { Focus, NodeState, Timer } from "../scene/types.ts";
 import { clamp } from "../shared/values.ts";
 import { attrs, circle, updateAttribute, updateAttributes } from "./svg.ts";
 import type { Context, Frame } from "./view.ts";
@@ -13,6 +13,9 @@ const findFirstTimer = ({ timers }: NodeState) =>
 /** Return the timer to show. Unless detailed, timers matter only if one fires, and until a decision. */
 export const getTimer = ({ run, isDetailed }: Context, state: NodeState) =>
   isDetailed || (run.hasTimeouts && state.state !== "decided") ? findFirstTimer(state) : undefined;
+
+/** Return the words that a key moment attaches to a node. */
+export const getTag = ({ tags }: Focus, node: number) => tags?.find(([i]) => i === node)?.[1];
 
 /** Draw a pie of radius r that shrinks as a timer runs out. */
 export const drawDial = (r: number) =>

@@ -191,11 +191,11 @@ def test_votes_in_different_ballots_are_no_majority():
     assert read_majorities(run) == []
 
 
-def test_vote_is_won_by_the_first_majority_even_if_a_voter_has_crashed():
+def test_vote_is_won_by_a_majority_even_if_a_voter_has_crashed():
     script = Script(System(MajorityVote, 5, TWO, crashes=1)).propose(0, "red").propose(1, "blue")
     assert read_majorities(script.deliver(0, 2, VoteFor).crash(2).run) == []
     run = script.deliver(0, 4, VoteFor).deliver(0, 3, VoteFor).run
-    assert read_majorities(run) == [("ACE", "red wins: 3 of 5")]
+    assert read_majorities(run) == [("ACE", "red wins: 3 of 5"), ("ACDE", "red wins: 4 of 5")]
 
 
 def test_figure_8_has_its_elections_commit_and_violation():

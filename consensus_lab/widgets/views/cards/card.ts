@@ -6,7 +6,7 @@ import { classes } from "../../shared/values.ts";
 import type { Box } from "../boxes.ts";
 import { createCache } from "../cache.ts";
 import { CHIP_HEIGHT, drawChips, LINE_HEIGHT } from "../chips.ts";
-import { drawDial, nodeButton, updateDial, updateNodeButton } from "../nodes.ts";
+import { drawDial, getTag, nodeButton, updateDial, updateNodeButton } from "../nodes.ts";
 import { attrs, circle, g, s, translate, updateAttributes } from "../svg.ts";
 import type { Context, Frame } from "../view.ts";
 import { getBadgeWidth, getCardTimer, getField, getIndent, getStatus } from "./contents.ts";
@@ -62,7 +62,7 @@ export class Card {
       classes(print(before, name) !== print(state, name) && "changed", isRead(name) && "read"),
     );
     const hasNewStatus = getStatus(context, node, before) !== getStatus(context, node, state);
-    const event = step && describeEvent(step);
+    const event = getTag(focus, node) ?? (step && describeEvent(step));
     const timer = (this.#timer = getCardTimer(context, state));
     const values = rows.map(({ name }) => `. ${name}: ${print(state, name)}`).join("");
 
@@ -140,11 +140,11 @@ export class Card {
 
   #drawEvent(event: string) {
     const [{ ruler }, { width }] = [this.#context, this.#box];
-    const text = ruler.truncate(event, width - 28, 12, 650);
+    const text = ruler.truncate(event, width - 20, 12, 650);
     const tagWidth = ruler.width(text, 12, 650) + 18;
     return s(
       "g.card-event",
-      attrs({ transform: translate(width - 6 - tagWidth, -12) }),
+      attrs({ transform: translate(Math.max(0, width - 6 - tagWidth), -13) }),
       s("rect", attrs({ width: tagWidth, height: 18, rx: 9 })),
       s("text", attrs({ x: 9, y: 13.2 }), text),
     );

@@ -4,6 +4,7 @@ import type { Run } from "../../scene/run.ts";
 import { clamp } from "../../shared/values.ts";
 import type { Box, Size } from "../boxes.ts";
 import type { Board } from "../network/board.ts";
+import { hasLabels, LABEL_ROW_HEIGHT } from "../network/outlines.ts";
 import { attrs, g, s, translate } from "../svg.ts";
 import type { Context } from "../view.ts";
 import { Card } from "./card.ts";
@@ -12,7 +13,6 @@ import { drawDiskKey } from "./disk.ts";
 import { MAX_PILL_WIDTH, planRoutes } from "./routes.ts";
 
 const MARGIN = { x: 14, y: 22 };
-const LABEL_HEIGHT = 28; // under the cards, for the label of a majority
 const WIDE_WIDTH = 560;
 const MIN_SCALE = 0.92; // keeps the smallest text at 11 pixels
 const MAX_COMMON_WIDTH = 200;
@@ -26,17 +26,19 @@ export interface Arrangement extends Size {
 
 /** Return each card's horizontal position, from 0 to 1, and its row. */
 // prettier-ignore
-function listPlaces({ n, shown }: Run, isWide: boolean) {
-  const hasClients = `${shown[0]}` !== `${shown[n - 1]}`; // the last two go next to the first two
+function listPlaces({ n, clients }: Run, isWide: boolean) {
+  const hasClients = clients?.length === 2; // they go next to the first two servers
   if (n === 1) return [[0.5, 0]];
   if (n === 2) return [[0, 0], [1, isWide ? 0 : 1]];
   if (n === 3) return [[0, 0], [1, 0], [0.5, 1]];
   if (n === 4) return [[0, 0], [1, 0], [0, 1], [1, 1]];
   if (!isWide && hasClients) return [[0, 1], [1, 1], [1, 2], [0, 0], [1, 0]];
   if (!isWide) return [[0, 0], [1, 0], [0.5, 1], [0, 2], [1, 2]];
-  if (hasClients) return [[0, 0], [1, 0], [0.5, 1], [0, 1], [1, 1]];
+  if (hasClients) return [[0, 0], [1, 0], [0.5, 0], [0, 1], [1, 1]];
   return [[0, 0], [1, 0], [0, 1], [0.5, 1], [1, 1]];
 }
+
+const getFooter = (context: Context) => (hasLabels(context) ? LABEL_ROW_HEIGHT - 6 : 0);
 
 export function createCards(context: Context): Board {
   const { run, width, maxHeight } = context;
@@ -46,7 +48,7 @@ export function createCards(context: Context): Board {
   const { boxes, height } = arrangement;
   const cards = boxes.map((box, node) => new Card(context, node, box));
   const hasKey = run.hasCrashes && boxes.some(({ rows }) => rows.some((row) => row.isOnDisk));
-  const key = { x: 46, y: height - 11, width: 76, height: 16 };
+  const key = { x: 46, y: height - getFooter(context) - 11, width: 76, height: 16 };
   // A tag on a card's top edge names its last event.
   const obstacles = boxes.map((box) => ({ ...box, y: box.y - 5, height: box.height + 12 }));
   return {
@@ -58,7 +60,11 @@ export function createCards(context: Context): Board {
     ),
     radius: 10,
     obstacles: hasKey ? [...obstacles, key] : obstacles,
-    getRoute: planRoutes(context.fixed ? { ...run, messages: [] } : run, arrangement),
+    labelY: height - LABEL_ROW_HEIGHT / 2 - 4,
+    getRoute: planRoutes(context.fixed ? { ...run, messages: [] } : run, {
+      ...arrangement,
+      height: height - getFooter(context),
+    }),
     maxPillWidth: Math.min(MAX_PILL_WIDTH, arrangement.width - 20),
     showStep: (k, focus) => cards.forEach((card) => card.showStep(k, focus)),
     draw: (frame) => cards.forEach((card) => card.draw(frame)),
@@ -73,7 +79,9 @@ function arrangeCards(context: Context, scale: number): Arrangement {
   const isWide = context.width >= WIDE_WIDTH;
   const places = listPlaces(run, isWide);
   // Cards are equally wide, unless one needs much more room than the others.
-  const widths = places.map((_, i) => (fixed ? MAX_COMMON_WIDTH : measureRow(context, i)));
+  const widths = places.map((_, i) =>
+    fixed || !isWide ? MAX_COMMON_WIDTH : measureRow(context, i),
+  );
   const common = clamp(Math.max(...widths), MIN_CARD_WIDTH, MAX_COMMON_WIDTH);
   const sizes = places.map(([, row], i) => {
     const count = places.filter((place) => place[1] === row).length;
@@ -92,8 +100,7 @@ function arrangeCards(context: Context, scale: number): Arrangement {
   const rowHeights = Array.from({ length: rowCount }, (_, row) =>
     Math.max(...sizes.map(({ height }, i) => (places[i][1] === row ? height : 0))),
   );
-  const hasLabels = !!run.majorities && !fixed && !(isWide && run.n === 3);
-  const margins = 2 * MARGIN.y + (hasLabels ? LABEL_HEIGHT : 0);
+  const margins = 2 * MARGIN.y + getFooter(context);
   const taken = rowHeights.reduce((sum, height) => sum + height, margins);
   // Three wide cards leave their bottom corners free, and three rows leave the sides free.
   const [least, ideal] = isWide && run.n === 3 ? [48, 110] : rowCount > 2 ? [72, 90] : [112, 140];

@@ -3,16 +3,16 @@
 import { findSlot } from "../../scene/chips.ts";
 import type { Focus, LogChange } from "../../scene/types.ts";
 import { clamp, classes } from "../../shared/values.ts";
-import type { Box } from "../boxes.ts";
+import { enclose, type Box } from "../boxes.ts";
 import { Card } from "../cards/card.ts";
 import { measureCard, measureRow } from "../cards/contents.ts";
-import { drawDiskKey } from "../cards/disk.ts";
+import { drawDisk } from "../cards/disk.ts";
 import type { Board } from "../network/board.ts";
 import { attrs, g, s, translate } from "../svg.ts";
 import type { Context } from "../view.ts";
 
 const WIDE_WIDTH = 560;
-const HEADING_HEIGHT = 40;
+const HEADING_HEIGHT = 48;
 const LABEL_HEIGHT = 38; // under the table, for an outline's label
 const DOCK_HEIGHT = { min: 36, max: 72 }; // for one pill or two, besides the label
 const MIN_CARD_WIDTH = 132;
@@ -22,6 +22,8 @@ const CELL = { height: 38, min: 16, max: 104, ideal: 86 }; // widths include the
 const MAX_COLUMNS = 16; // as in logs.py
 /** A row shows these fields in its own way. */
 const BUILT_IN_FIELDS = ["log", "accepted", "current_term", "commit_index"];
+
+const isSnapshot = (change?: LogChange) => change?.[4] === "snapshot" && !change[3];
 
 export function createLogs(context: Context): Board {
   const { run, width, maxHeight } = context;
@@ -77,11 +79,16 @@ export function createLogs(context: Context): Board {
       const heading = column || pitch < 56 ? index : `${words[0]} ${index}`;
       const cells = servers.map((node) => {
         const isNamed = focus.fields.some(([i, name]) => i === node && name === `log[${index}]`);
-        return drawEntry(context, getCell(node, column), entries.get(`${node} ${index}`), isNamed);
+        const [change, next] = [index, index + 1].map((i) => entries.get(`${node} ${i}`));
+        if (!isSnapshot(change)) return drawEntry(context, getCell(node, column), change, isNamed);
+        // One bar covers all the entries that a snapshot has replaced.
+        const bar = enclose([getCell(node, 0), getCell(node, column)]);
+        return !isSnapshot(next) && drawEntry(context, bar, change, isNamed);
       });
       const isNumbered = pitch > 20 || index < 10 || index % 2;
       return g(
-        isNumbered && s("text.index", attrs({ x: getCell(0, column).x, y: 25 }), heading),
+        isNumbered &&
+          s("text.index", attrs({ x: getCell(0, column).x, y: HEADING_HEIGHT - 9 }), heading),
         cells,
       );
     });
@@ -109,12 +116,12 @@ export function createLogs(context: Context): Board {
         (value, i) => value + (i % 2) * 4 * down,
       );
     },
+    labelY: bottom + LABEL_HEIGHT / 2 + 6,
     table: {
       getCell(node, index, k) {
         const column = index - findFirst(k);
         return column >= 0 && column < columns ? getCell(node, column) : undefined;
       },
-      labelY: bottom + LABEL_HEIGHT / 2 + 6,
       dockTop: isDocked ? bottom + 12 : undefined,
     },
     showStep(k, focus) {
@@ -184,16 +191,23 @@ function drawEntry(
   );
 }
 
-/** Say what a solid entry means and, if a server crashes, whether its log is on disk. */
+/** Say what solid and pale entries mean and, if a server crashes, whether its log is on disk. */
 function drawKey({ run: { logs, durable, hasCrashes }, ruler }: Context, x: number) {
   const { servers, words } = logs!;
-  const transform = translate(ruler.width(words[1], 12) + 34, 6.5);
-  const isOnDisk = hasCrashes && durable[servers[0]].includes("log");
-  return s(
-    "g.key",
-    attrs({ transform: translate(x + 2, 11) }),
-    s("rect", attrs({ width: 13, height: 13, rx: 3 })),
-    s("text", attrs({ x: 18, y: 11 }), words[1]),
-    isOnDisk && g(attrs({ transform }), drawDiskKey()),
-  );
+  const swatch = (style: string) =>
+    g(
+      attrs({ class: style, "data-slot": 1 }),
+      s("rect", attrs({ x: -6, y: -6, width: 12, height: 12, rx: 3 })),
+    );
+  const items: [Element, string][] = [
+    [swatch("swatch committed"), words[1]],
+    [swatch("swatch"), "not known yet"],
+  ];
+  if (hasCrashes && durable[servers[0]].includes("log"))
+    items.push([drawDisk(), "logs are on disk"]);
+  return items.map(([sign, text]) => {
+    const transform = translate(x + 8, 14);
+    x += ruler.width(text, 12) + 30;
+    return s("g.key", attrs({ transform }), sign, s("text", attrs({ x: 11, y: 4.5 }), text));
+  });
 }

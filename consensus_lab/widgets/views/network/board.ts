@@ -19,6 +19,8 @@ export interface Board extends Size {
   radius: number;
   /** Everything that pills and labels must not cover. */
   obstacles: Box[];
+  /** The middle of the row under the nodes, which has the labels of outlines. */
+  labelY: number;
   getRoute: Router;
   maxPillWidth: number;
   /** Present if the nodes are the rows of a table. */
@@ -31,8 +33,6 @@ export interface Board extends Size {
 export interface Table {
   /** Return the box of a log entry after step k, if its column is in view. */
   getCell(node: number, index: number, k: number): Box | undefined;
-  /** The place under the table for an outline's label. */
-  labelY: number;
   /** Where pills are listed, if there is no room for them on their routes. */
   dockTop?: number;
 }

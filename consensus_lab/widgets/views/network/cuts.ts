@@ -6,7 +6,9 @@ import { crossPath } from "../glyphs.ts";
 import { attrs, path, s, translate } from "../svg.ts";
 import type { Board } from "./board.ts";
 
-/** Draw a fence around the nodes that a partition cuts off, or else cross out each link. */
+const MAX_CROSSES = 3;
+
+/** Fence off a partition, or cross out each link that is down. If most are, draw those that are up. */
 export function drawCuts(links: number[][], { boxes, getRoute, table }: Board) {
   const cut = new Set(links.map(String));
   const fence = findFence(cut, boxes);
@@ -16,6 +18,12 @@ export function drawCuts(links: number[][], { boxes, getRoute, table }: Board) {
     return { elements: [drawFence(fence, "partition")], boxes: [label] };
   }
   const severed = links.filter(([from, to]) => from < to || !cut.has(`${to},${from}`));
+  const pairs = boxes.flatMap((_, i) => boxes.slice(0, i).map((_, j) => [j, i]));
+  const live = pairs.filter(([a, b]) => !cut.has(`${a},${b}`) && !cut.has(`${b},${a}`));
+  if (!table && severed.length > MAX_CROSSES && severed.length >= live.length) {
+    const wires = live.map(([a, b]) => path("live-wire", curveToPath(getRoute(a, b))));
+    return { elements: wires, boxes: [] };
+  }
   const crosses = severed.map(([from, to]) => square(pointAt(getRoute(from, to), 0.5), 14));
   const elements = severed.map(([from, to], i) =>
     s(

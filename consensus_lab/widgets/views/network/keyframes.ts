@@ -6,11 +6,10 @@ import { DROP_PROGRESS, formatMessage, getOutcome, isInFlight } from "../../scen
 import { isStopped, type Run } from "../../scene/run.ts";
 import type { Focus, Message } from "../../scene/types.ts";
 import { clamp } from "../../shared/values.ts";
-import { coveredArea, findSpot, square, type Box, type Size } from "../boxes.ts";
+import { coveredArea, findRoom, findSpot, square, type Box, type Size } from "../boxes.ts";
 import { lowerCurve, pointAt, type Curve, type Point } from "../curves.ts";
 import type { Frame } from "../view.ts";
 import type { Board } from "./board.ts";
-import { findRoom } from "./outlines.ts";
 
 export const NOTE_HEIGHT = 17;
 const MAX_BACKGROUND_MESSAGES = 24; // the latest of those that aren't in focus
@@ -67,8 +66,7 @@ export function buildKeyframe(scenery: Scenery, frame: Frame, k: number, focus: 
     const avoided = lines.filter((line) => line !== curve);
     const spot = findSpot(lowerCurve(curve, below / 2), size, ideal, obstacles, avoided, board);
     // A fixed picture's pills name their receivers, so they may stray from their routes.
-    const box =
-      spot.covered && scenery.previous ? findRoom(spot.box, obstacles, [], board) : spot.box;
+    const box = spot.covered && scenery.previous ? findRoom(spot.box, obstacles, board) : spot.box;
     if (coveredArea(box, obstacles, 3)) return;
     obstacles.push(box, square(pointAt(curve, 1), 8));
     const shift = { x: spot.shift.x + box.x - spot.box.x, y: spot.shift.y + box.y - spot.box.y };

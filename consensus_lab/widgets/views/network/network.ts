@@ -70,9 +70,8 @@ export class NetworkView implements View {
       const focus = fixed
         ? getFullFocus(run, step)
         : (frame.focus ?? getFocus(run, frame.stops ?? [], step));
-      const taken = [...board.obstacles, ...cuts.boxes];
-      const outlines = drawOutlines(context, board, { k: step, focus }, taken);
-      const obstacles = [...taken, ...outlines.boxes];
+      const outlines = drawOutlines(context, board, step, focus);
+      const obstacles = [...board.obstacles, ...cuts.boxes, ...outlines.boxes];
       const scenery = { run, board, obstacles, previous, getShape: this.#getMessage };
       const poses = buildKeyframe(scenery, fixed ? { ...frame, focus } : frame, step, focus);
       return { focus, outlines, obstacles, poses };

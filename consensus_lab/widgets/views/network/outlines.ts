@@ -3,77 +3,83 @@
 import type { Run } from "../../scene/run.ts";
 import type { Focus, Majority } from "../../scene/types.ts";
 import { clamp, round } from "../../shared/values.ts";
-import { coveredArea, enclose, square, type Box } from "../boxes.ts";
+import { enclose, square, type Box } from "../boxes.ts";
 import { curveToPath, pointAt, type Point } from "../curves.ts";
 import { signDisc } from "../glyphs.ts";
 import { attrs, g, path, s, translate } from "../svg.ts";
 import type { Context } from "../view.ts";
 import type { Board } from "./board.ts";
 
+export const LABEL_ROW_HEIGHT = 34;
 const HULL_PADDING = 9;
-const MAX_VALUES = 2; // the latest ones that were chosen
 const FONT_SIZE = 13;
-const SEARCH_STEP = 8; // pixels between the places that a label tries
 
 /** A violation has a `sign`. */
 type Outline = Omit<Majority, "step"> & { sign?: string };
 
-/** Return the first violation by step k, or else the majorities that matter. */
-function listOutlines({ run, show = [] }: Context, k: number, { since }: Focus): Outline[] {
+/** Return whether a picture needs room under its nodes for the labels of outlines. */
+export const hasLabels = ({ run, show, fixed }: Context) =>
+  !!(run.majorities || run.violations.length || show?.length || fixed);
+
+/** Return the majorities that matter after step k, and the first violation. */
+function listOutlines({ run, show = [] }: Context, k: number, focus: Focus): Outline[] {
+  const past = run.majorities?.filter(({ step }) => step <= k) ?? [];
+  // A value stays chosen. Only the latest matters, unless the run ends in a conflict.
+  const byValue = new Map(past.flatMap((m) => (m.value === undefined ? [] : [[m.value, m]])));
+  const chosen = [...byValue.values()].slice(run.conflicts.length ? -2 : -1);
   const violations = run.violations.filter(({ violated }) => violated <= k);
   const violation = violations.find(({ name }) => show.includes(name)) ?? violations[0];
   if (violation) {
     const { between: nodes, headline: text, sign, index } = violation;
-    return [{ nodes, text, sign, index }];
+    const kept = nodes.length ? chosen.map((majority) => ({ ...majority, text: "" })) : chosen;
+    return [...kept, { nodes, text, sign, index }];
   }
-  // A value stays chosen, but an election or a commit is shown only when it is news.
-  const past = run.majorities?.filter(({ step }) => step <= k) ?? [];
-  const latest = past.at(-1);
-  if (latest && latest.value === undefined) return latest.step > since ? [latest] : [];
-  return [...new Map(past.map((majority) => [majority.value, majority])).values()].slice(
-    -MAX_VALUES,
-  );
+  // An election or a commit is shown only when it is news about a node in focus.
+  const isInFocus = (node: number) => !focus.nodes.length || focus.nodes.includes(node);
+  const news = past.filter(({ step }) => step > focus.since && isInFocus(run.steps[step - 1].node));
+  const latest = news.findLast(({ step, index }) => step === k || !index) ?? news.at(-1);
+  return chosen.length || !latest ? chosen : [latest];
 }
 
-/** Return the drawings that go behind and in front of the nodes, and the boxes of the labels. */
-export function drawOutlines(
-  context: Context,
-  board: Board,
-  { k, focus }: { k: number; focus: Focus },
-  obstacles: Box[],
-) {
+/** Return the drawings that go behind and in front of the nodes, and the boxes that pills must avoid. */
+export function drawOutlines(context: Context, board: Board, k: number, focus: Focus) {
   const [behind, inFront, boxes]: [Element[], Element[], Box[]] = [[], [], []];
-  for (const outline of listOutlines(context, k, focus)) {
-    const { nodes, sign, index } = outline;
-    const style = getStyle(context.run, outline);
+  const outlines = listOutlines(context, k, focus).map((outline) => {
+    const { nodes, index } = outline;
     const members = nodes.map(
       (i) => (index && board.table?.getCell(i, index, k)) || board.boxes[i],
     );
-    const label = drawLabel(context, outline, board.width - 12);
-    const { width, height } = label;
-    let box: Box;
-    if (board.table) {
-      const stem = Math.max(...members.map((member) => member.x + member.width / 2), 0) + 3;
-      const x = clamp(stem || board.width / 2, width / 2 + 6, board.width - width / 2 - 6);
-      box = { x, y: board.table.labelY, width, height };
-      if (members.length) inFront.push(g(style, drawBrackets(nodes, members, stem, box.y)));
-    } else {
-      const link = sign && members.length === 2 && board.getRoute(nodes[0], nodes[1]);
-      const whole = { x: board.width / 2, y: board.height / 2 };
-      const center = link ? pointAt(link, 0.5) : members.length ? enclose(members) : whole;
-      // A majority's label leaves the middle of the picture to the messages.
-      const away = (axis: "x" | "y") => center[axis] + (sign ? 0 : center[axis] - whole[axis]);
-      const target = { x: away("x"), y: away("y") };
-      box = findRoom(
-        { ...target, width, height },
-        [...obstacles, ...boxes],
-        sign ? [] : listTraffic(context.run, board),
-        board,
-      );
-      behind.push(g(style, sign ? drawLink(members, box, board) : drawHull(members, board)));
+    return { ...outline, members, area: members.length ? enclose(members) : undefined };
+  });
+  // Labels share the row under the nodes, in the order of their outlines.
+  const labeled = outlines
+    .filter(({ text }) => text)
+    .sort((a, b) => (a.area?.x ?? 0) - (b.area?.x ?? 0));
+  const share = (board.width - 8) / labeled.length;
+
+  for (const outline of outlines) {
+    const { nodes, members, area, sign, text } = outline;
+    const style = getStyle(context.run, outline);
+    const stem = area ? area.x + area.width / 2 + 3 : board.width / 2;
+    if (area && board.table)
+      inFront.push(g(style, drawBrackets(nodes, members, stem, board.labelY)));
+    else if (area && !sign) behind.push(g(style, drawHull(members, board, !!text)));
+    else if (sign && area) {
+      const curve = board.getRoute(nodes[0], nodes[1]);
+      const middle = pointAt(curve, 0.5);
+      const rings = members.map((member) => grow(member, 4, board.radius + 4, "edge filled"));
+      behind.push(g(style, path("edge", curveToPath(curve)), rings));
+      inFront.push(g(attrs({ transform: translate(middle.x, middle.y) }), signDisc(sign, 15)));
+      boxes.push(square(middle, 32));
     }
-    boxes.push(box);
-    inFront.push(g(style, attrs({ transform: translate(box.x, box.y) }), label.el));
+    if (!text) continue;
+    const { el, width, height } = drawLabel(context, outline, share - 4);
+    const left = 4 + share * labeled.indexOf(outline);
+    const ideal = board.table ? stem : (area?.x ?? stem);
+    const x = clamp(ideal, left + width / 2 + 2, left + share - width / 2 - 2);
+    const y = Math.min(board.labelY, board.height - height / 2 - 2);
+    boxes.push({ x, y, width, height });
+    inFront.push(g(style, attrs({ transform: translate(x, y) }), el));
   }
   return { behind, inFront, boxes };
 }
@@ -105,32 +111,6 @@ function drawLabel({ ruler }: Context, { text, sign }: Outline, maxWidth: number
   return { el, width, height };
 }
 
-/** Return points along the routes that the run's messages take. */
-function listTraffic({ messages }: Run, { getRoute }: Board) {
-  const links = new Map(messages.map(({ from, to }) => [`${from} ${to}`, getRoute(from, to)]));
-  return [...links.values()].flatMap((curve) =>
-    [0.2, 0.4, 0.6, 0.8].map((f) => square(pointAt(curve, f), 8)),
-  );
-}
-
-/** Return the free place in the picture that is nearest to a box, and away from traffic if possible. */
-export function findRoom(
-  box: Box,
-  obstacles: Box[],
-  traffic: Box[],
-  { width, height }: Board,
-): Box {
-  let best = { ...box, x: width / 2, cost: Infinity };
-  for (let x = box.width / 2 + 10; x < width - box.width / 2 - 5; x += SEARCH_STEP)
-    for (let y = box.height / 2 + 6; y < height - box.height / 2 - 5; y += SEARCH_STEP / 2) {
-      const place = { ...box, x, y, cost: Math.hypot(x - box.x, y - box.y) };
-      if (place.cost < best.cost) place.cost += 50 * coveredArea(place, obstacles, 5);
-      if (place.cost < best.cost) place.cost += 2 * coveredArea(place, traffic, 6);
-      if (place.cost < best.cost) best = place;
-    }
-  return best;
-}
-
 const grow = ({ x, y, width, height }: Box, by: number, rx: number, className = "") =>
   s(
     "rect",
@@ -138,15 +118,8 @@ const grow = ({ x, y, width, height }: Box, by: number, rx: number, className = 
     attrs({ width: width + 2 * by, height: height + 2 * by }),
   );
 
-/** Join the nodes that conflict to the label that says why. */
-const drawLink = (members: Box[], label: Box, { radius }: Board) =>
-  members.map((member) => [
-    path("edge", curveToPath([member.x, member.y, member.x, label.y, label.x, label.y])),
-    grow(member, 4, radius + 4, "edge filled"),
-  ]);
-
-/** Shade the smallest convex area around a majority, except around other nodes, and ring each member. */
-function drawHull(members: Box[], { boxes, radius }: Board) {
+/** Shade the smallest convex area around a majority, except around other nodes, and perhaps ring each member. */
+function drawHull(members: Box[], { boxes, radius }: Board, hasRings: boolean) {
   const corners = members.flatMap(({ x, y, width, height }) =>
     [-1, 1].flatMap((i) =>
       [-1, 1].map((j) => ({ x: x + i * (width / 2 - radius), y: y + j * (height / 2 - radius) })),
@@ -156,7 +129,7 @@ function drawHull(members: Box[], { boxes, radius }: Board) {
   return [
     path("hull", `M${hull.join("L")}Z`, { "stroke-width": 2 * (radius + HULL_PADDING) }),
     boxes.filter((box) => !members.includes(box)).map((box) => grow(box, 7, radius + 7, "gap")),
-    members.map((member) => grow(member, 3, radius + 3, "edge filled")),
+    hasRings && members.map((member) => grow(member, 2, radius + 2, "edge filled")),
   ];
 }
 

@@ -5,13 +5,14 @@ import { clamp, classes } from "../../shared/values.ts";
 import { square, type Box } from "../boxes.ts";
 import type { Curve, Point } from "../curves.ts";
 import type { Board } from "../network/board.ts";
-import { drawDial, getTimer, nodeButton, updateDial, updateNodeButton } from "../nodes.ts";
+import { hasLabels, LABEL_ROW_HEIGHT } from "../network/outlines.ts";
+import { drawDial, getTag, getTimer, nodeButton, updateDial, updateNodeButton } from "../nodes.ts";
 import { attrs, circle, g, s, translate, updateAttributes } from "../svg.ts";
 import type { Context, Frame } from "../view.ts";
 import { layOutTally } from "./tally.ts";
 
 const WIDE_WIDTH = 520; // pixels; narrower rings have their labels above and below, and the tally under them
-const MAX_HEIGHT = 380;
+const MAX_HEIGHT = 360;
 const LABEL = { width: 86, height: 34 }; // two lines
 const TALLY_CLEARANCE = 66; // between its center and the middle of a route
 const MAX_LABELED_NODES = 9;
@@ -22,7 +23,8 @@ export function createRing(context: Context): Board {
   const isWide = width >= WIDE_WIDTH;
   const r = n <= 5 ? (isWide ? 27 : 23) : n <= 9 ? 21 : 15;
   const tally = layOutTally(context, isWide);
-  const footer = isWide ? 0 : tally.height;
+  const labelRow = hasLabels(context) ? LABEL_ROW_HEIGHT - 8 : 0;
+  const footer = labelRow + (isWide ? 0 : tally.height);
   const height = clamp(maxHeight, 250 + footer, MAX_HEIGHT + footer);
 
   // Three or four nodes have a side at the top, and others a corner.
@@ -43,7 +45,10 @@ export function createRing(context: Context): Board {
     return { ...LABEL, x, y: y + (units[i].y < 0.01 ? -1 : 1) * (r + 7 + LABEL.height / 2) };
   });
   const nodes = boxes.map((box, i) => createNode(context, i, box, labels[i]));
-  const tallyBox = { ...tally, ...(isWide ? center : { x: center.x, y: height - footer / 2 - 2 }) };
+  const tallyBox = {
+    ...tally,
+    ...(isWide ? center : { x: center.x, y: height - labelRow - tally.height / 2 - 8 }),
+  };
   const tallyLayer = s("g.tally", attrs({ transform: translate(tallyBox.x, tallyBox.y) }));
   const grown = boxes.map((box) => square(box, box.width + 4));
 
@@ -56,6 +61,7 @@ export function createRing(context: Context): Board {
     boxes,
     radius: r,
     obstacles: [...grown, ...(n <= MAX_LABELED_NODES ? labels : []), tallyBox],
+    labelY: height - LABEL_ROW_HEIGHT / 2 - 3,
     maxPillWidth: Math.min(240, width - 16),
     getRoute: (from, to) =>
       planRoute(boxes[from], boxes[to], r, isWide && tally.width ? center : null),
@@ -113,9 +119,10 @@ function createNode(context: Context, node: number, { x, y, width }: Box, label:
     const steps = isInFocus ? run.steps.slice(focus.since, k) : [];
     const hasTimedOut = steps.some((step) => step.node === node && step.kind === "timeout");
     const isIdle = state.status === "undecided";
-    const lines = [hasTimedOut && "timed out", isIdle ? roles?.[node] : state.status].filter(
-      Boolean,
-    );
+    const lines = [
+      getTag(focus, node) ?? (hasTimedOut && "timed out"),
+      isIdle ? roles?.[node] : state.status,
+    ].filter(Boolean);
     // The lines stay next to the node.
     const [dx, dy] = [label.x - x, label.y - y];
     const first = dy - 8 * (lines.length - 1) - Math.sign(dy) * 8 * (2 - lines.length) + 4.5;

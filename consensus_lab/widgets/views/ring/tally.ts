@@ -49,6 +49,7 @@ export function layOutTally({ run, ruler, width: maxWidth }: Context, isStacked:
   const draw = (k: number) =>
     g(
       attrs({ transform: translate(-width / 2, -height / 2) }),
+      isStacked && s("rect.backing", attrs({ width, height, rx: 10 })),
       values.map((value, row) => drawRow(value, row, k)),
     );
   return { width, height, draw };

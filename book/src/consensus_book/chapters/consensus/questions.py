@@ -23,7 +23,7 @@ timeout_proves_death = Misconception(
         ("B decides", "B’s timer fires. It takes over and decides to cancel.", ["B.value", "-> C Initialize"]),
         ("C decides", "C was slow to answer, but it never crashed. It ships the order that B has already canceled.",
          ["B.value", "C.value", "A -> C"]),
-    ], fields=FIELDS | {"B": ["value"]}, roles={"B": "backup", "C": "coordinator"}, show=["Agreement"],
+    ], fields=FIELDS | {"B": ["value"]}, roles={"A": "client", "B": "backup", "C": "coordinator"}, show=["Agreement"],
 )  # fmt: skip
 late_is_lost = Misconception(
     "late-is-lost", "A message that arrives late doesn’t count.",

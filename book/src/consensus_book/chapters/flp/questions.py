@@ -42,8 +42,10 @@ settled_when_decided = Misconception(
 early_timeouts_do_damage = Misconception(
     "early-timeouts-do-damage", "Mistaking a slow node for a crashed one always does lasting damage.",
     simulate_recovery, [
-        ("C round = 2", "The nodes give up on B, the coordinator of round 1.", [*"ABC", "-> B Estimate"]),
-        ("C round = 3", "They give up on C, the coordinator of round 2.", [*"ABC", "-> C Estimate"]),
+        ("C round = 2", "The nodes give up on B, the coordinator of round 1.",
+         ["B: led round 1", "A", "C: leads round 2", "-> B Estimate"]),
+        ("C round = 3", "They give up on C, the coordinator of round 2.",
+         ["C: led round 2", "A: leads round 3", "-> C Estimate"]),
         ("B -> C Estimate", "The network speeds up. The old messages arrive, and are ignored.",
          ["C.round", "-> C Estimate"]),
         ("end", "Rounds 1 and 2 timed out, but that did no harm. In round 3, all three nodes decide red.",

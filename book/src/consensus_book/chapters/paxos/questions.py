@@ -72,7 +72,7 @@ CONFLICTING_VOTES = [
 promised_is_chosen = paxos_misconception(
     "promised-is-chosen", "Once a majority has promised, the proposer’s value is chosen.", _build_preempted_ballot, [
         ("C -> A Promise", "In this run, A has promises from a majority, and asks C to accept red.",
-         ["A", "C -> A Promise", "A -> C Accept"]),
+         ["A", "A -> C Accept"]),
         ("B -> C Prepare", "B’s Prepare gets there first, and C promises 1B.",
          ["C", "B -> C Prepare", "A -> C Accept"]),
         ("A -> C Accept", "So C ignores A’s Accept."),
@@ -86,7 +86,7 @@ my_ballot_my_value = paxos_misconception(
         RED_IS_CHOSEN,
         ("C -> B Promise", "B starts the higher ballot 1B. C reports its vote for red, but B sticks with blue."),
         ("end", "Red was already chosen when B used its own value in a higher ballot. Now A and B disagree.",
-         ["A", "B", "C -> B Accepted"]),
+         ["A", "B"]),
     ], fields=["accepted"],
 )  # fmt: skip
 most_votes_win = paxos_misconception(
@@ -94,7 +94,7 @@ most_votes_win = paxos_misconception(
     lambda: _build_conflicting_votes(AdoptMostCommon), [
         *CONFLICTING_VOTES,
         ("D -> A Promise", "A hears of two votes for red and one for blue, and picks red. But the two nodes it didn’t "
-         "hear from also voted for blue, so blue was already chosen.", ["A", "C -> A Promise", "D -> A Promise"]),
+         "hear from also voted for blue, so blue was already chosen.", ["A: hears red, red, blue", "D -> A Promise"]),
     ], fields=["accepted"], show=[],
 )  # fmt: skip
 first_vote_wins = paxos_misconception(
@@ -102,7 +102,7 @@ first_vote_wins = paxos_misconception(
     lambda: _build_conflicting_votes(AdoptEarliest), [
         *CONFLICTING_VOTES,
         ("D -> A Promise", "A hears of red in 1A and blue in 1B, and picks the earlier one. But ballot 1A failed, and "
-         "1B has already chosen blue.", ["A", "C -> A Promise", "D -> A Promise"]),
+         "1B has already chosen blue.", ["A: picks 1A red over 1B blue", "D -> A Promise"]),
     ], fields=["accepted"], show=[],
 )  # fmt: skip
 promise_in_memory = paxos_misconception(
@@ -112,7 +112,7 @@ promise_in_memory = paxos_misconception(
         ("C restarts", "C crashes and restarts, with no memory of its promise.", ["C.promised", "A -> C Accept"]),
         ("A -> C Accept", "The old Accept arrives, and nothing stops it. Red is chosen.", ["A", "C", "A -> C Accept"]),
         ("end", "C forgot its promise to B, and voted for red in a lower ballot. B relied on that promise and chose "
-         "blue, so A and B disagree.", [*"ABC"]),
+         "blue, so A and B disagree.", ["A", "B", "C: forgot its 1B promise"]),
     ],
 )  # fmt: skip
 vote_in_memory = paxos_misconception(
@@ -122,11 +122,11 @@ vote_in_memory = paxos_misconception(
         ("C restarts", "C crashes and restarts, with no memory of its vote.", ["C.accepted"]),
         ("C -> B Promise", "C tells B that it has accepted nothing, so B goes ahead with blue."),
         ("end", "C was the only node in both majorities, and it forgot its vote for red. Nobody told B, so blue is "
-         "chosen too.", [*"ABC"]),
+         "chosen too.", ["A", "B", "C: forgot its red vote"]),
     ],
 )  # fmt: skip
 pending_accepts = Illustration(build_pending_accepts, [
-    ("B -> A Prepare", "B has started ballot 1B, and both A and C have promised it.", ["A", "C", "Promise"]),
+    ("B -> A Prepare", "B has started ballot 1B, and both A and C have promised it.", ["A", "C", "C -> B Promise"]),
     ("end", "C’s promise has reached B, which accepts blue. Three messages are still in flight.",
      [*"ABC", "A -> B Promise", "Accept"]),
 ], fields=["promised", "accepted"])  # fmt: skip

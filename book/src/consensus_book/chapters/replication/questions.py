@@ -12,6 +12,8 @@ from consensus_book.chapters.replication.raft_scenarios import figure_8
 from consensus_book.chapters.replication.raft_script import RaftScript
 from consensus_book.questions.question import Choice, Misconception, Question
 from consensus_lab import Run, System, explore
+from consensus_lab.checker import Linearizable
+from consensus_lab.protocols import RegisterMachine
 from consensus_lab.protocols.paxos import within
 from consensus_lab.protocols.raft import LeaderCompleteness, with_history
 from consensus_lab.protocols.replication import SameStates
@@ -36,38 +38,39 @@ same_log_same_state = Misconception(
         System(within(PicksWhenApplied, 1), 2, {0: Pick("today", ("Ada", "Grace"))}), properties=[SameStates()]
     ).violations["SameStates"], [
         ("B -> A Accepted", "The command is chosen. A applies it, and its random number generator picks Ada.",
-         ["A.log", "A.state"]),
+         ["A: picks Ada"]),
         ("end", "Both replicas applied the same command, but each made its own random choice. A picked Ada, and B "
-         "picked Grace.", ["A.state", "B.state"]),
-    ], view="cards", fields=["log", "state"], show=[SameStates()],
+         "picked Grace.", ["A: picks Ada", "B: picks Grace"]),
+    ], view="cards", fields=["state"], show=[SameStates()],
 )  # fmt: skip
 leader_knows = Misconception(
     "leader-knows", "The leader always has the latest data, so it can answer reads from memory.",
     lambda: read_during_partition(FastReads), [
         ("B role = leader", "A partition has cut off A and Alice. B wins term 2, but A doesn’t hear about it.",
-         ["A.current_term", "B.current_term"]),
+         ["A", "B"]),
         ("B -> Bob Answer", "Bob writes blue, and B tells him that it’s done.", ["Bob", "B.state", "B -> Bob Answer"]),
         ("A -> Alice Answer", "A still thinks it’s the leader, so it tells Alice that the value is red. Bob has "
          "already changed it to blue.", ["Alice", "A.state", "B.state", "A -> Alice Answer"]),
-    ], view="cards", fields=["current_term", "state", "answers"],
+    ], view="cards", fields=["state", "answers"], show=[Linearizable(RegisterMachine())],
 )  # fmt: skip
 anybody_may_lead = Misconception(
     "anybody-may-lead", "Any Raft server can become the leader and catch up afterward.", _build_blind_election, [
         ("A commit_index = 1", "A commits x on itself and C. B never gets it.", ["A.log[1]", "C.log[1]"]),
-        ("B -> C RequestVote", "A has crashed, and B asks for votes. C votes for it without comparing their logs."),
+        ("B -> C RequestVote", "A has crashed, and B asks for votes. C votes for it without comparing their logs.",
+         ["B.log[1]", "C.log[1]", "C -> B RequestVoteReply"]),
         ("B role = leader", "With C’s vote, B leads without the committed entry x. A leader never fetches entries "
-         "from its followers, so B can’t catch up.", ["B", "C.log[1]", "C -> B RequestVoteReply"]),
+         "from its followers, so B can’t catch up.", ["B", "C"]),
     ], show=[LeaderCompleteness()],
 )  # fmt: skip
 copies_are_enough = Misconception(
     "copies-are-enough", "An entry is committed as soon as a majority has it.",
     lambda: figure_8(with_history(CommitsOldTerms)).rewind(129), [
         ("S1 commit_index = 2", "S1 leads term 4. Its entry y, from term 2, is on three servers, so it commits y.",
-         ["S1.log[2]", "S2.log[2]", "S3.log[2]"]),
-        ("S5 role = leader", "S1 crashes. S5’s last entry is from term 3, which beats term 2, so S5 wins the election.",
+         ["S1"]),
+        ("S3 voted_for = S5", "S1 crashes. S5’s last entry is from term 3, which beats term 2, so it gets their votes.",
          ["S2.log[2]", "S3.log[2]", "S5.log[2]"]),
         ("end", "Three of five servers had y, and no disk failed. But S5 won an ordinary election with z, from a later "
-         "term, and now overwrites y.", ["S1.log[2]", "S2.log[2]", "S5 -> S2 AppendEntries term=5, prev_log_index=1"]),
+         "term, and now overwrites y.", ["S2", "S5 -> S2 AppendEntries term=5, prev_log_index=1"]),
     ], show=[LeaderCompleteness()],
 )  # fmt: skip
 

@@ -52,7 +52,7 @@ enough_are_left = Misconception(
         ("C crashes", "A votes red and B votes blue. C crashes before it can vote.", [*"ABC"]),
         ("end", "A and B are up and have heard from each other, but it’s one against one. Without C’s vote, nobody "
          "decides anything.", [*"ABC"]),
-    ], show=["Termination"],
+    ], view="ring", show=["Termination"],
 )  # fmt: skip
 splits_are_certain = Misconception(
     "splits-are-certain", "Two simultaneous proposals nearly always split the vote.",
@@ -68,7 +68,7 @@ all_must_vote = Misconception(
         ("C crashes", "A votes red. C crashes before it can vote.", ["A", "C", "A -> B VoteFor"]),
         ("B vote = red", "B votes red too."),
         ("end", "C never recovers, but A and B both voted red. Two votes out of three are enough.", [*"ABC"]),
-    ],
+    ], view="ring",
 )  # fmt: skip
 better_rule = Misconception(
     "better-rule", "A clever enough tie-break rule would be safe.", _build_tie_break, [
@@ -90,7 +90,7 @@ broken_link = Misconception(
     "broken-link", "Nodes that can’t reach each other end up with different answers.", _build_broken_link, [
         ("C vote = blue", "A and C can’t reach each other. C only hears B’s request, so it votes blue."),
         ("end", "B and C decide blue. A can’t hear C’s vote, so it keeps waiting, but it never decides red.", [*"ABC"]),
-    ], show=["Agreement"],
+    ], view="ring", show=["Agreement"],
 )  # fmt: skip
 
 QUESTIONS = (
