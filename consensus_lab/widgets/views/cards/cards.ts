@@ -85,7 +85,7 @@ function arrangeCards(context: Context, scale: number): Arrangement {
   const common = clamp(Math.max(...widths), MIN_CARD_WIDTH, MAX_COMMON_WIDTH);
   const sizes = places.map(([, row], i) => {
     const count = places.filter((place) => place[1] === row).length;
-    const columns = run.n === 5 ? Math.max(count, 2) : count;
+    const columns = run.n === 5 ? (isWide ? 3 : 2) : count;
     const share = isWide ? 0.38 : 0.66;
     const maxWidth = Math.min(share * inner, (inner - 14 * (columns - 1)) / columns);
     return measureCard(

@@ -6,6 +6,7 @@ import { clamp } from "../../shared/values.ts";
 import { cheapest, coveredArea, overlapArea, square } from "../boxes.ts";
 import { pointAt, sliceCurve, type Curve } from "../curves.ts";
 import type { Router } from "../network/board.ts";
+import { NARROW_WIDTH } from "../view.ts";
 import type { Arrangement } from "./cards.ts";
 
 export const MAX_PILL_WIDTH = 420;
@@ -25,12 +26,13 @@ interface Link {
  * room for a pill, and differs from the way back.
  */
 export function planRoutes(run: Run, arrangement: Arrangement): Router {
+  const separation = arrangement.width < NARROW_WIDTH ? 45 : 90; // between the bends of the two ways
   const routes = new Map<string, { curve: Curve; bend: number }>();
   for (const link of listLinks(run, Math.min(MAX_PILL_WIDTH, arrangement.width))) {
     const back = routes.get(`${link.to} ${link.from}`);
     const candidates = BENDS.map((bend) => {
       const { curve, cost } = tryBend(arrangement, link, bend);
-      const closeness = back ? Math.max(0, 90 - Math.abs(back.bend + bend)) : 0;
+      const closeness = back ? Math.max(0, separation - Math.abs(back.bend + bend)) : 0;
       return { curve, bend, cost: cost + 3 * closeness };
     });
     routes.set(`${link.from} ${link.to}`, cheapest(candidates));

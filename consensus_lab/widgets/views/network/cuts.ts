@@ -21,7 +21,9 @@ export function drawCuts(links: number[][], { boxes, getRoute, table }: Board) {
   const pairs = boxes.flatMap((_, i) => boxes.slice(0, i).map((_, j) => [j, i]));
   const live = pairs.filter(([a, b]) => !cut.has(`${a},${b}`) && !cut.has(`${b},${a}`));
   if (!table && severed.length > MAX_CROSSES && severed.length >= live.length) {
-    const wires = live.map(([a, b]) => path("live-wire", curveToPath(getRoute(a, b))));
+    const wires = live.map(([a, b]) =>
+      path("live-wire", `M${boxes[a].x} ${boxes[a].y}L${boxes[b].x} ${boxes[b].y}`),
+    );
     return { elements: wires, boxes: [] };
   }
   const crosses = severed.map(([from, to]) => square(pointAt(getRoute(from, to), 0.5), 14));

@@ -55,7 +55,7 @@ export function drawOutlines(context: Context, board: Board, k: number, focus: F
   const labeled = outlines
     .filter(({ text }) => text)
     .sort((a, b) => (a.area?.x ?? 0) - (b.area?.x ?? 0));
-  const share = (board.width - 8) / labeled.length;
+  const share = (board.width - 4) / labeled.length;
 
   for (const outline of outlines) {
     const { nodes, members, area, sign, text } = outline;
@@ -74,14 +74,17 @@ export function drawOutlines(context: Context, board: Board, k: number, focus: F
     }
     if (!text) continue;
     const { el, width, height } = drawLabel(context, outline, share - 4);
-    const left = 4 + share * labeled.indexOf(outline);
+    const left = 2 + share * labeled.indexOf(outline);
     const ideal = board.table ? stem : (area?.x ?? stem);
     const x = clamp(ideal, left + width / 2 + 2, left + share - width / 2 - 2);
     const y = Math.min(board.labelY, board.height - height / 2 - 2);
     boxes.push({ x, y, width, height });
     inFront.push(g(style, attrs({ transform: translate(x, y) }), el));
   }
-  return { behind, inFront, boxes };
+  // The shading stays clear of the nodes that aren't in any majority.
+  const outsiders = board.boxes.filter((_, i) => outlines.every(({ nodes }) => !nodes.includes(i)));
+  const gaps = behind.length ? outsiders.map((box) => grow(box, 6, board.radius + 6, "gap")) : [];
+  return { behind: [...behind, ...gaps], inFront, boxes };
 }
 
 const getStyle = (run: Run, { nodes, value, sign }: Outline) =>
@@ -93,13 +96,13 @@ const getStyle = (run: Run, { nodes, value, sign }: Outline) =>
 
 /** Draw a label centered on the origin. It wraps if it must. */
 function drawLabel({ ruler }: Context, { text, sign }: Outline, maxWidth: number) {
-  const indent = sign ? 30 : 12;
-  const measure = (line: string) => ruler.width(line, FONT_SIZE, 650) + indent + 12;
+  const indent = sign ? 30 : 9;
+  const measure = (line: string) => ruler.width(line, FONT_SIZE, 650) + indent + 9;
   const lines = [""];
   for (const word of text.split(" "))
     if (measure(`${lines.at(-1)} ${word}`) > maxWidth && lines.length < 2) lines.push(word);
     else lines[lines.length - 1] = `${lines.at(-1)} ${word}`.trim();
-  const shown = lines.map((line) => ruler.truncate(line, maxWidth - indent - 12, FONT_SIZE, 650));
+  const shown = lines.map((line) => ruler.truncate(line, maxWidth - indent - 9, FONT_SIZE, 650));
   const [width, height] = [Math.max(...shown.map(measure)), 10 + 17 * shown.length];
   const el = s(
     "g.label",
@@ -118,8 +121,8 @@ const grow = ({ x, y, width, height }: Box, by: number, rx: number, className = 
     attrs({ width: width + 2 * by, height: height + 2 * by }),
   );
 
-/** Shade the smallest convex area around a majority, except around other nodes, and perhaps ring each member. */
-function drawHull(members: Box[], { boxes, radius }: Board, hasRings: boolean) {
+/** Shade the smallest convex area around a majority, and perhaps ring each member. */
+function drawHull(members: Box[], { radius }: Board, hasRings: boolean) {
   const corners = members.flatMap(({ x, y, width, height }) =>
     [-1, 1].flatMap((i) =>
       [-1, 1].map((j) => ({ x: x + i * (width / 2 - radius), y: y + j * (height / 2 - radius) })),
@@ -128,7 +131,6 @@ function drawHull(members: Box[], { boxes, radius }: Board, hasRings: boolean) {
   const hull = findConvexHull(corners).map(({ x, y }) => `${round(x)} ${round(y)}`);
   return [
     path("hull", `M${hull.join("L")}Z`, { "stroke-width": 2 * (radius + HULL_PADDING) }),
-    boxes.filter((box) => !members.includes(box)).map((box) => grow(box, 7, radius + 7, "gap")),
     hasRings && members.map((member) => grow(member, 2, radius + 2, "edge filled")),
   ];
 }

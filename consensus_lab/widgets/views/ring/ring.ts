@@ -142,6 +142,7 @@ function createNode(context: Context, node: number, { x, y, width }: Box, label:
       class: classes(
         "node",
         isInFocus && "focus",
+        state.status === "leader" && "leader",
         timer && "armed",
         timer?.[2] === null && "anytime",
       ),
