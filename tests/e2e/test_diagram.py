@@ -3,8 +3,8 @@
 import pytest
 from playwright.sync_api import expect
 
-from consensus_lab import Crash, Script, System, Timeout, constant, simulate
-from consensus_lab.protocols import RotatingCoordinator, TieBreakVote
+from consensus_lab import Crash, Propose, Script, System, Timeout, constant, simulate
+from consensus_lab.protocols import MultiPaxos, RotatingCoordinator, TieBreakVote
 from consensus_lab.protocols.voting import Voted, VoteFor
 from consensus_lab.widgets import Figure, Moment, Stage
 from tests.book.variables import read_cells, read_payloads
@@ -32,16 +32,35 @@ def test_diagram_labels_what_is_in_focus(show, axe, width):
     figure = Figure(run, view="spacetime", fields=["round"], roles={"C": "idle"}, moments=moments)
     page = show(figure, width=width)
     notes = page.locator(".cl-time .note")
-    expect(notes).to_have_text(["Estimateround1red"])
+    pill = "Estimatered" if width == 1280 else "Estimate"
+    expect(notes).to_have_text([pill])
+    assert notes.locator("[data-slot='0']").count() == 1
     assert page.locator(".focused.ahead").count() == 1 and not page.locator(".focused .stop-bar").count()
     seek(page, 2)
     seek(page, 1)
-    expect(notes).to_have_text(["ignored", "Estimateround1red"])
+    expect(notes).to_have_text([pill, "ignored"])
     expect(page.locator(".cl-time .field")).to_have_text(["round2", "round2", "idle", "round0"])
     expect(page.locator(".cl-time .named")).to_have_text(["round2"])
     assert page.locator(".focused .stop-bar").count() == 1
     assert page.locator(".mark:not(.future)").count() == figure.payload["moments"][0][0][1]["k"]
     assert axe(page, ".cl-fig") == []
+
+
+def test_majority_is_marked_once_it_forms_and_labeled_while_it_is_news(show):
+    run = simulate(
+        System(MultiPaxos, 3, crashes=1), delay=constant(1), faults=[(0, Crash(B)), (0.5, Propose(A, "red"))], until=8
+    )
+    moments = [("Promise", "A leads."), ("Accepted", "It is chosen."), ("Chosen", "C learns it.")]
+    page = show(Figure(run, view="spacetime", moments=moments))
+    members, label = page.locator(".majority .member:visible"), page.locator(".note .majority")
+    seek(page, 0)
+    expect(members).to_have_count(0)
+    seek(page, 1)
+    expect(label).to_have_text("red is chosen: 2 of 3")
+    expect(page.locator(".majority[data-nodes]")).to_have_attribute("data-nodes", "0 2")
+    seek(page, 2)
+    expect(label).to_have_count(0)
+    expect(members).to_have_count(2)
 
 
 def test_phases_are_equally_wide_and_the_axis_follows(show):
@@ -69,7 +88,7 @@ def test_book_diagrams_are_legible_at_every_moment(harness, chapter, width):
         for i, moment in enumerate(payload["moments"][0][0]):
             seek(page, i)
             messages = [payload["entries"][0]["seeds"][0][0]["messages"][m] for m in moment["focus"]["messages"]]
-            assert set(page.locator(".cl-time .pill-name").all_text_contents()) == {m[2] for m in messages}
+            assert set(page.locator(".cl-time [data-m] .pill-name").all_text_contents()) == {m[2] for m in messages}
             assert find_defects(page.locator(".cl-time")) == []
 
 
@@ -102,7 +121,7 @@ def test_observer_follows_the_narration_and_the_keyboard(show, axe, width):
     button, view = page.get_by_role("button", name="What B sees"), page.locator(".cl-observed").first
     expect(view).to_be_hidden()
     seek(page, 1)
-    assert view.locator("li").all_text_contents() == ["proposesblue", "from AVotedred", "times out"]
+    assert view.locator("li").all_text_contents() == ["proposesblue", "AVotedred", "times out", "decidesblue"]
     assert "nothing from C" in view.inner_text() and axe(page, ".cl-fig") == []
     assert view.evaluate("view => view.scrollWidth <= view.clientWidth && view.scrollHeight <= view.clientHeight")
     seek(page, 2)

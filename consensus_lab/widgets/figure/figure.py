@@ -41,7 +41,7 @@ class Figure(Stage):
         lasts from the first step that matches one `Moment` condition to the next step that matches the other.
         They are drawn equally wide.
     observer : str, optional
-        The name of a node. Adds a "What B sees" button, which hides everything but that node's own events and state,
+        The name of a node. Adds a "What B sees" button, which hides everything but that node's own events,
         and says whether it can tell two runs apart. ``Moment(..., observed=True)`` switches it on.
     code : bool, default False
         Whether to show the lines of code that handled the current step.

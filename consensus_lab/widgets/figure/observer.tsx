@@ -1,4 +1,4 @@
-/* "What B sees": replaces each run's picture with one node's own events and state. */
+/* "What B sees": replaces each run's picture with one node's own timeline. */
 
 import { useLayoutEffect } from "preact/hooks";
 import { Chips } from "../ui/chips.tsx";
@@ -7,7 +7,7 @@ import type { FigureModel } from "./model.ts";
 
 /** The events that a node notices. */
 const VERBS: Record<string, string> = {
-  deliver: "from",
+  deliver: "receives",
   propose: "proposes",
   timeout: "times out",
   restart: "restarts",
@@ -16,12 +16,10 @@ const VERBS: Record<string, string> = {
 const getName = ({ payload }: FigureModel) =>
   payload.entries[0].seeds[0][0].names[payload.observer!];
 
-/** Return what the observer knows in one pane: its events in order, and its card. */
+/** Return what the observer knows in one pane: its events in order, and its state. */
 function getKnowledge({ payload, panes }: FigureModel, side: number) {
   const node = payload.observer!;
   const [run, k] = [panes[side].session.run.value, panes[side].k.value];
-  const shown =
-    payload.fields?.[node] ?? payload.entries.flatMap(({ seeds }) => seeds[0][0].shown[node]);
   const steps = run.steps.slice(0, k).filter((step) => step.node === node && VERBS[step.kind]);
   const events = steps.map(({ kind, value, msg }) => {
     const m = run.messages[msg ?? -1];
@@ -33,9 +31,8 @@ function getKnowledge({ payload, panes }: FigureModel, side: number) {
   const { state, value, fields } = (last ?? run.states[0])[node];
   return {
     events,
-    state: state === "voted" ? "undecided" : state,
     decision: state === "decided" && value ? [value] : null,
-    fields: fields.filter(([name]) => shown.includes(name)),
+    fields,
     silent: run.names.filter(
       (name, i) => i !== node && !events.some(({ sender }) => sender === name),
     ),
@@ -45,48 +42,44 @@ function getKnowledge({ payload, panes }: FigureModel, side: number) {
 export function Observed({ model, side }: { model: FigureModel; side: number }) {
   const run = model.panes[side].session.run.value;
   const name = getName(model);
-  const { events, state, decision, fields, silent } = getKnowledge(model, side);
+  const { events, decision, silent } = getKnowledge(model, side);
   return (
     <>
       <div class="cl-observed" role="group" aria-label={`What ${name} sees`} tabindex={0}>
-        <b>What {name} sees</b>
-        <ol>
-          {events.map(({ verb, sender, label, chips }) =>
-            sender ? (
-              <li>
-                {verb} {sender}
-                <span class="pill">
-                  <b>{label}</b>
-                  <Chips run={run} chips={chips} />
-                </span>
-              </li>
-            ) : (
-              <li>
-                <b>{verb}</b>
-                <Chips run={run} chips={chips} />
-              </li>
-            ),
-          )}
-        </ol>
         <div>
-          <div class="own-card">
-            <p>
-              <i>{name}</i>
-              <b>{state}</b>
-              {decision && <Chips run={run} chips={decision} />}
-            </p>
-            {fields.map(([name, chips]) => (
-              <p>
-                <span class="field">{name}</span>
-                <Chips run={run} chips={chips} />
-              </p>
-            ))}
-          </div>
-          {silent.map((name) => (
+          <p>
+            <b>What {name} sees</b>
+            <i aria-hidden="true">{name}</i>
+          </p>
+          <ol>
+            {events.map(({ verb, sender, label, chips }) =>
+              sender ? (
+                <li class="received">
+                  <i>{sender}</i>
+                  <span class="pill">
+                    <b>{label}</b>
+                    <Chips run={run} chips={chips} />
+                  </span>
+                </li>
+              ) : (
+                <li class="own">
+                  {verb}
+                  <Chips run={run} chips={chips} />
+                </li>
+              ),
+            )}
+            {decision && (
+              <li class="own">
+                decides
+                <Chips run={run} chips={decision} />
+              </li>
+            )}
+          </ol>
+          {silent.length > 0 && (
             <p class="unknown">
-              <i>?</i>nothing from {name}
+              <i>?</i>nothing from {silent.join(", ")}
             </p>
-          ))}
+          )}
         </div>
       </div>
       {side === 1 && <Likeness model={model} />}

@@ -87,7 +87,11 @@ export function drawChips(
  * Draw a message as a pill with its name and contents, centered on the origin. Inside an element
  * with the class `stopped` it is dashed.
  */
-export function drawPill(context: ChipContext, { label, content }: Message, maxWidth: number) {
+export function drawPill(
+  context: ChipContext,
+  { label, content }: Pick<Message, "label" | "content">,
+  maxWidth: number,
+) {
   const name = context.ruler.truncate(label, maxWidth - 20, FONT_SIZE, 650);
   const indent = name ? Math.ceil(context.ruler.width(name, FONT_SIZE, 650)) + 1 : 0;
   const chips = drawChips(context, content, maxWidth - 20, { indent });

@@ -30,7 +30,11 @@ export function listItems(context: Context, layout: Layout): Item[] {
   ]);
   const share = layout.span / (run.uEnd - run.uStart);
   const isDense = share * (lines.length + run.messages.length + run.N) > MAX_DETAILED_ITEMS;
-  const arrows = run.messages.map((m): Item => {
+  // Only a detailed diagram has the stubs of messages that are on their way when the run ends.
+  const messages = run.messages.filter(
+    (m) => isDetailed || m.fate || run.states[run.N][m.to].state === "crashed",
+  );
+  const arrows = messages.map((m): Item => {
     const b = m.end ?? run.stepAt(getArrival(run, m));
     const draw = () => (isDense ? drawShaft : drawArrow)(run, layout, m);
     return { a: m.sent, b, layer: "arrows", draw };
@@ -41,7 +45,11 @@ export function listItems(context: Context, layout: Layout): Item[] {
     return kind === "drop" ? [] : [{ a: k, b: k, step: k, layer: "marks", draw }];
   });
   const annotations = [...listConflicts(run, layout), ...listAnnotations(run, layout)];
-  return [...listPhases(context, layout), ...lines, ...arrows, ...marks, ...annotations];
+  const bands = [
+    ...listPhases(context, layout),
+    ...(isDetailed ? [] : listMajorities(run, layout)),
+  ];
+  return [...bands, ...lines, ...arrows, ...marks, ...annotations];
 }
 
 const listLifelines = (run: Run, { toX, toY }: Layout, node: number) =>
@@ -85,6 +93,20 @@ function drawMark(run: Run, { toX, toY }: Layout, k: number) {
   );
 }
 
+/** List a band across the lifelines of each majority, with a ring on each member. */
+const listMajorities = (run: Run, { toX, toY }: Layout) =>
+  (run.majorities ?? []).map(({ step, nodes, value }): Item => {
+    const [x, ys] = [toX(run.U[step]), nodes.map(toY)];
+    const draw = () =>
+      s(
+        "g.majority",
+        attrs({ "data-slot": value ? run.slot(value) : null, "data-nodes": nodes.join(" ") }),
+        path("band", `M${x} ${ys[0]}V${ys.at(-1)}`),
+        ys.map((y) => circle("member", 5, { transform: translate(x, y) })),
+      );
+    return { a: step, b: step, step, layer: "marks", draw };
+  });
+
 const listConflicts = (run: Run, { toX, toY }: Layout) =>
   run.conflicts.map(({ violated: k, between }): Item => {
     const d = `M${toX(run.U[k])} ${toY(0) - 18}V${toY(Math.max(...between)) - 12}`;
@@ -109,13 +131,13 @@ const listAnnotations = ({ annotation, U, n }: Run, { toX, toY }: Layout) =>
 function listPhases({ run, ruler }: Context, { toX, axis }: Layout) {
   const cycle = run.annotation?.cycle;
   const phases = cycle ? [[...cycle, "repeats forever"] as const] : (run.phases ?? []);
-  return phases.map(([a, b, label]): Item => {
+  return phases.map(([a, b, label], index): Item => {
     function draw() {
       const [x0, x1] = [toX(run.U[a]) + 1.5, toX(run.U[b]) - 1.5];
       const isWide = ruler.width(label, 13, 600) > x1 - x0 - 6;
       const lines = isWide ? label.replace(" ", "\n").split("\n") : [label];
       return s(
-        "g.phase",
+        index % 2 ? "g.phase.alternate" : "g.phase",
         s("rect", attrs({ x: x0, y: 38, width: Math.max(x1 - x0, 0), height: axis - 38 })),
         path("", `M${x0} 43V38H${x1}V43`),
         lines.map((line, i) =>

@@ -1,20 +1,19 @@
-/* Labels what is in focus in the space-time diagram: the latest event at each node, and the messages. */
+/* Labels what is in focus in the space-time diagram: the messages, a new majority, and the latest events. */
 
+import { findSlot } from "../../scene/chips.ts";
 import { formatMessage, getOutcome, isStopped } from "../../scene/run.ts";
-import type { Chips, Focus, Message } from "../../scene/types.ts";
+import type { Chips, Focus, Majority, Message } from "../../scene/types.ts";
 import { clamp, classes } from "../../shared/values.ts";
 import { cheapest, coveredArea, square, type Box, type Size } from "../boxes.ts";
 import { drawChips, drawPill } from "../chips.ts";
 import type { Point } from "../curves.ts";
 import { attrs, g, s, translate } from "../svg.ts";
-import type { Context } from "../view.ts";
+import { NARROW_WIDTH, type Context } from "../view.ts";
 import { drawArrow, traceArrow } from "./arrows.ts";
 import type { Layout } from "./layout.ts";
 
 const EVENT_OFFSET = 23; // from a lifeline to the middle of a label, in pixels
-const FRACTIONS = Array.from({ length: 21 }, (_, i) => i / 20).sort(
-  (a, b) => Math.abs(a - 0.5) - Math.abs(b - 0.5),
-); // of an arrow, starting from its middle
+const FRACTIONS = Array.from({ length: 41 }, (_, i) => i / 40); // of an arrow
 const VERBS: Record<string, string> = {
   propose: "proposes",
   timeout: "times out",
@@ -35,24 +34,31 @@ export interface Sheet extends Context {
 interface Label extends Size {
   el: SVGElement;
   places: Point[];
+  /** The message that it names. */
+  m?: Message;
 }
 
-/** Return the arrows in focus and their labels. A label is left out if there is no room for it. */
+/**
+ * Return the arrows in focus and their labels. A label is left out if there is no room for it.
+ * Room is kept for a message that is yet to be sent, so that the other pills don't move when it is.
+ */
 export function drawLabels(sheet: Sheet) {
   const { run, layout, k, focus, left, right } = sheet;
   const messages = focus.messages.map((id) => run.messages[id]);
   const broadcasts = new Map(messages.map((m) => [`${m.sent} ${formatMessage(m)}`, m]));
+  const majority = run.majorities?.findLast(({ step }) => focus.since < step && step <= k);
   const labels = [
-    ...run.names.flatMap((_, node) => labelEvent(sheet, node)),
     ...[...broadcasts.values()].map((m) => labelMessage(sheet, m)),
+    ...(majority ? [labelMajority(sheet, majority)] : []),
+    ...run.names.flatMap((_, node) => labelEvent(sheet, node)),
   ];
 
-  const taken = run.names.map((_, i): Box => ({ x: 0, y: layout.toY(i), width: 1e9, height: 18 }));
-  // A label covers as little of the arrows as it can, and never a tip.
-  const samples = messages.map((m) => sampleArrow(sheet, m));
-  const lines = samples.flat().map((point) => square(point, 4));
-  taken.push(...samples.map((points) => square(points.at(-1)!, 2)));
-  const placed = labels.flatMap(({ el, width, height, places }) => {
+  const taken = run.names.map((_, i): Box => ({ x: 0, y: layout.toY(i), width: 1e9, height: 8 }));
+  // A label covers as little of the other arrows as it can, and never a tip.
+  taken.push(...messages.map((m) => square(sampleArrow(sheet, m).at(-1)!, 2)));
+  const placed = labels.flatMap(({ el, width, height, places, m }) => {
+    const others = messages.filter((other) => other !== m);
+    const lines = others.flatMap((other) => sampleArrow(sheet, other)).map((p) => square(p, 4));
     const free = places
       .map(({ x, y }) => ({ x: clamp(x, left + width / 2, right - width / 2), y, width, height }))
       .filter((box) => !coveredArea(box, taken, 3))
@@ -60,12 +66,15 @@ export function drawLabels(sheet: Sheet) {
     if (!free.length) return [];
     const { box } = cheapest(free);
     taken.push(box);
+    if (m && m.sent > k) return [];
     return g(attrs({ class: "note", transform: translate(box.x, box.y) }), el);
   });
-  const arrows = messages.map((m) => {
-    const isAhead = !getOutcome(run, m, k);
-    return s(isAhead ? "g.focused.ahead" : "g.focused", drawArrow(run, layout, m, isAhead));
-  });
+  const arrows = messages
+    .filter(({ sent }) => sent <= k)
+    .map((m) => {
+      const isAhead = !getOutcome(run, m, k);
+      return s(isAhead ? "g.focused.ahead" : "g.focused", drawArrow(run, layout, m, isAhead));
+    });
   return [...arrows, ...placed];
 }
 
@@ -91,8 +100,9 @@ function labelEvent(sheet: Sheet, node: number): Label[] {
     if (!chips.length) continue;
     const { el, width, height } = drawChips(sheet, chips, right - left);
     const [x, y] = [layout.toX(run.U[j]), layout.toY(node)];
+    const offset = node ? EVENT_OFFSET : -EVENT_OFFSET; // outward, away from most arrows
     const places = [0, 1, -1].flatMap((side) =>
-      [-EVENT_OFFSET, EVENT_OFFSET].map((dy) => ({ x: x + side * (width / 2 + 6), y: y + dy })),
+      [offset, -offset].map((dy) => ({ x: x + side * (width / 2 + 6), y: y + dy })),
     );
     const corner = attrs({ class: "event", transform: translate(-width / 2, -height / 2) });
     return [{ el: g(corner, el), width, height, places }];
@@ -100,12 +110,30 @@ function labelEvent(sheet: Sheet, node: number): Label[] {
   return [];
 }
 
+/** A pill holds a message's name and values. On a phone it has only the name, in their color. */
 function labelMessage(sheet: Sheet, m: Message): Label {
-  const pill = drawPill(sheet, m, sheet.right - sheet.left);
-  const style = classes(isStopped(getOutcome(sheet.run, m, sheet.k)) && "stopped");
-  // A pill may hang off either side of its arrow.
-  const places = sampleArrow(sheet, m).flatMap(({ x, y }) =>
-    [0, 1, -1].map((side) => ({ x: x + side * (pill.width / 2 - 2), y })),
-  );
-  return { ...pill, el: g(attrs({ class: style, "data-m": m.id }), pill.el), places };
+  const { run, layout, k, width, left, right } = sheet;
+  const values = m.content.filter((chip) => findSlot(run, chip) !== "none");
+  const content = width < NARROW_WIDTH && values.length === 1 ? [] : values;
+  const slot = content === values ? null : findSlot(run, values[0]);
+  const pill = drawPill(sheet, { ...m, content }, right - left);
+  const style = classes(isStopped(getOutcome(run, m, k)) && "stopped", slot !== null && "filled");
+  const el = g(attrs({ class: style, "data-m": m.id, "data-slot": slot }), pill.el);
+  // It sits on its arrow, as far from the lifelines as it can.
+  const clearance = ({ y }: Point) =>
+    Math.min(...run.names.map((_, node) => Math.abs(y - layout.toY(node))));
+  const places = sampleArrow(sheet, m).sort((a, b) => clearance(b) - clearance(a));
+  return { ...pill, el, places, m };
+}
+
+function labelMajority(sheet: Sheet, { step, nodes, text, value }: Majority): Label {
+  const { run, layout, left, right } = sheet;
+  const pill = drawPill(sheet, { label: text, content: [] }, right - left);
+  const x = layout.toX(run.U[step]);
+  const places = [
+    { x, y: layout.toY(nodes.at(-1)!) + EVENT_OFFSET },
+    { x, y: layout.toY(nodes[0]) - EVENT_OFFSET },
+  ];
+  const style = { class: "majority filled", "data-slot": value ? run.slot(value) : null };
+  return { ...pill, el: g(attrs(style), pill.el), places };
 }

@@ -35,7 +35,7 @@ export function layOutDiagram(context: Context) {
   const right = width - edge;
 
   const top = run.phases || run.annotation?.cycle ? 80 : 40; // the first lifeline
-  const drop = (isDetailed ? 20 : 38) + 16 * (run.annotation?.marks?.length ?? 0); // to the axis
+  const drop = (isDetailed ? 20 : 42) + 16 * (run.annotation?.marks?.length ?? 0); // to the axis
   const lastRows = Math.max(...new Set(margins[run.n - 1].map(({ length }) => length)));
   const bottom = Math.max(drop + 26, 16 + LINE_HEIGHT * lastRows);
   const rowHeight = clamp(

@@ -102,7 +102,7 @@ export class SpacetimeView implements View {
     const narration = getNarration(stops, k);
     const horizon = narration && k > narration.current.k ? narration.next.k : k;
     const [now, ahead] = [k, horizon].map((step) => frame.focus ?? getFocus(run, stops, step));
-    const focus = { ...now, messages: ahead.messages.filter((id) => run.messages[id].sent <= k) };
+    const focus = { ...now, messages: ahead.messages };
     // Lay them out for the window at the stop, or at the step, so that they hold still within a step.
     const x = layout.toX(layout.getWindowStart(stops.find((stop) => stop.k === k)?.u ?? run.U[k]));
     const [left, right] = [x + 2 - layout.bleed, x + layout.right - layout.left + 6];
