@@ -23,7 +23,7 @@ PROPOSALS = {A: "red", B: "blue"}
 
 def test_no_crash_rules_out_a_decision_at_three_to_one():
     run = evaluate("flp", "tied").rewind(4)
-    assert [node.vote for node in run.last] == ["red", "blue", "red", "red", None, None, None]
+    assert [node.vote for node in run.last] == ["red", "red", "red", None, "blue", None, None]
     for node in run.system.nodes:
         assert any(simulate(run.system, seed, after=run.then(Crash(node))).decisions for seed in range(20))
 

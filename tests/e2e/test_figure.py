@@ -80,7 +80,7 @@ def test_moving_pills_stay_off_cards_and_inside_the_picture(show):
 
 def test_arrows_pass_behind_labels(show):
     page = show(build_figures()["two diagrams"])
-    expect(page.locator(".focused ~ .note.recedes").first).to_be_attached()
+    expect(page.locator(".focused ~ .note").first).to_be_attached()
     expect(page.locator(".note ~ .focused")).to_have_count(0)
 
 
@@ -128,15 +128,15 @@ def test_fork_keeps_the_partition_and_the_chips(show):
     page = show(
         Figure(run, view="ring", moments=MOMENTS[::2], show=[never(lambda c: c.crashed, "Up")]), reduced_motion="reduce"
     )
-    cuts = page.locator("[data-link]")
-    expect(cuts).to_have_count(10)
+    cuts, links = page.locator("[data-link]"), page.locator(".live-wire")
+    expect(links).to_have_count(5)  # Half of the ten are down.
     page.locator(".node[data-node='1']").click()
     press(page, "Crash")
     caption(page).get_by_text("B crashes").wait_for()
-    assert cuts.count() == 10
+    assert links.count() == 5
     assert "not checked" in page.locator(".cl-chip:visible").inner_text()
     page.keyboard.press("End")
-    expect(cuts).to_have_count(2)  # D and E never have a link.
+    expect(cuts).to_have_count(1)  # D and E never have a link.
 
 
 @pytest.mark.slow

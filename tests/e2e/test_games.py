@@ -212,7 +212,7 @@ def test_nothing_moves_or_overlaps_during_play(play, adversary, duel, level, wid
         if has_ended := page.locator(".cl-ending").count():
             get_button(page, "Undo").click()
         else:
-            rng.choice(page.locator(".cl-board :is(.msg, [data-node])").all()).click()
+            rng.choice(page.locator(".cl-board :is(.msg:not(.bare), [data-node])").all()).click()
         if page.locator(".cl-popup").count():
             page.locator(".cl-popup button").first.click()
         expect(page.locator(".cl-note")).to_be_empty()

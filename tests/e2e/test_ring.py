@@ -43,8 +43,10 @@ def vote(show):
     return vote
 
 
-def test_only_focused_messages_are_drawn(vote):
-    expect(vote(1).locator(".msg")).to_have_text(["Votedred", "VoteForred"])
+def test_only_messages_that_captions_are_about_are_drawn(vote):
+    labels = {message.get_attribute("aria-label") for message in vote(1).locator(".msg").all()}
+    awaited = "Message VoteFor red, A to C"  # an earlier caption and a later one are about it
+    assert labels == {"Message VoteFor red, A to B", "Message Voted red, B to D", awaited}
 
 
 def test_broadcast_has_one_pill(vote):

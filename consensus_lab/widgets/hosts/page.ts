@@ -24,8 +24,9 @@ interface Site {
 const payloads = new WeakMap<HTMLElement, Promise<any>>();
 
 function getPayload(element: HTMLElement) {
-  const read = async ({ type, text }: HTMLScriptElement) =>
-    type === "application/json" ? JSON.parse(text) : unpack(text);
+  // Sphinx highlights search terms even inside a script, and `text` would leave those out.
+  const read = async ({ type, textContent }: HTMLScriptElement) =>
+    type === "application/json" ? JSON.parse(textContent!) : unpack(textContent!);
   if (!payloads.has(element)) payloads.set(element, read(element.querySelector("script")!));
   return payloads.get(element)!;
 }

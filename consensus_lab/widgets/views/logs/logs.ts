@@ -14,7 +14,8 @@ import type { Context } from "../view.ts";
 const WIDE_WIDTH = 560;
 const HEADING_HEIGHT = 48;
 const LABEL_HEIGHT = 38; // under the table, for an outline's label
-const DOCK_HEIGHT = { min: 36, max: 72 }; // for one pill or two, besides the label
+const MAX_DOCK_HEIGHT = 72; // for two pills, besides the label
+const MIN_GAP = 11; // between rows
 const MIN_CARD_WIDTH = 132;
 const PILL_ROOM = 190; // the narrowest margin that has pills in it
 const ARC_ROOM = 30; // the narrowest margin
@@ -45,13 +46,14 @@ export function createLogs(context: Context): Board {
   const { columns, pitch, isDocked } = fitColumns(context, width - left);
   const right = left + columns * pitch;
 
-  const fixed = HEADING_HEIGHT + LABEL_HEIGHT + 8;
-  const taken = sizes.reduce((sum, { height }) => sum + height, fixed);
-  const dock = isDocked
-    ? clamp(maxHeight - taken - 12 * run.n, DOCK_HEIGHT.min, DOCK_HEIGHT.max)
-    : 0;
-  const gap = clamp((maxHeight - taken - dock) / run.n, 11, run.n > 3 ? 16 : 26);
-  let bottom = HEADING_HEIGHT - gap;
+  const rows = sizes.reduce((sum, { height }) => sum + height, LABEL_HEIGHT + 8);
+  // If two tables share a phone's screen, they do without the key and the room for more pills.
+  const spare = maxHeight - rows - HEADING_HEIGHT - MIN_GAP * (run.n - 1);
+  const isCramped = spare < 0;
+  const heading = isCramped ? HEADING_HEIGHT / 2 : HEADING_HEIGHT;
+  const dock = isDocked ? clamp(spare, 0, MAX_DOCK_HEIGHT) : 0;
+  const gap = isCramped ? 6 : Math.min(MIN_GAP + (spare - dock) / run.n, run.n > 3 ? 16 : 26);
+  let bottom = heading - gap;
   const boxes = sizes.map((size) => {
     bottom += gap + size.height;
     return { ...size, x: edge + cardWidth / 2, y: bottom - size.height / 2 };
@@ -87,8 +89,7 @@ export function createLogs(context: Context): Board {
       });
       const isNumbered = pitch > 20 || index < 10 || index % 2;
       return g(
-        isNumbered &&
-          s("text.index", attrs({ x: getCell(0, column).x, y: HEADING_HEIGHT - 9 }), heading),
+        isNumbered && s("text.index", attrs({ x: getCell(0, column).x, y: heading - 8 }), heading),
         cells,
       );
     });
@@ -98,7 +99,7 @@ export function createLogs(context: Context): Board {
   const height = bottom + LABEL_HEIGHT + 8 + dock;
   return {
     name: "cl-logs",
-    el: g(drawKey(context, edge), cards.map(({ el }) => el), table), // prettier-ignore
+    el: g(!isCramped && drawKey(context, edge), cards.map(({ el }) => el), table), // prettier-ignore
     width,
     height,
     scale: 1,

@@ -25,7 +25,7 @@ export function createRing(context: Context): Board {
   const tally = layOutTally(context, isWide);
   const labelRow = hasLabels(context) ? LABEL_ROW_HEIGHT - 8 : 0;
   const footer = labelRow + (isWide ? 0 : tally.height);
-  const height = clamp(maxHeight, 250 + footer, MAX_HEIGHT + footer);
+  const height = clamp(maxHeight, 200 + footer, MAX_HEIGHT + footer);
 
   // Three or four nodes have a side at the top, and others a corner.
   const angles = run.names.map((_, i) => ((2 * i - Number(n <= 4)) * Math.PI) / n);
