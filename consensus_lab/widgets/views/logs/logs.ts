@@ -50,10 +50,10 @@ export function createLogs(context: Context): Board {
   // If two tables share a phone's screen, they do without the key and the room for more pills.
   const spare = maxHeight - rows - HEADING_HEIGHT - MIN_GAP * (run.n - 1);
   const isCramped = spare < 0;
-  const heading = isCramped ? HEADING_HEIGHT / 2 : HEADING_HEIGHT;
+  const top = isCramped ? HEADING_HEIGHT / 2 : HEADING_HEIGHT;
   const dock = isDocked ? clamp(spare, 0, MAX_DOCK_HEIGHT) : 0;
   const gap = isCramped ? 6 : Math.min(MIN_GAP + (spare - dock) / run.n, run.n > 3 ? 16 : 26);
-  let bottom = heading - gap;
+  let bottom = top - gap;
   const boxes = sizes.map((size) => {
     bottom += gap + size.height;
     return { ...size, x: edge + cardWidth / 2, y: bottom - size.height / 2 };
@@ -89,7 +89,7 @@ export function createLogs(context: Context): Board {
       });
       const isNumbered = pitch > 20 || index < 10 || index % 2;
       return g(
-        isNumbered && s("text.index", attrs({ x: getCell(0, column).x, y: heading - 8 }), heading),
+        isNumbered && s("text.index", attrs({ x: getCell(0, column).x, y: top - 8 }), heading),
         cells,
       );
     });
