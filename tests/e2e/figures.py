@@ -21,7 +21,7 @@ def build_figures():
     pair = {"With a tie-breaker": late, "Without": simulate(VOTE, seed=7, delay=exponential(1.0))}
     paxos = simulate(System(Synod, 3, {0: "red", 1: "blue"}, crashes=1), seed=3)
     raft = simulate(System(Raft, 5, {i: f"x={i}" for i in range(3)}, crashes=1, timeouts=None), seed=1, max_events=90)
-    small_raft = simulate(raft.system.replace(protocol=Raft, n=3), seed=1, max_events=60)
+    small_raft = simulate(System(Raft, 3, {0: "x=0"}, crashes=1, timeouts=None), seed=1, max_events=60)
     seven = simulate(System(MajorityVote, 7, PROPOSALS), seed=3)
     options = {"moments": [("start", "It starts."), ("decides", LONG_CAPTION), ("end", "It ends.")], "still": 1}
     return {
