@@ -17,7 +17,7 @@ MISCONCEPTIONS = {belief.name: belief for question in QUESTIONS.values() for bel
 DECISION_COUNTS = {  # number of nodes that decide, for runs that violate no property
     "concurrent-requests-conflict": 3, "first-sent-wins": 3,
     "late-is-lost": 5, "early-timeouts-do-damage": 3, "settled-when-decided": 2,
-    "promised-is-chosen": 1, "leader-knows": 0,
+    "promised-is-chosen": 1,
     "splits-are-certain": 4, "all-must-vote": 2,
 }  # fmt: skip
 
