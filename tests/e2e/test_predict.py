@@ -177,7 +177,7 @@ def test_answer_by_selecting_message(ask):
     page = ask("which-message")
     page.locator(".cl-question-stage .msg[data-m='3']").focus()
     page.keyboard.press("Enter")
-    expect(page.locator(".cl-field")).to_contain_text("Promise, from A to B")
+    expect(page.locator(".cl-field")).to_contain_text("Promise, from A to C")
     expect(page.locator(".cl-result")).to_be_focused()
     page.locator(".cl-refutation q", has_text="Once a majority has promised").wait_for()
 

@@ -19,7 +19,7 @@ MAX_RETRIES = 4  # a stale leader needs several timeouts to step down and catch 
 
 
 class LeaderScheduler(RandomScheduler):
-    """Generates one schedule as a sequence of epochs, each with a single leader."""
+    """A generator of one schedule, as a sequence of epochs, each with a single leader."""
 
     def __init__(self, system: System, rng: random.Random, max_events: int) -> None:
         super().__init__(system, rng, max_events)
@@ -80,7 +80,7 @@ class LeaderScheduler(RandomScheduler):
 
 
 class RivalScheduler(LeaderScheduler):
-    """Generates a schedule in which two leaders take turns and avoid each other.
+    """A generator of a schedule in which two leaders take turns and avoid each other.
 
     Each one retries until it reaches a quorum, and half of the time it is then cut off before anyone hears from it
     again. That builds conflicting logs, as in Figure 8 of the Raft paper. Other faults would only get in the way.

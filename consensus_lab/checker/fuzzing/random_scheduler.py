@@ -73,7 +73,7 @@ def draw_params(system: System, rng: random.Random) -> SchedulerParams:
 
 
 class RandomScheduler:
-    """Generates one random schedule, one event at a time.
+    """A generator of one random schedule, one event at a time.
 
     Attributes
     ----------

@@ -71,9 +71,8 @@ def _iter_commits(view_model: RunViewModel, changes: Iterable[Change]) -> Iterat
         nodes = {node, *(i for i, other in logs[index].items() if other and other[:2] == copy)}
         if step:
             verb = "committed" if entry.stamp else "chosen"
-            yield _encode(
-                step, nodes, f"{entry.command} is {verb}: {_count(view_model, step, node, nodes)}", index=index
-            )
+            command = f"“{entry.command}”" if " " in entry.command else entry.command
+            yield _encode(step, nodes, f"{command} is {verb}: {_count(view_model, step, node, nodes)}", index=index)
 
 
 def _count(view_model: RunViewModel, step: int, node: int, nodes: Collection[int]) -> str:

@@ -32,9 +32,9 @@ class Moment(NamedTuple):
     focus : list of str, optional
         What the caption is about: nodes (``"C"``), fields (``"C.promised"``), log entries (``"C.log[2]"``) and
         messages (``"Accept"`` or ``"A -> C Accept"``) that are in flight or have arrived since the previous moment.
-        Other messages aren't drawn. Defaults to the node that takes the step, and the message that it receives or else
-        those it sends. ``"C: tosses a coin"`` also tags the node with some words, and ``"C: crashed | asleep"`` has
-        different words for each of two runs.
+        Of several with the same type and link, only the latest counts. Other messages aren't drawn. Defaults to the
+        node that takes the step, and the message that it receives or else those it sends. ``"C: tosses a coin"`` also
+        tags the node with some words, and ``"C: crashed | asleep"`` has different words for each of two runs.
     line : str, optional
         Part of a line of code that ran in this step, for the code strip to show.
     observed : bool, default False
@@ -72,7 +72,7 @@ def locate_moments(
                 name, _, tag = item.partition(": ")
                 if tag and name in run.system.names and (words := (tag.split("|") * 2)[side].strip()):
                     focus.setdefault("tags", []).append([run.system.names.index(name), words])
-                matches = [targets[name]] if name in targets else _find_messages(targets, item)
+                matches = [targets[name]] if name in targets else _find_messages(run, k, targets, item)
                 for key, values in (pair for match in matches for pair in match.items()):
                     focus[key] += [value for value in values if value not in focus[key]]
                 if matches:
@@ -141,8 +141,15 @@ def _list_targets(run: Run, since: int, k: int) -> dict[str, dict[str, list[Any]
     return targets
 
 
-def _find_messages(targets: dict[str, dict[str, list[Any]]], text: str) -> list[dict[str, list[Any]]]:
-    return [target for name, target in targets.items() if "messages" in target and _compile(text).search(name)]
+def _find_messages(run: Run, k: int, targets: dict[str, dict[str, list[Any]]], text: str) -> list[dict[str, list[Any]]]:
+    """Return the messages that match `text`: of each type and on each link, the last one to leave or arrive."""
+    records = run.message_records
+    found = [i for name, target in targets.items() if _compile(text).search(name) for i in target.get("messages", ())]
+    latest = {}
+    for i in sorted(found, key=lambda i: end if (end := records[i].end) is not None and end <= k else records[i].sent):
+        envelope = records[i].envelope
+        latest[envelope.sender, envelope.receiver, type(envelope.message)] = i
+    return [{"messages": [i]} for i in sorted(latest.values())]
 
 
 def _compile(text: str) -> re.Pattern[str]:

@@ -79,8 +79,11 @@ export function findSpot(
         const y = clamp(point.y + lift, height / 2 + EDGE, picture.height - height / 2 - EDGE);
         const box = { x, y, width, height };
         const covered = coveredArea(box, obstacles, 3);
-        const hidden = covered ? 1e4 + covered : coveredArea(box, tips) + coveredArea(box, lines);
-        const cost = hidden + 200 * Math.abs(f - ideal) + 60 * Math.abs(slide) + 3 * Math.abs(lift);
+        const hidden = covered
+          ? 1e4 + covered
+          : 3 * coveredArea(box, tips) + coveredArea(box, lines);
+        const strain = 200 * Math.abs(f - ideal) + 60 * Math.abs(slide) + 3 * Math.abs(lift);
+        const cost = hidden + strain + 0.5 * coveredArea(box, obstacles, 12);
         candidates.push({ box, f, shift: { x: x - point.x, y: y - point.y }, covered, cost });
       }
     if (cheapest(candidates).cost < 40) break;

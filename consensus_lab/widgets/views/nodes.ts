@@ -3,8 +3,10 @@
 import type { Run } from "../scene/run.ts";
 import type { Focus, NodeState, Timer } from "../scene/types.ts";
 import { clamp } from "../shared/values.ts";
-import { attrs, circle, updateAttribute, updateAttributes } from "./svg.ts";
+import { attrs, circle, path, s, updateAttribute, updateAttributes } from "./svg.ts";
 import type { Context, Frame } from "./view.ts";
+
+export const DIAL_RADIUS = 7.5;
 
 /** Return the timer that is due first. Timers without a due time come last. */
 const findFirstTimer = ({ timers }: NodeState) =>
@@ -17,14 +19,18 @@ export const getTimer = ({ run, isDetailed }: Context, state: NodeState) =>
 /** Return the words that a key moment attaches to a node. */
 export const getTag = ({ tags }: Focus, node: number) => tags?.find(([i]) => i === node)?.[1];
 
-/** Draw a pie of radius r that shrinks as a timer runs out. */
-export const drawDial = (r: number) =>
-  circle("timer", r / 2, {
+/** Draw a pie that shrinks as a timer runs out. */
+export const drawDial = () =>
+  circle("timer", DIAL_RADIUS / 2, {
     pathLength: 1,
     "stroke-dasharray": 1,
-    "stroke-width": r,
+    "stroke-width": DIAL_RADIUS,
     transform: "rotate(-90)",
   });
+
+/** Draw a clock around a dial. */
+export const drawTimer = (dial: Element) =>
+  s("g.clock", circle("face", DIAL_RADIUS), dial, path("hands", "M0 -4.5V0L3 2"));
 
 /** Show how much of a timer is left at display time u. */
 export function updateDial(dial: Element, run: Run, timer: Timer | undefined, u: number) {

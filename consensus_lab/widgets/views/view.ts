@@ -30,6 +30,8 @@ export interface Context extends Display {
   width: number;
   maxHeight: number;
   ruler: Ruler;
+  /** Whether cards leave out their status, for lack of room. */
+  isBrief?: boolean;
 }
 
 /** A moment to draw. */

@@ -13,7 +13,7 @@ SAMPLE = "try a sample of schedules, so they are evidence and not a proof."
 
 
 class Grader:
-    """Checks requirements in order until one fails that isn't known to, and can go back to the unfinished searches.
+    """A check of requirements, in order, up to the first unexpected failure. Its unfinished searches can resume.
 
     `annotate` receives the outcome to show and those of all the requirements checked, and returns the final outcome.
     `evidence` replaces the sentences on what a pass is evidence of. With `is_sequential`, a check without an answer

@@ -6,14 +6,15 @@ import { classes } from "../../shared/values.ts";
 import type { Box } from "../boxes.ts";
 import { createCache } from "../cache.ts";
 import { CHIP_HEIGHT, drawChips, LINE_HEIGHT } from "../chips.ts";
-import { drawDial, getTag, nodeButton, updateDial, updateNodeButton } from "../nodes.ts";
-import { attrs, circle, g, s, translate, updateAttributes } from "../svg.ts";
+import { DIAL_RADIUS, drawDial, drawTimer, getTag } from "../nodes.ts";
+import { nodeButton, updateDial, updateNodeButton } from "../nodes.ts";
+import { attrs, g, s, translate, updateAttributes } from "../svg.ts";
 import type { Context, Frame } from "../view.ts";
 import { getBadgeWidth, getCardTimer, getField, getIndent, getStatus } from "./contents.ts";
 import { layOutHeader, PADDING, type CardSize, type Row } from "./contents.ts";
 import { drawDisk } from "./disk.ts";
 
-const DIAL_RADIUS = 7;
+const MIN_TAG_ROOM = 150; // a tag may be wider than a narrow card
 
 export class Card {
   readonly el: SVGElement;
@@ -21,7 +22,7 @@ export class Card {
   readonly #node: number;
   readonly #box: Box & CardSize;
   readonly #content = g();
-  readonly #dial = drawDial(DIAL_RADIUS);
+  readonly #dial = drawDial();
   readonly #cacheContent = createCache();
   #timer?: Timer;
 
@@ -113,8 +114,7 @@ export class Card {
               19,
             ),
           }),
-          circle("timer0", DIAL_RADIUS, { transform: "rotate(-90)" }),
-          this.#dial,
+          drawTimer(this.#dial),
         ),
     );
   }
@@ -140,7 +140,7 @@ export class Card {
 
   #drawEvent(event: string) {
     const [{ ruler }, { width }] = [this.#context, this.#box];
-    const text = ruler.truncate(event, width - 20, 12, 650);
+    const text = ruler.truncate(event, Math.max(width - 20, MIN_TAG_ROOM), 12, 650);
     const tagWidth = ruler.width(text, 12, 650) + 18;
     return s(
       "g.card-event",

@@ -4,7 +4,6 @@ import type { Run } from "../../scene/run.ts";
 import { clamp } from "../../shared/values.ts";
 import type { Box, Size } from "../boxes.ts";
 import type { Board } from "../network/board.ts";
-import { hasLabels, LABEL_ROW_HEIGHT } from "../network/outlines.ts";
 import { attrs, g, s, translate } from "../svg.ts";
 import type { Context } from "../view.ts";
 import { Card } from "./card.ts";
@@ -12,7 +11,8 @@ import { measureCard, measureRow, type CardSize } from "./contents.ts";
 import { drawDiskKey } from "./disk.ts";
 import { MAX_PILL_WIDTH, planRoutes } from "./routes.ts";
 
-const MARGIN = { x: 14, y: 22 };
+const MARGIN = { x: 14, wideX: 24, y: 24 };
+const LABEL_ROW_HEIGHT = 34;
 const WIDE_WIDTH = 560;
 const MIN_SCALE = 0.92; // keeps the smallest text at 11 pixels
 const MAX_COMMON_WIDTH = 200;
@@ -33,12 +33,14 @@ function listPlaces({ n, clients }: Run, isWide: boolean) {
   if (n === 3) return [[0, 0], [1, 0], [0.5, 1]];
   if (n === 4) return [[0, 0], [1, 0], [0, 1], [1, 1]];
   if (!isWide && hasClients) return [[0, 1], [1, 1], [1, 2], [0, 0], [1, 0]];
-  if (!isWide) return [[0, 0], [1, 0], [0.5, 1], [0, 2], [1, 2]];
+  if (!isWide) return [[0, 0], [1, 0], [0, 1], [0, 2], [1, 2]];
   if (hasClients) return [[0, 0], [1, 0], [0.5, 0], [0, 1], [1, 1]];
   return [[0, 0], [1, 0], [0, 1], [0.5, 1], [1, 1]];
 }
 
-const getFooter = (context: Context) => (hasLabels(context) ? LABEL_ROW_HEIGHT - 6 : 0);
+/** Return the room that the labels of outlines need under the cards. */
+const getFooter = ({ run, show, fixed }: Context) =>
+  run.majorities || run.violations.length || show?.length || fixed ? LABEL_ROW_HEIGHT - 6 : 0;
 
 export function createCards(context: Context): Board {
   const { run, width, maxHeight } = context;
@@ -75,8 +77,9 @@ export function createCards(context: Context): Board {
 function arrangeCards(context: Context, scale: number): Arrangement {
   const { run, maxHeight, fixed } = context;
   const width = context.width / scale;
-  const inner = width - 2 * MARGIN.x;
   const isWide = context.width >= WIDE_WIDTH;
+  const margin = isWide ? MARGIN.wideX : MARGIN.x;
+  const inner = width - 2 * margin;
   const places = listPlaces(run, isWide);
   // Cards are equally wide, unless one needs much more room than the others.
   const widths = places.map((_, i) =>
@@ -108,11 +111,15 @@ function arrangeCards(context: Context, scale: number): Arrangement {
   const gap = clamp((maxHeight / scale - taken) / gapCount, least, fixed ? Infinity : ideal);
   const height = Math.floor(taken + gap * gapCount);
 
-  const boxes = sizes.map((size, i) => {
+  const boxes = sizes.map((own, i) => {
     const [across, row] = places[i];
+    const peers = sizes.filter(
+      ({ rows }, j) => places[j][1] === row && rows.length === own.rows.length,
+    );
+    const size = { ...own, height: Math.max(...peers.map(({ height }) => height)) };
     const top = rowHeights.slice(0, row).reduce((sum, above) => sum + above + gap, MARGIN.y);
     const slack = rowCount === 1 ? gap / 2 : (rowHeights[row] - size.height) * (row / gapCount);
-    const x = MARGIN.x + size.width / 2 + across * (inner - size.width);
+    const x = margin + size.width / 2 + across * (inner - size.width);
     return { ...size, x, y: top + slack + size.height / 2 };
   });
   return { width, height, scale, boxes };

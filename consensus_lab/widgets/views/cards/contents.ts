@@ -36,7 +36,8 @@ export const getBadgeWidth = ({ run, ruler }: Context, node: number) =>
   clamp(ruler.width(run.names[node], 15, 650) + 14, 26, 92);
 
 /** Return the words in a card's header. The ring's "voted red" would only repeat a field. */
-export function getStatus({ run, roles }: Context, node: number, state: NodeState) {
+export function getStatus({ run, roles, isBrief }: Context, node: number, state: NodeState) {
+  if (isBrief) return "";
   if (state.state === "crashed" || state.state === "decided") return state.status;
   const role = state.status === "leader" ? state.status : chipsText(getField(state, "role"));
   return (

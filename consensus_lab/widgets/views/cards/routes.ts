@@ -3,68 +3,65 @@
 import { chipsText } from "../../scene/chips.ts";
 import type { Run } from "../../scene/run.ts";
 import { clamp } from "../../shared/values.ts";
-import { cheapest, coveredArea, overlapArea, square } from "../boxes.ts";
-import { pointAt, sliceCurve, type Curve } from "../curves.ts";
+import { cheapest, coveredArea, overlapArea, square, type Box } from "../boxes.ts";
+import { offsetCurve, pointAt, sliceCurve, type Curve } from "../curves.ts";
 import type { Router } from "../network/board.ts";
-import { NARROW_WIDTH } from "../view.ts";
 import type { Arrangement } from "./cards.ts";
 
 export const MAX_PILL_WIDTH = 420;
 const BENDS = Array.from({ length: 23 }, (_, i) => 30 * (i - 11)); // pixels
-const SAMPLES = Array.from({ length: 48 }, (_, i) => i / 48); // fractions of a curve
-const IDEAL_LENGTH = 190;
-
-interface Link {
-  from: number;
-  to: number;
-  /** The estimated width of its widest pill. */
-  pillWidth: number;
-}
+const SAMPLES = Array.from({ length: 96 }, (_, i) => i / 96); // fractions of a curve
+const LANE_OFFSET = { min: 13, max: 21 }; // from the middle of a link, in pixels
+const ANCHOR_INSET = 34; // from the side of a card
+const MIN_LENGTH = 130;
 
 /**
- * Plan a route for every link. A route bends as much as it must to avoid other cards and to have
- * room for a pill, and differs from the way back.
+ * Plan a route for every link. Like a road, it has a lane for each direction, and it is straight
+ * unless it must bend to avoid other cards or to have room for a pill.
  */
 export function planRoutes(run: Run, arrangement: Arrangement): Router {
-  const separation = arrangement.width < NARROW_WIDTH ? 45 : 90; // between the bends of the two ways
-  const routes = new Map<string, { curve: Curve; bend: number }>();
-  for (const link of listLinks(run, Math.min(MAX_PILL_WIDTH, arrangement.width))) {
-    const back = routes.get(`${link.to} ${link.from}`);
-    const candidates = BENDS.map((bend) => {
-      const { curve, cost } = tryBend(arrangement, link, bend);
-      const closeness = back ? Math.max(0, separation - Math.abs(back.bend + bend)) : 0;
-      return { curve, bend, cost: cost + 3 * closeness };
-    });
-    routes.set(`${link.from} ${link.to}`, cheapest(candidates));
+  const { boxes, width } = arrangement;
+  const pillWidths = boxes.map(() => boxes.map(() => 40)); // estimates, by sender and receiver
+  for (const { from, to, label, content } of run.messages) {
+    const estimate = 40 + 8.5 * `${label} ${chipsText(content)}`.length;
+    pillWidths[from][to] = clamp(estimate, pillWidths[from][to], Math.min(MAX_PILL_WIDTH, width));
   }
-  return (from, to) => routes.get(`${from} ${to}`)!.curve;
+  const routes = boxes.map((): Curve[] => []);
+  for (const i of boxes.keys())
+    for (let j = i; j < boxes.length; j++) {
+      const candidates = BENDS.map((bend) => {
+        const there = tryLane(arrangement, boxes[i], boxes[j], bend, pillWidths[i][j]);
+        const back = tryLane(arrangement, boxes[j], boxes[i], -bend, pillWidths[j][i]);
+        return { there, back, cost: there.cost + back.cost + Math.abs(bend) };
+      });
+      const { there, back } = cheapest(candidates);
+      [routes[i][j], routes[j][i]] = [there.curve, back.curve];
+    }
+  return (from, to) => routes[from][to];
 }
 
-/** Return every link, starting with those that carry messages, in order of first use. */
-function listLinks({ messages, names }: Run, maxPillWidth: number) {
-  const links = new Map<string, Link>();
-  function add(from: number, to: number, text: string) {
-    const widest = links.get(`${from} ${to}`)?.pillWidth ?? 0;
-    const pillWidth = clamp(40 + 8.5 * text.length, widest, maxPillWidth);
-    links.set(`${from} ${to}`, { from, to, pillWidth });
-  }
-  for (const m of messages) add(m.from, m.to, `${m.label} ${chipsText(m.content)}`);
-  for (const from of names.keys()) for (const to of names.keys()) add(from, to, "");
-  return links.values();
+/** Return where on a card a link starts: the middle if it leads down, and else the side that it leads to. */
+function getAnchor({ x, y, width, height }: Box, other: Box) {
+  const reach = other.y > y + height ? 0 : Math.max(width / 2 - ANCHOR_INSET, 0);
+  return { x: clamp(other.x, x - reach, x + reach), y };
 }
 
-function tryBend({ boxes, width, height }: Arrangement, link: Link, bend: number) {
-  const [a, b] = [boxes[link.from], boxes[link.to]];
-  const ratio = bend / (Math.hypot(b.x - a.x, b.y - a.y) || 1);
-  const [x, y] = [(a.x + b.x) / 2 + (b.y - a.y) * ratio, (a.y + b.y) / 2 - (b.x - a.x) * ratio];
-  const whole = [a.x, a.y, x, y, b.x, b.y];
+function tryLane(arrangement: Arrangement, a: Box, b: Box, bend: number, pillWidth: number) {
+  const { boxes, width, height } = arrangement;
+  const [p, q] = [getAnchor(a, b), getAnchor(b, a)];
+  const ratio = bend / (Math.hypot(q.x - p.x, q.y - p.y) || 1);
+  const [x, y] = [(p.x + q.x) / 2 + (q.y - p.y) * ratio, (p.y + q.y) / 2 - (q.x - p.x) * ratio];
+  // Level lanes are far enough apart for a pill on each, if the cards are tall enough.
+  const room = !bend && Math.abs(q.y - p.y) < a.height ? Math.min(a.height, b.height) / 2 - 8 : 0;
+  const offset = clamp(room, LANE_OFFSET.min, LANE_OFFSET.max);
+  const whole = offsetCurve([p.x, p.y, x, y, q.x, q.y], offset);
   const outside = SAMPLES.map((f) => ({ f, point: square(pointAt(whole, f)) })).filter(
-    ({ point }) => !overlapArea(point, a, 2) && !overlapArea(point, b, 5),
+    ({ point }) => !overlapArea(point, a, 4) && !overlapArea(point, b, 7),
   );
   if (!outside.length) return { curve: whole, cost: Infinity };
 
   const curve = sliceCurve(whole, outside[0].f, outside.at(-1)!.f);
-  const bounds = { x: width / 2, y: height / 2, width: width - 16, height: height - 16 };
+  const bounds = { x: width / 2, y: height / 2, width: width - 32, height: height - 16 };
   const others = boxes.filter((box) => box !== a && box !== b);
   const blocked = outside.filter(
     ({ point }) => !overlapArea(point, bounds) || coveredArea(point, others, 10),
@@ -73,13 +70,9 @@ function tryBend({ boxes, width, height }: Arrangement, link: Link, bend: number
   const length =
     Math.hypot(middle.x - curve[0], middle.y - curve[1]) +
     Math.hypot(middle.x - curve[4], middle.y - curve[5]);
-  const pillX = clamp(middle.x, link.pillWidth / 2, width - link.pillWidth / 2);
-  const pill = { x: pillX, y: middle.y, width: link.pillWidth, height: 48 };
+  const pillX = clamp(middle.x, pillWidth / 2, width - pillWidth / 2);
+  const pill = { x: pillX, y: middle.y, width: pillWidth, height: 48 };
   const cost =
-    60 * blocked.length +
-    0.06 * coveredArea(pill, boxes) +
-    Math.max(0, IDEAL_LENGTH - length) +
-    0.2 * Math.abs(bend) -
-    0.3 * Math.abs(middle.x - bounds.x); // leave the middle for other routes
+    40 * blocked.length + 0.06 * coveredArea(pill, boxes) + 3 * Math.max(0, MIN_LENGTH - length);
   return { curve, cost };
 }

@@ -18,7 +18,7 @@ const MAX_DOCK_HEIGHT = 72; // for two pills, besides the label
 const MIN_GAP = 11; // between rows
 const MIN_CARD_WIDTH = 132;
 const PILL_ROOM = 190; // the narrowest margin that has pills in it
-const ARC_ROOM = 30; // the narrowest margin
+const ARC_ROOM = 26; // the narrowest margin
 const CELL = { height: 38, min: 16, max: 104, ideal: 86 }; // widths include the gap
 const MAX_COLUMNS = 16; // as in logs.py
 /** A row shows these fields in its own way. */
@@ -35,15 +35,18 @@ export function createLogs(context: Context): Board {
       (name) => !BUILT_IN_FIELDS.includes(name),
     ),
   );
-  const cardContext = { ...context, fields };
-  const cardWidth = Math.min(
-    Math.max(...run.names.map((_, i) => measureRow(cardContext, i)), MIN_CARD_WIDTH),
-    0.47 * width,
-  );
+  const layOut = (isBrief: boolean) => {
+    const cardContext = { ...context, fields, isBrief };
+    const widest = Math.max(...run.names.map((_, i) => measureRow(cardContext, i)));
+    const cardWidth = Math.min(Math.max(widest, isBrief ? 0 : MIN_CARD_WIDTH), 0.47 * width);
+    const left = edge + cardWidth + edge / 2 + 6;
+    return { cardContext, cardWidth, left, ...fitColumns(context, width - left) };
+  };
+  // The entries matter more than the words on the cards.
+  const full = layOut(false);
+  const { cardContext, cardWidth, left, columns, pitch, isDocked } =
+    full.isTight && width < WIDE_WIDTH ? layOut(true) : full;
   const sizes = run.names.map((_, node) => measureCard(cardContext, node, cardWidth, cardWidth));
-
-  const left = edge + cardWidth + edge / 2 + 6;
-  const { columns, pitch, isDocked } = fitColumns(context, width - left);
   const right = left + columns * pitch;
 
   const rows = sizes.reduce((sum, { height }) => sum + height, LABEL_HEIGHT + 8);
@@ -87,7 +90,7 @@ export function createLogs(context: Context): Board {
         const bar = enclose([getCell(node, 0), getCell(node, column)]);
         return !isSnapshot(next) && drawEntry(context, bar, change, isNamed);
       });
-      const isNumbered = pitch > 20 || index < 10 || index % 2;
+      const isNumbered = pitch > 19 || index < 10 || index % 2;
       return g(
         isNumbered && s("text.index", attrs({ x: getCell(0, column).x, y: top - 8 }), heading),
         cells,
@@ -139,7 +142,7 @@ function fitColumns({ run: { logs, symbols }, ruler }: Context, space: number) {
     // A live run has no pills, and logs that keep growing.
     const room = 0.72 * space;
     const columns = Math.max(3, Math.floor(room / 56));
-    return { columns, pitch: room / columns, isDocked: false };
+    return { columns, pitch: room / columns, isDocked: false, isTight: false };
   }
   const longest = logs!.changes.reduce((most, [, , index]) => Math.max(most, index), 2);
   const columns = Math.min(longest, MAX_COLUMNS, Math.floor((space - ARC_ROOM) / CELL.min));
@@ -149,11 +152,8 @@ function fitColumns({ run: { logs, symbols }, ruler }: Context, space: number) {
   );
   const isDocked = columns * clamp(widest + 14, 48, CELL.max) + PILL_ROOM > space;
   const room = space - (isDocked ? ARC_ROOM : PILL_ROOM);
-  return {
-    columns,
-    pitch: Math.min(clamp(widest + 18, CELL.ideal, CELL.max), room / columns),
-    isDocked,
-  };
+  const pitch = Math.min(clamp(widest + 18, CELL.ideal, CELL.max), room / columns);
+  return { columns, pitch, isDocked, isTight: pitch < Math.max(widest + 6, 30) };
 }
 
 /** Draw an entry, or the empty place for one. A narrow entry shows only its term. */

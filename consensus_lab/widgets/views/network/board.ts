@@ -19,7 +19,7 @@ export interface Board extends Size {
   radius: number;
   /** Everything that pills and labels must not cover. */
   obstacles: Box[];
-  /** The middle of the row under the nodes, which has the labels of outlines. */
+  /** The middle of a row that is free for the labels of outlines. */
   labelY: number;
   getRoute: Router;
   maxPillWidth: number;

@@ -11,7 +11,7 @@ const MAX_CROSSES = 3;
 /** Fence off a partition, or cross out each link that is down. If most are, draw those that are up. */
 export function drawCuts(links: number[][], { boxes, getRoute, table }: Board) {
   const cut = new Set(links.map(String));
-  const fence = findFence(cut, boxes);
+  const fence = findFence(cut, boxes, table ? 5 : 9);
   if (fence && table) return { elements: [drawFence(fence)], boxes: [] };
   if (fence) {
     const label = { x: fence.x, y: fence.y + fence.height / 2, width: 64, height: 16 };
@@ -39,13 +39,13 @@ export function drawCuts(links: number[][], { boxes, getRoute, table }: Board) {
 }
 
 /** Return the smallest box that is crossed by exactly the links that are cut, if there is one. */
-function findFence(cut: Set<string>, boxes: Box[]): Box | undefined {
+function findFence(cut: Set<string>, boxes: Box[], padding: number): Box | undefined {
   const nodes = [...boxes.keys()];
   const getBoxes = (group: number[]) => group.map((i) => boxes[i]);
   const fences = nodes.flatMap((first) => {
     const inside = nodes.filter((i) => !cut.has(`${first},${i}`));
     const outside = nodes.filter((i) => !inside.includes(i));
-    const fence = enclose(getBoxes(inside), 5);
+    const fence = enclose(getBoxes(inside), padding);
     const isExact =
       cut.size === 2 * inside.length * outside.length &&
       outside.every((j) => inside.every((i) => cut.has(`${i},${j}`) && cut.has(`${j},${i}`)));

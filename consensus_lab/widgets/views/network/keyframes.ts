@@ -7,7 +7,7 @@ import { isStopped, type Run } from "../../scene/run.ts";
 import type { Focus, Message } from "../../scene/types.ts";
 import { clamp } from "../../shared/values.ts";
 import { coveredArea, findRoom, findSpot, square, type Box, type Size } from "../boxes.ts";
-import { lowerCurve, pointAt, type Curve, type Point } from "../curves.ts";
+import { isHairpin, lowerCurve, pointAt, type Curve, type Point } from "../curves.ts";
 import type { Frame } from "../view.ts";
 import type { Board } from "./board.ts";
 
@@ -64,7 +64,8 @@ export function buildKeyframe(scenery: Scenery, frame: Frame, k: number, focus: 
       return { f: ideal, shift };
     }
     const avoided = lines.filter((line) => line !== curve);
-    const spot = findSpot(lowerCurve(curve, below / 2), size, ideal, obstacles, avoided, board);
+    const f = isHairpin(curve) ? 0.5 : ideal; // a pill hides the sharp turn
+    const spot = findSpot(lowerCurve(curve, below / 2), size, f, obstacles, avoided, board);
     // A fixed picture's pills name their receivers, so they may stray from their routes.
     const box = spot.covered && scenery.previous ? findRoom(spot.box, obstacles, board) : spot.box;
     if (coveredArea(box, obstacles, 3)) return;

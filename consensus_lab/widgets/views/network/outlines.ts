@@ -3,23 +3,19 @@
 import type { Run } from "../../scene/run.ts";
 import type { Focus, Majority } from "../../scene/types.ts";
 import { clamp, round } from "../../shared/values.ts";
-import { enclose, square, type Box } from "../boxes.ts";
-import { curveToPath, pointAt, type Point } from "../curves.ts";
+import { coveredArea, enclose, square, type Box } from "../boxes.ts";
+import { curveToPath, mix, pointAt, type Point } from "../curves.ts";
 import { signDisc } from "../glyphs.ts";
 import { attrs, g, path, s, translate } from "../svg.ts";
 import type { Context } from "../view.ts";
 import type { Board } from "./board.ts";
 
-export const LABEL_ROW_HEIGHT = 34;
-const HULL_PADDING = 9;
+const HULL_PADDING = 10;
 const FONT_SIZE = 13;
+const FRACTIONS = Array.from({ length: 9 }, (_, i) => (i + 1) / 10);
 
 /** A violation has a `sign`. */
 type Outline = Omit<Majority, "step"> & { sign?: string };
-
-/** Return whether a picture needs room under its nodes for the labels of outlines. */
-export const hasLabels = ({ run, show, fixed }: Context) =>
-  !!(run.majorities || run.violations.length || show?.length || fixed);
 
 /** Return the majorities that matter after step k, and the first violation. */
 function listOutlines({ run, show = [] }: Context, k: number, focus: Focus): Outline[] {
@@ -60,32 +56,66 @@ export function drawOutlines(context: Context, board: Board, k: number, focus: F
   for (const outline of outlines) {
     const { nodes, members, area, sign, text } = outline;
     const style = getStyle(context.run, outline);
-    const stem = area ? area.x + area.width / 2 + 3 : board.width / 2;
-    if (area && board.table)
-      inFront.push(g(style, drawBrackets(nodes, members, stem, board.labelY)));
-    else if (area && !sign) behind.push(g(style, drawHull(members, board, !!text)));
-    else if (sign && area) {
-      const curve = board.getRoute(nodes[0], nodes[1]);
-      const middle = pointAt(curve, 0.5);
-      const rings = members.map((member) => grow(member, 4, board.radius + 4, "edge filled"));
+    // Its label goes to `home` if nothing is in the way, and else to the row of labels.
+    let home: Point | undefined;
+    let rowX = board.width / 2;
+    if (area && board.table) {
+      rowX = area.x + area.width / 2 + 3;
+      behind.push(g(style, drawBrackets(nodes, members, rowX, board.labelY)));
+    } else if (area && sign) {
+      const curve = getCenterLine(board, nodes[0], nodes[1]);
+      const rings = members.map((member) => grow(member, 0, board.radius, "ring"));
       behind.push(g(style, path("edge", curveToPath(curve)), rings));
-      inFront.push(g(attrs({ transform: translate(middle.x, middle.y) }), signDisc(sign, 15)));
-      boxes.push(square(middle, 32));
+      home = pointAt(curve, 0.5);
+    } else if (area) {
+      behind.push(g(style, drawShade(members, board)));
+      const lowest = enclose(
+        members.filter(({ y, height }) => y + height > area.y + area.height / 2),
+      );
+      home = { x: lowest.x, y: area.y + area.height / 2 + 20 };
     }
     if (!text) continue;
-    const { el, width, height } = drawLabel(context, outline, share - 4);
+    const { el, width, height } = drawLabel(context, outline, share - 8);
     const left = 2 + share * labeled.indexOf(outline);
-    const ideal = board.table ? stem : (area?.x ?? stem);
-    const x = clamp(ideal, left + width / 2 + 2, left + share - width / 2 - 2);
-    const y = Math.min(board.labelY, board.height - height / 2 - 2);
-    boxes.push({ x, y, width, height });
-    inFront.push(g(style, attrs({ transform: translate(x, y) }), el));
+    const fit = ({ x, y }: Point): Box => ({
+      x: clamp(x, left + width / 2 + 4, left + share - width / 2 - 4),
+      y: Math.min(y, board.height - height / 2 - 2),
+      width,
+      height,
+    });
+    const routes = sampleRoutes(context.run, board, focus, sign ? undefined : nodes);
+    const isHome = home && !coveredArea(fit(home), [...board.obstacles, ...routes], sign ? 8 : 2);
+    const box = fit(home && isHome ? home : { x: rowX, y: board.labelY });
+    boxes.push(box);
+    inFront.push(g(style, attrs({ transform: translate(box.x, box.y) }), el));
+    if (sign && home && !isHome && !coveredArea(square(home, 32), [box])) {
+      inFront.push(g(attrs({ transform: translate(home.x, home.y) }), signDisc(sign, 15)));
+      boxes.push(square(home, 32));
+    }
   }
   // The shading stays clear of the nodes that aren't in any majority.
   const outsiders = board.boxes.filter((_, i) => outlines.every(({ nodes }) => !nodes.includes(i)));
-  const gaps = behind.length ? outsiders.map((box) => grow(box, 6, board.radius + 6, "gap")) : [];
+  const gaps =
+    behind.length && !board.table
+      ? outsiders.map((box) => grow(box, 6, board.radius + 6, "gap"))
+      : [];
   return { behind: [...behind, ...gaps], inFront, boxes };
 }
+
+/** Return the curve halfway between the two directions of a link. */
+function getCenterLine({ getRoute }: Board, a: number, b: number) {
+  const [x0, y0, x1, y1, x2, y2] = getRoute(b, a);
+  return getRoute(a, b).map((value, i) => mix(value, [x2, y2, x1, y1, x0, y0][i], 0.5));
+}
+
+/** Return points along the routes of the messages in focus, or only of those between some nodes. */
+const sampleRoutes = (run: Run, board: Board, focus: Focus, nodes?: number[]) =>
+  focus.messages
+    .map((id) => run.messages[id])
+    .filter(
+      ({ from, to }) => from !== to && (!nodes || (nodes.includes(from) && nodes.includes(to))),
+    )
+    .flatMap(({ from, to }) => FRACTIONS.map((f) => square(pointAt(board.getRoute(from, to), f))));
 
 const getStyle = (run: Run, { nodes, value, sign }: Outline) =>
   attrs({
@@ -121,18 +151,25 @@ const grow = ({ x, y, width, height }: Box, by: number, rx: number, className = 
     attrs({ width: width + 2 * by, height: height + 2 * by }),
   );
 
-/** Shade the smallest convex area around a majority, and perhaps ring each member. */
-function drawHull(members: Box[], { radius }: Board, hasRings: boolean) {
-  const corners = members.flatMap(({ x, y, width, height }) =>
-    [-1, 1].flatMap((i) =>
-      [-1, 1].map((j) => ({ x: x + i * (width / 2 - radius), y: y + j * (height / 2 - radius) })),
+/** Shade a majority as a whole or, if other nodes are between its members, pair by pair. */
+function drawShade(members: Box[], { boxes, radius }: Board) {
+  const outsiders = boxes.filter((box) => !members.includes(box));
+  const pairs = members.flatMap((a, i) => members.slice(i).map((b) => [a, b]));
+  const clear = pairs.filter(([a, b]) =>
+    FRACTIONS.every(
+      (f) => !coveredArea(square({ x: mix(a.x, b.x, f), y: mix(a.y, b.y, f) }), outsiders, radius),
     ),
   );
-  const hull = findConvexHull(corners).map(({ x, y }) => `${round(x)} ${round(y)}`);
-  return [
-    path("hull", `M${hull.join("L")}Z`, { "stroke-width": 2 * (radius + HULL_PADDING) }),
-    hasRings && members.map((member) => grow(member, 2, radius + 2, "edge filled")),
-  ];
+  const hulls = (clear.length < pairs.length ? clear : [members]).map((group) => {
+    const corners = group.flatMap(({ x, y, width, height }) =>
+      [-1, 1].flatMap((i) =>
+        [-1, 1].map((j) => ({ x: x + i * (width / 2 - radius), y: y + j * (height / 2 - radius) })),
+      ),
+    );
+    const hull = findConvexHull(corners).map(({ x, y }) => `${round(x)} ${round(y)}`);
+    return `M${hull.join("L")}Z`;
+  });
+  return path("hull", hulls.join(""), { "stroke-width": 2 * (radius + HULL_PADDING) });
 }
 
 /** Return the corners of the convex hull of some points, by Andrew's monotone chain. */

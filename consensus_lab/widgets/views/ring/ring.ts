@@ -5,16 +5,23 @@ import { clamp, classes } from "../../shared/values.ts";
 import { square, type Box } from "../boxes.ts";
 import type { Curve, Point } from "../curves.ts";
 import type { Board } from "../network/board.ts";
-import { hasLabels, LABEL_ROW_HEIGHT } from "../network/outlines.ts";
-import { drawDial, getTag, getTimer, nodeButton, updateDial, updateNodeButton } from "../nodes.ts";
+import {
+  drawDial,
+  drawTimer,
+  getTag,
+  getTimer,
+  nodeButton,
+  updateDial,
+  updateNodeButton,
+} from "../nodes.ts";
 import { attrs, circle, g, s, translate, updateAttributes } from "../svg.ts";
 import type { Context, Frame } from "../view.ts";
 import { layOutTally } from "./tally.ts";
 
-const WIDE_WIDTH = 520; // pixels; narrower rings have their labels above and below, and the tally under them
-const MAX_HEIGHT = 360;
+const WIDE_WIDTH = 520; // pixels; narrower rings have their labels above and below
+const MAX_HEIGHT = 350;
 const LABEL = { width: 86, height: 34 }; // two lines
-const TALLY_CLEARANCE = 66; // between its center and the middle of a route
+const BEND = 26; // of a route, in pixels
 const MAX_LABELED_NODES = 9;
 
 export function createRing(context: Context): Board {
@@ -22,9 +29,8 @@ export function createRing(context: Context): Board {
   const { n } = run;
   const isWide = width >= WIDE_WIDTH;
   const r = n <= 5 ? (isWide ? 27 : 23) : n <= 9 ? 21 : 15;
-  const tally = layOutTally(context, isWide);
-  const labelRow = hasLabels(context) ? LABEL_ROW_HEIGHT - 8 : 0;
-  const footer = labelRow + (isWide ? 0 : tally.height);
+  const tally = layOutTally(context);
+  const footer = tally.height + 4;
   const height = clamp(maxHeight, 200 + footer, MAX_HEIGHT + footer);
 
   // Three or four nodes have a side at the top, and others a corner.
@@ -38,17 +44,13 @@ export function createRing(context: Context): Board {
   });
   const xs = stretch(units, "x", width / 2 - halfWidth, width / 2 + halfWidth);
   const ys = stretch(units, "y", top, height - footer - bottom);
-  const center = { x: width / 2, y: ys.reduce((sum, y) => sum + y) / n };
   const boxes = units.map((_, i) => square({ x: xs[i], y: ys[i] }, 2 * r));
   const labels = boxes.map(({ x, y }, i): Box => {
     if (sides[i]) return { ...LABEL, x: x + sides[i] * (r + 12 + LABEL.width / 2), y };
     return { ...LABEL, x, y: y + (units[i].y < 0.01 ? -1 : 1) * (r + 7 + LABEL.height / 2) };
   });
   const nodes = boxes.map((box, i) => createNode(context, i, box, labels[i]));
-  const tallyBox = {
-    ...tally,
-    ...(isWide ? center : { x: center.x, y: height - labelRow - tally.height / 2 - 8 }),
-  };
+  const tallyBox = { ...tally, x: width / 2, y: height - tally.height / 2 - 8 };
   const tallyLayer = s("g.tally", attrs({ transform: translate(tallyBox.x, tallyBox.y) }));
   const grown = boxes.map((box) => square(box, box.width + 4));
 
@@ -61,10 +63,9 @@ export function createRing(context: Context): Board {
     boxes,
     radius: r,
     obstacles: [...grown, ...(n <= MAX_LABELED_NODES ? labels : []), tallyBox],
-    labelY: height - LABEL_ROW_HEIGHT / 2 - 3,
+    labelY: ys.reduce((sum, y) => sum + y) / n + 10,
     maxPillWidth: Math.min(240, width - 16),
-    getRoute: (from, to) =>
-      planRoute(boxes[from], boxes[to], r, isWide && tally.width ? center : null),
+    getRoute: (from, to) => planRoute(boxes[from], boxes[to], r),
     showStep(k, focus) {
       tallyLayer.replaceChildren(tally.draw(k));
       for (const node of nodes) node.showStep(k, focus);
@@ -81,14 +82,11 @@ function stretch(points: Point[], axis: "x" | "y", from: number, to: number) {
   return values.map((value) => from + (to - from) * toFraction(value));
 }
 
-/** Return a curve that keeps to the right, so that it differs from the way back, and avoids the tally. */
-function planRoute(a: Point, b: Point, r: number, tally: Point | null): Curve {
+/** Return a curve that keeps to the right, so that it differs from the way back. */
+function planRoute(a: Point, b: Point, r: number): Curve {
   const [dx, dy] = [b.x - a.x, b.y - a.y];
   const length = Math.hypot(dx, dy) || 1;
-  const offset = tally ? ((tally.y - a.y) * dx - (tally.x - a.x) * dy) / length : Infinity;
-  const detour = 2 * Math.max(0, TALLY_CLEARANCE - Math.abs(offset));
-  const bend = offset > 20 ? 12 - detour : Math.max(detour, 20);
-  const [x, y] = [(a.x + b.x) / 2 - (dy / length) * bend, (a.y + b.y) / 2 + (dx / length) * bend];
+  const [x, y] = [(a.x + b.x) / 2 - (dy / length) * BEND, (a.y + b.y) / 2 + (dx / length) * BEND];
   function leave(node: Point, distance: number) {
     const reach = Math.hypot(x - node.x, y - node.y) || 1;
     return [node.x + ((x - node.x) / reach) * distance, node.y + ((y - node.y) / reach) * distance];
@@ -101,14 +99,14 @@ function createNode(context: Context, node: number, { x, y, width }: Box, label:
   const r = width / 2;
   const size = ruler.width(run.names[node], 18, 650) < 1.5 * r ? 18 : 12;
   const name = ruler.truncate(run.names[node], 2 * r - 4, size, 650);
-  const [dial, words] = [drawDial(7), s("g.words")];
+  const [dial, words] = [drawDial(), s("g.words")];
   const el = g(
     nodeButton(node),
     attrs({ transform: translate(x, y) }),
     circle("hit", r + 7),
     circle("body", r),
     s("text.name", attrs({ "font-size": size, y: 0.35 * size }), name),
-    g(attrs({ transform: translate(-r * 0.85, r * 0.85) }), circle("timer0", 7), dial),
+    g(attrs({ transform: translate(-r * 0.85, r * 0.85) }), drawTimer(dial)),
     run.n <= MAX_LABELED_NODES && words,
   );
   let timer: ReturnType<typeof getTimer>;

@@ -7,8 +7,8 @@ const SIZE = 22; // of one place
 const PITCH = 26;
 const MAX_ROWS = 4;
 
-/** Return the tally's size, and a function that draws it around the origin. Its rows may be side by side. */
-export function layOutTally({ run, ruler, width: maxWidth }: Context, isStacked: boolean) {
+/** Return the tally's size, and a function that draws it around the origin. Its rows are side by side if they fit. */
+export function layOutTally({ run, ruler, width: maxWidth }: Context) {
   // The step at which each node first votes for each value.
   const votes = new Map<string, Map<number, number>>();
   for (const [k, states] of run.states.entries())
@@ -23,7 +23,7 @@ export function layOutTally({ run, ruler, width: maxWidth }: Context, isStacked:
   const indent = Math.max(0, ...names.map((name) => ruler.width(name, 13, 650))) + 8;
   const majority = Math.floor(run.n / 2) + 1;
   const rowWidth = indent + PITCH * Math.max(majority, ...values.map((v) => votes.get(v)!.size));
-  const columns = isStacked || values.length * (rowWidth + 16) > maxWidth ? 1 : values.length;
+  const columns = values.length * (rowWidth + 16) > maxWidth ? 1 : values.length;
   const width = values.length && columns * (rowWidth + 16);
   const height = values.length && (values.length / columns) * PITCH + 10;
 
@@ -49,7 +49,6 @@ export function layOutTally({ run, ruler, width: maxWidth }: Context, isStacked:
   const draw = (k: number) =>
     g(
       attrs({ transform: translate(-width / 2, -height / 2) }),
-      isStacked && s("rect.backing", attrs({ width, height, rx: 10 })),
       values.map((value, row) => drawRow(value, row, k)),
     );
   return { width, height, draw };

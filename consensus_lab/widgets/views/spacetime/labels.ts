@@ -7,6 +7,7 @@ import { clamp, classes } from "../../shared/values.ts";
 import { cheapest, coveredArea, square, type Box, type Size } from "../boxes.ts";
 import { drawChips, drawPill } from "../chips.ts";
 import type { Point } from "../curves.ts";
+import { getTag } from "../nodes.ts";
 import { attrs, g, s, translate } from "../svg.ts";
 import { NARROW_WIDTH, type Context } from "../view.ts";
 import { drawArrow, traceArrow } from "./arrows.ts";
@@ -93,10 +94,13 @@ function describeStep({ run, focus }: Sheet, j: number): Chips {
   return VERBS[kind] ? [{ word: VERBS[kind] }, ...(printed ? [printed] : [])] : [];
 }
 
+/** Label a node with the moment's tag for it, or else with its latest event. */
 function labelEvent(sheet: Sheet, node: number): Label[] {
   const { run, layout, k, focus, left, right } = sheet;
+  const tag = getTag(focus, node);
+  const describe = (j: number) => (run.steps[j - 1].node === node ? describeStep(sheet, j) : []);
   for (let j = k; j > focus.since && layout.toX(run.U[j]) >= left; j--) {
-    const chips = run.steps[j - 1].node === node ? describeStep(sheet, j) : [];
+    const chips = tag ? [{ word: tag }] : describe(j);
     if (!chips.length) continue;
     const { el, width, height } = drawChips(sheet, chips, right - left);
     const [x, y] = [layout.toX(run.U[j]), layout.toY(node)];

@@ -20,7 +20,7 @@ A, B, C = range(3)
 def build_vote() -> Run:
     """Build a three-node vote in which C casts the deciding vote two steps before anyone decides."""
     script = Script(System(MajorityVote, 3, RED_AND_BLUE)).propose(A, "red").propose(B, "blue")
-    script.deliver(A, B, VoteFor).deliver(A, C, Voted).deliver(B, C, VoteFor)
+    script.deliver(B, A, VoteFor).deliver(A, B, Voted).deliver(B, C, VoteFor)
     return script.deliver(A, C, VoteFor).deliver(C, B, Voted).deliver(B, C, Voted).run
 
 
@@ -55,8 +55,8 @@ early_timeouts_do_damage = Misconception(
 vote_by_step = Illustration(build_vote, [
     (1, "Step 1: A votes red, and asks the others to do the same.", ["A", "VoteFor"]),
     (2, "Step 2: B votes blue, and asks the others to do the same.", ["B", "VoteFor blue"]),
-    (3, "Step 3: A’s request reaches B, which has already voted."),
-    (4, "Step 4: C hears that A voted red."),
+    (3, "Step 3: B’s request reaches A, which has already voted."),
+    (4, "Step 4: B hears that A voted red."),
     (5, "Step 5: B’s request reaches C, which votes blue."),
     (6, "Step 6: A’s request reaches C, which has already voted."),
     (7, "Step 7: B hears that C voted blue, and decides blue."),

@@ -42,9 +42,9 @@ def _build_conflicting_votes(protocol: type[Node]) -> Run:
 
 
 def build_pending_accepts() -> Run:
-    """Build a run in which B has C's promise, while A's promise and both Accept messages are in flight."""
-    script = Script(System(Paxos, 3, {B: "blue"})).propose(B, "blue")
-    return script.deliver(B, C, Prepare).deliver(B, A, Prepare).deliver(C, B, Promise).run
+    """Build a run in which C has B's promise, while A's promise and both Accept messages are in flight."""
+    script = Script(System(Paxos, 3, {C: "blue"})).propose(C, "blue")
+    return script.deliver(C, B, Prepare).deliver(C, A, Prepare).deliver(B, C, Promise).run
 
 
 def _build_second_ballot(protocol: type[Node], reboots: bool = False) -> Run:
@@ -102,7 +102,7 @@ first_vote_wins = paxos_misconception(
     lambda: _build_conflicting_votes(AdoptEarliest), [
         *CONFLICTING_VOTES,
         ("D -> A Promise", "A hears of red in 1A and blue in 1B, and picks the earlier one. But ballot 1A failed, and "
-         "1B has already chosen blue.", ["A: picks 1A red over 1B blue", "D -> A Promise"]),
+         "1B has already chosen blue.", ["A: picks red, from 1A", "D -> A Promise"]),
     ], fields=["accepted"], show=[],
 )  # fmt: skip
 promise_in_memory = paxos_misconception(
@@ -111,8 +111,8 @@ promise_in_memory = paxos_misconception(
          ["C", "B -> C Prepare", "A -> C Accept"]),
         ("C restarts", "C crashes and restarts, with no memory of its promise.", ["C.promised", "A -> C Accept"]),
         ("A -> C Accept", "The old Accept arrives, and nothing stops it. Red is chosen.", ["A", "C", "A -> C Accept"]),
-        ("end", "C forgot its promise to B, and voted for red in a lower ballot. B relied on that promise and chose "
-         "blue, so A and B disagree.", ["A", "B", "C: forgot its 1B promise"]),
+        ("end", "B relied on the promise that C forgot, and chose blue. C has voted for both colors, so A and B "
+         "disagree.", ["A", "B", "C: voted red, then blue"]),
     ],
 )  # fmt: skip
 vote_in_memory = paxos_misconception(
@@ -126,9 +126,9 @@ vote_in_memory = paxos_misconception(
     ],
 )  # fmt: skip
 pending_accepts = Illustration(build_pending_accepts, [
-    ("B -> A Prepare", "B has started ballot 1B, and both A and C have promised it.", ["A", "C", "C -> B Promise"]),
-    ("end", "C’s promise has reached B, which accepts blue. Three messages are still in flight.",
-     [*"ABC", "A -> B Promise", "Accept"]),
+    ("C -> A Prepare", "C has started ballot 1C, and both A and B have promised it.", ["A", "B", "Promise"]),
+    ("end", "B’s promise has reached C, which accepts blue. Three messages are still in flight.",
+     [*"ABC", "A -> C Promise", "Accept"]),
 ], fields=["promised", "accepted"])  # fmt: skip
 
 QUESTIONS = (
@@ -159,14 +159,14 @@ QUESTIONS = (
     ),
     PointAndClickQuestion(
         "which-message",
-        "B has finished phase 1 of Paxos and accepted blue. Find a message whose arrival would make blue the chosen "
+        "C has finished phase 1 of Paxos and accepted blue. Find a message whose arrival would make blue the chosen "
         "value.",
         "msg",
         pending_accepts,
         (4, 5),
         "Either Accept message will do.",
-        "B has already accepted blue, so one more vote makes a majority. A or C casts that vote when the Accept "
-        "arrives, before B hears anything about it.",
+        "C has already accepted blue, so one more vote makes a majority. A or B casts that vote when the Accept "
+        "arrives, before C hears anything about it.",
         {None: Choice("", wrong=promised_is_chosen)},
     ),
 )

@@ -41,7 +41,7 @@ same_log_same_state = Misconception(
          ["A: picks Ada"]),
         ("end", "Both replicas applied the same command, but each made its own random choice. A picked Ada, and B "
          "picked Grace.", ["A: picks Ada", "B: picks Grace"]),
-    ], view="cards", fields=["state"], show=[SameStates()],
+    ], fields=["state"], show=[SameStates()],
 )  # fmt: skip
 leader_knows = Misconception(
     "leader-knows", "The leader always has the latest data, so it can answer reads from memory.",
@@ -68,7 +68,7 @@ copies_are_enough = Misconception(
         ("S1 commit_index = 2", "S1 leads term 4. Its entry y, from term 2, is on three servers, so it commits y.",
          ["S1"]),
         ("S3 voted_for = S5", "S1 crashes. S5’s last entry is from term 3, which beats term 2, so it gets their votes.",
-         ["S2.log[2]", "S3.log[2]", "S5.log[2]"]),
+         ["S2.log[2]", "S3.log[2]", "S5.log[2]", "S2: votes for S5", "S3: votes for S5"]),
         ("end", "Three of five servers had y, and no disk failed. But S5 won an ordinary election with z, from a later "
          "term, and now overwrites y.", ["S2", "S5 -> S2 AppendEntries term=5, prev_log_index=1"]),
     ], show=[LeaderCompleteness()],

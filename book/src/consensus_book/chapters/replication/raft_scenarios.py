@@ -46,7 +46,7 @@ def figure_7(protocol: type[Raft] = Section5, repaired: bool = False) -> Run:
         """Append one entry per round, and replicate it to that round's followers."""
         for followers in rounds:
             index = len(script.last[server].log) + 1
-            script.propose(server, f"entry {index} from {script.system.names[server]}")
+            script.propose(server, f"command {index}")
             script.replicate(server, *followers)
 
     all_followers = (a, b, c, d, e, f)

@@ -51,7 +51,7 @@ enough_are_left = Misconception(
     lambda: hold_vote(3, RED_AND_BLUE, {}), [
         ("C crashes", "A votes red and B votes blue. C crashes before it can vote.", [*"ABC"]),
         ("end", "A and B are up and have heard from each other, but it’s one against one. Without C’s vote, nobody "
-         "decides anything.", [*"ABC"]),
+         "decides anything.", [*"ABC", "A -> B Voted", "B -> A Voted"]),
     ], view="ring", show=["Termination"],
 )  # fmt: skip
 splits_are_certain = Misconception(
@@ -73,7 +73,8 @@ all_must_vote = Misconception(
 better_rule = Misconception(
     "better-rule", "A clever enough tie-break rule would be safe.", _build_tie_break, [
         ("B -> A Voted", "A has seen one vote for each color, and C is silent.", ["A", "B -> A Voted"]),
-        ("A decides", "Any rule has to pick a winner here. Siding with the lowest-numbered voter gives blue."),
+        ("A decides", "Any rule has to pick a winner here. Siding with the first voter, A, gives blue.",
+         ["A: breaks the tie"]),
         ("C decides", "A broke the tie for blue, but then C gave red a majority. Whichever color a rule picks, the "
          "missing vote can go the other way.", ["A", "C", "B -> C VoteFor"]),
     ], show=["Agreement"],
@@ -81,9 +82,10 @@ better_rule = Misconception(
 wait_longer = Misconception(
     "wait-longer", "A long enough timeout makes a tie-break safe.", _build_tie_break, [
         ("B -> A Voted", "A has seen one vote for each color, and C is silent.", ["A", "B -> A Voted"]),
-        ("A decides", "A waits an hour and picks blue. B’s request still hasn’t reached C.", ["A", "B -> C VoteFor"]),
+        ("A decides", "A waits an hour and picks blue. B’s request still hasn’t reached C.",
+         ["A: waited an hour", "B -> C VoteFor"]),
         ("C decides", "A waited an hour and picked blue, but B’s request took even longer. Now it reaches C, which "
-         "gives red a majority.", ["A", "C", "B -> C VoteFor"]),
+         "gives red a majority.", ["A: waited an hour", "C", "B -> C VoteFor"]),
     ], show=["Agreement"],
 )  # fmt: skip
 broken_link = Misconception(
