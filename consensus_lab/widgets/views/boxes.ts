@@ -22,7 +22,7 @@ export interface Spot {
 
 const EDGE = 10; // pixels between a spot and the edge of the picture
 const SLIDES = [0, -0.2, 0.2, -0.4, 0.4]; // sideways, as fractions of a box's width
-const LIFTS = [0, -12, 12, -26, 26, -40, 40]; // pixels
+const LIFTS = [0, -12, 12, -26, 26, -40, 40, -54]; // pixels
 const SAMPLES = Array.from({ length: 19 }, (_, i) => (i + 1) / 20); // fractions of a curve
 
 export const square = ({ x, y }: Point, size = 1): Box => ({ x, y, width: size, height: size });

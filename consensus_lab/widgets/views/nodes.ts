@@ -12,9 +12,16 @@ export const DIAL_RADIUS = 7.5;
 const findFirstTimer = ({ timers }: NodeState) =>
   timers?.toSorted((a, b) => (a[2] ?? Number.MAX_VALUE) - (b[2] ?? Number.MAX_VALUE))[0];
 
-/** Return the timer to show. Unless detailed, timers matter only if one fires, and until a decision. */
-export const getTimer = ({ run, isDetailed }: Context, state: NodeState) =>
-  isDetailed || (run.hasTimeouts && state.state !== "decided") ? findFirstTimer(state) : undefined;
+/**
+ * Return the timer to show. Unless detailed, timers matter only if one fires, and until a decision.
+ * A scripted run of a log has too many that never fire.
+ */
+export function getTimer({ run, isDetailed }: Context, state: NodeState) {
+  const isRelevant = run.hasTimeouts && !(run.logs && run.seed === null);
+  return isDetailed || (isRelevant && state.state !== "decided")
+    ? findFirstTimer(state)
+    : undefined;
+}
 
 /** Return the words that a key moment attaches to a node. */
 export const getTag = ({ tags }: Focus, node: number) => tags?.find(([i]) => i === node)?.[1];

@@ -6,11 +6,11 @@ import { classes } from "../../shared/values.ts";
 import type { Box } from "../boxes.ts";
 import { createCache } from "../cache.ts";
 import { CHIP_HEIGHT, drawChips, LINE_HEIGHT } from "../chips.ts";
-import { DIAL_RADIUS, drawDial, drawTimer, getTag } from "../nodes.ts";
+import { DIAL_RADIUS, drawDial, drawTimer, getTag, getTimer } from "../nodes.ts";
 import { nodeButton, updateDial, updateNodeButton } from "../nodes.ts";
 import { attrs, g, s, translate, updateAttributes } from "../svg.ts";
 import type { Context, Frame } from "../view.ts";
-import { getBadgeWidth, getCardTimer, getField, getIndent, getStatus } from "./contents.ts";
+import { getBadgeWidth, getField, getIndent, getStatus } from "./contents.ts";
 import { layOutHeader, PADDING, type CardSize, type Row } from "./contents.ts";
 import { drawDisk } from "./disk.ts";
 
@@ -33,11 +33,10 @@ export class Card {
     const { x, y, width, height } = box;
     const badgeWidth = getBadgeWidth(context, node);
     const name = context.ruler.truncate(context.run.names[node], 80, 15, 650);
-    const isClient = context.run.clients?.includes(node);
     this.el = g(
       nodeButton(node),
       attrs({ transform: translate(x - width / 2, y - height / 2) }),
-      s("rect.card-frame", attrs({ width, height, rx: isClient ? 19 : 10 })),
+      s("rect.card-frame", attrs({ width, height, rx: 10 })),
       s("rect.card-header", attrs({ width, height: box.rows.length ? 36 : 38, rx: 10 })),
       s("rect.card-badge", attrs({ x: 8, y: 6, width: badgeWidth, height: 26, rx: 13 })),
       s("text.card-name", attrs({ x: 8 + badgeWidth / 2, y: 24.3 }), name),
@@ -64,7 +63,7 @@ export class Card {
     );
     const hasNewStatus = getStatus(context, node, before) !== getStatus(context, node, state);
     const event = getTag(focus, node) ?? (step && describeEvent(step));
-    const timer = (this.#timer = getCardTimer(context, state));
+    const timer = (this.#timer = getTimer(context, state));
     const values = rows.map(({ name }) => `. ${name}: ${print(state, name)}`).join("");
 
     updateAttributes(this.el, {

@@ -45,12 +45,6 @@ export function getStatus({ run, roles, isBrief }: Context, node: number, state:
   );
 }
 
-/** Return the timer on a card. A scripted run of a log has too many that never fire. */
-export const getCardTimer = (context: Context, state: NodeState) =>
-  context.run.logs && !context.isDetailed && context.run.seed === null
-    ? undefined
-    : getTimer(context, state);
-
 /** Return the chips in a card's header, and the width of everything else in it. */
 export function layOutHeader(context: Context, node: number, state: NodeState) {
   const status = getStatus(context, node, state);
@@ -61,7 +55,7 @@ export function layOutHeader(context: Context, node: number, state: NodeState) {
   const term = terms.map((term) => ({
     word: (context.width < NARROW_WIDTH ? "T" : "term ") + term,
   }));
-  const dialWidth = getCardTimer(context, state) ? 20 : 0;
+  const dialWidth = getTimer(context, state) ? 20 : 0;
   const termWidth = term.length && measureChips(context.ruler, term) + 8;
   return {
     chips,

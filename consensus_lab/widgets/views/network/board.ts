@@ -21,6 +21,8 @@ export interface Board extends Size {
   obstacles: Box[];
   /** The middle of a row that is free for the labels of outlines. */
   labelY: number;
+  /** How much larger than usual those labels are. */
+  labelZoom?: number;
   getRoute: Router;
   maxPillWidth: number;
   /** Present if the nodes are the rows of a table. */

@@ -75,7 +75,7 @@ export function drawOutlines(context: Context, board: Board, k: number, focus: F
       home = { x: lowest.x, y: area.y + area.height / 2 + 20 };
     }
     if (!text) continue;
-    const { el, width, height } = drawLabel(context, outline, share - 8);
+    const { el, width, height } = drawLabel(context, outline, share - 8, board.labelZoom);
     const left = 2 + share * labeled.indexOf(outline);
     const fit = ({ x, y }: Point): Box => ({
       x: clamp(x, left + width / 2 + 4, left + share - width / 2 - 4),
@@ -125,7 +125,8 @@ const getStyle = (run: Run, { nodes, value, sign }: Outline) =>
   });
 
 /** Draw a label centered on the origin. It wraps if it must. */
-function drawLabel({ ruler }: Context, { text, sign }: Outline, maxWidth: number) {
+function drawLabel({ ruler }: Context, { text, sign }: Outline, room: number, zoom = 1) {
+  const maxWidth = room / zoom;
   const indent = sign ? 30 : 9;
   const measure = (line: string) => ruler.width(line, FONT_SIZE, 650) + indent + 9;
   const lines = [""];
@@ -136,12 +137,12 @@ function drawLabel({ ruler }: Context, { text, sign }: Outline, maxWidth: number
   const [width, height] = [Math.max(...shown.map(measure)), 10 + 17 * shown.length];
   const el = s(
     "g.label",
-    attrs({ transform: translate(-width / 2, -height / 2) }),
+    attrs({ transform: `scale(${zoom})${translate(-width / 2, -height / 2)}` }),
     s("rect", attrs({ width, height, rx: 13.5 })),
     sign && g(attrs({ transform: translate(17, height / 2) }), signDisc(sign, 10)),
     shown.map((line, row) => s("text", attrs({ x: indent, y: 18 + 17 * row }), line)),
   );
-  return { el, width, height };
+  return { el, width: zoom * width, height: zoom * height };
 }
 
 const grow = ({ x, y, width, height }: Box, by: number, rx: number, className = "") =>

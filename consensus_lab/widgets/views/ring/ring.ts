@@ -19,7 +19,8 @@ import type { Context, Frame } from "../view.ts";
 import { layOutTally } from "./tally.ts";
 
 const WIDE_WIDTH = 520; // pixels; narrower rings have their labels above and below
-const MAX_HEIGHT = 350;
+const WIDE_ZOOM = 1.3; // of the tally and the outcome, which are the point
+const MAX_HEIGHT = 330;
 const LABEL = { width: 86, height: 34 }; // two lines
 const BEND = 26; // of a route, in pixels
 const MAX_LABELED_NODES = 9;
@@ -29,15 +30,16 @@ export function createRing(context: Context): Board {
   const { n } = run;
   const isWide = width >= WIDE_WIDTH;
   const r = n <= 5 ? (isWide ? 27 : 23) : n <= 9 ? 21 : 15;
-  const tally = layOutTally(context);
-  const footer = tally.height + 4;
+  const zoom = isWide ? WIDE_ZOOM : 1;
+  const tally = layOutTally({ ...context, width: width / zoom });
+  const footer = zoom * tally.height + 10;
   const height = clamp(maxHeight, 200 + footer, MAX_HEIGHT + footer);
 
   // Three or four nodes have a side at the top, and others a corner.
   const angles = run.names.map((_, i) => ((2 * i - Number(n <= 4)) * Math.PI) / n);
   const units = angles.map((angle) => ({ x: Math.sin(angle), y: -Math.cos(angle) }));
   const sides = units.map(({ x }) => (isWide && Math.abs(x) > 0.3 ? Math.sign(x) : 0));
-  const halfWidth = Math.min(width / 2 - (isWide ? r + LABEL.width + 22 : 52), 240);
+  const halfWidth = Math.min(width / 2 - (isWide ? r + LABEL.width + 22 : 52), 215);
   const [top, bottom] = [-1, 1].map((direction) => {
     const hasLabel = units.some(({ y }, i) => !sides[i] && y * direction > 0);
     return r + (hasLabel ? LABEL.height + 9 : 20);
@@ -50,8 +52,16 @@ export function createRing(context: Context): Board {
     return { ...LABEL, x, y: y + (units[i].y < 0.01 ? -1 : 1) * (r + 7 + LABEL.height / 2) };
   });
   const nodes = boxes.map((box, i) => createNode(context, i, box, labels[i]));
-  const tallyBox = { ...tally, x: width / 2, y: height - tally.height / 2 - 8 };
-  const tallyLayer = s("g.tally", attrs({ transform: translate(tallyBox.x, tallyBox.y) }));
+  const tallyBox = {
+    x: width / 2,
+    y: height - footer / 2 - 4,
+    width: zoom * tally.width,
+    height: footer - 10,
+  };
+  const tallyLayer = s(
+    "g.tally",
+    attrs({ transform: `${translate(tallyBox.x, tallyBox.y)}scale(${zoom})` }),
+  );
   const grown = boxes.map((box) => square(box, box.width + 4));
 
   return {
@@ -63,6 +73,7 @@ export function createRing(context: Context): Board {
     boxes,
     radius: r,
     obstacles: [...grown, ...(n <= MAX_LABELED_NODES ? labels : []), tallyBox],
+    labelZoom: zoom,
     labelY: ys.reduce((sum, y) => sum + y) / n + 10,
     maxPillWidth: Math.min(240, width - 16),
     getRoute: (from, to) => planRoute(boxes[from], boxes[to], r),

@@ -11,7 +11,7 @@ class Pick(Message):
     key: object
     options: tuple
 
-    label = "pick one of {options}"
+    label = "pick one"
 
     def __str__(self) -> str:
         return f"Pick {show(self.key)} {show(self.options)}"
