@@ -82,8 +82,8 @@ export function findSpot(
         const hidden = covered
           ? 1e4 + covered
           : 3 * coveredArea(box, tips) + coveredArea(box, lines);
-        const strain = 200 * Math.abs(f - ideal) + 60 * Math.abs(slide) + 3 * Math.abs(lift);
-        const cost = hidden + strain + 0.5 * coveredArea(box, obstacles, 12);
+        const strain = 200 * Math.abs(f - ideal) + 60 * Math.abs(slide) + 5 * Math.abs(lift);
+        const cost = hidden + strain + 0.15 * coveredArea(box, obstacles, 10);
         candidates.push({ box, f, shift: { x: x - point.x, y: y - point.y }, covered, cost });
       }
     if (cheapest(candidates).cost < 40) break;

@@ -2,7 +2,7 @@
 
 import type { Focus } from "../../scene/types.ts";
 import type { Box, Size } from "../boxes.ts";
-import type { Curve } from "../curves.ts";
+import type { Curve, Point } from "../curves.ts";
 import type { Frame } from "../view.ts";
 
 /** Returns the curve from one node's edge to another's. */
@@ -21,6 +21,8 @@ export interface Board extends Size {
   obstacles: Box[];
   /** The middle of a row that is free for the labels of outlines. */
   labelY: number;
+  /** An empty place among the nodes, where a violation is announced instead. */
+  center?: Point;
   /** How much larger than usual those labels are. */
   labelZoom?: number;
   getRoute: Router;

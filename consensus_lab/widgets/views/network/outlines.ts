@@ -85,7 +85,8 @@ export function drawOutlines(context: Context, board: Board, k: number, focus: F
     });
     const routes = sampleRoutes(context.run, board, focus, sign ? undefined : nodes);
     const isHome = home && !coveredArea(fit(home), [...board.obstacles, ...routes], sign ? 8 : 2);
-    const box = fit(home && isHome ? home : { x: rowX, y: board.labelY });
+    const fallback = (sign && board.center) || { x: rowX, y: board.labelY };
+    const box = fit(home && isHome ? home : fallback);
     boxes.push(box);
     inFront.push(g(style, attrs({ transform: translate(box.x, box.y) }), el));
     if (sign && home && !isHome && !coveredArea(square(home, 32), [box])) {

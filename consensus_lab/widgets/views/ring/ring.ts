@@ -20,9 +20,10 @@ import { layOutTally } from "./tally.ts";
 
 const WIDE_WIDTH = 520; // pixels; narrower rings have their labels above and below
 const WIDE_ZOOM = 1.3; // of the tally and the outcome, which are the point
+const LABEL_ROW_HEIGHT = 28;
 const MAX_HEIGHT = 330;
 const LABEL = { width: 86, height: 34 }; // two lines
-const BEND = 26; // of a route, in pixels
+const BEND = 20; // of a route, in pixels
 const MAX_LABELED_NODES = 9;
 
 export function createRing(context: Context): Board {
@@ -32,7 +33,8 @@ export function createRing(context: Context): Board {
   const r = n <= 5 ? (isWide ? 27 : 23) : n <= 9 ? 21 : 15;
   const zoom = isWide ? WIDE_ZOOM : 1;
   const tally = layOutTally({ ...context, width: width / zoom });
-  const footer = zoom * tally.height + 10;
+  const labelRow = run.majorities ? zoom * LABEL_ROW_HEIGHT : 0;
+  const footer = zoom * tally.height + labelRow + 8;
   const height = clamp(maxHeight, 200 + footer, MAX_HEIGHT + footer);
 
   // Three or four nodes have a side at the top, and others a corner.
@@ -54,9 +56,9 @@ export function createRing(context: Context): Board {
   const nodes = boxes.map((box, i) => createNode(context, i, box, labels[i]));
   const tallyBox = {
     x: width / 2,
-    y: height - footer / 2 - 4,
+    y: height - labelRow - (zoom * tally.height) / 2 - 6,
     width: zoom * tally.width,
-    height: footer - 10,
+    height: zoom * tally.height,
   };
   const tallyLayer = s(
     "g.tally",
@@ -74,7 +76,8 @@ export function createRing(context: Context): Board {
     radius: r,
     obstacles: [...grown, ...(n <= MAX_LABELED_NODES ? labels : []), tallyBox],
     labelZoom: zoom,
-    labelY: ys.reduce((sum, y) => sum + y) / n + 10,
+    labelY: height - labelRow / 2 - 7,
+    center: { x: width / 2, y: ys.reduce((sum, y) => sum + y) / n + 10 },
     maxPillWidth: Math.min(240, width - 16),
     getRoute: (from, to) => planRoute(boxes[from], boxes[to], r),
     showStep(k, focus) {
