@@ -4,6 +4,7 @@ import type { Run } from "../../scene/run.ts";
 import { clamp } from "../../shared/values.ts";
 import type { Box, Size } from "../boxes.ts";
 import type { Board } from "../network/board.ts";
+import { LABEL_ROW_HEIGHT, measureLabelRow } from "../network/outlines.ts";
 import { attrs, g, s, translate } from "../svg.ts";
 import type { Context } from "../view.ts";
 import { Card } from "./card.ts";
@@ -12,7 +13,6 @@ import { drawDiskKey } from "./disk.ts";
 import { MAX_PILL_WIDTH, planRoutes } from "./routes.ts";
 
 const MARGIN = { x: 14, wideX: 24, y: 24 };
-const LABEL_ROW_HEIGHT = 34;
 const WIDE_WIDTH = 560;
 const MIN_SCALE = 0.92; // keeps the smallest text at 11 pixels
 const MAX_COMMON_WIDTH = 200;
@@ -38,10 +38,6 @@ function listPlaces({ n, clients }: Run, isWide: boolean) {
   return [[0, 0], [1, 0], [0, 1], [0.5, 1], [1, 1]];
 }
 
-/** Return the room that the labels of outlines need under the cards. */
-const getFooter = ({ run, show, fixed }: Context) =>
-  run.majorities || run.violations.length || show?.length || fixed ? LABEL_ROW_HEIGHT - 6 : 0;
-
 export function createCards(context: Context): Board {
   const { run, width, maxHeight } = context;
   const full = arrangeCards(context, 1);
@@ -50,7 +46,7 @@ export function createCards(context: Context): Board {
   const { boxes, height } = arrangement;
   const cards = boxes.map((box, node) => new Card(context, node, box));
   const hasKey = run.hasCrashes && boxes.some(({ rows }) => rows.some((row) => row.isOnDisk));
-  const key = { x: 46, y: height - getFooter(context) - 11, width: 76, height: 16 };
+  const key = { x: 46, y: height - measureLabelRow(context) - 11, width: 76, height: 16 };
   // A tag on a card's top edge names its last event.
   const obstacles = boxes.map((box) => ({ ...box, y: box.y - 5, height: box.height + 12 }));
   return {
@@ -62,10 +58,10 @@ export function createCards(context: Context): Board {
     ),
     radius: 10,
     obstacles: hasKey ? [...obstacles, key] : obstacles,
-    labelY: height - LABEL_ROW_HEIGHT / 2 - 4,
+    labelY: height - LABEL_ROW_HEIGHT / 2 - 7,
     getRoute: planRoutes(context.fixed ? { ...run, messages: [] } : run, {
       ...arrangement,
-      height: height - getFooter(context),
+      height: height - measureLabelRow(context),
     }),
     maxPillWidth: Math.min(MAX_PILL_WIDTH, arrangement.width - 20),
     showStep: (k, focus) => cards.forEach((card) => card.showStep(k, focus)),
@@ -103,7 +99,7 @@ function arrangeCards(context: Context, scale: number): Arrangement {
   const rowHeights = Array.from({ length: rowCount }, (_, row) =>
     Math.max(...sizes.map(({ height }, i) => (places[i][1] === row ? height : 0))),
   );
-  const margins = 2 * MARGIN.y + getFooter(context);
+  const margins = 2 * MARGIN.y + measureLabelRow(context);
   const taken = rowHeights.reduce((sum, height) => sum + height, margins);
   // Three wide cards leave their bottom corners free, and three rows leave the sides free.
   const [least, ideal] = isWide && run.n === 3 ? [48, 110] : rowCount > 2 ? [72, 90] : [112, 140];

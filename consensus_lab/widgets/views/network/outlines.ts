@@ -10,12 +10,17 @@ import { attrs, g, path, s, translate } from "../svg.ts";
 import type { Context } from "../view.ts";
 import type { Board } from "./board.ts";
 
+export const LABEL_ROW_HEIGHT = 28;
 const HULL_PADDING = 10;
 const FONT_SIZE = 13;
 const FRACTIONS = Array.from({ length: 9 }, (_, i) => (i + 1) / 10);
 
 /** A violation has a `sign`. */
 type Outline = Omit<Majority, "step"> & { sign?: string };
+
+/** Return the room that a picture needs under its nodes for the labels of outlines. */
+export const measureLabelRow = ({ run, show, fixed }: Context) =>
+  run.majorities || run.violations.length || show?.length || fixed ? LABEL_ROW_HEIGHT : 0;
 
 /** Return the majorities that matter after step k, and the first violation. */
 function listOutlines({ run, show = [] }: Context, k: number, focus: Focus): Outline[] {
@@ -57,7 +62,7 @@ export function drawOutlines(context: Context, board: Board, k: number, focus: F
     const { nodes, members, area, sign, text } = outline;
     const style = getStyle(context.run, outline);
     // Its label goes to `home` if nothing is in the way, and else to the row of labels.
-    let home: Point | undefined;
+    let home = board.center;
     let rowX = board.width / 2;
     if (area && board.table) {
       rowX = area.x + area.width / 2 + 3;
@@ -85,11 +90,10 @@ export function drawOutlines(context: Context, board: Board, k: number, focus: F
     });
     const routes = sampleRoutes(context.run, board, focus, sign ? undefined : nodes);
     const isHome = home && !coveredArea(fit(home), [...board.obstacles, ...routes], sign ? 8 : 2);
-    const fallback = (sign && board.center) || { x: rowX, y: board.labelY };
-    const box = fit(home && isHome ? home : fallback);
+    const box = fit(home && isHome ? home : { x: rowX, y: board.labelY });
     boxes.push(box);
     inFront.push(g(style, attrs({ transform: translate(box.x, box.y) }), el));
-    if (sign && home && !isHome && !coveredArea(square(home, 32), [box])) {
+    if (sign && area && home && !isHome) {
       inFront.push(g(attrs({ transform: translate(home.x, home.y) }), signDisc(sign, 15)));
       boxes.push(square(home, 32));
     }
