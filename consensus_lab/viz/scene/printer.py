@@ -63,6 +63,8 @@ class Printer:
                     value, may_have_nodes = substitute, True
                     break
         is_dict = issubclass(type(value), dict)
+        if name == "state" and is_dict and value and all(type(key) is str for key in value):  # as its commands read
+            value, is_dict = [f"{key}={to_text(self.to_chips(value[key]))}" for key in sorted(value)], False
         has_nodes = name in self._node_fields
         if name in MANY_NODES and type(value) is int or name in ONE_NODE and is_dict:
             has_nodes = False  # a number of nodes, or a node per term

@@ -5,7 +5,7 @@ import { CodeStrip } from "../panels/code.tsx";
 import { getHistoryHeight, History } from "../panels/history.tsx";
 import { Picture } from "../panels/picture.tsx";
 import { getStatus, Outcomes, PropertyChip } from "../panels/verdicts.tsx";
-import { getFocus } from "../scene/focus.ts";
+import { getFocus, isHurried } from "../scene/focus.ts";
 import { splitCamelCase } from "../shared/text.ts";
 import { classes } from "../shared/values.ts";
 import { useSize } from "../ui/hooks.ts";
@@ -40,6 +40,8 @@ export function Pane(props: Props) {
   const hasCode = payload.code && run.code;
   const free = height - head.height - (hasCode ? CODE_HEIGHT : 0);
   const tableHeight = payload.history ? getHistoryHeight(run) : 0;
+  const [current, next] = around.value;
+  const quoted = isHurried(around.value) && k < next.k ? current.k : k;
   return (
     <div class={classes("cl-pane", isObserving && "observed")}>
       <div ref={head.ref}>
@@ -54,7 +56,9 @@ export function Pane(props: Props) {
         <MovingPicture {...props} height={Math.floor(free - tableHeight)} />
         {tableHeight > 0 && <History run={run} k={k} />}
       </div>
-      {hasCode && <CodeStrip run={run} k={k} line={getFocus(run, around.value, k).line} />}
+      {hasCode && (
+        <CodeStrip run={run} k={quoted} line={getFocus(run, around.value, quoted).line} />
+      )}
       {isObserving && <Observed model={model} side={side} />}
     </div>
   );

@@ -3,7 +3,11 @@
 import { isInFlight, type Run } from "./run.ts";
 import type { Focus, KeyMoment, Stop } from "./types.ts";
 
-const MAX_SHOWN_STEPS = 5; // Between moments that are further apart, steps pass too quickly to read.
+const MAX_SHOWN_STEPS = 5;
+
+/** Return whether the steps between two key moments pass too quickly to read. */
+export const isHurried = ([current, next]: KeyMoment[]) =>
+  !!next?.focus && next.k - current.k > MAX_SHOWN_STEPS;
 
 /**
  * Return the focus at step k: that of the key moment at k, if there is one, or else the node that
@@ -17,8 +21,7 @@ export function getFocus(run: Run, stops: KeyMoment[], k: number): Focus {
   const focus = [current, next].find((moment) => moment?.k === k)?.focus;
   if (focus) return focus;
   const step = run.steps[k - 1];
-  const isHurried = !!next?.focus && next.k - current.k > MAX_SHOWN_STEPS;
-  const handled = isHurried
+  const handled = isHurried(stops)
     ? []
     : step?.msg === undefined
       ? run.visibleMessages(k, k).flatMap((m) => (m.sent === k ? [m.id] : []))

@@ -46,7 +46,7 @@ export function createCards(context: Context): Board {
   const { boxes, height } = arrangement;
   const cards = boxes.map((box, node) => new Card(context, node, box));
   const hasKey = run.hasCrashes && boxes.some(({ rows }) => rows.some((row) => row.isOnDisk));
-  const key = { x: 46, y: height - measureLabelRow(context) - 11, width: 76, height: 16 };
+  const key = { x: 46, y: height - measureLabelRow(context) - 30, width: 76, height: 16 };
   // A tag on a card's top edge names its last event.
   const obstacles = boxes.map((box) => ({ ...box, y: box.y - 5, height: box.height + 12 }));
   return {

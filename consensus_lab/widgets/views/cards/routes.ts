@@ -4,7 +4,7 @@ import { chipsText } from "../../scene/chips.ts";
 import type { Run } from "../../scene/run.ts";
 import { clamp } from "../../shared/values.ts";
 import { cheapest, coveredArea, overlapArea, square, type Box } from "../boxes.ts";
-import { offsetCurve, pointAt, sliceCurve, type Curve } from "../curves.ts";
+import { isHairpin, offsetCurve, pointAt, sliceCurve, type Curve } from "../curves.ts";
 import type { Router } from "../network/board.ts";
 import type { Arrangement } from "./cards.ts";
 
@@ -13,7 +13,7 @@ const BENDS = Array.from({ length: 23 }, (_, i) => 30 * (i - 11)); // pixels
 const SAMPLES = Array.from({ length: 96 }, (_, i) => i / 96); // fractions of a curve
 const LANE_OFFSET = { min: 13, max: 21 }; // from the middle of a link, in pixels
 const ANCHOR_INSET = 34; // from the side of a card
-const MIN_LENGTH = 130;
+const MIN_LENGTH = 140;
 
 /**
  * Plan a route for every link. Like a road, it has a lane for each direction, and it is straight
@@ -46,15 +46,22 @@ function getAnchor({ x, y, width, height }: Box, other: Box) {
   return { x: clamp(other.x, x - reach, x + reach), y };
 }
 
+/** Return the lane for one direction of a link, between cards of at least some height. */
+function getLane(link: Curve, height: number) {
+  // The lanes of a hairpin are side by side, since an inner one would be too short.
+  const side = Math.sign(link[0] - link[4]);
+  if (isHairpin(link)) return link.map((value, i) => (i % 2 ? value : value + 9 * side));
+  // Level lanes are far enough apart for a pill on each.
+  const room = Math.abs(link[5] - link[1]) < height ? height / 2 - 8 : 0;
+  return offsetCurve(link, clamp(room, LANE_OFFSET.min, LANE_OFFSET.max));
+}
+
 function tryLane(arrangement: Arrangement, a: Box, b: Box, bend: number, pillWidth: number) {
   const { boxes, width, height } = arrangement;
   const [p, q] = [getAnchor(a, b), getAnchor(b, a)];
   const ratio = bend / (Math.hypot(q.x - p.x, q.y - p.y) || 1);
   const [x, y] = [(p.x + q.x) / 2 + (q.y - p.y) * ratio, (p.y + q.y) / 2 - (q.x - p.x) * ratio];
-  // Level lanes are far enough apart for a pill on each, if the cards are tall enough.
-  const room = !bend && Math.abs(q.y - p.y) < a.height ? Math.min(a.height, b.height) / 2 - 8 : 0;
-  const offset = clamp(room, LANE_OFFSET.min, LANE_OFFSET.max);
-  const whole = offsetCurve([p.x, p.y, x, y, q.x, q.y], offset);
+  const whole = getLane([p.x, p.y, x, y, q.x, q.y], Math.min(a.height, b.height));
   const outside = SAMPLES.map((f) => ({ f, point: square(pointAt(whole, f)) })).filter(
     ({ point }) => !overlapArea(point, a, 4) && !overlapArea(point, b, 7),
   );

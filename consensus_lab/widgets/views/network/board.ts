@@ -21,7 +21,7 @@ export interface Board extends Size {
   obstacles: Box[];
   /** The middle of a row that is free for the labels of outlines. */
   labelY: number;
-  /** An empty place among the nodes, where a violation is announced instead. */
+  /** An empty place among the nodes, for a violation that concerns them all. */
   center?: Point;
   /** How much larger than usual those labels are. */
   labelZoom?: number;

@@ -11,7 +11,8 @@ import type { Context } from "../view.ts";
 import type { Board } from "./board.ts";
 
 export const LABEL_ROW_HEIGHT = 28;
-const HULL_PADDING = 10;
+const HULL_PADDING = 9;
+const PILL_ROOM = 110; // across a route
 const FONT_SIZE = 13;
 const FRACTIONS = Array.from({ length: 9 }, (_, i) => (i + 1) / 10);
 
@@ -63,10 +64,9 @@ export function drawOutlines(context: Context, board: Board, k: number, focus: F
     const style = getStyle(context.run, outline);
     // Its label goes to `home` if nothing is in the way, and else to the row of labels.
     let home = board.center;
-    let rowX = board.width / 2;
     if (area && board.table) {
-      rowX = area.x + area.width / 2 + 3;
-      behind.push(g(style, drawBrackets(nodes, members, rowX, board.labelY)));
+      home = { x: area.x + area.width / 2 + 3, y: board.labelY };
+      behind.push(g(style, drawBrackets(nodes, members, home.x, home.y)));
     } else if (area && sign) {
       const curve = getCenterLine(board, nodes[0], nodes[1]);
       const rings = members.map((member) => grow(member, 0, board.radius, "ring"));
@@ -90,10 +90,11 @@ export function drawOutlines(context: Context, board: Board, k: number, focus: F
     });
     const routes = sampleRoutes(context.run, board, focus, sign ? undefined : nodes);
     const isHome = home && !coveredArea(fit(home), [...board.obstacles, ...routes], sign ? 8 : 2);
+    const rowX = board.center?.x ?? home?.x ?? board.width / 2;
     const box = fit(home && isHome ? home : { x: rowX, y: board.labelY });
     boxes.push(box);
     inFront.push(g(style, attrs({ transform: translate(box.x, box.y) }), el));
-    if (sign && area && home && !isHome) {
+    if (sign && area && home && !isHome && !board.table) {
       inFront.push(g(attrs({ transform: translate(home.x, home.y) }), signDisc(sign, 15)));
       boxes.push(square(home, 32));
     }
@@ -113,14 +114,20 @@ function getCenterLine({ getRoute }: Board, a: number, b: number) {
   return getRoute(a, b).map((value, i) => mix(value, [x2, y2, x1, y1, x0, y0][i], 0.5));
 }
 
-/** Return points along the routes of the messages in focus, or only of those between some nodes. */
+/** Return boxes along the routes of the messages in focus, or only of those between some nodes. */
 const sampleRoutes = (run: Run, board: Board, focus: Focus, nodes?: number[]) =>
   focus.messages
     .map((id) => run.messages[id])
     .filter(
       ({ from, to }) => from !== to && (!nodes || (nodes.includes(from) && nodes.includes(to))),
     )
-    .flatMap(({ from, to }) => FRACTIONS.map((f) => square(pointAt(board.getRoute(from, to), f))));
+    .flatMap(({ from, to }) =>
+      FRACTIONS.map((f) => ({
+        ...pointAt(board.getRoute(from, to), f),
+        width: PILL_ROOM,
+        height: 1,
+      })),
+    );
 
 const getStyle = (run: Run, { nodes, value, sign }: Outline) =>
   attrs({

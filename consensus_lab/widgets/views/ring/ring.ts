@@ -5,6 +5,7 @@ import { clamp, classes } from "../../shared/values.ts";
 import { square, type Box } from "../boxes.ts";
 import type { Curve, Point } from "../curves.ts";
 import type { Board } from "../network/board.ts";
+import { measureLabelRow } from "../network/outlines.ts";
 import {
   drawDial,
   drawTimer,
@@ -20,7 +21,6 @@ import { layOutTally } from "./tally.ts";
 
 const WIDE_WIDTH = 520; // pixels; narrower rings have their labels above and below
 const WIDE_ZOOM = 1.3; // of the tally and the outcome, which are the point
-const LABEL_ROW_HEIGHT = 28;
 const MAX_HEIGHT = 330;
 const LABEL = { width: 86, height: 34 }; // two lines
 const BEND = 20; // of a route, in pixels
@@ -33,7 +33,7 @@ export function createRing(context: Context): Board {
   const r = n <= 5 ? (isWide ? 27 : 23) : n <= 9 ? 21 : 15;
   const zoom = isWide ? WIDE_ZOOM : 1;
   const tally = layOutTally({ ...context, width: width / zoom });
-  const labelRow = run.majorities ? zoom * LABEL_ROW_HEIGHT : 0;
+  const labelRow = zoom * measureLabelRow(context);
   const footer = zoom * tally.height + labelRow + 8;
   const height = clamp(maxHeight, 200 + footer, MAX_HEIGHT + footer);
 
@@ -41,17 +41,17 @@ export function createRing(context: Context): Board {
   const angles = run.names.map((_, i) => ((2 * i - Number(n <= 4)) * Math.PI) / n);
   const units = angles.map((angle) => ({ x: Math.sin(angle), y: -Math.cos(angle) }));
   const sides = units.map(({ x }) => (isWide && Math.abs(x) > 0.3 ? Math.sign(x) : 0));
-  const halfWidth = Math.min(width / 2 - (isWide ? r + LABEL.width + 22 : 52), 215);
+  const halfWidth = Math.min(width / 2 - (isWide ? r + LABEL.width + 26 : 52), 215);
   const [top, bottom] = [-1, 1].map((direction) => {
     const hasLabel = units.some(({ y }, i) => !sides[i] && y * direction > 0);
-    return r + (hasLabel ? LABEL.height + 9 : 20);
+    return r + (hasLabel ? LABEL.height + 13 : 20);
   });
   const xs = stretch(units, "x", width / 2 - halfWidth, width / 2 + halfWidth);
   const ys = stretch(units, "y", top, height - footer - bottom);
   const boxes = units.map((_, i) => square({ x: xs[i], y: ys[i] }, 2 * r));
   const labels = boxes.map(({ x, y }, i): Box => {
-    if (sides[i]) return { ...LABEL, x: x + sides[i] * (r + 12 + LABEL.width / 2), y };
-    return { ...LABEL, x, y: y + (units[i].y < 0.01 ? -1 : 1) * (r + 7 + LABEL.height / 2) };
+    if (sides[i]) return { ...LABEL, x: x + sides[i] * (r + 16 + LABEL.width / 2), y };
+    return { ...LABEL, x, y: y + (units[i].y < 0.01 ? -1 : 1) * (r + 9 + LABEL.height / 2) };
   });
   const nodes = boxes.map((box, i) => createNode(context, i, box, labels[i]));
   const tallyBox = {

@@ -43,13 +43,13 @@ early_timeouts_do_damage = Misconception(
     "early-timeouts-do-damage", "Mistaking a slow node for a crashed one always does lasting damage.",
     simulate_recovery, [
         ("C round = 2", "The nodes give up on B, the coordinator of round 1.",
-         ["B: led round 1", "A", "C: leads round 2", "-> B Estimate"]),
+         ["B: led round 1", "A", "C: leads round 2", "C -> B Estimate"]),
         ("C round = 3", "They give up on C, the coordinator of round 2.",
-         ["C: led round 2", "A: leads round 3", "-> C Estimate"]),
+         ["C: led round 2", "A: leads round 3", "A -> C Estimate"]),
         ("B -> C Estimate", "The network speeds up. The old messages arrive, and are ignored.",
          ["C.round", "-> C Estimate"]),
         ("end", "Rounds 1 and 2 timed out, but that did no harm. In round 3, all three nodes decide red.",
-         [*"ABC", "Decision"]),
+         ["A: leads round 3", "B: failed in round 1", "C: failed in round 2"]),
     ], fields=["round"],
 )  # fmt: skip
 vote_by_step = Illustration(build_vote, [

@@ -66,7 +66,11 @@ def _build_broken_promise() -> Run:
 RED_IS_CHOSEN = "A -> C Accept", "A and C accept red in ballot 1A, so red is chosen.", ["A", "C", "A -> C Accept"]
 CONFLICTING_VOTES = [
     ("A -> C Accept", "Ballot 1A gets only two votes for red, from A and C.", ["A", "C", "A -> C Accept"]),
-    ("B -> E Accept", "B, D and E accept blue in ballot 1B, so blue is chosen.", [*"BDE", "B -> E Accept"]),
+    (
+        "B -> E Accept",
+        "B, D and E accept blue in ballot 1B, so blue is chosen.",
+        [*"BDE", "B -> D Accept", "B -> E Accept"],
+    ),
 ]
 
 promised_is_chosen = paxos_misconception(
@@ -94,7 +98,8 @@ most_votes_win = paxos_misconception(
     lambda: _build_conflicting_votes(AdoptMostCommon), [
         *CONFLICTING_VOTES,
         ("D -> A Promise", "A hears of two votes for red and one for blue, and picks red. But the two nodes it didn’t "
-         "hear from also voted for blue, so blue was already chosen.", ["A: hears red, red, blue", "D -> A Promise"]),
+         "hear from also voted for blue, so blue was already chosen.",
+         ["A: hears red, red, blue", "C.accepted", "D.accepted"]),
     ], fields=["accepted"], show=[],
 )  # fmt: skip
 first_vote_wins = paxos_misconception(
@@ -102,7 +107,7 @@ first_vote_wins = paxos_misconception(
     lambda: _build_conflicting_votes(AdoptEarliest), [
         *CONFLICTING_VOTES,
         ("D -> A Promise", "A hears of red in 1A and blue in 1B, and picks the earlier one. But ballot 1A failed, and "
-         "1B has already chosen blue.", ["A: picks red, from 1A", "D -> A Promise"]),
+         "1B has already chosen blue.", ["A: picks red, from 1A", "C.accepted", "D.accepted"]),
     ], fields=["accepted"], show=[],
 )  # fmt: skip
 promise_in_memory = paxos_misconception(
