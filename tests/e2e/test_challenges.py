@@ -58,7 +58,7 @@ def test_solution_passes_and_progress_is_shown(challenges, name):
     expect(task.locator(".cl-result h4")).to_have_text("Passed")
     expect(task.locator(".cl-lines .holds")).to_have_count(count)
     assert f"Check {count} of {count}" in challenges.evaluate("notes")
-    task.locator(".cl-cards .card-frame").first.wait_for()
+    task.locator(".card-frame").first.wait_for()
     expect(task.locator(".cl-cards").get_by_text("StartSignal")).to_have_count(0)
 
 

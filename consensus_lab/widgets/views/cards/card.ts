@@ -132,7 +132,7 @@ export class Card {
       attrs({ class: style, "data-field": name, transform: translate(0, top) }),
       s("rect", attrs({ x: 5, width: width - 10, height, rx: 6 })),
       s("text.field-name", attrs({ x: PADDING, y: 17 }), name),
-      row.isOnDisk && g(attrs({ transform: translate(getIndent(row) - 1, 12.5) }), drawDisk()),
+      row.isOnDisk && g(attrs({ transform: translate(0, 12.5) }), drawDisk()),
       g(attrs({ transform: translate(PADDING, (LINE_HEIGHT + 1 - CHIP_HEIGHT) / 2) }), chips.el),
     );
   }

@@ -12,7 +12,7 @@ import { measureCard, measureRow, type CardSize } from "./contents.ts";
 import { drawDiskKey } from "./disk.ts";
 import { MAX_PILL_WIDTH, planRoutes } from "./routes.ts";
 
-const MARGIN = { x: 14, wideX: 24, y: 24 };
+const MARGIN = { x: 14, wideX: 24, y: 22 };
 const WIDE_WIDTH = 560;
 const MIN_SCALE = 0.92; // keeps the smallest text at 11 pixels
 const MAX_COMMON_WIDTH = 200;
@@ -58,11 +58,12 @@ export function createCards(context: Context): Board {
     ),
     radius: 10,
     obstacles: hasKey ? [...obstacles, key] : obstacles,
-    labelY: height - LABEL_ROW_HEIGHT / 2 - 7,
+    labelY: height - LABEL_ROW_HEIGHT + 2,
     getRoute: planRoutes(context.fixed ? { ...run, messages: [] } : run, {
       ...arrangement,
       height: height - measureLabelRow(context),
     }),
+    maxCopies: 2,
     maxPillWidth: Math.min(MAX_PILL_WIDTH, arrangement.width - 20),
     showStep: (k, focus) => cards.forEach((card) => card.showStep(k, focus)),
     draw: (frame) => cards.forEach((card) => card.draw(frame)),
@@ -102,7 +103,7 @@ function arrangeCards(context: Context, scale: number): Arrangement {
   const margins = 2 * MARGIN.y + measureLabelRow(context);
   const taken = rowHeights.reduce((sum, height) => sum + height, margins);
   // Three wide cards leave their bottom corners free, and three rows leave the sides free.
-  const [least, ideal] = isWide && run.n === 3 ? [48, 110] : rowCount > 2 ? [72, 90] : [112, 140];
+  const [least, ideal] = isWide && run.n === 3 ? [48, 110] : rowCount > 2 ? [72, 90] : [76, 140];
   const gapCount = Math.max(rowCount - 1, 1);
   const gap = clamp((maxHeight / scale - taken) / gapCount, least, fixed ? Infinity : ideal);
   const height = Math.floor(taken + gap * gapCount);

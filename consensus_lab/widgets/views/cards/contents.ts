@@ -26,8 +26,7 @@ export interface CardSize extends Size {
 }
 
 /** Return the width that a field's name takes. */
-export const getIndent = ({ name, isOnDisk }: Pick<Row, "name" | "isOnDisk">) =>
-  name.length * NAME_CHARACTER_WIDTH + (isOnDisk ? 22 : 6);
+export const getIndent = ({ name }: { name: string }) => name.length * NAME_CHARACTER_WIDTH + 6;
 
 export const getField = ({ fields }: NodeState, name: string) =>
   fields.find((field) => field[0] === name)?.[1] ?? [];

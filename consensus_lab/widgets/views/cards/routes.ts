@@ -13,7 +13,8 @@ const BENDS = Array.from({ length: 23 }, (_, i) => 30 * (i - 11)); // pixels
 const SAMPLES = Array.from({ length: 96 }, (_, i) => i / 96); // fractions of a curve
 const LANE_OFFSET = { min: 13, max: 21 }; // from the middle of a link, in pixels
 const ANCHOR_INSET = 34; // from the side of a card
-const MIN_LENGTH = 140;
+const MIN_LENGTH = { level: 140, other: 60 };
+const TAG_ROOM = 7; // over a card
 
 /**
  * Plan a route for every link. Like a road, it has a lane for each direction, and it is straight
@@ -62,8 +63,9 @@ function tryLane(arrangement: Arrangement, a: Box, b: Box, bend: number, pillWid
   const ratio = bend / (Math.hypot(q.x - p.x, q.y - p.y) || 1);
   const [x, y] = [(p.x + q.x) / 2 + (q.y - p.y) * ratio, (p.y + q.y) / 2 - (q.x - p.x) * ratio];
   const whole = getLane([p.x, p.y, x, y, q.x, q.y], Math.min(a.height, b.height));
+  const target = { ...b, y: b.y - TAG_ROOM / 2, height: b.height + TAG_ROOM };
   const outside = SAMPLES.map((f) => ({ f, point: square(pointAt(whole, f)) })).filter(
-    ({ point }) => !overlapArea(point, a, 4) && !overlapArea(point, b, 7),
+    ({ point }) => !overlapArea(point, a, 4) && !overlapArea(point, target, 7),
   );
   if (!outside.length) return { curve: whole, cost: Infinity };
 
@@ -79,7 +81,8 @@ function tryLane(arrangement: Arrangement, a: Box, b: Box, bend: number, pillWid
     Math.hypot(middle.x - curve[4], middle.y - curve[5]);
   const pillX = clamp(middle.x, pillWidth / 2, width - pillWidth / 2);
   const pill = { x: pillX, y: middle.y, width: pillWidth, height: 48 };
+  const minLength = Math.abs(a.y - b.y) < a.height ? MIN_LENGTH.level : MIN_LENGTH.other;
   const cost =
-    40 * blocked.length + 0.06 * coveredArea(pill, boxes) + 3 * Math.max(0, MIN_LENGTH - length);
+    40 * blocked.length + 0.06 * coveredArea(pill, boxes) + 3 * Math.max(0, minLength - length);
   return { curve, cost };
 }

@@ -109,6 +109,7 @@ export function createLogs(context: Context): Board {
     boxes,
     radius: 10,
     obstacles: [{ x: right / 2, y: bottom / 2, width: right + 16, height: bottom }],
+    maxCopies: 1,
     maxPillWidth: isDocked ? width - 12 : width - right - 20,
     getRoute(from, to) {
       // Messages down the table take the inner lane, and those that go up the outer one.

@@ -27,6 +27,8 @@ export interface Board extends Size {
   labelZoom?: number;
   getRoute: Router;
   maxPillWidth: number;
+  /** A broadcast to more nodes than this has one pill. */
+  maxCopies: number;
   /** Present if the nodes are the rows of a table. */
   table?: Table;
   /** Show the nodes after step k. */

@@ -14,7 +14,6 @@ import type { Board } from "./board.ts";
 export const NOTE_HEIGHT = 17;
 const MAX_BACKGROUND_MESSAGES = 24; // the latest of those that aren't in focus
 const MAX_BACKGROUND_PILLS = 3; // with more messages than this, they are all bare arrows
-const MAX_LABELED_COPIES = 2; // a broadcast to more nodes than this has one pill
 const WAITING_PROGRESS = 0.42; // of its route, for a message in flight
 
 export interface Pose {
@@ -34,6 +33,8 @@ interface Scenery {
   run: Run;
   board: Board;
   obstacles: Box[];
+  /** Whether messages are there only to tell the story, and not also to be clicked. */
+  isPlain: boolean;
   /** In a fixed picture, the poses that pills keep, unless something now covers them. */
   previous?: Keyframe;
   getShape(m: Message): { curve: Curve; pill: Size };
@@ -45,7 +46,12 @@ export function buildKeyframe(scenery: Scenery, frame: Frame, k: number, focus: 
   const story = getNarration(frame.stops ?? [], k);
   const focused = focus.messages.map((id) => run.messages[id]);
   const others = listBackground(run, frame, k).filter((m) => !focused.includes(m));
-  const messages = [...focused, ...others].filter((m) => m.from !== m.to); // not a start signal
+  // A counterexample's last picture is about the conflict, and not about what is still in flight.
+  const isEnding =
+    scenery.isPlain && !story && run.violations.some((v) => v.violated === k && v.between.length);
+  const messages = [...focused, ...others]
+    .filter((m) => m.from !== m.to) // not a start signal
+    .filter((m) => !isEnding || m.end === k);
   const obstacles = [...scenery.obstacles];
   const lines = focused.flatMap((m) => (m.from === m.to ? [] : [getShape(m).curve]));
   const bottoms = obstacles.map(({ y, height }) => y + height / 2 + 5);
@@ -84,7 +90,7 @@ export function buildKeyframe(scenery: Scenery, frame: Frame, k: number, focus: 
   for (const m of messages.filter((m) => !keyframe.has(m))) {
     const [note, isInFocus] = [getNote(run, m, k), focused.includes(m)];
     const copies = focused.filter((other) => getLabel(other) === getLabel(m));
-    const isShared = !frame.focus && (copies.length > MAX_LABELED_COPIES || !!board.table);
+    const isShared = !frame.focus && copies.length > board.maxCopies;
     const isWanted = isInFocus
       ? !(isShared && copies.some((other) => keyframe.get(other)?.shift))
       : m.id === frame.selected?.msg ||

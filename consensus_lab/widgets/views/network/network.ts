@@ -72,7 +72,8 @@ export class NetworkView implements View {
         : (frame.focus ?? getFocus(run, frame.stops ?? [], step));
       const outlines = drawOutlines(context, board, step, focus);
       const obstacles = [...board.obstacles, ...cuts.boxes, ...outlines.boxes];
-      const scenery = { run, board, obstacles, previous, getShape: this.#getMessage };
+      const isPlain = !fixed && !context.isDetailed;
+      const scenery = { run, board, obstacles, isPlain, previous, getShape: this.#getMessage };
       const poses = buildKeyframe(scenery, fixed ? { ...frame, focus } : frame, step, focus);
       return { focus, outlines, obstacles, poses };
     };

@@ -13,6 +13,7 @@ import type { Board } from "./board.ts";
 export const LABEL_ROW_HEIGHT = 28;
 const HULL_PADDING = 9;
 const PILL_ROOM = 110; // across a route
+const MIN_SHARE = 220; // of the row, for a majority's label to have its count
 const FONT_SIZE = 13;
 const FRACTIONS = Array.from({ length: 9 }, (_, i) => (i + 1) / 10);
 
@@ -77,10 +78,16 @@ export function drawOutlines(context: Context, board: Board, k: number, focus: F
       const lowest = enclose(
         members.filter(({ y, height }) => y + height > area.y + area.height / 2),
       );
-      home = { x: lowest.x, y: area.y + area.height / 2 + 20 };
+      home = { x: lowest.x, y: area.y + area.height / 2 + 24 };
     }
     if (!text) continue;
-    const { el, width, height } = drawLabel(context, outline, share - 8, board.labelZoom);
+    const words = share < MIN_SHARE && !sign ? text.replace(/:[^:]*$/, "") : text;
+    const { el, width, height } = drawLabel(
+      context,
+      { ...outline, text: words },
+      share - 8,
+      board.labelZoom,
+    );
     const left = 2 + share * labeled.indexOf(outline);
     const fit = ({ x, y }: Point): Box => ({
       x: clamp(x, left + width / 2 + 4, left + share - width / 2 - 4),

@@ -78,6 +78,7 @@ export function createRing(context: Context): Board {
     labelZoom: zoom,
     labelY: height - labelRow / 2 - 7,
     center: { x: width / 2, y: ys.reduce((sum, y) => sum + y) / n + 10 },
+    maxCopies: isWide ? 2 : 1,
     maxPillWidth: Math.min(240, width - 16),
     getRoute: (from, to) => planRoute(boxes[from], boxes[to], r),
     showStep(k, focus) {
