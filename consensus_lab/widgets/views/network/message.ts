@@ -89,14 +89,15 @@ export function createMessage(context: Context, board: Board, m: Message) {
 
 /** Create a message's arrow: solid where it has been, and dotted where it is going. */
 function createRoute(curve: Curve, m: Message) {
-  const [ahead, behind, end] = [path("ahead"), path("behind"), path("end")];
+  const [track, ahead, behind, end] = ["track", "ahead", "behind", "end"].map((name) => path(name));
 
-  /** Show the message at the fraction f of the way. If `isWhole`, also show the rest of the way. */
+  /** Show the message at the fraction f of the way. Unless `isWhole`, the rest of the way is faint. */
   function draw(f: number, outcome: Outcome | null, isWhole: boolean) {
     const reach = outcome === "lost" ? Math.min(f + 0.25, 0.9) : outcome ? 1 : f;
     const tip = isWhole && !outcome ? 1 : reach;
     const { x, y } = pointAt(curve, tip);
     const start = isWhole ? 0 : Math.max(0, reach - 0.2);
+    updateAttributes(track, { d: isWhole ? "" : curveToPath(curve) });
     updateAttributes(behind, { d: curveToPath(sliceCurve(curve, start, reach)) });
     updateAttributes(ahead, { d: tip > reach ? curveToPath(sliceCurve(curve, reach, tip)) : "" });
     updateAttributes(end, {
@@ -104,5 +105,5 @@ function createRoute(curve: Curve, m: Message) {
       transform: `${translate(x, y)}rotate(${getDirection(curve, tip)})`,
     });
   }
-  return { el: g(attrs({ "data-slot": m.slot }), ahead, behind, end), draw };
+  return { el: g(attrs({ "data-slot": m.slot }), track, ahead, behind, end), draw };
 }
