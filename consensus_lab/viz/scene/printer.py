@@ -62,9 +62,9 @@ class Printer:
                 if (substitute := hook(name, value)) is not value:
                     value, may_have_nodes = substitute, True
                     break
+        if name == "state" and type(value) is frozenset and value and all(map(_is_assignment, value)):
+            value = [f"{key}={to_text(self.to_chips(item))}" for key, item in sort_canonically(value)]
         is_dict = issubclass(type(value), dict)
-        if name == "state" and is_dict and value and all(type(key) is str for key in value):  # as its commands read
-            value, is_dict = [f"{key}={to_text(self.to_chips(value[key]))}" for key in sorted(value)], False
         has_nodes = name in self._node_fields
         if name in MANY_NODES and type(value) is int or name in ONE_NODE and is_dict:
             has_nodes = False  # a number of nodes, or a node per term
@@ -192,6 +192,11 @@ def list_parts(chips: Chips) -> list[str]:
     for chip in chips:
         parts += [chip] if isinstance(chip, str) else chip.values() if isinstance(chip, dict) else chip
     return parts
+
+
+def _is_assignment(item: Value) -> bool:
+    """Return whether an item of a state machine's state is a variable and its value, which read as "x=1"."""
+    return type(item) is tuple and len(item) == 2 and type(item[0]) is str and item[0].isidentifier()
 
 
 def to_box(chips: Chips) -> Chip:

@@ -45,7 +45,12 @@ export function buildKeyframe(scenery: Scenery, frame: Frame, k: number, focus: 
   const { run, board, getShape } = scenery;
   const story = getNarration(frame.stops ?? [], k);
   const focused = focus.messages.map((id) => run.messages[id]);
-  const others = listBackground(run, frame, k).filter((m) => !focused.includes(m));
+  // In a story, a second message on a link would be mistaken for the one in focus.
+  const isRival = (a: Message, b: Message) =>
+    a === b || (!!story && a.from === b.from && a.to === b.to);
+  const others = listBackground(run, frame, k).filter(
+    (m) => !focused.some((other) => isRival(m, other)),
+  );
   // A counterexample's last picture is about the conflict, and not about what is still in flight.
   const isEnding =
     scenery.isPlain && !story && run.violations.some((v) => v.violated === k && v.between.length);

@@ -49,7 +49,7 @@ early_timeouts_do_damage = Misconception(
         ("B -> C Estimate", "The network speeds up. The old messages arrive, and are ignored.",
          ["C.round", "-> C Estimate"]),
         ("end", "Rounds 1 and 2 timed out, but that did no harm. In round 3, all three nodes decide red.",
-         ["A: leads round 3", "B: failed in round 1", "C: failed in round 2"]),
+         ["A: leads round 3", "B: round 1 timed out", "C: round 2 timed out"]),
     ], fields=["round"],
 )  # fmt: skip
 vote_by_step = Illustration(build_vote, [

@@ -74,19 +74,19 @@ better_rule = Misconception(
     "better-rule", "A clever enough tie-break rule would be safe.", _build_tie_break, [
         ("B -> A Voted", "A has seen one vote for each color, and C is silent.", ["A", "B -> A Voted"]),
         ("A decides", "Any rule has to pick a winner here. Siding with the first voter, A, gives blue.",
-         ["A: breaks the tie"]),
+         ["A: tie-break"]),
         ("C decides", "A broke the tie for blue, but then C gave red a majority. Whichever color a rule picks, the "
          "missing vote can go the other way.", ["A", "C", "B -> C VoteFor"]),
-    ], show=["Agreement"],
+    ], view="ring", show=["Agreement"],
 )  # fmt: skip
 wait_longer = Misconception(
     "wait-longer", "A long enough timeout makes a tie-break safe.", _build_tie_break, [
         ("B -> A Voted", "A has seen one vote for each color, and C is silent.", ["A", "B -> A Voted"]),
         ("A decides", "A waits an hour and picks blue. B’s request still hasn’t reached C.",
-         ["A: waited an hour", "B -> C VoteFor"]),
+         ["A: waited 1 hour", "B -> C VoteFor"]),
         ("C decides", "A waited an hour and picked blue, but B’s request took even longer. Now it reaches C, which "
-         "gives red a majority.", ["A: waited an hour", "C", "B -> C VoteFor"]),
-    ], show=["Agreement"],
+         "gives red a majority.", ["A: waited 1 hour", "C", "B -> C VoteFor"]),
+    ], view="ring", show=["Agreement"],
 )  # fmt: skip
 broken_link = Misconception(
     "broken-link", "Nodes that can’t reach each other end up with different answers.", _build_broken_link, [
