@@ -3,8 +3,9 @@
 import pytest
 from ipywidgets import IntSlider, link
 
-from consensus_lab import Crash, Propose, Run, System, never, simulate
-from consensus_lab.protocols import MajorityVote
+from consensus_lab import Crash, Propose, Run, Script, System, never, simulate
+from consensus_lab.protocols import MajorityVote, Synod
+from consensus_lab.protocols.paxos import Prepare
 from consensus_lab.widgets import Figure, Moment, Stage
 
 SYSTEM = System(MajorityVote, 5, {0: "red", 3: "blue"}, crashes=1)
@@ -110,6 +111,14 @@ def test_focus_excludes_a_message_that_arrived_before_the_previous_moment():
     assert find_focus(CLEAR, ("start", ""), ("end", "", message))[2] == [(0, 1, "VoteFor")]
     with pytest.raises(ValueError, match=r"must be a node, field or message, got 'A -> B VoteFor'; the messages at"):
         find_focus(CLEAR, (message, ""), ("end", "", message))
+
+
+def test_focus_has_only_the_latest_message_of_a_type_on_a_link():
+    script = Script(System(Synod, 3, {0: "red"}, timeouts=1)).propose(0, "red").deliver(0, 1, Prepare)
+    run = script.fire(0, "retry").deliver(0, 1, Prepare).run
+    payload = Figure(run, moments=[("start", ""), ("end", "", "A -> B Prepare")]).payload
+    shown = [run.message_records[i] for i in payload["moments"][0][0][-1]["focus"]["messages"]]
+    assert [record.envelope.message.ballot for record in shown] == [(2, 0)]
 
 
 def test_view_must_suit_the_run():

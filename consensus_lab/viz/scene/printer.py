@@ -62,7 +62,7 @@ class Printer:
                 if (substitute := hook(name, value)) is not value:
                     value, may_have_nodes = substitute, True
                     break
-        if name == "state" and type(value) is frozenset and value and all(map(_is_assignment, value)):
+        if name == "state" and _has_variables(value):
             value = [f"{key}={to_text(self.to_chips(item))}" for key, item in sort_canonically(value)]
         is_dict = issubclass(type(value), dict)
         has_nodes = name in self._node_fields
@@ -194,9 +194,11 @@ def list_parts(chips: Chips) -> list[str]:
     return parts
 
 
-def _is_assignment(item: Value) -> bool:
-    """Return whether an item of a state machine's state is a variable and its value, which read as "x=1"."""
-    return type(item) is tuple and len(item) == 2 and type(item[0]) is str and item[0].isidentifier()
+def _has_variables(state: Value) -> bool:
+    """Return whether a state machine's state is a set of variables and their values, which read as "x=1"."""
+    return issubclass(type(state), (set, frozenset)) and all(
+        type(item) is tuple and len(item) == 2 and type(item[0]) is str and item[0].isidentifier() for item in state
+    )
 
 
 def to_box(chips: Chips) -> Chip:

@@ -70,6 +70,8 @@ def read_fields(run, node):
         ("", Phase.OPEN, ["OPEN"]),
         ("", Ping([1, 2]), [["Ping", "1", "2"]]),
         ("", Entry(0, 1, Put("x", 1)), ["x=1"]),
+        ("state", frozenset({("y", 2), ("x", 1)}), ["x=1", "y=2"]),
+        ("state", frozenset({(7, "shipped")}), [["7", "shipped"]]),
         ("", list(range(20)), [{"word": "12 more"}, *map(str, range(12, 20))]),
     ],
 )
