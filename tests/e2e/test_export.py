@@ -1,5 +1,9 @@
 """Tests for standalone HTML export."""
 
+from base64 import b64encode
+
+import pytest
+
 from consensus_lab import System, simulate
 from consensus_lab.protocols import MajorityVote
 from consensus_lab.protocols.raft.raft import Raft
@@ -35,6 +39,22 @@ def test_standalone_html_shows_image_without_javascript(new_page, tmp_path):
     page.goto(path.as_uri())
     assert page.locator("img").evaluate("image => image.naturalWidth") > 0
     assert page.locator("b").count() == 0
+
+
+MARKUP = "</title></script></pre>'\"><script>window.injected = 1</script><!--<script>"
+
+
+@pytest.mark.parametrize("widget", [Stage, Figure])
+@pytest.mark.parametrize(
+    "text", [MARKUP, f"data:image/svg+xml;base64,{b64encode(MARKUP.encode()).decode()}"], ids=["markup", "data URL"]
+)
+def test_names_and_values_stay_text(text, widget, page, tmp_path):
+    path = tmp_path / "run.html"
+    stage = widget(simulate(System(MajorityVote, 2, {0: text}, names=[text, "B"]), seed=1), title=text)
+    stage.to_html(path)
+    assert path.read_text(encoding="utf-8").count("</script>") == 2  # the payload and the bundles
+    export_and_open(page, path, stage)
+    assert page.evaluate("window.injected") is None and page.title() == repr(stage)
 
 
 LIST_LOADED_FONTS = "[...document.fonts].filter(font => font.status === 'loaded').map(font => font.family)"

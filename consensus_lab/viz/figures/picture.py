@@ -100,9 +100,13 @@ def _normalize_clip_ids(svg: str) -> str:
 
 def _apply_theme(svg: str) -> str:
     """Replace palette colors with CSS variables and use the page's font."""
-    svg = svg[svg.index("<svg") :]
-    for name, (light, _) in style.COLORS.items():
-        svg = re.sub(f"{light}\\b", f"var(--{name})", svg, flags=re.IGNORECASE)
-    svg = re.sub(r"'DejaVu Sans'(, *('[^']*'|[\w-]+))*", style.FONT, svg)
+    svg = re.sub("<[^>]*>", _apply_theme_to_tag, svg[svg.index("<svg") :])  # the text between tags is the user's
     head, rest = svg.split(">", 1)
     return f'{head} class="cl-plot"><style>{style.build_css(".cl-plot")}</style>{rest}'
+
+
+def _apply_theme_to_tag(match: re.Match[str]) -> str:
+    tag = match[0]
+    for name, (light, _) in style.COLORS.items():
+        tag = re.sub(f"{light}\\b", f"var(--{name})", tag, flags=re.IGNORECASE)
+    return re.sub(r"'DejaVu Sans'(, *('[^']*'|[\w-]+))*", style.FONT, tag)

@@ -3,14 +3,10 @@
 The page holds the widget's element, its bundle and the page host. It has no Python, so only the recorded runs play.
 """
 
-import re
-from base64 import b64decode
 from html import escape
-from urllib.parse import quote
 
 from consensus_lab.widgets.base import BaseWidget, read_bundle, read_styles
 
-SVG_DATA_URL = re.compile(r'"data:image/svg\+xml;base64,([\w+/=]+)"')
 PAGE = """<!doctype html>
 <html lang="en"><meta charset="utf-8"><meta name="viewport" content="width=device-width, initial-scale=1">
 <title>{title}</title><link rel="icon" href="data:,">
@@ -23,15 +19,6 @@ PAGE = """<!doctype html>
 """
 
 
-def _percent_encode_svg(match: re.Match[str]) -> str:
-    """Shrink a quoted SVG data URL by replacing base64 with percent-encoding.
-
-    The result is single-quoted, so the SVG's many double quotes need no escaping.
-    """
-    svg = quote(b64decode(match[1]).decode(), safe=' !$()*+,/:;<=>@[]"')
-    return f"'data:image/svg+xml,{svg}'"
-
-
 def render_standalone_html(stage: BaseWidget) -> str:
     """Return an HTML page containing a stage with its styles and scripts."""
     payload = dict(stage.static_payload)  # the widget's data, for a page without a kernel
@@ -39,6 +26,6 @@ def render_standalone_html(stage: BaseWidget) -> str:
     return PAGE.format(
         title=escape(repr(stage)),
         style=read_styles(stage.bundle),
-        stage=SVG_DATA_URL.sub(_percent_encode_svg, stage.render_html(payload)),
+        stage=stage.render_html(payload),
         script=read_bundle(f"{stage.bundle}.js") + read_bundle("page.js"),
     )

@@ -145,6 +145,15 @@ def test_plots_use_theme_colors():
         color("green")
 
 
+def test_theme_leaves_the_text_of_a_plot_alone():
+    from matplotlib.figure import Figure
+
+    figure, label = Figure(), f"<b> {color('blue')} in 'DejaVu Sans'"
+    figure.text(0, 0, label)
+    root = check_svg(Picture.of(figure, "A label"), 40_000)
+    assert [text.text for text in root.iter("{http://www.w3.org/2000/svg}text")] == [label]
+
+
 def test_empty_run_renders():
     assert "Nobody decides" in draw_run(Run(System(MajorityVote, 3))).alt
 
