@@ -10,6 +10,7 @@ from consensus_lab.viz.scene.enabled_events import find_by_label
 from consensus_lab.widgets.dispatch import Context
 
 MAX_EVENTS = 2_000
+MAX_SCENE_SIZE = 5_000_000  # characters of JSON; Raft takes about 2 million for MAX_EVENTS
 
 
 def read_manual_steps(request: JsonObject, last_step: int) -> set[int]:

@@ -253,6 +253,7 @@ MARKUP = "<script>window.injected = 1</script><img src=x onerror='window.injecte
 DATA = json.loads(RUN.to_json())
 SHORTENED = DATA | {"events": DATA["events"][:-1]}
 TEXT = json.dumps(SHORTENED)
+AMPLIFIED = simulate(System(MajorityVote, 30, {0: ("w" * 200,) * 300}), max_events=1)
 
 
 def link_with_protocol(protocol):
@@ -280,6 +281,7 @@ INVALID_LINKS = {
     "infinity": (encode_link(TEXT.replace('"n": 4', '"n": 1e999').encode()), "cannot be opened"),
     "wrong types": (encode_link(DATA | {"events": [[[], {}, None]] * 3}), "cannot be opened"),
     "impossible": (encode_link(DATA | {"events": [["deliver", 0.1, 0, 1, ["VoteFor", "red"]]]}), "cannot be opened"),
+    "a large scene": (encode_link(json.loads(AMPLIFIED.to_json())), "more than 5 MB to draw"),
     "deep": (encode_link(b'{"a":' + b"[" * 3000 + b"]" * 3000 + b"}"), "cannot be opened"),
 }
 

@@ -3,11 +3,13 @@
 The JavaScript implements no protocol rules, so everything it displays is computed here. README.md gives the format.
 """
 
+import json
 import re
-from collections.abc import Collection, Iterable
-from typing import Any
+from collections.abc import Collection, Iterable, Iterator
+from typing import Any, TypeVar
 
 from consensus_lab.checker.valency import compute_valencies
+from consensus_lab.model.errors import ProtocolError
 from consensus_lab.model.events import Drop, Duplicate, Propose, Timeout
 from consensus_lab.model.faults import BUDGET_BY_EVENT
 from consensus_lab.model.properties import CONSENSUS, Property, add_assertion
@@ -26,6 +28,8 @@ from consensus_lab.viz.scene.printer import to_text
 from consensus_lab.viz.scene.text import get_field_verbs
 from consensus_lab.viz.scene.tracing import RunTracer
 from consensus_lab.viz.scene.view_model import RunViewModel
+
+T = TypeVar("T")
 
 MAX_CARD_FIELDS = 4
 SIGNS = {"Agreement": "ne", "Validity": "cross", "Termination": "none"}
@@ -51,6 +55,7 @@ def build_scene(
     valencies: bool = True,
     code: bool = True,
     moves: bool = False,
+    max_size: int | None = None,
 ) -> JsonObject:
     """Build the JSON from which a widget draws a run. ``viz/scene/README.md`` gives the format.
 
@@ -70,16 +75,26 @@ def build_scene(
         Whether to include the source and the lines that ran.
     moves : bool
         Whether to include the events that are enabled at each step, as "next".
+    max_size : int, optional
+        The most characters that the scene may take as JSON. A scene repeats each value many times, so it can be
+        thousands of times as large as its run.
+
+    Raises
+    ------
+    ProtocolError
+        If the scene is larger than `max_size`.
     """
     view_model, system = RunViewModel(run), run.system
     verdicts = [check_property(prop, run) for prop in add_assertion(system, properties or default_properties(system))]
     narrator = Narrator(view_model, verdicts)
     views = _NodeViewBuilder(view_model)
     protocol = " and ".join(cls.__name__ for cls in dict.fromkeys(system.classes))
-    steps = [_encode_step(view_model, views, narrator, k, manual_steps) for k in range(1, len(run) + 1)]
+    steps = _collect(
+        (_encode_step(view_model, views, narrator, k + 1, manual_steps) for k in range(len(run))), max_size
+    )
     tracer = RunTracer(view_model) if code else None
     if tracer:
-        steps = [step | tracer.trace(k) for k, step in enumerate(steps, 1)]
+        steps = _collect((step | tracer.trace(k) for k, step in enumerate(steps, 1)), max_size)
     colors = dict(view_model.labels.slots)
     for step in steps:
         if "printed" in step:  # A command has the same color however it is written.
@@ -95,7 +110,7 @@ def build_scene(
         "durable": [[name for name in cls.durable if name in cls.state_defaults] for cls in system.classes],
         "shown": _select_card_fields(view_model, steps),
         "steps": steps,
-        "messages": _encode_messages(view_model),
+        "messages": _collect(_encode_messages(view_model), max_size),
         "properties": verdicts,
         "valency": _list_valency_changes(view_model) if valencies else None,
         "budgets": {
@@ -114,7 +129,25 @@ def build_scene(
         "majorities": list_majorities(view_model, ballots, changes) or None,
     }
     data |= {name: part for name, part in extras.items() if part is not None}
-    return data | {"next": tabulate_enabled_events(run)} if moves else data
+    if moves:
+        data["next"] = tabulate_enabled_events(run)
+    return dict(_collect(data.items(), max_size))
+
+
+def _collect(parts: Iterable[T], max_size: int | None) -> list[T]:
+    """List some parts of a scene, but stop building them as soon as their JSON exceeds `max_size` characters."""
+    if max_size is None:
+        return list(parts)
+    collected, size = [], 0
+    for part in parts:
+        size += len(json.dumps(part, ensure_ascii=False, separators=(",", ":"))) + 1
+        if size > max_size:
+            raise ProtocolError(
+                f"this run needs more than {max_size / 1e6:g} MB to draw, which is the limit here; "
+                "use shorter values, or fewer nodes or events"
+            )
+        collected.append(part)
+    return collected
 
 
 class _NodeViewBuilder:
@@ -238,14 +271,13 @@ def _encode_step(
     return step
 
 
-def _encode_messages(view_model: RunViewModel) -> list[list[Any]]:
-    run, rows, sends = view_model.run, [], set()
+def _encode_messages(view_model: RunViewModel) -> Iterator[list[Any]]:
+    run, sends = view_model.run, set()
     for record in run.message_records:
         is_copied = record.sent > 0 and isinstance(run.events[record.sent - 1], Duplicate)
         is_redelivered = run.system.network.retains_messages and (record.envelope, record.sent) in sends
-        rows.append(_encode_message(view_model, record, is_copied or is_redelivered))
+        yield _encode_message(view_model, record, is_copied or is_redelivered)
         sends.add((record.envelope, record.sent))
-    return rows
 
 
 def _encode_message(view_model: RunViewModel, record: MessageRecord, is_duplicate: bool) -> list[Any]:

@@ -1,20 +1,21 @@
 """Present counterexamples on a stage, with their root cause and an alternative run that succeeds."""
 
-from collections.abc import Collection, Iterable
+from collections.abc import Callable, Collection
+from functools import partial
 from typing import Any
 
 from consensus_lab.checker.results import Report
 from consensus_lab.checker.root_cause import RootCause, explain_violation, find_terminating_branch
 from consensus_lab.model.errors import ProtocolError
 from consensus_lab.model.events import Deliver
-from consensus_lab.model.properties import CONSENSUS, Property, Termination, describe_fair_cycle, is_repeat
+from consensus_lab.model.properties import Property, Termination, describe_fair_cycle, is_repeat
 from consensus_lab.model.run import Run
 from consensus_lab.model.support.text import capitalize, format_count, join_words
 from consensus_lab.simulation.simulation import simulate
 from consensus_lab.viz._types import JsonObject
 from consensus_lab.viz.scene.scene import build_scene, default_properties
 from consensus_lab.widgets.dispatch import Context, handler
-from consensus_lab.widgets.parsing import read_manual_steps, read_run
+from consensus_lab.widgets.parsing import MAX_SCENE_SIZE, read_manual_steps, read_run
 
 MAX_EXPLAINED_EVENTS, MAX_EXPLAINED_ON_REQUEST = 150, 400  # root-cause analysis is slow on long runs
 
@@ -44,7 +45,8 @@ def handle_why(request: JsonObject, context: Context) -> JsonObject:
     run, limit = read_run(request, context), MAX_EXPLAINED_ON_REQUEST
     if len(run) > limit:
         raise ProtocolError(f"only runs of up to {limit} events can be explained, got {len(run):,}")
-    scene, *branches = explain_run(run, "", default_properties(run.system), read_manual_steps(request, len(run)), limit)
+    manual_steps = read_manual_steps(request, len(run))
+    scene, *branches = explain_run(run, "", default_properties(run.system), manual_steps, limit, MAX_SCENE_SIZE)
     if "annotation" not in scene:
         raise ProtocolError("this run has no violation to explain")
     return {"scene": scene | {"annotation": scene["annotation"] | ({"branch": branches[0]} if branches else {})}}
@@ -56,10 +58,12 @@ def explain_run(
     properties: tuple[Property, ...],
     manual_steps: Collection[int] = (),
     max_events: int = MAX_EXPLAINED_EVENTS,
+    max_size: int | None = None,
 ) -> list[dict[str, Any]]:
     """Build a run's scene, annotated with the cause of its first violation, and any alternative branch."""
     has_raised = run.system.halt_on_error  # the exception already says what went wrong
-    data = build_scene(run, title, properties=properties, manual_steps=manual_steps, valencies=not has_raised)
+    build = partial(build_scene, title=title, properties=properties, max_size=max_size)
+    data = build(run, manual_steps=manual_steps, valencies=not has_raised)
     if has_raised:
         return [data]
     explainable = {
@@ -73,7 +77,7 @@ def explain_run(
     if earliest is None:
         if Termination.name not in run.check(properties) or not describe_fair_cycle(run):
             return [data]
-        return add_branch(data | {"annotation": _annotate_cycle(run)}, run, find_terminating_branch(run), properties)
+        return add_branch(data | {"annotation": _annotate_cycle(run)}, run, find_terminating_branch(run), build)
     prop = explainable[earliest[0]]
     cause = explain_violation(run, prop)
     settled = _find_deciding_step(data["valency"])
@@ -82,19 +86,19 @@ def explain_run(
         "needed": cause.needed and list(cause.needed),
         "marks": [[k, text] for k, text in ((settled, "settled"), (cause.inevitable, "too late")) if k],
     }
-    return add_branch(data | {"annotation": annotation}, run, cause.alternative, properties)
+    return add_branch(data | {"annotation": annotation}, run, cause.alternative, build)
 
 
 def add_branch(
-    data: JsonObject, run: Run, alternative: Run | None, properties: Iterable[Property] = CONSENSUS
+    data: JsonObject, run: Run, alternative: Run | None, build: Callable[[Run], JsonObject]
 ) -> list[JsonObject]:
-    """Return a list with the scene `data` and, if `alternative` is given, a scene for that branch."""
+    """Return a list with the scene `data` and, if `alternative` is given, the scene that `build` makes of it."""
     if alternative is None or alternative.events == run.events[: len(alternative)]:
         return [data]
     fork_step = next(
         k for k, (event, other) in enumerate(zip([*run.events, None], alternative.events)) if event != other
     )
-    branch = build_scene(alternative, data["title"], properties=properties) | {"fork": {"branch": 0, "step": fork_step}}
+    branch = build(alternative) | {"fork": {"branch": 0, "step": fork_step}}
     return [data | {"annotation": data["annotation"] | {"alternative": 1}}, branch]
 
 

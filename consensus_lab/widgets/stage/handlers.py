@@ -22,6 +22,7 @@ from consensus_lab.viz.scene.scene import build_scene, default_properties
 from consensus_lab.widgets.dispatch import Context, handler
 from consensus_lab.widgets.parsing import (
     MAX_EVENTS,
+    MAX_SCENE_SIZE,
     read_event,
     read_int,
     read_manual_steps,
@@ -119,7 +120,8 @@ def build_scene_reply(
     if isinstance(names := request.get("properties"), list):
         properties |= {prop.name: prop for prop in _list_built_in_properties(run.system) if prop.name in names}
     properties |= {prop.name: prop for prop in context.properties}
-    return {"scene": build_scene(run, properties=properties.values(), manual_steps=manual_steps)}
+    scene = build_scene(run, properties=properties.values(), manual_steps=manual_steps, max_size=MAX_SCENE_SIZE)
+    return {"scene": scene}
 
 
 def _list_built_in_properties(system: System) -> list[Property]:

@@ -8,11 +8,14 @@ import pytest
 from hypothesis import given, settings
 from hypothesis import strategies as st
 
-from consensus_lab import Crash, System, simulate
+from consensus_lab import Crash, ProtocolError, System, explore, simulate
 from consensus_lab.model.serialization.run import encode_run
 from consensus_lab.protocols import MajorityVote
+from consensus_lab.protocols.raft.raft import Raft
+from consensus_lab.viz.scene.captions import Narrator
 from consensus_lab.viz.scene.scene import build_scene
 from consensus_lab.widgets.dispatch import handle_request
+from consensus_lab.widgets.parsing import MAX_EVENTS
 from tests.model.small import examples
 from tests.model.test_run_json import damage
 from tests.widgets.schedules import Coin, runs
@@ -108,3 +111,44 @@ def test_message_flood_is_rejected_before_building_scene(monkeypatch):
     system = encode_run(simulate(System(MajorityVote, 30, {0: "red"}), max_events=0))["system"]
     monkeypatch.delattr("consensus_lab.widgets.stage.handlers.build_scene_reply")
     assert "too many messages in flight" in open_run(DATA | {"system": system, "events": flood})["error"]
+
+
+LONG_VALUE = ("w" * 200,) * 300
+TOO_LARGE = "needs more than 5 MB to draw"
+
+
+def test_small_link_with_a_large_scene_is_refused():
+    run = simulate(System(MajorityVote, 30, {0: LONG_VALUE}), max_events=1)
+    assert TOO_LARGE in open_run(encode_run(run))["error"]
+
+
+@pytest.mark.parametrize("kind", ["extend", "continue", "seed", "why"])
+def test_request_that_follows_a_link_is_capped_too(kind, monkeypatch):
+    run = explore(System(MajorityVote, 2, {0: "red", 1: "blue"})).results["Termination"].run
+    request = {"type": kind, "run": encode_run(run), "at": 1, "seed": 1, "event": {"kind": "deliver", "msg": 0}}
+    assert "scene" in handle_request(request)
+    for module in "handlers", "findings":
+        monkeypatch.setattr(f"consensus_lab.widgets.stage.{module}.MAX_SCENE_SIZE", 1000)
+    assert "needs more than 0.001 MB to draw" in handle_request(request)["error"]
+
+
+def test_size_limit_applies_to_the_whole_scene():
+    scene = build_scene(RUN)
+    size = len(json.dumps(scene, ensure_ascii=False, separators=(",", ":")))
+    assert build_scene(RUN, max_size=size + 100) == scene
+    with pytest.raises(ProtocolError, match="MB to draw"):
+        build_scene(RUN, max_size=size - 1)
+
+
+def test_scene_is_abandoned_as_soon_as_it_is_too_large(monkeypatch):
+    steps, build_caption = [], Narrator.build_caption
+    monkeypatch.setattr(Narrator, "build_caption", lambda self, k: steps.append(k) or build_caption(self, k))
+    with pytest.raises(ProtocolError, match="MB to draw"):
+        build_scene(RUN, max_size=10)
+    assert steps == [1]
+
+
+@pytest.mark.slow
+def test_longest_ordinary_run_opens():
+    run = simulate(System(Raft, 5, {0: "x"}), seed=1, max_events=MAX_EVENTS)
+    assert len(open_run(encode_run(run))["scene"]["steps"]) == MAX_EVENTS
