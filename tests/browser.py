@@ -29,6 +29,12 @@ CHROMIUM_FLAGS = (
     "--host-resolver-rules=MAP * ~NOTFOUND, EXCLUDE 127.0.0.1",
 )
 SHARED_MEMORY = Path("/dev/shm")
+STORAGE_BLOCKED = """
+    for (const name of ["localStorage", "sessionStorage"])
+        Object.defineProperty(window, name, {
+            configurable: true, get() { throw new DOMException("no", "SecurityError") } });
+"""
+STORAGE_FULL = "Storage.prototype.setItem = () => { throw new DOMException('full', 'QuotaExceededError') };"
 
 
 def _avoid_eval(wait):

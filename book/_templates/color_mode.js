@@ -1,32 +1,35 @@
-// Set the color mode before the first paint. If storage is blocked or full, replace it with an
-// in-memory version so that the page's other scripts don't throw.
+// Set the color mode before the first paint. If storage is blocked or full, hide its errors so that
+// the theme's scripts keep working.
 (() => {
-  const createMemoryStorage = (items) => ({
-    get length() {
-      return items.size;
-    },
-    key: (index) => [...items.keys()][index] ?? null,
-    getItem: (key) => items.get(String(key)) ?? null,
-    setItem: (key, value) => void items.set(String(key), String(value)),
-    removeItem: (key) => void items.delete(String(key)),
-    clear: () => items.clear(),
-  });
+  const page = document.documentElement.dataset;
+
+  // A failed write must not be read back, or the editor would report the reader's code as saved.
+  // Only the color mode outlives one, because the page itself holds it.
+  function hideErrors(storage) {
+    function call(method, ...args) {
+      try {
+        return storage[method](...args);
+      } catch {
+        return null;
+      }
+    }
+    return {
+      getItem: (key) => (key === "mode" && page.mode) || call("getItem", key),
+      setItem: (key, value) => call("setItem", key, value),
+      removeItem: (key) => call("removeItem", key),
+    };
+  }
   for (const name of ["localStorage", "sessionStorage"]) {
-    const items = new Map();
+    let storage;
     try {
-      const storage = window[name];
-      for (const key of Object.keys(storage)) items.set(key, storage.getItem(key)); // Full storage is still readable.
+      storage = window[name];
       storage.setItem("consensus-lab probe", "");
       storage.removeItem("consensus-lab probe");
     } catch {
-      Object.defineProperty(window, name, {
-        value: createMemoryStorage(items),
-        configurable: true,
-      });
+      Object.defineProperty(window, name, { value: hideErrors(storage), configurable: true });
     }
   }
 
-  const page = document.documentElement.dataset;
   const mode = localStorage.getItem("mode");
   page.mode = mode === "light" || mode === "dark" ? mode : "auto";
   const dark =

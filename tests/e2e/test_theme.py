@@ -5,15 +5,8 @@ import re
 import pytest
 from bs4 import BeautifulSoup
 
-from tests.browser import load_page, scroll_to_widget
+from tests.browser import STORAGE_BLOCKED, STORAGE_FULL, load_page, scroll_to_widget
 from tests.e2e.test_pages import WIDGET_PAGES
-
-STORAGE_BLOCKED = """
-    for (const name of ["localStorage", "sessionStorage"])
-        Object.defineProperty(window, name, {
-            configurable: true, get() { throw new DOMException("no", "SecurityError") } });
-"""
-STORAGE_FULL = "Storage.prototype.setItem = () => { throw new DOMException('full', 'QuotaExceededError') };"
 
 
 @pytest.mark.sample("glossary")
