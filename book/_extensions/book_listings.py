@@ -74,8 +74,8 @@ def build_payload(listing):
     original, results = read_code(listing), read_results(listing)
     templates = [{"name": "", "title": f"{listing.title}, as in the chapter", "code": original}]
     for suggestion in listing.suggestions:
-        code, question = suggestion.apply(original), suggestion.question
-        templates.append({"name": question, "title": question, "code": code})
+        code = suggestion.apply(original)
+        templates.append({"name": suggestion.name, "title": suggestion.question, "code": code})
         if recorded := results.get(compute_key(original, code)):
             templates[-1]["result"] = recorded["result"]
     about = {"name": listing.name, "title": listing.title, "task": "", "scope": listing.scope}
@@ -100,7 +100,7 @@ def add_buttons(app, doctree, docname):
     for listing in list_listings(docname):
         code = read_code(listing)
         [block] = [block for block in doctree.findall(nodes.literal_block) if block.astext() == code]
-        entries = [{"id": nodes.make_id(edit.question), "question": edit.question} for edit in listing.suggestions]
+        entries = [{"id": edit.name, "question": edit.question} for edit in listing.suggestions]
         payload = render_payload_script({"name": listing.name, "title": listing.title, "entries": entries})
         anchors = "".join(f'<span id="edit={entry["id"]}"></span>' for entry in entries)
         html = f'{anchors}<div class="cl-listing" data-widget="listing">{payload}</div>'

@@ -13,8 +13,8 @@ from tools.notebooks import BOOK
 from tools.printed import PRINTED, collect_cells
 
 EDITS = [(name, edit) for name, listing in LISTINGS.items() for edit in listing.suggestions] + [
-    ("Paxos", Suggestion("a larger quorum", "len(self.votes) >= self.majority", "len(self.votes) > self.majority")),
-    ("Paxos", Suggestion("no messages", "self.broadcast(Prepare(self.ballot))", "pass")),
+    ("Paxos", Suggestion("", "a larger quorum", "len(self.votes) >= self.majority", "len(self.votes) > self.majority")),
+    ("Paxos", Suggestion("", "no messages", "self.broadcast(Prepare(self.ballot))", "pass")),
 ]
 UNPLAYABLE = "What if it ignores the previous entry's term?"  # The follower accepts a request that it should reject.
 

@@ -8,7 +8,7 @@ from playwright.sync_api import expect
 from consensus_book.exercises import CATALOG
 from tests.book_package.exercises.test_solutions import read_solution
 from tests.browser import scroll_to_widget
-from tests.e2e.test_exercise import enter_code
+from tests.e2e.test_exercise import check, enter_code
 
 RAFT_STEPS = "raft_election", "raft_replication", "raft_commit", "write_raft"
 POSITIONS = {"write_paxos": 6} | {name: i for i, name in enumerate(RAFT_STEPS, 8)}
@@ -66,11 +66,12 @@ def test_solution_passes_and_progress_is_shown(challenges, name):
 def test_counterexample_plays_beside_the_code_with_a_hint(challenges):
     task = open_task(challenges, "write_raft")
     enter_code(task, read_solution("write_raft").replace('"voted_for", ', ""))  # It forgets its vote.
-    task.get_by_role("button", name="Check").click()
-    task.locator(".cl-fig").wait_for()
-    task.locator("summary", has_text="Hint").click()
-    expect(task.locator(".cl-result details p")).to_contain_text("its vote must survive a crash")
-    expect(task.locator(".cl-ran").first).to_be_visible()
-    step = task.locator(".cl-result details .cl-step").first
-    step.click()
-    expect(task.locator(".cl-position")).to_have_text(re.compile(f"^{step.inner_text().split()[1]} of"))
+    for _ in range(2):
+        check(task)
+        task.locator(".cl-fig").wait_for()
+        task.locator("summary", has_text="Hint").click()
+        expect(task.locator(".cl-result details p")).to_contain_text("its vote must survive a crash")
+        expect(task.locator(".cl-ran").first).to_be_visible()
+        step = task.locator(".cl-result details .cl-step").first
+        step.click()
+        expect(task.locator(".cl-position")).to_have_text(re.compile(f"^{step.inner_text().split()[1]} of"))

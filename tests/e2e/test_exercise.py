@@ -50,9 +50,15 @@ def check(exercise):
     exercise.get_by_role("button", name="Check").wait_for()  # the button reads "Cancel" during the check
 
 
+def wait_for_effects(page):
+    """Wait until Preact has run its deferred effects, which follow the next paint."""
+    for _ in range(2):
+        page.evaluate("new Promise(resolve => requestAnimationFrame(() => setTimeout(resolve)))")
+
+
 def download_code(editor):
     with editor.locator(".cl-task").page.expect_download() as download:
-        editor.get_by_role("button", name="Download").click()
+        editor.get_by_role("button", name="Download", exact=True).click()
     return download.value.path().read_text(encoding="utf-8")
 
 
@@ -66,20 +72,47 @@ def get_headline(exercise):
 
 
 def test_buggy_protocol_fails_and_fixed_one_passes(exercise):
-    enter_code(exercise, FIRST_EXERCISE.starter)
-    check(exercise)
-    assert get_headline(exercise) == "Agreement is violated"
-    assert exercise.locator(".cl-lines .violated").inner_text().endswith("B proposes blue, no faults")
-    enter_code(exercise, "class Unfinished(")
-    stage = explore(exercise)
-    simulate_branch(stage)  # creates a branch using the code that was checked
-    exercise.get_by_role("button", name="Back to the text").click()
-    enter_code(exercise, FIXED)
-    expect(exercise.locator(".cl-stale")).to_be_visible()
-    check(exercise)
-    assert get_headline(exercise) == "Passed"
-    assert exercise.locator(".cl-lines .holds").count() == len(FIRST_EXERCISE.cases)
-    assert not exercise.locator(".cl-stale").is_visible()
+    for _ in range(2):
+        enter_code(exercise, FIRST_EXERCISE.starter)
+        check(exercise)
+        assert get_headline(exercise) == "Agreement is violated"
+        assert exercise.locator(".cl-lines .violated").inner_text().endswith("B proposes blue, no faults")
+        enter_code(exercise, "class Unfinished(")
+        stage = explore(exercise)
+        simulate_branch(stage)  # creates a branch using the code that was checked
+        exercise.get_by_role("button", name="Back to the text").click()
+        enter_code(exercise, FIXED)
+        expect(exercise.locator(".cl-stale")).to_be_visible()
+        check(exercise)
+        assert get_headline(exercise) == "Passed"
+        assert exercise.locator(".cl-lines .holds").count() == len(FIRST_EXERCISE.cases)
+        assert not exercise.locator(".cl-stale").is_visible()
+
+
+def test_marks_follow_the_result_and_the_step(show):
+    page = show(Exercise("hand_over"), reduced_motion="reduce")
+    page.locator(".cm-content").wait_for()
+
+    def list_marked():
+        wait_for_effects(page)
+        return page.locator(".cm-content .cl-ran").all_inner_texts()
+
+    for word in "pear", "plum", "plum":
+        code = CATALOG["hand_over"].starter.replace("self.decide(value)", f"self.decide({word!r})")
+        enter_code(page, code)
+        check(page)
+        marked = list_marked()
+        assert word in page.locator(".cl-why").inner_text() and "self.broadcast(Final(value))" in marked[-1]
+        page.get_by_role("button", name="Previous moment").click()
+        assert list_marked() != marked
+        page.get_by_role("button", name="Where it went wrong").click()
+        assert list_marked() == marked
+        enter_code(page, code)  # which changes nothing
+        assert list_marked() == marked
+        page.keyboard.type("#")
+        assert list_marked() == []
+        page.keyboard.press("Backspace")
+        assert list_marked() == marked
 
 
 def test_page_can_run_protocol_defined_in_chapter(chapter):
@@ -92,16 +125,17 @@ def test_page_can_run_protocol_defined_in_chapter(chapter):
 
 
 def test_error_is_shown_at_its_line(exercise):
-    enter_code(exercise, FIRST_EXERCISE.starter.replace("self.decide(value)", "self.decid(value)"))
-    check(exercise)
-    assert get_headline(exercise).startswith("Error on line")
-    assert exercise.locator(".cl-bad-line").inner_text().strip() == "self.decid(value)"
-    assert "has no attribute 'decid'" in exercise.locator(".cl-line-error").inner_text()
-    enter_code(exercise, "class Handover(:\n    pass")
-    assert exercise.locator(".cl-bad-line").count() == 0  # until it is checked again
-    exercise.get_by_role("textbox").press("Control+Enter")
-    exercise.locator(".cl-line-error", has_text="Syntax error: invalid syntax.").wait_for()
-    assert exercise.locator(".cl-scene").is_hidden()
+    for _ in range(2):
+        enter_code(exercise, FIRST_EXERCISE.starter.replace("self.decide(value)", "self.decid(value)"))
+        check(exercise)
+        assert get_headline(exercise).startswith("Error on line")
+        assert exercise.locator(".cl-bad-line").inner_text().strip() == "self.decid(value)"
+        assert "has no attribute 'decid'" in exercise.locator(".cl-line-error").inner_text()
+        enter_code(exercise, "class Handover(:\n    pass")
+        assert exercise.locator(".cl-bad-line").count() == 0  # until it is checked again
+        exercise.get_by_role("textbox").press("Control+Enter")
+        exercise.locator(".cl-line-error", has_text="Syntax error: invalid syntax.").wait_for()
+        assert exercise.locator(".cl-scene").is_hidden()
 
 
 def test_escapes_markup_in_submission(exercise):
@@ -136,35 +170,38 @@ def test_failed_assert_is_marked_and_playable(page, harness_url):
     page.locator(".cm-content").wait_for()
     line = "print('got', value); assert value == 'shipped'"
     enter_code(page, CATALOG["hand_over"].starter.replace("self.decide(value)", line))
-    page.get_by_role("button", name="Check").click()
-    assert page.locator(".cl-bad-line").inner_text().strip() == line
-    assert get_headline(page) == "Assertion is violated"
-    page.get_by_role("button", name="Where it went wrong").click()
-    page.locator(".cl-scene").get_by_text("It prints “got canceled”").locator("visible=true").first.wait_for()
+    for _ in range(2):
+        check(page)
+        assert page.locator(".cl-bad-line").inner_text().strip() == line
+        assert get_headline(page) == "Assertion is violated"
+        page.get_by_role("button", name="Where it went wrong").click()
+        page.locator(".cl-scene").get_by_text("It prints “got canceled”").locator("visible=true").first.wait_for()
 
 
 def test_counterexample_rests_where_it_went_wrong(show):
     page = show(Exercise("hand_over"))
-    page.get_by_role("button", name="Check").click()
-    step = page.get_by_role("button", name="Where it went wrong").inner_text().split()[-1]
-    page.locator(".cl-position", has_text="of").wait_for()
-    assert page.locator(".cl-position").inner_text().startswith(f"{step} of")
-    assert not page.get_by_role("button", name="Pause").count()
+    for _ in range(2):
+        check(page)
+        step = page.get_by_role("button", name="Where it went wrong").inner_text().split()[-1]
+        page.locator(".cl-position", has_text="of").wait_for()
+        assert page.locator(".cl-position").inner_text().startswith(f"{step} of")
+        assert not page.get_by_role("button", name="Pause").count()
 
 
 def test_code_survives_reload_and_reset_is_undoable(page, harness_url):
     code = page.locator(".cm-content")
     open_widget(page, Exercise("hand_over"), harness_url, request="null")
     code.wait_for()
-    enter_code(page, "# mine")
-    page.reload()
-    expect(code).to_have_text("# mine")
-    page.get_by_role("button", name="Reset").click()
-    expect(page.get_by_role("button", name="Restore my code")).to_be_focused()
-    assert download_code(page) == CATALOG["hand_over"].starter
-    page.reload()  # the backup also survives a reload
-    page.get_by_role("button", name="Restore my code").click()
-    expect(code).to_have_text("# mine")
+    for _ in range(2):
+        enter_code(page, "# mine")
+        page.reload()
+        expect(code).to_have_text("# mine")
+        page.get_by_role("button", name="Reset").click()
+        expect(page.get_by_role("button", name="Restore my code")).to_be_focused()
+        assert download_code(page) == CATALOG["hand_over"].starter
+        page.reload()  # the backup also survives a reload
+        page.get_by_role("button", name="Restore my code").click()
+        expect(code).to_have_text("# mine")
 
 
 @pytest.mark.slow

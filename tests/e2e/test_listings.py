@@ -1,5 +1,8 @@
 """Browser tests for editing a chapter's listings in the built book."""
 
+import json
+import re
+
 import pytest
 from book_listings import read_code
 from playwright.sync_api import expect
@@ -7,7 +10,7 @@ from playwright.sync_api import expect
 from consensus_book.catalog import LISTINGS
 from tests.browser import load_page, page_factory, scroll_to_widget
 from tests.e2e.sharing import explore, simulate_branch
-from tests.e2e.test_exercise import check, download_code, enter_code, get_headline, list_font_sizes
+from tests.e2e.test_exercise import check, download_code, enter_code, get_headline, list_font_sizes, wait_for_effects
 
 PAXOS = read_code(LISTINGS["Paxos"])
 OLDEST_VOTE = PAXOS.replace("max(reported)", "min(reported)")
@@ -53,27 +56,36 @@ def chapter(_paxos_chapter):
 def test_violation_opens_at_the_edited_line(chapter, axe):
     editor = open_editor(chapter, "Paxos")
     assert download_code(editor) == PAXOS
-    enter_code(editor, OLDEST_VOTE)
-    check(editor)
-    assert get_headline(editor) == "Agreement is violated"
-    line = editor.locator(".cl-ran", has_text="(reported)[1]")
-    expect(line.locator(".cl-changed")).to_have_text("min")
-    expect(line.locator(".cl-values")).to_have_text("red")
-    expect(line).to_be_in_viewport()
-    expect(editor.locator(".cl-transport")).to_be_in_viewport(ratio=1)
-    assert axe(chapter, ".cl-listing-dialog") == []
-    editor.get_by_role("button", name="Next moment").click()
-    expect(line).to_have_count(0)
-    editor.get_by_role("button", name="Where it went wrong").click()
-    expect(line).to_have_count(1)
+    for code in OLDEST_VOTE, f"{OLDEST_VOTE}\n# again":
+        enter_code(editor, code)
+        check(editor)
+        assert get_headline(editor) == "Agreement is violated"
+        line = editor.locator(".cl-ran", has_text="(reported)[1]")
+        expect(line.locator(".cl-changed")).to_have_text("min")
+        expect(line.locator(".cl-values")).to_have_text("red")
+        expect(line).to_be_in_viewport()
+        expect(editor.locator(".cl-transport")).to_be_in_viewport(ratio=1)
+        assert axe(chapter, ".cl-listing-dialog") == []
+        editor.get_by_role("button", name="Next moment").click()
+        expect(line).to_have_count(0)
+        editor.get_by_role("button", name="Where it went wrong").click()
+        expect(line).to_have_count(1)
 
-    stage = explore(editor)  # forks run the edited code
-    simulate_branch(stage)
-    chapter.keyboard.press("Escape")
-    editor.locator(".cl-explorer").wait_for(state="hidden")
-    enter_code(editor, OLDEST_VOTE + "\n")
-    expect(editor.locator(".cl-ran")).to_have_count(0)
-    expect(editor.locator(".cl-stale")).to_be_visible()
+        stage = explore(editor)  # forks run the edited code
+        simulate_branch(stage)
+        chapter.keyboard.press("Escape")
+        editor.locator(".cl-explorer").wait_for(state="hidden")
+        enter_code(editor, code + "\n")
+        expect(editor.locator(".cl-ran")).to_have_count(0)
+        expect(editor.locator(".cl-stale")).to_be_visible()
+
+
+def test_each_suggestion_marks_the_lines_that_ran(chapter):
+    editor = open_editor(chapter, "Paxos")
+    for index in 1, 3, 1, 3:  # The second opens at a restart, which runs no lines.
+        editor.get_by_label("Start from").select_option(index=index)
+        wait_for_effects(chapter)
+        assert editor.locator(".cl-ran").count()
 
 
 @pytest.mark.slow
@@ -116,6 +128,27 @@ def test_edit_is_kept_and_marked_while_the_chapter_shows_the_original(site, page
     assert download_code(editor) == "# mine"
 
 
+def test_draft_of_a_suggested_edit_survives_a_new_wording(site, page):
+    """It starts under the question, where earlier editions kept it."""
+    question = LISTINGS["Coordinator"].suggestions[0].question
+    page.goto(f"{site}/book/glossary.html")
+    stored = [f"consensus-lab exercise Coordinator {question}", json.dumps({"text": "# mine"})]
+    page.evaluate("stored => localStorage.setItem(...stored)", stored)
+    load_page(page, f"{site}/book/consensus.html")
+    assert download_code(open_editor(page, "Coordinator", question)) == "# mine"
+
+    def reword(route):
+        response = route.fetch()
+        route.fulfill(response=response, body=response.text().replace(question, "Reworded?"))
+
+    page.route(re.compile(r"consensus\.html|listing_Coordinator"), reword)
+    page.goto("about:blank")
+    load_page(page, f"{site}/book/consensus.html")
+    expect(find_buttons(page, "Coordinator").locator("button:has(.cl-edited)")).to_have_text("Reworded?Edited")
+    editor = open_editor(page, "Coordinator", "Reworded?")
+    assert download_code(editor) == "# mine" and "Reworded? (edited)" in editor.get_by_label("Start from").inner_text()
+
+
 def test_back_closes_explore_and_then_the_editor(site, page):
     page.goto(f"{site}/book/glossary.html")
     load_page(page, f"{site}/book/consensus.html")
@@ -152,6 +185,7 @@ def test_unsaved_edit_survives_closing_the_editor(site, page):
     editor = open_editor(page, "Coordinator")
     enter_code(editor, "# mine")
     close_editor(editor)
+    expect(find_buttons(page, "Coordinator")).to_contain_text("can't save your changes")
     editor = open_editor(page, "Coordinator")
     assert download_code(editor) == "# mine"
     expect(editor.locator(".cl-save-warning")).to_contain_text("can't save your code")

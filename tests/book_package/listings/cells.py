@@ -21,7 +21,7 @@ def read_suggested_results(name):
 
 
 def edit_listing(name, old="", new=""):
-    return Suggestion("", old, new).apply(read_listing(name)) if old else read_listing(name)
+    return Suggestion("", "", old, new).apply(read_listing(name)) if old else read_listing(name)
 
 
 def send(request):

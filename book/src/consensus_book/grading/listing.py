@@ -44,8 +44,20 @@ def can_all_decide(*values: str) -> tuple[Sometimes, ...]:
 
 @dataclass(frozen=True)
 class Suggestion:
-    """An edit that replaces the text `old` with `new`, and the question that it answers."""
+    """An edit that takes one click.
 
+    Attributes
+    ----------
+    name : str
+        A kebab-case ID that is unique in its chapter. Readers' drafts and ``#edit=`` links depend on it, so it must
+        not change.
+    question : str
+        The question that the edit answers, which labels its button.
+    old, new : str
+        The text to replace, and its replacement.
+    """
+
+    name: str
     question: str
     old: str
     new: str

@@ -22,9 +22,10 @@ COORDINATOR = Listing(
         _create_case(TERMINATION, "if a node crashes", crashes=1, failure="the single point of failure"),
     ),
     suggestions=(
-        Suggestion("What if C takes every request?", " if self.value is None:", ":"),
-        Suggestion("What if the lowest ID coordinates?", "max(self.nodes)", "min(self.nodes)"),
+        Suggestion("take-every-request", "What if C takes every request?", " if self.value is None:", ":"),
+        Suggestion("lowest-id", "What if the lowest ID coordinates?", "max(self.nodes)", "min(self.nodes)"),
         Suggestion(
+            "ask-every-node",
             "What if every node is asked?",
             "self.send(max(self.nodes), Initialize(value))",
             "self.broadcast(Initialize(value))",
@@ -46,8 +47,8 @@ FAILOVER = Listing(
         _create_case((Agreement(),), "when a timer fires although nothing has failed", failure="the split brain"),
     ),
     suggestions=(
-        Suggestion("What if nodes wait much longer?", "after=5", "after=5000"),
-        Suggestion("What if they ask C again instead?", "sorted(self.nodes)[-2]", "max(self.nodes)"),
+        Suggestion("wait-longer", "What if nodes wait much longer?", "after=5", "after=5000"),
+        Suggestion("ask-again", "What if they ask C again instead?", "sorted(self.nodes)[-2]", "max(self.nodes)"),
     ),
     fields=("value",),
 )

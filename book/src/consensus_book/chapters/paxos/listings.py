@@ -89,9 +89,16 @@ PAXOS = Listing(
         ),
     ),
     suggestions=(
-        Suggestion("What if a proposer adopts the oldest vote?", "max(reported)", "min(reported)"),
-        Suggestion("What if an acceptor forgets its promise?", '("promised", "accepted")', '("accepted",)'),
-        Suggestion("What if it promises the same ballot twice?", "ballot > self.promised", "ballot >= self.promised"),
+        Suggestion("oldest-vote", "What if a proposer adopts the oldest vote?", "max(reported)", "min(reported)"),
+        Suggestion(
+            "forget-promise", "What if an acceptor forgets its promise?", '("promised", "accepted")', '("accepted",)'
+        ),
+        Suggestion(
+            "promise-twice",
+            "What if it promises the same ballot twice?",
+            "ballot > self.promised",
+            "ballot >= self.promised",
+        ),
     ),
     fields=FIELDS,
     roles=("proposer", "proposer", "acceptor"),
@@ -128,13 +135,16 @@ TAKES_OVER = Listing(
         ),
     ),
     suggestions=(
-        Suggestion("What if a node drops its own client's value?", " and self.client_value is None", ""),
         Suggestion(
+            "drop-own-value", "What if a node drops its own client's value?", " and self.client_value is None", ""
+        ),
+        Suggestion(
+            "decide-as-asked",
             "What if they just decide what they're asked?",
             'self.set_timer("retry", after=6)',
             "self.decide(message.value)",
         ),
-        Suggestion("What if they propose a value of their own?", "= message.value", '= "amber"'),
+        Suggestion("invent-value", "What if they propose a value of their own?", "= message.value", '= "amber"'),
     ),
     fields=FIELDS,
     roles=("proposer",),

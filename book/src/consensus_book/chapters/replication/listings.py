@@ -98,9 +98,9 @@ FENCED_STORAGE = Listing(
         _create_case(Fencing(), "even if a node crashes and restarts", crashes=1, restarts=1),
     ),
     suggestions=(
-        Suggestion("What if the server accepts any token?", " if token >= self.highest_token:", ":"),
-        Suggestion("What if a token has to be strictly higher?", "token >= self", "token > self"),
-        Suggestion("What if only the text is on disk?", '("highest_token", "text")', '("text",)'),
+        Suggestion("any-token", "What if the server accepts any token?", " if token >= self.highest_token:", ":"),
+        Suggestion("higher-token", "What if a token has to be strictly higher?", "token >= self", "token > self"),
+        Suggestion("forget-token", "What if only the text is on disk?", '("highest_token", "text")', '("text",)'),
     ),
 )
 

@@ -154,10 +154,16 @@ VOTER = Listing(
     context=IMPORTS,
     requirements=_list_requirements(),
     suggestions=(
-        Suggestion("What if a server can vote twice in a term?", "self.voted_for in (None, candidate)", "True"),
-        Suggestion("What if the longer log wins?", "theirs >= mine", "last_log_index >= self.last_index()"),
+        Suggestion(
+            "vote-twice", "What if a server can vote twice in a term?", "self.voted_for in (None, candidate)", "True"
+        ),
+        Suggestion(
+            "longer-log", "What if the longer log wins?", "theirs >= mine", "last_log_index >= self.last_index()"
+        ),
         # Safe: the vote counts in the voter's term, and since asking, the candidate has only followed later leaders.
-        Suggestion("What if it grants a request from an old term?", "term == self.current", "term <= self.current"),
+        Suggestion(
+            "old-term", "What if it grants a request from an old term?", "term == self.current", "term <= self.current"
+        ),
     ),
     fields=("current_term", "voted_for", "log"),
 )
@@ -172,17 +178,20 @@ FOLLOWER = Listing(
     requirements=_list_requirements(),
     suggestions=(
         Suggestion(
+            "always-truncate",
             "What if a follower deletes entries without a conflict?",
             "self.store(index, request.entries)",
             "self.log[index:] = request.entries",
         ),
         Suggestion(
+            "ignore-previous-term",
             "What if it ignores the previous entry's term?",
             "self.has_entry(index, request.prev_log_term)",
             "index <= self.last_index()",
         ),
         # Safe: the entry conflicts with the log of the current leader, which has every committed entry.
         Suggestion(
+            "truncate-on-reject",
             "What if it deletes entries when it rejects a request?",
             "        else:\n",
             "        else:\n            self.truncate(index)\n",
@@ -200,13 +209,15 @@ COUNTS_COPIES = Listing(
     requirements=_list_requirements("Figure 8"),
     suggestions=(
         Suggestion(
+            "own-term",
             "What if a leader only counts entries from its own term?",
             f"return {ENOUGH_COPIES}",
             f"is_own = self.term_at(index) == self.current_term\n        return is_own and {ENOUGH_COPIES}",
         ),
-        Suggestion("What if it sends all its entries at once?", "1  # Send one entry per message.", "100"),
+        Suggestion("send-all", "What if it sends all its entries at once?", "1  # Send one entry per message.", "100"),
         # Safe: if every server has the entry, so does every later leader (section 5.4.2 of the paper).
         Suggestion(
+            "on-every-server",
             "What if it commits an old entry that every server has?",
             f"return {ENOUGH_COPIES}",
             "is_old = self.term_at(index) < self.current_term\n"

@@ -35,9 +35,12 @@ MAJORITY_VOTE = Listing(
         ),
     ),
     suggestions=(
-        Suggestion("What if a node can vote again?", " if self.vote is None:", ":"),
-        Suggestion("What if half of the votes is enough?", ">= self.majority", ">= len(self.nodes) / 2"),
+        Suggestion("vote-again", "What if a node can vote again?", " if self.vote is None:", ":"),
         Suggestion(
+            "half-is-enough", "What if half of the votes is enough?", ">= self.majority", ">= len(self.nodes) / 2"
+        ),
+        Suggestion(
+            "vote-on-hearing",
             "What if hearing a vote counts as being asked?",
             "                self.votes[sender] = value\n",
             "                self.receive(sender, VoteFor(value))\n                self.votes[sender] = value\n",
@@ -63,9 +66,9 @@ TIE_BREAK_VOTE = Listing(
         ),
     ),
     suggestions=(
-        Suggestion("What if nodes wait much longer?", "tie_timeout = 2.0", "tie_timeout = 2000.0"),
-        Suggestion("What if red wins ties?", "key=str)", "key=str, reverse=True)"),
-        Suggestion("What if nodes wait for the last vote?", "elif missing == 1:", "elif missing == 0:"),
+        Suggestion("wait-longer", "What if nodes wait much longer?", "tie_timeout = 2.0", "tie_timeout = 2000.0"),
+        Suggestion("red-wins", "What if red wins ties?", "key=str)", "key=str, reverse=True)"),
+        Suggestion("last-vote", "What if nodes wait for the last vote?", "elif missing == 1:", "elif missing == 0:"),
     ),
 )
 

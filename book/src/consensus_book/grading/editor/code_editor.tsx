@@ -100,10 +100,17 @@ function RichEditor({ model, hintId, createEditor }: ModelProps & CodeMirror & {
     const timer = setTimeout(() => update(false), TYPING_PAUSE_MS);
     return () => clearTimeout(timer);
   }, [text, starter]);
-  // An edit clears these marks, and they stay cleared until the next result or step.
-  useLayoutEffect(() => editor.current!.mark(result?.line, result?.why), [checked]);
   useLayoutEffect(() => {
+    editor.current!.mark(result?.line, result?.why);
     editor.current!.trace(result ? trace.filter(({ line }) => line !== result.line) : []);
+  }, [result, trace]);
+  // Scroll for a new result or step, but not for an edit that returns to the checked code.
+  useLayoutEffect(() => {
+    if (result?.line) editor.current!.scrollIntoView(result.line);
+  }, [checked]);
+  useLayoutEffect(() => {
+    const main = trace.find(({ isKey }) => isKey) ?? trace[0];
+    if (main && result && !result.line) editor.current!.reveal(main.line);
   }, [trace]);
 
   // Here Escape lets Tab leave the editor, so it must not close a dialog.
@@ -115,6 +122,7 @@ function RichEditor({ model, hintId, createEditor }: ModelProps & CodeMirror & {
 function PlainEditor({ model, onFocusChange }: ModelProps & { onFocusChange(on: boolean): void }) {
   const [draft, checked] = [model.draft.value, model.checked.value];
   const textarea = useRef<HTMLTextAreaElement>(null);
+  const selected = useRef(0); // how many characters the next input replaces
   const lines = draft.text.value.split("\n");
 
   useLayoutEffect(() => {
@@ -124,6 +132,13 @@ function PlainEditor({ model, onFocusChange }: ModelProps & { onFocusChange(on: 
     textarea.current!.setSelectionRange(end - (lines[line - 1] ?? "").length, end);
   }, [checked]);
 
+  function onBeforeInput() {
+    selected.current = textarea.current!.selectionEnd - textarea.current!.selectionStart;
+  }
+  function onInput(event: InputEvent) {
+    const code = readInput(textarea.current!, event);
+    draft.edit(code, Math.max(selected.current, draft.text.value.length - code.length));
+  }
   function onKeyDown(event: KeyboardEvent) {
     if (event.key !== "Enter" || !(event.ctrlKey || event.metaKey)) return;
     event.preventDefault();
@@ -143,7 +158,8 @@ function PlainEditor({ model, onFocusChange }: ModelProps & { onFocusChange(on: 
       wrap="off"
       rows={clamp(lines.length + 1, 8, 40)}
       value={draft.text.value}
-      onInput={(event) => draft.edit(readInput(event.currentTarget, event))}
+      onBeforeInput={onBeforeInput}
+      onInput={onInput}
       onKeyDown={onKeyDown}
       onFocus={() => onFocusChange(true)}
       onBlur={handleBlur}

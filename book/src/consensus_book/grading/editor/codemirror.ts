@@ -40,13 +40,14 @@ export interface EditorOptions {
   original?: string;
   /** ARIA attributes for the text box. */
   attributes: Record<string, string>;
-  onChange(text: string): void;
+  /** `removed` is the number of characters that the edit deleted or overwrote. */
+  onChange(text: string, removed: number): void;
   onSubmit(): void;
 }
 
 export interface TracedLine {
   line: number;
-  values: HTMLElement | null;
+  renderValues: (() => HTMLElement) | null;
   /** Whether this line decided what the step did. */
   isKey: boolean;
 }
@@ -71,14 +72,15 @@ class ElementWidget extends WidgetType {
   }
 }
 
-/** Define decorations that an effect replaces and an edit clears. */
+/** Define decorations that an effect replaces, and that last as long as the text stays the same. */
 function defineMarks() {
   const effect = StateEffect.define<Range<Decoration>[]>();
   const field = StateField.define({
     create: () => Decoration.none,
-    update(marks, { docChanged, effects }) {
+    update(marks, { startState, newDoc, effects }) {
       const update = effects.find((other) => other.is(effect));
-      return update ? Decoration.set(update.value, true) : docChanged ? Decoration.none : marks;
+      if (update) return Decoration.set(update.value, true);
+      return newDoc.eq(startState.doc) ? marks : Decoration.none;
     },
     provide: (field) => EditorView.decorations.from(field),
   });
@@ -141,8 +143,10 @@ function createState({ key, text, original, attributes, onChange, onSubmit }: Ed
     BASE_EXTENSIONS,
     original ? markChanges(original) : [],
     EditorView.contentAttributes.of({ ...attributes, tabindex: "0" }),
-    EditorView.updateListener.of(({ docChanged, state }) => {
-      if (docChanged) onChange(state.doc.toString());
+    EditorView.updateListener.of(({ changes, state }) => {
+      let removed = 0;
+      changes.iterChangedRanges((from, to) => (removed += to - from));
+      if (!changes.empty) onChange(state.doc.toString(), removed);
     }),
   ];
   return closedStates.has(key)
@@ -191,20 +195,25 @@ export function createEditor(parent: HTMLElement, options: EditorOptions) {
         Decoration.line({ class: "cl-bad-line" }).range(from),
         Decoration.widget({ widget: new ElementWidget(element), side: 1, block: true }).range(to),
       ];
-      view.dispatch({ effects: [errorMarks.effect.of(marks), EditorView.scrollIntoView(from)] });
+      view.dispatch({ effects: errorMarks.effect.of(marks) });
     },
     /** Highlight the lines that ran, until the next edit. */
     trace(lines: TracedLine[]) {
-      const marks = lines.flatMap(({ line, values }) => {
+      const marks = lines.flatMap(({ line, renderValues }) => {
         const { from, to } = getLine(line);
+        const values = renderValues?.();
         const ran = Decoration.line({ class: "cl-ran" }).range(from);
         const note = values && Decoration.widget({ widget: new ElementWidget(values), side: 1 });
         return note ? [ran, note.range(to)] : [ran];
       });
       view.dispatch({ effects: traceMarks.effect.of(marks) });
-      const main = lines.find(({ isKey }) => isKey) ?? lines[0];
-      if (main && !view.state.field(errorMarks.field).size) reveal(view, getLine(main.line).from);
     },
+    /** Scroll the editor to a line, and the page too if necessary. */
+    scrollIntoView(line: number) {
+      view.dispatch({ effects: EditorView.scrollIntoView(getLine(line).from) });
+    },
+    /** Scroll only the editor to a line. */
+    reveal: (line: number) => reveal(view, getLine(line).from),
     destroy() {
       closedStates.set(key, view.state.toJSON(KEPT_FIELDS));
       view.destroy();

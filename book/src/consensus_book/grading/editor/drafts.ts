@@ -11,6 +11,10 @@ import type { Template } from "./payload.ts";
 
 /** In a notebook, each widget has its own copy of this module, so they stay in sync as tabs do. */
 const SAVE_EVENT = "consensus-lab-draft";
+/** Every keystroke saves a draft's backups too, and all drafts share about 5 MB. */
+const MAX_BACKUPS = 50;
+
+type TemplateId = Pick<Template, "name" | "title">;
 
 interface Saved {
   /** Null if the reader hasn't changed the code. */
@@ -26,17 +30,19 @@ const sanitize = ({ text, property, backups }: Record<string, unknown>): Saved =
   backups: Array.isArray(backups) ? backups.filter((code) => typeof code === "string") : [],
 });
 
+const openStore = (key: string) => createStore("localStorage", key, sanitize);
 const isSame = (a: Saved, b: Saved) => JSON.stringify(a) === JSON.stringify(b);
 
 /** Add the code of `other`, which is about to be replaced, to the backups of `saved`. */
 function backUp(saved: Saved, other: Saved): Saved {
-  const backups = [...saved.backups, ...other.backups, other.text ?? ""].filter(Boolean);
-  return { ...saved, backups: [...new Set(backups)] };
+  const all = [...saved.backups, ...other.backups, other.text ?? ""];
+  const backups = all.filter((code, index) => code && index === all.lastIndexOf(code));
+  return { ...saved, backups: backups.slice(-MAX_BACKUPS) };
 }
 
 /** One storage key, which other tabs may write too. */
 function createSlot(key: string) {
-  const store = createStore("localStorage", key, sanitize);
+  const store = openStore(key);
   let stored = store.read();
   const current = signal(stored);
   const isSaved = signal(true);
@@ -70,10 +76,23 @@ function createSlot(key: string) {
 /** Slots last as long as the page, so a draft that can't be saved outlives its editor. */
 const slots = new Map<string, ReturnType<typeof createSlot>>();
 
-function openSlot(name: string, template: string) {
-  const key = `exercise ${name} ${template}`.trim();
-  if (!slots.has(key)) slots.set(key, createSlot(key));
+function openSlot(name: string, template: TemplateId) {
+  const key = `exercise ${name} ${template.name}`.trim();
+  if (!slots.has(key)) {
+    // Earlier editions kept the draft of a suggested edit under its question.
+    if (template.title) moveDraft(`exercise ${name} ${template.title}`, key);
+    slots.set(key, createSlot(key));
+  }
   return slots.get(key)!;
+}
+
+/** Move a stored draft to a key that has none. The original stays if the copy can't be saved. */
+function moveDraft(from: string, to: string) {
+  const [source, target, empty] = [openStore(from), openStore(to), sanitize({})];
+  const draft = source.read();
+  if (isSame(draft, empty) || !isSame(target.read(), empty)) return;
+  target.write(draft);
+  if (isSame(target.read(), draft)) source.write(empty);
 }
 
 const syncDrafts = () => slots.forEach((slot) => slot.sync());
@@ -87,15 +106,19 @@ export function useDraftSync() {
 }
 
 /** Return whether the reader has changed a template. A component that calls this stays up to date. */
-export const isEdited = (name: string, template: string) =>
+export const isEdited = (name: string, template: TemplateId) =>
   openSlot(name, template).current.value.text !== null;
+
+/** Return whether a template's draft would survive a reload. This stays up to date too. */
+export const isStored = (name: string, template: TemplateId) =>
+  openSlot(name, template).isSaved.value;
 
 export type Draft = ReturnType<typeof openDraft>;
 
 /** Open a template's draft. It starts from the first exercise in `follows` that has been edited. */
 export function openDraft(name: string, template: Template, follows: string[] = []) {
-  const { key, current, isSaved, save } = openSlot(name, template.name);
-  const earlier = follows.map((step) => openSlot(step, "").current);
+  const { key, current, isSaved, save } = openSlot(name, template);
+  const earlier = follows.map((step) => openSlot(step, { name: "" }).current);
   const starter = computed(
     () => earlier.find(({ value }) => value.text !== null)?.value.text ?? template.code,
   );
@@ -110,7 +133,15 @@ export function openDraft(name: string, template: Template, follows: string[] = 
     isSaved,
     canReset: computed(() => text.value !== starter.value),
     canRestore: computed(() => listOthers().length > 0),
-    edit: (code: string) => code !== text.value && save({ text: toSaved(code) }),
+    /**
+     * Save an edit that deleted or overwrote `removed` characters. If that was most of the code,
+     * and more than one keystroke's worth, keep a backup: the undo history ends with the page.
+     */
+    edit(code: string, removed: number) {
+      if (code === text.value) return;
+      const edited = { ...current.value, text: toSaved(code) };
+      save(removed > Math.max(text.value.length / 2, 1) ? backUp(edited, current.value) : edited);
+    },
     setProperty: (property: string) => save({ property }),
     reset: () => save(backUp({ ...current.value, text: null }, current.value)),
     /** Bring back the newest backup. The current code goes last in line to be restored. */

@@ -23,7 +23,7 @@ export function TemplateForm({ model }: ModelProps) {
         <Select
           ref={menu}
           choices={templates}
-          format={(option) => `${option.title}${isEdited(name, option.name) ? " (edited)" : ""}`}
+          format={(option) => `${option.title}${isEdited(name, option) ? " (edited)" : ""}`}
           value={template}
           onChange={model.choose}
         />

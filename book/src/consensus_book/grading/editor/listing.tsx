@@ -10,11 +10,13 @@ import { createMount, type Handle, type WidgetProps } from "#widgets/ui/mount.ts
 import { Notice } from "#widgets/ui/notice.tsx";
 import { type Services, useServices } from "#widgets/ui/services.ts";
 import { useTasks } from "#widgets/ui/tasks.ts";
-import { isEdited, useDraftSync } from "./drafts.ts";
+import { isEdited, isStored, useDraftSync } from "./drafts.ts";
 import { Exercise } from "./exercise.tsx";
 import type { ExercisePayload } from "./payload.ts";
 
 const EDITED_NOTE = "Your changes are saved in the editor. The chapter shows the original code.";
+const UNSAVED_NOTE =
+  "This browser can't save your changes. Download them from the editor before you leave the page.";
 
 async function loadEditor(name: string, { load }: Services): Promise<ExercisePayload> {
   const codeMirror = load("editor").catch(() => {}); // A textarea can take its place.
@@ -22,7 +24,7 @@ async function loadEditor(name: string, { load }: Services): Promise<ExercisePay
   return payload;
 }
 
-/** Open a listing's editor in a dialog. `start` is the question of a suggested edit. */
+/** Open a listing's editor in a dialog. `start` is the name of a suggested edit. */
 export async function openEditor(name: string, services: Services, start = "") {
   const { load, request } = services;
   if (request && !start)
@@ -68,28 +70,30 @@ export function Listing({
   const { name, title, entries } = payload;
   const services = useServices();
   const tasks = useTasks();
-  const templates = ["", ...entries.map(({ question }) => question)];
-  const open = (question: string) =>
-    tasks.run(question, "edit", () => openEditor(name, services, question));
+  const suggestions = entries.map(({ id, question }) => ({ name: id, title: question }));
+  const templates = [{ name: "", title: "" }, ...suggestions];
+  const open = (start: string) => tasks.run(start, "edit", () => openEditor(name, services, start));
   useImperativeHandle(handle ?? null, () => ({
-    openLink: (query) => open(entries.find(({ id }) => id === query.get("edit"))?.question ?? ""),
+    openLink: (query) => open(query.get("edit") ?? ""),
   }));
   useDraftSync();
   const preload = () => loadEditor(name, services).catch(() => {}); // A click reports failures.
+  const edited = templates.filter((template) => isEdited(name, template));
+  const note = edited.every((template) => isStored(name, template)) ? EDITED_NOTE : UNSAVED_NOTE;
   return (
     <div role="group" aria-label={`Edit ${title}`} onPointerEnter={preload}>
-      {templates.map((question) => (
+      {templates.map((template) => (
         <button
-          class={question ? undefined : "cl-edit cl-accented"}
-          aria-busy={tasks.isPending(question)}
-          onClick={() => open(question)}
+          class={template.name ? undefined : "cl-edit cl-accented"}
+          aria-busy={tasks.isPending(template.name)}
+          onClick={() => open(template.name)}
         >
-          {!question && <Icon name="edit" />}
-          <span>{question || "Edit"}</span>
-          {isEdited(name, question) && <b class="cl-edited">Edited</b>}
+          {!template.name && <Icon name="edit" />}
+          <span>{template.title || "Edit"}</span>
+          {edited.includes(template) && <b class="cl-edited">Edited</b>}
         </button>
       ))}
-      <p role="status">{templates.some((template) => isEdited(name, template)) && EDITED_NOTE}</p>
+      <p role="status">{edited.length > 0 && note}</p>
       <Notice tasks={tasks} />
     </div>
   );

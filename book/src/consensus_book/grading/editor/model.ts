@@ -2,13 +2,14 @@
 
 import { batch, computed, signal } from "@preact/signals";
 import { createRef } from "preact";
+import type { Run } from "#widgets/scene/run.ts";
 import { createStore } from "#widgets/shared/store.ts";
 import type { Handle } from "#widgets/ui/mount.tsx";
 import type { Request } from "#widgets/ui/services.ts";
 import type { Ask, Tasks } from "#widgets/ui/tasks.ts";
-import type { TracedLine } from "./codemirror.ts";
 import { openDraft } from "./drafts.ts";
 import type { CheckResult, ExercisePayload, Template } from "./payload.ts";
+import { listTracedLines } from "./trace.tsx";
 
 /** "resume" continues the previous check, and "fuzz" continues it with random schedules only. */
 const MODES = { check: "Checking", resume: "Searching further", fuzz: "Fuzzing" };
@@ -16,6 +17,8 @@ type Mode = keyof typeof MODES;
 
 /** A result, and the code that it is for. */
 export type Checked = CheckResult & { code: string };
+/** Step k of one of a result's runs. */
+type Position = { checked: Checked; run: Run; k: number };
 export type ModelProps = { model: ReturnType<typeof createModel> };
 
 /** Python replies after each requirement, so that it can report its progress. */
@@ -36,6 +39,10 @@ export function createModel(payload: ExercisePayload, tasks: Tasks, start?: stri
   );
   const seconds = signal(budgets ? 10 : 30); // A correct solution must pass on slow machines too.
   const checked = signal<Checked | null>(null);
+  const reported = signal<Position | null>(null);
+  const position = computed(() =>
+    reported.value?.checked === checked.value ? reported.value : null,
+  );
 
   function open(chosen: Template) {
     const { result, code } = (template.value = chosen); // A suggested edit comes with its result.
@@ -66,9 +73,14 @@ export function createModel(payload: ExercisePayload, tasks: Tasks, start?: stri
     seconds,
     checked,
     isStale: computed(() => checked.value?.code !== draft.value.text.value),
-    /** The figure that plays the result, and the lines that ran in its current step. */
+    /** The figure that plays the result, the step that it shows, and the lines that ran in it. */
     figure: createRef<Handle>(),
-    trace: signal<TracedLine[]>([]),
+    position,
+    trace: computed(() => {
+      const shown = position.value;
+      return shown ? listTracedLines(shown.run, shown.k, shown.checked.code) : [];
+    }),
+    reportPosition: (shown: Position) => (reported.value = shown),
     choose(chosen: Template) {
       tasks.reset();
       batch(() => open(chosen));

@@ -24,7 +24,7 @@ export interface ExercisePayload {
 
 /** Code that a reader can start from. */
 export interface Template {
-  /** Identifies its draft. Empty for the starter code. */
+  /** Identifies its draft, so it never changes. Empty for the starter code. */
   name: string;
   title?: string;
   about?: string;

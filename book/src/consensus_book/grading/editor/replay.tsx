@@ -1,50 +1,15 @@
-/* Plays a checked run, and reports each step's lines and values for the editor to show. */
+/* Plays a checked run, and reports the step that it is at. */
 
-import { render } from "preact";
 import { useEffect, useMemo, useState } from "preact/hooks";
 import { Figure } from "#widgets/figure/figure.tsx";
 import { createFigurePayload, stopAtEveryStep } from "#widgets/figure/payload.ts";
-import type { Run } from "#widgets/scene/run.ts";
-import type { Chips as ChipList, CodeRow, Scene } from "#widgets/scene/types.ts";
+import type { Scene } from "#widgets/scene/types.ts";
 import { isMotionAllowed } from "#widgets/shared/values.ts";
-import { Chips } from "#widgets/ui/chips.tsx";
 import { type SendRequest, ServicesContext, useServices } from "#widgets/ui/services.ts";
-import type { TracedLine } from "./codemirror.ts";
 import type { Checked, ModelProps } from "./model.ts";
+import { findOwnRows } from "./trace.tsx";
 
 const MAX_STOPS = 60; // Longer runs stop only at major events.
-
-/**
- * Return the indexes of the rows of a run's source that are lines of `code`. The others belong to
- * parent classes, whose listings are separated by rows without a number.
- */
-function findOwnRows(rows: CodeRow[], code: string) {
-  const lines = code.split("\n");
-  const listings: number[][] = [[]];
-  rows.forEach(([number], row) => (number ? listings.at(-1)!.push(row) : listings.push([])));
-  const isOwn = (row: number) => lines[rows[row][0]! - 1]?.trim() === rows[row][1].trim();
-  return new Set(listings.filter((listing) => listing.every(isOwn)).flat());
-}
-
-function renderValues(run: Run, chips: ChipList) {
-  const element = document.createElement("span");
-  render(<Chips run={run} chips={chips} />, element);
-  return element;
-}
-
-/** Return the lines of `code` that ran in step k. */
-function listTracedLines(run: Run, k: number, code: string): TracedLine[] {
-  const { code: rows = [] } = run;
-  const { lines = [], line: key } = run.steps[k - 1] ?? {};
-  const own = findOwnRows(rows, code);
-  return lines
-    .filter(([row]) => own.has(row))
-    .map(([row, note]) => ({
-      line: rows[row][0]!,
-      values: note?.length ? renderValues(run, note) : null,
-      isKey: row === key,
-    }));
-}
 
 /** Return a scene in which each step that ran an edited line is about that line. */
 function emphasizeEdits(scene: Scene, own: Set<number>, original: string): Scene {
@@ -85,13 +50,12 @@ export interface ReplayProps extends ModelProps {
 
 /** Opens where things went wrong, or plays a correct run. With `isTitled`, even a single run is named. */
 export function Replay(props: ReplayProps & { isTitled: boolean }) {
-  const { model, isBesideCode, isTitled } = props;
-  const { figure, trace } = model;
-  const [{ entries }, code] = [props.checked.stage!, props.checked.code];
+  const { model, checked, isBesideCode, isTitled } = props;
+  const { figure } = model;
+  const [{ entries }, code, position] = [checked.stage!, checked.code, model.position.value];
   const [index, setIndex] = useState(0);
-  const [position, setPosition] = useState("");
   const { step = 0 } = entries[index];
-  const hasPassed = props.checked.kind === "passed";
+  const hasPassed = checked.kind === "passed";
   const payload = useMemo(() => createPayload(props, index), [index, isBesideCode]);
 
   const { request, load } = useServices();
@@ -103,13 +67,8 @@ export function Replay(props: ReplayProps & { isTitled: boolean }) {
 
   useEffect(() => {
     if (hasPassed && !step && isMotionAllowed()) figure.current?.play();
-    return () => void (trace.value = []);
   }, [payload]);
 
-  function onStep(k: number, run: Run) {
-    setPosition(`${k} of ${run.steps.length}`);
-    trace.value = listTracedLines(run, k, code);
-  }
   return (
     <div class="cl-scene">
       <div class="cl-runs">
@@ -126,11 +85,18 @@ export function Replay(props: ReplayProps & { isTitled: boolean }) {
         {step > 0 && !hasPassed && (
           <StepButton model={model} step={step} label={`Where it went wrong: step ${step}`} />
         )}
-        <span class="cl-position">{position}</span>
+        <span class="cl-position">
+          {position && `${position.k} of ${position.run.steps.length}`}
+        </span>
       </div>
       <ServicesContext.Provider value={services}>
         <div class="cl-stage">
-          <Figure key={index} payload={payload} handle={figure} onStep={onStep} />
+          <Figure
+            key={index}
+            payload={payload}
+            handle={figure}
+            onStep={(k, run) => model.reportPosition({ checked, run, k })}
+          />
         </div>
       </ServicesContext.Provider>
     </div>

@@ -9,6 +9,7 @@ import { Notice } from "#widgets/ui/notice.tsx";
 import type { ModelProps } from "./model.ts";
 
 const NOT_SAVED = "This browser can't save your code. Download it before you leave the page.";
+const RESTORE_TOOLTIP = "Bring back code that you reset or replaced. Press again for older code.";
 
 function download(name: string, code: string) {
   const href = URL.createObjectURL(new Blob([code], { type: "text/x-python" }));
@@ -43,7 +44,13 @@ export function Toolbar({ model }: ModelProps) {
         </button>
         <Notice tasks={tasks} canCancel={false} />
         {draft.canRestore.value && (
-          <Button icon="undo" text="Restore my code" ref={restoreButton} onClick={draft.restore} />
+          <Button
+            icon="undo"
+            text="Restore my code"
+            title={RESTORE_TOOLTIP}
+            ref={restoreButton}
+            onClick={draft.restore}
+          />
         )}
         <Button
           icon="save"

@@ -1,0 +1,39 @@
+/* Finds the lines of the reader's code that ran in a step, and the values to show beside them. */
+
+import { render } from "preact";
+import type { Run } from "#widgets/scene/run.ts";
+import type { Chips as ChipList, CodeRow } from "#widgets/scene/types.ts";
+import { Chips } from "#widgets/ui/chips.tsx";
+import type { TracedLine } from "./codemirror.ts";
+
+/**
+ * Return the indexes of the rows of a run's source that are lines of `code`. The others belong to
+ * parent classes, whose listings are separated by rows without a number.
+ */
+export function findOwnRows(rows: CodeRow[], code: string) {
+  const lines = code.split("\n");
+  const listings: number[][] = [[]];
+  rows.forEach(([number], row) => (number ? listings.at(-1)!.push(row) : listings.push([])));
+  const isOwn = (row: number) => lines[rows[row][0]! - 1]?.trim() === rows[row][1].trim();
+  return new Set(listings.filter((listing) => listing.every(isOwn)).flat());
+}
+
+function renderValues(run: Run, chips: ChipList) {
+  const element = document.createElement("span");
+  render(<Chips run={run} chips={chips} />, element);
+  return element;
+}
+
+/** Return the lines of `code` that ran in step k. */
+export function listTracedLines(run: Run, k: number, code: string): TracedLine[] {
+  const { code: rows = [] } = run;
+  const { lines = [], line: key } = run.steps[k - 1] ?? {};
+  const own = findOwnRows(rows, code);
+  return lines
+    .filter(([row]) => own.has(row))
+    .map(([row, note]) => ({
+      line: rows[row][0]!,
+      renderValues: note?.length ? () => renderValues(run, note) : null,
+      isKey: row === key,
+    }));
+}
