@@ -25,9 +25,36 @@ random.seed()
 from consensus_book.hosts.handlers import handle_request_json
 handle_request_json`;
 
+/**
+ * The worker shares its origin with the reader's drafts and JupyterLite notebooks. These globals
+ * lead to that origin's storage, to its other tabs, or to a new worker that has them all again.
+ */
+const SHARED_WITH_ORIGIN = [
+  "BroadcastChannel",
+  "Notification",
+  "SharedWorker",
+  "Worker",
+  "caches",
+  "indexedDB",
+  "navigator",
+  "webkitRequestFileSystem",
+  "webkitRequestFileSystemSync",
+  "webkitResolveLocalFileSystemSyncURL",
+  "webkitResolveLocalFileSystemURL",
+];
+
 const post: (reply: WorkerReply) => void = postMessage.bind(self);
 
 let handlerPromise: Promise<(text: string, source: string) => unknown> | undefined;
+
+/** Delete the globals that pasted code could use to plant something that outlives this worker. */
+function isolate() {
+  // Browsers keep adding storage to navigator, so keep only what Pyodide identifies them by.
+  const { userAgent, platform, maxTouchPoints, language } = navigator;
+  for (let scope: any = self; scope; scope = Object.getPrototypeOf(scope))
+    for (const name of SHARED_WITH_ORIGIN) delete scope[name];
+  Object.assign(self, { navigator: { userAgent, platform, maxTouchPoints, language } });
+}
 
 async function load({ pyodide, wheel, memory }: RuntimeUrls) {
   post({ progress: "Loading Python" });
@@ -77,4 +104,5 @@ async function handleRequest({ id, text, source }: WorkerRequest) {
   }
 }
 
+isolate();
 addEventListener("message", ({ data }) => (data.pyodide ? start(data) : handleRequest(data)));
