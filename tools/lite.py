@@ -2,6 +2,9 @@
 
 The kernel and the widgets are served as wheels, listed in a Pyodide lock file so that cells can import them without
 installing anything. Compiled packages, such as matplotlib, come from Pyodide's CDN.
+
+JupyterLite saves a notebook in the browser as soon as a cell has run, and from then on prefers that copy to the site's.
+So each edition of the notebooks has a folder of its own, and ``lite_folders.js`` keeps the earlier ones visible.
 """
 
 import hashlib
@@ -16,10 +19,10 @@ from importlib.metadata import version
 from pathlib import Path
 
 from tools.bootstrap import VENV, run_pip
-from tools.cache import ROOT, run_if_changed
+from tools.cache import ROOT, compute_digest, run_if_changed
 from tools.pyodide_wheel import write_wheel
 
-REQUIREMENTS = ROOT / "requirements-lite.txt"
+BOOK, REQUIREMENTS = ROOT / "book", ROOT / "requirements-lite.txt"
 PYODIDE, PROGRAM, WHEELS = ROOT / "node_modules" / "pyodide", VENV / "lite" / "program", VENV / "lite" / "wheels"
 EXTENSIONS, KERNEL = PROGRAM / "share/jupyter/labextensions", "@jupyterlite/pyodide-kernel-extension"
 CDN = "https://cdn.jsdelivr.net/pyodide/v{}/full/"
@@ -71,6 +74,30 @@ def build(folder):
         if result.returncode:
             sys.exit(f"JupyterLite was not built:\n{result.stdout}{result.stderr}")
         shutil.copytree(wheels, folder / "packages", dirs_exist_ok=True)
+    add_script(folder / "lab" / "index.html", ROOT / "tools" / "lite_folders.js")
+
+
+def add_script(page, script):
+    """Make a script the first one that a page runs."""
+    shutil.copy(script, page.parent)
+    before, tag, after = page.read_text(encoding="utf-8").partition("<script")
+    page.write_text(f'{before}<script src="{script.name}"></script>{tag}{after}', encoding="utf-8")
+
+
+def list_pages(book):
+    """Return the files of the folder `book` that JupyterLite shows, relative to it."""
+    paths = (path.relative_to(book) for path in sorted(book.rglob("*")) if path.suffix in PAGE_SUFFIXES)
+    return [path for path in paths if not {".ipynb_checkpoints", "src"} & set(path.parts)]
+
+
+def name_edition(book=BOOK):
+    """Return the name of the notebooks' folder in JupyterLite, which depends only on the sources of their cells."""
+    sources = {
+        path.as_posix(): ["".join(cell["source"]) for cell in json.loads((book / path).read_bytes())["cells"]]
+        for path in list_pages(book)
+        if path.suffix == ".ipynb"
+    }
+    return f"edition-{compute_digest([json.dumps(sources)])[:8]}"
 
 
 def find_kernel_wheels():
@@ -79,12 +106,11 @@ def find_kernel_wheels():
 
 def configure(source, packages):
     """Write the pages and settings that JupyterLite is built from."""
-    for path in sorted((ROOT / "book").rglob("*")):
-        if path.suffix in PAGE_SUFFIXES and not {".ipynb_checkpoints", "src"} & set(path.relative_to(ROOT).parts):
-            copy = source / "files" / path.relative_to(ROOT)
-            copy.parent.mkdir(parents=True, exist_ok=True)
-            text = path.read_text(encoding="utf-8")
-            copy.write_text(clear_outputs(text) if path.suffix == ".ipynb" else text, encoding="utf-8")
+    edition = source / "files" / name_edition()
+    for path in list_pages(BOOK):
+        copy, text = edition / path, (BOOK / path).read_text(encoding="utf-8")
+        copy.parent.mkdir(parents=True, exist_ok=True)
+        copy.write_text(clear_outputs(text) if path.suffix == ".ipynb" else text, encoding="utf-8")
     options = {"lockFileURL": "./packages/pyodide-lock.json", "packages": packages}
     settings = {"pyodideUrl": "./../_static/pyodide/pyodide.mjs", "loadPyodideOptions": options}
     write_json(

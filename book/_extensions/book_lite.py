@@ -1,19 +1,20 @@
 """Point the launch button at the JupyterLite site that ``tools/build.py`` adds to the book.
 
-A plain ``jupyter-book build`` has no JupyterLite, and omits the button.
+It names the folder of the current edition in ``BOOK_LITE_EDITION``. A plain ``jupyter-book build`` has no JupyterLite,
+and omits the button.
 """
 
 import os
 
 
 def fix_launch_button(app, pagename, templatename, context, doctree):
-    """Make the button's URL relative to the current page; the theme uses the configured URL verbatim."""
+    """Link to the current edition, relative to the current page; the theme uses the configured URL verbatim."""
     for group in context.get("header_buttons", ()):
         for button in list(group.get("buttons", ())):
             if button.get("text") == "JupyterLite":
-                if os.environ.get("BOOK_HAS_LITE"):
-                    address, _, chapter = button["url"].partition("?")
-                    button["url"] = f"{context['pathto'](address, resource=True)}?{chapter}"
+                if edition := os.environ.get("BOOK_LITE_EDITION"):
+                    address, _, notebook = button["url"].partition("?path=book/")
+                    button["url"] = f"{context['pathto'](address, resource=True)}?path={edition}/{notebook}"
                 else:
                     group["buttons"].remove(button)
 

@@ -58,6 +58,13 @@ def follow_link(page, text, path):
     page.wait_for_function(f"path => {NOTEBOOK}?.context?.path === path", arg=path, polling=POLL_INTERVAL_MS)
 
 
+def browse(page, path):
+    """Open a file by clicking through the file browser from its root."""
+    page.locator(".jp-BreadCrumbs-home").click()
+    for name in path.split("/"):
+        page.locator(".jp-DirListing-item").get_by_text(name, exact=True).dblclick()
+
+
 def find_errors(cells):
     return [output for cell in cells for output in cell["outputs"] if output["output_type"] == "error"]
 

@@ -11,9 +11,10 @@ from hashlib import sha256
 import pytest
 from playwright.sync_api import expect
 
-from tests.browser import load_page
+from tests.browser import ExposedLiteHandler, load_page, serve_directory
 from tests.e2e.test_exercise import check, get_headline
 from tests.e2e.test_listings import open_editor
+from tests.jupyterlab.chapter import NOTEBOOK, browse, open_chapter
 from tools.build import SETTINGS
 from tools.cache import ROOT
 
@@ -81,6 +82,10 @@ def read_reproducible_part(path):
     return re.sub(rb'"(created|last_modified)": "[^"]*"', b"", path.read_bytes())  # JupyterLite's file listings
 
 
+def find_launch_link(page):
+    return page.locator("a[href*='lite/lab/']").evaluate("link => link.href")
+
+
 @pytest.fixture(scope="module")
 def checkout(book, tmp_path_factory):
     checkout = Checkout(tmp_path_factory.mktemp("checkout"))
@@ -128,10 +133,26 @@ def test_pages_work_before_the_extras_are_ready(checkout, new_page):
         editor = open_editor(page, "Coordinator")
         check(editor)
         assert get_headline(editor) == "Termination is violated" and not list(checkout.site.glob("*/*.memory"))
-        page.goto(f"{url}lite/lab/index.html?path=book/intro.ipynb")
+        page.goto(find_launch_link(page))
         page.get_by_text("JupyterLite is still being built").wait_for()
         release.write_bytes(b"")
         page.locator(".jp-Notebook").wait_for()
+
+
+def test_launch_link_opens_the_current_edition_and_the_readers_copy_stays(checkout, new_page):
+    page, paths = new_page(logs=()), []
+    with serve_directory(checkout.site.parent, ExposedLiteHandler) as url:  # The site is under a sub-path.
+        for old, new in ("# Your own", "# First"), ("# First", "# Second"):
+            checkout.edit("book/your_protocol.ipynb", old, new)
+            checkout.build()
+            page.goto(f"{url}/html/book/your_protocol.html")
+            link = find_launch_link(page)
+            paths.append(link.partition("?path=")[2])
+            open_chapter(page, link)
+            expect(page.locator(".jp-Notebook:visible h1")).to_contain_text(new[2:])
+            page.evaluate(f"{NOTEBOOK}.context.save()")
+        browse(page, paths[0])
+        expect(page.locator(".jp-Notebook:visible h1")).to_contain_text("First")
 
 
 def test_watch_reloads_the_page_after_each_edit(checkout, new_page):
