@@ -58,7 +58,7 @@ sphinx:
       logo: { text: Consensus Lab, alt_text: "" }
       navbar_persistent: []
       show_navbar_depth: 0  # Parts collapse; see book_theme.py.
-      footer_content_items: [copyright.html, extra-footer.html]
+      footer_content_items: [copyright.html, extra-footer.html, notices.html]
     html_show_sourcelink: false
     language: en
     project: Consensus Lab

@@ -1,5 +1,6 @@
 """Size, accessibility, widget and link checks for every page of the book."""
 
+import json
 from functools import cache
 from html.parser import HTMLParser
 from pathlib import Path
@@ -146,6 +147,14 @@ def test_pages_without_widgets_omit_widget_scripts(site, page):
 def test_root_redirects_to_first_page(site, page):
     page.goto(f"{site}/")
     page.wait_for_url(f"{site}/{PAGES[0]}")
+
+
+def test_footer_leads_to_the_licenses_of_pyodide_and_python(site, book, page):
+    page.goto(f"{site}/book/deeper/timing.html")
+    page.get_by_role("link", name="Third-party licenses").click()
+    notice, package = page.locator("pre").inner_text(), json.loads((book / "_static/pyodide/package.json").read_bytes())
+    assert f"https://github.com/pyodide/pyodide/tree/{package['version']}" in notice
+    assert "Mozilla Public License Version 2.0\n====" in notice and "PSF hereby" in notice
 
 
 class LinkParser(HTMLParser):
