@@ -78,6 +78,13 @@ def test_only_the_deploy_job_can_write():
                 assert [step.get("uses", "").partition("@")[0] for step in job["steps"]] == ["actions/deploy-pages"]
 
 
+def test_checkouts_keep_no_credentials():
+    workflows = [yaml.safe_load(path.read_bytes()) for path in (ROOT / ".github" / "workflows").glob("*.yml")]
+    steps = [step for workflow in workflows for job in workflow["jobs"].values() for step in job["steps"]]
+    checkouts = [step for step in steps if step.get("uses", "").startswith("actions/checkout@")]
+    assert checkouts and all(step.get("with", {}).get("persist-credentials") is False for step in checkouts)
+
+
 def test_deployment_waits_for_all_the_tests():
     jobs = yaml.safe_load(read(".github/workflows/book.yml"))["jobs"]
     assert "make test-all" in [step.get("run") for step in jobs[jobs["deploy"]["needs"]]["steps"]]
