@@ -44,7 +44,7 @@ def run_sphinx():
     shutil.rmtree(PAGES, ignore_errors=True)  # Sphinx never removes a file that is no longer needed.
     options = "--path-output", SPHINX, "--nitpick", "--warningiserror", "--keep-going", "--quiet"
     command = [Path(sys.executable).with_name("jupyter-book"), "build", ROOT, *options]
-    environment = os.environ | {"BOOK_LITE_EDITION": lite.name_edition()}
+    environment = os.environ | {"BOOK_LITE_EDITION": lite.compute_edition()}
     result = subprocess.run(command, env=environment, stdout=subprocess.DEVNULL)
     if result.returncode:
         shutil.rmtree(SPHINX, ignore_errors=True)  # Sphinx repeats a page's warnings only if it reads it again.

@@ -4,12 +4,14 @@ The kernel and the widgets are served as wheels, listed in a Pyodide lock file s
 installing anything. Compiled packages, such as matplotlib, come from Pyodide's CDN.
 
 JupyterLite saves a notebook in the browser as soon as a cell has run, and from then on prefers that copy to the site's.
-So each edition of the notebooks has a folder of its own, and ``lite_folders.js`` keeps the earlier ones visible.
+So a notebook's name includes the book's edition, as in ``paxos-4623dab0.ipynb``. A folder for each edition wouldn't do:
+JupyterLite confuses the sessions of two notebooks with the same name, and hides the files in a folder that is gone.
 """
 
 import hashlib
 import json
 import os
+import re
 import shutil
 import subprocess
 import sys
@@ -34,6 +36,7 @@ PACKAGES = (
     "anywidget comm ipywidgets networkx psygnal"
 ).split()
 PAGE_SUFFIXES = (".bib", ".ipynb", ".md")
+NOTEBOOK_LINK = re.compile(r"(\]\([\w./-]+)\.ipynb")  # relative links only
 KERNEL_PACKAGES = ("ipykernel", "piplite", "pyodide_kernel")
 
 
@@ -74,14 +77,6 @@ def build(folder):
         if result.returncode:
             sys.exit(f"JupyterLite was not built:\n{result.stdout}{result.stderr}")
         shutil.copytree(wheels, folder / "packages", dirs_exist_ok=True)
-    add_script(folder / "lab" / "index.html", ROOT / "tools" / "lite_folders.js")
-
-
-def add_script(page, script):
-    """Make a script the first one that a page runs."""
-    shutil.copy(script, page.parent)
-    before, tag, after = page.read_text(encoding="utf-8").partition("<script")
-    page.write_text(f'{before}<script src="{script.name}"></script>{tag}{after}', encoding="utf-8")
 
 
 def list_pages(book):
@@ -90,14 +85,14 @@ def list_pages(book):
     return [path for path in paths if not {".ipynb_checkpoints", "src"} & set(path.parts)]
 
 
-def name_edition(book=BOOK):
-    """Return the name of the notebooks' folder in JupyterLite, which depends only on the sources of their cells."""
+def compute_edition(book=BOOK):
+    """Return a short digest of the sources of the notebooks' cells."""
     sources = {
         path.as_posix(): ["".join(cell["source"]) for cell in json.loads((book / path).read_bytes())["cells"]]
         for path in list_pages(book)
         if path.suffix == ".ipynb"
     }
-    return f"edition-{compute_digest([json.dumps(sources)])[:8]}"
+    return compute_digest([json.dumps(sources)])[:8]
 
 
 def find_kernel_wheels():
@@ -106,11 +101,14 @@ def find_kernel_wheels():
 
 def configure(source, packages):
     """Write the pages and settings that JupyterLite is built from."""
-    edition = source / "files" / name_edition()
+    edition = compute_edition()
     for path in list_pages(BOOK):
-        copy, text = edition / path, (BOOK / path).read_text(encoding="utf-8")
+        copy, text = source / "files" / "book" / path, (BOOK / path).read_text(encoding="utf-8")
         copy.parent.mkdir(parents=True, exist_ok=True)
-        copy.write_text(clear_outputs(text) if path.suffix == ".ipynb" else text, encoding="utf-8")
+        if path.suffix == ".ipynb":
+            copy.with_stem(f"{path.stem}-{edition}").write_text(convert_notebook(text, edition), encoding="utf-8")
+        else:
+            copy.write_text(link_to_edition(text, edition), encoding="utf-8")
     options = {"lockFileURL": "./packages/pyodide-lock.json", "packages": packages}
     settings = {"pyodideUrl": "./../_static/pyodide/pyodide.mjs", "loadPyodideOptions": options}
     write_json(
@@ -129,13 +127,19 @@ def configure(source, packages):
     )
 
 
-def clear_outputs(text):
-    """Return a notebook without its outputs, so that it doesn't look as if its cells have already run."""
+def convert_notebook(text, edition):
+    """Return a notebook that links to its own edition. It has no outputs, so it doesn't look as if it had run."""
     notebook = json.loads(text)
     for cell in notebook["cells"]:
         if cell["cell_type"] == "code":
             cell |= {"execution_count": None, "outputs": []}
+        else:
+            cell["source"] = link_to_edition("".join(cell["source"]), edition)
     return json.dumps(notebook)
+
+
+def link_to_edition(markdown, edition):
+    return NOTEBOOK_LINK.sub(rf"\1-{edition}.ipynb", markdown)
 
 
 def write_lock(folder):

@@ -1,7 +1,7 @@
 """Point the launch button at the JupyterLite site that ``tools/build.py`` adds to the book.
 
-It names the folder of the current edition in ``BOOK_LITE_EDITION``. A plain ``jupyter-book build`` has no JupyterLite,
-and omits the button.
+It sets ``BOOK_LITE_EDITION`` to the edition in the notebooks' names; see ``tools/lite.py``. A plain ``jupyter-book
+build`` has no JupyterLite, and omits the button.
 """
 
 import os
@@ -13,8 +13,8 @@ def fix_launch_button(app, pagename, templatename, context, doctree):
         for button in list(group.get("buttons", ())):
             if button.get("text") == "JupyterLite":
                 if edition := os.environ.get("BOOK_LITE_EDITION"):
-                    address, _, notebook = button["url"].partition("?path=book/")
-                    button["url"] = f"{context['pathto'](address, resource=True)}?path={edition}/{notebook}"
+                    address, _, chapter = button["url"].removesuffix(".ipynb").partition("?")
+                    button["url"] = f"{context['pathto'](address, resource=True)}?{chapter}-{edition}.ipynb"
                 else:
                     group["buttons"].remove(button)
 

@@ -4,6 +4,7 @@ Pyodide is served locally, but its compiled packages aren't, so these notebooks 
 """
 
 import json
+import re
 
 import pytest
 from book_lite import fix_launch_button
@@ -12,7 +13,6 @@ from tests.browser import POLL_INTERVAL_MS, page_factory
 from tests.e2e.sharing import explore
 from tests.jupyterlab.chapter import (
     NOTEBOOK,
-    browse,
     find_errors,
     follow_link,
     fork_at,
@@ -21,38 +21,45 @@ from tests.jupyterlab.chapter import (
     save_and_reopen,
     wait_for_kernel,
 )
-from tools.lite import name_edition
+from tools.lite import compute_edition
 
 CHAPTERS = "consensus", "voting", "flp", "paxos", "replication"
-EDITION = name_edition()
+EDITION = compute_edition()
 
 
 def test_bundled_notebooks_match_launch_links(book):
-    pages = sorted(path.relative_to(book / "book").with_suffix("") for path in (book / "book").rglob("*.html"))
-    chapters = [page for page in pages if (book / "lite/files" / EDITION / page).with_suffix(".ipynb").exists()]
+    pages = sorted(path.relative_to(book).with_suffix("") for path in (book / "book").rglob("*.html"))
+    chapters = [page for page in pages if (book / "lite/files" / f"{page}-{EDITION}.ipynb").exists()]
     assert chapters and chapters == [page for page in pages if has_lite_link(book, page)]
 
 
 def has_lite_link(book, page):
-    text = (book / "book" / page).with_suffix(".html").read_text(encoding="utf-8")
-    return f"/lite/lab/index.html?path={EDITION}/{page}.ipynb" in text
+    text = (book / page).with_suffix(".html").read_text(encoding="utf-8")
+    return f"/lite/lab/index.html?path={page}-{EDITION}.ipynb" in text
 
 
 @pytest.mark.parametrize("ready", [True, False])
 def test_launch_button_is_relative_or_removed(ready, monkeypatch):
     monkeypatch.setenv("BOOK_LITE_EDITION", "first" * ready)
-    buttons = [{"text": name, "url": "lite/lab/index.html?path=book/b/c.ipynb"} for name in ("Binder", "JupyterLite")]
+    buttons = [{"text": name, "url": "lite/lab/index.html?path=a/b/c.ipynb"} for name in ("Binder", "JupyterLite")]
     context = {"header_buttons": [{"buttons": buttons}, {}], "pathto": lambda path, resource: f"../../{path}"}
-    fix_launch_button(None, "book/b/c", "page.html", context, None)
+    fix_launch_button(None, "a/b/c", "page.html", context, None)
     urls = [button["url"] for button in buttons if button["text"] == "JupyterLite"]
-    assert urls == ["../../lite/lab/index.html?path=first/b/c.ipynb"] * ready and len(buttons) == 1 + ready
+    assert urls == ["../../lite/lab/index.html?path=a/b/c-first.ipynb"] * ready and len(buttons) == 1 + ready
+
+
+def test_links_lead_to_the_same_edition(book):
+    pages = [path for path in (book / "lite/files").rglob("*") if path.suffix in (".ipynb", ".md")]
+    pattern = re.compile(r"""(?:\]\(|\]: |href=\\?["'])([^:()\s]+\.ipynb)""")
+    targets = [page.parent / link for page in pages for link in pattern.findall(page.read_text(encoding="utf-8"))]
+    assert len(targets) > 100 and [target for target in targets if not target.exists()] == []
 
 
 def test_edition_changes_only_with_the_sources_of_cells(tmp_path):
     def name(source, **rest):
         cell = {"cell_type": "code", "source": source, **rest}
         (tmp_path / "voting.ipynb").write_text(json.dumps({"cells": [cell]}), encoding="utf-8")
-        return name_edition(tmp_path)
+        return compute_edition(tmp_path)
 
     first = name("a\nb")
     (tmp_path / "glossary.md").touch()
@@ -79,7 +86,7 @@ def lite(chromium, site):
         page.close()
         page = new_page(height=1300, logs=(), reduced_motion="reduce")
         open_chapter(page, url)
-        assert page.evaluate(f"{NOTEBOOK}.context.path") == f"{EDITION}/intro.ipynb"
+        assert page.evaluate(f"{NOTEBOOK}.context.path") == f"book/intro-{EDITION}.ipynb"
         yield page
 
 
@@ -94,7 +101,7 @@ SWITCH_NOTEBOOK = f"""async path => {{
 
 def assert_every_cell_runs(page, name):
     """Run a notebook in its own kernel, after shutting down the previous one."""
-    path = f"{EDITION}/{name}.ipynb"
+    path = f"book/{name}-{EDITION}.ipynb"
     page.evaluate(SWITCH_NOTEBOOK, path)
     page.wait_for_function(f"path => {NOTEBOOK}?.context?.path === path", arg=path, polling=POLL_INTERVAL_MS)
     wait_for_kernel(page)
@@ -114,7 +121,7 @@ def test_introduction_runs_and_stage_forks(lite):
     save_and_reopen(lite)
     lite.locator("[data-widget=figure] img").first.wait_for()
     assert lite.get_by_text("model not found").count() == 0
-    follow_link(lite, "consensus", f"{EDITION}/glossary.md")
+    follow_link(lite, "consensus", "book/glossary.md")
     lite.evaluate(f"{NOTEBOOK}.dispose()")
     lite.wait_for_function(f"{NOTEBOOK}?.sessionContext", polling=POLL_INTERVAL_MS)
 
@@ -124,19 +131,3 @@ def test_introduction_runs_and_stage_forks(lite):
 def test_every_cell_runs(lite, chapter):
     *_, experiment = (cell for cell in assert_every_cell_runs(lite, chapter) if "\nExperiment(" in cell["source"])
     assert "<tr aria-current" in experiment["outputs"][0]["data"]["text/html"]  # The numbers replace the plot.
-
-
-def test_notebook_from_an_earlier_edition_is_in_the_file_browser(site, new_page):
-    page = new_page(logs=())
-    page.goto(f"{site}/lite/lab/index.html")
-    page.locator(".jp-DirListing-item", has_text=EDITION).wait_for()
-    page.evaluate("""async () => {
-        const files = await jupyterapp.serviceManager.contents.defaultDrive.storage;
-        const content = { cells: [{ cell_type: "markdown", source: "My notes", metadata: {} }], metadata: {} };
-        const [name, path] = ["timing.ipynb", "book/deeper/timing.ipynb"];
-        Object.assign(content, { nbformat: 4, nbformat_minor: 4 });
-        await files.setItem(path, { name, path, type: "notebook", format: "json", content, writable: true });
-    }""")
-    page.reload()
-    browse(page, "book/deeper/timing.ipynb")
-    page.locator(".jp-Notebook:visible", has_text="My notes").wait_for()
