@@ -311,6 +311,13 @@ def test_unrelated_fragments_are_ignored(stage):
         assert page.locator(".cl-note").inner_text() == "" and page.locator(".cl-count b").inner_text() == "2", fragment
 
 
+def test_long_value_within_the_size_limit_is_cut_off(stage):
+    run = simulate(System(MajorityVote, 3, {0: ("w" * 200,) * 100}), max_events=1)
+    page = stage(fragment=encode_link(json.loads(run.to_json()), 1))
+    caption = page.locator(".cl-narration > [aria-live]", has_text="www").inner_text()
+    assert caption.endswith("…") and len(caption) < 2500
+
+
 def test_shared_run_escapes_markup(stage):
     names = [MARKUP, "javascript:window.injected=1", "C", "D"]
     system = System(MajorityVote, 4, {0: MARKUP, 3: "blue"}, names=names, crashes=1)

@@ -2,7 +2,7 @@
 
 import { useMemo } from "preact/hooks";
 import type { Run } from "../scene/run.ts";
-import { joinWords, splitCamelCase } from "../shared/text.ts";
+import { clip, joinWords, splitCamelCase } from "../shared/text.ts";
 
 interface Props {
   text: string;
@@ -18,10 +18,10 @@ export function Caption({ text, texts, isPast, isPlaying }: Props) {
   return (
     <div class="cl-narration cl-stack">
       <div class={isPast ? "past" : ""} aria-live={isPlaying ? "off" : "polite"}>
-        <span>{text}</span>
+        <span>{clip(text)}</span>
       </div>
       {longest.map((text) => (
-        <div>{text}</div>
+        <div>{clip(text)}</div>
       ))}
     </div>
   );

@@ -3,10 +3,32 @@
 import type { Run } from "./run.ts";
 import type { Message, RunJson } from "./types.ts";
 
+type Period = [start: number, end: number];
+
+const indexes = new WeakMap<RunJson, Map<string, Period[]>>();
+
+/** Return the periods in which a partition blocks each link, by "sender,receiver". */
+function indexOutages(run: RunJson | undefined): Map<string, Period[]> {
+  if (!run?.outages) return new Map();
+  if (!indexes.has(run)) {
+    const index = new Map<string, Period[]>();
+    for (const [start, end, links] of run.outages)
+      for (const link of links.map(String)) {
+        if (!index.has(link)) index.set(link, []);
+        index.get(link)!.push([start, end ?? Infinity]);
+      }
+    indexes.set(run, index);
+  }
+  return indexes.get(run)!;
+}
+
+const isDuring = (time: number, periods: Period[] = []) =>
+  periods.some(([start, end]) => start <= time && time < end);
+
 /** Return the links that a partition blocks at a simulated time. */
-export const findBlockedLinks = (run: RunJson | undefined, time: number) =>
-  (run?.outages ?? []).flatMap(([start, end, links]) =>
-    start <= time && time < (end ?? Infinity) ? links : [],
+const findBlockedLinks = (run: RunJson | undefined, time: number) =>
+  [...indexOutages(run)].flatMap(([link, periods]) =>
+    isDuring(time, periods) ? [link.split(",").map(Number)] : [],
   );
 
 /** Return the links that the system never has. */
@@ -27,4 +49,4 @@ export const findCuts = ({ run, T }: Run, k: number) => [
 
 /** Return whether a partition blocks a message's link after k steps. */
 export const isBlocked = ({ run, T }: Run, m: Message, k: number) =>
-  findBlockedLinks(run, T[k]).some(([from, to]) => from === m.from && to === m.to);
+  isDuring(T[k], indexOutages(run).get(`${m.from},${m.to}`));

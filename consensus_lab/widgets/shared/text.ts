@@ -1,5 +1,7 @@
 /* Text measurement and formatting. */
 
+const MAX_TEXT_LENGTH = 2000;
+
 export type Ruler = ReturnType<typeof createRuler>;
 
 /** Load the fonts of fonts.css. A host waits for this, so that text is measured as it is drawn. */
@@ -25,11 +27,21 @@ export function createRuler(family: string) {
   function truncate(text: string, max: number, size: number, weight?: number) {
     if (width(text, size, weight) <= max) return text;
     const chars = [...text.slice(0, 200)];
-    while (chars.length > 1 && width(`${chars.join("")}…`, size, weight) > max) chars.pop();
-    return `${chars.join("").trimEnd()}…`;
+    const take = (count: number) => chars.slice(0, count).join("");
+    let [low, high] = [1, chars.length]; // Bisect for the most that fit, but keep at least one.
+    while (low < high) {
+      const middle = Math.ceil((low + high) / 2);
+      if (width(`${take(middle)}…`, size, weight) <= max) low = middle;
+      else high = middle - 1;
+    }
+    return `${take(low).trimEnd()}…`;
   }
   return { width, truncate };
 }
+
+/** Cut off a text that no one would read. A run's values can be long enough to stall the layout. */
+export const clip = (text: string) =>
+  text.length > MAX_TEXT_LENGTH ? `${text.slice(0, MAX_TEXT_LENGTH)}…` : text;
 
 /** Format a count with its noun: "1 event", "1,024 events". */
 export const pluralize = (n: number, word: string) =>

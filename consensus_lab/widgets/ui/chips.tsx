@@ -1,5 +1,6 @@
 import { chipText, findSlot, isWord } from "../scene/chips.ts";
 import type { Chip, Scene } from "../scene/types.ts";
+import { clip } from "../shared/text.ts";
 
 /** A printed value, as boxes in the colors of the values that they name. */
 export const Chips = ({ run, chips }: { run: Pick<Scene, "values">; chips: Chip[] }) => (
@@ -11,7 +12,7 @@ export const Chips = ({ run, chips }: { run: Pick<Scene, "values">; chips: Chip[
           <span class="word">{chip.word}</span>
         ) : (
           <span class="chip" data-slot={findSlot(run, chip)}>
-            {chipText(chip)}
+            {clip(chipText(chip))}
           </span>
         )}
       </>

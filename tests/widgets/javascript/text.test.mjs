@@ -24,6 +24,12 @@ test("truncate adds an ellipsis only when needed", () => {
   assert.equal(truncate("abc", 1, 10), "a…");
 });
 
+test("truncating a long text takes few measurements", () => {
+  const before = measured.length;
+  assert.equal(createRuler("serif").truncate("w".repeat(500), 50, 10), "wwwwwwwww…");
+  assert.ok(measured.length - before < 12);
+});
+
 test("text widths are cached", () => {
   const { width } = createRuler("serif");
   width("once", 12);

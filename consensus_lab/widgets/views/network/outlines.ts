@@ -2,6 +2,7 @@
 
 import type { Run } from "../../scene/run.ts";
 import type { Focus, Majority } from "../../scene/types.ts";
+import { clip } from "../../shared/text.ts";
 import { clamp, round } from "../../shared/values.ts";
 import { coveredArea, enclose, square, type Box } from "../boxes.ts";
 import { curveToPath, mix, pointAt, type Point } from "../curves.ts";
@@ -149,7 +150,7 @@ function drawLabel({ ruler }: Context, { text, sign }: Outline, room: number, zo
   const indent = sign ? 30 : 9;
   const measure = (line: string) => ruler.width(line, FONT_SIZE, 650) + indent + 9;
   const lines = [""];
-  for (const word of text.split(" "))
+  for (const word of clip(text).split(" "))
     if (measure(`${lines.at(-1)} ${word}`) > maxWidth && lines.length < 2) lines.push(word);
     else lines[lines.length - 1] = `${lines.at(-1)} ${word}`.trim();
   const shown = lines.map((line) => ruler.truncate(line, maxWidth - indent - 9, FONT_SIZE, 650));
