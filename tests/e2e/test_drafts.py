@@ -4,7 +4,7 @@ import pytest
 from playwright.sync_api import expect
 
 from consensus_book.widgets import YourProtocol
-from tests.browser import STORAGE_BLOCKED
+from tests.browser import STORAGE_BLOCKED, STORAGE_FULL
 from tests.e2e.harness import open_widget
 from tests.e2e.test_exercise import download_code, enter_code
 from tests.e2e.test_playground import open_playground, restore
@@ -43,6 +43,20 @@ def test_storage_that_is_full_when_the_page_opens_is_reported_until_there_is_roo
     assert warning.inner_text() == ""
     open_page(page, site)
     assert download_code(page) == f"{DRAFT}#"
+
+
+def test_browser_asks_before_leaving_only_if_some_code_is_unsaved(page, harness_url):
+    dialogs = []
+    page.on("dialog", lambda dialog: (dialogs.append(dialog.type), dialog.accept()))
+    open_playground(page, harness_url)
+    for script, expected in ("", []), (STORAGE_FULL, ["beforeunload"]), ("", []):
+        dialogs.clear()
+        page.evaluate(f"() => {{ {script} }}")
+        page.get_by_role("textbox", name="Your code").press_sequentially("# mine")
+        page.get_by_label("Start from").select_option(index=1)
+        page.reload()
+        page.locator(".cm-editor").wait_for()
+        assert dialogs == expected
 
 
 @pytest.fixture(params=[".cm-content", "textarea"])
@@ -90,7 +104,7 @@ def test_newest_backup_comes_first_even_if_it_is_a_repeat(page, harness_url):
     assert [restore(page) for _ in range(3)] == ["# mine", "# theirs", "# another"]
 
 
-def test_oldest_backup_makes_room_for_the_fifty_first(page, harness_url):
+def test_backups_are_limited_but_the_first_and_the_latest_are_kept(page, harness_url):
     key, backups = "consensus-lab exercise playground", [f"# {i}" for i in range(51)]
     stored = {"text": backups[-1], "backups": backups[:-1]}
     open_playground(page, harness_url)
@@ -98,4 +112,8 @@ def test_oldest_backup_makes_room_for_the_fifty_first(page, harness_url):
     page.reload()
     expect(page.locator(".cm-content")).to_have_text("# 50")
     enter_code(page, "pass")
-    assert page.evaluate("key => JSON.parse(localStorage[key]).backups", key) == backups[1:]
+    assert restore(page) == "# 50"
+    for code in "# one more", "# and another":
+        enter_code(page, code)
+    kept = page.evaluate("key => JSON.parse(localStorage[key]).backups", key)
+    assert len(kept) == 50 and {"# 0", "# 50", "pass", "# one more"} <= set(kept)

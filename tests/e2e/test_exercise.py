@@ -98,7 +98,7 @@ def test_marks_follow_the_result_and_the_step(show):
         return page.locator(".cm-content .cl-ran").all_inner_texts()
 
     for word in "pear", "plum", "plum":
-        code = CATALOG["hand_over"].starter.replace("self.decide(value)", f"self.decide({word!r})")
+        code = CATALOG["hand_over"].starter.replace("self.decide(value)", f"self.decide({word!r})\t# a tab")
         enter_code(page, code)
         check(page)
         marked = list_marked()
@@ -113,6 +113,21 @@ def test_marks_follow_the_result_and_the_step(show):
         assert list_marked() == []
         page.keyboard.press("Backspace")
         assert list_marked() == marked
+
+
+def test_marks_return_with_the_checked_code_of_an_earlier_step(show):
+    starter, key = CATALOG["hand_over"].starter, "consensus-lab exercise earlier"
+    widget = Exercise("hand_over")
+    page = show(widget, payload=widget.payload | {"follows": ["earlier"]}, reduced_motion="reduce")
+    page.locator(".cm-content").wait_for()
+    check(page)
+    edit = "([key, text]) => { localStorage[key] = JSON.stringify({ text }); dispatchEvent(new Event('storage')); }"
+    for _ in range(2):
+        page.evaluate(edit, [key, f"{starter}# edited"])
+        expect(page.locator(".cm-content")).to_contain_text("# edited")
+        page.evaluate(edit, [key, starter])
+        expect(page.locator(".cm-content")).not_to_contain_text("# edited")
+        page.locator(".cm-content .cl-ran").first.wait_for()
 
 
 def test_page_can_run_protocol_defined_in_chapter(chapter):

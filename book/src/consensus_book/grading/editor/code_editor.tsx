@@ -77,6 +77,7 @@ function RichEditor({ model, hintId, createEditor }: ModelProps & CodeMirror & {
   const parent = useRef<HTMLDivElement>(null);
   const editor = useRef<Editor>(null);
   const shownStarter = useRef(starter);
+  const [lateText, setLateText] = useState(text); // Showing it clears the marks, so they depend on it.
 
   useLayoutEffect(() => {
     const created = createEditor(parent.current!, {
@@ -94,6 +95,7 @@ function RichEditor({ model, hintId, createEditor }: ModelProps & CodeMirror & {
     function update(isUndoable: boolean) {
       shownStarter.current = starter;
       editor.current!.setText(text, isUndoable);
+      if (!isUndoable) setLateText(text);
     }
     if (text !== starter || starter === shownStarter.current) return update(true);
     // The reader is editing an earlier step. Following each keystroke would slow their typing.
@@ -103,7 +105,7 @@ function RichEditor({ model, hintId, createEditor }: ModelProps & CodeMirror & {
   useLayoutEffect(() => {
     editor.current!.mark(result?.line, result?.why);
     editor.current!.trace(result ? trace.filter(({ line }) => line !== result.line) : []);
-  }, [result, trace]);
+  }, [result, trace, lateText]);
   // Scroll for a new result or step, but not for an edit that returns to the checked code.
   useLayoutEffect(() => {
     if (result?.line) editor.current!.scrollIntoView(result.line);

@@ -20,7 +20,7 @@ interface Saved {
   /** Null if the reader hasn't changed the code. */
   text: string | null;
   property: string;
-  /** Earlier versions, oldest first. */
+  /** Other versions. The last one is restored first. */
   backups: string[];
 }
 
@@ -37,7 +37,9 @@ const isSame = (a: Saved, b: Saved) => JSON.stringify(a) === JSON.stringify(b);
 function backUp(saved: Saved, other: Saved): Saved {
   const all = [...saved.backups, ...other.backups, other.text ?? ""];
   const backups = all.filter((code, index) => code && index === all.lastIndexOf(code));
-  return { ...saved, backups: backups.slice(-MAX_BACKUPS) };
+  // The front holds the first version, or the code that a restore set aside, so drop from the middle.
+  backups.splice(MAX_BACKUPS / 2, backups.length - MAX_BACKUPS);
+  return { ...saved, backups };
 }
 
 /** One storage key, which other tabs may write too. */
@@ -46,6 +48,7 @@ function createSlot(key: string) {
   let stored = store.read();
   const current = signal(stored);
   const isSaved = signal(true);
+  const confirmLeaving = (event: Event) => event.preventDefault();
 
   /** Return what is stored, if another tab has changed it. */
   function readChange() {
@@ -60,6 +63,9 @@ function createSlot(key: string) {
     store.write(current.peek());
     stored = store.read();
     isSaved.value = isSame(stored, current.peek());
+    // The editor's own warning may be off the screen, or belong to another template.
+    if (isSaved.peek()) removeEventListener("beforeunload", confirmLeaving);
+    else addEventListener("beforeunload", confirmLeaving);
     dispatchEvent(new Event(SAVE_EVENT));
   }
   /** Adopt another tab's changes. */

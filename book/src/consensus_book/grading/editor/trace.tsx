@@ -11,10 +11,11 @@ import type { TracedLine } from "./codemirror.ts";
  * parent classes, whose listings are separated by rows without a number.
  */
 export function findOwnRows(rows: CodeRow[], code: string) {
-  const lines = code.split("\n");
+  const squeeze = (line: string) => line.replace(/\s/g, ""); // The rows have spaces for tabs.
+  const lines = code.split("\n").map(squeeze);
   const listings: number[][] = [[]];
   rows.forEach(([number], row) => (number ? listings.at(-1)!.push(row) : listings.push([])));
-  const isOwn = (row: number) => lines[rows[row][0]! - 1]?.trim() === rows[row][1].trim();
+  const isOwn = (row: number) => lines[rows[row][0]! - 1] === squeeze(rows[row][1]);
   return new Set(listings.filter((listing) => listing.every(isOwn)).flat());
 }
 
