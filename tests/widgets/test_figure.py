@@ -49,7 +49,7 @@ def test_each_side_can_have_its_own_condition():
     [
         (["A -> B Vote"], {}, r"nothing matches 'A -> B Vote' after step 0; the next steps are:\s+1  A proposes"),
         (["end", "crashes"], {}, "the run ends there"),
-        ([], {"still": len(SPLIT) + 1}, f"one of the {len(SPLIT) + 1} moments"),
+        ([], {"still": len(SPLIT) + 1}, "one of the 6 moments"),
         ([1.5], {}, "a condition must be"),
         ([("start", "end")], {}, "one condition per run"),
         (["end"], {"history": True}, "requires ballots"),
@@ -68,11 +68,23 @@ def test_invalid_figure_is_rejected(conditions, options, message):
         narrate(SPLIT, *conditions, **options)
 
 
-@pytest.mark.parametrize("run", [SPLIT, SPLIT.rewind(0)], ids=["crash", "empty"])
-def test_every_step_is_a_moment_by_default(run):
+@pytest.mark.parametrize("run", [SPLIT.rewind(8), SPLIT.rewind(0)], ids=["short", "empty"])
+def test_every_step_of_a_short_run_is_a_moment_by_default(run):
     figure = Figure(run, still=-1)
     assert figure.steps == list(range(len(run) + 1)) and figure.step == len(run)
     assert figure.picture.image in figure.fallback_html
+
+
+def test_longer_run_has_a_few_moments_by_default():
+    steps = Figure(SPLIT).steps
+    assert {0, CRASH, len(SPLIT)} <= set(steps) and len(steps) <= 6
+
+
+def test_fields_must_fit_on_the_ring():
+    run = Run(System(MajorityVote, 13))
+    with pytest.raises(ValueError, match="at most 12 nodes, got 13"):
+        Figure(run, fields=["vote"])
+    assert Figure(run, view="spacetime", fields=["vote"]).steps == [0]
 
 
 def test_default_moments_follow_an_assigned_run():

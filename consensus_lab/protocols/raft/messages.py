@@ -64,9 +64,10 @@ class AppendEntries(InTerm):
     @property
     def label(self) -> str:
         """The template for the message's pill."""
+        previous = " after #{prev_log_index} from T{prev_log_term}" if self.prev_log_index else ""
         if self.entries:
-            return "T{term} with {entries}" + (" after #{prev_log_index}" if self.prev_log_index else "")
-        return "T{term} heartbeat" + (", committed up to #{leader_commit}" if self.leader_commit else "")
+            return "T{term} with {entries}" + previous
+        return "T{term} heartbeat" + previous + (" · committed up to #{leader_commit}" if self.leader_commit else "")
 
 
 class AppendEntriesReply(InTerm):

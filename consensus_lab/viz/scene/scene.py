@@ -22,6 +22,7 @@ from consensus_lab.viz._types import JsonObject
 from consensus_lab.viz.scene.ballot_table import BallotTable
 from consensus_lab.viz.scene.captions import Narrator
 from consensus_lab.viz.scene.enabled_events import tabulate_enabled_events
+from consensus_lab.viz.scene.key_moments import choose_key_moments
 from consensus_lab.viz.scene.logs import encode_logs, has_log, iter_changes
 from consensus_lab.viz.scene.majorities import list_majorities
 from consensus_lab.viz.scene.printer import to_text
@@ -112,7 +113,7 @@ def build_scene(
         "steps": steps,
         "messages": _collect(_encode_messages(view_model), max_size),
         "properties": verdicts,
-        "valency": _list_valency_changes(view_model) if valencies else None,
+        "valency": _list_valency_changes(view_model) if valencies and _has_decider(system) else None,
         "budgets": {
             kind: system.budgets.get(name) for kind, name in BUDGET_BY_EVENT.items() if system.budgets.get(name) != 0
         },
@@ -129,6 +130,8 @@ def build_scene(
         "majorities": list_majorities(view_model, ballots, changes) or None,
     }
     data |= {name: part for name, part in extras.items() if part is not None}
+    if moments := choose_key_moments(data):
+        data["moments"] = moments
     if moves:
         data["next"] = tabulate_enabled_events(run)
     return dict(_collect(data.items(), max_size))
@@ -225,12 +228,17 @@ class _NodeViewBuilder:
 def default_properties(system: System) -> tuple[Property, ...]:
     """Return the properties to display for a system.
 
-    Most systems use the consensus properties. Raft also uses its own safety properties, and Raft with clients uses
-    only those.
+    The consensus properties apply if any node decides. Raft also uses its own safety properties, and Raft with clients
+    uses only those.
     """
+    consensus = CONSENSUS if _has_decider(system) else ()
     if not any(map(is_raft, system.classes)):
-        return CONSENSUS
-    return (*FIGURE_3, *(CONSENSUS if not any(cls.client for cls in system.classes) else ()))
+        return consensus
+    return (*FIGURE_3, *(consensus if not any(cls.client for cls in system.classes) else ()))
+
+
+def _has_decider(system: System) -> bool:
+    return any(cls.decides for cls in system.classes)
 
 
 def _encode_step(
@@ -292,7 +300,10 @@ def _encode_message(view_model: RunViewModel, record: MessageRecord, is_duplicat
 
 
 def _select_card_fields(view_model: RunViewModel, steps: list[JsonObject]) -> list[list[str]]:
-    """Return the fields on each node's card: its class's ``card_fields``, or else the first few that change."""
+    """Return the fields on each node's card: its class's ``card_fields``, or else the first few that change.
+
+    Nodes that don't decide also show the constants that tell them apart, such as the IDs that they elect.
+    """
     classes = view_model.system.classes
     changed = {
         (classes[int(i)], name)
@@ -303,6 +314,10 @@ def _select_card_fields(view_model: RunViewModel, steps: list[JsonObject]) -> li
     shown = []
     for i, cls in enumerate(classes):
         changing = [name for name in cls.state_defaults if (cls, name) in changed and name != "role"]
+        if not cls.decides:
+            peers = [view_model.get_fields(0, j) for j, other in enumerate(classes) if other is cls]
+            constants = (name for name in cls.state_defaults if (cls, name) not in changed)
+            changing += [name for name in constants if any(peer[name] != peers[0][name] for peer in peers)]
         shown.append(changing[:MAX_CARD_FIELDS] if (chosen := view_model.get_card_fields(i)) is None else chosen)
     return shown
 

@@ -393,9 +393,9 @@ def _select(records: list[Record]) -> dict[Record, str]:
 
 
 def _locate(record: Record, shown: dict[Record, str], or_call: bool) -> Chips:
-    """Say which iterations a record is from or, failing that, which call. Leave out any that had no alternative."""
+    """Say which iteration of the innermost loop a record is from or, failing that, which call, if it had a choice."""
     labels = [shown[scope] for scope in record.path if scope is not record and not shown[scope].endswith(" of 1")]
-    text = ", ".join([label for label in labels if "iteration" in label] or labels[-1:] * or_call)
+    text = "".join([label for label in labels if "iteration" in label][-1:] or labels[-1:] * or_call)
     return [{"word": f"({text})"}] if text else []
 
 

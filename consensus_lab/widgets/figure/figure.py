@@ -9,12 +9,13 @@ from consensus_lab.model.run import Run
 from consensus_lab.model.system import System
 from consensus_lab.viz.figures.spacetime import draw_scene
 from consensus_lab.viz.scene.scene import default_properties
-from consensus_lab.widgets.figure.moments import Condition, Moment, find_steps, list_every_step, locate_moments
+from consensus_lab.widgets.figure.moments import Condition, Moment, find_steps, list_default_moments, locate_moments
 from consensus_lab.widgets.stage.stage import Entries, Stage, count_shared_events
 
 View = Literal["cards", "ring", "logs", "spacetime"]
 Moments = Sequence[Moment | tuple[Any, ...]]
 MAX_CARDS = 5
+MAX_NODES_WITH_FIELDS = 12  # on the ring
 
 
 class Figure(Stage):
@@ -28,12 +29,14 @@ class Figure(Stage):
         The name used by Explore, links and screen readers. Runs in a mapping use their keys instead.
     moments : list of Moment or tuple, optional
         The key moments, in order, such as ``("C crashes", "C crashes before it can vote.")``. The figure plays from
-        the first to the last. By default, every step is a moment, with a caption that says what happened.
+        the first to the last. By default, a few are chosen, each with a caption that says what happened. In a run of
+        up to eight steps, every step is one.
     view : {"cards", "ring", "logs", "spacetime"}, optional
         What to draw. Defaults to aligned logs if the nodes have any, a ring for a vote among four or more, and
         otherwise cards for up to five nodes.
     fields : list of str, or mapping of node name to list of str, optional
-        The fields to show on each node that has them. Defaults to those that change during the run.
+        The fields to show on each node that has them. Defaults to those that change during the run. A ring has room
+        for them beside at most 12 nodes, and by default shows them only if no node votes or decides.
     roles : mapping of str to str, optional
         A word for some of the nodes, by name, such as ``{"C": "coordinator"}``.
     phases : list of (condition, condition, str), optional
@@ -53,9 +56,9 @@ class Figure(Stage):
         Whether to display the values that can still be decided.
     still : int, default 0
         The index of the moment to show first. Use -1 for the last one.
-    autoplay : bool, default False
-        Whether to start playing, unless the reader prefers reduced motion. The `moments` loop until the reader takes
-        over, unless `still` is the last one: then they play once.
+    autoplay : bool, default True
+        Whether to play once when the figure scrolls into view on a web page. It starts at `still`, or from the
+        beginning if that is the last moment. It never does in a notebook, or if the reader prefers reduced motion.
     speed : float, default 1
         The playback rate. At 2, both the motion and the pauses for reading take half as long.
     branches : list of (Run, moments), optional
@@ -101,7 +104,7 @@ class Figure(Stage):
         show: Sequence[Property | str] = (),
         outcomes: bool = False,
         still: int = 0,
-        autoplay: bool = False,
+        autoplay: bool = True,
         speed: float = 1,
         branches: Sequence[tuple[Run, Moments]] = (),
     ) -> None:
@@ -114,6 +117,11 @@ class Figure(Stage):
         size = max(system.n for system in systems)
         if view == "cards" and size > MAX_CARDS:
             raise ValueError(f'cards show at most {MAX_CARDS} nodes, got {size}; use view="ring"')
+        if fields and size > MAX_NODES_WITH_FIELDS and view in (None, "ring"):
+            raise ValueError(
+                f'a ring shows fields for at most {MAX_NODES_WITH_FIELDS} nodes, got {size}; use view="spacetime", or '
+                "omit fields and click a node to see them"
+            )
         if view not in (None, *get_args(View)):
             raise ValueError(f"view must be one of {', '.join(map(repr, get_args(View)))}, got {view!r}")
         if not speed > 0:
@@ -172,7 +180,7 @@ class Figure(Stage):
         branches = zip(*(runs for _, runs in entries))
         scenes = zip(*(entry["seeds"][0] for entry in payload["entries"]))
         located = [
-            locate_moments(runs, narration, self._list_properties) if narration else list_every_step(sides)
+            locate_moments(runs, narration, self._list_properties) if narration else list_default_moments(sides)
             for runs, sides, narration in zip(branches, scenes, self._narrations)
         ]
         moments = [list(side) for side in zip(*located)]

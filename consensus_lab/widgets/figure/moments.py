@@ -101,15 +101,20 @@ def _keep_awaited_messages(run: Run, moments: list[dict[str, Any]]) -> None:
                 shown[i].append(message)
 
 
-def list_every_step(scenes: Sequence[dict[str, Any]]) -> list[list[dict[str, Any]]]:
-    """Return a moment for every step, for each of the scenes that play side by side. A shorter one waits at its end."""
+def list_default_moments(scenes: Sequence[dict[str, Any]]) -> list[list[dict[str, Any]]]:
+    """Return the scenes' own key moments, for playing them side by side. One that has fewer waits at its end."""
+    sides = [scene.get("moments") or [[k, ""] for k in range(len(scene["steps"]) + 1)] for scene in scenes]
     located: list[list[dict[str, Any]]] = [[] for _ in scenes]
-    for k in range(max(len(scene["steps"]) for scene in scenes) + 1):
-        captions = [f"{s['title']}: {s['steps'][k - 1]['caption']}" for s in scenes if 0 < k <= len(s["steps"])]
-        # A moment without text shows its own step's caption, which is enough for a single run.
-        text = {"text": " ".join(captions) or "Both runs start here."} if len(scenes) > 1 else {}
-        for moments, scene in zip(located, scenes):
-            moments.append({"k": min(k, len(scene["steps"]))} | text)
+    for i in range(max(map(len, sides))):
+        captions = [
+            (f"{scene['title']}: " if len(scenes) > 1 else "") + f"{summary} {scene['steps'][k - 1]['caption']}".strip()
+            for scene, side in zip(scenes, sides)
+            for k, summary in side[i : i + 1]
+            if k
+        ]
+        text = " ".join(captions) or ("Both runs start here." if len(scenes) > 1 else "The run starts here.")
+        for moments, side in zip(located, sides):
+            moments.append({"k": side[min(i, len(side) - 1)][0], "text": text})
     return located
 
 

@@ -137,7 +137,7 @@ def test_label_becomes_words_and_chips(template, expected):
 
 def test_raft_pills():
     view_model = RunViewModel(Run(System(Raft, 3)))
-    assert view_model.format_message(AppendEntries(3, 2, 2, (), 0)) == "AppendEntries T3 heartbeat"
+    assert view_model.format_message(AppendEntries(3, 2, 1, (), 0)) == "AppendEntries T3 heartbeat after #2 from T1"
     assert view_model.print_content(AppendEntries(1, 0, 0, ((1, Entry(3, 1, Put("x", 1))),), 0))[-1] == ["T1", "x=1"]
     assert view_model.format_message(RequestVoteReply(2, False)) == "RequestVoteReply T2 no"
 

@@ -215,11 +215,11 @@ ANNOTATED = {
     """,
     "nested loops and a helper": """
         def is_six(self, n):  # call 4 of 6
-            return n == 6  # 6 = 6 (iteration 2 of 3, iteration 2 of 2)
+            return n == 6  # 6 = 6 (iteration 2 of 2)
 
         for a in 1, 2, 4:  # iteration 2 of 3: a = 2
             for b in 5, 3:  # iteration 2 of 2: b = 3
-                if self.is_six(a * b):  #! true (iteration 2 of 3, iteration 2 of 2)
+                if self.is_six(a * b):  #! true (iteration 2 of 2)
                     self.x = a  # 2
     """,
     "return from a loop": """
