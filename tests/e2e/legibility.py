@@ -84,12 +84,19 @@ FIND_DEFECTS = """async (root, minFontSize) => {
             if (getOverlap(line, other) > SLACK) defects.add(`"${text}" overlaps "${other.text}"`);
     });
     document.adoptedStyleSheets.pop();
+
+    const describe = message => message.ariaLabel.replace(/ to \\S+$/, ""); // A broadcast shares one pill.
+    for (const picture of root.querySelectorAll(".cl-network")) {
+        const labeled = [...picture.querySelectorAll(".msg:not(.bare)")].map(describe);
+        for (const message of picture.querySelectorAll(".msg.focus.bare"))
+            if (!labeled.includes(describe(message))) defects.add(`"${message.ariaLabel}" has no pill`);
+    }
     return [...defects];
 }"""
 
 
 def find_defects(element):
-    """Describe each text in an element that overlaps another, is clipped or covered, or is too small."""
+    """Describe each text in an element that overlaps another, is clipped or covered, is too small, or is missing."""
     return element.evaluate(FIND_DEFECTS, MIN_FONT_SIZE)
 
 

@@ -92,7 +92,7 @@ def test_motion_is_a_function_of_time(auction):
     page, places = auction(1), []
     for position in (1, 1.5, 2, 1.5, 1):
         seek(page, position)
-        places.append(page.locator(".msg[data-m='0']").get_attribute("transform"))
+        places.append(page.locator(".route.focus .dot").last.get_attribute("transform"))
     assert places == places[::-1] and len(set(places)) == 3
 
 

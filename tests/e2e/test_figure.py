@@ -8,6 +8,7 @@ from playwright.sync_api import expect
 from consensus_lab import Crash, Partition, Restart, Run, System, explore, never, simulate
 from consensus_lab.protocols import Raft
 from consensus_lab.widgets import Figure, Stage
+from tests.browser import load_page
 from tests.e2e.figures import MEASURE_OVERLAP, MOMENTS, SPLIT, VOTE, assert_fits, build_figures, every_screen
 from tests.e2e.sharing import expect_step, go_to, open_tab, press
 
@@ -47,14 +48,14 @@ def test_empty_and_long_runs_fit_without_moments(show, width, height, limit):
         assert_fits(show(Figure(runs), width=width, height=height).locator(".cl-fig"), limit)
 
 
-def test_figure_at_rest_shows_only_the_messages_of_its_caption(show):
+def test_figure_at_rest_shows_only_named_messages_until_they_arrive(show):
     moments = [("A proposes", "A asks.", ["A -> B VoteFor"]), ("D proposes", "So does D.", ["D"]), ("end", "It ends.")]
     page = show(Figure(SPLIT, view="ring", moments=moments))
     expect(page.locator(".msg")).to_have_attribute("aria-label", re.compile("VoteFor.*A to B"))
     seek(page, 1)
-    expect(page.locator(".msg")).to_have_count(0)
+    expect(page.locator(".msg")).to_have_class("msg bare")  # A's request is still on its way.
     seek(page, 1.2)
-    expect(page.locator(".msg.bare").first).to_be_attached()
+    expect(page.locator(".msg.bare").nth(5)).to_be_attached()
 
 
 def test_moving_pills_stay_off_cards_and_inside_the_picture(show):
@@ -98,7 +99,7 @@ def test_arrows_move_between_moments_and_play_reaches_the_end(show):
     assert page.locator(".cl-chip:visible b").all_inner_texts() == ["Termination"]
     press(page, "Next moment")
     caption(page).get_by_text(MOMENTS[1][1]).wait_for()
-    assert page.locator(".node[data-state=crashed]").count() == 1
+    expect(page.locator(".node[data-state=crashed]")).to_have_count(1)
     press(page, "Play")
     page.get_by_role("button", name="Replay").wait_for()
     assert caption(page).inner_text() == MOMENTS[2][1]
@@ -289,14 +290,32 @@ def test_first_screen_moves_and_crashes_without_python(site, new_page, width, he
     assert not page.workers
 
 
-def test_first_screen_reaches_its_ending_in_eight_simulated_seconds(site, new_page):
+def test_first_screen_reaches_its_ending_in_about_ten_simulated_seconds(site, new_page):
     page = new_page()
     page.clock.install(time=0)
     page.clock.pause_at(1)
     page.goto(f"{site}/book/intro.html")
     page.get_by_role("button", name="Pause").wait_for()
-    page.clock.run_for(8_000)
+    page.clock.run_for(10_500)
     expect(page.get_by_role("button", name="Replay")).to_be_visible()
+
+
+def test_first_screen_downloads_python_only_after_a_click(site, new_page):
+    page, urls = new_page(save_data=False, logs=()), []
+    page.context.route("**/pyodide/**", lambda route: route.abort())
+    page.on("request", lambda request: urls.append(request.url))
+    page.goto(f"{site}/book/intro.html")
+    page.get_by_role("button", name="Replay").wait_for()
+    page.mouse.wheel(0, 100)
+    assert not page.workers and not [url for url in urls if "python" in url or "pyodide" in url]
+    with page.expect_worker():
+        page.locator(".node .hit").first.click(force=True)
+
+
+def test_first_screen_on_a_phone_has_three_icons(site, new_page):
+    page = new_page(width=390, height=844)
+    load_page(page, f"{site}/book/intro.html")
+    expect(page.locator(".bd-header-article button:visible")).to_have_count(3)
 
 
 def test_first_screen_shows_its_ending_with_reduced_motion(site, new_page):

@@ -42,6 +42,10 @@ SAMPLES = {
     "small": ('<p style="font-size: 10px">red</p>', ['"red" is 10.0 px']),
     "scaled": (draw("", scale=0.5), ['"Accept" is 8.0 px']),
     "zoomed": ('<p style="zoom: 0.5">red</p>', ['"red" is 8.0 px']),
+    "missing pill": (
+        '<svg class="cl-network"><g class="msg focus bare" aria-label="Ping"/></svg>',
+        ['"Ping" has no pill'],
+    ),
     "zoomed picture": (f'<div style="zoom: 0.5">{draw("")}</div>', ['"Accept" is 8.0 px']),
 }
 

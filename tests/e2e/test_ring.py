@@ -11,6 +11,8 @@ from consensus_lab import Crash, Propose, Run, System, Timeout, simulate
 from consensus_lab.protocols import TieBreakVote
 from consensus_lab.widgets import Figure, Stage
 from tests.e2e.figures import seek
+from tests.e2e.legibility import find_defects
+from tests.viz.scene.test_key_moments import elect
 
 A, B, C, D, E = range(5)
 SYSTEM = System(TieBreakVote, 5, {A: "red", D: "blue"}, crashes=1, timeouts=None)
@@ -43,8 +45,8 @@ def vote(show):
     return vote
 
 
-def test_only_messages_that_captions_are_about_are_drawn(vote):
-    labels = {message.get_attribute("aria-label") for message in vote(1).locator(".msg").all()}
+def test_only_messages_that_captions_are_about_are_in_focus(vote):
+    labels = {message.get_attribute("aria-label") for message in vote(1).locator(".msg.focus").all()}
     awaited = "Message VoteFor red, A to C"  # an earlier caption and a later one are about it
     assert labels == {"Message VoteFor red, A to B", "Message Voted red, B to D", awaited}
 
@@ -60,7 +62,7 @@ def test_ignored_message_stops_at_its_receiver(vote):
 
 
 def test_focused_message_to_a_crashed_node_is_not_hidden(vote):
-    expect(vote(3).locator(".msg")).to_have_attribute("aria-label", "Message VoteFor red, A to C")
+    expect(vote(3).locator(".msg.focus")).to_have_attribute("aria-label", "Message VoteFor red, A to C")
 
 
 def test_tally_has_a_place_for_each_vote_that_a_majority_needs(vote):
@@ -109,3 +111,13 @@ def test_bare_arrow_gets_a_pill_when_it_is_clicked(show):
     page.locator(f".msg[data-m='{message}']").hover()
     page.locator(f".bare.hovered[data-m='{message}']").click()
     expect(page.locator(f".msg:not(.bare)[data-m='{message}']")).to_have_attribute("aria-pressed", "true")
+
+
+@pytest.mark.parametrize("width", [1280, 390])
+@pytest.mark.parametrize("n", [6, 8, 9, 11, 12])
+def test_election_shows_its_winner_and_the_chosen_fields(show, n, width):
+    winner = f"leader: {9 + n}"
+    for fields, words in (None, [winner, "uid: 10"]), (["uid"], ["uid: 10"]), ([], []):
+        page = show(Figure(elect(n), fields=fields, still=-1), width=width)
+        expect(page.locator(".node").first.locator(".words text")).to_have_text(words)
+        assert find_defects(page.locator(".cl-fig")) == []

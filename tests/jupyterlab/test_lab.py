@@ -69,6 +69,23 @@ def test_stage_produces_same_runs_as_in_book(book_runs, page):
     assert len({str(run) for run in book_runs}) == 5
 
 
+@pytest.mark.slow
+def test_figure_waits_to_be_played(page):
+    page.emulate_media(reduced_motion="no-preference")
+    run_chapter(page, "book/consensus.ipynb")
+    page.evaluate(f"{NOTEBOOK}.content.scrollToItem(5, 'center')")
+    figure = page.get_by_role("group", name="Ask the coordinator")
+    figure.scroll_into_view_if_needed()
+    expect(figure).to_be_in_viewport(ratio=0.9)
+    expect(figure.locator(".cl-toggle")).to_have_text("Play")
+    assert figure.get_by_label("Timeline").input_value() == "0"
+    for label in "Play", "Replay":
+        figure.get_by_role("button", name=label).click()
+        expect(figure.locator(".msg.stopped")).to_be_visible()
+        figure.get_by_role("button", name="Replay").wait_for()
+    page.emulate_media(reduced_motion="reduce")
+
+
 def test_course_widgets_work_in_jupyterlab(page):
     run_chapter(page, "course_widgets.ipynb")
 

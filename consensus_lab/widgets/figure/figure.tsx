@@ -6,7 +6,7 @@ import { Inspector } from "../panels/inspector.tsx";
 import { findGlyph } from "../panels/picture.tsx";
 import { handlePlayerKey, Transport } from "../panels/transport.tsx";
 import { useAnimation } from "../player/player.ts";
-import { isPresent } from "../shared/values.ts";
+import { isMotionAllowed, isPresent } from "../shared/values.ts";
 import { Explore } from "../stage/explore.tsx";
 import { Button } from "../ui/controls.tsx";
 import { Dialog } from "../ui/dialog.tsx";
@@ -16,6 +16,7 @@ import { Notice } from "../ui/notice.tsx";
 import { useServices } from "../ui/services.ts";
 import { useTasks } from "../ui/tasks.ts";
 import type { Target } from "../views/view.ts";
+import { useAutoplay } from "./autoplay.ts";
 import { FigureModel } from "./model.ts";
 import { ObserverButton } from "./observer.tsx";
 import { Pane } from "./pane.tsx";
@@ -29,16 +30,26 @@ interface Props extends WidgetProps<FigurePayload> {
   onSelect?(target: Target): void;
   /** The node or message to highlight, if `onSelect` handles clicks. */
   selected?: Target;
+  /** Whether the reader has just asked for this run, which then plays at once. */
+  isRequested?: boolean;
 }
 
-export function Figure({ payload, address, handle, onStep, onSelect, selected }: Props) {
+export function Figure(props: Props) {
+  const { payload, address, handle, onStep, onSelect, selected, isRequested } = props;
+  const { canAutoplay } = useServices();
   const { ref, width } = useSize<HTMLElement>();
   const footer = useSize();
   const tasks = useTasks();
-  const model = useMemo(() => new FigureModel(payload, tasks, address?.key), [payload, tasks]);
+  const model = useMemo(() => {
+    const model = new FigureModel(payload, tasks, address?.key);
+    if (isRequested && isMotionAllowed()) model.player.play({ restFirst: true });
+    else if (payload.autoplay && canAutoplay) model.queue();
+    return model;
+  }, [payload, tasks]);
   const { player, panes } = model;
   useLayoutEffect(() => () => tasks.reset(), [model]);
   useAnimation(ref, player);
+  useAutoplay(ref, player);
   useImperativeHandle(handle ?? null, () => createHandle(model), [model]);
 
   const isNarrow = width + 2 < NARROW_WIDTH; // The border is a pixel wide.
@@ -99,12 +110,10 @@ const createHandle = (model: FigureModel) => ({
 });
 
 function Narration({ model }: { model: FigureModel }) {
-  const { position, around } = model.active.value;
   return (
     <Caption
       text={model.caption.value}
       texts={model.captions.value}
-      isPast={position.value % 1 > 0 && !!around.value[0].text}
       isPlaying={model.player.playing.value}
     />
   );

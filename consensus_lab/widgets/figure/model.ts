@@ -1,19 +1,15 @@
 /* A figure's state: one or two runs, and a player that moves them from moment to moment. */
 
 import { batch, computed, type ReadonlySignal, signal } from "@preact/signals";
-import { describeEnding, listCaptions } from "../panels/caption.tsx";
+import { describeEnding } from "../panels/caption.tsx";
 import { describeMove, getMoveKey } from "../player/branches.ts";
 import { Player } from "../player/player.ts";
 import { createSessions, type Session } from "../player/session.ts";
-import {
-  chooseMoments,
-  everyMoment,
-  placeStops,
-  toDisplayTime,
-  toPosition,
-} from "../player/stops.ts";
+import { chooseMoments, everyMoment, getTime, listCaptions } from "../player/stops.ts";
+import { placeOnDiagram, toPosition } from "../player/stops.ts";
 import type { Run } from "../scene/run.ts";
-import type { Move, Scene, Stop } from "../scene/types.ts";
+import { getStep, planTiming, type Timing } from "../scene/timing.ts";
+import type { KeyMoment, Move, Scene, Stop } from "../scene/types.ts";
 import { clamp, isMotionAllowed } from "../shared/values.ts";
 import { Explorer } from "../stage/explorer.ts";
 import type { Tasks } from "../ui/tasks.ts";
@@ -25,13 +21,23 @@ const MAX_FORK_EVENTS = 120; // Some protocols never stop.
 /** One run of a figure. */
 export interface Pane {
   session: Session;
-  stops: ReadonlySignal<Stop[]>;
-  /** The stop that the pane is at or has just left, and the next one. */
-  around: ReadonlySignal<Stop[]>;
+  /** The timing of its key moments, and its position among them. */
+  timing: ReadonlySignal<Timing>;
   position: ReadonlySignal<number>;
-  /** The display time, and the step that it falls in. */
+  /** The timing of the picture, which differs while that shows a step other than a key moment. */
+  shown: ReadonlySignal<Timing>;
+  /** The stop that the picture is at or has just left, and the next one. */
+  around: ReadonlySignal<Stop[]>;
+  /** The picture's time, and the step that it falls in. */
   u: ReadonlySignal<number>;
   k: ReadonlySignal<number>;
+}
+
+/** Return the steps' own captions. The last one of a fork also says how it turned out. */
+function listStepCaptions(run: Run) {
+  const captions = listCaptions(run);
+  if (run.fork) captions[run.N] += ` ${describeEnding(run)}`;
+  return captions;
 }
 
 export class FigureModel {
@@ -40,7 +46,7 @@ export class FigureModel {
   readonly tasks: Tasks;
   readonly panes: Pane[];
   readonly player = new Player(() =>
-    everyMoment(this.#moving.value.map(({ stops }) => stops.value)),
+    everyMoment(this.#moving.value.map(({ timing }) => timing.value.stops)),
   );
   /** The pane that the reader last used, and what is selected in it. */
   readonly side = signal(0);
@@ -54,8 +60,8 @@ export class FigureModel {
   /** A fork has its own timeline, so the other run waits at one of these positions. */
   readonly #parked = signal([0, 0]);
   readonly #moving = computed(() => (this.isForked.value ? [this.active.value] : this.panes));
-  /** A step before the first moment or after the last, which is shown until the player moves. */
-  readonly #outlier = signal<{ run: Run; k: number } | null>(null);
+  /** A step that isn't a key moment, which is shown until the player moves. */
+  readonly #inspected = signal<{ run: Run; k: number } | null>(null);
 
   constructor(payload: FigurePayload, tasks: Tasks, storageKey?: string) {
     this.payload = payload;
@@ -65,58 +71,72 @@ export class FigureModel {
     this.panes = createSessions(payload, storageKey).map((session, i) =>
       this.#createPane(session, i),
     );
-    this.player.position.subscribe(() => (this.#outlier.value = null));
+    this.player.position.subscribe(() => (this.#inspected.value = null));
     this.player.speed.value = payload.speed ?? 1;
     this.player.seek(payload.still ?? 0);
-    const { k, text } = this.panes[0].around.value[0];
-    const step = payload.open?.step ?? k;
-    if (step !== k && (step || text)) this.#showStep(0, step);
-    else if (payload.autoplay && isMotionAllowed())
-      this.player.play({ loop: !!text && !this.player.hasEnded.value, restFirst: !!text });
+    const { k } = this.panes[0].around.value[0];
+    if ((payload.open?.step ?? k) !== k) this.#showStep(0, payload.open!.step!);
+  }
+
+  /** Play once, at the figure's turn, unless it was opened at a step of the reader's choice. */
+  queue() {
+    const { player, payload } = this;
+    if (!isMotionAllowed() || this.#inspected.value || !player.timeline.value.end) return;
+    if (player.position.value !== (payload.still ?? 0)) return;
+    if (player.hasEnded.value) player.seek(0);
+    player.isQueued = true;
   }
 
   #createPane(session: Session, side: number): Pane {
-    const stops = computed(() => {
+    const plan = (run: Run, moments: KeyMoment[]) => {
+      const timing = planTiming(run, moments);
+      return this.payload.view === "spacetime" ? placeOnDiagram(run, timing) : timing;
+    };
+    const timing = computed(() => {
       const { seed, branch } = session.location.value;
-      // Captions apply only to the run that they were written for.
-      const narration = seed === 0 && this.payload.moments?.[side][branch];
       const run = session.run.value;
-      return placeStops(run, narration || chooseMoments(run), this.payload.view !== "spacetime");
+      const captions = listStepCaptions(run);
+      // Captions apply only to the run that they were written for.
+      const moments =
+        (seed === 0 && this.payload.moments?.[side][branch]) ||
+        chooseMoments(run, captions).filter(({ k }) => k > (run.fork?.step ?? -1) || k === run.N);
+      return plan(
+        run,
+        moments.map((moment) => ({ text: captions[moment.k], ...moment })),
+      );
     });
     const position = computed(() => {
       const isParked = this.isForked.value && this.side.value !== side;
       const position = isParked ? this.#parked.value[side] : this.player.position.value;
-      return Math.min(position, stops.value.length - 1);
+      return Math.min(position, timing.value.stops.length - 1);
     });
-    const u = computed(() => {
-      const outlier = this.#outlier.value;
-      if (outlier?.run === session.run.value) return outlier.run.U[outlier.k];
-      return toDisplayTime(stops.value, position.value);
+    const shown = computed(() => {
+      const { run, k = 0 } = this.#inspected.value ?? {};
+      return run === session.run.value ? plan(run, [{ k }]) : timing.value;
     });
-    const stop = computed(() => Math.floor(position.value));
-    const around = computed(() => stops.value.slice(stop.value, stop.value + 2));
-    const k = computed(() => session.run.value.stepAt(u.value));
-    return { session, stops, around, position, u, k };
+    const place = computed(() => Math.min(position.value, shown.value.stops.length - 1));
+    const stop = computed(() => Math.floor(place.value));
+    const around = computed(() => shown.value.stops.slice(stop.value, stop.value + 2));
+    const u = computed(() => getTime(shown.value.stops, place.value));
+    const k = computed(() => getStep(shown.value, u.value));
+    return { session, timing, position, shown, around, u, k };
   }
 
-  /** The steps' own captions. The last one of a fork also says how it turned out. */
-  readonly #stepCaptions = computed(() => {
-    const run = this.active.value.session.run.value;
-    const captions = listCaptions(run);
-    if (run.fork) captions[run.N] += ` ${describeEnding(run)}`;
-    return captions;
-  });
+  readonly #stepCaptions = computed(() => listStepCaptions(this.active.value.session.run.value));
+  /** The caption of the next stop, which comes before the motion that it describes. */
   readonly caption = computed(() => {
-    const { around, k } = this.active.value;
-    const isNarrated = !this.#outlier.value && this.#moving.value.length === this.panes.length;
-    return (isNarrated && around.value[0].text) || this.#stepCaptions.value[k.value];
+    const { stops } = this.active.value.shown.value;
+    const { k, text } = stops[Math.min(this.player.upcoming.value, stops.length - 1)];
+    // The narration of two runs is false once the other has forked.
+    const isOutdated = this.isForked.value && this.active.value.session.isOriginal.value;
+    return (!isOutdated && text) || this.#stepCaptions.value[k];
   });
   /** Every caption that the timeline can show. */
-  readonly captions = computed(() =>
-    this.active.value.stops.value[0].text
-      ? this.payload.moments![0].flat().map(({ text = "" }) => text)
-      : this.#stepCaptions.value,
-  );
+  readonly captions = computed(() => {
+    const { stops } = this.active.value.timing.value;
+    const moments = stops[0].focus ? this.payload.moments![0].flat() : stops;
+    return moments.map(({ text = "" }) => text);
+  });
 
   /** Show a step of the first run. */
   goTo(k: number) {
@@ -125,12 +145,12 @@ export class FigureModel {
     else this.#showStep(0, k);
   }
   #showStep(side: number, step: number) {
-    const { session, stops, k: shown } = this.panes[side];
+    const { session, timing } = this.panes[side];
     const run = session.run.value;
     const k = clamp(step, 0, run.N);
-    this.#activate(side, toPosition(stops.value, run, k));
-    this.#outlier.value = null;
-    if (shown.value !== k) this.#outlier.value = { run, k };
+    const isMoment = timing.value.stops.some((stop) => stop.k === k);
+    this.#activate(side, toPosition(timing.value, k));
+    this.#inspected.value = isMoment ? null : { run, k };
   }
   #activate(side: number, position = this.panes[side].position.value) {
     batch(() => {
@@ -196,7 +216,8 @@ export class FigureModel {
     if (!explorer) return;
     this.tasks.cancel();
     this.#showStep(explorer.index.value, explorer.target.value);
-    this.#outlier.value = null; // A reader is better served by the nearest moment.
+    this.player.seek(Math.round(this.player.position.value)); // The nearest moment has a caption.
+    this.#inspected.value = null;
     this.explorer.value = null;
   }
 }

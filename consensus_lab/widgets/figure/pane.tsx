@@ -5,7 +5,7 @@ import { CodeStrip } from "../panels/code.tsx";
 import { getHistoryHeight, History } from "../panels/history.tsx";
 import { Picture } from "../panels/picture.tsx";
 import { getStatus, Outcomes, PropertyChip } from "../panels/verdicts.tsx";
-import { getFocus, isHurried } from "../scene/focus.ts";
+import { getFocus } from "../scene/focus.ts";
 import { splitCamelCase } from "../shared/text.ts";
 import { classes } from "../shared/values.ts";
 import { useSize } from "../ui/hooks.ts";
@@ -28,20 +28,19 @@ export function Pane(props: Props) {
   const { model, side, height } = props;
   const isObserving = model.isObserving.value;
   const { payload } = model;
-  const { session, stops, around, k: step } = model.panes[side];
+  const { session, timing, around, k: step } = model.panes[side];
   const [run, k] = [session.run.value, step.value];
   const head = useSize();
   // The status of every moment is there but invisible, so that the picture never moves.
   const placeholders = useMemo(
-    () => stops.value.map(({ k }) => <Status model={model} side={side} k={k} />),
-    [stops.value],
+    () => timing.value.stops.map(({ k }) => <Status model={model} side={side} k={k} />),
+    [timing.value],
   );
   const hasHead = payload.entries.length > 1 || !!payload.show?.length || !!payload.outcomes;
   const hasCode = payload.code && run.code;
   const free = height - head.height - (hasCode ? CODE_HEIGHT : 0);
   const tableHeight = payload.history ? getHistoryHeight(run) : 0;
-  const [current, next] = around.value;
-  const quoted = isHurried(around.value) && k < next.k ? current.k : k;
+  const quoted = around.value.findLast((stop) => stop.k <= k)!.k; // Other steps pass too quickly.
   return (
     <div class={classes("cl-pane", isObserving && "observed")}>
       <div ref={head.ref}>
@@ -66,10 +65,11 @@ export function Pane(props: Props) {
 
 /** The only part of a pane that renders on every frame. */
 function MovingPicture({ model, side, height, selected, onSelect }: Props) {
-  const { session, u, around } = model.panes[side];
+  const { session, shown, u, around } = model.panes[side];
   return (
     <Picture
       run={session.run.value}
+      timing={shown.value}
       display={model.display}
       frame={{ u: u.value, stops: around.value, selected, isPlaying: model.player.playing.value }}
       maxHeight={height}

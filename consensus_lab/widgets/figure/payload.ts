@@ -1,13 +1,14 @@
 /* A figure's data, and defaults for the figures that other widgets embed. */
 
 import type { StagePayload } from "../player/session.ts";
+import { listSteps } from "../player/stops.ts";
 import type { KeyMoment, Scene } from "../scene/types.ts";
 import type { Display } from "../views/view.ts";
 
-const MAX_STOPS = 16; // Longer runs stop only at major events.
+const MAX_STOPS = 16; // Longer runs stop only at their key moments.
 
 export interface FigurePayload extends StagePayload, Display {
-  /** The narration, by entry and branch. Without it, each step's own caption is shown. */
+  /** The narration, by entry and branch. Without it, the scene's own key moments are shown. */
   moments?: KeyMoment[][][];
   /** Whether to show the lines of code that ran. */
   code?: boolean;
@@ -20,6 +21,7 @@ export interface FigurePayload extends StagePayload, Display {
   outcomes?: boolean;
   /** The index of the moment to show first. */
   still?: number;
+  /** Whether to play once it scrolls into view, if the host allows that. */
   autoplay?: boolean;
   speed?: number;
   /** The maximum height in pixels. */
@@ -27,9 +29,7 @@ export interface FigurePayload extends StagePayload, Display {
 }
 
 /** Return moments that make a figure stop at every step. */
-export const stopAtEveryStep = ({ steps }: Scene): KeyMoment[][][] => [
-  [Array.from({ length: steps.length + 1 }, (_, k) => ({ k }))],
-];
+export const stopAtEveryStep = ({ steps }: Scene): KeyMoment[][][] => [[listSteps(steps.length)]];
 
 /** Return the names of the properties that a run violates, for `show`. */
 export const listViolated = ({ properties }: Scene) =>
@@ -43,6 +43,5 @@ export const createFigurePayload = (
 ): FigurePayload => ({
   entries: [{ id, title: run.title, seeds: [[run]] }],
   moments: run.steps.length <= MAX_STOPS ? stopAtEveryStep(run) : undefined,
-  autoplay: true,
   ...overrides,
 });

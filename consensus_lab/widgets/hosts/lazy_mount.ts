@@ -36,14 +36,10 @@ export async function keepScrollPosition<T>(element: HTMLElement, render: () => 
   return result;
 }
 
-/**
- * Mount the widgets in the viewport, then resolve and keep mounting those that come near it.
- * `onIdle` is called whenever all nearby widgets are mounted.
- */
+/** Mount the widgets in the viewport, then resolve and keep mounting those that come near it. */
 export async function mountLazily(
   elements: HTMLElement[],
   mount: (element: HTMLElement) => Promise<unknown>,
-  onIdle: () => void,
 ) {
   const cells = new Set(elements.map(getCell));
   const nearby = new Set<Element>();
@@ -69,7 +65,6 @@ export async function mountLazily(
     for (const { target, isIntersecting } of entries)
       nearby[isIntersecting && cells.has(target) ? "add" : "delete"](target);
     await mountNearby();
-    if (!isMounting && entries.some((entry) => entry.isIntersecting)) onIdle();
   }
 
   for (const cell of cells) if (cell.clientHeight && !getDistanceToViewport(cell)) nearby.add(cell);

@@ -51,11 +51,11 @@ function createServices({ scripts = {}, python }: Site): Services {
     const name = listings?.split(" ").find((name) => classes.includes(name));
     return name ? async () => (await load("book")).openEditor(name, services) : undefined;
   }
-  const services = { request: python ? request : null, load, findEditor };
+  const services = { request: python ? request : null, load, findEditor, canAutoplay: true };
   return services;
 }
 
-/** Start Python in idle time, so that the first request is fast, unless the reader saves data. */
+/** Start Python, which is a large download, so that the first request is fast, unless the reader saves data. */
 function warmUp({ request, load }: Services) {
   const { connection } = navigator as { connection?: { saveData: boolean } };
   if (!request || location.protocol === "file:" || connection?.saveData) return;
@@ -64,6 +64,18 @@ function warmUp({ request, load }: Services) {
     const python = await load("python").catch(() => null); // The first request will report this.
     python?.warmUp(request, figure ? await getPayload(figure) : {});
   });
+}
+
+/** Call a function when the reader first clicks or types in a widget. Scrolling doesn't count. */
+function onFirstUse(callback: () => void) {
+  const controller = new AbortController();
+  function listener({ target }: Event) {
+    if (!(target as Element).closest?.("[data-widget]")) return;
+    controller.abort();
+    callback();
+  }
+  for (const type of ["pointerup", "keydown"])
+    addEventListener(type, listener, { capture: true, signal: controller.signal });
 }
 
 /** Say under a widget's static fallback why its bundle didn't load. */
@@ -130,6 +142,8 @@ export async function start(site: Site = {}) {
   const links = createLinks(getPayload);
   const mount = createMounter(services, loadBundle, links.getAddress);
 
+  onFirstUse(() => warmUp(services));
+
   const parsed = waitForEvent("DOMContentLoaded");
   const { target } = await Promise.race([waitForEvent("first-widget"), parsed]);
   if (target instanceof HTMLElement) await mount(target);
@@ -138,11 +152,7 @@ export async function start(site: Site = {}) {
 
   addEventListener("hashchange", () => links.follow(mount));
   await links.follow(mount);
-  let isWarm = false;
-  await mountLazily(listWidgets(), mount, () => {
-    if (!isWarm) warmUp(services);
-    isWarm = true;
-  });
+  await mountLazily(listWidgets(), mount);
   document.dispatchEvent(new Event("window-drawn"));
   // The remaining widgets then work offline, and after a deployment. Mounting reports a failure.
   for (const element of listWidgets()) loadBundle(element).catch(() => {});

@@ -8,16 +8,14 @@ interface Props {
   text: string;
   /** All the texts that it may show. It keeps room for the longest, so that controls never move. */
   texts: string[];
-  /** Whether the picture has moved on from this text. */
-  isPast?: boolean;
   isPlaying: boolean;
 }
 
-export function Caption({ text, texts, isPast, isPlaying }: Props) {
+export function Caption({ text, texts, isPlaying }: Props) {
   const longest = useMemo(() => texts.toSorted((a, b) => b.length - a.length).slice(0, 6), [texts]);
   return (
     <div class="cl-narration cl-stack">
-      <div class={isPast ? "past" : ""} aria-live={isPlaying ? "off" : "polite"}>
+      <div aria-live={isPlaying ? "off" : "polite"}>
         <span>{clip(text)}</span>
       </div>
       {longest.map((text) => (
@@ -26,12 +24,6 @@ export function Caption({ text, texts, isPast, isPlaying }: Props) {
     </div>
   );
 }
-
-/** Return a caption for each step from 0. */
-export const listCaptions = ({ steps }: Run) => [
-  "The run starts here.",
-  ...steps.map(({ caption }) => caption),
-];
 
 /** Say how a run turned out. */
 export function describeEnding({ states, names, violations, N }: Run) {

@@ -2,6 +2,7 @@
 
 import { useLayoutEffect, useMemo, useRef } from "preact/hooks";
 import type { Run } from "../scene/run.ts";
+import type { Timing } from "../scene/timing.ts";
 import { createRuler, type Ruler } from "../shared/text.ts";
 import { findFocused, NO_SCROLL, useSize } from "../ui/hooks.ts";
 import type { Display, Frame, Target } from "../views/view.ts";
@@ -35,6 +36,7 @@ export function findGlyph(root: Element | null, { node, msg }: Target) {
 
 interface Props {
   run: Run;
+  timing: Timing;
   frame: Frame;
   display?: Display;
   /** In pixels. */
@@ -47,16 +49,25 @@ interface Props {
 }
 
 export function Picture(props: Props) {
-  const { run, frame, display = {}, maxHeight = Infinity, zoom = 1, onSelect, onHover } = props;
+  const {
+    run,
+    timing,
+    frame,
+    display = {},
+    maxHeight = Infinity,
+    zoom = 1,
+    onSelect,
+    onHover,
+  } = props;
   const { ref, width } = useSize();
   const pressed = useRef<Target | null>(null); // It may move or be redrawn before the click.
   const view = useMemo(() => {
     if (!width || maxHeight <= 0) return null;
     const size = { width: width / zoom, maxHeight: maxHeight / zoom };
-    const view = createView({ ...display, ...size, run, ruler: getRuler(ref.current!) });
+    const view = createView({ ...display, ...size, run, timing, ruler: getRuler(ref.current!) });
     view.el.setAttribute("height", `${Number(view.el.getAttribute("height")) * zoom}`);
     return view;
-  }, [run, width, maxHeight, zoom, JSON.stringify(display)]);
+  }, [run, timing, width, maxHeight, zoom, JSON.stringify(display)]);
 
   useLayoutEffect(() => {
     const root = ref.current!;

@@ -10,6 +10,7 @@ import type { ElementRef } from "../ui/hooks.ts";
 
 const MAX_FRAME_SECONDS = 0.1; // Don't catch up after a slow frame or a hidden tab.
 const GLIDE_SECONDS = 0.3;
+const MAX_SKIP_SECONDS = 5;
 
 export interface Timeline {
   end: number;
@@ -17,6 +18,8 @@ export interface Timeline {
   getDuration(stop: number): number;
   /** Return the seconds to stay at a stop. */
   getRest?(stop: number): number;
+  /** Return the seconds to wait, after that, with the next stop's caption in view. */
+  getLead?(stop: number): number;
   /** Where to go on from the end, instead of pausing. */
   loopStart?: number;
   /** Whether to wait at the end for the timeline to grow. */
@@ -40,8 +43,14 @@ export class Player {
     const { end, isGrowing } = this.timeline.value;
     return this.position.value === end && !isGrowing;
   });
+  readonly #isLeading = signal(false);
+  /** The stop that the position is at, or is about to move toward. Its caption is shown. */
+  readonly upcoming = computed(() =>
+    this.#clamp(Math.ceil(this.position.value) + Number(this.#isLeading.value)),
+  );
+  /** Whether it is waiting for its turn to play. Anything that the reader does to it cancels that. */
+  isQueued = false;
   #rest = 0;
-  #loopStart?: number;
   #isOnScreen = true;
   #frameId = 0;
 
@@ -51,21 +60,29 @@ export class Player {
   }
 
   /** Play, from the start if the position is at the end. */
-  play({ loop = false, restFirst = false } = {}) {
+  play({ restFirst = false } = {}) {
     const { loopStart } = this.timeline.value;
     const isReplay = this.hasEnded.value;
     batch(() => {
       this.pause();
       if (isReplay) this.seek(loopStart ?? 0);
-      this.#loopStart = loop ? 0 : loopStart;
-      this.#rest = restFirst || isReplay ? this.#getRest() : 0;
+      this.#rest = (restFirst || isReplay) && this.position.value % 1 === 0 ? this.#getRest() : 0;
       this.playing.value = true;
     });
     this.#requestFrame();
   }
   pause() {
-    this.playing.value = false;
-    this.#glide.value = null;
+    this.isQueued = false;
+    batch(() => {
+      this.playing.value = this.#isLeading.value = false;
+      this.#glide.value = null;
+    });
+  }
+  /** If it is playing, pause until its next turn. */
+  suspend() {
+    if (!this.playing.value) return;
+    this.pause();
+    this.isQueued = true;
   }
   toggle() {
     if (this.playing.value) this.pause();
@@ -93,9 +110,14 @@ export class Player {
   skip(direction: number) {
     const from = (direction > 0 ? Math.floor : Math.ceil)(this.target.value);
     const { end, getDuration } = this.timeline.value;
-    // The way to the next stop is worth watching, so it takes a third of its usual time.
+    // The way to the next stop is worth watching, so it plays at its usual speed.
     const isNext = direction > 0 && from < end && !this.#glide.value;
-    const seconds = isNext ? Math.min(getDuration(from), 4) / 3 : 0;
+    const seconds = isNext
+      ? Math.min(
+          ((from + 1 - this.position.value) * getDuration(from)) / this.speed.value,
+          MAX_SKIP_SECONDS,
+        )
+      : 0;
     this.goTo(from + direction, Math.max(seconds, GLIDE_SECONDS));
   }
 
@@ -131,7 +153,7 @@ export class Player {
   }
 
   #advance(seconds: number) {
-    const { end, getDuration, isGrowing } = this.timeline.value;
+    const { end, getDuration, getRest, getLead, isGrowing, loopStart } = this.timeline.value;
     while (this.playing.value) {
       const rested = Math.min(seconds, this.#rest);
       this.#rest -= rested;
@@ -140,18 +162,22 @@ export class Player {
       if (seconds <= 0) return;
       if (position === end) return isGrowing ? undefined : this.#loop();
       const stop = Math.floor(position);
+      const isLeaving = position === stop && !this.#isLeading.value && isMotionAllowed();
+      this.#rest = isLeaving ? (getLead?.(stop) ?? 0) : 0;
+      this.#isLeading.value = this.#rest > 0;
+      if (this.#rest) continue;
       const next = Math.min(stop + 1, end);
       const needed = isMotionAllowed() ? (next - position) * getDuration(stop) : 0;
       this.#position.value = seconds < needed ? position + seconds / getDuration(stop) : next;
       seconds -= needed;
       if (seconds < 0) return;
       // With reduced motion, the time is spent at the stops instead of between them.
-      this.#rest = this.#getRest() || (needed ? 0 : getDuration(stop));
-      if (next === end && !isGrowing && this.#loopStart === undefined) this.pause();
+      this.#rest = getRest ? this.#getRest() : needed ? 0 : getDuration(stop);
+      if (next === end && !isGrowing && loopStart === undefined) this.pause();
     }
   }
   #loop() {
-    const start = this.#loopStart;
+    const start = this.timeline.value.loopStart;
     if (start === undefined || start >= this.position.value) return this.pause();
     this.#position.value = start;
     this.#rest = this.#getRest();

@@ -4,52 +4,82 @@
  */
 
 import type { Run } from "../scene/run.ts";
+import type { Timing } from "../scene/timing.ts";
 import type { KeyMoment, Stop } from "../scene/types.ts";
-import { clamp, isMotionAllowed } from "../shared/values.ts";
-import { MAJOR_MARKS } from "../views/glyphs.ts";
+import { isMotionAllowed } from "../shared/values.ts";
 import type { Timeline } from "./player.ts";
 
-const SECONDS_PER_UNIT = 2.4; // of display time
-const MAX_AUTOMATIC_STOPS = 6;
-const MIN_REST = 1.2; // seconds
+// In seconds.
+const LEAD = 0.9; // from a caption to the motion that it describes
+const MIN_REST = 0.8;
+const GLANCE = 1.2; // at the picture, besides reading the caption
+const MAX_STEP_DELAY = 0.3; // from a step to its picture, for its messages to set out
 const CHARACTERS_PER_SECOND = 28; // reading speed
 
-/** Return a timeline on which position k is step k. A run that never ends repeats its cycle. */
-export const everyStep = ({ N, U, annotation }: Run): Timeline => ({
-  end: N,
-  getDuration: (k) => (U[k + 1] - U[k]) * SECONDS_PER_UNIT,
-  getRest: (k) => (k === N || !isMotionAllowed() ? 0.9 : 0),
-  loopStart: annotation?.cycle?.[0],
-});
+/** Return a caption for each step from 0. */
+export const listCaptions = ({ steps }: Run) => [
+  "The run starts here.",
+  ...steps.map(({ caption }) => caption),
+];
 
-const interpolate = (getTime: (stop: number) => number, position: number) => {
-  const [from, to] = [getTime(Math.floor(position)), getTime(Math.ceil(position))];
-  return from + (to - from) * (position % 1);
-};
+/** Return a moment for each step from `first` to `last`. */
+export const listSteps = (last: number, first = 0): KeyMoment[] =>
+  Array.from({ length: last - first + 1 }, (_, i) => ({ k: first + i }));
 
-/** Return the display time at a position of `everyStep`. */
-export const toStepTime = ({ U, N }: Run, position: number) =>
-  interpolate((k) => U[k], Math.min(position, N));
+/** Return the moments of a run that has no narration. The step at which it forks is a leg of its own. */
+export function chooseMoments(run: Run, captions = listCaptions(run)): KeyMoment[] {
+  const summaries = new Map(run.moments ?? listSteps(run.N).map(({ k }) => [k, ""]));
+  if (run.fork) {
+    const { step } = run.fork;
+    const next = [...summaries.keys()].find((k) => k > step) ?? step;
+    for (const k of [step, Math.min(step + 1, run.N), next]) summaries.set(k, "");
+  }
+  return [...summaries]
+    .sort(([a], [b]) => a - b)
+    .map(([k, summary]) => ({ k, text: `${summary} ${captions[k]}`.trim() }));
+}
+
+/** Return the seconds to rest at a stop. Some of its caption has been read on the way there. */
+function getRest({ text = "", seconds }: Stop) {
+  const read = seconds && isMotionAllowed() ? LEAD + seconds / 2 : 0;
+  return Math.max(GLANCE + text.length / CHARACTERS_PER_SECOND - read, MIN_REST);
+}
 
 /** Return a timeline through the key moments of runs that play together. The first has the text. */
 export const everyMoment = (runs: Stop[][]): Timeline => ({
   end: runs[0].length - 1,
-  getDuration: (i) => Math.max(...runs.map((stops) => getDuration(stops, i))),
-  getRest: (i) => MIN_REST + (runs[0][i].text ?? "").length / CHARACTERS_PER_SECOND,
+  getDuration: (i) => Math.max(...runs.map((stops) => stops[i + 1].seconds)),
+  getRest: (i) => getRest(runs[0][i]),
+  getLead: () => LEAD,
 });
 
-function getDuration(stops: Stop[], i: number) {
-  const { k, text } = stops[i];
-  const count = (stops[i + 1] ?? stops[i]).k - k;
-  return text === undefined ? clamp(0.6 * count, 1, 30) : clamp(0.5 + 0.8 * count, 0.5, 7);
+/** Return a stop for each step. Those at key moments are the timing's own. */
+export function listStepStops({ U, stops }: Timing): Stop[] {
+  const moments = new Map(stops.map((stop) => [stop.k, stop]));
+  const delay = (k: number) => Math.min(MAX_STEP_DELAY, 0.8 * (U[k + 1] - U[k]));
+  return U.map((u, k) => moments.get(k) ?? { k, u: u + delay(k), seconds: 0 });
 }
 
-/** Return the display time at a position of `everyMoment`. */
-export const toDisplayTime = (stops: Stop[], position: number) =>
-  interpolate((i) => stops[i].u, position);
+/**
+ * Return a timeline on which position k is step k. It rests only at the stops that have a caption.
+ * A run that never ends repeats its cycle.
+ */
+export const everyStep = ({ annotation }: Run, stops: Stop[]): Timeline => ({
+  end: stops.length - 1,
+  getDuration: (k) => stops[k + 1].u - stops[k].u,
+  getRest: (k) => (stops[k].text ? getRest(stops[k]) : 0),
+  getLead: (k) => (stops[k].text ? LEAD : 0),
+  loopStart: annotation?.cycle?.[0],
+});
+
+/** Return the time at a position among some stops. */
+export function getTime(stops: Pick<Stop, "u">[], position: number) {
+  const [from, to] = [stops[Math.floor(position)].u, stops[Math.ceil(position)].u];
+  return from + (to - from) * (position % 1);
+}
 
 /** Return the position of `everyMoment` that is nearest to step k. */
-export function toPosition(stops: Stop[], { U }: Pick<Run, "U">, k: number) {
+export function toPosition({ U, stops }: Timing, k: number) {
   const next = stops.findIndex((stop) => stop.k >= k);
   if (next < 0) return stops.length - 1;
   if (next === 0 || stops[next].k === k) return next;
@@ -57,22 +87,14 @@ export function toPosition(stops: Stop[], { U }: Pick<Run, "U">, k: number) {
 }
 
 /**
- * Give each moment a display time. Pills show a step's messages at once. In the space-time
- * diagram, the stop comes slightly later, when the arrows have left their sender.
+ * Move a timing onto the space-time diagram, whose axis is the run's own time. Each stop comes
+ * slightly after its step, when the arrows have left their sender.
  */
-export const placeStops = ({ U, N, uEnd, steps }: Run, moments: KeyMoment[], hasPills: boolean) =>
-  moments.map((moment): Stop => {
-    const { k } = moment;
-    const delay = hasPills ? 0 : steps[k - 1]?.kind === "deliver" ? 0.25 : 0.5;
-    const u = k === N && delay ? uEnd : U[k] + Math.min(delay, 0.8 * ((U[k + 1] ?? uEnd) - U[k]));
-    return { ...moment, u };
-  });
-
-/** Choose moments for a run that has no narration: the fork, the next major events and the end. */
-export function chooseMoments({ fork, steps, N }: Run): KeyMoment[] {
-  const first = Math.min((fork?.step ?? 0) + 1, N);
-  const major = steps.flatMap(({ mark }, i) =>
-    i >= first && MAJOR_MARKS.includes(mark) ? [i + 1] : [],
-  );
-  return [...new Set([first, ...major.slice(0, MAX_AUTOMATIC_STOPS - 2), N])].map((k) => ({ k }));
-}
+export const placeOnDiagram = ({ U, N, uEnd, steps }: Run, timing: Timing): Timing => ({
+  ...timing,
+  U,
+  stops: timing.stops.map(({ k, ...stop }) => {
+    const delay = steps[k - 1]?.kind === "deliver" ? 0.25 : 0.5;
+    return { ...stop, k, u: k === N ? uEnd : U[k] + Math.min(delay, 0.8 * (U[k + 1] - U[k])) };
+  }),
+});

@@ -1,37 +1,30 @@
 /* Decides which nodes, fields and messages a picture emphasizes. */
 
 import { isInFlight, type Run } from "./run.ts";
-import type { Focus, KeyMoment, Stop } from "./types.ts";
+import type { Focus, KeyMoment } from "./types.ts";
 
-const MAX_SHOWN_STEPS = 5;
-
-/** Return whether the steps between two key moments pass too quickly to read. */
-export const isHurried = ([current, next]: KeyMoment[]) =>
-  !!next?.focus && next.k - current.k > MAX_SHOWN_STEPS;
+const RECENT_STEPS = 6; // Their nodes stay in focus, which would otherwise flicker.
 
 /**
  * Return the focus at step k: that of the key moment at k, if there is one, or else the node that
- * took the step and the messages that it handled. The messages that the next moment is about stay
- * in focus on the way there.
+ * took the step and the messages that it handled. Between stops, earlier nodes stay in focus too.
  *
- * `stops` holds the key moment at or before k and the next one, or nothing outside a figure.
+ * `stops` holds the stop at or before k and the next one, or nothing.
  */
 export function getFocus(run: Run, stops: KeyMoment[], k: number): Focus {
-  const [current, next] = stops;
-  const focus = [current, next].find((moment) => moment?.k === k)?.focus;
-  if (focus) return focus;
+  const stop = stops.find((moment) => moment.k === k);
+  if (stop?.focus) return stop.focus;
   const step = run.steps[k - 1];
-  const handled = isHurried(stops)
-    ? []
-    : step?.msg === undefined
-      ? run.visibleMessages(k, k).flatMap((m) => (m.sent === k ? [m.id] : []))
-      : [step.msg];
-  const awaited = next?.focus?.messages.filter((id) => run.messages[id]?.sent <= k) ?? [];
+  const since = Math.max(stop || !stops.length ? k - 1 : stops[0].k, k - RECENT_STEPS, 0);
+  const events = run.steps
+    .slice(since, k)
+    .filter(({ kind }) => !["drop", "duplicate"].includes(kind));
+  const sent = () => run.visibleMessages(k, k).flatMap((m) => (m.sent === k ? [m.id] : []));
   return {
-    nodes: step && !["drop", "duplicate"].includes(step.kind) ? [step.node] : [],
-    messages: [...new Set([...handled, ...awaited])],
+    nodes: [...new Set(events.map(({ node }) => node))],
+    messages: stops[1]?.focus?.messages ?? (step?.msg === undefined ? sent() : [step.msg]),
     fields: [],
-    since: next?.focus ? current.k : Math.max(k - 1, 0),
+    since,
   };
 }
 
@@ -42,9 +35,3 @@ export const getFullFocus = (run: Run, k: number): Focus => ({
     .filter((m) => isInFlight(m, k) && run.states[k][m.to].state !== "crashed")
     .map(({ id }) => id),
 });
-
-/** Return the stops before and after step k if the author chose their focus, or else null. */
-export function getNarration([current, next = current]: Stop[], k: number) {
-  if (!current?.focus || k < current.k || k > next.k) return null;
-  return { current, next, focus: current.focus };
-}

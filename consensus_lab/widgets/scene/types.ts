@@ -165,6 +165,8 @@ export interface Scene {
   /** `words` are the protocol's terms for a position in the log and for a permanent entry. */
   logs?: { servers: number[]; words: [string, string]; changes: LogChange[] };
   majorities?: Majority[];
+  /** The key moments of a longer run, each with a summary of the steps that lead up to it. */
+  moments?: [step: number, summary: string][];
   run: RunJson;
 }
 
@@ -238,7 +240,9 @@ export interface KeyMoment {
   observed?: boolean;
 }
 
-/** A key moment at its display time. */
+/** A key moment at its time on screen. */
 export interface Stop extends KeyMoment {
   u: number;
+  /** How long the way from the previous stop takes. */
+  seconds: number;
 }

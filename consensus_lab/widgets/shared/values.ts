@@ -2,6 +2,10 @@
 
 export const clamp = (x: number, low: number, high: number) => Math.max(low, Math.min(high, x));
 
+/** Return how far x is from `start` to `end`, from 0 to 1. */
+export const ramp = (x: number, start: number, end: number) =>
+  x >= end ? 1 : x <= start ? 0 : (x - start) / (end - start);
+
 /** Round to one decimal place. */
 export const round = (x: number) => Math.round(x * 10) / 10;
 

@@ -1,7 +1,7 @@
 /* Explore: a large picture of a run at any step, with the code and other panels in tabs beside it. */
 
 import { useLayoutEffect, useMemo } from "preact/hooks";
-import { Caption, listCaptions } from "../panels/caption.tsx";
+import { Caption } from "../panels/caption.tsx";
 import { SourcePane } from "../panels/code.tsx";
 import { EventList } from "../panels/events.tsx";
 import { History } from "../panels/history.tsx";
@@ -10,7 +10,7 @@ import { findGlyph, Picture } from "../panels/picture.tsx";
 import { handlePlayerKey, SpeedSelect, Transport } from "../panels/transport.tsx";
 import { Outcomes } from "../panels/verdicts.tsx";
 import { useAnimation } from "../player/player.ts";
-import { toStepTime } from "../player/stops.ts";
+import { getTime, listCaptions } from "../player/stops.ts";
 import { clamp, classes } from "../shared/values.ts";
 import { Button } from "../ui/controls.tsx";
 import { NO_SCROLL, SUPPRESS_SHORTCUTS, useSize } from "../ui/hooks.ts";
@@ -36,11 +36,6 @@ export function Explore({ explorer, display = {}, address }: Props) {
   const { ref, width } = useSize<HTMLElement>();
   const { player, tasks } = explorer;
   const [run, k, selected] = [explorer.run.value, explorer.k.value, explorer.selected.value];
-  const captions = useMemo(() => {
-    const captions = listCaptions(run);
-    if (run.steps.at(-1)?.by === "reader") captions[run.N] += " To go on, open the What if tab.";
-    return captions;
-  }, [run]);
   const isWide = width >= WIDE_WIDTH;
   useAnimation(ref, player);
   // In a dialog, the arrow keys work at once.
@@ -76,7 +71,7 @@ export function Explore({ explorer, display = {}, address }: Props) {
       </div>
       <footer>
         {!selected && <Notice tasks={tasks} />}
-        <Caption text={captions[k]} texts={captions} isPlaying={player.playing.value} />
+        <Narration explorer={explorer} />
         <Transport player={player}>
           <SpeedSelect player={player} />
         </Transport>
@@ -96,6 +91,20 @@ export function Explore({ explorer, display = {}, address }: Props) {
       )}
     </section>
   );
+}
+
+/** The caption of the next step or, during playback, of the next key moment. */
+function Narration({ explorer }: Props) {
+  const { playing, upcoming } = explorer.player;
+  const [run, { stops }] = [explorer.run.value, explorer.timing.value];
+  const captions = useMemo(() => {
+    const captions = listCaptions(run);
+    if (run.steps.at(-1)?.by === "reader") captions[run.N] += " To go on, open the What if tab.";
+    return [...captions, ...stops.map(({ text }) => text!)];
+  }, [run]);
+  const moment = playing.value ? stops.find(({ k }) => k >= upcoming.value) : undefined;
+  const text = moment?.text ?? captions[upcoming.value];
+  return <Caption text={text} texts={captions} isPlaying={playing.value} />;
 }
 
 function Details({ explorer }: Props) {
@@ -123,9 +132,12 @@ function Canvas({ explorer, display, isFitted }: Props & { isFitted: boolean }) 
   const { ref, width, height } = useSize();
   const { player, selected, hovered } = explorer;
   const run = explorer.run.value;
+  const isDiagram = display?.view === "spacetime"; // Its axis is the run's own time.
+  const diagramTimes = useMemo(() => run.U.map((u) => ({ u })), [run]);
   const room = Math.min(width / NATURAL_SIZE.width, height / NATURAL_SIZE.height);
   const frame = {
-    u: toStepTime(run, player.position.value),
+    u: getTime(isDiagram ? diagramTimes : explorer.steps.value, player.position.value),
+    stops: isDiagram ? undefined : explorer.around.value,
     selected: selected.value,
     hovered: hovered.value,
     isPlaying: player.playing.value,
@@ -134,6 +146,7 @@ function Canvas({ explorer, display, isFitted }: Props & { isFitted: boolean }) 
     <div ref={ref} class={classes("cl-canvas", isFitted && "fitted")}>
       <Picture
         run={run}
+        timing={explorer.timing.value}
         frame={frame}
         display={{ ...display, isDetailed: true }}
         maxHeight={isFitted ? height : Infinity}

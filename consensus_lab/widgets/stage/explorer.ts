@@ -5,15 +5,14 @@ import { describeMove, findClosestBranch, getMoveKey, lastCommonStep } from "../
 import { createQuery, decode, readQuery } from "../player/links.ts";
 import { Player } from "../player/player.ts";
 import type { FetchScene, Location, Session } from "../player/session.ts";
-import { everyStep } from "../player/stops.ts";
+import { chooseMoments, everyStep, listStepStops } from "../player/stops.ts";
 import type { Run } from "../scene/run.ts";
+import { planTiming } from "../scene/timing.ts";
 import type { Move, RunJson, Scene } from "../scene/types.ts";
 import { getErrorMessage } from "../shared/values.ts";
 import type { Address } from "../ui/mount.tsx";
 import type { Tasks } from "../ui/tasks.ts";
 import type { Target } from "../views/view.ts";
-
-const MOVE_SECONDS = 0.5;
 
 export class Explorer {
   readonly sessions: Session[];
@@ -21,10 +20,20 @@ export class Explorer {
   readonly index = signal(0);
   readonly session = computed(() => this.sessions[this.index.value]);
   readonly run = computed(() => this.session.value.run.value);
-  readonly player = new Player(() => everyStep(this.run.value));
+  /** Playback rests at the run's key moments, and the arrows stop at every step. */
+  readonly timing = computed(() => planTiming(this.run.value, chooseMoments(this.run.value)));
+  readonly steps = computed(() => listStepStops(this.timing.value));
+  readonly player = new Player(() => everyStep(this.run.value, this.steps.value));
   /** The step that is shown, and the one that the player is gliding to. Actions use the latter. */
   readonly k = computed(() => Math.floor(this.player.position.value));
   readonly target = computed(() => Math.floor(this.player.target.value));
+  /** The stop that the picture is at or has just left, and the next one. */
+  readonly around = computed(() => {
+    const k = this.k.value;
+    const stops = this.player.playing.value ? this.timing.value.stops : this.steps.value;
+    const i = stops.findLastIndex((stop) => stop.k <= k);
+    return stops.slice(i, i + 2);
+  });
   readonly hovered = signal<Target | null>(null);
   readonly #selection = signal<{ target: Target; run: Run } | null>(null);
   /** A node stays selected in a fork, but a message may not exist there. */
@@ -92,7 +101,7 @@ export class Explorer {
     this.#change(getMoveKey(move), purpose, async (session, k, fetch) => {
       const step = await session.apply(move, k, fetch);
       this.player.seek(k);
-      this.player.goTo(step, MOVE_SECONDS);
+      this.player.goTo(step, this.steps.value[step].u - this.steps.value[k].u);
     });
   }
   undo() {

@@ -49,7 +49,6 @@ export class GraphModel {
       if (this.#wanted !== point) return;
       const title = `${graph.title}: after ${pluralize(graph.depth[point], "event")}`;
       const options = {
-        autoplay: false,
         open: { step: passes.indexOf(point) },
         height: FIGURE_HEIGHT,
       };

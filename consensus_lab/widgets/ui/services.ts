@@ -21,6 +21,8 @@ export interface Services {
   /** Null if Python is unavailable. */
   request: SendRequest | null;
   load(name: string): Promise<any>;
+  /** Whether figures may start by themselves. In a notebook, they don't. */
+  canAutoplay?: boolean;
   /** Return a function that opens the editor for one of these classes, if the page has one. */
   findEditor?(classes: string[]): (() => unknown) | undefined;
 }

@@ -11,11 +11,10 @@ export interface Size {
 /** `x` and `y` are its center. */
 export interface Box extends Point, Size {}
 
-/** A place for a box: at the fraction `f` of a curve, moved from there by `shift`. */
+/** A place for a box: at or near the fraction `f` of a curve. */
 export interface Spot {
   box: Box;
   f: number;
-  shift: Point;
   /** The area of the obstacles under the box. */
   covered: number;
 }
@@ -84,7 +83,7 @@ export function findSpot(
           : 3 * coveredArea(box, tips) + coveredArea(box, lines);
         const strain = 200 * Math.abs(f - ideal) + 60 * Math.abs(slide) + 5 * Math.abs(lift);
         const cost = hidden + strain + 0.15 * coveredArea(box, obstacles, 10);
-        candidates.push({ box, f, shift: { x: x - point.x, y: y - point.y }, covered, cost });
+        candidates.push({ box, f, covered, cost });
       }
     if (cheapest(candidates).cost < 40) break;
   }

@@ -1,6 +1,7 @@
 /* The interface of a view: an SVG picture of one run, at one size, that can show any moment. */
 
 import type { Run } from "../scene/run.ts";
+import type { Timing } from "../scene/timing.ts";
 import type { Focus, Stop } from "../scene/types.ts";
 import type { Ruler } from "../shared/text.ts";
 
@@ -19,13 +20,14 @@ export interface Display {
   show?: string[];
   /** Whether to draw everything, such as idle timers and the future, and not only the story. */
   isDetailed?: boolean;
-  /** Show every deliverable message, and from step `since` on, move no card or pill. For games. */
-  fixed?: { since: number };
+  /** Whether to give every deliverable message a pill, and never resize a card. For games. */
+  isFixed?: boolean;
 }
 
 /** What every part of a view is built from. */
 export interface Context extends Display {
   run: Run;
+  timing: Timing;
   /** In pixels, like `maxHeight`. */
   width: number;
   maxHeight: number;
@@ -36,9 +38,9 @@ export interface Context extends Display {
 
 /** A moment to draw. */
 export interface Frame {
-  /** The display time. */
+  /** The time, as the context's timing counts it. */
   u: number;
-  /** The key moment at or before `u`, and the next. */
+  /** The stop at or before `u`, and the next. Those of single steps may lie between the timing's own. */
   stops?: Stop[];
   selected?: Target | null;
   hovered?: Target | null;

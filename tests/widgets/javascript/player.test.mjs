@@ -52,6 +52,26 @@ test("playback rests at each stop", () => {
   assert.deepEqual(trace(player, 2, 1, 2, 0.5), [0, 1, 1, 1.5]);
 });
 
+test("the next stop is announced before the motion toward it", () => {
+  const player = createPlayer({ getRest: () => 2, getLead: () => 1 });
+  player.play({ restFirst: true });
+  const watch = (seconds) => [trace(player, seconds)[0], player.upcoming.value];
+  assert.deepEqual([1.5, 1, 1, 2, 1].map(watch), [[0, 0], [0, 1], [0.5, 1], [1, 1], [1, 2]]); // prettier-ignore
+  player.pause();
+  assert.equal(player.upcoming.value, 1);
+});
+
+test("a suspended player stays queued until the reader takes over", () => {
+  const player = createPlayer();
+  player.suspend();
+  assert.equal(player.isQueued, false);
+  player.play();
+  player.suspend();
+  assert.deepEqual([player.playing.value, player.isQueued], [false, true]);
+  player.skip(1);
+  assert.equal(player.isQueued, false);
+});
+
 test("with reduced motion, playback jumps from stop to stop at the same pace", () => {
   isMotionReduced = true;
   const player = createPlayer();

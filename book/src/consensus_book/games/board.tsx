@@ -1,10 +1,12 @@
 /* The picture of a game, whose messages and nodes are the controls. */
 
-import { useRef, useState } from "preact/hooks";
+import { useMemo, useRef, useState } from "preact/hooks";
 import { findGlyph, Picture } from "#widgets/panels/picture.tsx";
 import { describeMove, getMoveKey } from "#widgets/player/branches.ts";
-import { toStepTime } from "#widgets/player/stops.ts";
+import { getTime, listSteps } from "#widgets/player/stops.ts";
+import { planTiming } from "#widgets/scene/timing.ts";
 import type { Move } from "#widgets/scene/types.ts";
+import { clamp } from "#widgets/shared/values.ts";
 import { Button } from "#widgets/ui/controls.tsx";
 import { Popup } from "#widgets/ui/popup.tsx";
 import type { Target } from "#widgets/views/view.ts";
@@ -18,6 +20,9 @@ export function Board({ game }: { game: GameModel }) {
   const [menu, setMenu] = useState<Target | null>(null);
   const [hovered, setHovered] = useState<Target | null>(null);
   const [run, { status }] = [game.run.value, game.position.value];
+  const first = game.path[0].status.at;
+  const timing = useMemo(() => planTiming(run, listSteps(run.N, first)), [run, first]);
+  const position = clamp(player.position.value - first, 0, timing.stops.length - 1);
   // Of several identical messages, only the oldest has a move.
   const identify = (msg = -1) => {
     const m = run.messages[msg];
@@ -39,18 +44,23 @@ export function Board({ game }: { game: GameModel }) {
   }
 
   return (
-    <div ref={ref} class="cl-board" data-ended={!!status.ending}>
+    <div
+      ref={ref}
+      class="cl-board"
+      data-ended={!!status.ending && player.position.value === status.at}
+    >
       <Picture
         run={run}
+        timing={timing}
         frame={{
-          u: toStepTime(run, player.position.value),
+          u: getTime(timing.stops, position),
           hovered,
           selected: menu ?? ((marked ?? game.hint.value?.move) as Target | undefined),
         }}
         display={{
           fields: game.level.value.fields,
           isDetailed: true,
-          fixed: { since: game.path[0].status.at },
+          isFixed: true,
         }}
         maxHeight={PICTURE_HEIGHT}
         onSelect={select}

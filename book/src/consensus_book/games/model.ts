@@ -8,7 +8,7 @@ import type { Chips, Move, Scene } from "#widgets/scene/types.ts";
 import type { Request } from "#widgets/ui/services.ts";
 import type { Tasks } from "#widgets/ui/tasks.ts";
 
-const SECONDS_PER_MOVE = 0.4;
+const SECONDS_PER_MOVE = 0.9;
 const DEMO_REST_SECONDS = 0.9;
 
 export interface Status {

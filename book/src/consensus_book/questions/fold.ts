@@ -1,6 +1,7 @@
 /* Folds away the text that gives away a question's answer, in a page or a notebook. */
 
 import { useLayoutEffect, useState } from "preact/hooks";
+import { holdAutoplay } from "#widgets/figure/autoplay.ts";
 import type { ElementRef } from "#widgets/ui/hooks.ts";
 
 /** The browser sends the first before it goes to a fragment or a match of its Find command. */
@@ -32,6 +33,13 @@ export function useFold(question: ElementRef, isOpen: boolean) {
     });
     observer.observe(question.current!.firstElementChild!);
     return () => observer.disconnect();
+  }, [isOpen]);
+
+  // A figure there would give the answer away even if the reader has unfolded it.
+  useLayoutEffect(() => {
+    const parts = isOpen ? listFollowing(question.current!) : [];
+    for (const part of parts) holdAutoplay(part, true);
+    return () => parts.forEach((part) => holdAutoplay(part, false));
   }, [isOpen]);
 
   useLayoutEffect(() => {

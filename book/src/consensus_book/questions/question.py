@@ -20,11 +20,11 @@ class Illustration:
     moments : list of tuple
         The key moments, as for `consensus_lab.widgets.Figure`.
     **options
-        Passed to the figure. Unless `still` says otherwise, it opens on its last moment.
+        Passed to the figure. Unless `still` says otherwise, it opens on its last moment and waits there.
     """
 
     def __init__(self, make_run: Callable[[], Run], moments: Sequence[tuple[Any, ...]], **options: Any) -> None:
-        self._make_run, self.options = make_run, {"moments": moments, "still": -1} | options
+        self._make_run, self.options = make_run, {"moments": moments, "still": -1, "autoplay": False} | options
 
     @cached_property
     def run(self) -> Run:

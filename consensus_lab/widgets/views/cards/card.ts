@@ -1,16 +1,15 @@
 /* A node drawn as a card of its own variables. */
 
 import { chipsText } from "../../scene/chips.ts";
-import type { Focus, NodeState, Step, Timer } from "../../scene/types.ts";
+import type { Focus, NodeState, Step } from "../../scene/types.ts";
 import { classes } from "../../shared/values.ts";
 import type { Box } from "../boxes.ts";
 import { createCache } from "../cache.ts";
 import { CHIP_HEIGHT, drawChips, LINE_HEIGHT } from "../chips.ts";
-import { DIAL_RADIUS, drawDial, drawTimer, getTag, getTimer } from "../nodes.ts";
-import { nodeButton, updateDial, updateNodeButton } from "../nodes.ts";
+import { getField, getTag, nodeButton, updateNodeButton } from "../nodes.ts";
 import { attrs, g, s, translate, updateAttributes } from "../svg.ts";
 import type { Context, Frame } from "../view.ts";
-import { getBadgeWidth, getField, getIndent, getStatus } from "./contents.ts";
+import { getBadgeWidth, getIndent, getStatus } from "./contents.ts";
 import { layOutHeader, PADDING, type CardSize, type Row } from "./contents.ts";
 import { drawDisk } from "./disk.ts";
 
@@ -22,9 +21,7 @@ export class Card {
   readonly #node: number;
   readonly #box: Box & CardSize;
   readonly #content = g();
-  readonly #dial = drawDial();
   readonly #cacheContent = createCache();
-  #timer?: Timer;
 
   constructor(context: Context, node: number, box: Box & CardSize) {
     this.#context = context;
@@ -63,7 +60,6 @@ export class Card {
     );
     const hasNewStatus = getStatus(context, node, before) !== getStatus(context, node, state);
     const event = getTag(focus, node) ?? (step && describeEvent(step));
-    const timer = (this.#timer = getTimer(context, state));
     const values = rows.map(({ name }) => `. ${name}: ${print(state, name)}`).join("");
 
     updateAttributes(this.el, {
@@ -72,8 +68,6 @@ export class Card {
         isInFocus && "focus",
         run.clients?.includes(node) && "client",
         state.status === "leader" && "leader",
-        timer && "armed",
-        timer && (timer[2] === null || run.seed === null) && "anytime", // a script has no clock
       ),
       "data-state": state.state,
       "aria-label": `${run.names[node]}: ${state.status}${values}`,
@@ -88,13 +82,12 @@ export class Card {
   }
 
   draw(frame: Frame) {
-    updateDial(this.#dial, this.#context.run, this.#timer, frame.u);
     updateNodeButton(this.el, this.#node, frame);
   }
 
   #drawHeader(state: NodeState, isNew: boolean) {
     const [context, { width }] = [this.#context, this.#box];
-    const { chips, term, dialWidth, taken } = layOutHeader(context, this.#node, state);
+    const { chips, term, taken } = layOutHeader(context, this.#node, state);
     const transform = translate(getBadgeWidth(context, this.#node) + 13, 9);
     const words = drawChips(context, chips, width - taken);
     const termChip = drawChips(context, term);
@@ -105,16 +98,6 @@ export class Card {
         attrs({ transform: translate(width - 9 - termChip.width, 9) }),
         termChip.el,
       ),
-      dialWidth > 0 &&
-        g(
-          attrs({
-            transform: translate(
-              width - PADDING - DIAL_RADIUS - (termChip.width && termChip.width + 4),
-              19,
-            ),
-          }),
-          drawTimer(this.#dial),
-        ),
     );
   }
 

@@ -57,9 +57,10 @@ export function createCards(context: Context): Board {
       hasKey && s("g.key", attrs({ transform: translate(key.x - 24, key.y) }), drawDiskKey()),
     ),
     radius: 10,
+    fields: boxes.map(({ rows }) => rows.map(({ name }) => name)),
     obstacles: hasKey ? [...obstacles, key] : obstacles,
     labelY: height - LABEL_ROW_HEIGHT + 2,
-    getRoute: planRoutes(context.fixed ? { ...run, messages: [] } : run, {
+    getRoute: planRoutes(context.isFixed ? { ...run, messages: [] } : run, {
       ...arrangement,
       height: height - measureLabelRow(context),
     }),
@@ -72,7 +73,7 @@ export function createCards(context: Context): Board {
 
 /** Arrange up to five cards in rows, with room for pills between the rows. */
 function arrangeCards(context: Context, scale: number): Arrangement {
-  const { run, maxHeight, fixed } = context;
+  const { run, maxHeight, isFixed } = context;
   const width = context.width / scale;
   const isWide = context.width >= WIDE_WIDTH;
   const margin = isWide ? MARGIN.wideX : MARGIN.x;
@@ -80,7 +81,7 @@ function arrangeCards(context: Context, scale: number): Arrangement {
   const places = listPlaces(run, isWide);
   // Cards are equally wide, unless one needs much more room than the others.
   const widths = places.map((_, i) =>
-    fixed || !isWide ? MAX_COMMON_WIDTH : measureRow(context, i),
+    isFixed || !isWide ? MAX_COMMON_WIDTH : measureRow(context, i),
   );
   const common = clamp(Math.max(...widths), MIN_CARD_WIDTH, MAX_COMMON_WIDTH);
   const sizes = places.map(([, row], i) => {
@@ -92,7 +93,7 @@ function arrangeCards(context: Context, scale: number): Arrangement {
       context,
       i,
       common,
-      Math.floor(fixed ? Math.min(common, maxWidth) : maxWidth),
+      Math.floor(isFixed ? Math.min(common, maxWidth) : maxWidth),
     );
   });
 
@@ -105,7 +106,7 @@ function arrangeCards(context: Context, scale: number): Arrangement {
   // Three wide cards leave their bottom corners free, and three rows leave the sides free.
   const [least, ideal] = isWide && run.n === 3 ? [48, 110] : rowCount > 2 ? [72, 90] : [76, 140];
   const gapCount = Math.max(rowCount - 1, 1);
-  const gap = clamp((maxHeight / scale - taken) / gapCount, least, fixed ? Infinity : ideal);
+  const gap = clamp((maxHeight / scale - taken) / gapCount, least, isFixed ? Infinity : ideal);
   const height = Math.floor(taken + gap * gapCount);
 
   const boxes = sizes.map((own, i) => {

@@ -5,7 +5,7 @@ import type { Chips, NodeState } from "../../scene/types.ts";
 import { clamp } from "../../shared/values.ts";
 import type { Size } from "../boxes.ts";
 import { LINE_HEIGHT, measureChips, wrapChips } from "../chips.ts";
-import { getTimer } from "../nodes.ts";
+import { getField } from "../nodes.ts";
 import { NARROW_WIDTH, type Context } from "../view.ts";
 
 export const PADDING = 11;
@@ -27,9 +27,6 @@ export interface CardSize extends Size {
 
 /** Return the width that a field's name takes. */
 export const getIndent = ({ name }: { name: string }) => name.length * NAME_CHARACTER_WIDTH + 6;
-
-export const getField = ({ fields }: NodeState, name: string) =>
-  fields.find((field) => field[0] === name)?.[1] ?? [];
 
 export const getBadgeWidth = ({ run, ruler }: Context, node: number) =>
   clamp(ruler.width(run.names[node], 15, 650) + 14, 26, 92);
@@ -54,14 +51,8 @@ export function layOutHeader(context: Context, node: number, state: NodeState) {
   const term = terms.map((term) => ({
     word: (context.width < NARROW_WIDTH ? "T" : "term ") + term,
   }));
-  const dialWidth = getTimer(context, state) ? 20 : 0;
   const termWidth = term.length && measureChips(context.ruler, term) + 8;
-  return {
-    chips,
-    term,
-    dialWidth,
-    taken: getBadgeWidth(context, node) + 22 + dialWidth + termWidth,
-  };
+  return { chips, term, taken: getBadgeWidth(context, node) + 22 + termWidth };
 }
 
 const listStates = ({ run }: Context, node: number) =>

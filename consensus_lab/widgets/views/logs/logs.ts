@@ -1,15 +1,13 @@
 /* The board for replicated logs: a row for each server, with the entries aligned by index. */
 
-import { findSlot } from "../../scene/chips.ts";
-import type { Focus, LogChange } from "../../scene/types.ts";
-import { clamp, classes } from "../../shared/values.ts";
-import { enclose, type Box } from "../boxes.ts";
+import { clamp } from "../../shared/values.ts";
 import { Card } from "../cards/card.ts";
 import { measureCard, measureRow } from "../cards/contents.ts";
 import { drawDisk } from "../cards/disk.ts";
 import type { Board } from "../network/board.ts";
 import { attrs, g, s, translate } from "../svg.ts";
 import type { Context } from "../view.ts";
+import { createTable } from "./table.ts";
 
 const WIDE_WIDTH = 560;
 const HEADING_HEIGHT = 48;
@@ -24,11 +22,9 @@ const MAX_COLUMNS = 16; // as in logs.py
 /** A row shows these fields in its own way. */
 const BUILT_IN_FIELDS = ["log", "accepted", "current_term", "commit_index"];
 
-const isSnapshot = (change?: LogChange) => change?.[4] === "snapshot" && !change[3];
-
 export function createLogs(context: Context): Board {
   const { run, width, maxHeight } = context;
-  const { servers, words, changes } = run.logs!;
+  const { servers } = run.logs!;
   const edge = width < WIDE_WIDTH ? 6 : 16;
   const fields = run.shown.map((shown, node) =>
     (context.fields?.[node] ?? (servers.includes(node) ? [] : shown)).filter(
@@ -64,53 +60,21 @@ export function createLogs(context: Context): Board {
   const cards = boxes.map((box, node) => new Card(cardContext, node, box));
   const getRowY = (node: number) => boxes[node].y - boxes[node].height / 2 + CELL.height / 2;
 
-  /** Return the first index in view after step k. */
-  const findFirst = (k: number) =>
-    changes.reduce((most, [step, , i]) => (step <= k ? Math.max(most, i - columns + 1) : most), 1);
-  const getCell = (node: number, column: number): Box => ({
-    x: left + (column + 0.5) * pitch,
-    y: getRowY(node),
-    width: pitch - (pitch < 30 ? 2 : 7),
-    height: CELL.height,
-  });
-
-  function drawTable(k: number, focus: Focus) {
-    const first = findFirst(k);
-    const entries = new Map<string, LogChange>();
-    for (const change of changes)
-      if (change[0] <= k) entries.set(`${change[1]} ${change[2]}`, change);
-    return Array.from({ length: columns }, (_, column) => {
-      const index = first + column;
-      const heading = column || pitch < 56 ? index : `${words[0]} ${index}`;
-      const cells = servers.map((node) => {
-        const isNamed = focus.fields.some(([i, name]) => i === node && name === `log[${index}]`);
-        const [change, next] = [index, index + 1].map((i) => entries.get(`${node} ${i}`));
-        if (!isSnapshot(change)) return drawEntry(context, getCell(node, column), change, isNamed);
-        // One bar covers all the entries that a snapshot has replaced.
-        const bar = enclose([getCell(node, 0), getCell(node, column)]);
-        return !isSnapshot(next) && drawEntry(context, bar, change, isNamed);
-      });
-      const isNumbered = pitch > 19 || index < 10 || index % 2;
-      return g(
-        isNumbered && s("text.index", attrs({ x: getCell(0, column).x, y: top - 8 }), heading),
-        cells,
-      );
-    });
-  }
-
-  const table = g();
+  const table = createTable(context, { left, top, columns, pitch, height: CELL.height, getRowY });
+  const entries = g();
   const height = bottom + LABEL_HEIGHT + 8 + dock;
   return {
     name: "cl-logs",
-    el: g(!isCramped && drawKey(context, edge), cards.map(({ el }) => el), table), // prettier-ignore
+    el: g(!isCramped && drawKey(context, edge), cards.map(({ el }) => el), entries), // prettier-ignore
     width,
     height,
     scale: 1,
     boxes,
     radius: 10,
+    fields: fields.map((names) => [...names, ...BUILT_IN_FIELDS]),
     obstacles: [{ x: right / 2, y: bottom / 2, width: right + 16, height: bottom }],
     maxCopies: 1,
-    maxPillWidth: isDocked ? width - 12 : width - right - 20,
+    maxPillWidth: isDocked ? width - 12 : width - right - 24,
     getRoute(from, to) {
       // Messages down the table take the inner lane, and those that go up the outer one.
       const [y0, y1, down] = [getRowY(from), getRowY(to), Math.sign(to - from)];
@@ -122,29 +86,17 @@ export function createLogs(context: Context): Board {
       );
     },
     labelY: bottom + LABEL_HEIGHT / 2 + 6,
-    table: {
-      getCell(node, index, k) {
-        const column = index - findFirst(k);
-        return column >= 0 && column < columns ? getCell(node, column) : undefined;
-      },
-      dockTop: isDocked ? bottom + 12 : undefined,
-    },
+    table: { getCell: table.getCell, dockTop: isDocked ? bottom + 12 : undefined },
     showStep(k, focus) {
       for (const card of cards) card.showStep(k, focus);
-      table.replaceChildren(...drawTable(k, focus));
+      entries.replaceChildren(...table.draw(k, focus.fields));
     },
     draw: (frame) => cards.forEach((card) => card.draw(frame)),
   };
 }
 
 /** Choose how many columns to show and how wide, and whether that leaves room for pills beside them. */
-function fitColumns({ run: { logs, symbols }, ruler }: Context, space: number) {
-  if (symbols) {
-    // A live run has no pills, and logs that keep growing.
-    const room = 0.72 * space;
-    const columns = Math.max(3, Math.floor(room / 56));
-    return { columns, pitch: room / columns, isDocked: false, isTight: false };
-  }
+function fitColumns({ run: { logs }, ruler }: Context, space: number) {
   const longest = logs!.changes.reduce((most, [, , index]) => Math.max(most, index), 2);
   const columns = Math.min(longest, MAX_COLUMNS, Math.floor((space - ARC_ROOM) / CELL.min));
   const widest = Math.max(
@@ -155,42 +107,6 @@ function fitColumns({ run: { logs, symbols }, ruler }: Context, space: number) {
   const room = space - (isDocked ? ARC_ROOM : PILL_ROOM);
   const pitch = Math.min(clamp(widest + 18, CELL.ideal, CELL.max), room / columns);
   return { columns, pitch, isDocked, isTight: pitch < Math.max(widest + 6, 30) };
-}
-
-/** Draw an entry, or the empty place for one. A narrow entry shows only its term. */
-function drawEntry(
-  { run, ruler }: Context,
-  box: Box,
-  change: LogChange | undefined,
-  isNamed: boolean,
-) {
-  const [, node = 0, index, stamp = "", command, isCommitted] = change ?? [];
-  const { width, height } = box;
-  const hasEntry = command !== undefined;
-  const size = width < 56 ? 12 : 13;
-  const isNarrow = width < 42 && ruler.width(command ?? "", size, 650) > width - 3;
-  const brief = stamp && width < 22 ? stamp.replace(/^T/, "") : stamp;
-  const lines = isNarrow ? [brief] : [brief, ruler.truncate(command ?? "", width - 3, size, 650)];
-  const shown = lines.filter(Boolean);
-  const description = `${stamp} ${command}, ${isCommitted ? "committed" : "not known to be committed"}`;
-  return g(
-    attrs({
-      class: classes("entry", !hasEntry && "empty", isCommitted && "committed", isNamed && "named"),
-      "data-slot": hasEntry ? findSlot(run, [stamp, command]) : null,
-      "font-size": size,
-      transform: translate(box.x, box.y),
-    }),
-    hasEntry &&
-      attrs({ role: "img", "aria-label": `${run.names[node]}, index ${index}: ${description}` }),
-    s("rect", attrs({ x: -width / 2, y: -height / 2, width, height, rx: Math.min(6, width / 4) })),
-    shown.map((line, row) =>
-      s(
-        row === 0 && stamp ? "text.stamp" : "text",
-        attrs({ y: 4.5 + 16 * row - 8 * (shown.length - 1) }),
-        line,
-      ),
-    ),
-  );
 }
 
 /** Say what solid and pale entries mean and, if a server crashes, whether its log is on disk. */

@@ -17,6 +17,8 @@ export interface Board extends Size {
   /** The box of each node, and the radius of its corners. */
   boxes: Box[];
   radius: number;
+  /** The fields that each node shows. */
+  fields: string[][];
   /** Everything that pills and labels must not cover. */
   obstacles: Box[];
   /** The middle of a row that is free for the labels of outlines. */

@@ -9,12 +9,12 @@ import type { Board } from "./board.ts";
 const MAX_CROSSES = 3;
 
 /** Fence off a partition, or cross out each link that is down. If most are, draw those that are up. */
-export function drawCuts(links: number[][], { boxes, getRoute, table }: Board) {
+export function drawCuts(links: number[][], { boxes, getRoute, table, obstacles }: Board) {
   const cut = new Set(links.map(String));
   const fence = findFence(cut, boxes, table ? 5 : 9);
-  if (fence && table) return { elements: [drawFence(fence)], boxes: [] };
   if (fence) {
     const label = { x: fence.x, y: fence.y + fence.height / 2, width: 64, height: 16 };
+    if (table || coveredArea(label, obstacles)) return { elements: [drawFence(fence)], boxes: [] };
     return { elements: [drawFence(fence, "partition")], boxes: [label] };
   }
   const severed = links.filter(([from, to]) => from < to || !cut.has(`${to},${from}`));

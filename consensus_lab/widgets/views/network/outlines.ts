@@ -1,6 +1,6 @@
 /* Draws what is true of several nodes at once: a majority, or a violation. Python finds both. */
 
-import type { Run } from "../../scene/run.ts";
+import { getOutcome, isStopped, type Run } from "../../scene/run.ts";
 import type { Focus, Majority } from "../../scene/types.ts";
 import { clip } from "../../shared/text.ts";
 import { clamp, round } from "../../shared/values.ts";
@@ -22,8 +22,8 @@ const FRACTIONS = Array.from({ length: 9 }, (_, i) => (i + 1) / 10);
 type Outline = Omit<Majority, "step"> & { sign?: string };
 
 /** Return the room that a picture needs under its nodes for the labels of outlines. */
-export const measureLabelRow = ({ run, show, fixed }: Context) =>
-  run.majorities || run.violations.length || show?.length || fixed ? LABEL_ROW_HEIGHT : 0;
+export const measureLabelRow = ({ run, show, isFixed }: Context) =>
+  run.majorities || run.violations.length || show?.length || isFixed ? LABEL_ROW_HEIGHT : 0;
 
 /** Return the majorities that matter after step k, and the first violation. */
 function listOutlines({ run, show = [] }: Context, k: number, focus: Focus): Outline[] {
@@ -122,12 +122,15 @@ function getCenterLine({ getRoute }: Board, a: number, b: number) {
   return getRoute(a, b).map((value, i) => mix(value, [x2, y2, x1, y1, x0, y0][i], 0.5));
 }
 
-/** Return boxes along the routes of the messages in focus, or only of those between some nodes. */
+/** Return boxes along the routes in focus, or only those between some nodes or that one of them stops. */
 const sampleRoutes = (run: Run, board: Board, focus: Focus, nodes?: number[]) =>
   focus.messages
     .map((id) => run.messages[id])
+    .filter(({ from, to }) => from !== to)
     .filter(
-      ({ from, to }) => from !== to && (!nodes || (nodes.includes(from) && nodes.includes(to))),
+      (m) =>
+        !nodes ||
+        (nodes.includes(m.to) && (nodes.includes(m.from) || isStopped(getOutcome(run, m)))),
     )
     .flatMap(({ from, to }) =>
       FRACTIONS.map((f) => ({

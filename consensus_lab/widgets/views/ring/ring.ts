@@ -1,20 +1,13 @@
-/* The board for a vote: a ring of circles, and one tally that they all share. */
+/* The board for a vote or a large cluster: a ring of circles, and one tally that they all share. */
 
-import type { Focus } from "../../scene/types.ts";
+import { chipsText } from "../../scene/chips.ts";
+import type { Focus, NodeState } from "../../scene/types.ts";
 import { clamp, classes } from "../../shared/values.ts";
 import { square, type Box } from "../boxes.ts";
 import type { Curve, Point } from "../curves.ts";
 import type { Board } from "../network/board.ts";
 import { measureLabelRow } from "../network/outlines.ts";
-import {
-  drawDial,
-  drawTimer,
-  getTag,
-  getTimer,
-  nodeButton,
-  updateDial,
-  updateNodeButton,
-} from "../nodes.ts";
+import { getField, getTag, nodeButton, updateNodeButton } from "../nodes.ts";
 import { attrs, circle, g, s, translate, updateAttributes } from "../svg.ts";
 import type { Context, Frame } from "../view.ts";
 import { layOutTally } from "./tally.ts";
@@ -22,38 +15,48 @@ import { layOutTally } from "./tally.ts";
 const WIDE_WIDTH = 520; // pixels; narrower rings have their labels above and below
 const WIDE_ZOOM = 1.3; // of the tally and the outcome, which are the point
 const MAX_HEIGHT = 330;
-const LABEL = { width: 86, height: 34 }; // two lines
+const LABEL_WIDTH = { min: 86, narrow: 100, wide: 150 };
+const LINE_HEIGHT = 17;
 const BEND = 20; // of a route, in pixels
-const MAX_LABELED_NODES = 9;
+const MAX_NODES = { withStatus: 9, withFields: 12 }; // as in figure.py
+const MAX_DEFAULT_FIELDS = 2;
+const IDLE = ["undecided", "running"]; // statuses that say nothing
 
 export function createRing(context: Context): Board {
   const { run, width, maxHeight } = context;
   const { n } = run;
   const isWide = width >= WIDE_WIDTH;
   const r = n <= 5 ? (isWide ? 27 : 23) : n <= 9 ? 21 : 15;
+  const { fields, size } = layOutLabels(context, isWide);
   const zoom = isWide ? WIDE_ZOOM : 1;
   const tally = layOutTally({ ...context, width: width / zoom });
   const labelRow = zoom * measureLabelRow(context);
   const footer = zoom * tally.height + labelRow + 8;
-  const height = clamp(maxHeight, 200 + footer, MAX_HEIGHT + footer);
+  // On a phone, a node's fields go between it and its neighbor.
+  const pitch = 2 * r + size.height + 14;
+  const least =
+    isWide || n < 6 || !fields.flat().length
+      ? 200
+      : 2 * pitch * (0.85 + 1 / Math.sin((2 * Math.PI) / n));
+  const height = Math.ceil(clamp(maxHeight, least + footer, MAX_HEIGHT + footer));
 
   // Three or four nodes have a side at the top, and others a corner.
   const angles = run.names.map((_, i) => ((2 * i - Number(n <= 4)) * Math.PI) / n);
   const units = angles.map((angle) => ({ x: Math.sin(angle), y: -Math.cos(angle) }));
   const sides = units.map(({ x }) => (isWide && Math.abs(x) > 0.3 ? Math.sign(x) : 0));
-  const halfWidth = Math.min(width / 2 - (isWide ? r + LABEL.width + 26 : 52), 215);
+  const halfWidth = Math.min(width / 2 - (isWide ? r + size.width + 26 : 52), 215);
   const [top, bottom] = [-1, 1].map((direction) => {
     const hasLabel = units.some(({ y }, i) => !sides[i] && y * direction > 0);
-    return r + (hasLabel ? LABEL.height + 13 : 20);
+    return r + (hasLabel ? size.height + 13 : 20);
   });
   const xs = stretch(units, "x", width / 2 - halfWidth, width / 2 + halfWidth);
   const ys = stretch(units, "y", top, height - footer - bottom);
   const boxes = units.map((_, i) => square({ x: xs[i], y: ys[i] }, 2 * r));
   const labels = boxes.map(({ x, y }, i): Box => {
-    if (sides[i]) return { ...LABEL, x: x + sides[i] * (r + 16 + LABEL.width / 2), y };
-    return { ...LABEL, x, y: y + (units[i].y < 0.01 ? -1 : 1) * (r + 9 + LABEL.height / 2) };
+    if (sides[i]) return { ...size, x: x + sides[i] * (r + 16 + size.width / 2), y };
+    return { ...size, x, y: y + (units[i].y < 0.01 ? -1 : 1) * (r + 9 + size.height / 2) };
   });
-  const nodes = boxes.map((box, i) => createNode(context, i, box, labels[i]));
+  const nodes = boxes.map((box, i) => createNode(context, i, box, labels[i], fields[i]));
   const tallyBox = {
     x: width / 2,
     y: height - labelRow - (zoom * tally.height) / 2 - 6,
@@ -74,7 +77,8 @@ export function createRing(context: Context): Board {
     scale: 1,
     boxes,
     radius: r,
-    obstacles: [...grown, ...(n <= MAX_LABELED_NODES ? labels : []), tallyBox],
+    fields,
+    obstacles: [...grown, ...labels, tallyBox],
     labelZoom: zoom,
     labelY: height - labelRow / 2 - 7,
     center: { x: width / 2, y: ys.reduce((sum, y) => sum + y) / n + 10 },
@@ -87,6 +91,32 @@ export function createRing(context: Context): Board {
     },
     draw: (frame) => nodes.forEach((node) => node.draw(frame)),
   };
+}
+
+function describeField(state: NodeState, name: string) {
+  const value = chipsText(getField(state, name));
+  return name === "current_term" ? `term ${value}` : `${name}: ${value}`;
+}
+
+/** Choose the fields to write beside each node, and return them with the room that its words need. */
+function layOutLabels({ run, ruler, fields: chosen }: Context, isWide: boolean) {
+  const states = run.names.map((_, i) => [...new Set(run.states.map((nodes) => nodes[i]))]);
+  // A node's color already says what it has voted for or decided.
+  const hasColor = states.flat().some(({ value }) => value !== null);
+  const fields = run.shown.map((shown, i) =>
+    (chosen?.[i] ?? shown.slice(0, hasColor ? 0 : MAX_DEFAULT_FIELDS)).filter(
+      (name) => run.n <= MAX_NODES.withFields && getField(run.nodes[i], name).length,
+    ),
+  );
+  const widths = fields.flatMap((names, i) =>
+    states[i].flatMap((state) => names.map((name) => ruler.width(describeField(state, name), 13))),
+  );
+  const widest = widths.reduce((a, b) => Math.max(a, b), LABEL_WIDTH.min);
+  const count = Math.max(...fields.map(({ length }) => length));
+  const hasStatus = states.flat().some(({ status }) => !IDLE.includes(status));
+  const lines = run.n > MAX_NODES.withStatus ? count : Math.max(count + Number(hasStatus), 2);
+  const width = Math.min(widest, LABEL_WIDTH[isWide ? "wide" : "narrow"]);
+  return { fields, size: { width, height: lines * LINE_HEIGHT } };
 }
 
 /** Map one coordinate of some points onto a range, so that they fill it. */
@@ -109,36 +139,37 @@ function planRoute(a: Point, b: Point, r: number): Curve {
   return [...leave(a, r + 5), x, y, ...leave(b, r + 7)];
 }
 
-function createNode(context: Context, node: number, { x, y, width }: Box, label: Box) {
-  const { run, ruler, roles } = context;
+function createNode(context: Context, node: number, box: Box, label: Box, fields: string[]) {
+  const [{ run, ruler, roles }, { x, y, width }] = [context, box];
   const r = width / 2;
   const size = ruler.width(run.names[node], 18, 650) < 1.5 * r ? 18 : 12;
   const name = ruler.truncate(run.names[node], 2 * r - 4, size, 650);
-  const [dial, words] = [drawDial(), s("g.words")];
+  const words = s("g.words");
+  const room = label.height / LINE_HEIGHT;
   const el = g(
     nodeButton(node),
     attrs({ transform: translate(x, y) }),
     circle("hit", r + 7),
     circle("body", r),
     s("text.name", attrs({ "font-size": size, y: 0.35 * size }), name),
-    g(attrs({ transform: translate(-r * 0.85, r * 0.85) }), drawTimer(dial)),
-    run.n <= MAX_LABELED_NODES && words,
+    words,
   );
-  let timer: ReturnType<typeof getTimer>;
 
   function showStep(k: number, focus: Focus) {
     const state = run.states[k][node];
     const isInFocus = focus.nodes.includes(node);
     const steps = isInFocus ? run.steps.slice(focus.since, k) : [];
     const hasTimedOut = steps.some((step) => step.node === node && step.kind === "timeout");
-    const isIdle = state.status === "undecided";
+    const values = fields.map((name) => describeField(state, name));
     const lines = [
       getTag(focus, node) ?? (hasTimedOut && "timed out"),
-      isIdle ? roles?.[node] : state.status,
+      IDLE.includes(state.status) ? roles?.[node] : state.status,
+      ...values,
     ].filter(Boolean);
+    lines.splice(0, lines.length - room);
     // The lines stay next to the node.
     const [dx, dy] = [label.x - x, label.y - y];
-    const first = dy - 8 * (lines.length - 1) - Math.sign(dy) * 8 * (2 - lines.length) + 4.5;
+    const first = dy - 8 * (lines.length - 1) - Math.sign(dy) * 8 * (room - lines.length) + 4.5;
     const anchor = dy ? "middle" : dx > 0 ? "start" : "end";
     const place = { x: dy ? 0 : dx - (Math.sign(dx) * label.width) / 2, "text-anchor": anchor };
     words.replaceChildren(
@@ -150,23 +181,12 @@ function createNode(context: Context, node: number, { x, y, width }: Box, label:
         ),
       ),
     );
-    timer = getTimer(context, state);
     updateAttributes(el, {
-      class: classes(
-        "node",
-        isInFocus && "focus",
-        state.status === "leader" && "leader",
-        timer && "armed",
-        timer?.[2] === null && "anytime",
-      ),
+      class: classes("node", isInFocus && "focus", state.status === "leader" && "leader"),
       "data-state": state.state,
       "data-slot": run.slot(state.value),
-      "aria-label": `${run.names[node]}: ${state.status}`,
+      "aria-label": [`${run.names[node]}: ${state.status}`, ...values].join(". "),
     });
   }
-  function draw(frame: Frame) {
-    updateDial(dial, run, timer, frame.u);
-    updateNodeButton(el, node, frame);
-  }
-  return { el, showStep, draw };
+  return { el, showStep, draw: (frame: Frame) => updateNodeButton(el, node, frame) };
 }

@@ -1,6 +1,6 @@
 /* The space-time diagram: one lifeline per node, an arrow per message, and a cursor at the present. */
 
-import { getFocus, getNarration } from "../../scene/focus.ts";
+import { getFocus } from "../../scene/focus.ts";
 import { createSpanIndex } from "../../scene/timeline.ts";
 import { createId } from "../../shared/values.ts";
 import { createCache } from "../cache.ts";
@@ -98,11 +98,7 @@ export class SpacetimeView implements View {
   #showLabels(k: number, { stops = [], ...frame }: Frame) {
     const { run, isDetailed } = this.#context;
     const layout = this.#layout;
-    // On the way to a caption, only its messages get pills.
-    const narration = getNarration(stops, k);
-    const horizon = narration && k > narration.current.k ? narration.next.k : k;
-    const [now, ahead] = [k, horizon].map((step) => frame.focus ?? getFocus(run, stops, step));
-    const focus = { ...now, messages: ahead.messages };
+    const focus = frame.focus ?? getFocus(run, stops, k);
     // Lay them out for the window at the stop, or at the step, so that they hold still within a step.
     const x = layout.toX(layout.getWindowStart(stops.find((stop) => stop.k === k)?.u ?? run.U[k]));
     const [left, right] = [x + 2 - layout.bleed, x + layout.right - layout.left + 6];

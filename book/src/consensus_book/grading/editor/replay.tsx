@@ -1,15 +1,14 @@
 /* Plays a checked run, and reports the step that it is at. */
 
-import { useEffect, useMemo, useState } from "preact/hooks";
+import { useMemo, useState } from "preact/hooks";
 import { Figure } from "#widgets/figure/figure.tsx";
 import { createFigurePayload, stopAtEveryStep } from "#widgets/figure/payload.ts";
 import type { Scene } from "#widgets/scene/types.ts";
-import { isMotionAllowed } from "#widgets/shared/values.ts";
 import { type SendRequest, ServicesContext, useServices } from "#widgets/ui/services.ts";
 import type { Checked, ModelProps } from "./model.ts";
 import { findOwnRows } from "./trace.tsx";
 
-const MAX_STOPS = 60; // Longer runs stop only at major events.
+const MAX_STOPS = 60; // Longer runs stop only at their key moments.
 
 /** Return a scene in which each step that ran an edited line is about that line. */
 function emphasizeEdits(scene: Scene, own: Set<number>, original: string): Scene {
@@ -30,7 +29,6 @@ function createPayload({ model, checked, isBesideCode }: ReplayProps, index: num
   const scene = emphasizeEdits(first, own, original ?? code);
   const isAllInEditor = scene.steps.every(({ lines = [] }) => lines.every(([row]) => own.has(row)));
   const moments = scene.steps.length <= MAX_STOPS ? stopAtEveryStep(scene) : undefined;
-  if (moments && step) moments[0][0][step].text = scene.steps[step - 1].caption; // to rest there longer
   return createFigurePayload(entry.id, scene, {
     entries: [{ ...entry, seeds: [[scene, ...branches]] }],
     fields: runs.fields,
@@ -38,7 +36,6 @@ function createPayload({ model, checked, isBesideCode }: ReplayProps, index: num
     moments,
     code: !(isBesideCode && isAllInEditor),
     open: { step: step || (checked.kind === "passed" ? 1 : scene.steps.length) },
-    autoplay: false,
   });
 }
 
@@ -64,10 +61,6 @@ export function Replay(props: ReplayProps & { isTitled: boolean }) {
       request!({ type: "with", exercise: model.payload.name, code, request: inner }, options);
     return { request: request && requestWithCode, load };
   }, []);
-
-  useEffect(() => {
-    if (hasPassed && !step && isMotionAllowed()) figure.current?.play();
-  }, [payload]);
 
   return (
     <div class="cl-scene">
@@ -95,6 +88,7 @@ export function Replay(props: ReplayProps & { isTitled: boolean }) {
             key={index}
             payload={payload}
             handle={figure}
+            isRequested={hasPassed && !step}
             onStep={(k, run) => model.reportPosition({ checked, run, k })}
           />
         </div>

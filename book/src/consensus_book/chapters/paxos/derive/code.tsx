@@ -27,7 +27,13 @@ export function Counterexample(props: { scene: Scene; height: number; autoplay: 
   const figure = useMemo(() => {
     const step = autoplay && isMotionAllowed() ? 0 : scene.steps.length;
     const payload = createFigurePayload("derive", scene, { open: { step }, height });
-    return <Figure payload={payload} onStep={(k, run) => setCurrent({ k, run })} />;
+    return (
+      <Figure
+        payload={payload}
+        isRequested={autoplay}
+        onStep={(k, run) => setCurrent({ k, run })}
+      />
+    );
   }, [scene, height]);
   return (
     <div class="cl-scene">
