@@ -2,6 +2,7 @@
 
 import random
 from itertools import permutations
+from statistics import median
 
 import pytest
 from playwright.sync_api import expect
@@ -9,8 +10,10 @@ from playwright.sync_api import expect
 from consensus_book.chapters.replication.raft_lab.live import simulate_actions
 from consensus_book.chapters.replication.raft_lab.raft_lab import OPENING, RECORDED_UNTIL
 from tests.browser import load_page
+from tests.e2e.figures import PAGE_HEADER
+from tests.e2e.film import FPS, follow_messages, record
 from tests.e2e.games import SLOW_PYTHON, busy_python, slow_click
-from tests.widgets.test_raft_lab import A, B, E, lab  # noqa: F401
+from tests.widgets.test_raft_lab import A, B, C, D, E, lab  # noqa: F401
 
 
 @pytest.fixture
@@ -34,7 +37,7 @@ def choose(page, name, label):
 
 
 def get_server(page, node):
-    return page.locator(f'.node[data-node="{node}"] .card-name')
+    return page.locator(f'.node[data-node="{node}"] .name')
 
 
 def open_menu(page, node):
@@ -84,6 +87,32 @@ def test_stops_at_the_end_of_the_recording_without_python(open_lab):
     expect(page.locator(".cl-note")).to_contain_text("Python isn't available here to continue this run.")
     assert page.get_by_role("button", name="Play").is_visible()
     assert page.get_by_role("slider").input_value() == str(RECORDED_UNTIL)
+
+
+def test_mission_split_vote(open_lab):
+    page = open_lab()
+    skip(page, 20)
+    for term in 2, 4:
+        leader = int(read_data(page, ".node.leader", "node").pop())
+        act(page, leader, "Crash")
+        for node in [node for node in (A, B, C, D) if node != leader][:3]:
+            act(page, node, "Time out now")
+        skip(page, 4)
+        expect(page.locator(".cl-notes p").first).to_contain_text("Split vote")
+        expect(page.locator(".cl-tally p")).to_have_text(f"Votes in term {term}")
+        assert len(read_data(page, ".node[data-state=voted]", "slot")) == page.locator(".cl-tally span").count() == 3
+        assert page.locator(".cl-tally .cast").count() == page.locator(".timer").count() == 4
+        act(page, leader, "Restart")
+        skip(page, 24)
+        assert page.locator(".node.leader").count() == 1 and not page.locator(".node[data-state=voted]").count()
+    assert read_data(page, "[data-done]", "mission") == {"split-vote"}
+
+
+def test_message_takes_about_a_second(open_lab):
+    page = open_lab()
+    page.emulate_media(reduced_motion="no-preference")
+    trips = follow_messages(record(page.locator(".cl-playground"), seconds=8)).values()
+    assert len(trips) > 10 and 1 < median(map(len, trips)) / FPS < 1.6
 
 
 def test_missions_two_leaders_and_overwritten_entry(open_lab):
@@ -167,6 +196,8 @@ def test_display_matches_run_after_random_actions(open_lab, seed):
         assert networks[-1].cut_links(5) == cut
         if page.locator(".fence").count():
             assert cut and cut == {(b, a) for a, b in cut}
+        elif wires := page.locator(".live-wire").count():  # Most links are down, so the others are drawn.
+            assert wires == 10 - len({frozenset(link) for link in cut})
         else:
             assert read_data(page, ".severed", "link") == {f"{a} {b}" for a, b in cut if a < b or (b, a) not in cut}
         assert read_data(page, '.node[data-state="crashed"]', "node") == set(map(str, crashed))
@@ -268,7 +299,7 @@ def test_accessible_and_fits_viewport(open_lab, axe, options):
     page.locator(f'.node[data-node="{B}"]').press("Enter")
     assert page.get_by_role("button", name="Crash", exact=True).is_visible() and not axe(page)
     assert page.evaluate("document.documentElement.scrollWidth <= innerWidth")
-    assert page.locator(".cl-playground").bounding_box()["height"] <= 660
+    assert page.locator(".cl-playground").bounding_box()["height"] <= (844 - PAGE_HEADER if options else 660)
 
 
 @pytest.mark.parametrize("scheme", ["light", "dark"])
@@ -292,9 +323,7 @@ def test_leader_and_replies_are_filled_in(open_lab):
     def read_fills(selector):
         return set(page.locator(selector).evaluate_all("all => all.map(e => getComputedStyle(e).fill)"))
 
-    (hollow,), (leader,) = (
-        read_fills(f".node{part}") for part in (":not(.leader) .card-frame", ".leader .card-header")
-    )
+    (hollow,), (leader,) = (read_fills(f".node{part}") for part in (":not(.leader) .body", ".leader .body"))
     (request,), (reply,) = (read_fills(f'.msg:has([data-symbol="{symbol}"]) .coin') for symbol in "•✓")
     assert request == hollow and hollow not in (leader, reply)
 
@@ -304,9 +333,7 @@ def test_menus_leave_their_server_visible(open_lab, width):
     page = open_lab(width=width)
     for node in range(5):
         open_menu(page, node)
-        menu, body = (
-            page.locator(part).bounding_box() for part in (".cl-popup", f'.node[data-node="{node}"] .card-frame')
-        )
+        menu, body = (page.locator(part).bounding_box() for part in (".cl-popup", f'.node[data-node="{node}"] .body'))
         assert any(
             menu[start] >= body[start] + body[size] or menu[start] + menu[size] <= body[start]
             for start, size in [("x", "width"), ("y", "height")]

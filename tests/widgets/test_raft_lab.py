@@ -1,7 +1,9 @@
 """Tests for the RaftLab widget and its request handlers."""
 
 import random
+from bisect import bisect_right
 from functools import cache
+from itertools import dropwhile
 
 import pytest
 
@@ -100,6 +102,21 @@ def test_random_actions_preserve_the_past_and_respect_cuts(seed):
         if isinstance(event, Deliver):
             network = [network for network in networks if network.time <= time][-1]
             assert (event.envelope.sender, event.node) not in network.cut_links(5)
+
+
+@pytest.mark.parametrize("seed", range(5))
+def test_three_candidates_split_the_vote_until_a_later_term(seed):
+    run = play((20, "crash", A), *((20 + node / 100, "timeout", node) for node in (B, C, D)), seed=seed, until=120)
+    split, *later = dropwhile(lambda note: note.mission != "split-vote", narrate(run))
+    votes = [server.voted_for for server in run.rewind(bisect_right(run.times, split.time + 0.001)).last[1:]]
+    assert f"B has {votes.count(B)}, C has {votes.count(C)} and D has {votes.count(D)}, but it takes 3" in split.text
+    assert "term 3" in later[0].text and any("is elected" in note.text for note in later)
+
+
+@pytest.mark.parametrize("seed", range(10))
+def test_two_candidates_split_the_vote_only_if_neither_wins(seed):
+    run = play((20, "crash", A), (20.01, "timeout", B), (20.02, "timeout", D), seed=seed, until=28)
+    assert ("split-vote" in get_missions(run)) == all(server.role != "leader" for server in run.last[1:])
 
 
 def test_ordinary_failover_completes_no_mission():

@@ -1,24 +1,26 @@
-/* The servers and their messages, each of which opens a menu when it is clicked. */
+/* The servers on a ring, beside their logs. A server or a message opens a menu when it is clicked. */
 
-import { useRef, useState } from "preact/hooks";
+import { useState } from "preact/hooks";
 import { findGlyph, Picture, toTarget } from "#widgets/panels/picture.tsx";
 import type { Message } from "#widgets/scene/types.ts";
+import { useSize } from "#widgets/ui/hooks.ts";
 import { Notice } from "#widgets/ui/notice.tsx";
 import { Popup } from "#widgets/ui/popup.tsx";
-import type { Target } from "#widgets/views/view.ts";
+import { NARROW_WIDTH, type Target } from "#widgets/views/view.ts";
 import type { Action, LiveRun } from "./live.ts";
+import { Logs, Tally } from "./logs.tsx";
 import { MessageMenu, ServerMenu } from "./menus.tsx";
 
 const SYMBOLS = { "?": "vote request", "•": "heartbeat", "+": "entries", "✓": "yes", "−": "no" };
-const NEWS_TIME = 7; // how long a majority stays outlined, in simulated time
-const HEIGHT = 320; // pixels
+const NEWS_TIME = 2.5; // how long a majority stays outlined, in simulated time
+const HEIGHT = { wide: 380, narrow: 330 }; // pixels
 
 interface Props {
   live: LiveRun;
 }
 
 export function Cluster({ live }: Props) {
-  const ref = useRef<HTMLDivElement>(null);
+  const { ref, width } = useSize();
   // The message is kept because the next excerpt numbers them differently.
   const [menu, setMenu] = useState<{ target: Target; message?: Message } | null>(null);
   const { n, messages } = live.run.value;
@@ -34,10 +36,13 @@ export function Cluster({ live }: Props) {
       class="cl-cluster"
       onPointerDown={({ target }) => toTarget(target)?.msg !== undefined && live.player.pause()}
     >
-      <Logs
+      <Ring
         live={live}
+        height={HEIGHT[width < NARROW_WIDTH ? "narrow" : "wide"]}
         onSelect={(target) => setMenu(target && { target, message: messages[target.msg ?? -1] })}
       />
+      <Tally live={live} />
+      <Logs live={live} />
       <p class="cl-symbols">
         {Object.entries(SYMBOLS).map(([symbol, text]) => (
           <span>
@@ -64,7 +69,12 @@ export function Cluster({ live }: Props) {
   );
 }
 
-function Logs({ live, onSelect }: Props & { onSelect(target: Target | null): void }) {
+function Ring({
+  live,
+  height,
+  onSelect,
+}: Props & { height: number; onSelect(target: Target | null): void }) {
+  const run = live.run.value;
   const frame = {
     u: live.time.value,
     isPlaying: live.player.playing.value,
@@ -72,16 +82,17 @@ function Logs({ live, onSelect }: Props & { onSelect(target: Target | null): voi
       nodes: [],
       messages: [],
       fields: [],
-      since: live.run.value.stepAt(live.time.value - NEWS_TIME),
+      since: run.stepAt(live.time.value - NEWS_TIME),
     },
     cuts: live.network.value.cut,
   };
   return (
     <Picture
-      run={live.run.value}
+      run={run}
+      timing={live.timing.value}
       frame={frame}
-      display={{ isDetailed: true }}
-      maxHeight={HEIGHT}
+      display={{ view: "ring", fields: run.names.map(() => ["current_term"]), isDetailed: true }}
+      maxHeight={height}
       onSelect={onSelect}
     />
   );

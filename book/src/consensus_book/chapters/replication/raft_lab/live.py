@@ -25,6 +25,8 @@ from consensus_lab import (
     Timeout,
     uniform,
 )
+from consensus_lab.model import Envelope
+from consensus_lab.protocols import Raft
 from consensus_lab.protocols.raft import (
     FIGURE_3,
     AppendEntries,
@@ -41,7 +43,7 @@ LINK_ACTIONS = ("block", "unblock", "drop")
 DELAY = uniform(1.0, 1.4)  # a round trip is shorter than the heartbeat interval
 LOOKBEHIND, LOOKAHEAD = 10, 40  # the extent of an excerpt, in virtual time
 LEAD_IN = 21  # an excerpt's scene starts this much earlier, to include the start of every timer
-MAX_RUN_EVENTS = 12_000  # about 20 minutes at normal speed
+MAX_RUN_EVENTS = 12_000  # about an hour at normal speed
 MAX_EXCERPT_EVENTS = 2_000
 SHOWN_FIELDS = {"role", "current_term", "voted_for", "commit_index", "next_index", "match_index"}
 
@@ -100,6 +102,7 @@ def build_excerpt(spec: JsonObject, start: float, end: float) -> JsonObject:
         "start": start,
         "end": end,
         "scene": _build_compact_scene(_skip_steps(run, first)),
+        "timeout": max(Raft.timeouts),
         "networks": [
             {
                 "time": s.time,
@@ -209,15 +212,38 @@ def _skip_steps(run: Run, count: int) -> Run:
 def _build_compact_scene(run: Run) -> JsonObject:
     """Build a scene with a symbol per message, and without captions or pills."""
     scene = build_scene(run, properties=FIGURE_3, valencies=False, code=False)
-    for view in [*scene["nodes"], *(view for step in scene["steps"] for view in step.get("set", {}).values())]:
+    views = [(0, node, view) for node, view in enumerate(scene["nodes"])]
+    for k, step in enumerate(scene["steps"], 1):
+        views += [(k, step["node"], view) for view in step.get("set", {}).values()]
+    names = scene["names"]
+    for k, node, view in views:
         view["fields"] = [field for field in view["fields"] if field[0] in SHOWN_FIELDS]
+        server = run.configurations[k].state(node)
+        # Until it knows who has won, a server has the color of its candidate.
+        if view["state"] != "crashed" and server["voted_for"] is not None and server["leader"] is None:
+            vote = names[server["voted_for"]]
+            view |= {"state": "voted", "value": vote}
+            view["status"] = f"voted for {vote}" if server["role"] == "follower" else server["role"]
+    messages = [(record.envelope, row) for record, row in zip(run.message_records, scene["messages"])]
     return scene | {
         "run": None,
+        "moments": None,
+        "values": [*scene["values"], *([name, slot] for slot, name in enumerate(names))],
         "steps": [{key: step[key] for key in step if key not in ("caption", "text")} for step in scene["steps"]],
-        "messages": [[*row[:3], None, *row[4:8]] for row in scene["messages"]],
-        "symbols": [_get_symbol(record.envelope.message) for record in run.message_records],
+        "messages": [[*row[:3], _get_candidate(envelope, names), *row[4:8]] for envelope, row in messages],
+        "symbols": [_get_symbol(envelope.message) for envelope, _ in messages],
         "properties": [prop | {"name": humanize_class_name(prop["name"])} for prop in scene["properties"]],
     }
+
+
+def _get_candidate(envelope: Envelope, names: list[str]) -> str | None:
+    """Return the server for which a message asks for a vote or casts one."""
+    match envelope.message:
+        case RequestVote():
+            return names[envelope.sender]
+        case RequestVoteReply(vote_granted=True):
+            return names[envelope.receiver]
+    return None
 
 
 def _get_symbol(message: Message) -> str:

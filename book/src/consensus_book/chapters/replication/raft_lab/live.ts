@@ -10,6 +10,7 @@ import { useLayoutEffect, useMemo } from "preact/hooks";
 import { type FigurePayload, listViolated } from "#widgets/figure/payload.ts";
 import { Player, useAnimation } from "#widgets/player/player.ts";
 import { indexScene } from "#widgets/scene/run.ts";
+import type { Timing } from "#widgets/scene/timing.ts";
 import type { Scene } from "#widgets/scene/types.ts";
 import { getErrorMessage, isMotionAllowed } from "#widgets/shared/values.ts";
 import type { ElementRef } from "#widgets/ui/hooks.ts";
@@ -17,7 +18,7 @@ import { type Ask, type Tasks, useTasks } from "#widgets/ui/tasks.ts";
 
 const START_TIME = 5; // skips half of the wait for the first timeout
 const PREFETCH = 20; // fetch the next excerpt when less simulated time than this remains
-const UNITS_PER_SECOND = 3.5; // simulated time, at normal speed
+const UNITS_PER_SECOND = 1.1; // simulated time, at normal speed; a message takes about 1.2
 
 /** Something that the reader did. See live.py. */
 export interface Action {
@@ -39,6 +40,8 @@ export interface Excerpt {
   start: number;
   end: number;
   scene: Scene;
+  /** The longest election timeout. */
+  timeout: number;
   networks: { time: number; isolated: number[]; blocked: number[][]; cut: number[][] }[];
   notes: { time: number; text: string; mission: string | null }[];
 }
@@ -67,6 +70,12 @@ export class LiveRun {
     const times = [0, ...scene.steps.map(({ t }) => t)];
     return indexScene(scene, { T: times, U: times });
   });
+  /** Everything happens at its simulated time, and nothing stops. */
+  readonly timing = computed((): Timing => ({
+    U: this.run.value.U,
+    stops: [],
+    longestTimeout: this.excerpt.value.timeout,
+  }));
   readonly k = computed(() => this.run.value.stepAt(this.time.value));
   readonly network = computed(() => this.excerpt.value.networks.findLast(this.#isPast)!);
   readonly #noteCount = computed(() => this.excerpt.value.notes.filter(this.#isPast).length);
@@ -108,7 +117,7 @@ export class LiveRun {
     this.tasks.run(type, purpose, async (ask) => {
       const { stage } = await ask<{ stage: FigurePayload }>({ type, ...this.excerpt.value.spec });
       const show = listViolated(stage.entries[0].seeds[0][0]);
-      this.counterexample.value = { ...stage, show, autoplay: true };
+      this.counterexample.value = { ...stage, show };
     });
   }
 

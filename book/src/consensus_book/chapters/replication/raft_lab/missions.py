@@ -1,14 +1,21 @@
 """Narrate the notable events of a Raft run, and recognize the playground's missions among them."""
 
+from collections import Counter
 from collections.abc import Iterator
 from typing import Any, NamedTuple
 
 from consensus_lab import Crash, Propose, Restart, Run
 from consensus_lab.model import Event
-from consensus_lab.protocols.raft import NoOp
-from consensus_lab.text import show
+from consensus_lab.protocols.raft import NoOp, RequestVote, RequestVoteReply
+from consensus_lab.text import join_words, show
 
 MISSIONS = [
+    {
+        "id": "split-vote",
+        "title": "Split a vote",
+        "hint": "Pause, and crash the leader. Make three of the others time out now, and press Play. Can you do it "
+        "with only two?",
+    },
     {
         "id": "two-leaders",
         "title": "Get two leaders at once",
@@ -41,20 +48,42 @@ class Note(NamedTuple):
 
 
 def narrate(run: Run) -> Iterator[Note]:
-    """Yield a note for each election, command, commit, crash, restart and overwritten or lost entry."""
+    """Yield a note for each election, split vote, command, commit, crash, restart and overwritten or lost entry."""
     names, states = run.system.names, [run.configurations[0].state(i) for i in run.system.nodes]
     committed: dict[int, Item] = {}
-    for event, time, earlier, later in zip(run.events, run.times, run.configurations, run.configurations[1:]):
-        i = event.node
-        if earlier.local_states[i] == later.local_states[i]:
+    closings = _find_closings(run)
+    for step, (event, time) in enumerate(zip(run.events, run.times), 1):
+        i, (earlier, later) = event.node, run.configurations[step - 1 : step + 1]
+        if earlier.local_states[i] == later.local_states[i] and step not in closings:
             continue
         before, states[i] = states[i], later.state(i)
         for text, mission in (
             *_describe_server(event, names, before, states),
+            *(_describe_split(closings[step], names, states) if step in closings else ()),
             *_describe_log(names[i], before, states[i]),
             *_update_committed(committed, names[i], before, states[i], states),
         ):
             yield Note(round(time, 3), text, mission)
+
+
+def _find_closings(run: Run) -> dict[int, int]:
+    """Map the step at which an election's last message arrives or is lost to that election's term."""
+    ends: dict[int, list[int | None]] = {}
+    for record in run.message_records:
+        if isinstance(message := record.envelope.message, (RequestVote, RequestVoteReply)):
+            ends.setdefault(message.term, []).append(record.end)
+    return {max(filter(None, steps)): term for term, steps in ends.items() if all(steps)}
+
+
+def _describe_split(term: int, names: tuple[str, ...], states: list[State]) -> Iterator[tuple[str, str | None]]:
+    """Describe an election that has closed, if several candidates shared the votes and none has a majority."""
+    current = [state for state in states if state["current_term"] == term]
+    votes = Counter(state["voted_for"] for state in current if state["voted_for"] is not None)
+    majority = len(states) // 2 + 1
+    is_open = all(state["current_term"] <= term for state in states) and all(s["leader"] is None for s in current)
+    if is_open and len(votes) > 1 and max(votes.values()) < majority:
+        counts = join_words(f"{names[i]} has {count}" for i, count in sorted(votes.items()))
+        yield f"Split vote: {counts}, but it takes {majority}. The next timer to run out starts over.", "split-vote"
 
 
 def _describe_server(

@@ -45,7 +45,7 @@ export function RaftLab({ payload: { servers, rules, missions, excerpt } }: Widg
           onClose={() => (live.counterexample.value = null)}
         >
           <p>{counterexample.entries[0].about}</p>
-          <Figure payload={counterexample} />
+          <Figure payload={counterexample} isRequested />
         </Dialog>
       )}
     </>

@@ -1,0 +1,69 @@
+/* What goes beside the ring: the votes of the latest election, and the logs. */
+
+import { useLayoutEffect } from "preact/hooks";
+import { getRuler } from "#widgets/panels/picture.tsx";
+import { chipsText } from "#widgets/scene/chips.ts";
+import type { NodeState } from "#widgets/scene/types.ts";
+import { useSize } from "#widgets/ui/hooks.ts";
+import { createTable } from "#widgets/views/logs/table.ts";
+import { getField } from "#widgets/views/nodes.ts";
+import { attrs, s } from "#widgets/views/svg.ts";
+import type { LiveRun } from "./live.ts";
+
+// In pixels.
+const GRID = { left: 26, top: 22, height: 34 };
+const ROW_PITCH = 37;
+const MIN_PITCH = 54;
+
+const read = (state: NodeState, name: string) => chipsText(getField(state, name));
+
+/** A row for each candidate of the latest term, with as many places as it takes to win. */
+export function Tally({ live }: { live: LiveRun }) {
+  const { names, states, n, slot } = live.run.value;
+  const servers = states[live.k.value];
+  const term = Math.max(...servers.map((state) => Number(read(state, "current_term"))));
+  const votes = servers.map(
+    (state) => read(state, "current_term") === `${term}` && read(state, "voted_for"),
+  );
+  const majority = Math.floor(n / 2) + 1;
+  function renderRow(candidate: string) {
+    const voters = names.filter((_, i) => votes[i] === candidate);
+    const places = Array.from({ length: Math.max(majority, voters.length) }, (_, i) => voters[i]);
+    const label = `${candidate} has ${voters.length} of the ${majority} votes it needs`;
+    return (
+      <span data-slot={slot(candidate)} role="img" aria-label={label}>
+        <b>{candidate}</b>
+        {places.map((voter) => (
+          <i class={voter ? "cast" : ""}>{voter}</i>
+        ))}
+      </span>
+    );
+  }
+  return (
+    <div class="cl-tally">
+      <p>{term ? `Votes in term ${term}` : "No votes yet"}</p>
+      {names.filter((name) => votes.includes(name)).map(renderRow)}
+    </div>
+  );
+}
+
+export function Logs({ live }: { live: LiveRun }) {
+  const { ref, width } = useSize();
+  const [run, k] = [live.run.value, live.k.value];
+  useLayoutEffect(() => {
+    if (!width) return;
+    const columns = Math.floor((width - GRID.left) / MIN_PITCH);
+    const getRowY = (node: number) => GRID.top + node * ROW_PITCH + GRID.height / 2;
+    const grid = { ...GRID, columns, pitch: (width - GRID.left) / columns, getRowY };
+    const height = GRID.top + run.n * ROW_PITCH;
+    ref.current!.replaceChildren(
+      s(
+        "svg.cl-network.cl-logs",
+        attrs({ viewBox: `0 0 ${width} ${height}`, height, role: "group", "aria-label": "Logs" }),
+        run.names.map((name, i) => s("text.owner", attrs({ x: 6, y: getRowY(i) + 5 }), name)),
+        createTable({ run, ruler: getRuler(ref.current!) }, grid).draw(k),
+      ),
+    );
+  }, [run, k, width]);
+  return <div ref={ref} class="cl-log-table" />;
+}
