@@ -27,19 +27,20 @@ timeout_proves_death = Misconception(
 )  # fmt: skip
 late_is_lost = Misconception(
     "late-is-lost", "A message that arrives late doesn’t count.",
-    lambda: hold_vote(5, {A: "red", D: "blue"}, {B: A, E: D, C: A}), [
-        ("E vote = blue", "It’s two against two, and the requests for C’s vote are stuck in the network.",
+    lambda: hold_vote(5, {A: "red", D: "blue"}, {B: A, E: D, C: D}), [
+        ("A -> E VoteFor", "It’s two against two, and the requests for C’s vote are stuck in the network.",
          ["C", "-> C VoteFor"]),
-        ("C vote = red", "At last, A’s request arrives. There’s no deadline, so C votes red.", ["C", "A -> C VoteFor"]),
-        ("end", "C’s vote came long after the others, but it still counts. All five nodes decide red.", [*"ABCDE"]),
+        ("A -> C VoteFor", "At last they arrive, D’s first. There’s no deadline, so C votes blue.",
+         ["C", "-> C VoteFor"]),
+        ("end", "C’s vote came long after the others, but it still counts. All five nodes decide blue.", [*"ABCDE"]),
     ],
 )  # fmt: skip
 odd_has_a_winner = Misconception(
     "odd-has-a-winner", "With an odd number of voters, there’s always a winner.",
     lambda: hold_vote(5, {A: "red", D: "blue"}, {B: A, E: D}), [
         ("C crashes", "A proposes red and D proposes blue. C crashes before it can vote.", [*"ACD"]),
-        ("B vote = red", "B hears about red first, so it votes red."),
-        ("E vote = blue", "E hears about blue first, so it votes blue."),
+        ("D -> B VoteFor", "B hears about red first, so it votes red.", ["B", "-> B VoteFor"]),
+        ("A -> E VoteFor", "E hears about blue first, so it votes blue.", ["E", "-> E VoteFor"]),
         ("end", "One crash was enough. Without C it’s two against two, and neither color can win.", [*"ABCDE"]),
     ], show=["Termination"],
 )  # fmt: skip

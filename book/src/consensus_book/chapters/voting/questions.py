@@ -8,6 +8,11 @@ from consensus_lab.protocols.voting import Voted, VoteFor
 
 A, B, C, D = range(4)
 A_AND_D_PROPOSE = {A: "red", D: "blue"}
+B_VOTES_RED = [
+    ("start", "A proposes red and D proposes blue.", ["A", "D", "-> B VoteFor"]),
+    ("D -> B VoteFor", "B happens to hear about red first.", ["B", "-> B VoteFor"]),
+]
+RACE_FOR_C = ["C", "-> C VoteFor"]
 
 
 def _start(system: System) -> Script:
@@ -40,8 +45,8 @@ loss_is_a_lie = Misconception(
 )  # fmt: skip
 splits_are_rare = Misconception(
     "splits-are-rare", "A split vote takes very bad luck.", lambda: hold_vote(4, A_AND_D_PROPOSE, {B: A, C: D}), [
-        ("B vote = red", "A proposes red and D proposes blue. B happens to hear about red first."),
-        ("C vote = blue", "C is just as likely to hear about either color first. This time it’s blue."),
+        *B_VOTES_RED,
+        ("A -> C VoteFor", "C is just as likely to hear about either color first. This time it’s blue.", RACE_FOR_C),
         ("end", "Nothing failed, but B and C heard about different colors first, so it’s two against two. That "
          "happens half the time.", [*"ABCD"]),
     ], show=["Termination"],
@@ -57,8 +62,8 @@ enough_are_left = Misconception(
 splits_are_certain = Misconception(
     "splits-are-certain", "Two simultaneous proposals nearly always split the vote.",
     lambda: hold_vote(4, A_AND_D_PROPOSE, {B: A, C: A}), [
-        ("B vote = red", "A proposes red and D proposes blue. B happens to hear about red first."),
-        ("C vote = red", "C is just as likely to hear about either color first. This time it’s red too."),
+        *B_VOTES_RED,
+        ("D -> C VoteFor", "C is just as likely to hear about either color first. This time it’s red too.", RACE_FOR_C),
         ("end", "B and C both heard about red first, so red wins with three votes. They agree like this half the time.",
          [*"ABCD"]),
     ],

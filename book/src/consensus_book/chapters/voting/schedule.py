@@ -7,17 +7,15 @@ from consensus_lab.protocols import MajorityVote
 
 
 def vote_in_turn(run: Run, first_heard: Mapping[int, int]) -> Run:
-    """Finish a run of `MajorityVote` so that each vote is counted everywhere before the next one is cast.
+    """Finish a run of `MajorityVote` in which the requests race for one voter at a time, and the votes arrive last.
 
-    `first_heard` maps each voter, in voting order, to the proposer whose request it receives first.
+    `first_heard` maps each voter, in voting order, to the proposer whose request wins the race.
     """
     script = Script(run, strict=False)  # a crashed node receives nothing
     for voter, proposer in first_heard.items():
-        for envelope in script.undelivered:
-            is_request = type(envelope.message).__name__ == "VoteFor"  # the chapter defines its own class
-            if not (is_request and script.last[envelope.receiver].vote is None):
-                script.apply(Deliver(envelope))
-        script.deliver_all((proposer, voter))
+        # The chapter defines its own message classes, so go by name.
+        requests = [e for e in script.undelivered if (e.receiver, type(e.message).__name__) == (voter, "VoteFor")]
+        script.apply(*map(Deliver, sorted(requests, key=lambda request: request.sender != proposer)))
     return script.settle().run
 
 

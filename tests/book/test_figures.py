@@ -1,0 +1,33 @@
+"""The book's figures agree with their captions, and with the text before them."""
+
+import re
+from itertools import pairwise
+
+import pytest
+
+from tests.book.variables import read_cells, read_payloads
+from tools.notebooks import BOOK
+
+PAGES = [path.relative_to(BOOK).with_suffix("").as_posix() for path in sorted(BOOK.rglob("*.ipynb"))]
+INVITATION = re.compile(r"(\?|\? (Take a guess|Think about)[^\n]*)$")
+
+
+@pytest.mark.parametrize("page", PAGES)
+def test_figure_does_not_answer_a_question_by_itself(page):
+    for text, cell in pairwise(read_cells(page)):
+        for figure in read_payloads([cell], "figure"):
+            assert not (INVITATION.search(text.source) and figure["autoplay"]), figure["entries"][0]["title"]
+
+
+def test_voter_is_seen_to_take_the_first_request_and_ignore_the_second():
+    races = 0
+    for figure in read_payloads(read_cells("voting"), "figure"):
+        scene = figure["entries"][0]["seeds"][0][0]
+        for before, moment in pairwise(figure["moments"][0][0]):
+            if claim := re.search(r"(\w) hears about (\w+) first", moment["text"]):
+                winner, loser = scene["steps"][before["k"] : moment["k"]]
+                assert scene["names"][winner["node"]] == claim[1] and winner["effect"] == f"votes {claim[2]}"
+                assert (loser["node"], loser["stopped"]) == (winner["node"], "ignored")
+                assert {winner["msg"], loser["msg"]} <= {*before["focus"]["messages"]} & {*moment["focus"]["messages"]}
+                races += 1
+    assert races == 5
