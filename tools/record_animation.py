@@ -14,7 +14,7 @@ from tools.install_browser import find_chromium
 
 ANIMATION, CARD = ROOT / "docs" / "split-vote.gif", ROOT / "book" / "_static" / "card.png"
 WIDTH = 760  # pixels
-FRAMES_PER_MOMENT, FRAME_MS, REST_MS, ENDING_MS = 25, 80, 1_200, 4_000
+FRAME_MS, ENDING_MS = 40, 4_000
 COLORS = 96
 HIDE_CONTROLS = ".cl-transport { height: 12px; padding: 0 !important; overflow: hidden; opacity: 0 }"
 
@@ -37,19 +37,22 @@ def build_figure():
     return namespace["figure"]
 
 
-def capture_frames(page, moment_count):
-    """Drag the figure's slider from the first moment to the last, and return a screenshot of each position."""
-    frames = []
-    for i in range(FRAMES_PER_MOMENT * (moment_count - 1) + 1):
-        page.get_by_label("Timeline").first.fill(f"{i / FRAMES_PER_MOMENT:g}")
+def capture_frames(page):
+    """Let the figure play on a paused clock, and return a screenshot of each frame."""
+    frames, pause = [], page.get_by_role("button", name="Pause")
+    pause.wait_for()
+    while True:
         screenshot = page.locator(".cl-fig").screenshot(animations="disabled", style=HIDE_CONTROLS)
         frames.append(Image.open(io.BytesIO(screenshot)).convert("RGB"))
-    return frames
+        if not pause.count():
+            return frames
+        page.clock.run_for(FRAME_MS)
 
 
 def save_card(page):
     """Save the figure's last moment beside the book's title."""
     page.add_style_tag(content=CARD_STYLE)
+    page.clock.resume()
     page.wait_for_timeout(1_000)  # The picture is laid out again at its new width.
     page.screenshot(path=CARD, animations="disabled")
 
@@ -62,7 +65,7 @@ def save_gif(frames):
         sheet.paste(frame, (0, i * height))
     palette = sheet.quantize(COLORS, Image.Quantize.FASTOCTREE)
     first, *rest = (palette.crop((0, i * height, width, (i + 1) * height)) for i in range(len(frames)))
-    durations = [FRAME_MS if i % FRAMES_PER_MOMENT else REST_MS for i in range(len(frames) - 1)] + [ENDING_MS]
+    durations = [FRAME_MS] * len(rest) + [ENDING_MS]  # Pillow merges identical frames.
     first.save(ANIMATION, save_all=True, append_images=rest, duration=durations, loop=0)
 
 
@@ -74,11 +77,14 @@ def main():
 
         def open_page(**options):
             page = browser.new_page(**options)
+            page.clock.install(time=0)
+            page.clock.pause_at(1)
             page.goto(path.as_uri())
-            page.locator(".cl-picture > svg").wait_for()
+            while not page.locator(".cl-picture > svg").count():
+                page.clock.run_for(FRAME_MS)
             return page
 
-        save_gif(capture_frames(open_page(viewport={"width": WIDTH, "height": 800}), len(figure.steps)))
+        save_gif(capture_frames(open_page(viewport={"width": WIDTH, "height": 800})))
         save_card(open_page(viewport=CARD_SIZE, device_scale_factor=CARD_SCALE, reduced_motion="reduce"))
 
 
