@@ -74,7 +74,7 @@ export function buildKeyframe(context: Context, scenery: Scenery, stop: Stop): K
   let dockY: number | undefined;
 
   /** Return a free place for a pill, on its route or else in the dock. */
-  function place(m: Message, note: string, ideal: number): Pose["pill"] {
+  function place(m: Message, note: string, ideal: number, mayStray: boolean): Pose["pill"] {
     const { curve, pill } = getShape(m);
     const { width, height } = pill;
     const below = note ? NOTE_HEIGHT : 0;
@@ -88,8 +88,7 @@ export function buildKeyframe(context: Context, scenery: Scenery, stop: Stop): K
     const avoided = lines.filter((line) => line !== curve);
     const f = isHairpin(curve) ? 0.5 : ideal; // a pill hides the sharp turn
     const spot = findSpot(lowerCurve(curve, below / 2), size, f, obstacles, avoided, board);
-    // A fixed picture's pills name their receivers, so they may stray from their routes.
-    const box = spot.covered && isFixed ? findRoom(spot.box, obstacles, board) : spot.box;
+    const box = spot.covered && mayStray ? findRoom(spot.box, obstacles, board) : spot.box;
     if (coveredArea(box, obstacles, 3)) return;
     obstacles.push(box, square(pointAt(curve, 1), 8));
     return { x: box.x, y: box.y - below / 2, width, height, f: spot.f };
@@ -121,10 +120,14 @@ export function buildKeyframe(context: Context, scenery: Scenery, stop: Stop): K
     pills.clear();
     for (const [m, note] of notes) if (keepsPrevious && needsPill(m)) pills.set(m, keep(m, note));
     for (const [m, note] of notes)
-      if (!pills.get(m) && needsPill(m)) pills.set(m, place(m, note, getIdeal(m)));
+      if (!pills.get(m) && needsPill(m)) {
+        // Leaving its route is a pill's last resort, unless it names its receiver.
+        const mayStray = isFixed || (!keepsPrevious && focused.includes(m));
+        pills.set(m, place(m, note, getIdeal(m), mayStray));
+      }
     return focused.every((m) => !notes.has(m) || pills.get(m) || !needsPill(m));
   }
-  if (!placeAll(true) && previous && !isFixed) placeAll(false);
+  if (!placeAll(true) && !isFixed) placeAll(false);
 
   const keyframe: Keyframe = new Map();
   for (const [m, note] of notes) {
