@@ -30,6 +30,13 @@ class ProtocolError(ValueError):
     The message names the class, node and event involved, and suggests a fix.
     """
 
+    @property
+    def _render_traceback_(self) -> Callable[[], list[str]]:
+        """IPython's hook for a custom traceback, which here has one line for each call in the user's code."""
+        if self.__cause__:
+            raise AttributeError("an error that wraps another keeps the usual traceback")
+        return lambda: [*_list_user_calls(self), f"{type(self).__name__}: {self}", *getattr(self, "__notes__", ())]
+
 
 class HandlerError(ProtocolError):
     """Raised when a handler fails an ``assert`` or raises another exception, which is the ``__cause__``.
@@ -67,9 +74,22 @@ class Failure(NamedTuple):
         return cls(f"{verb} {describe_mistake(error)}", file, line, linecache.getline(file, line).strip())
 
     def __str__(self) -> str:
-        is_cell = "ipykernel" in self.file or self.file.startswith("<ipython")  # a temporary name
-        place = f"{'notebook cell' if is_cell else os.path.basename(self.file)}, line {self.line}: {self.source}"
-        return f"{self.description} ({place.removesuffix(': ')})" if self.file else self.description
+        return f"{self.description} ({_format_line(*self[1:])})" if self.file else self.description
+
+
+def _format_line(file: str, line: int, source: str) -> str:
+    is_cell = "ipykernel" in file or file.startswith("<ipython")  # a temporary name
+    return f"{'notebook cell' if is_cell else os.path.basename(file)}, line {line}: {source}".removesuffix(": ")
+
+
+def _list_user_calls(error: BaseException) -> list[str]:
+    calls: list[str] = []
+    for entry in _list_entries(error):
+        package = str(entry.tb_frame.f_globals.get("__name__")).partition(".")[0]
+        if not package.startswith("consensus_") and package not in ("IPython", *sys.stdlib_module_names):
+            file, line = entry.tb_frame.f_code.co_filename, entry.tb_lineno
+            calls.append(f"In {_format_line(file, line, linecache.getline(file, line).strip())}")
+    return calls
 
 
 class TooManyChoices(Exception):

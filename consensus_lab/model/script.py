@@ -208,7 +208,9 @@ class Script:
             found = [e for e in found if getattr(e.message, name) == value]
         if self.strict and not found[position:]:
             a, b = (self.system.names[self.system.validate_node_id(i)] for i in (sender, receiver))
-            self._reject(f"{a} → {b} {kind.__name__}", "no matching message is in flight; see script.undelivered")
+            others = [repr(e.message) for e in self.undelivered if (e.sender, e.receiver) == (sender, receiver)]
+            advice = f"that link has {', '.join(others) or 'none'}"
+            self._reject(f"{a} → {b} {kind.__name__}", f"no matching message is in flight; {advice}")
         return [*map(Deliver, found[position:][:1])]
 
     def _reject(self, step: Event | str, reason: str) -> None:
