@@ -1,7 +1,6 @@
 """Interactive widgets for notebooks, each a thin Python class with an ES module.
 
-The widgets require anywidget. They are imported on first use, so that their request handlers can run in the browser
-without it.
+They are imported on first use, so that their request handlers can run in the browser without anywidget.
 """
 
 from importlib import import_module
@@ -31,12 +30,7 @@ __all__ = list(_MODULES)  # pyright: ignore[reportUnsupportedDunderAll]
 def __getattr__(name: str) -> Any:
     if name not in _MODULES:
         raise AttributeError(f"module {__name__!r} has no attribute {name!r}")
-    try:
-        return getattr(import_module(f"{__name__}.{_MODULES[name]}"), name)
-    except ModuleNotFoundError as error:
-        if error.name not in ("anywidget", "ipywidgets", "traitlets"):
-            raise
-        raise ImportError(f"{name} requires anywidget; run: pip install anywidget") from None
+    return getattr(import_module(f"{__name__}.{_MODULES[name]}"), name)
 
 
 def __dir__() -> list[str]:

@@ -12,16 +12,17 @@ PAGES = [path.relative_to(BOOK).with_suffix("") for path in NOTEBOOKS if '"Exper
 
 @pytest.fixture
 def open_experiments(new_page, site):
-    """Return a function that opens a page, with Pyodide blocked, and yields its experiments."""
-    page = new_page(reduced_motion="reduce")
+    """Return a function that opens a page, with Pyodide blocked, and yields its plots or its animations."""
+    page = new_page()
     page.context.route("**/pyodide/**", lambda route: route.abort())
 
-    def open_experiments(name):
+    def open_experiments(name, kind=".cl-bench"):
         load_page(page, f"{site}/book/{name}.html")
         for experiment in page.locator("[data-widget=experiment]").all():
             scroll_to_widget(experiment)
             experiment.get_by_role("group", name="Experiment").wait_for()
-            yield experiment
+            if experiment.locator(kind).count():
+                yield experiment
 
     return open_experiments
 
@@ -32,8 +33,34 @@ def drag(slider, fraction):
     slider.drag_to(slider, target_position={"x": 1 + fraction * (size["width"] - 2), "y": size["height"] / 2})
 
 
-def test_every_chapter_has_an_experiment():
-    assert {"consensus", "voting", "flp", "paxos", "replication"} <= {str(page) for page in PAGES}
+@pytest.mark.sample("consensus")
+@pytest.mark.parametrize("name", ["consensus", "voting", "flp", "paxos", "replication"])
+def test_every_slider_plays_another_run(name, open_experiments):
+    (experiment,) = open_experiments(name, ".cl-trial")
+    figure, requests = experiment.locator(".cl-fig"), []
+    experiment.page.on("request", lambda request: requests.append(request.url))
+    experiment.scroll_into_view_if_needed()
+    for slider in experiment.locator(".cl-sliders input").all():
+        slider.press("End")
+        for key in "Home", "End":
+            figure.evaluate("figure => figure.dataset.old = ''")
+            slider.press(key)
+            expect(experiment.locator(".cl-fig[data-playing]:not([data-old])")).to_be_visible()
+            figure.get_by_label("Timeline").press("End")
+            expect(figure.get_by_role("button", name="Replay")).to_be_visible()
+    assert [url for url in requests if "python" in url or "pyodide" in url] == []
+
+
+def test_animation_shows_the_run_of_its_setting(open_experiments):
+    (experiment,) = open_experiments("voting", ".cl-trial")
+    experiment.get_by_role("slider", name="Crashes").press("End")
+    for key, status in ("End", "violated"), ("Home", "holds"), ("End", "violated"):
+        experiment.get_by_role("slider", name="Seed").press(key)
+        experiment.get_by_label("Timeline").press("End")
+        expect(experiment.locator(".cl-pane-head")).to_contain_text(status, use_inner_text=True)
+    experiment.get_by_role("button", name="Explore").click()
+    experiment.get_by_role("tab", name="What if").click()
+    expect(experiment.get_by_role("button", name="Simulate from here")).to_have_count(0)  # That needs Python.
 
 
 @pytest.mark.sample("consensus")

@@ -6,7 +6,9 @@ import sys
 
 import pytest
 
-from consensus_lab.widgets import Experiment
+from consensus_lab import System, simulate
+from consensus_lab.protocols import MajorityVote
+from consensus_lab.widgets import Experiment, Figure
 from consensus_lab.widgets.experiment.experiment import PRECOMPUTE_VARIABLE
 
 
@@ -68,6 +70,36 @@ def test_book_output_has_every_setting(monkeypatch):
     payload = json.loads(re.search("<script.*?>(.*)</script>", html)[1])
     assert [frame["measurements"][0][1] for frame in payload["frames"]] == ["100", "75", "50", "100", "80", "60"]
     assert payload["sliders"][1] == {"label": "Crashes", "options": ["0", "1", "2"], "index": 1}
+
+
+def vote(nodes=2):
+    return Figure(simulate(System(MajorityVote, nodes, {0: "red"})))
+
+
+def test_moving_a_slider_plays_a_new_figure_and_closes_the_old():
+    experiment = Experiment(vote, nodes=[0, 2, 3])
+    first = experiment.children[-1]
+    assert first.run.system.n == 2 and "isRequested" not in first.payload
+    experiment.sliders["nodes"].value = 0
+    assert experiment.children[-1].value.startswith("ProtocolError") and first.comm is None
+    for nodes in 3, 2:
+        experiment.sliders["nodes"].value = nodes
+        assert experiment.children[-1].run.system.n == nodes and experiment.children[-1].payload["isRequested"]
+
+
+def test_book_output_has_every_run_and_one_picture(monkeypatch):
+    monkeypatch.setenv(PRECOMPUTE_VARIABLE, "1")
+    html = Experiment(vote, nodes=[1, 2])._repr_mimebundle_()["text/html"]
+    frames = json.loads(re.search("<script.*?>(.*)</script>", html)[1])["frames"]
+    assert [frame["figure"]["entries"][0]["seeds"][0][0]["names"] for frame in frames] == [["A"], ["A", "B"]]
+    assert html.count("<img") == 1
+
+
+def test_result_must_be_measurements_or_a_figure_without_a_plot():
+    with pytest.raises(TypeError, match="must return a Figure, or a dict .* got <run: "):
+        Experiment(lambda nodes: vote(nodes).run, nodes=[2])
+    with pytest.raises(TypeError, match="must return a dict .* got Figure"):
+        Experiment(vote, plot, nodes=[2])
 
 
 @pytest.mark.parametrize(

@@ -157,13 +157,13 @@ assert "scene" in handle_request({"type": "seed", "run": __import__("json").load
 try:
     from consensus_lab.widgets import Stage
 except ImportError as error:
-    print(error)
+    print(error.name)
 """
 
 
-def test_only_widgets_require_anywidget():
+def test_only_widgets_import_other_packages():
     result = subprocess.run([sys.executable, "-c", WITHOUT_OPTIONAL_DEPENDENCIES], capture_output=True, text=True)
-    assert result.stdout == "Stage requires anywidget; run: pip install anywidget\n", result.stderr
+    assert result.stdout == "traitlets\n", result.stderr
 
 
 def test_exported_page_omits_the_protocols_source(tmp_path, monkeypatch):

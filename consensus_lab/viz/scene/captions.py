@@ -105,7 +105,7 @@ class Narrator:
             yield {"ignored": "ignores the message", "rejected": "rejects the message"}[stop]
         if isinstance(event, Restart):
             yield from self._describe_recovery(step, node)
-        yield from (f"draws {show(choice)}" for choice in getattr(event, "choices", ()))
+        yield from (f"draws {show(round(c, 6) if type(c) is float else c)}" for c in getattr(event, "choices", ()))
         changes = self._describe_changes(step, node)
         yield from changes
         if self.view_model.get_decisions(step, node) != self.view_model.get_decisions(step - 1, node):

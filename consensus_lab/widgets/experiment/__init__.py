@@ -1,1 +1,1 @@
-"""Sliders that rerun a function and plot its measurements."""
+"""Sliders that rerun a function and play its figure or plot its measurements."""

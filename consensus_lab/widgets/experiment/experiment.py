@@ -5,20 +5,21 @@ from __future__ import annotations
 import inspect
 import os
 from collections.abc import Callable, Iterable, Mapping
-from functools import cache
 from html import escape
 from importlib.util import find_spec
 from itertools import product
 from typing import TYPE_CHECKING, Any
 
+import anywidget
 import ipywidgets
 
 from consensus_lab.viz.figures.picture import Picture
 from consensus_lab.viz.figures.style import color, style
-from consensus_lab.widgets.base import render_payload_script
+from consensus_lab.widgets.base import read_bundle, render_payload_script
+from consensus_lab.widgets.figure.figure import Figure
 
 if TYPE_CHECKING:
-    from matplotlib.figure import Figure
+    import matplotlib.figure
 
 PRECOMPUTE_VARIABLE = "CONSENSUS_LAB_PRECOMPUTE"
 PLOT_STYLE = {"figure.figsize": (5, 3.7), "font.size": 12, "legend.fontsize": 11}  # legible on a phone
@@ -31,7 +32,7 @@ Setting = tuple[Any, ...]  # the value of each slider
 
 
 class Experiment(ipywidgets.VBox):
-    """Sliders that rerun a function, with a plot of its measurements against the first slider.
+    """Sliders that rerun a function, and play the figure or plot the measurements that it returns.
 
     If the environment variable ``CONSENSUS_LAB_PRECOMPUTE`` is set, as it is when the book's outputs are stored, the
     HTML output includes the result of every setting, so that the sliders work without Python.
@@ -39,12 +40,12 @@ class Experiment(ipywidgets.VBox):
     Parameters
     ----------
     function : callable
-        Takes one keyword argument per slider and returns a dict of measurements by label. Results are cached, so the
-        function must be deterministic.
+        Takes one keyword argument per slider and returns either a `Figure`, which plays whenever a slider moves, or a
+        dict of measurements by label. Measurements are cached, so the function must be deterministic.
     plot : callable, optional
-        Draws on an empty `matplotlib.figure.Figure`, as ``plot(figure, results)``. `results` maps the label of the
-        first slider, and of each measurement, to a list with one item per value of that slider. A vertical line is
-        added to each Axes at the slider's position. Without `plot` or matplotlib, the results appear as a table.
+        Draws the measurements on an empty `matplotlib.figure.Figure`, as ``plot(figure, results)``. `results` maps the
+        label of the first slider, and of each measurement, to a list with one item per value of that slider. A vertical
+        line is added to each Axes at the slider's position. Without `plot` or matplotlib, they appear as a table.
     **values : iterable
         The values of each slider. A slider starts at the function's default, or else at its first value.
 
@@ -58,7 +59,7 @@ class Experiment(ipywidgets.VBox):
     ValueError
         If there are no sliders, or a slider's values are empty or omit the function's default.
     TypeError
-        If `function` doesn't return a dict.
+        If `function` returns neither a dict nor, without `plot`, a `Figure`.
 
     Examples
     --------
@@ -67,12 +68,19 @@ class Experiment(ipywidgets.VBox):
     >>> Experiment(lambda nodes: {"Majority": nodes // 2 + 1}, plot, nodes=[3, 5])
     Nodes: 3, Majority: 2
     Nodes: 5, Majority: 3
+
+    >>> from consensus_lab import System, simulate
+    >>> from consensus_lab.protocols import MajorityVote
+    >>> def vote(nodes):
+    ...     return Figure(simulate(System(MajorityVote, nodes, {0: "red", 1: "blue"})), "A vote")
+    >>> Experiment(vote, nodes=[3, 4, 5])
+    Nodes: 3, Figure('A vote': MajorityVote, 3 nodes, 12 events)
     """
 
     def __init__(
         self,
-        function: Callable[..., Mapping[str, object]],
-        plot: Callable[[Figure, dict[str, list[Any]]], object] | None = None,
+        function: Callable[..., Figure | Mapping[str, object]],
+        plot: Callable[[matplotlib.figure.Figure, dict[str, list[Any]]], object] | None = None,
         /,
         **values: Iterable[Any],
     ) -> None:
@@ -83,34 +91,50 @@ class Experiment(ipywidgets.VBox):
         defaults = {name: p.default for name, p in parameters.items() if p.default is not p.empty}
         self.sliders = {name: _create_slider(name, list(options), defaults) for name, options in values.items()}
         self._first = next(iter(self.sliders.values()))
-        self._function, self._plot = cache(function), plot
-        self._result = ipywidgets.HTML(self._render())
-        self.children = [*self.sliders.values(), self._result]
+        self._function, self._plot = function, plot
+        self._measurements: dict[Setting, Mapping[str, object]] = {}
+        self._controls, self._text = [*self.sliders.values(), _KernelStatus()], ipywidgets.HTML()
+        self._figure: Figure | None = None
+        self._show(self._render())
         for slider in self.sliders.values():
             slider.observe(self._update, "value")
 
     def __repr__(self) -> str:
+        if self._figure:
+            return f"{self._format_setting()}, {self._figure!r}"
         return "\n".join(map(_format_row, self._sweep(self._setting)))
 
     def _repr_mimebundle_(self, **options: Any) -> dict[str, Any]:
         script = render_payload_script(self._precompute()) if os.environ.get(PRECOMPUTE_VARIABLE) else ""
         kind = ' data-widget="experiment"' if script else ""  # without a payload, a page keeps the still picture
-        setting = _format_row({slider.description: slider.value for slider in self.sliders.values()})
-        html = (
-            f'<div class="cl-experiment"{kind}>{script}<p>{escape(setting)}</p>{self._render()}'
-            f"<details><summary>Measurements</summary><pre>{escape(repr(self))}</pre></details></div>"
-        )
+        details = f"<details><summary>Measurements</summary><pre>{escape(repr(self))}</pre></details>"
+        still = self._figure.fallback_html if self._figure else self._text.value + details
+        html = f'<div class="cl-experiment"{kind}>{script}<p>{escape(self._format_setting())}</p>{still}</div>'
         return {**(super()._repr_mimebundle_(**options) or {}), "text/plain": repr(self), "text/html": html}
 
     @property
     def _setting(self) -> Setting:
         return tuple(slider.value for slider in self.sliders.values())
 
-    def _measure(self, setting: Setting) -> Mapping[str, object]:
+    def _format_setting(self) -> str:
+        return _format_row({slider.description: slider.value for slider in self.sliders.values()})
+
+    def _run(self, setting: Setting) -> Figure | None:
+        """Return the figure for a setting, or else store its measurements."""
+        if setting in self._measurements:
+            return None
         result = self._function(**dict(zip(self.sliders, setting)))
-        if not isinstance(result, Mapping):
-            raise TypeError(f'the function must return a dict such as {{"Messages": 12}}, got {result!r:.60}')
+        if isinstance(result, Mapping):
+            self._measurements[setting] = result
+            return None
+        if self._plot or self._measurements or not isinstance(result, Figure):
+            figure = "" if self._plot or self._measurements else "a Figure, or "
+            raise TypeError(f'the function must return {figure}a dict such as {{"Messages": 12}}, got {result!r:.60}')
         return result
+
+    def _measure(self, setting: Setting) -> Mapping[str, object]:
+        self._run(setting)
+        return self._measurements[setting]
 
     def _sweep(self, setting: Setting) -> list[dict[str, object]]:
         """Run the experiment once for each value of the first slider."""
@@ -121,21 +145,23 @@ class Experiment(ipywidgets.VBox):
         """Return the plot for a setting, or None if there is no plot function or no matplotlib."""
         if not self._plot or not find_spec("matplotlib"):
             return None
+        import matplotlib.figure
         from cycler import cycler
-        from matplotlib.figure import Figure
 
         results = _to_columns(self._sweep(setting))
         alt = " ".join(f"{label}: {'; '.join(map(_format_value, column))}." for label, column in results.items())
         lines = cycler(color=[*map(color, LINE_COLORS)], linestyle=["-", "--", "-.", ":"], marker=["o", "s", "x", "^"])
         with style(PLOT_STYLE | {"axes.prop_cycle": lines}):
-            figure = Figure()
+            figure = matplotlib.figure.Figure()
             self._plot(figure, results)
             for axes in figure.axes:
                 axes.axvline(setting[0], color=color("accent"), linewidth=9, alpha=0.3, zorder=1)
             return Picture.of(figure, f"Line plot, marked at {self._first.description} {setting[0]}. {alt}")
 
-    def _render(self) -> str:
-        """Return the current measurements as HTML, with the plot or else a table."""
+    def _render(self) -> Figure | str:
+        """Return the current figure, or the current measurements as HTML, with the plot or else a table."""
+        if figure := self._run(self._setting):
+            return figure
         picture = self._draw(self._setting)
         if picture:
             return f"<figure>{picture.image}</figure>{_format_table([self._measure(self._setting)])}"
@@ -144,24 +170,46 @@ class Experiment(ipywidgets.VBox):
 
     def _precompute(self) -> dict[str, Any]:
         """Return the payload for ``experiment.tsx``, with one frame per setting. The last slider varies fastest."""
-        sliders, frames = self.sliders.values(), []
-        for setting in product(*([value for _, value in slider.options] for slider in sliders)):
-            picture = self._draw(setting)
-            measurements = [[label, _format_value(value)] for label, value in self._measure(setting).items()]
-            frames.append({"measurements": measurements, "plot": picture and {"svg": picture.svg, "alt": picture.alt}})
+        sliders = self.sliders.values()
+        settings = product(*([value for _, value in slider.options] for slider in sliders))
         controls = [
             {"label": slider.description, "options": [text for text, _ in slider.options], "index": slider.index}
             for slider in sliders
         ]
-        return {"sliders": controls, "frames": frames}
+        return {"sliders": controls, "frames": [*map(self._build_frame, settings)]}
+
+    def _build_frame(self, setting: Setting) -> dict[str, Any]:
+        if figure := self._run(setting):
+            figure.close()
+            return {"figure": {key: value for key, value in figure.payload.items() if key != "source"}}
+        picture = self._draw(setting)
+        measurements = [[label, _format_value(value)] for label, value in self._measure(setting).items()]
+        return {"measurements": measurements, "plot": picture and {"svg": picture.svg, "alt": picture.alt}}
+
+    def _show(self, result: Figure | str) -> None:
+        previous, self._figure = self._figure, result if isinstance(result, Figure) else None
+        self._text.value = result if isinstance(result, str) else ""
+        self.children = [*self._controls, self._figure or self._text]
+        if previous and previous is not self._figure:
+            previous.close()
 
     def _update(self, change: object) -> None:
-        shown = self._result.value
-        self._result.value = f'<div style="opacity:.4" aria-busy="true">{shown}</div>'
+        self._text.value = f'<div style="opacity:.4" aria-busy="true">{self._text.value}</div>'
         try:
-            self._result.value = self._render()
+            result = self._render()
         except Exception as error:  # Jupyter hides exceptions raised by observers.
-            self._result.value = escape(f"{type(error).__name__}: {error}")
+            result = escape(f"{type(error).__name__}: {error}")
+        if isinstance(result, Figure):
+            result.payload = result.payload | {"isRequested": True}
+        self._show(result)
+
+
+class _KernelStatus(anywidget.AnyWidget):
+    """A line that appears when the sliders lose their kernel. Its script also makes a saved notebook keep the still."""
+
+    def __init__(self) -> None:
+        self._esm = f"{read_bundle('kernel.js')}export default consensusLab.kernel.createStatus();"
+        super().__init__()
 
 
 def _create_slider(name: str, values: list[Any], defaults: Mapping[str, object]) -> ipywidgets.SelectionSlider:

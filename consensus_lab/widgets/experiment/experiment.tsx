@@ -1,20 +1,28 @@
 /* An experiment in the built book. Python has precomputed a frame for every slider setting. */
 
-import { useState } from "preact/hooks";
+import { useMemo, useState } from "preact/hooks";
+import { Figure } from "../figure/figure.tsx";
+import type { FigurePayload } from "../figure/payload.ts";
 import type { WidgetProps } from "../ui/mount.tsx";
+import { ServicesContext, useServices } from "../ui/services.ts";
 
+interface Measurements {
+  measurements: [string, string][];
+  plot: { svg: string; alt: string } | null;
+}
 interface ExperimentPayload {
   sliders: { label: string; options: string[]; index: number }[];
   /** One per setting. The last slider varies fastest. */
-  frames: { measurements: [string, string][]; plot: { svg: string; alt: string } | null }[];
+  frames: (Measurements | { figure: FigurePayload })[];
 }
 
 export function Experiment({ payload: { sliders, frames } }: WidgetProps<ExperimentPayload>) {
-  const [setting, setSetting] = useState(sliders.map(({ index }) => index));
-  const frame = sliders.reduce((index, { options }, i) => index * options.length + setting[i], 0);
-  const { measurements, plot } = frames[frame];
+  const [chosen, setChosen] = useState<number[] | null>(null);
+  const setting = chosen ?? sliders.map(({ index }) => index);
+  const index = sliders.reduce((index, { options }, i) => index * options.length + setting[i], 0);
+  const frame = frames[index];
   return (
-    <div class="cl-bench" role="group" aria-label="Experiment">
+    <div class={"figure" in frame ? "cl-trial" : "cl-bench"} role="group" aria-label="Experiment">
       <div class="cl-sliders">
         {sliders.map(({ label, options }, i) => (
           <label>
@@ -24,23 +32,44 @@ export function Experiment({ payload: { sliders, frames } }: WidgetProps<Experim
               max={options.length - 1}
               value={setting[i]}
               aria-valuetext={options[setting[i]]}
-              onInput={(event) => setSetting(setting.with(i, event.currentTarget.valueAsNumber))}
+              onInput={(event) => setChosen(setting.with(i, event.currentTarget.valueAsNumber))}
             />
             <b aria-hidden>{options[setting[i]]}</b>
           </label>
         ))}
       </div>
-      {plot && <img src={`data:image/svg+xml,${encodeURIComponent(plot.svg)}`} alt={plot.alt} />}
-      <div class="cl-readout" role="status">
-        <dl>
-          {measurements.map(([label, text]) => (
-            <div>
-              <dt>{label}</dt>
-              <dd>{text}</dd>
-            </div>
-          ))}
-        </dl>
-      </div>
+      {"figure" in frame ? (
+        <Animation key={index} payload={frame.figure} isRequested={!!chosen} />
+      ) : (
+        <Plot {...frame} />
+      )}
     </div>
   );
 }
+
+/** Its run can't be changed, because the page's Python lacks the classes that the function defined. */
+function Animation(props: { payload: FigurePayload; isRequested: boolean }) {
+  const services = useServices();
+  const withoutPython = useMemo(() => ({ ...services, request: null }), [services]);
+  return (
+    <ServicesContext.Provider value={withoutPython}>
+      <Figure {...props} />
+    </ServicesContext.Provider>
+  );
+}
+
+const Plot = ({ measurements, plot }: Measurements) => (
+  <>
+    {plot && <img src={`data:image/svg+xml,${encodeURIComponent(plot.svg)}`} alt={plot.alt} />}
+    <div class="cl-readout" role="status">
+      <dl>
+        {measurements.map(([label, text]) => (
+          <div>
+            <dt>{label}</dt>
+            <dd>{text}</dd>
+          </div>
+        ))}
+      </dl>
+    </div>
+  </>
+);

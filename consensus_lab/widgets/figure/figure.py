@@ -4,6 +4,7 @@ from collections.abc import Mapping, Sequence
 from html import escape
 from typing import Any, Literal, get_args
 
+from consensus_lab.model.errors import ProtocolError
 from consensus_lab.model.properties import CONSENSUS, Property
 from consensus_lab.model.run import Run
 from consensus_lab.model.system import System
@@ -27,6 +28,8 @@ class Figure(Stage):
         One run, or two by title to play side by side.
     title : str, optional
         The name used by Explore, links and screen readers. Runs in a mapping use their keys instead.
+    about : str, optional
+        A line of text to show above the picture.
     moments : list of Moment or tuple, optional
         The key moments, in order, such as ``("C crashes", "C crashes before it can vote.")``. The figure plays from
         the first to the last. By default, a few are chosen, each with a caption that says what happened. In a run of
@@ -71,7 +74,7 @@ class Figure(Stage):
 
     Raises
     ------
-    ValueError
+    ProtocolError
         If a condition or focus matches nothing, the view, a node, a field or a property is unknown, or `still` is out
         of range.
 
@@ -93,6 +96,7 @@ class Figure(Stage):
         runs: Run | Mapping[str, Run],
         title: str = "",
         *,
+        about: str = "",
         moments: Moments = (),
         view: View | None = None,
         fields: Sequence[str] | Mapping[str, Sequence[str]] | None = None,
@@ -110,27 +114,28 @@ class Figure(Stage):
     ) -> None:
         panes = dict(runs) if isinstance(runs, Mapping) else {title: runs}
         if len(panes) not in (1, 2) or not all(isinstance(run, Run) for run in panes.values()):
-            raise ValueError(f"expected a Run or a mapping of two titles to runs, got {runs!r:.80}")
+            raise ProtocolError(f"expected a Run or a mapping of two titles to runs, got {runs!r:.80}")
         if branches and len(panes) > 1:
-            raise ValueError("branches require a single run, got two")
+            raise ProtocolError("branches require a single run, got two")
         systems = [run.system for run in panes.values()]
         size = max(system.n for system in systems)
         if view == "cards" and size > MAX_CARDS:
-            raise ValueError(f'cards show at most {MAX_CARDS} nodes, got {size}; use view="ring"')
+            raise ProtocolError(f'cards show at most {MAX_CARDS} nodes, got {size}; use view="ring"')
         if fields and size > MAX_NODES_WITH_FIELDS and view in (None, "ring"):
-            raise ValueError(
+            raise ProtocolError(
                 f'a ring shows fields for at most {MAX_NODES_WITH_FIELDS} nodes, got {size}; use view="spacetime", or '
                 "omit fields and click a node to see them"
             )
         if view not in (None, *get_args(View)):
-            raise ValueError(f"view must be one of {', '.join(map(repr, get_args(View)))}, got {view!r}")
+            raise ProtocolError(f"view must be one of {', '.join(map(repr, get_args(View)))}, got {view!r}")
         if not speed > 0:
-            raise ValueError(f"speed must be positive, got {speed!r}; use 1 for the usual pace")
+            raise ProtocolError(f"speed must be positive, got {speed!r}; use 1 for the usual pace")
         narrations = [moments, *(narration for _, narration in branches)]
         self._narrations = [_parse_moments(narration, len(panes)) for narration in narrations]
         self._phases = phases
         self._show = [show] if isinstance(show, (str, Property)) else show
         self._options: dict[str, Any] = {
+            "about": about,
             "view": view,
             "fields": _list_fields(fields, systems),
             "roles": _list_by_node("roles", roles or {}, systems[0], ""),
@@ -156,22 +161,22 @@ class Figure(Stage):
         properties = {prop.name: prop for prop in (*default_properties(run.system), *own, *shown)}
         for name in self._options["show"]:
             if name not in properties:
-                raise ValueError(f"unknown property {name!r}; pass the property itself or one of {list(properties)}")
+                raise ProtocolError(f"unknown property {name!r}; pass the property itself or one of {list(properties)}")
         return list(properties.values())
 
     def _record_seeds(self, title: str, runs: Sequence[Run]) -> list[list[dict[str, Any]]]:
         main, *forks = runs
         scenes = [self._record_scene(run, title) for run in runs]
         if self._options["history"] and "history" not in scenes[0]:
-            raise ValueError(f"history requires ballots, got a run of {scenes[0]['protocol']}, which has none")
+            raise ProtocolError(f"history requires ballots, got a run of {scenes[0]['protocol']}, which has none")
         if self._options["view"] == "logs" and "logs" not in scenes[0]:
-            raise ValueError(f"this view requires logs, got a run of {scenes[0]['protocol']}; choose another view")
+            raise ProtocolError(f"this view requires logs, got a run of {scenes[0]['protocol']}; choose another view")
         for *ends, label in self._phases:
             scenes[0].setdefault("phases", []).append([*find_steps(main, ends, self._list_properties(main)), label])
         for fork, scene in zip(forks, scenes[1:]):
             step = count_shared_events(fork, main)
             if step == len(fork) or not fork.system.is_equivalent(main.system):
-                raise ValueError(f"a branch must have the same system as the run and diverge from it, got {fork!r}")
+                raise ProtocolError(f"a branch must have the same system as the run and diverge from it, got {fork!r}")
             scene["fork"] = {"branch": 0, "step": step}
         return [scenes]
 
@@ -187,7 +192,7 @@ class Figure(Stage):
         _validate_lines(moments, payload["entries"])
         steps, still = [moment["k"] for moment in moments[0][0]], self._options["still"]
         if type(still) is not int or not -len(steps) <= still < len(steps):
-            raise ValueError(f"'still' must be the index of one of the {len(steps)} moments, got {still!r}")
+            raise ProtocolError(f"'still' must be the index of one of the {len(steps)} moments, got {still!r}")
         self.steps, payload["open"]["step"] = steps, steps[still]
         return payload | self._options | {"still": still % len(steps), "moments": moments}
 
@@ -196,10 +201,11 @@ class Figure(Stage):
         """The space-time diagram of each run, with the narration as a caption."""
         images, payload = "", self.payload
         for entry, (moments, *_) in zip(payload["entries"], payload["moments"]):
-            focus = {i for moment in moments for i in moment["focus"]["messages"]} if self._narrations[0] else None
+            focus = {i for moment in moments for i in moment["focus"]["messages"]} if "focus" in moments[0] else None
             fields = payload["fields"] if payload["view"] == "spacetime" else ()
             images += draw_scene(entry["seeds"][0][0], fields, payload["roles"], focus).image
-        caption = escape(" ".join(moment.caption for moment in self._narrations[0]))
+        captions = [moment["text"] for moment in payload["moments"][0][0] if self._narrations[0]]
+        caption = escape(" ".join(filter(None, [payload["about"], *captions])))
         transcript = f"<summary>{self.heading}</summary><pre>{escape(self.transcript)}</pre>"
         return f"<figure>{images}<figcaption>{caption}</figcaption></figure><details>{transcript}</details>"
 
@@ -208,9 +214,9 @@ def _parse_moments(moments: Moments, run_count: int) -> list[Moment]:
     for moment in moments:
         is_tuple = isinstance(moment, (tuple, list)) and 2 <= len(moment) <= len(Moment._fields)
         if not is_tuple or not isinstance(moment[1], str):
-            raise ValueError(f"a moment must be a Moment or a (condition, caption) pair, got {moment!r:.80}")
+            raise ProtocolError(f"a moment must be a Moment or a (condition, caption) pair, got {moment!r:.80}")
         if isinstance(condition := moment[0], tuple) and len(condition) != run_count:
-            raise ValueError(f"expected one condition per run ({run_count}), got {moment[0]!r}")
+            raise ProtocolError(f"expected one condition per run ({run_count}), got {moment[0]!r}")
     return [moment if isinstance(moment, Moment) else Moment(*moment) for moment in moments]
 
 
@@ -226,21 +232,21 @@ def _validate_lines(moments: list[list[Any]], entries: list[dict[str, Any]]) -> 
             line = sides[0].get("focus", {}).get("line")
             if line and all("code" in scene for scene in scenes) and not any(line in text for text in ran):
                 choices = "".join(f"\n  {text}" for text in ran) or " none"
-                raise ValueError(f"line must be part of a line that ran, got {line!r}; at that moment:{choices}")
+                raise ProtocolError(f"line must be part of a line that ran, got {line!r}; that moment shows:{choices}")
 
 
 def _find_observer(name: str | None, system: System, narrations: Sequence[Sequence[Moment]]) -> int | None:
     if name is None and not any(moment.observed for narration in narrations for moment in narration):
         return None
     if name not in system.names:
-        raise ValueError(f"observer must be one of the nodes {', '.join(system.names)}, got {name!r}")
+        raise ProtocolError(f"observer must be one of the nodes {', '.join(system.names)}, got {name!r}")
     return system.names.index(name)
 
 
 def _list_by_node(option: str, values: Mapping[str, Any], system: System, default: Any) -> list[Any]:
     for name in values:
         if name not in system.names:
-            raise ValueError(f"the keys of {option} must be among the nodes {', '.join(system.names)}, got {name!r}")
+            raise ProtocolError(f"the keys of {option} must be among the nodes {', '.join(system.names)}, got {name!r}")
     return [values.get(name, default) for name in system.names]
 
 
@@ -251,5 +257,5 @@ def _list_fields(fields: Sequence[str] | Mapping[str, Sequence[str]] | None, sys
     known = dict.fromkeys(name for system in systems for cls in system.classes for name in cls.state_defaults)
     for name in (name for row in rows for name in row or ()):
         if name not in known:
-            raise ValueError(f"fields must be among {', '.join(known)}, got {name!r}")
+            raise ProtocolError(f"fields must be among {', '.join(known)}, got {name!r}")
     return [None if row is None else list(row) for row in rows]

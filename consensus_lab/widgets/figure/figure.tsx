@@ -35,7 +35,8 @@ interface Props extends WidgetProps<FigurePayload> {
 }
 
 export function Figure(props: Props) {
-  const { payload, address, handle, onStep, onSelect, selected, isRequested } = props;
+  const { payload, address, handle, onStep, onSelect, selected } = props;
+  const isRequested = props.isRequested ?? payload.isRequested;
   const { canAutoplay } = useServices();
   const { ref, width } = useSize<HTMLElement>();
   const footer = useSize();
@@ -69,6 +70,7 @@ export function Figure(props: Props) {
         onKeyDown={(event) => handlePlayerKey(event, player, { f: () => model.explore() })}
         {...SUPPRESS_SHORTCUTS}
       >
+        {payload.about && <p class="cl-fig-about">{payload.about}</p>}
         <div class="cl-panes">
           {panes.map((_, side) => (
             <Pane

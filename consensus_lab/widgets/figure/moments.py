@@ -5,6 +5,7 @@ from collections.abc import Callable, Iterable, Sequence
 from typing import Any, NamedTuple
 
 from consensus_lab.model.configuration import Configuration
+from consensus_lab.model.errors import ProtocolError
 from consensus_lab.model.events import Deliver, Drop, Duplicate, Propose, describe
 from consensus_lab.model.properties import Property
 from consensus_lab.model.run import Run
@@ -28,13 +29,14 @@ class Moment(NamedTuple):
         - ``"start"`` (just after the opening proposals), ``"end"`` or a step number
         - a tuple with one condition per run, in which None keeps that run where it is
     caption : str
-        The text under the picture.
-    focus : list of str, optional
+        The text under the picture. If it is empty, the step gets an automatic caption.
+    focus : list of str or None, optional
         What the caption is about: nodes (``"C"``), fields (``"C.promised"``), log entries (``"C.log[2]"``) and
         messages (``"Accept"`` or ``"A -> C Accept"``) that are in flight or have arrived since the previous moment.
         Of several with the same type and link, only the latest counts. Other messages aren't drawn. Defaults to the
         node that takes the step, and the message that it receives or else those it sends. ``"C: tosses a coin"`` also
         tags the node with some words, and ``"C: crashed | asleep"`` has different words for each of two runs.
+        If it is None for all the moments, every message is drawn, as in a figure without captions.
     line : str, optional
         Part of a line of code that ran in this step, for the code strip to show.
     observed : bool, default False
@@ -48,7 +50,7 @@ class Moment(NamedTuple):
 
     condition: Condition | tuple[Condition, ...]
     caption: str
-    focus: Sequence[str] = ()
+    focus: Sequence[str] | None = ()
     line: str = ""
     observed: bool = False
 
@@ -82,9 +84,11 @@ def locate_moments(
             focus |= {"since": since} | ({"line": moment.line} if moment.line else {})
             located[-1].append({"k": k, "text": moment.caption, "focus": focus, "observed": moment.observed})
         _keep_awaited_messages(run, located[-1])
+        if all(moment.focus is None for moment in moments):
+            located[-1] = [{"k": moment["k"], "text": moment["text"]} for moment in located[-1]]
     for (i, item), messages in unmatched.items():
         advice = f"the messages at that moment are:{messages}" if messages else "there are no messages at that moment"
-        raise ValueError(
+        raise ProtocolError(
             f"the focus of {moments[i].caption!r} must be a node, field or message, got {item!r}; {advice}"
         )
     return located
@@ -119,7 +123,7 @@ def list_default_moments(scenes: Sequence[dict[str, Any]]) -> list[list[dict[str
 
 
 def _list_focus(moment: Moment) -> Sequence[str]:
-    return [moment.focus] if isinstance(moment.focus, str) and moment.focus else moment.focus
+    return [moment.focus] if isinstance(moment.focus, str) and moment.focus else moment.focus or ()
 
 
 def _get_default_focus(run: Run, since: int, k: int) -> dict[str, Any]:
@@ -193,12 +197,12 @@ def _find_step(run: Run, phrases: list[list[str]], condition: Condition, previou
         case _ if callable(condition):
             matches = (k for k in later if condition(run.configurations[k]))
         case _:
-            raise ValueError(f"a condition must be text, a function or a step number, got {condition!r}")
+            raise ProtocolError(f"a condition must be text, a function or a step number, got {condition!r}")
     step = next(matches, None)
     if step is None:
         lines = "".join(f"\n{k:4}  {'; '.join(phrases[k]):.160}" for k in later[:MAX_LISTED_STEPS] if k)
         advice = f"the next steps are:{lines}" if lines else "the run ends there"
-        raise ValueError(f"nothing matches {condition!r} after step {max(previous, 0)}; {advice}")
+        raise ProtocolError(f"nothing matches {condition!r} after step {max(previous, 0)}; {advice}")
     return step
 
 

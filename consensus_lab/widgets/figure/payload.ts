@@ -8,6 +8,10 @@ import type { Display } from "../views/view.ts";
 const MAX_STOPS = 16; // Longer runs stop only at their key moments.
 
 export interface FigurePayload extends StagePayload, Display {
+  /** A line of text above the picture. */
+  about?: string;
+  /** Whether a slider in a notebook has just asked for this run, which then plays at once. */
+  isRequested?: boolean;
   /** The narration, by entry and branch. Without it, the scene's own key moments are shown. */
   moments?: KeyMoment[][][];
   /** Whether to show the lines of code that ran. */

@@ -22,12 +22,17 @@ interface Model {
   send(message: object): void;
   widget_manager?: {
     _get_comm_info?: () => Promise<object>;
+    kernel?: { statusChanged: Record<"connect" | "disconnect", (slot: StatusSlot) => void> } | null;
     /** The notebook, in JupyterLab and JupyterLite. */
     context?: { model: { toJSON(): any; savesStaticWidgets?: boolean } };
   };
 }
 
+type StatusSlot = (kernel: unknown, status: string) => void;
+
 const WIDGET_VIEW = "application/vnd.jupyter.widget-view+json";
+const KERNEL_LOST =
+  "The kernel has restarted or stopped. Run the cells above this one, and then this cell again.";
 
 /**
  * Make JupyterLab save our widgets as their static HTML. A saved view outlives its kernel, and
@@ -43,7 +48,7 @@ function initialize({ model }: { model: Model }) {
     const json = structuredClone(toJSON());
     for (const cell of json.cells)
       for (const { data } of cell.outputs ?? [])
-        if (String(data?.["text/html"]).includes(" data-widget=")) delete data[WIDGET_VIEW];
+        if (String(data?.["text/html"]).startsWith('<div class="cl-')) delete data[WIDGET_VIEW];
     return json;
   };
 }
@@ -54,17 +59,39 @@ async function hasKernel(model: Model) {
   return !comms || Object.keys(comms).length > 0;
 }
 
+/** Call a function when the kernel restarts or stops. Return a function that stops watching. */
+function watchKernel(model: Model, onLost: () => void) {
+  const statusChanged = model.widget_manager?.kernel?.statusChanged;
+  const slot: StatusSlot = (_, status) => void (/restarting|dead/.test(status) && onLost());
+  statusChanged?.connect(slot);
+  return () => statusChanged?.disconnect(slot);
+}
+
+/** Send a message, and return whether the widget still has a kernel to send it to. */
+function send(model: Model, message: object) {
+  try {
+    model.send(message);
+    return true;
+  } catch {
+    return false;
+  }
+}
+
 /** The kernel replies to every request, even one that the reader has canceled. */
 function sendRequest(model: Model, message: object): Promise<any> {
   const id = createId();
   return new Promise((resolve) => {
-    function onMessage(response?: { id: string; answer: string }) {
-      if (response?.id !== id) return;
+    function finish(reply: object) {
       model.off("msg:custom", onMessage);
-      resolve(JSON.parse(response.answer));
+      unwatch();
+      resolve(reply);
     }
+    function onMessage(response?: { id: string; answer: string }) {
+      if (response?.id === id) finish(JSON.parse(response.answer));
+    }
+    const unwatch = watchKernel(model, () => finish({ error: KERNEL_LOST }));
     model.on("msg:custom", onMessage);
-    model.send({ id, request: JSON.stringify(message) });
+    if (!send(model, { id, request: JSON.stringify(message) })) finish({ error: KERNEL_LOST });
   });
 }
 
@@ -74,6 +101,15 @@ async function fetchBundle(model: Model, name: string) {
   if (error) throw new Error(error);
   const blob = new Blob([module, "export default consensusLab;"], { type: "text/javascript" });
   return (await import(URL.createObjectURL(blob))).default[name];
+}
+
+/** Return the anywidget front end for a line that appears when the kernel is lost. */
+export function createStatus() {
+  function render({ model, el }: { model: Model; el: HTMLElement }) {
+    el.role = "status";
+    return watchKernel(model, () => (el.textContent = KERNEL_LOST));
+  }
+  return { initialize, render };
 }
 
 /** Return the anywidget front end for one kind of widget. */
@@ -91,7 +127,7 @@ export function createWidget({ mount }: { mount: Mount }, kind: string) {
       const previous = shown;
       shown = { k, run };
       if (!previous || !request) return; // The first frame shows what Python sent.
-      if (run !== previous.run) model.send({ run: JSON.stringify(run) });
+      if (run !== previous.run) send(model, { run: JSON.stringify(run) });
       model.set("step", k);
       model.save_changes();
     }
@@ -104,7 +140,8 @@ export function createWidget({ mount }: { mount: Mount }, kind: string) {
       const payload = JSON.parse(model.get("payload"));
       const hasStep = model.get("step") !== undefined;
       if (hasStep) payload.open.step = model.get("step");
-      widget = mount(el, kind, payload, { request, load, onStep: hasStep ? onStep : undefined });
+      const services = { request, load, isNotebook: true };
+      widget = mount(el, kind, payload, { ...services, onStep: hasStep ? onStep : undefined });
     }
 
     remount();

@@ -66,11 +66,11 @@ function warmUp({ request, load }: Services) {
   });
 }
 
-/** Call a function when the reader first clicks or types in a widget. Scrolling doesn't count. */
+/** Call a function when the reader first clicks or types in a widget that may need Python. */
 function onFirstUse(callback: () => void) {
   const controller = new AbortController();
   function listener({ target }: Event) {
-    if (!(target as Element).closest?.("[data-widget]")) return;
+    if (!(target as Element).closest?.("[data-widget]:not(.cl-experiment)")) return;
     controller.abort();
     callback();
   }

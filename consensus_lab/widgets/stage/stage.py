@@ -153,14 +153,20 @@ class Stage(BaseWidget):
         return self.payload | {"open": self.payload["open"] | {"step": self.step}}
 
     def to_html(self, path: str | Path) -> None:
-        """Save the stage as a self-contained HTML file that works offline.
+        """Save the animation as a self-contained HTML file that works offline.
 
-        The file includes the protocol's source code, for the source pane.
+        It can be played, rewound and explored, but the run can't be changed, since the file has no Python. The file
+        includes the source code of the protocol's handlers, as text.
 
         Parameters
         ----------
         path : str or Path
-            The file to write.
+            The file to write. An existing one is replaced.
+
+        Raises
+        ------
+        OSError
+            If the file can't be written.
         """
         Path(path).write_text(render_standalone_html(self), encoding="utf-8")
 

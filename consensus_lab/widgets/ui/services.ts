@@ -23,6 +23,7 @@ export interface Services {
   load(name: string): Promise<any>;
   /** Whether figures may start by themselves. In a notebook, they don't. */
   canAutoplay?: boolean;
+  isNotebook?: boolean;
   /** Return a function that opens the editor for one of these classes, if the page has one. */
   findEditor?(classes: string[]): (() => unknown) | undefined;
 }
