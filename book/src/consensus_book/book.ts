@@ -3,6 +3,7 @@
 import { createMount } from "#widgets/ui/mount.tsx";
 import { Exercise } from "./grading/editor/exercise.tsx";
 import { Listing } from "./grading/editor/listing.tsx";
+import { OutcomeView } from "./grading/editor/outcome_view.tsx";
 import { Game } from "./games/game.tsx";
 import { Derive } from "./chapters/paxos/derive/derive.tsx";
 import { Predict } from "./questions/predict.tsx";
@@ -26,4 +27,5 @@ export const mount = createMount({
   linearization_points: LinearizationPoints,
   exercise: Exercise,
   listing: Listing,
+  outcome: OutcomeView,
 });

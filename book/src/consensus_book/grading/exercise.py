@@ -1,6 +1,7 @@
 """Exercises and the cases they are graded on."""
 
 import re
+import sys
 from collections.abc import Callable, Collection, Hashable, Iterable, Mapping, Sequence
 from contextlib import suppress
 from dataclasses import dataclass, field, replace
@@ -13,6 +14,7 @@ from consensus_book.grading.search import CaseSearch, sort_counterexamples
 from consensus_lab import Agreement, Node, Property, ProtocolError, Run, Sometimes, System, Validity
 from consensus_lab.model import CONSENSUS, Links
 from consensus_lab.text import format_count, join_words, show
+from consensus_lab.user_code import is_protocol
 
 SYSTEM_OPTIONS = ("network", "links", "crashes", "restarts", "timeouts", "losses", "names")
 SAFETY = (Agreement(), Validity())
@@ -140,6 +142,10 @@ class Case:
             The system to check.
         """
         options = {name: getattr(self, name) for name in SYSTEM_OPTIONS}
+        if missing := [name for name in self.classes if name not in (namespace or {})]:
+            raise ProtocolError(
+                f"the check requires a class named {missing[0]}, got none; copy it from the starter code"
+            )
         classes = [(namespace or {})[name] for name in self.classes] or protocol
         return System(classes, self.n, dict(self.proposals), **options)
 
@@ -241,16 +247,29 @@ class Exercise:
     def check(self, protocol: type[Node], namespace: Mapping[str, Any] | None = None) -> Outcome:
         """Grade a submission against every case, without a time limit.
 
+        Unlike the editor, this doesn't detect a handler that loops forever. Interrupt it to see the line.
+
         Parameters
         ----------
         protocol : type[Node]
             The submitted protocol.
         namespace : mapping, optional
-            Other node classes that the cases need, by name.
+            Other node classes that the cases need, by name. Defaults to the module or notebook that defines `protocol`.
 
         Returns
         -------
         Outcome
-            The first failure, or a summary if every case passes.
+            The first failure, or a summary if every case passes. A notebook displays it with a replay.
+
+        Raises
+        ------
+        TypeError
+            If `protocol` is not a subclass of `Node`.
         """
+        if not is_protocol(protocol):
+            raise TypeError(
+                f"check() takes a Node subclass, got {protocol!r:.60}; define class {self.class_name}(Node)"
+            )
+        if namespace is None and protocol.__module__ in sys.modules:
+            namespace = vars(sys.modules[protocol.__module__])
         return self.create_grader(protocol, namespace).grade()

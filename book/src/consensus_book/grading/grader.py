@@ -71,7 +71,9 @@ class Grader:
             shown = replace(shown, why=f"{shown.why} {self._evidence or _describe_evidence(outcomes)}".lstrip())
         lines = [] if shown.kind == "error" else [line for outcome in outcomes for line in outcome.lines]
         can_resume = bool(self._unfinished) and not any(outcome.is_new_failure for outcome in outcomes)
-        return self._annotate(replace(shown, lines=lines, can_resume=can_resume), outcomes)
+        return self._annotate(
+            replace(shown, lines=lines, resume=self.grade if can_resume else None, can_resume=can_resume), outcomes
+        )
 
 
 def _rank(outcome: Outcome) -> tuple[bool, ...]:

@@ -15,6 +15,8 @@ NO_PROGRESS = "Not enough progress"  # the headline of an "unreachable" outcome
 class Outcome:
     """A checker's report, explained for the author of the submission. It is truthy if the submission passed.
 
+    A notebook displays it as the editor does, with a replay.
+
     Attributes
     ----------
     kind : {"passed", "violated", "unreachable", "inconclusive", "error"}
@@ -38,6 +40,8 @@ class Outcome:
         The step of the first run that shows the problem, if the grader knows it.
     can_resume : bool
         Whether the grader can continue the search.
+    resume : callable or None
+        Continues the check for some seconds, and returns the new outcome.
     line : int or None
         The innermost line of the submitted code that was running when a handler failed.
     comparison : str
@@ -63,6 +67,7 @@ class Outcome:
     cards: Mapping[str, list[Any]] = field(default_factory=dict)
     failure: str = ""
     note: str = ""
+    resume: Callable[[float], "Outcome"] | None = field(default=None, compare=False)
 
     @property
     def passed(self) -> bool:
@@ -92,6 +97,11 @@ class Outcome:
         lines += [f"Hint: {self.hint}"] if self.hint else []
         lines += [] if self.passed else [f"\n{title}:\n{run}" for title, run in self.runs.items()]
         return "\n".join(lines)
+
+    def _repr_mimebundle_(self, **options: Any) -> object:
+        from consensus_book.widgets import OutcomeView  # The page's worker has no anywidget.
+
+        return OutcomeView(self)._repr_mimebundle_()
 
 
 # Starts or continues a check, given a time limit in seconds and whether to only fuzz.

@@ -5,6 +5,7 @@
 
 import { useMemo } from "preact/hooks";
 import { useSize } from "#widgets/ui/hooks.ts";
+import { useServices } from "#widgets/ui/services.ts";
 import { useTasks } from "#widgets/ui/tasks.ts";
 import { CodeEditor } from "./code_editor.tsx";
 import { useDraftSync } from "./drafts.ts";
@@ -17,6 +18,7 @@ import { Toolbar } from "./toolbar.tsx";
 
 export function Exercise({ payload, start }: { payload: ExercisePayload; start?: string }) {
   const { title, templates, budgets, solution } = payload;
+  const { isNotebook } = useServices();
   const tasks = useTasks();
   const model = useMemo(() => createModel(payload, tasks, start), []);
   useDraftSync();
@@ -25,6 +27,7 @@ export function Exercise({ payload, start }: { payload: ExercisePayload; start?:
       {templates.length > 1 ? <TemplateForm model={model} /> : <Task {...payload} />}
       {budgets && <SystemForm model={model} />}
       <Workspace model={model} />
+      {isNotebook && payload.class_name && <CellAdvice {...payload} />}
       {solution && (
         <Disclosure label="Solution" class="cl-solution">
           <div class="cl-prose">
@@ -51,6 +54,19 @@ const Task = ({ title, task, bounds }: ExercisePayload) => (
       </details>
     </div>
   </>
+);
+
+const CellAdvice = ({ name, class_name }: ExercisePayload) => (
+  <div class="cl-prose cl-advice">
+    <p>
+      This editor saves your code in the browser, not in the notebook. To save it or hand it in,
+      copy all of it into a new cell. End the cell with these lines, naming your own class if it
+      differs:
+    </p>
+    <pre tabindex={0}>
+      {`from consensus_book.exercises import CATALOG\nCATALOG[${JSON.stringify(name)}].check(${class_name})`}
+    </pre>
+  </div>
 );
 
 /** The code and its result, side by side if there is room. */

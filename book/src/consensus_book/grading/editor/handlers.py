@@ -74,7 +74,7 @@ def handle_check(request: JsonObject, _context: Context) -> JsonObject:
             outcome = grader.conclude()
             if outcome.can_resume:
                 _paused[key] = grader, None
-            result = _encode_outcome(outcome)
+            result = encode_outcome(outcome)
     except SubmissionError as error:
         result, output = _encode_error(error), output or error.output
     except KeyboardInterrupt:  # the user interrupted the kernel
@@ -162,7 +162,8 @@ def _read_seconds(request: JsonObject) -> float | None:
     raise ProtocolError(f"seconds must be a positive number up to {MAX_SECONDS}, got {seconds!r}")
 
 
-def _encode_outcome(outcome: Outcome) -> JsonObject:
+def encode_outcome(outcome: Outcome) -> JsonObject:
+    """Return the ``CheckResult`` of payload.ts."""
     entries = [
         _encode_run(f"yours-{number}", title, run, outcome.properties, outcome.step if number == 1 else None)
         for number, (title, run) in enumerate(outcome.runs.items(), 1)

@@ -1,6 +1,6 @@
 /* The state of one editor: its template and draft, the system to check, and the latest result. */
 
-import { batch, computed, signal } from "@preact/signals";
+import { batch, computed, type ReadonlySignal, signal } from "@preact/signals";
 import { createRef } from "preact";
 import type { Run } from "#widgets/scene/run.ts";
 import { createStore } from "#widgets/shared/store.ts";
@@ -20,6 +20,23 @@ export type Checked = CheckResult & { code: string };
 /** Step k of one of a result's runs. */
 type Position = { checked: Checked; run: Run; k: number };
 export type ModelProps = { model: ReturnType<typeof createModel> };
+/** The part of a model that a result needs. One that was checked in a notebook cell has no more. */
+export type ResultProps = {
+  model: ReturnType<typeof createReplayState> &
+    Pick<ModelProps["model"], "isStale" | "check" | "isPending"> & {
+      payload: Partial<ExercisePayload>;
+    };
+};
+
+/** Return a handle for the figure that plays a result, and the step that it shows. */
+export function createReplayState(checked: ReadonlySignal<Checked | null>) {
+  const reported = signal<Position | null>(null);
+  return {
+    figure: createRef<Handle>(),
+    position: computed(() => (reported.value?.checked === checked.value ? reported.value : null)),
+    reportPosition: (shown: Position) => (reported.value = shown),
+  };
+}
 
 /** Python replies after each requirement, so that it can report its progress. */
 async function askStepwise(ask: Ask, request: Request, label: string): Promise<CheckResult> {
@@ -39,10 +56,7 @@ export function createModel(payload: ExercisePayload, tasks: Tasks, start?: stri
   );
   const seconds = signal(budgets ? 10 : 30); // A correct solution must pass on slow machines too.
   const checked = signal<Checked | null>(null);
-  const reported = signal<Position | null>(null);
-  const position = computed(() =>
-    reported.value?.checked === checked.value ? reported.value : null,
-  );
+  const replay = createReplayState(checked);
 
   function open(chosen: Template) {
     const { result, code } = (template.value = chosen); // A suggested edit comes with its result.
@@ -73,14 +87,12 @@ export function createModel(payload: ExercisePayload, tasks: Tasks, start?: stri
     seconds,
     checked,
     isStale: computed(() => checked.value?.code !== draft.value.text.value),
-    /** The figure that plays the result, the step that it shows, and the lines that ran in it. */
-    figure: createRef<Handle>(),
-    position,
+    ...replay,
+    /** The lines that ran in the step that is shown. */
     trace: computed(() => {
-      const shown = position.value;
+      const shown = replay.position.value;
       return shown ? listTracedLines(shown.run, shown.k, shown.checked.code) : [];
     }),
-    reportPosition: (shown: Position) => (reported.value = shown),
     choose(chosen: Template) {
       tasks.reset();
       batch(() => open(chosen));

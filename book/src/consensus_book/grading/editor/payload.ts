@@ -17,6 +17,8 @@ export interface ExercisePayload {
   /** The earlier steps whose code this one starts from, latest first. */
   follows?: string[];
   solution?: string;
+  /** For an exercise, the class to complete. */
+  class_name?: string;
   /** For the playground, the options of the system and an example of a custom property. */
   budgets?: Budget[];
   example?: string;

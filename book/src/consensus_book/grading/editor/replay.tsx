@@ -5,7 +5,7 @@ import { Figure } from "#widgets/figure/figure.tsx";
 import { createFigurePayload, stopAtEveryStep } from "#widgets/figure/payload.ts";
 import type { Scene } from "#widgets/scene/types.ts";
 import { type SendRequest, ServicesContext, useServices } from "#widgets/ui/services.ts";
-import type { Checked, ModelProps } from "./model.ts";
+import type { Checked, ResultProps } from "./model.ts";
 import { findOwnRows } from "./trace.tsx";
 
 const MAX_STOPS = 60; // Longer runs stop only at their key moments.
@@ -39,7 +39,7 @@ function createPayload({ model, checked, isBesideCode }: ReplayProps, index: num
   });
 }
 
-export interface ReplayProps extends ModelProps {
+export interface ReplayProps extends ResultProps {
   checked: Checked;
   /** Whether the editor is in view, and so can replace the figure's code strip. */
   isBesideCode: boolean;
@@ -59,7 +59,7 @@ export function Replay(props: ReplayProps & { isTitled: boolean }) {
   const services = useMemo(() => {
     const requestWithCode: SendRequest = (inner, options) =>
       request!({ type: "with", exercise: model.payload.name, code, request: inner }, options);
-    return { request: request && requestWithCode, load };
+    return { request: request && code ? requestWithCode : request, load }; // The kernel has a cell's.
   }, []);
 
   return (
@@ -97,7 +97,7 @@ export function Replay(props: ReplayProps & { isTitled: boolean }) {
   );
 }
 
-export function StepButton({ model, step, label }: ModelProps & { step: number; label: string }) {
+export function StepButton({ model, step, label }: ResultProps & { step: number; label: string }) {
   function show({ currentTarget }: { currentTarget: HTMLElement }) {
     model.figure.current?.pause();
     model.figure.current?.goTo(step);

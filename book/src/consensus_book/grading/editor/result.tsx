@@ -4,7 +4,7 @@ import { useEffect, useRef } from "preact/hooks";
 import { Button } from "#widgets/ui/controls.tsx";
 import { findFocused } from "#widgets/ui/hooks.ts";
 import { Icon } from "#widgets/ui/icons.tsx";
-import type { ModelProps } from "./model.ts";
+import type { ResultProps } from "./model.ts";
 import type { CheckResult, Status } from "./payload.ts";
 import { Disclosure } from "./prose.tsx";
 import { Replay, type ReplayProps, StepButton } from "./replay.tsx";
@@ -85,7 +85,7 @@ export function Result(props: ReplayProps) {
   );
 }
 
-function ResumeButtons({ model }: ModelProps) {
+function ResumeButtons({ model }: ResultProps) {
   const getProps = (mode: "resume" | "fuzz") => ({
     class: "cl-resume",
     "aria-busy": model.isPending(mode),

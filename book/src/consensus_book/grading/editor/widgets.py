@@ -44,6 +44,9 @@ class CodeWidget(BaseWidget):
 class Exercise(CodeWidget):
     """An editor and checker for a built-in or custom exercise.
 
+    The editor saves its code in the browser. To keep an answer in a notebook, check it in a cell with
+    `consensus_book.exercises.Exercise.check`.
+
     Parameters
     ----------
     exercise : str or consensus_book.exercises.Exercise
@@ -71,6 +74,7 @@ class Exercise(CodeWidget):
             raise ValueError(f"follows must name an exercise, got {exercise.follows!r}; show that exercise first")
         CATALOG[exercise.name] = exercise
         extra = {"bounds": [case.about for case in exercise.cases], "solution": str(exercise.solution)}
+        extra["class_name"] = exercise.class_name
         if exercise.follows:
             extra["follows"] = _list_earlier_steps(exercise)
             extra["scope"] = f"Starts from your code for “{CATALOG[exercise.follows].title}”. Reset goes back to it."

@@ -1,0 +1,60 @@
+"""The editor's result panel on its own, for a class that was checked in a notebook cell."""
+
+from collections.abc import Sequence
+from html import escape
+from typing import Any
+
+from consensus_book.grading.editor.handlers import MAX_SECONDS, encode_outcome
+from consensus_book.grading.outcome import Outcome
+from consensus_lab import Property
+from consensus_lab.viz import draw_run
+from consensus_lab.widgets import BaseWidget
+from consensus_lab.widgets.handlers import JsonObject
+
+
+class OutcomeView(BaseWidget):
+    """The verdict, hint and replay of a check. A notebook displays an `Outcome` as one of these.
+
+    Parameters
+    ----------
+    outcome : consensus_book.exercises.Outcome
+        The result of `consensus_book.exercises.Exercise.check`.
+    """
+
+    kind, bundle = "outcome", "book"
+
+    def __init__(self, outcome: Outcome) -> None:
+        self._outcome = outcome
+        super().__init__(payload={"result": encode_outcome(outcome)})
+
+    def __repr__(self) -> str:
+        return repr(self._outcome)
+
+    def handle_request(self, message: Any) -> JsonObject:
+        if message == {"type": "resume"} and self._outcome.resume:
+            self._outcome = self._outcome.resume(MAX_SECONDS)
+            self.payload = {"result": encode_outcome(self._outcome)}
+            return {}
+        return super().handle_request(message)
+
+    @property
+    def protocols(self) -> Sequence[type]:
+        return [cls for run in self._outcome.runs.values() for cls in run.system.classes]
+
+    @property
+    def properties(self) -> Sequence[Property]:
+        return self._outcome.properties
+
+    @property
+    def fallback_html(self) -> str:
+        """The verdict and a diagram of the first run, which a saved notebook keeps."""
+        outcome = self._outcome
+        image = "".join(draw_run(run).image for run in [*outcome.runs.values()][:1])
+        summary = outcome.summary.removesuffix(".")
+        caption = f"<figcaption><b>{escape(summary)}.</b> {escape(outcome.why)}</figcaption>"
+        details = f"<details><summary>Full result</summary><pre>{escape(repr(outcome))}</pre></details>"
+        return f"<figure>{caption}{image}</figure>{details}"
+
+    @property
+    def extra_mime_data(self) -> dict[str, str]:
+        return {}

@@ -1,0 +1,69 @@
+"""A class that is checked in a notebook cell gets the same result as in the editor."""
+
+import json
+
+import pytest
+from IPython.core.interactiveshell import InteractiveShell
+
+from consensus_book.exercises import CATALOG
+from consensus_book.grading import search
+from consensus_book.grading.editor.outcome_view import OutcomeView
+from consensus_lab import ProtocolError
+from consensus_lab.widgets.dispatch import handle_request
+
+
+def check_in_cell(name, code):
+    """Run the code and the lines that the editor suggests, and return the outcome and its MIME bundle."""
+    shell, call = InteractiveShell(), f'CATALOG["{name}"].check({CATALOG[name].class_name})'
+    result = shell.run_cell(f"{code}\nfrom consensus_book.exercises import CATALOG\n_outcome = {call}")
+    shell.restore_sys_module_state()
+    result.raise_error()
+    return shell.user_ns["_outcome"], shell.display_formatter.format(shell.user_ns["_outcome"])[0]
+
+
+def summarize(result):
+    """Return a result with only the captions of its runs, whose classes are in different modules."""
+    scenes = [entry["seeds"][0][0] for entry in (result["stage"] or {}).get("entries", ())]
+    captions = [step["caption"].replace("<your code>", "notebook cell") for scene in scenes for step in scene["steps"]]
+    return result | {"stage": captions}
+
+
+def assert_same_as_in_editor(name, code):
+    outcome, data = check_in_cell(name, code)
+    expected = handle_request({"type": "check", "exercise": name, "code": code})["check"]
+    assert summarize(OutcomeView(outcome).payload["result"]) == summarize(expected)
+    assert 'data-widget="outcome"' in data["text/html"] and data["text/plain"] == repr(outcome)
+    return outcome
+
+
+@pytest.mark.sample("tie_break", "paxos_acceptor")
+@pytest.mark.parametrize("name", CATALOG)
+def test_starter_has_the_same_result(name):
+    assert not assert_same_as_in_editor(name, CATALOG[name].starter)
+
+
+def test_pass_and_error_have_the_same_result():
+    starter = CATALOG["off_by_one"].starter
+    assert assert_same_as_in_editor("off_by_one", starter.replace("votes >= len", "votes > len"))
+    outcome = assert_same_as_in_editor("off_by_one", starter.replace("self.decide(", "self.decied("))
+    assert outcome.kind == "error" and "decied" in starter.replace("decide(", "decied(").splitlines()[outcome.line - 1]
+
+
+def test_incomplete_search_can_go_further(monkeypatch):
+    monkeypatch.setattr(search, "MAX_STATES", 10)
+    code = CATALOG["off_by_one"].starter.replace("votes >= len", "votes > len")
+    view = OutcomeView(check_in_cell("off_by_one", code)[0])
+    assert (view.payload["result"]["kind"], view.payload["result"]["can_resume"]) == ("inconclusive", True)
+    assert json.loads(view.request('{"type": "resume"}')) == {} and view.payload["result"]["kind"] == "passed"
+
+
+def test_check_requires_a_class():
+    with pytest.raises(TypeError, match=r"got 'TidyVote'; define class TidyVote\(Node\)"):
+        CATALOG["off_by_one"].check("TidyVote")
+
+
+def test_missing_class_is_named():
+    code = CATALOG["pay_once"].starter.replace("Customer", "Buyer")
+    with pytest.raises(ProtocolError, match="requires a class named Customer"):
+        check_in_cell("pay_once", code)
+    assert "named Customer" in handle_request({"type": "check", "exercise": "pay_once", "code": code})["check"]["why"]
