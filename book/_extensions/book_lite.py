@@ -14,7 +14,9 @@ def fix_launch_button(app, pagename, templatename, context, doctree):
             if button.get("text") == "JupyterLite":
                 if edition := os.environ.get("BOOK_LITE_EDITION"):
                     address, _, chapter = button["url"].removesuffix(".ipynb").partition("?")
-                    button["url"] = f"{context['pathto'](address, resource=True)}?{chapter}-{edition}.ipynb"
+                    # A shared workspace would restore other tabs, sometimes in front of the linked notebook.
+                    query = f"workspace={pagename.rpartition('/')[2]}-{edition}&{chapter}-{edition}.ipynb"
+                    button["url"] = f"{context['pathto'](address, resource=True)}?{query}"
                 else:
                     group["buttons"].remove(button)
 

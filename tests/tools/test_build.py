@@ -147,9 +147,10 @@ def test_launch_link_opens_the_current_edition_and_the_readers_copy_stays(checko
             checkout.build()
             page.goto(f"{url}/html/book/your_protocol.html")
             link = find_launch_link(page)
-            paths.append(link.partition("?path=")[2])
+            paths.append(link.partition("path=")[2])
             open_chapter(page, link)
             expect(page.locator(".jp-Notebook:visible h1")).to_contain_text(new[2:])
+            expect(page.locator(".jp-NotebookPanel")).to_have_count(1)  # An earlier tab could open in front of it.
             page.evaluate(f"{NOTEBOOK}.context.save()")
         browse(page, paths[0])
         expect(page.locator(".jp-Notebook:visible h1")).to_contain_text("First")
