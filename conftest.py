@@ -4,10 +4,12 @@ import gc
 import signal
 
 import nbval.kernel
+import nbval.plugin
 import pytest
 
 import consensus_book.widgets  # noqa: F401  registers the book's requests and bundles
 from tools.kernels import BookKernelManager
+from tools.notebooks import decompress_payloads
 
 pytest_plugins = ["tests.prerequisites", "tests.browser", "tests.sampling"]
 
@@ -16,6 +18,8 @@ def pytest_configure():
     # Background jobs inherit an ignored SIGINT, which would break the Ctrl-C tests.
     signal.signal(signal.SIGINT, signal.default_int_handler)
     nbval.kernel.KernelManager = BookKernelManager  # nbval has no option for this.
+    # Its sanitizers can only discard text, and each implementation of zlib compresses to different bytes.
+    nbval.plugin.IPyNbCell.sanitize = lambda _, value: decompress_payloads(value) if isinstance(value, str) else value
 
 
 def pytest_ignore_collect(collection_path):

@@ -1,9 +1,13 @@
 """Store what the book is built from: ``python -m tools.notebooks [NOTEBOOK ...]``.
 
-This runs notebooks and stores their outputs in a reproducible form, along with the results of their suggested edits.
+This runs notebooks and stores their outputs in a reproducible form, along with the results of their suggested edits
+and the narration of their figures.
 """
 
+import json
+import re
 import sys
+from collections import defaultdict
 from concurrent.futures import ProcessPoolExecutor
 from pathlib import Path
 
@@ -12,6 +16,8 @@ from nbclient import NotebookClient
 
 from book._extensions.book_listings import check_suggestions, write_results
 from consensus_book.catalog import LISTINGS
+from consensus_book.printed.narration import METADATA_KEY, NARRATION_FILE
+from consensus_lab.viz.scene.compression import unpack
 from tools.kernels import BookKernelManager
 
 BOOK = Path(__file__).resolve().parent.parent / "book"
@@ -23,6 +29,7 @@ METADATA = {
 CELL_METADATA = ("tags", "mystnb")
 HIDDEN_TAGS = {"hide-cell", "hide-input", "remove-cell", "remove-input"}
 WIDGET_VIEW = "application/vnd.jupyter.widget-view+json"
+PACKED = re.compile(r'(?:(?<=<script type="application/zlib">)|(?<="packed": ")|(?<="packed":"))[\w+/=]+')
 
 
 def run(notebook, folder):
@@ -68,6 +75,11 @@ def store(path):
             write_results(listing, check_suggestions(listing))
 
 
+def decompress_payloads(text):
+    """Replace the compressed JSON in an output, at any depth, with what it contains."""
+    return PACKED.sub(lambda match: decompress_payloads(json.dumps(unpack(match[0]))), text)
+
+
 def serialize(notebook):
     return nbformat.writes(notebook) + "\n"
 
@@ -87,9 +99,26 @@ def find_problems(path):
         yield "its identifiers, metadata or layout are not normalized"
 
 
+def collect_narration():
+    """Return the text of ``narration.json``, with a line for each figure in the stored notebooks."""
+    cells = (cell for path in NOTEBOOKS for cell in nbformat.read(path, as_version=4).cells)
+    outputs = (output for cell in cells for output in cell.get("outputs", ()))
+    entries = defaultdict(lambda: {"labels": [], "moments": []})
+    for output in outputs:
+        for digest, entry in output.get("metadata", {}).get(METADATA_KEY, {}).items():
+            for key, items in entry.items():  # Two figures can show the same run.
+                entries[digest][key] += items
+    lines = (f'"{digest}": {json.dumps(entry, ensure_ascii=False)}' for digest, entry in entries.items())
+    return "{\n" + ",\n".join(lines) + "\n}\n"
+
+
 def main():
-    with ProcessPoolExecutor() as pool:
-        list(pool.map(store, [Path(argument).resolve() for argument in sys.argv[1:]] or NOTEBOOKS))
+    NARRATION_FILE.unlink(missing_ok=True)  # Otherwise a figure whose run has changed would drop its captions.
+    try:
+        with ProcessPoolExecutor() as pool:
+            list(pool.map(store, [Path(argument).resolve() for argument in sys.argv[1:]] or NOTEBOOKS))
+    finally:
+        NARRATION_FILE.write_text(collect_narration(), encoding="utf-8")
 
 
 if __name__ == "__main__":

@@ -27,6 +27,7 @@ def write_wheel(folder, *, bundles):
         "*.py",
         "solutions/*.md",
         "printed/*.txt",
+        "printed/*.json",
         "*.schema.json",
         "*.wasm",
         *(["bundles/*.js", "bundles/*.css"] if bundles else []),

@@ -1,15 +1,19 @@
-"""After a listing is edited in a notebook, the figures below it run the edited class."""
+"""After a reader edits a cell, its figure shows no caption that was written for another run."""
 
-import nbformat
+import json
+
 import pytest
 from book_listings import read_code
+from IPython.core.interactiveshell import InteractiveShell
 
 from consensus_book.catalog import LISTINGS
 from consensus_book.grading.listing import Suggestion
 from consensus_book.printed import read_printed
+from consensus_book.printed.narration import MOMENT_MOVED, NARRATION_FILE, RUN_CHANGED
 from consensus_lab import ProtocolError
+from tests.book.variables import PAGES, read_cells, read_payloads
 from tools.cells import find_dependencies, find_globals, run_cell
-from tools.notebooks import BOOK
+from tools.notebooks import collect_narration
 from tools.printed import PRINTED, collect_cells
 
 EDITS = [(name, edit) for name, listing in LISTINGS.items() for edit in listing.suggestions] + [
@@ -17,40 +21,152 @@ EDITS = [(name, edit) for name, listing in LISTINGS.items() for edit in listing.
     ("Paxos", Suggestion("", "no messages", "self.broadcast(Prepare(self.ballot))", "pass")),
 ]
 UNPLAYABLE = "What if it ignores the previous entry's term?"  # The follower accepts a request that it should reject.
+FIGURE_PAGES = [page for page in PAGES if any(read_payloads(read_cells(page), "figure"))]
+
+
+def list_code_cells(page):
+    return [cell for cell in read_cells(page) if cell.cell_type == "code"]
+
+
+def run_figure_cell(cell, namespace):
+    run_cell(f"\n{cell.source}".replace("\nFigure(", "\nfigure = Figure("), cell.id, namespace)
+    return namespace.get("figure")
+
+
+def draw(page, title, *edits):
+    """Return the figure whose cell contains `title`, after each (old, new) edit of it or of the cells that it needs."""
+    cells = list_code_cells(page)
+    index = next(i for i, cell in enumerate(cells) if title in cell.source)
+    cells, namespace = [*find_dependencies(cells[index].source, cells[:index]), cells[index]], {"__name__": "__main__"}
+    for old, new in edits:
+        cell = next(cell for cell in reversed(cells) if old in cell.source)
+        cell.source = cell.source.replace(old, new, 1)
+    return [run_figure_cell(cell, namespace) for cell in cells][-1]
+
+
+def list_captions(figure):
+    return [moment["text"] for moment in figure.payload["moments"][0][0]]
+
+
+def assert_has_only_automatic_captions(figure):
+    printed = {row[0] for entry in json.loads(NARRATION_FILE.read_bytes()).values() for row in entry["moments"]}
+    assert figure.payload["about"] == RUN_CHANGED and RUN_CHANGED.replace("'", "&#x27;") in figure.fallback_html
+    assert printed.isdisjoint(list_captions(figure)) and figure.steps[-1] == len(figure.run)
+    assert [len(branches) for branches in figure.payload["moments"]] in ([1], [1, 1])
+
+
+def test_package_has_the_printed_cells_and_captions():
+    copies = {path.stem: read_printed(path.stem) for path in PRINTED.glob("*.txt")}
+    assert copies == collect_cells(), "run `make notebooks`"
+    assert all(copies[name] == f"{read_code(listing)}\n" for name, listing in LISTINGS.items())
+    assert NARRATION_FILE.read_text(encoding="utf-8") == collect_narration(), "run `make notebooks`"
+
+
+@pytest.mark.parametrize("page", FIGURE_PAGES)
+def test_every_figure_is_stored_with_its_narration(page):
+    for cell in read_cells(page):
+        for figure in read_payloads([cell], "figure"):
+            assert not figure["about"] and "narration" in cell.outputs[-1].metadata, "import ChapterFigure as Figure"
+            assert "assert " not in cell.source
+
+
+@pytest.mark.sample("intro", "voting")
+@pytest.mark.parametrize("page", FIGURE_PAGES)
+def test_figures_keep_their_captions_when_they_are_run_again(page):
+    cells, namespace = list_code_cells(page), {"__name__": "__main__"}
+    figures = [cell for cell in cells if any(read_payloads([cell], "figure"))]
+    for cell in cells:
+        if "Experiment(" not in cell.source:
+            run_figure_cell(cell, namespace)
+    assert [cell.id for cell in figures if run_figure_cell(cell, namespace).payload["about"]] == []
+
+
+@pytest.mark.parametrize(
+    ("page", "title", "old", "new"),
+    [
+        ("intro", "A split vote", 'A: "red", D: "blue"}', 'A: "red", D: "blue", B: "red"}'),
+        ("intro", "A split vote", "{C: D})", "{C: A})"),  # only a branch changes
+        ("consensus", "Ask the coordinator", "seed=1", "seed=2"),
+        ("voting", "A split vote", "n=4", "n=5"),
+        ("flp", "A run that never decides", "constant(7)", "constant(1)"),
+        ("paxos", "A restart", "delay_accept(ForgetsPromise", "delay_accept(Paxos"),
+        ("paxos", "The two phases of Paxos", "max(reported)[1]", "min(reported)[1]"),  # the run stays the same
+        ("replication", "An ordinary election", "Raft, 3", "Raft, 5"),
+        ("deeper/flp_proof", "B's input is", 'in "red", "blue"', 'in "red", "amber"'),  # B never proposes it
+        ("deeper/flp_proof", "Only e", "elif self.decided is None", "elif not self.decided"),
+    ],
+)
+def test_changed_run_or_code_has_automatic_captions(page, title, old, new):
+    assert not draw(page, title).payload["about"]
+    assert_has_only_automatic_captions(draw(page, title, (old, new)))
+
+
+def test_comments_and_options_leave_the_captions():
+    edits = ("# Each node gets", "# Every node gets"), ('"A split vote", view="ring"', '"Mine", view="cards"')
+    figure = draw("voting", "A split vote", *edits)
+    assert not figure.payload["about"] and "nobody can decide" in list_captions(figure)[-1]
+
+
+def test_titles_roles_and_phases_are_narration_too():
+    figure = draw("consensus", "without_c =", ("Crash(A)", "Crash(B)"), ('"C crashes": w', '"No coordinator": w'))
+    assert [entry["title"] for entry in figure.payload["entries"]] == ["Run 1", "No coordinator"]
+    assert not any(figure.payload["roles"])
+    (entry,) = draw("flp", "A run that never decides", ("constant(7)", "constant(1)")).payload["entries"]
+    assert entry["title"] == "RotatingCoordinator" and "phases" not in entry["seeds"][0][0]
+
+
+def test_readers_caption_always_shows():
+    caption = "It's two against two, and nobody can decide.", "Look at that."
+    captions = list_captions(draw("voting", "A split vote", caption))
+    assert captions[0].startswith("There are four nodes") and captions[-1].endswith("Look at that.")
+    figure = draw("voting", "A split vote", caption, ("n=4", "n=5"))
+    assert list_captions(figure) == ["", "Everyone hears every vote. Look at that."]
+    assert figure.payload["about"] == RUN_CHANGED
+
+
+def test_readers_moment_must_match():
+    with pytest.raises(ProtocolError, match="nothing matches 'C decides Ada'"):
+        draw("consensus", "Ask the coordinator", ("seed=1", "seed=2"), ("That settles it.", "Done."))
+
+
+def test_caption_that_moves_to_another_step_or_branch_is_dropped():
+    figure = draw("consensus", "Ask the coordinator", ('("start", "A picks', '(0, "A picks'))
+    assert figure.payload["about"] == MOMENT_MOVED and [*map(bool, list_captions(figure))] == [False, True, True, True]
+    figure = draw("intro", "A split vote", ("if node == E", "if node == D"))
+    assert figure.payload["about"] == MOMENT_MOVED and "two against two again" not in str(figure.payload["moments"])
+
+
+def test_script_that_no_longer_fits_names_its_line_and_its_step(capsys):
+    shell = InteractiveShell()
+    for cell in list_code_cells("replication"):
+        if cell.source.startswith("from ") or "An ordinary write" in cell.source:
+            shell.run_cell(cell.source.replace("replicate(A, C, B)", "replicate(B, C)"))
+    shell.restore_sys_module_state()
+    line, error = capsys.readouterr().out.strip().splitlines()
+    assert line == "In notebook cell, line 5: script.replicate(B, C)"
+    assert "B → C AppendEntries, is not possible: no matching message is in flight; that link has none" in error
 
 
 def draw_figures(name, code):
     """Return the figures that use a listing's class and come after it, with `code` in place of the listing."""
-    notebook = nbformat.read(BOOK / f"{LISTINGS[name].chapter}.ipynb", as_version=4)
-    cells = [cell for cell in notebook.cells if cell.cell_type == "code"]
+    cells = list_code_cells(LISTINGS[name].chapter)
     start = [cell.source for cell in cells].index(read_code(LISTINGS[name]))
     cells[start].source = code
     namespace, done, figures = {"__name__": "__main__"}, set(), []
     for index, cell in enumerate(cells[start:], start):
-        if {name, "Figure"} <= find_globals(cell.source)[0]:
+        if name in find_globals(cell.source)[0] and any(read_payloads([cell], "figure")):
             for other in [*find_dependencies(cell.source, cells[:index]), cell]:
                 if other.id not in done:
-                    run_cell(other.source.replace("\nFigure(", "\nfigure = Figure("), other.id, namespace)
+                    run_figure_cell(other, namespace)
                     done.add(other.id)
             figures.append(namespace["figure"])
             assert any(issubclass(cls, namespace[name]) for cls in figures[-1].run.system.classes)
     return figures
 
 
-def test_package_has_the_printed_cells():
-    copies = {path.stem: read_printed(path.stem) for path in PRINTED.glob("*.txt")}
-    assert copies == collect_cells(), "run `make notebooks`"
-    assert all(copies[name] == f"{read_code(listing)}\n" for name, listing in LISTINGS.items())
-
-
-@pytest.mark.parametrize("chapter", dict.fromkeys(listing.chapter for listing in LISTINGS.values()))
-def test_printed_listings_keep_their_captions(chapter):
-    assert "captions no longer apply" not in (BOOK / f"{chapter}.ipynb").read_text(encoding="utf-8")
-
-
 @pytest.mark.sample("Coordinator", "Paxos: no messages", "FencedStorage")
 @pytest.mark.parametrize(("name", "edit"), EDITS, ids=[f"{name}: {edit.question}" for name, edit in EDITS])
-def test_figures_follow_an_edit_without_their_captions(name, edit):
+def test_figures_follow_an_edited_listing_without_their_captions(name, edit):
     code = edit.apply(read_code(LISTINGS[name]))
     if edit.question == UNPLAYABLE:
         with pytest.raises(ProtocolError, match="AppendEntries, is not possible: no matching message is in flight"):
@@ -58,4 +174,5 @@ def test_figures_follow_an_edit_without_their_captions(name, edit):
         return
     figures = draw_figures(name, code)
     assert figures or name in ("Voter", "TakesOver")  # No figure runs these directly.
-    assert all(f"edited {name}, so" in str(figure.payload["moments"]) for figure in figures)
+    for figure in figures:
+        assert_has_only_automatic_captions(figure)

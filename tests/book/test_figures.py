@@ -5,10 +5,8 @@ from itertools import pairwise
 
 import pytest
 
-from tests.book.variables import read_cells, read_payloads
-from tools.notebooks import BOOK
+from tests.book.variables import PAGES, read_cells, read_payloads
 
-PAGES = [path.relative_to(BOOK).with_suffix("").as_posix() for path in sorted(BOOK.rglob("*.ipynb"))]
 INVITATION = re.compile(r"(\?|\? (Take a guess|Think about)[^\n]*)$")
 
 

@@ -34,6 +34,11 @@ def check_agreement(protocol, rounds, **faults):
     return explore(system, properties=[Agreement()], stop_on_violation=True).results["Agreement"].status
 
 
+def test_promise_makes_the_acceptor_ignore_the_late_request():
+    run = evaluate("paxos", "too_late")
+    assert run.decisions == {1: "blue"} and not run.effects(6)
+
+
 def test_derivation_comes_before_the_figures_that_solve_it():
     assert not [cell for cell in CELLS[2 : CELLS.index("Derive()")] if "ManyBallots" in cell or "Paxos" in cell]
 

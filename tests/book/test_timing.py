@@ -15,6 +15,11 @@ def with_nack():
     return evaluate("deeper/timing", "WithNack")
 
 
+def test_one_wrong_suspicion_leaves_the_survivors_in_different_rounds():
+    stuck = evaluate("deeper/timing", "stuck")
+    assert not stuck.decisions and [node.round for node in stuck.last][1:] == [1, 2]
+
+
 def finishes(protocol, n, seed):
     """Return whether the live nodes decide in a random schedule, where a timeout stands for a suspicion.
 

@@ -8,8 +8,9 @@ import nbformat
 
 from consensus_lab.viz.scene.compression import unpack
 from tools.cells import find_dependencies, run_cell
-from tools.notebooks import BOOK
+from tools.notebooks import BOOK, NOTEBOOKS
 
+PAGES = [path.relative_to(BOOK).with_suffix("").as_posix() for path in NOTEBOOKS]
 PAYLOAD = re.compile(r'data-widget="(\w+)"[^>]*><script type="application/(\w+)">(.*?)</script>')
 WIDGETS = "Exercise", "Experiment", "Figure", "Predict", "Review"
 

@@ -52,6 +52,29 @@ def save_and_reopen(page):
     wait_for_kernel(page)
 
 
+def move_every_slider(page):
+    """Move each slider of a chapter's animation to both ends, and check that another run takes its place each time."""
+    cells = f"[...{NOTEBOOK}.content.model.cells].map(cell => cell.sharedModel.source)"
+    index = page.evaluate(f"{cells}.findIndex(source => source.includes('return Figure('))")
+    page.evaluate(f"{NOTEBOOK}.content.scrollToItem({index}, 'center')")
+    experiment = page.locator(".widget-vbox:has(.cl-fig)")
+    experiment.scroll_into_view_if_needed()
+    handles = experiment.locator(".noUi-handle").all()
+    assert len(handles) > 1
+    for handle in handles:
+        for key, limit in ("Home", "aria-valuemin"), ("End", "aria-valuemax"):
+            if handle.get_attribute("aria-valuenow") != handle.get_attribute(limit):
+                experiment.locator(".cl-fig").evaluate("figure => figure.dataset.old = ''")
+                handle.press(key)
+                expect(experiment.locator(".cl-fig:not([data-old]) .cl-view")).to_be_visible()
+                expect(experiment.locator(".cl-fig")).to_have_count(1)
+
+
+def restart_kernel(page):
+    page.evaluate(f"{NOTEBOOK}.sessionContext.restartKernel()")
+    wait_for_kernel(page)
+
+
 def follow_link(page, text, path):
     """Click a link in the notebook, and wait until the file at `path` is open."""
     page.locator(".jp-Notebook:visible .jp-RenderedMarkdown a", has_text=text).first.click()

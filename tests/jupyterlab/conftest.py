@@ -14,6 +14,7 @@ from pathlib import Path
 import nbformat
 import pytest
 
+from consensus_book.exercises import CATALOG
 from tests.browser import page_factory
 from tests.jupyterlab.chapter import run_session
 from tools.notebooks import METADATA
@@ -52,6 +53,15 @@ def count(nodes=3):
 
 HBox([Experiment(count, nodes=[3, 7]), Figure(vote(3))])
 """
+PLOT = """
+from consensus_lab.widgets import Experiment
+
+Experiment(lambda nodes: {"Majority": nodes // 2 + 1}, nodes=[3, 5])
+"""
+ANSWER = f"""{CATALOG["hand_over"].starter}
+from consensus_book.exercises import CATALOG
+CATALOG["hand_over"].check({CATALOG["hand_over"].class_name})
+"""
 
 
 @pytest.fixture(scope="session")
@@ -63,7 +73,7 @@ def lab(tmp_path_factory):
         nbformat.v4.new_code_cell(f"from consensus_book import widgets\nwidgets.{widget}") for widget in COURSE_WIDGETS
     ]
     nbformat.write(nbformat.v4.new_notebook(cells=cells, metadata=METADATA), home / "files" / "course_widgets.ipynb")
-    for name, source in {"linked": LINKED_WIDGETS, "sliders": SLIDERS}.items():
+    for name, source in {"linked": LINKED_WIDGETS, "sliders": SLIDERS, "plot": PLOT, "answer": ANSWER}.items():
         notebook = nbformat.v4.new_notebook(cells=[nbformat.v4.new_code_cell(source)], metadata=METADATA)
         nbformat.write(notebook, home / "files" / f"{name}.ipynb")
     # The debugger logs an error if a notebook closes while it is still querying the kernel.

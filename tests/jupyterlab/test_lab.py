@@ -17,7 +17,9 @@ from tests.jupyterlab.chapter import (
     find_errors,
     follow_link,
     go_to_step,
+    move_every_slider,
     open_chapter,
+    restart_kernel,
     run_all,
     run_session,
     save_and_reopen,
@@ -117,6 +119,46 @@ def test_course_widgets_work_in_jupyterlab(page):
     stage = explore(exercise)
     simulate_branch(stage)  # The kernel runs the reader's protocol.
     exercise.get_by_role("button", name="Back to the text").click()
+    expect(exercise.locator(".cl-advice")).to_contain_text('CATALOG["hand_over"].check(')
+
+    restart_kernel(page)
+    for _ in range(2):
+        exercise.get_by_role("button", name="Check").click()
+        expect(exercise.locator(".cl-tools")).to_contain_text("Run the cells above this one")
+        exercise.get_by_role("button", name="Dismiss").click()
+
+
+def test_class_checked_in_a_cell_has_the_editors_result_and_is_saved(page):
+    run_chapter(page, "answer.ipynb")
+    result = page.locator(".cl-outcome")
+    result.scroll_into_view_if_needed()
+    expect(result.locator("h4")).to_have_text("Agreement is violated")
+    result.get_by_role("button", name="Where it went wrong").click()
+    expect(result.locator(".cl-fig .cl-code")).to_be_visible()
+    simulate_branch(explore(result))  # The kernel runs the cell's class.
+    result.get_by_role("button", name="Back to the text").click()
+    save_and_reopen(page)
+    expect(page.locator(".cl-outcome figcaption")).to_contain_text("Agreement is violated")
+
+
+def test_experiment_says_when_its_kernel_is_gone_and_is_saved_as_a_still(page):
+    run_chapter(page, "plot.ipynb")
+    page.locator(".widget-vbox tr[aria-current]").wait_for()
+    restart_kernel(page)
+    expect(page.locator(".widget-vbox").get_by_role("status")).to_contain_text("Run the cells above this one")
+    save_and_reopen(page)
+    expect(page.locator(".cl-experiment table")).to_contain_text("Majority")
+    assert page.get_by_text("model not found").count() == 0
+
+
+@pytest.mark.slow
+@pytest.mark.parametrize("chapter", ["consensus", "voting", "flp", "paxos", "replication"])
+def test_chapters_sliders_play_a_new_run(page, chapter):
+    page.emulate_media(reduced_motion="no-preference")
+    run_chapter(page, f"book/{chapter}.ipynb")
+    move_every_slider(page)
+    expect(page.locator(".widget-vbox .cl-fig[data-playing]")).to_be_visible()
+    page.emulate_media(reduced_motion="reduce")
 
 
 @pytest.mark.slow

@@ -9,6 +9,7 @@ import re
 import pytest
 from book_lite import fix_launch_button
 
+from consensus_book.printed.narration import RUN_CHANGED
 from tests.browser import POLL_INTERVAL_MS, page_factory
 from tests.e2e.sharing import explore
 from tests.jupyterlab.chapter import (
@@ -16,6 +17,7 @@ from tests.jupyterlab.chapter import (
     find_errors,
     follow_link,
     fork_at,
+    move_every_slider,
     open_chapter,
     run_all,
     save_and_reopen,
@@ -35,7 +37,7 @@ def test_bundled_notebooks_match_launch_links(book):
 
 def has_lite_link(book, page):
     text = (book / page).with_suffix(".html").read_text(encoding="utf-8")
-    return f"/lite/lab/index.html?path={page}-{EDITION}.ipynb" in text
+    return f"path={page}-{EDITION}.ipynb" in text
 
 
 @pytest.mark.parametrize("ready", [True, False])
@@ -45,7 +47,10 @@ def test_launch_button_is_relative_or_removed(ready, monkeypatch):
     context = {"header_buttons": [{"buttons": buttons}, {}], "pathto": lambda path, resource: f"../../{path}"}
     fix_launch_button(None, "a/b/c", "page.html", context, None)
     urls = [button["url"] for button in buttons if button["text"] == "JupyterLite"]
-    assert urls == ["../../lite/lab/index.html?path=a/b/c-first.ipynb"] * ready and len(buttons) == 1 + ready
+    assert (
+        urls == ["../../lite/lab/index.html?workspace=c-first&path=a/b/c-first.ipynb"] * ready
+        and len(buttons) == 1 + ready
+    )
 
 
 def test_links_lead_to_the_same_edition(book):
@@ -107,7 +112,7 @@ def assert_every_cell_runs(page, name):
     wait_for_kernel(page)
     assert page.evaluate(f"{NOTEBOOK}.content.model.toJSON().cells.every(cell => !cell.outputs?.length)")
     cells = run_all(page)
-    assert cells and find_errors(cells) == []
+    assert cells and find_errors(cells) == [] and RUN_CHANGED not in str(cells)  # Pyodide has the same digests.
     assert [cell["execution_count"] for cell in cells] == list(range(1, len(cells) + 1))
     return cells
 
@@ -131,3 +136,4 @@ def test_introduction_runs_and_stage_forks(lite):
 def test_every_cell_runs(lite, chapter):
     *_, experiment = (cell for cell in assert_every_cell_runs(lite, chapter) if "\nExperiment(" in cell["source"])
     assert "<tr aria-current" in experiment["outputs"][0]["data"]["text/html"]  # The numbers replace the plot.
+    move_every_slider(lite)

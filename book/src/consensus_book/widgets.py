@@ -1,4 +1,4 @@
-"""The book's questions, exercises and games, as widgets. Importing this module requires anywidget."""
+"""The book's questions, exercises and games, as widgets."""
 
 from pathlib import Path
 
@@ -9,8 +9,9 @@ from consensus_book.chapters.paxos.duel.duel import Duel
 from consensus_book.chapters.replication.linearization_points.linearization_points import LinearizationPoints
 from consensus_book.chapters.replication.raft_lab.raft_lab import RaftLab
 from consensus_book.chapters.voting.majorities.majorities import Majorities
-from consensus_book.grading.editor.chapter_figure import ChapterFigure
+from consensus_book.grading.editor.outcome_view import OutcomeView
 from consensus_book.grading.editor.widgets import Exercise, YourProtocol
+from consensus_book.printed.narration import ChapterFigure
 from consensus_book.questions.widgets import Predict, Quiz, Review
 from consensus_lab.widgets import BUNDLE_FOLDERS
 
@@ -22,6 +23,7 @@ __all__ = [
     "Exercise",
     "LinearizationPoints",
     "Majorities",
+    "OutcomeView",
     "Predict",
     "Quiz",
     "RaftLab",

@@ -1,4 +1,4 @@
-"""The code that the chapters print, for use outside the notebooks.
+"""The code and the captions that the chapters print, for use outside the notebooks.
 
 Each text file is a notebook cell, named after the last class that it defines. ``make notebooks`` writes these files, so
 to change one, edit the cell.

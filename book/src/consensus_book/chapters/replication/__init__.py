@@ -1,5 +1,6 @@
 """The replication chapter's buggy variants and scripted runs, and the Raft playground."""
 
+from consensus_book.chapters.replication.election_moments import narrate_elections
 from consensus_book.chapters.replication.inherited_entry import inherit_in_multi_paxos, inherit_in_raft
 from consensus_book.chapters.replication.lock_service import Acquire, Grant, LockService
 from consensus_book.chapters.replication.log_bugs import AppliesPastGaps, Pick, PicksWhenApplied, RenumbersRetries
@@ -45,5 +46,5 @@ __all__ = [
     "SCENARIOS", "RaftScript", "SlowClockRaft", "VotesAgain", "VotesBlindly", "figure_7",
     "figure_8", "later_term", "simulate_constrained_election", "simulate_disruptive_server",
     "simulate_isolated_leader", "FastReads", "read_during_partition", "Acquire", "Grant", "LockService",
-    "inherit_in_multi_paxos", "inherit_in_raft",
+    "inherit_in_multi_paxos", "inherit_in_raft", "narrate_elections",
 ]  # fmt: skip

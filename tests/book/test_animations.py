@@ -1,0 +1,73 @@
+"""Each chapter's animation under sliders can answer the question above it."""
+
+from itertools import product
+
+import pytest
+
+from consensus_book.chapters.replication import narrate_elections
+from consensus_lab import Crash, System, simulate
+from consensus_lab.protocols import Raft
+from consensus_lab.widgets import Figure
+from tests.book.variables import read_cells, read_payloads
+
+
+def read_figures(chapter):
+    """Return the payload of each setting's figure, by the labels of the setting."""
+    payload = next(read_payloads(read_cells(chapter), "experiment"))
+    settings = product(*(slider["options"] for slider in payload["sliders"]))
+    return {setting: frame["figure"] for setting, frame in zip(settings, payload["frames"], strict=True)}
+
+
+def list_undecided(chapter):
+    """Return the settings in which no node decides."""
+    scenes = {setting: figure["entries"][0]["seeds"][0][0] for setting, figure in read_figures(chapter).items()}
+    return {setting for setting, scene in scenes.items() if all(s.get("mark") != "decide" for s in scene["steps"])}
+
+
+@pytest.mark.parametrize("chapter", ["consensus", "voting", "flp", "paxos", "replication"])
+def test_animation_is_in_an_open_cell_before_the_plot(chapter):
+    cell, *_ = (cell for cell in read_cells(chapter) if "\nExperiment(" in cell.source)
+    assert "return Figure(" in cell.source and not cell.metadata.get("tags")
+
+
+def test_only_an_early_crash_of_the_coordinator_blocks():
+    assert list_undecided("consensus") == {("C", "0.25"), ("C", "0.5")}
+
+
+def test_five_nodes_split_only_after_a_crash():
+    assert {setting for setting in list_undecided("voting") if setting[0] == "5"} == {("5", "1", "3")}
+
+
+def test_a_round_needs_three_message_delays():
+    assert list_undecided("flp") == {(t, delay) for t, delay in read_figures("flp") if float(t) < 3 * float(delay)}
+
+
+def test_longer_waits_end_the_duel():
+    assert list_undecided("paxos") == set(product(("0.1", "1"), "0123"))
+
+
+def test_raft_splits_unless_the_spread_exceeds_a_message_delay():
+    figures = read_figures("replication")
+    splits = {setting for setting, figure in figures.items() if "split vote" in str(figure["moments"])}
+    assert splits == {*product(("0", "0.5"), "0123"), ("1", "1")}
+
+
+@pytest.mark.parametrize("n", [1, 2, 3, 4, 5])
+def test_election_captions_are_true_of_any_run(n):
+    for spread, seed, until in product((0, 0.5, 3), range(4), (5, 10.9, 36)):
+
+        class Tuned(Raft):
+            timeouts = (10, 10 + spread / 2, 10 + spread)
+
+        run = simulate(System(Tuned, n), seed, until=until, faults=[(10.2, Crash(0))][: seed % 2])
+        moments = narrate_elections(run)
+        for step, caption, *_ in moments:
+            servers = run.configurations[step]
+            assert ("leads term" in caption) <= any(server.role == "leader" for server in servers)
+            if "split vote" in caption:
+                term = max(server.current_term for server in servers)
+                assert f"term {term} has no leader" in caption
+                assert not any(server.is_leader_of(term) for c in run.configurations for server in c)
+        has_leader = any(server.role == "leader" for c in run.configurations for server in c)
+        assert has_leader == ("leads term" in moments[-1].caption)
+        assert Figure(run, moments=moments).steps == [moment.condition for moment in moments]

@@ -1,0 +1,47 @@
+"""nbval compares what a compressed payload contains, since each implementation of zlib writes different bytes."""
+
+import base64
+import json
+import re
+import subprocess
+import sys
+import zlib
+
+import nbformat
+import pytest
+
+from tools.notebooks import BOOK, decompress_payloads
+
+
+def pack(data, level):
+    return base64.b64encode(zlib.compress(json.dumps(data).encode(), level)).decode()
+
+
+def test_payloads_are_compared_by_their_contents_at_any_depth():
+    def render(text, level):
+        return f'<script type="application/zlib">{pack({"packed": pack([text], level)}, level)}</script>'
+
+    assert render("red", 0) != render("red", 9)
+    assert decompress_payloads(render("red", 0)) == decompress_payloads(render("red", 9))
+    assert decompress_payloads(render("red", 9)) != decompress_payloads(render("blue", 9))
+
+
+def run_nbval(notebook, folder):
+    nbformat.write(notebook, folder / "intro.ipynb")
+    command = [sys.executable, "-m", "pytest", "--nbval", "-p", "conftest", folder / "intro.ipynb"]
+    return subprocess.run(command, cwd=BOOK.parent, capture_output=True, text=True)
+
+
+@pytest.mark.slow
+def test_nbval_accepts_other_bytes_but_not_a_figure_that_has_lost_its_narration(tmp_path):
+    notebook = nbformat.read(BOOK / "intro.ipynb", as_version=4)
+    cell = next(cell for cell in notebook.cells if "Figure(" in cell.source)
+    data = cell.outputs[0].data
+    packed = re.search('zlib">([^<]+)', data["text/html"])[1]
+    other = base64.b64encode(zlib.compress(zlib.decompress(base64.b64decode(packed)), 1)).decode()
+    data["text/html"] = data["text/html"].replace(packed, other)
+    assert other != packed and run_nbval(notebook, tmp_path).returncode == 0
+
+    cell.source = cell.source.replace("{C: D})", "{C: A})", 1)
+    result = run_nbval(notebook, tmp_path)
+    assert "1 failed" in result.stdout and "Cell outputs differ" in result.stdout
