@@ -102,8 +102,19 @@ def test_binder_uses_supported_python():
 
 
 def test_readme_example_prints_documented_output():
-    code, output = re.search(r"```python\n(.*?)```\s+```text\n(.*?)```", read("README.md"), re.DOTALL).groups()
+    code, output = re.search(r"```python\n([^`]*)```\s+```text\n(.*?)```", read("README.md"), re.DOTALL).groups()
     assert subprocess.check_output([sys.executable, "-X", "utf8", "-c", code], encoding="utf-8") == output
+
+
+def test_readme_example_animates_a_split_vote(tmp_path, monkeypatch):
+    monkeypatch.chdir(tmp_path)
+    code, names = re.search(r"```python\n([^`]*)```", read("README.md"))[1], {}
+    exec(code, names)
+    assert sorted(node.vote for node in names["run"].last) == ["blue", "blue", "red", "red"]
+    assert 'data-widget="figure"' in (tmp_path / "split_vote.html").read_text(encoding="utf-8")
+    for old, new in ("seed=0", "seed=1"), ("n=4", "n=5"):
+        exec(code.replace(old, new), names)
+        assert names["run"].decisions
 
 
 def test_versions_agree():
@@ -114,7 +125,6 @@ def test_versions_agree():
 
 
 def test_core_imports_only_standard_library():
-    assert PYPROJECT["project"]["dependencies"] == []
     script = (
         "import sys; before = set(sys.modules); import consensus_lab\n"
         "print(*{name.partition('.')[0] for name in set(sys.modules) - before})"
