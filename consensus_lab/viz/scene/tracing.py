@@ -242,7 +242,7 @@ class RunTracer:
         self._load = lru_cache(maxsize=None)(self._instrument)
         self._traces: dict[int, JsonObject] = {}
         self.code: list[list[Any]] = []
-        self._rows: dict[int, tuple[Listing, dict[int, int]]] = {}  # by ID: the index in `code` of each line
+        self._rows: dict[Listing, dict[int, int]] = {}  # the index in `code` of each line
         for cls in view_model.system.classes:
             if isinstance(cls.receive, FunctionType) and (function := self._load(cls.receive)):
                 self._add_listing(function.listing)
@@ -253,12 +253,12 @@ class RunTracer:
         return instrument(function) if is_own else None
 
     def _add_listing(self, listing: Listing) -> dict[int, int]:
-        if id(listing) not in self._rows:
+        if (rows := self._rows.get(listing)) is None:
             self.code += [[None, ""]] if self.code else []
             rows = {number + listing.offset: i for i, (number, _) in enumerate(listing.rows, len(self.code))}
-            self._rows[id(listing)] = listing, rows
+            self._rows[listing] = rows
             self.code += map(list, listing.rows)
-        return self._rows[id(listing)][1]
+        return rows
 
     def trace(self, step: int) -> JsonObject:
         """Return the keys to add to a step, which are none if no code ran or it can't be shown."""

@@ -13,6 +13,7 @@ from consensus_lab import Message, Node, Propose, Run, Script, System, explore, 
 from consensus_lab.model.support.class_source import collect_source, register_source
 from consensus_lab.protocols import BenOr, MajorityVote, MultiPaxos, Raft, Synod
 from consensus_lab.protocols.paxos.synod import Accept, Prepare, Promise
+from consensus_lab.user_code import load_source
 from consensus_lab.viz.scene import tracing
 from consensus_lab.viz.scene.printer import to_text
 from consensus_lab.viz.scene.scene import build_scene
@@ -424,3 +425,23 @@ def test_moment_must_name_a_line_that_ran(late_accept):
     assert Figure(late_accept, moments=[("A -> C Accept", "Ignored.", (), ">= self")], code=True).payload["code"]
     with pytest.raises(ValueError, match=r"(?s)line that ran, got 'self.send'.*case Accept"):
         Figure(late_accept, moments=[("A -> C Accept", "Ignored.", (), "self.send")], code=True)
+
+
+def test_class_is_listed_once_after_many_other_cells_have_been_traced():
+    def trace(protocol, proposals):
+        return build_scene(simulate(System(protocol, 1, proposals)), valencies=False)["code"]
+
+    def load(comment):
+        source = """
+            from consensus_lab import Node
+            class Decider(Node):  # {}
+                def receive(self, sender, message): pass
+                def propose(self, value): self.decide(value)
+        """
+        return load_source(textwrap.dedent(source).format(comment))["Decider"]
+
+    first = load("first")
+    trace(first, {})  # This instruments only `receive`.
+    for i in range(100):
+        trace(load(i), {})
+    assert sum("class Decider" in text for _, text in trace(first, {0: "red"})) == 1
