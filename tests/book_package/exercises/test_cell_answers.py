@@ -58,7 +58,7 @@ def test_incomplete_search_can_go_further(monkeypatch):
 
 
 def test_check_requires_a_class():
-    with pytest.raises(TypeError, match=r"got 'TidyVote'; define class TidyVote\(Node\)"):
+    with pytest.raises(ProtocolError, match=r"got 'TidyVote'; define class TidyVote\(Node\)"):
         CATALOG["off_by_one"].check("TidyVote")
 
 

@@ -263,11 +263,11 @@ class Exercise:
 
         Raises
         ------
-        TypeError
+        ProtocolError
             If `protocol` is not a subclass of `Node`.
         """
         if not is_protocol(protocol):
-            raise TypeError(
+            raise ProtocolError(
                 f"check() takes a Node subclass, got {protocol!r:.60}; define class {self.class_name}(Node)"
             )
         if namespace is None and protocol.__module__ in sys.modules:

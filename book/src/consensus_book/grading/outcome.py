@@ -2,6 +2,7 @@
 
 from collections.abc import Callable, Mapping
 from dataclasses import dataclass, field
+from importlib import import_module
 from typing import Any, Literal, Protocol
 
 from consensus_lab import Node, Property, Report, Run
@@ -99,9 +100,8 @@ class Outcome:
         return "\n".join(lines)
 
     def _repr_mimebundle_(self, **options: Any) -> object:
-        from consensus_book.widgets import OutcomeView  # The page's worker has no anywidget.
-
-        return OutcomeView(self)._repr_mimebundle_()
+        # Only a notebook calls this. The page's worker has no anywidget, so it must not import the widgets.
+        return import_module("consensus_book.widgets").OutcomeView(self)._repr_mimebundle_()
 
 
 # Starts or continues a check, given a time limit in seconds and whether to only fuzz.
