@@ -201,6 +201,7 @@ def test_saved_notebook_keeps_its_figures_and_links(page):
     page.locator("[data-widget=figure] img").first.wait_for()
     assert page.get_by_text("model not found").count() == 0
     follow_link(page, "Voting", "book/voting.ipynb")
+    wait_for_kernel(page)  # JupyterLab raises an error if the next test closes it while its kernel is starting.
 
 
 @pytest.mark.slow
