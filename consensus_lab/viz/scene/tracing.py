@@ -192,7 +192,7 @@ class _StepTracer:
         frames = [frame for frame in self.stack if frame.guards]
         frames = [frame for frame in frames if frame.guards[-1].tests] or frames
         if reason != RESULT:
-            frames = [frame for frame in frames if frame.function.listing is frames[0].function.listing]
+            frames = [frame for frame in frames if frame.function.listing == frames[0].function.listing]
             for scope in self.stack[-1].record.path:  # The earliest action counts most.
                 scope.score[reason] = scope.score[reason] or MAX_STATEMENTS - len(self.records)
         if self.first is None and (reason == RESULT or reason not in self.guards):

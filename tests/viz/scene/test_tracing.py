@@ -14,7 +14,7 @@ from consensus_lab.model.support.class_source import collect_source, register_so
 from consensus_lab.protocols import BenOr, MajorityVote, MultiPaxos, Raft, Synod
 from consensus_lab.protocols.paxos.synod import Accept, Prepare, Promise
 from consensus_lab.user_code import load_source
-from consensus_lab.viz.scene import tracing
+from consensus_lab.viz.scene import instrumentation, tracing
 from consensus_lab.viz.scene.printer import to_text
 from consensus_lab.viz.scene.scene import build_scene
 from consensus_lab.widgets import Figure
@@ -445,3 +445,18 @@ def test_class_is_listed_once_after_many_other_cells_have_been_traced():
     for i in range(100):
         trace(load(i), {})
     assert sum("class Decider" in text for _, text in trace(first, {0: "red"})) == 1
+
+
+@pytest.mark.parametrize("method", ["count_votes", "on_append_entries_reply"])
+def test_lines_do_not_depend_on_which_method_was_traced_first(method):
+    def forget(*caches):
+        for cache in caches:
+            cache.cache_clear()
+
+    run = simulate(System(Raft, 3, {0: "x"}), seed=0, until=30)
+    forget(instrumentation._instrument)
+    expected = build_scene(run, valencies=False)
+    forget(instrumentation._instrument)
+    instrumentation.instrument(getattr(Raft, method))
+    forget(instrumentation._index_functions, instrumentation._build_listing)  # as tracing many other cells would
+    assert build_scene(run, valencies=False)["steps"] == expected["steps"]
