@@ -1,0 +1,27 @@
+"""Read the exercises' solutions, and grade code as a notebook or the editor does."""
+
+import re
+from dataclasses import replace
+
+from consensus_book.exercises import CATALOG
+from consensus_book.grading.submission import find_last_protocol, load_submission
+
+CODE = re.compile(r"^```python\n(.*?)^```$", re.MULTILINE | re.DOTALL)
+
+
+def read_solution(name):
+    """Return the code in an exercise's solution."""
+    return "\n".join(CODE.findall(CATALOG[name].solution))
+
+
+def grade_protocol(name, protocol, names, case=None):
+    """Grade a protocol against an exercise or one of its cases, stopping at the first violation."""
+    exercise = CATALOG[name]
+    if case is not None:
+        exercise = replace(exercise, cases=(exercise.cases[case],))
+    return exercise.check(protocol, names)
+
+
+def grade(name, code, case=None):
+    names = load_submission(code)
+    return grade_protocol(name, find_last_protocol(names), names, case)
