@@ -62,7 +62,7 @@ test-wheel: setup
 	rm -rf _build/wheel
 	$(BIN)/python -m build --quiet --no-isolation --outdir _build/wheel
 	$(BIN)/python -m venv --without-pip _build/wheel/env
-	$(BIN)/pip --quiet --python _build/wheel/env install "$$(echo _build/wheel/*.whl)[fast]"
+	$(BIN)/pip --quiet --python _build/wheel/env install _build/wheel/*.whl
 	_build/wheel/env/bin/python -I tools/check_wheel.py
 
 lint: setup
@@ -99,5 +99,5 @@ soak: setup
 
 clean:
 	rm -rf .venv _build node_modules .hypothesis .*_cache
-	find consensus_lab book/src \( -name bundles -o -name engine.wasm \) -prune -exec rm -rf {} +
+	find consensus_lab book/src -name bundles -prune -exec rm -rf {} +
 	find . -name __pycache__ -prune -exec rm -rf {} +

@@ -18,7 +18,6 @@ VENV = ROOT / ".venv"
 PYTHON = VENV / "bin" / "python"
 PIP = [PYTHON, "-m", "pip", "--disable-pip-version-check"]
 UV, UV_REQUIREMENT = VENV / "bin" / "uv", "uv==0.13.15"
-ENGINE = ROOT / "consensus_lab" / "checker" / "exploration" / "engine" / "engine.wasm"
 
 
 def run(command, **options):
@@ -86,9 +85,8 @@ def main():
     install_requirements = partial(install, "the Python packages", "--requirement", "requirements.txt")
     run_if_changed(install_requirements, [ROOT / "requirements.txt"], VENV / "requirements.stamp")
     run_tool("build_scripts")
-    install_project = partial(install, "Consensus Lab", "--editable", ".")  # This compiles the engine.
-    sources = ROOT / "pyproject.toml", ROOT / "tools" / "build_engine.py", ENGINE.with_suffix(".c")
-    run_if_changed(install_project, sources, VENV / "project.stamp", [ENGINE])
+    install_project = partial(install, "Consensus Lab", "--editable", ".")
+    run_if_changed(install_project, [ROOT / "pyproject.toml"], VENV / "project.stamp")
     if is_dev:
         run_if_changed(install_development_tools, [ROOT / "requirements-dev.txt"], VENV / "dev.stamp")
 

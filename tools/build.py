@@ -65,7 +65,7 @@ def write_snapshot():
 
 
 def build_extras(sources):
-    packages = list_files(*PACKAGES, suffixes=(".json", ".md", ".py", ".txt", ".wasm"))
+    packages = list_files(*PACKAGES, suffixes=(".json", ".md", ".py", ".txt"))
     inputs = [*packages, *list_files(ROOT / "tools"), ROOT / "package-lock.json", ROOT / "pyproject.toml"]
     run_if_changed(write_snapshot, inputs, SNAPSHOT / "stamp")
     run_if_changed(lambda: lite.build(LITE / "site"), [*sources, lite.REQUIREMENTS], LITE / "stamp")

@@ -1,4 +1,4 @@
-"""Hatch build hook that bundles the JavaScript and compiles the search engine."""
+"""Hatch build hook that bundles the JavaScript."""
 
 import subprocess
 import sys
@@ -10,6 +10,5 @@ class AssetsHook(BuildHookInterface):
     """Build the generated files for a wheel or an editable install."""
 
     def initialize(self, version, build_data):
-        for module in "tools.build_scripts", "tools.build_engine":
-            if status := subprocess.run([sys.executable, "-m", module], cwd=self.root).returncode:
-                sys.exit(status)  # The module has printed the reason.
+        if status := subprocess.run([sys.executable, "-m", "tools.build_scripts"], cwd=self.root).returncode:
+            sys.exit(status)  # The module has printed the reason.

@@ -7,14 +7,9 @@ from pathlib import Path
 
 import consensus_book.hosts.handlers
 import consensus_lab
-from consensus_lab import System, explore
-from consensus_lab.protocols import MajorityVote
 
 package = Path(consensus_lab.__file__).parent
 assert package.is_relative_to(sys.prefix), f"imported {package} instead of the installed wheel"
-
-system = System(MajorityVote, n=4, proposals={0: "red", 1: "blue"})
-assert len(explore(system, engine="compiled")) == len(explore(system, engine="python"))
 
 for name in "fonts.css", "kernel.js", "library.js", "library.css":
     assert (package / "widgets" / "bundles" / name).is_file(), f"{name} is missing from the wheel"
@@ -29,4 +24,4 @@ with chdir(sys.prefix):
     assert Path("split_vote.html").is_file()
 assert (book / "printed" / "narration.json").is_file(), "narration.json is missing from the wheel"
 
-print("The wheel includes both packages, the compiled engine and the widgets.")
+print("The wheel includes both packages and the widgets.")

@@ -29,7 +29,6 @@ def write_wheel(folder, *, bundles):
         "printed/*.txt",
         "printed/*.json",
         "*.schema.json",
-        "*.wasm",
         *(["bundles/*.js", "bundles/*.css"] if bundles else []),
     ]
     for package in PACKAGES:

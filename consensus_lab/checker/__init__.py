@@ -18,12 +18,14 @@ from consensus_lab.checker.fuzzing.fuzz import FuzzResult, fuzz
 from consensus_lab.checker.fuzzing.shrinking import delta_debug
 from consensus_lab.checker.linearizability import Linearizable, Operation, extract_history, linearize
 from consensus_lab.checker.linearizability.linearization import Linearization
-from consensus_lab.checker.results import Status
+from consensus_lab.checker.results import Report, Result, Status
+from consensus_lab.checker.root_cause import RootCause, explain_violation, find_terminating_branch
 from consensus_lab.checker.valency import BoundedValency, compute_valencies
 from consensus_lab.checker.verdicts import verdict
 
 __all__ = [
-    "BoundedValency", "Deadline", "FuzzResult", "Linearizable", "Linearization", "Operation", "StateGraph", "Status",
-    "TwoWayStep", "analyze_crash", "compute_valencies", "delta_debug", "explore", "extract_history", "fuzz",
-    "iter_shortest_paths", "linearize", "verdict",
+    "BoundedValency", "Deadline", "FuzzResult", "Linearizable", "Linearization", "Operation", "Report", "Result",
+    "RootCause", "StateGraph", "Status", "TwoWayStep", "analyze_crash", "compute_valencies", "delta_debug",
+    "explain_violation", "explore", "extract_history", "find_terminating_branch", "fuzz", "iter_shortest_paths",
+    "linearize", "verdict",
 ]  # fmt: skip

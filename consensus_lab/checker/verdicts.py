@@ -205,7 +205,7 @@ def _list_assignments(system: System, values: Sequence[Value]) -> tuple[list[dic
 
 
 def _plan_fuzzing(systems: Sequence[System], schedules: int) -> list[tuple[System, int]]:
-    """Pair systems with numbers of schedules. `fuzz` learns as it goes, so a few long searches beat many short ones."""
+    """Pair systems with numbers of schedules. Most go to two systems in which the proposals conflict."""
     conflicting = [system for system in systems if len(set(system.proposals.values())) > 1] or [*systems]
     deep = dict.fromkeys(conflicting[:1] + conflicting[-1:], schedules)
     return [*((system, min(schedules, QUICK_SCHEDULES)) for system in systems if system not in deep), *deep.items()]

@@ -11,5 +11,5 @@ To follow a search, read `explore`, then `search`, then `engine.breadth_first`. 
 - `liveness`, `fair_cycles` and `quiescence`: counterexamples to Termination and `leads_to`.
 - `labeled_graph` and `graph_algorithms`: a smaller search that keeps every edge, for analyses that need them.
 - `ignored_messages`: the reduction, which shrinks the state space without changing any answer.
-- `engine`: the state encoding and the search loop, in Python and in C.
+- `engine`: the state encoding and the search loop.
 """

@@ -5,10 +5,8 @@ from collections.abc import Iterator, Mapping, Sequence
 from functools import cached_property
 from itertools import chain, islice, takewhile
 from math import inf
-from typing import cast
 
 from consensus_lab.checker.exploration.engine.bounds import OUT_OF_TIME, Deadline, OutOfTime
-from consensus_lab.checker.exploration.engine.history import HistorySpace
 from consensus_lab.checker.exploration.engine.property_reads import (
     READS,
     Reads,
@@ -41,7 +39,7 @@ class Analysis:
     ----------
     expanded : int
         The number of leading encoded states in `parents` that certainly have all their successors there.
-    scanner : GraphScanner or CompiledGraph
+    scanner : GraphScanner
         Scans `parents`.
     """
 
@@ -49,7 +47,7 @@ class Analysis:
         self.state, self.properties, self.deadline = state, properties, deadline
         self.space, self.system, self.start = state.space, state.space.system.origin, state.start
         self.parents, self.expanded = (parents := state.parents), state.verified
-        self.scanner = GraphScanner(self.space, parents, self.expanded) if isinstance(parents, dict) else parents
+        self.scanner = GraphScanner(self.space, parents, self.expanded)
         self.complete, self.interrupted = self.expanded == len(parents), state.stop_reason == "interrupted"
 
     @cached_property
@@ -92,18 +90,10 @@ class Analysis:
 
     def is_exercised(self, prop: Property) -> bool:
         """Return whether the premise of `prop` occurs in any configuration."""
-        if prop.needs_history:
-            return self.count_histories() > 0
         if any(evaluate(prop, prop.is_exercised, configuration) for configuration in self.start.configurations):
             return True
         keys = self._iter_distinct_states(get_reads(prop))
         return any(evaluate(prop, prop.is_exercised, restrict_view(prop, self.space.decode(key))) for key in keys)
-
-    def count_histories(self) -> int:
-        """Return the number of histories found that contain at least one response."""
-        space = cast(HistorySpace, self.space)
-        histories = map(space.list_records, self.scanner.distinct(space.history_mask))
-        return sum(any(record[0] == "return" for _, _, record in records) for records in histories)
 
     @cached_property
     def reach(self) -> Mapping[int, int]:
@@ -143,8 +133,6 @@ class Analysis:
 
     def _run_checks(self) -> Iterator[Result]:
         """Check the properties, cheapest first."""
-        if (report := self.state.history_report) is not None:
-            yield from (report[prop.name] for prop in self.properties if prop.needs_history)
         searches, violated = self.state.searches, self.state.violated_by_prefix
         yield from (Result.from_counterexample(prop, self.start) for prop in self.properties if prop.name in violated)
         remaining = [prop for prop in self.properties if prop.name in searches and prop.name not in violated]
@@ -181,8 +169,7 @@ class Analysis:
         """Group the encoded states by the part that `reads` names, and iterate over the first state in each group."""
         if reads == "decisions":
             return iter(self._distinct_outcomes)
-        mask = self.space.history_mask if reads == "history" else ~self.space.message_mask
-        keys = iter(self.parents) if reads == "messages" else self.scanner.distinct(mask)
+        keys = iter(self.parents) if reads == "messages" else self.scanner.distinct(~self.space.message_mask)
         return self.deadline.limit(keys)
 
     @cached_property

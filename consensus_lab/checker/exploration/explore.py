@@ -4,7 +4,6 @@ from collections.abc import Callable, Iterable
 
 from consensus_lab.checker.exploration.engine.bounds import validate_bounds, validate_progress
 from consensus_lab.checker.exploration.engine.constraint import parse_constraint
-from consensus_lab.checker.exploration.engine.selection import ENGINES
 from consensus_lab.checker.exploration.search import Search
 from consensus_lab.checker.exploration.state_graph import StateGraph
 from consensus_lab.checker.results import build_interrupt
@@ -30,7 +29,6 @@ def explore(
     capacity: int | None = None,
     stop_on_violation: bool = False,
     after: Run | None = None,
-    engine: str = "auto",
 ) -> StateGraph:
     """Visit every reachable configuration of `system` and check its properties.
 
@@ -55,7 +53,7 @@ def explore(
         If True, periodically print progress to standard error. A callable instead receives the number of
         configurations found and the number still to be expanded.
     properties : iterable of Property
-        The properties to check. Defaults to Agreement, Validity and Termination.
+        The properties to check. Defaults to Agreement, Validity and Termination. For `Linearizable`, use `fuzz`.
     bound : function of a Configuration, optional
         Follow only runs in which this stays true, like a ``CONSTRAINT`` in TLC. A configuration in which it is false is
         counted and its invariants are checked, but no event is applied to it. "Holds" then covers the runs within the
@@ -69,9 +67,6 @@ def explore(
     after : Run, optional
         Start from the end of this run of `system`. It becomes a prefix of every run that the graph returns, so it can
         violate an invariant or trigger a `leads_to`. A `sometimes` must be satisfied at its end or later.
-    engine : "auto", "python" or "compiled"
-        The search implementation; both give the same answers. The compiled engine is faster, and needs a browser or
-        ``pip install wasmtime``. "auto" switches to it once the search is large. `Linearizable` always uses Python.
 
     Returns
     -------
@@ -96,7 +91,8 @@ def explore(
     """
     properties = require_properties(properties)
     limit = validate_bounds(seconds, max_states, DEFAULT_MAX_STATES)
-    _validate_arguments(system, reduce, progress, stop_on_violation, after, engine)
+    _validate_arguments(system, reduce, progress, stop_on_violation, after)
+    _reject_history_properties(properties)
     system = system.origin
     try:
         system.initial()
@@ -109,7 +105,7 @@ def explore(
     for constraint in constraints:
         if failure := check_property(constraint, start.last):
             raise ProtocolError(f"the search must start within its bound ({constraint}); {failure[1]}")
-    search = Search(system.for_search(), start, (*properties, *constraints), reduce, stop_on_violation, engine)
+    search = Search(system.for_search(), start, (*properties, *constraints), reduce, stop_on_violation)
     search.run(limit, seconds, progress)
     graph = StateGraph(search)
     if graph.interrupted:
@@ -117,9 +113,17 @@ def explore(
     return graph
 
 
-def _validate_arguments(
-    system: object, reduce: bool, progress: object, stop_on_violation: bool, after: object, engine: str
-) -> None:
+def _reject_history_properties(properties: Iterable[Property]) -> None:
+    """Raise ProtocolError for a property of whole runs, since a search merges the runs that reach one configuration."""
+    for prop in properties:
+        if prop.needs_history:
+            raise ProtocolError(
+                f"an exhaustive search requires properties of configurations, got {prop.name}, which depends on a "
+                "run's history; use fuzz(system, properties=...), or simulate(system).check(properties)"
+            )
+
+
+def _validate_arguments(system: object, reduce: bool, progress: object, stop_on_violation: bool, after: object) -> None:
     """Raise ProtocolError if an argument of `explore` is invalid."""
     if isinstance(system, Run):
         raise ProtocolError("system must be a System, got a Run; use explore(run.system), optionally with after=run")
@@ -133,8 +137,6 @@ def _validate_arguments(
     validate_progress(progress)
     if not isinstance(stop_on_violation, bool):
         raise ProtocolError(f"stop_on_violation must be True or False, got {stop_on_violation!r}")
-    if engine not in ENGINES:
-        raise ProtocolError(f'engine must be "auto", "python" or "compiled", got {engine!r}')
     if after is None:
         return
     if not isinstance(after, Run) or not after.system.is_equivalent(system):

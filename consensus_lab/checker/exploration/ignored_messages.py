@@ -10,7 +10,6 @@ The same argument applies to the runs of any given length, so an unfinished sear
 """
 
 from collections import defaultdict
-from collections.abc import Collection
 from functools import cached_property
 
 from consensus_lab.checker.exploration.engine.encoding import iter_bits
@@ -23,7 +22,7 @@ from consensus_lab.model.local_state import LocalState
 from consensus_lab.model.system import System
 
 FIRST_CHECKPOINT, CHECKPOINT_FACTOR = 750, 4
-Context = tuple[tuple[int, ...], int]  # the nodes that determine whether a message is ignored, and their state bits
+Context = tuple[int, int]  # a message's receiver, and the bits of its local state
 
 
 def can_discard_messages(system: System) -> bool:
@@ -52,31 +51,27 @@ class IgnoredMessages:
     A node ignores a message if receiving it changes nothing and sends nothing. A crashed node ignores the messages
     that it would ignore after restarting, or all of them if it can't restart.
 
-    A request from one of the `clients` also counts as ignored if its only effect is a reply that the client ignores.
-    That preserves only safety properties.
-
     A message is represented by the bit of its first copy, and a set of messages by the sum of these bits.
     """
 
-    def __init__(self, space: StateSpace, clients: Collection[int] = ()) -> None:
-        self._space, self._clients = space, clients
+    def __init__(self, space: StateSpace) -> None:
+        self._space = space
         self._kept = 0  # the messages that were discarded by mistake
         self._assumed: dict[Context, int] = defaultdict(int)  # the messages that must be ignored from a context on
         self._tested: dict[tuple[int, int], bool] = {}  # (message, state bits of a context) -> whether it is ignored
-        self._inboxes = [Memo(self.find_ignored) for _ in space.system.nodes]
+        self._inboxes = [Memo(self._find_ignored) for _ in space.system.nodes]
         self._origins = Memo(self._get_origin)
 
     def discard(self, key: int, before: int | None = None) -> int:
         """Return `key` without its ignored messages. Inboxes that are the same in the state `before` are skipped."""
         space = self._space
         changed = -1 if before is None else key ^ before
-        client_mask = sum([space.state_masks[i] for i in self._clients]) if self._clients else 0
         for mask, ignored in zip(space.inbox_masks, self._inboxes):
-            if changed & (mask := mask | client_mask):
+            if changed & mask:
                 key ^= ignored[key & mask]
         return key
 
-    def find_ignored(self, inbox: int) -> int:
+    def _find_ignored(self, inbox: int) -> int:
         """Return the bits of the messages to discard from part of a reachable state, and remember to verify them."""
         ignored = 0
         for bit in iter_bits(inbox & self._space.message_mask):
@@ -105,16 +100,14 @@ class IgnoredMessages:
         worklist = [*assumed]
         while worklist:
             space.deadline.check()
-            nodes, bits = context = worklist.pop()
-            for node in nodes:
-                state = bits & space.state_masks[node]
-                for successor in moves[node].get(state, ()):
-                    later = nodes, bits ^ state ^ successor
-                    if new := assumed[context] & ~assumed[later] & ~mistakes:
-                        wrong = sum(message for message in iter_bits(new) if not self._is_ignored(message, later))
-                        mistakes |= wrong
-                        assumed[later] |= new ^ wrong
-                        worklist.append(later)
+            node, state = context = worklist.pop()
+            for successor in moves[node].get(state, ()):
+                later = node, successor
+                if new := assumed[context] & ~assumed[later] & ~mistakes:
+                    wrong = sum(message for message in iter_bits(new) if not self._is_ignored(message, later))
+                    mistakes |= wrong
+                    assumed[later] |= new ^ wrong
+                    worklist.append(later)
         if mistakes:
             raise DiscardedByMistake(mistakes)
 
@@ -124,42 +117,34 @@ class IgnoredMessages:
         for cache in self._assumed, *self._inboxes:
             cache.clear()
 
-    def _get_origin(self, bit: int) -> tuple[int, tuple[int, ...]]:
-        sender, receiver, *_ = self._space.item(bit)
-        return self._space.renumber(bit, 0), (receiver, sender) if sender in self._clients else (receiver,)
+    def _get_origin(self, bit: int) -> tuple[int, int]:
+        return self._space.renumber(bit, 0), self._space.item(bit)[1]
 
     def _locate(self, bit: int, key: int) -> tuple[int, Context]:
         """Return the message that `bit` is a copy of, and its context in `key`."""
-        (message, nodes), masks = self._origins[bit], self._space.state_masks
-        return message, (nodes, key & (masks[nodes[0]] | masks[nodes[-1]]))
+        message, receiver = self._origins[bit]
+        return message, (receiver, key & self._space.state_masks[receiver])
 
     def _is_ignored(self, message: int, context: Context, is_reachable: bool = False) -> bool:
-        nodes, bits = context
-        if (is_ignored := self._tested.get((message, bits))) is None:
+        node, state = context
+        if (is_ignored := self._tested.get((message, state))) is None:
             self._space.deadline.check()
-            sender, receiver, content, _ = self._space.item(message)
-            states = {node: self._space.local(node, bits) for node in nodes}
-            is_ignored = self._try_delivery(receiver, ("receive", sender, content), states, is_reachable)
-            self._tested[message, bits] = is_ignored
+            sender, _, content, _ = self._space.item(message)
+            local = self._space.local(node, state)
+            is_ignored = self._try_delivery(node, local, ("receive", sender, content), is_reachable)
+            self._tested[message, state] = is_ignored
         return is_ignored
 
-    def _try_delivery(self, node: int, call: HandlerCall, states: dict[int, LocalState], is_reachable: bool) -> bool:
-        """Return whether `node` ignores a message, given its state and, for a client's request, the client's."""
-        local = states[node]
+    def _try_delivery(self, node: int, local: LocalState, call: HandlerCall, is_reachable: bool) -> bool:
+        """Return whether `node` ignores a message in the state `local`."""
         if not local.up:
             outcomes = () if self._space.system.budgets.restarts == 0 else self._probe(node, local, (RESTART,))
             return outcomes is not None and all(
-                self._try_delivery(node, call, states | {node: reaction.local}, False) for _, reaction in outcomes
+                self._try_delivery(node, reaction.local, call, False) for _, reaction in outcomes
             )
         outcomes = (self._run if is_reachable else self._probe)(node, local, call)
         return outcomes is not None and all(
-            reaction.local == local
-            and not reaction.timer_updates
-            and all(
-                to in states and self._try_delivery(to, ("receive", node, reply), {to: states[to]}, False)
-                for to, reply in reaction.sent
-            )
-            for _, reaction in outcomes
+            reaction.local == local and not reaction.timer_updates and not reaction.sent for _, reaction in outcomes
         )
 
     def _run(self, node: int, local: LocalState, call: HandlerCall) -> Outcomes | None:
@@ -176,8 +161,8 @@ class IgnoredMessages:
 
 
 class _MessagesToCrashedNodes(IgnoredMessages):
-    def _try_delivery(self, node: int, call: HandlerCall, states: dict[int, LocalState], is_reachable: bool) -> bool:
-        return not states[node].up
+    def _try_delivery(self, node: int, local: LocalState, call: HandlerCall, is_reachable: bool) -> bool:
+        return not local.up
 
 
 def create_crash_stop_space(system: System) -> StateSpace:

@@ -5,7 +5,6 @@ from typing import Any
 
 from consensus_lab.checker.exploration.analysis import Analysis
 from consensus_lab.checker.exploration.engine.bounds import OUT_OF_TIME, OutOfTime
-from consensus_lab.checker.exploration.engine.history import HistorySpace
 from consensus_lab.checker.exploration.engine.successors import StateSpace
 from consensus_lab.checker.exploration.liveness import describe_blocked_timers
 from consensus_lab.checker.probing import Probe
@@ -27,7 +26,6 @@ STOP_REASONS = {
     "interrupted": "search interrupted; call resume() to continue",
     "violation": "search stopped at the first violation; call resume() to continue",
     "settled": "search stopped because every property is violated; call resume() to continue",
-    "memory": "search incomplete (the engine's memory is full); check a smaller system",
 }
 
 
@@ -41,17 +39,13 @@ def build_report(analysis: Analysis) -> Report:
         )
     is_whole = analysis.complete and not len(analysis.start)
     notes = _describe_unused_handlers(analysis.space) if is_whole else ()
-    report = Report(results, analysis.system, _describe_coverage(analysis), notes, str(analysis.state.constraint or ""))
-    return report if analysis.state.history_report is None else report.with_violations(analysis.state.history_report)
+    return Report(results, analysis.system, _describe_coverage(analysis), notes, str(analysis.state.constraint or ""))
 
 
 def _describe_coverage(analysis: Analysis) -> str:
-    """Say how many configurations or histories were checked."""
+    """Say how many configurations were checked."""
     size = format_count(len(analysis.parents), "configuration")
-    if isinstance(analysis.space, HistorySpace):
-        count = format_count(analysis.count_histories(), "history", "histories")
-        coverage = f"all {count} checked" if analysis.complete else f"{count} checked"
-    elif analysis.complete:
+    if analysis.complete:
         coverage = f"all {size} explored" if len(analysis.parents) > 1 else f"{size} explored"
     elif analysis.state.stop_reason == "settled":
         coverage = f"stopped after {size} because every result was known"
@@ -59,8 +53,6 @@ def _describe_coverage(analysis: Analysis) -> str:
         coverage = f"stopped after {size}, covering every run of up to {format_count(depth, 'step')}"
     else:
         coverage = f"stopped after {size}"
-    if analysis.state.history_report is not None:
-        return f"{coverage}; {analysis.state.history_report.coverage}"
     return f"{coverage}, starting after step {len(analysis.start)}" if len(analysis.start) else coverage
 
 
@@ -95,7 +87,7 @@ def _describe_unused_handlers(space: StateSpace) -> tuple[str, ...]:
 
 def _build_result(analysis: Analysis, prop: Property) -> Result:
     result = analysis.checks[prop.name]
-    if result.run or prop.needs_history and analysis.state.history_report is not None:
+    if result.run:
         return result
     if prop.sometimes and analysis.has_every_run:
         return Result(prop.name, "violated", analysis.system, "never happens in any schedule")
@@ -112,13 +104,11 @@ def _explain_inconclusive(analysis: Analysis, prop: Property, known_obstacle: st
     """Return why a property without a counterexample may still not hold, or "" if it does hold."""
     if analysis.expanded < len(analysis.parents):
         reason = analysis.state.stop_reason
-        return reason in (None, "time", "memory") and _describe_growth(analysis) or STOP_REASONS[reason]
+        return reason in (None, "time") and _describe_growth(analysis) or STOP_REASONS[reason]
     if prop.sometimes and analysis.space.has_cut:
         return "never happens within the bound; loosen it"
     if analysis.ignores_timers or analysis.find_blocked_run(prop) is not None:
         return describe_blocked_timers(analysis.system)
-    if prop.needs_history and analysis.state.searches[prop.name].gave_up:
-        return "a history is too long to check; use fewer operations"
     return known_obstacle or ("" if analysis.is_exercised(prop) else prop.vacuous_reason)
 
 

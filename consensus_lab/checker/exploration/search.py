@@ -19,8 +19,6 @@ from consensus_lab.checker.exploration.engine.bounds import (
     raise_gc_threshold,
 )
 from consensus_lab.checker.exploration.engine.breadth_first import print_progress, search_breadth_first
-from consensus_lab.checker.exploration.engine.constraint import Constraint
-from consensus_lab.checker.exploration.engine.history import HistorySpace, find_recorders
 from consensus_lab.checker.exploration.engine.property_reads import (
     READS,
     ReadsMessages,
@@ -29,9 +27,7 @@ from consensus_lab.checker.exploration.engine.property_reads import (
 )
 from consensus_lab.checker.exploration.engine.property_search import ViolationMonitor
 from consensus_lab.checker.exploration.engine.search_state import SearchState
-from consensus_lab.checker.exploration.engine.selection import get_python_limit, search_compiled
 from consensus_lab.checker.exploration.engine.successors import StateSpace
-from consensus_lab.checker.exploration.engine.visited import CompiledGraph
 from consensus_lab.checker.exploration.ignored_messages import (
     DiscardedByMistake,
     IgnoredMessages,
@@ -45,15 +41,9 @@ from consensus_lab.model.properties import Agreement, Assertion, Property, Termi
 from consensus_lab.model.run import Run
 from consensus_lab.model.system import System
 
-HISTORY_TIME_SHARE = 0.6  # the fraction of the time limit for properties that need a history
-
 
 class Search:
     """A resumable search of the runs that extend `start`. See `explore` for the options.
-
-    A property that needs a history makes it part of the state. That multiplies the states, and the way to win them
-    back, discarding a client's stale requests, is unsound for liveness. So if there are other properties too, those
-    that need a history get a second `Search` of their own.
 
     Attributes
     ----------
@@ -62,23 +52,9 @@ class Search:
     """
 
     def __init__(
-        self,
-        system: System,
-        start: Run,
-        conditions: tuple[Property, ...],
-        reduce: bool,
-        stop_on_violation: bool,
-        engine: str,
+        self, system: System, start: Run, conditions: tuple[Property, ...], reduce: bool, stop_on_violation: bool
     ) -> None:
-        self._reduce, self._stop_on_violation, self._engine = reduce, stop_on_violation, engine
-        for_history = tuple(prop for prop in conditions if prop.needs_history or isinstance(prop, Constraint))
-        count = sum(prop.needs_history for prop in conditions)
-        self._tracks_history, self._history_search = count > 0 and for_history == conditions, None
-        if self._tracks_history:  # the compiled engine can't discard requests
-            self._stop_on_violation, self._engine = stop_on_violation or count == 1, "python"
-        elif count:
-            self._history_search = Search(system, start, for_history, reduce, stop_on_violation, engine)
-        self._has_all_histories = self._history_search is None
+        self._reduce, self._stop_on_violation = reduce, stop_on_violation
         self._start_over(system, start, conditions)
 
     @raise_gc_threshold()
@@ -93,15 +69,10 @@ class Search:
             state, system, remaining = self._state, self._state.space.system, deadline.remaining
             try:
                 with self._stop_at(Deadline(remaining and remaining / GRACE_FACTOR)):
-                    if self._history_search:
-                        self._search_histories(self._history_search, max_states, seconds)
                     self._prepare()
                     monitor, limit = state.monitor if self._stops_early else None, 0
                     while limit := self._get_next_limit(limit, max_states):
-                        if python_limit := get_python_limit(state, limit, self._engine):
-                            search_breadth_first(state, python_limit, on_progress, monitor)
-                        if python_limit < limit and not state.has_stopped:
-                            search_compiled(state, limit, on_progress, monitor, self._engine)
+                        search_breadth_first(state, limit, on_progress, monitor)
                         self._reduction.verify()
                         state.verified = state.expanded
                 return self._analyze(deadline)
@@ -127,8 +98,8 @@ class Search:
 
     def _start_over(self, system: System, start: Run, conditions: tuple[Property, ...]) -> None:
         """Replace the state by that of a new search."""
-        space = HistorySpace(system, start) if self._tracks_history else StateSpace(system)
-        self._reduction = IgnoredMessages(space, find_recorders(system) if self._tracks_history else ())
+        space = StateSpace(system)
+        self._reduction = IgnoredMessages(space)
         if self._reduce and can_discard_messages(system) and "messages" not in map(get_reads, conditions):
             space.reduction = self._reduction
         self._state, self._stops_early = SearchState(space, start, conditions), True
@@ -148,8 +119,6 @@ class Search:
             state.space.deadline = NO_DEADLINE  # later queries on the graph may also call handlers
             if not self._reduction.has_discarded:
                 state.verified = state.expanded
-            if isinstance(state.parents, CompiledGraph):
-                state.parents.wasm.call("set_expanded", state.verified)  # its scans must stop there
 
     def _prepare(self) -> None:
         """Queue the first configuration unless the search is being resumed, and stop if it is already a violation."""
@@ -184,21 +153,9 @@ class Search:
         can_fail = any(not prop.sometimes for prop in state.properties)
         return can_fail and all(Analysis(state, (prop,), state.space.deadline).is_settled() for prop in cheapest_first)
 
-    def _search_histories(self, search: "Search", max_states: int, seconds: float | None) -> None:
-        """Continue the `search` for the properties that need a history, and give its results to this one."""
-        if not self._has_all_histories:
-            search.run(max_states, seconds and HISTORY_TIME_SHARE * seconds, False)
-            self._has_all_histories = search.analysis.complete or all(result.run for result in search.report)
-        self._state.history_report = search.report
-        if search.analysis.interrupted:
-            raise KeyboardInterrupt
-        if self._stop_on_violation and self._stops_early and search.report.counterexamples:
-            self._state.stop_reason = "violation"
-
     def _analyze(self, deadline: Deadline) -> None:
         """Set `analysis`. Build the report now if time is limited, or if a user's property may raise an error."""
         self.analysis = analysis = Analysis(self._state, self._state.properties, deadline)
-        analysis.complete &= self._has_all_histories
         vars(self).pop("report", None)
         has_custom = any(type(prop) not in (Agreement, Validity, Termination) for prop in self._state.conditions)
         try:

@@ -44,15 +44,13 @@ class StateGraph(ReportDisplayMixin):
         The properties that were checked.
     interrupted : bool
         Whether Ctrl-C stopped the search.
-    engine : str
-        The engine that ran the search: "python" or "compiled".
     """
 
     def __init__(self, search: Search) -> None:
         self._search, self._analysis = search, (analysis := search.analysis)
         self._space, self._parents = analysis.space, analysis.parents
         self.system, self.properties = analysis.system, analysis.properties
-        self.interrupted, self.engine = analysis.interrupted, analysis.scanner.engine
+        self.interrupted = analysis.interrupted
 
     def __len__(self) -> int:
         return len(self._parents)
@@ -303,9 +301,7 @@ class StateGraph(ReportDisplayMixin):
         return f"search stopped at {len(self):,} configurations; {advice}"
 
     def _find_key(self, configuration: Configuration) -> int:
-        """Return the encoded state of a configuration, with the first history that leads to it if there are any."""
-        key, history = self._space.reduce_verified(self._space.encode(configuration)), self._space.history_mask
-        return next((other for other in self._parents if other & ~history == key), key) if history else key
+        return self._space.reduce_verified(self._space.encode(configuration))
 
     def _require_key(self, configuration: Configuration) -> int:
         require_type(configuration, Configuration, "use graph.system.initial() or run.last")

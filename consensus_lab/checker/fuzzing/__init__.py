@@ -1,1 +1,1 @@
-"""Randomized schedule search: `fuzz` combines biased schedulers with a novelty search, and shrinks what they find."""
+"""Randomized schedule search: `fuzz` runs biased schedulers, and shrinks what they find."""

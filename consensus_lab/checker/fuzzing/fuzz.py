@@ -14,8 +14,7 @@ from typing import TYPE_CHECKING
 from consensus_lab.checker.exploration.engine.bounds import GRACE_FACTOR, NO_DEADLINE, Deadline, raise_gc_threshold
 from consensus_lab.checker.exploration.engine.property_reads import ReadsMessages, get_reads, restrict_view
 from consensus_lab.checker.exploration.quiescence import stall
-from consensus_lab.checker.fuzzing.leader_scheduler import LeaderScheduler, RivalScheduler
-from consensus_lab.checker.fuzzing.novelty_search import Counterexample, NoveltySearch
+from consensus_lab.checker.fuzzing.leader_scheduler import LeaderScheduler
 from consensus_lab.checker.fuzzing.random_scheduler import MAX_EVENTS, RandomScheduler
 from consensus_lab.checker.fuzzing.shrinking import is_state_property, shrink
 from consensus_lab.checker.results import Report, ReportDisplayMixin, Result, build_interrupt
@@ -36,11 +35,9 @@ BATCH_SIZE = 25  # schedules per executor task
 SHORTENING_ATTEMPTS = 300  # extra schedules drawn in search of a shorter counterexample
 MIN_SHRINK_SECONDS = 1  # even a very short search gets time to shrink what it finds
 MAX_PENDING_BATCHES = 16
-UNGUIDED_SCHEDULES = 500  # most bugs are found before the novelty search starts
-RIVAL_INTERVAL = 6  # from then on, one schedule in this many comes from RivalScheduler
-GUIDED_WORK_PER_EVENT = 2  # memoized steps of the novelty search per random event
 
 Batch = tuple[System, Sequence[Property], int, range]  # the arguments of check_schedules
+Counterexample = tuple[str, list[Event]]  # the name of the violated property, and the schedule
 BatchResult = tuple[Counterexample | None, int, int]
 
 
@@ -97,10 +94,10 @@ class FuzzResult(ReportDisplayMixin):
     @cached_property
     def results(self) -> Report:
         """One result per property. Sampling proves nothing, so each is either violated or inconclusive."""
-        reason = "no violation found"
-        if self.limits:
-            reason += f"; raise {' and '.join(self.limits)}, or use explore for a proof"
-        results = {prop.name: Result(prop.name, "inconclusive", self.system, reason) for prop in self.properties}
+        results = {
+            prop.name: Result(prop.name, "inconclusive", self.system, self._explain_inconclusive(prop))
+            for prop in self.properties
+        }
         coverage = f"{format_count(self.schedules, 'random schedule')} ({self.events:,} events, seed {self.seed})"
         for prop in self.properties:
             if self.run and (violation := prop.violation(self.run)):  # the run may violate several
@@ -114,6 +111,12 @@ class FuzzResult(ReportDisplayMixin):
         )
         return Report(tuple(results.values()), self.system, "interrupted after " * self.interrupted + coverage, notes)
 
+    def _explain_inconclusive(self, prop: Property) -> str:
+        if not self.limits:
+            return "no violation found"
+        proof = "" if prop.needs_history else ", or use explore for a proof"
+        return f"no violation found; raise {' and '.join(self.limits)}{proof}"
+
 
 @hide_library_frames
 @raise_gc_threshold()
@@ -125,7 +128,6 @@ def fuzz(
     properties: Property | Iterable[Property] = CONSENSUS,
     schedules: int | None = None,
     executor: "Executor | None" = None,
-    guided: bool = True,
 ) -> FuzzResult:
     """Search random schedules for a property violation.
 
@@ -145,9 +147,6 @@ def fuzz(
         Runs batches in parallel, for example a process pool or Dask's ``Client.get_executor()``. The workers must be
         able to import the node classes, and a process pool can't send them a property that contains a lambda. By
         default the search runs in the calling thread.
-    guided : bool
-        Whether to also steer toward unseen local states once 500 schedules have found nothing. That search checks only
-        invariants and runs in the calling thread. Its steps count as events, but not as schedules.
 
     Returns
     -------
@@ -172,7 +171,7 @@ def fuzz(
     if not (executor is None or hasattr(executor, "submit")):
         raise ProtocolError(f"executor must be a concurrent.futures.Executor or None, got {executor!r:.80}")
     system = system.origin
-    options = seconds, seed, schedules, executor, guided
+    options = seconds, seed, schedules, executor
     try:
         with system.runner.retain():
             return _search(system, properties, *options)
@@ -191,15 +190,12 @@ def _search(
     seed: int,
     schedules: int | None,
     executor: "Executor | None",
-    guided: bool,
 ) -> FuzzResult:
     """Run `fuzz` with validated arguments."""
     deadline, grace = Deadline(seconds), Deadline(max(MIN_SHRINK_SECONDS, GRACE_FACTOR * seconds))
     batches = _generate_batches(system, properties, seed, schedules)
     total, events, violation = 0, 0, None
     results = _run_serially(batches, deadline) if executor is None else _run_in_executor(batches, deadline, executor)
-    if guided:
-        results = _add_novelty_search(results, system, properties, seed, deadline)
     try:
         for violation, count, length in results:
             total, events = total + count, events + length
@@ -279,19 +275,6 @@ def _run_in_executor(batches: Iterable[Batch], deadline: Deadline, executor: "Ex
             future.cancel()
 
 
-def _add_novelty_search(
-    results: Iterable[BatchResult], system: System, properties: Sequence[Property], seed: int, deadline: Deadline
-) -> Iterator[BatchResult]:
-    """Follow each batch of random schedules with a proportional amount of novelty search."""
-    search, total = NoveltySearch(system, properties, seed), 0
-    for violation, count, events in results:
-        yield violation, count, events
-        total += count
-        if total > UNGUIDED_SCHEDULES:
-            before = search.events
-            yield search.resume(GUIDED_WORK_PER_EVENT * events, deadline), 0, search.events - before
-
-
 def _minimize(
     system: System, schedule: list[Event], prop: Property, seed: int, deadline: Deadline
 ) -> tuple[list[Event], bool]:
@@ -333,11 +316,8 @@ def check_schedules(
     events = 0
     for count, index in enumerate(indices, 1):
         scheduler_class = LeaderScheduler if epochs and index % 3 == 0 else RandomScheduler
-        if epochs and index >= UNGUIDED_SCHEDULES and index % RIVAL_INTERVAL == 0:
-            scheduler_class = RivalScheduler
-        scheduler = scheduler_class(
-            system, random.Random(f"{seed}/{index}"), max_events
-        )  # reproducible across machines
+        rng = random.Random(f"{seed}/{index}")  # reproducible across machines
+        scheduler = scheduler_class(system, rng, max_events)
         name = _check_each_step(scheduler, step_properties)
         violation = (name, scheduler.events) if name else _check_whole_run(scheduler, run_properties)
         events += len(scheduler.events)

@@ -8,14 +8,10 @@ also be a single node or empty.
 """
 
 import random
-from dataclasses import replace
 
 from consensus_lab.checker.fuzzing.random_scheduler import RandomScheduler
 from consensus_lab.model.events import Deliver, Event, Propose
 from consensus_lab.model.system import System
-
-MAX_RIVAL_EVENTS = 80
-MAX_RETRIES = 4  # a stale leader needs several timeouts to step down and catch up with its rival's term
 
 
 class LeaderScheduler(RandomScheduler):
@@ -48,14 +44,10 @@ class LeaderScheduler(RandomScheduler):
                 self._pending.remove(proposal)
                 return proposal
             timers = self._list_timeouts((self._leader,))
-            if timers and self._should_time_out():
+            if timers and self._rng.random() < 0.6:  # otherwise the epoch ends
                 return self._rng.choice(timers)
             self._start_turn()
         return self._pick_fallback()
-
-    def _should_time_out(self) -> bool:
-        """Return whether an idle leader's timer fires; otherwise its epoch ends."""
-        return self._rng.random() < 0.6
 
     def _start_turn(self) -> None:
         """Switch to another leader, preferring nodes with a proposal."""
@@ -77,39 +69,3 @@ class LeaderScheduler(RandomScheduler):
         if isinstance(event, Deliver) and self._leader not in (event.node, event.envelope.sender):
             return False
         return super()._is_active(event)
-
-
-class RivalScheduler(LeaderScheduler):
-    """A generator of a schedule in which two leaders take turns and avoid each other.
-
-    Each one retries until it reaches a quorum, and half of the time it is then cut off before anyone hears from it
-    again. That builds conflicting logs, as in Figure 8 of the Raft paper. Other faults would only get in the way.
-    """
-
-    def __init__(self, system: System, rng: random.Random, max_events: int) -> None:
-        shuffled = rng.sample(system.nodes, system.n)
-        self._rivals = sorted(shuffled, key=lambda i: (system.classes[i].client, i not in system.proposals))[:2]
-        super().__init__(system, rng, max_events)
-        self._max_events = min(max_events, MAX_RIVAL_EVENTS)
-        self._params = replace(
-            self._params,
-            loss_rate=0,
-            crash_rate=0,
-            crash_steps=frozenset(),
-            carryover_rate=0 if system.network.faulty else 1,
-        )
-
-    def _should_time_out(self) -> bool:
-        self._retries -= 1
-        return self._retries >= 0
-
-    def _start_turn(self) -> None:
-        self._rivals.reverse()
-        self._leader, self._retries = self._rivals[0], MAX_RETRIES
-        self._group = frozenset(self.system.nodes).difference(self._rivals[1:])
-        self._discard_messages()
-
-    def _draw_audience(self, allow_minority: bool = False) -> None:
-        self._retries = 0
-        if self._rng.random() < 0.5:
-            self._group = frozenset([self._leader])

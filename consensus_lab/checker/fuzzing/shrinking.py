@@ -26,7 +26,7 @@ MAX_REORDER_STATES = 5_000
 
 def is_state_property(prop: Property, system: System) -> bool:
     """Return whether `prop` can be checked on each configuration as a run proceeds."""
-    if prop.eventual or isinstance(prop, EveryStep):
+    if prop.eventual or prop.needs_history or isinstance(prop, EveryStep):
         return False
     if type(prop).violation is not Property.violation:
         try:

@@ -1,4 +1,4 @@
-"""Check that a system's clients observe a linearizable history, in one run or in all of them."""
+"""Check that a system's clients observe a linearizable history in a run."""
 
 from consensus_lab.checker.linearizability.linearizable import Linearizable
 from consensus_lab.checker.linearizability.linearization import Operation, extract_history, linearize

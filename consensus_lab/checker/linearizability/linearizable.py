@@ -1,30 +1,22 @@
-"""Linearizability as a property, which `explore` checks on every history that a system's clients can observe."""
+"""Linearizability as a property, which `fuzz` and `Run.check` can check."""
 
-from collections.abc import Iterable
-
-from consensus_lab.checker.exploration.engine.history import TimedRecord
 from consensus_lab.checker.linearizability.linearization import (
     FrozenSpecification,
     Specification,
     extract_history,
     linearize,
-    pair_operations,
 )
 from consensus_lab.model.configuration import Configuration
 from consensus_lab.model.errors import ProtocolError
 from consensus_lab.model.properties import Property, Violation
 from consensus_lab.model.run import Run
-from consensus_lab.model.system import System
 
 
 class Linearizable(Property):
     """The property that a run's client history is linearizable.
 
-    The history consists of the operations of every `RecordingNode` and `Client`. Pass the property to `explore`,
-    `fuzz`, `verdict` or `Run.check`. If no operation ever returns, a search is inconclusive.
-
-    If `explore` has no other kind of property to check, its graph has a configuration once for each history that leads
-    to it. Unless ``reduce=False``, it never delivers a request whose only effect is a reply that the client ignores.
+    The history consists of the operations of every `RecordingNode` and `Client`. Pass the property to `fuzz` or
+    `Run.check`. `explore` and `verdict` refuse it, because a configuration doesn't say in what order things happened.
 
     Parameters
     ----------
@@ -33,7 +25,6 @@ class Linearizable(Property):
     """
 
     needs_history = True
-    vacuous_reason = "no operation ever returned; check the proposals and the calls to record_return()"
 
     def __init__(self, machine: Specification) -> None:
         if isinstance(machine, type) or not (hasattr(machine, "initial") and hasattr(machine, "apply")):
@@ -43,12 +34,7 @@ class Linearizable(Property):
         self.machine = machine
 
     def check(self, configuration: Configuration) -> None:
-        raise ProtocolError("a single configuration has no history; use explore(), fuzz() or run.check()")
-
-    def allows_history(self, records: Iterable[TimedRecord], system: System) -> bool | None:
-        """Return whether the calls and returns in `records` are linearizable, or None if there are too many to tell."""
-        result = linearize(pair_operations(records, system.names), FrozenSpecification(self.machine))
-        return None if result.gave_up else result.order is not None
+        raise ProtocolError("a single configuration has no history; use fuzz() or run.check()")
 
     def violation(self, run: Run) -> Violation | None:
         """Find the first response that no sequential order explains.

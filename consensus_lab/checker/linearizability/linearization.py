@@ -7,7 +7,7 @@ operation that returned before another was called comes first.
 """
 
 from collections import defaultdict
-from collections.abc import Callable, Hashable, Iterable, Sequence
+from collections.abc import Callable, Hashable, Iterable, Iterator, Sequence
 from dataclasses import dataclass, field
 from functools import cached_property, partial
 from heapq import merge
@@ -16,11 +16,11 @@ from math import inf
 from operator import itemgetter
 from typing import Any, Protocol
 
-from consensus_lab.checker.exploration.engine.history import TimedRecord, list_records
 from consensus_lab.checker.linearizability.wing_gong import LinearizationSearch, find_minimal_conflict
 from consensus_lab.checker.results import Result
 from consensus_lab.model.errors import ProtocolError
 from consensus_lab.model.run import Run
+from consensus_lab.model.support.recording import Record
 from consensus_lab.model.support.text import format_count
 from consensus_lab.model.values import freeze, show, thaw
 
@@ -243,19 +243,40 @@ def extract_history(run: Run) -> tuple[Operation, ...]:
     ProtocolError
         If no node records operations.
     """
-    return pair_operations(list_records(run), run.system.names)
-
-
-def pair_operations(records: Iterable[TimedRecord], names: Sequence[str]) -> tuple[Operation, ...]:
-    """Match the calls with their returns, given (time, node, record) in time order."""
     calls, returns = {}, {}
-    for time, node, (kind, number, value) in records:
+    for time, node, (kind, number, value) in _iter_records(run):
         (calls if kind == "call" else returns)[node, number] = value, time
     return tuple(
-        Operation(names[node], command, answer, invoked, returned)
+        Operation(run.system.names[node], command, answer, invoked, returned)
         for (node, number), (command, invoked) in calls.items()
         for answer, returned in [returns.get((node, number), (None, None))]
     )
+
+
+def _iter_records(run: Run) -> Iterator[tuple[float, int, Record]]:
+    """Yield (time, node, record) for each call and return in a run."""
+    system = run.system
+    recorders: dict[int, Any] = {i: cls for i, cls in enumerate(system.classes) if hasattr(cls, "diff_records")}
+    if not recorders:
+        raise ProtocolError(
+            f"{system}: no node records operations, so there is no history to check; derive your client from "
+            "RecordingNode and call self.record_call(command) and self.record_return(result), or use the built-in "
+            "Client"
+        )
+    states = {i: system.runner.default_state(i) for i in recorders}
+    for step, configuration in enumerate(run.configurations):
+        records = []
+        for i, cls in recorders.items():
+            if (after := configuration.local_states[i]) is not states[i]:
+                fields = (dict(zip(cls.state_defaults, local.fields)) for local in (states[i], after))
+                records += [(i, record) for record in cls.diff_records(*fields)]
+                states[i] = after
+        time, has_call = step, False
+        for index, (i, record) in enumerate(records):
+            if has_call and record[0] == "return":  # at equal times, returns would precede calls
+                time = step + index / 10 ** len(str(len(records)))
+            has_call |= record[0] == "call"
+            yield time, i, record
 
 
 class FrozenSpecification:

@@ -1,9 +1,8 @@
-"""The search loop of the Python engine: breadth-first search over encoded configurations."""
+"""The search loop: breadth-first search over encoded configurations."""
 
 import sys
 from contextlib import suppress
 from itertools import filterfalse, islice
-from typing import cast
 
 from consensus_lab.checker.exploration.engine.bounds import Progress
 from consensus_lab.checker.exploration.engine.encoding import Parents
@@ -24,7 +23,7 @@ def search_breadth_first(
 
     After each chunk, `monitor` receives the expanded and the new states and may stop the search.
     """
-    space, parents = state.space, cast(Parents, state.parents)
+    space, parents = state.space, state.parents
     level, size = list(islice(parents, state.expanded, None)), min(CHUNK_SIZE, 1 + max_states // 100)
     next_report = REPORT_INTERVAL * (len(parents) // REPORT_INTERVAL + 1)
     space.max_outcomes = max(max_states, MIN_OUTCOME_LIMIT)

@@ -53,7 +53,6 @@ class Encoding:
         self._compacted = {}  # cache for _compact
         self._renumbered = {}  # cache for renumber
         self.message_mask = self.proposal_mask = self.ready_mask = 0  # ready: proposals and queue heads
-        self.history_mask = 0  # see `history`
         self._values = {}  # (decided value, type signature) -> bit
         self._decision_bits = [{} for _ in system.nodes]  # bits of a local state -> bits of the values decided
 
@@ -125,11 +124,6 @@ class Encoding:
         """The decision values seen so far, in bit order."""
         return tuple(value for value, _ in self._values)
 
-    @property
-    def size(self) -> int:
-        """The number of bits allocated so far."""
-        return self._next_bit.bit_length() - 1
-
     def encode_local(self, node: int, local: LocalState) -> int:
         """Return the bits for a local state of `node`, allocating them if needed."""
         code = self._codes[node].get(local)
@@ -137,7 +131,7 @@ class Encoding:
             number, crashed = len(self._codes[node]), self._crash_bits[node]
             if number >> (self.state_masks[node] ^ crashed).bit_count():
                 self.state_masks[node] |= self._allocate_bit(node)
-            code = spell(number, self.state_masks[node] ^ crashed) | (0 if local.up else crashed)
+            code = _spell(number, self.state_masks[node] ^ crashed) | (0 if local.up else crashed)
             self._decision_bits[node][code] = sum({self._encode_decision(value) for value in local.decisions})
             self._locals[node][code] = local
             self._codes[node][local] = code
@@ -238,7 +232,7 @@ class Encoding:
         return new_bit
 
 
-def spell(number: int, mask: int) -> int:
+def _spell(number: int, mask: int) -> int:
     """Write a number in binary, using the bits of `mask` as its digits."""
     return sum(digit for position, digit in enumerate(iter_bits(mask)) if number >> position & 1)
 

@@ -12,7 +12,7 @@ from __future__ import annotations
 import copy
 from collections.abc import Callable, Iterator
 from contextlib import suppress
-from typing import Any, Literal, NoReturn, TypeVar, get_args
+from typing import Any, Literal, NoReturn, get_args
 
 from consensus_lab.model.configuration import Configuration
 from consensus_lab.model.errors import ProtocolError
@@ -27,14 +27,12 @@ from consensus_lab.model.properties import (
 )
 
 Reads = Literal[  # cheapest to check first
-    "history",  # only the clients' calls and responses
     "decisions",  # only the decided and proposed values
     "nodes",  # everything but the messages in flight
     "messages",  # everything
 ]
 READS: tuple[Reads, ...] = get_args(Reads)
 MARK = "_has_read_messages"  # an attribute of the copy
-T = TypeVar("T")
 
 
 class ReadsMessages(BaseException):  # not an Exception, so that the property cannot catch it by accident
@@ -71,8 +69,6 @@ def get_reads(prop: Property) -> Reads:
     """Return what a property is known to read. A subclass of a consensus property may read more than its base."""
     if type(prop) in (Agreement, Validity):
         return "decisions"
-    if prop.needs_history:
-        return "history"
     return "messages" if MARK in vars(prop) else "nodes"
 
 
@@ -105,12 +101,3 @@ def _list_conditions(prop: Property) -> list[Callable[[Configuration], object]]:
     # Termination's `check` also reads the network, but only to see if any message can still have an effect.
     # Discarding doesn't change that, so it is skipped. A subclass may still read messages in `is_waiting`.
     return [prop.is_waiting] if type(prop).check is Termination.check else [prop.check]
-
-
-def retry_on_message_read(properties: tuple[Property, ...], attempt: Callable[[tuple[Property, ...]], T]) -> T:
-    """Return ``attempt(properties)``, retrying with a marked copy of any property that reads messages."""
-    while True:
-        try:
-            return attempt(properties)
-        except ReadsMessages as error:
-            properties = error.mark(properties)

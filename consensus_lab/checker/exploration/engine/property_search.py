@@ -6,7 +6,6 @@ from functools import lru_cache, partial
 from itertools import filterfalse
 from typing import Any, cast
 
-from consensus_lab.checker.exploration.engine.history import HistorySpace
 from consensus_lab.checker.exploration.engine.property_reads import ReadsMessages, get_reads, restrict_view
 from consensus_lab.checker.exploration.engine.read_tracking import (
     METADATA,
@@ -29,9 +28,7 @@ class PropertySearches(dict):
     def __init__(self, space: StateSpace, properties: Sequence[Property]) -> None:
         self._arguments, decode = (space, properties), lru_cache(DECODE_CACHE_SIZE)(space.decode)
         for prop in properties:
-            if prop.needs_history and isinstance(space, HistorySpace):
-                self[prop.name] = HistorySearch(space, prop)
-            elif not (prop.eventual or prop.needs_history):
+            if not prop.eventual:
                 self[prop.name] = (StepSearch if isinstance(prop, EveryStep) else PropertySearch)(space, prop, decode)
 
     def __reduce__(self) -> tuple[Any, ...]:
@@ -124,23 +121,6 @@ class StepSearch(PropertySearch):
         return is_violated
 
 
-class HistorySearch:
-    """A memoized test for states whose history violates a property, such as `Linearizable`."""
-
-    def __init__(self, space: HistorySpace, prop: Any) -> None:
-        self._space = space
-        self._answers = Memo(lambda history: prop.allows_history(space.list_records(history), space.system))
-
-    def matches(self, key: int) -> bool:
-        """Return whether the history of an encoded state violates the property."""
-        return self._answers[key & self._space.history_mask] is False
-
-    @property
-    def gave_up(self) -> bool:
-        """Whether some history was too long to check."""
-        return None in self._answers.values()
-
-
 class Projection:
     """A projection of encoded states onto the fields that a property has read so far."""
 
@@ -188,11 +168,10 @@ class ViolationMonitor:
     """A callback that checks properties during the search, to implement `stop_on_violation`."""
 
     def __init__(self, space: StateSpace, searches: PropertySearches, properties: tuple[Property, ...]) -> None:
-        self.reads_messages = any(get_reads(prop) == "messages" for prop in properties)
         self.found: tuple[Property, Sequence[int]] | None = None  # a property, and a state or step that violates it
         self._space = space
         safety = [prop for prop in properties if prop.name in searches and not prop.sometimes]
-        self.step_searches = [(prop, searches[prop.name]) for prop in safety if isinstance(prop, EveryStep)]
+        self._step_searches = [(prop, searches[prop.name]) for prop in safety if isinstance(prop, EveryStep)]
         safety = [prop for prop in safety if not isinstance(prop, EveryStep)]
         self._node_searches = [(prop, searches[prop.name]) for prop in safety if get_reads(prop) == "nodes"]
         self._other_searches = [(prop, searches[prop.name]) for prop in safety if get_reads(prop) != "nodes"]
@@ -216,7 +195,7 @@ class ViolationMonitor:
                 for prop, search in searches:
                     if search.matches(key):
                         yield prop, [key]
-        yield from ((prop, step) for prop, search in self.step_searches if (step := search.find_violation(expanded)))
+        yield from ((prop, step) for prop, search in self._step_searches if (step := search.find_violation(expanded)))
         space = self._space
         ends = new if space.network.faulty else expanded
         for key in filter(space.is_quiescent, ends if self._eventual else ()):

@@ -1,4 +1,4 @@
-"""What a search has found so far. Both engines extend it, and `analysis` reads it."""
+"""What a search has found so far. The search loop extends it, and `analysis` reads it."""
 
 from typing import Literal
 
@@ -6,12 +6,10 @@ from consensus_lab.checker.exploration.engine.constraint import Constraint
 from consensus_lab.checker.exploration.engine.encoding import Parents
 from consensus_lab.checker.exploration.engine.property_search import PropertySearch, PropertySearches, ViolationMonitor
 from consensus_lab.checker.exploration.engine.successors import StateSpace
-from consensus_lab.checker.exploration.engine.visited import CompiledGraph
-from consensus_lab.checker.results import Report
 from consensus_lab.model.properties import Property, add_assertion
 from consensus_lab.model.run import Run
 
-StopReason = Literal["interrupted", "time", "violation", "settled", "memory"] | None  # None: done or at max_states
+StopReason = Literal["interrupted", "time", "violation", "settled"] | None  # None: done or at max_states
 
 
 class SearchState:
@@ -37,8 +35,6 @@ class SearchState:
         Watches for the violations that stop the search.
     stop_reason : StopReason
         Why the search last stopped.
-    history_report : Report or None
-        The results of the properties that need a history, if they have a search of their own.
     """
 
     def __init__(self, space: StateSpace, start: Run, conditions: tuple[Property, ...]) -> None:
@@ -52,16 +48,10 @@ class SearchState:
         checked = (prop for prop in self.properties if len(start) and prop.name in self.searches and not prop.sometimes)
         self.violated_by_prefix = {prop.name for prop in checked if prop.violation(start)}
         self.stop_reason: StopReason = None
-        self.history_report: Report | None = None
         self.clear()
 
     def clear(self) -> None:
         """Forget every configuration but the first. The results of handlers and properties stay memoized."""
         self.is_prepared, self.expanded, self.verified = False, 0, 0
-        self.parents: Parents | CompiledGraph = {self.space.encode(self.start.last): None}
+        self.parents: Parents = {self.space.encode(self.start.last): None}
         self.monitor: ViolationMonitor | None = None
-
-    @property
-    def has_stopped(self) -> bool:
-        """Whether the queue is empty, or something other than a limit on the size has stopped the search."""
-        return self.stop_reason is not None or self.expanded == len(self.parents)

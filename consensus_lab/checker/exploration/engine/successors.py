@@ -5,7 +5,7 @@ computed once per inbox as *deltas*, pairs of bit masks, and each successor is `
 called once per local state and input.
 """
 
-from collections.abc import Callable, Container, Hashable, Iterator
+from collections.abc import Callable, Hashable, Iterator
 from functools import partial
 from typing import Any, NamedTuple, Protocol
 
@@ -43,10 +43,6 @@ class Reduction(Protocol):
 
     def discard_verified(self, key: int) -> int:
         """Like `discard`, but for a state that may be unreachable."""
-        ...
-
-    def find_ignored(self, inbox: int) -> int:
-        """Return the bits to discard from part of a state."""
         ...
 
 
@@ -145,22 +141,11 @@ class StateSpace(Encoding):
     def _allocate_bit(self, node: int) -> int:
         bit = super()._allocate_bit(node)
         self.conflict_masks.clear()  # a queue may have grown
-        self._show_bit(bit, [node])
-        return bit
-
-    def _allocate_shared_bit(self, nodes: Container[int]) -> int:
-        """Allocate a bit that is in no inbox, but that the transitions of `nodes` can read and change."""
-        bit = self._next_bit
-        self._next_bit <<= 1
-        self._show_bit(bit, nodes)
-        return bit
-
-    def _show_bit(self, bit: int, nodes: Container[int]) -> None:
-        """Add a bit to the masks of the tables of `nodes`."""
         for index, (owner, _) in enumerate(self._generators):
-            if owner in nodes:
+            if owner == node:
                 mask, memo = self.tables[index]
                 self.tables[index] = mask | bit, memo
+        return bit
 
     def reduce(self, key: int, before: int | None = None) -> int:
         """Return a reachable encoded state without the messages that the reduction discards."""
