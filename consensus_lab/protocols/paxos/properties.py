@@ -11,11 +11,10 @@ to make the value safe at that ballot: no other value has been or can still be c
 
 from functools import cache
 
-from consensus_lab.model.configuration import Configuration
-from consensus_lab.model.properties import CheckResult, Property
-from consensus_lab.model.values import show
+from consensus_lab.model import CheckResult, Configuration, Property
 from consensus_lab.protocols.paxos.synod import Ballot
 from consensus_lab.protocols.quorums import QuorumSystem, majorities
+from consensus_lab.text import show
 
 Votes = frozenset[tuple[Ballot, object]]
 
@@ -128,12 +127,6 @@ def issued_proposals(configuration: Configuration) -> list[tuple[int, Ballot, ob
             (node, *vote) for vote in sorted(state["vote_history"], key=lambda vote: (vote[0], show(vote[1])))
         ]
     return proposals
-
-
-def chosen_proposals(configuration: Configuration) -> set[tuple[Ballot, object]]:
-    """Return the (ballot, value) pairs accepted by a majority, whether or not any node has learned them."""
-    cast = votes_by_node(configuration)
-    return {vote for group in majorities(len(cast)) for vote in frozenset.intersection(*(cast[i] for i in group))}
 
 
 def list_earlier_ballots(ballot: Ballot, n: int) -> list[Ballot]:

@@ -5,7 +5,7 @@ and nobody learns the result if the proposer crashes. Here each node counts the 
 "Paxos made simple" (2001), section 2.3, https://lamport.azurewebsites.net/pubs/paxos-simple.pdf.
 """
 
-from consensus_lab.model.message import Message
+from consensus_lab.model import Message
 from consensus_lab.protocols.paxos.synod import Accept, Decided, Synod
 
 

@@ -12,12 +12,18 @@ from functools import cache, lru_cache
 from itertools import combinations
 from typing import Any
 
-from consensus_lab.model.configuration import Configuration
-from consensus_lab.model.errors import ProtocolError
-from consensus_lab.model.node import Node
-from consensus_lab.model.properties import CheckResult, Property, Violation, check_property
-from consensus_lab.model.run import Run
-from consensus_lab.model.values import canonical_key, show
+from consensus_lab.model import (
+    CheckResult,
+    Configuration,
+    Node,
+    Property,
+    ProtocolError,
+    Run,
+    Violation,
+    canonical_key,
+    check_property,
+)
+from consensus_lab.text import show
 
 FIELDS = ("role", "current_term", "log", "commit_index")
 
@@ -151,8 +157,8 @@ class RaftProperty(Property):
     def violation(self, run: Run) -> Violation | None:
         before = None
         for step, configuration in enumerate(replay_with_history(run).configurations):
-            if configuration.local_states is not before:  # most steps leave all servers as they were
-                before = configuration.local_states
+            if before is None or not configuration.has_same_state(before):  # most steps leave all servers as they were
+                before = configuration
                 if failure := check_property(self, configuration):
                     return Violation(step, *failure)
         return None

@@ -31,7 +31,7 @@ decisions it leaves open. This implementation makes them as follows:
   polls an unreachable server forever, so pass `until` to `simulate` if a server stays down.
 - Pipelining: the leader may run arbitrarily far ahead.
 - Snapshots: they are taken synchronously and sent in one message.
-- Reads: each takes a slot. See `multi_paxos_reads` for alternatives.
+- Reads: each takes a slot.
 - Batching, membership changes and disk corruption are not handled.
 
 References
@@ -43,7 +43,7 @@ D. Altinbuken, Paxos made moderately complex, ACM Computing Surveys 47 (2015), s
 https://doi.org/10.1145/2673577.
 """
 
-from consensus_lab.model.message import Message
+from consensus_lab.model import Message
 from consensus_lab.protocols.paxos.synod import NO_BALLOT
 from consensus_lab.protocols.replication.clients import Request
 from consensus_lab.protocols.replication.replicas import NoOp, Replica

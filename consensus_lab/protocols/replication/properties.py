@@ -6,10 +6,9 @@ They use each server's `last_applied` and `state` fields and `committed` method,
 from collections.abc import Mapping
 from typing import Any
 
-from consensus_lab.model.configuration import Configuration
-from consensus_lab.model.properties import CheckResult, Property
-from consensus_lab.model.values import show
+from consensus_lab.model import CheckResult, Configuration, Property
 from consensus_lab.protocols.state_machines import get_session
+from consensus_lab.text import show
 
 
 class SameLog(Property):
@@ -80,7 +79,7 @@ class NothingTwice(Property):
 
 def _list_live_servers(configuration: Configuration) -> list[tuple[int, Mapping[str, Any]]]:
     """Return (server, state) for every server that is up."""
-    return [(i, configuration.state(i)) for i in configuration.system.servers if configuration.local_states[i].up]
+    return [(i, configuration.state(i)) for i in configuration.system.servers if i not in configuration.crashed]
 
 
 REPLICATION = (SameLog(), SameStates(), AnswersStand())

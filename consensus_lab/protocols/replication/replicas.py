@@ -1,13 +1,13 @@
 """Base classes for the servers of a replicated state machine.
 
-Subclasses supply the replication protocol: see `replicated_log`, `multi_paxos` and `caspaxos`. All replicas start in
+Subclasses supply the replication protocol: see `replicated_log` and `multi_paxos`. All replicas start in
 the same state and apply the same entries in the same order to a deterministic machine, so they go through the same
 states, though not at the same time.
 
 A server that receives a direct proposal acts as its own client, with one command outstanding at a time.
 """
 
-from consensus_lab.model.node import Message, Node
+from consensus_lab.model import Message, Node
 from consensus_lab.protocols.replication.clients import Answer
 from consensus_lab.protocols.state_machines import Entry, ExactlyOnce, KeyValue, get_session
 

@@ -17,7 +17,7 @@ https://doi.org/10.1145/279227.279229. See also F. Schneider, Implementing fault
 using the state machine approach, ACM Computing Surveys 22 (1990), https://doi.org/10.1145/98163.98167.
 """
 
-from consensus_lab.model.message import Message
+from consensus_lab.model import Message
 from consensus_lab.protocols.paxos.synod import NO_BALLOT
 from consensus_lab.protocols.replication.clients import Request
 from consensus_lab.protocols.replication.replicas import Replica

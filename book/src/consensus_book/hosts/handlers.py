@@ -13,6 +13,7 @@ import consensus_book.chapters.paxos.duel.handlers
 import consensus_book.chapters.replication.raft_lab.live
 import consensus_book.chapters.replication.raft_lab.variants
 import consensus_book.grading.editor.handlers
+import consensus_book.protocols
 from consensus_book.chapters import deeper, paxos, replication, voting
 from consensus_lab import Node
 from consensus_lab.user_code import is_protocol, load_source, register_protocols

@@ -5,9 +5,10 @@ Where the failure is a bug, the function takes a protocol, so that the same sche
 
 from consensus_book.chapters.replication.raft_bugs import CommitsOldTerms, ForgetsItsLog
 from consensus_book.chapters.replication.raft_script import RaftScript
+from consensus_book.protocols.raft_extensions import LocalReadRaft, PreVote, PreVoteRequest
 from consensus_lab import Message, Run
-from consensus_lab.protocols import Client, Get, PreVote, Put, Raft
-from consensus_lab.protocols.raft import AppendEntries, AppendEntriesReply, LocalReadRaft, PreVoteRequest, RequestVote
+from consensus_lab.protocols import Client, Get, Put, Raft
+from consensus_lab.protocols.raft import AppendEntries, AppendEntriesReply, RequestVote
 
 NAMES = ("A", "B", "C")
 A, B, C = range(3)

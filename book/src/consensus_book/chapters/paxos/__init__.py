@@ -14,7 +14,6 @@ from consensus_book.chapters.paxos.bugs import (
     HalvesSynod,
     PromiseAgain,
     SharedBallots,
-    SharedRounds,
     TwoThenOneSynod,
     VoteAsBefore,
 )
@@ -33,6 +32,6 @@ from consensus_book.chapters.paxos.proposer_duel import build_duel, compute_stan
 __all__ = [
     "AcceptAlways", "AdoptAny", "AdoptEarliest", "AdoptMostCommon", "AskAnyone", "AskEverybody", "AskFirst", "DETOURS",
     "DRAFTS", "ForgetsPromise", "ForgetsVote", "GiveUp", "HalfIsEnough", "HalvesSynod", "LastVote", "ManyBallots",
-    "OneBallot", "Paxos", "PromiseAgain", "PromiseAndAdopt", "PromiseOnly", "SharedBallots", "SharedRounds",
-    "TwoThenOneSynod", "VoteAsBefore", "build_duel", "compute_standings", "simulate_duel",
+    "OneBallot", "Paxos", "PromiseAgain", "PromiseAndAdopt", "PromiseOnly", "SharedBallots", "TwoThenOneSynod",
+    "VoteAsBefore", "build_duel", "compute_standings", "simulate_duel",
 ]  # fmt: skip

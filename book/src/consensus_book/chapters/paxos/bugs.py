@@ -1,7 +1,7 @@
 """Buggy variants of `Paxos`, and failed attempts to fix its drafts.
 
-Each makes a single change, for which the model checker finds a counterexample. The exceptions are `PromiseAgain` and
-`SharedRounds`, which are safe separately and unsafe together (`SharedBallots`).
+Each makes a single change, for which the model checker finds a counterexample. The exception is `PromiseAgain`,
+which is unsafe only if proposers also share ballot numbers (`SharedBallots`).
 """
 
 from consensus_book.chapters.paxos.drafts import AskFirst, LastVote, ManyBallots, OneBallot, Paxos  # noqa: F401
@@ -96,14 +96,6 @@ class AcceptAlways:
 @edit(Paxos, ("ballot > self.promised", "ballot >= self.promised"))
 class PromiseAgain:
     """An acceptor answers a repeated Prepare again. This is safe if each ballot has one proposer."""
-
-
-@edit(Paxos, ("+ 1, self.id)", "+ 1, 0)"))
-class SharedRounds:
-    """Proposers share ballot numbers. This is safe if an acceptor promises each ballot only once.
-
-    At most one proposer can then collect a majority of promises, which is how Raft elects a leader for a term.
-    """
 
 
 @edit(PromiseAgain, ("+ 1, self.id)", "+ 1, 0)"))

@@ -3,15 +3,8 @@
 from consensus_book.chapters.replication.election_moments import narrate_elections
 from consensus_book.chapters.replication.inherited_entry import inherit_in_multi_paxos, inherit_in_raft
 from consensus_book.chapters.replication.lock_service import Acquire, Grant, LockService
-from consensus_book.chapters.replication.log_bugs import AppliesPastGaps, Pick, PicksWhenApplied, RenumbersRetries
-from consensus_book.chapters.replication.partial_networks import (
-    DISRUPTIVE_SERVER_LINKS,
-    simulate_constrained_election,
-    simulate_disruptive_server,
-    simulate_isolated_leader,
-)
+from consensus_book.chapters.replication.log_bugs import Pick, PicksWhenApplied
 from consensus_book.chapters.replication.raft_bugs import (
-    BUGS,
     AcceptsStaleTerms,
     AlwaysTruncates,
     AppendsBlindly,
@@ -19,12 +12,10 @@ from consensus_book.chapters.replication.raft_bugs import (
     CommitsOldTerms,
     ElectsByHalf,
     FastReads,
-    ForgetsItsLease,
     ForgetsItsLog,
     ForgetsItsTerm,
     ForgetsItsVote,
     FourMembers,
-    LongestLogLeads,
     OneByOne,
     SlowClockRaft,
     VotesAgain,
@@ -40,11 +31,9 @@ from consensus_book.chapters.replication.raft_scenarios import (
 from consensus_book.chapters.replication.raft_script import RaftScript
 
 __all__ = [
-    "AppendsBlindly", "AppliesPastGaps", "BUGS", "ChangesEarly", "CommitsOldTerms", "AlwaysTruncates",
-    "DISRUPTIVE_SERVER_LINKS", "ElectsByHalf", "ForgetsItsLease", "ForgetsItsLog", "ForgetsItsTerm", "ForgetsItsVote",
-    "FourMembers", "LongestLogLeads", "RenumbersRetries", "AcceptsStaleTerms", "OneByOne", "Pick", "PicksWhenApplied",
-    "SCENARIOS", "RaftScript", "SlowClockRaft", "VotesAgain", "VotesBlindly", "figure_7",
-    "figure_8", "later_term", "simulate_constrained_election", "simulate_disruptive_server",
-    "simulate_isolated_leader", "FastReads", "read_during_partition", "Acquire", "Grant", "LockService",
-    "inherit_in_multi_paxos", "inherit_in_raft", "narrate_elections",
+    "AcceptsStaleTerms", "Acquire", "AlwaysTruncates", "AppendsBlindly", "ChangesEarly", "CommitsOldTerms",
+    "ElectsByHalf", "FastReads", "ForgetsItsLog", "ForgetsItsTerm", "ForgetsItsVote", "FourMembers", "Grant",
+    "LockService", "OneByOne", "Pick", "PicksWhenApplied", "RaftScript", "SCENARIOS", "SlowClockRaft", "VotesAgain",
+    "VotesBlindly", "figure_7", "figure_8", "inherit_in_multi_paxos", "inherit_in_raft", "later_term",
+    "narrate_elections", "read_during_partition",
 ]  # fmt: skip

@@ -1,7 +1,7 @@
-"""Buggy variants of the replicated log and its client. Each violates a property in `properties`."""
+"""A replicated log whose commands aren't deterministic."""
 
 from consensus_lab import Message
-from consensus_lab.protocols import Client, Entry, PutIfAbsent, ReplicatedLog
+from consensus_lab.protocols import Entry, PutIfAbsent, ReplicatedLog
 from consensus_lab.text import show
 
 
@@ -28,29 +28,3 @@ class PicksWhenApplied(ReplicatedLog):
             case Entry(client, serial, Pick(key, options)):
                 entry = Entry(client, serial, PutIfAbsent(key, self.choose(options)))
         super().apply_entry(entry)
-
-
-class AppliesPastGaps(ReplicatedLog):
-    """A replica applies each entry as soon as it is chosen, without waiting for earlier slots."""
-
-    def learn(self, slot, entry):
-        if slot not in self.log:
-            self.execute(entry)
-        super().learn(slot, entry)
-
-
-class RenumbersRetries(Client):
-    """A client that gives each retry a new serial number, which defeats deduplication."""
-
-    tries: int = 0
-
-    durable = (*Client.durable, "tries")
-
-    def send_request(self):
-        if self.queue:
-            self.tries += 1
-        super().send_request()
-
-    @property
-    def serial(self):
-        return self.tries

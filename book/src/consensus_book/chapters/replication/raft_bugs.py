@@ -3,8 +3,9 @@
 Each variant differs from its correct base class only by that bug. Section numbers refer to the Raft paper.
 """
 
-from consensus_lab.protocols import MembershipRaft, Raft, RegisterMachine
-from consensus_lab.protocols.raft import AppendEntries, LeaseReadRaft, LocalReadRaft, QuorumReadRaft, RequestVote
+from consensus_book.protocols.raft_extensions import LeaseReadRaft, LocalReadRaft, MembershipRaft
+from consensus_lab.protocols import Raft, RegisterMachine
+from consensus_lab.protocols.raft import AppendEntries, RequestVote
 
 # Elections
 
@@ -34,13 +35,6 @@ class VotesBlindly(Raft):
 
     def is_up_to_date(self, last_log_term, last_log_index):
         return True
-
-
-class LongestLogLeads(Raft):
-    """A voter compares logs by length alone, ignoring their last terms (section 5.4.1)."""
-
-    def is_up_to_date(self, last_log_term, last_log_index):
-        return last_log_index >= self.last_index()
 
 
 # Replication
@@ -124,12 +118,6 @@ class ForgetsItsLog(Raft):
     durable = ("current_term", "voted_for", "serial")
 
 
-BUGS = (
-    ElectsByHalf, VotesAgain, VotesBlindly, AppendsBlindly, AlwaysTruncates, AcceptsStaleTerms, CommitsOldTerms,
-    ChangesEarly, ForgetsItsVote, ForgetsItsTerm, ForgetsItsLog,
-)  # fmt: skip
-
-
 # Reads
 
 
@@ -143,10 +131,3 @@ class SlowClockRaft(LeaseReadRaft):
     """Lease reads with a slow clock on the leader: a lease of 8 time units actually lasts 60."""
 
     lease = 60.0
-
-
-class ForgetsItsLease(LeaseReadRaft):
-    """A restarted server votes immediately, although it may have just promised a leader not to."""
-
-    def restart(self):
-        QuorumReadRaft.restart(self)

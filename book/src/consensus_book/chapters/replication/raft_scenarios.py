@@ -7,9 +7,10 @@ sections 5.3 and 5.4.2, https://raft.github.io/raft.pdf.
 
 from consensus_book.chapters.replication import raft_bugs as bugs
 from consensus_book.chapters.replication.raft_script import RaftScript
+from consensus_book.protocols.raft_extensions import AddServer, RemoveServer
 from consensus_lab import Run
 from consensus_lab.protocols import Client, Raft, Read, Write
-from consensus_lab.protocols.raft import AddServer, AppendEntries, AppendEntriesReply, NoOp, RemoveServer, RequestVote
+from consensus_lab.protocols.raft import AppendEntries, AppendEntriesReply, NoOp, RequestVote
 
 A, B, C = range(3)
 

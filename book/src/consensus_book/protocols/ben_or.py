@@ -18,7 +18,7 @@ value, if there is one. A node stops one round after deciding, by which time all
 proposal of its own adopts the first value it receives.
 """
 
-from consensus_lab.model.node import Message, Node
+from consensus_lab import Message, Node
 
 
 class Report(Message):

@@ -38,7 +38,8 @@ def simulate_disruptive_server(protocol: type[Node], seed: int = 0, until: float
 
     Examples
     --------
-    >>> from consensus_lab.protocols import PreVote, Raft
+    >>> from consensus_book.protocols.raft_extensions import PreVote
+    >>> from consensus_lab.protocols import Raft
     >>> runs = [simulate_disruptive_server(protocol, until=60.0) for protocol in (Raft, PreVote)]
     >>> [max(run.last[i].current_term for i in range(5)) for run in runs]
     [4, 1]
@@ -70,7 +71,7 @@ def simulate_isolated_leader(protocol: type[Node], seed: int = 0, until: float =
 
     Examples
     --------
-    >>> from consensus_lab.protocols import CheckQuorum, PreVote
+    >>> from consensus_book.protocols.raft_extensions import CheckQuorum, PreVote
     >>> [len(simulate_isolated_leader(protocol).decisions) for protocol in (PreVote, CheckQuorum)]
     [0, 4]
     """
@@ -100,7 +101,8 @@ def simulate_constrained_election(protocol: type[Node], seed: int = 0, until: fl
 
     Examples
     --------
-    >>> from consensus_lab.protocols import CheckQuorum, MultiPaxos
+    >>> from consensus_book.protocols.raft_extensions import CheckQuorum
+    >>> from consensus_lab.protocols import MultiPaxos
     >>> [len(simulate_constrained_election(protocol).last[5].answers) for protocol in (CheckQuorum, MultiPaxos)]
     [4, 26]
     """

@@ -16,10 +16,9 @@ Ongaro, bug in single-server membership changes, raft-dev mailing list, 10 July 
 https://raft.github.io/raft.pdf, describes joint consensus, which allows arbitrary changes.
 """
 
-from consensus_lab.model.errors import ProtocolError
-from consensus_lab.model.message import Message
-from consensus_lab.protocols.raft.messages import NoOp
-from consensus_lab.protocols.raft.raft import Raft
+from consensus_lab import Message, ProtocolError
+from consensus_lab.protocols import Raft
+from consensus_lab.protocols.raft import NoOp
 
 
 class Members(Message):

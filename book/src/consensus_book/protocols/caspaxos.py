@@ -16,7 +16,7 @@ chain, ordered by ballot. A command that starts after another has finished has a
 
 When a ballot fails, its proposer cannot tell whether the change took effect, because a later ballot may have built on
 it. A naive retry could apply the command twice, so the state includes client sessions: see
-`state_machines.ExactlyOnce`. (The paper leaves this to the client.)
+`ExactlyOnce`. (The paper leaves this to the client.)
 
 Each key of a map can be an independent register, with no ordering between keys. Apache Cassandra's lightweight
 transactions (`INSERT ... IF NOT EXISTS`, `UPDATE ... IF`) work similarly: each partition has a synod, whose proposer
@@ -30,12 +30,10 @@ https://arxiv.org/abs/1802.07000. On Cassandra: DataStax, Lightweight transactio
 https://docs.datastax.com/en/hyper-converged-database/1.2/architecture/database-internals/lightweight-transactions.html.
 """
 
-from consensus_lab.model.message import Message
-from consensus_lab.protocols import state_machines
-from consensus_lab.protocols.paxos.synod import NO_BALLOT, Accepted, Prepare
-from consensus_lab.protocols.replication.clients import Request
-from consensus_lab.protocols.replication.replicas import Server
-from consensus_lab.protocols.state_machines import Entry, ExactlyOnce
+from consensus_lab import Message
+from consensus_lab.protocols import Entry, ExactlyOnce, RegisterMachine
+from consensus_lab.protocols.paxos import NO_BALLOT, Accepted, Prepare
+from consensus_lab.protocols.replication import Request, Server
 
 
 class Promise(Message):
@@ -79,7 +77,7 @@ class Register(Server):
 
     durable = (*Server.durable, "promised", "accepted")
     card_fields = ("promised", "accepted")
-    machine = state_machines.RegisterMachine()
+    machine = RegisterMachine()
     retry_timeout = 6.0  # how long to wait for a ballot before trying the next
 
     def replicate_pending(self):

@@ -9,9 +9,9 @@ D. Ongaro, Consensus: bridging theory and practice, PhD thesis, Stanford Univers
 https://web.stanford.edu/~ouster/cgi-bin/papers/OngaroPhD.pdf.
 """
 
-from consensus_lab.model.message import Message
-from consensus_lab.protocols.raft.messages import AppendEntriesReply, InTerm
-from consensus_lab.protocols.raft.raft import Raft
+from consensus_lab import Message
+from consensus_lab.protocols import Raft
+from consensus_lab.protocols.raft import AppendEntriesReply, InTerm
 
 
 class HandOver(Message):

@@ -15,9 +15,9 @@ H. Howard, I. Abraham, Raft does not guarantee liveness in the face of network f
 https://decentralizedthoughts.github.io/2020-12-12-raft-liveness-full-omission/.
 """
 
-from consensus_lab.model.message import Message
-from consensus_lab.protocols.raft.messages import AppendEntriesReply, InTerm
-from consensus_lab.protocols.raft.raft import Raft
+from consensus_lab import Message
+from consensus_lab.protocols import Raft
+from consensus_lab.protocols.raft import AppendEntriesReply, InTerm
 
 
 class PreVoteRequest(Message):

@@ -1,6 +1,6 @@
-"""Bookkeeping for reads that wait until a majority confirms the leader, shared by Raft and Multi-Paxos."""
+"""Bookkeeping for reads that wait until a majority confirms the leader."""
 
-from consensus_lab.model.node import Node
+from consensus_lab import Node
 
 
 class ConfirmedReads(Node):

@@ -19,9 +19,9 @@ https://web.stanford.edu/~ouster/cgi-bin/papers/OngaroPhD.pdf. Section 8 of the 
 https://raft.github.io/raft.pdf, describes quorum reads.
 """
 
-from consensus_lab.protocols.raft.messages import InTerm, RequestVote
-from consensus_lab.protocols.raft.raft import Raft
-from consensus_lab.protocols.replication.confirmed_reads import ConfirmedReads
+from consensus_book.protocols.raft_extensions.confirmed_reads import ConfirmedReads
+from consensus_lab.protocols import Raft
+from consensus_lab.protocols.raft import InTerm, RequestVote
 
 
 class ConfirmLeader(InTerm):

@@ -13,9 +13,8 @@ D. Ongaro, J. Ousterhout, In search of an understandable consensus algorithm (ex
 section 7 and Figure 13, https://raft.github.io/raft.pdf.
 """
 
-from consensus_lab.protocols.raft.messages import AppendEntriesReply, InTerm
-from consensus_lab.protocols.raft.raft import Raft
-from consensus_lab.protocols.state_machines import ExactlyOnce
+from consensus_lab.protocols import ExactlyOnce, Raft
+from consensus_lab.protocols.raft import AppendEntriesReply, InTerm
 
 
 class InstallSnapshot(InTerm):
