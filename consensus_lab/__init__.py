@@ -20,7 +20,6 @@ from consensus_lab.model.properties import (
     Violation,
     always,
     at_most_one,
-    every_message,
     every_step,
     leads_to,
     never,
@@ -39,11 +38,10 @@ __version__ = "0.1.0"
 
 __all__ = [
     "Agreement", "Assertion", "Configuration", "Crash", "Cut", "Deliver", "Drop", "Duplicate", "Envelope", "FuzzResult",
-    "HandlerError", "Message", "Node", "Partition", "Property", "Propose",
-    "ProtocolError", "RecordingNode", "Report", "Restart", "Result", "Run", "Script", "Simulation", "Sometimes",
-    "StateGraph", "System", "Termination", "Timeout", "Validity", "Violation", "always", "at_most_one", "constant",
-    "every_message", "every_step", "explore", "exponential", "fuzz", "leads_to", "never",
-    "simulate", "sometimes", "uniform", "verdict",
+    "HandlerError", "Message", "Node", "Partition", "Property", "Propose", "ProtocolError", "RecordingNode", "Report",
+    "Restart", "Result", "Run", "Script", "Simulation", "Sometimes", "StateGraph", "System", "Termination", "Timeout",
+    "Validity", "Violation", "always", "at_most_one", "constant", "every_step", "explore", "exponential", "fuzz",
+    "leads_to", "never", "simulate", "sometimes", "uniform", "verdict",
 ]  # fmt: skip
 
 

@@ -10,12 +10,14 @@ from consensus_lab.model.errors import Failure, HandlerError, describe_mistake, 
 from consensus_lab.model.node import Node
 from consensus_lab.model.serialization.values import register_protocols
 from consensus_lab.model.support.class_source import COLLECTED_MODULE, LINE_END, collect_source, register_source
+from consensus_lab.model.support.introspection import walk_code
 from consensus_lab.model.support.output import CapturedOutput
 from consensus_lab.model.support.validation import is_protocol
 
 __all__ = [
-    "CapturedOutput", "Failure", "LINE_END", "collect_source", "describe_mistake", "find_error_line", "find_protocols",
-    "is_protocol", "load_source", "register_protocols", "register_source",
+    "COLLECTED_MODULE", "CapturedOutput", "Failure", "LINE_END", "collect_source", "describe_mistake",
+    "find_error_line", "find_protocols", "is_protocol", "load_source", "register_protocols", "register_source",
+    "walk_code",
 ]  # fmt: skip
 
 

@@ -14,8 +14,11 @@ The core modules, in reading order:
 10. `script`: builds a run by hand.
 11. `properties`: Agreement, Validity, Termination and your own.
 
-`errors` has the exceptions, and `faults` the limits on crashes, losses and links. You can skip the other subpackages
-at first: `values` lets handlers use mutable values, `serialization` saves runs as JSON, and `support` has helpers.
+`errors` has the exceptions, `faults` the limits on crashes, losses and links, and `standalone` runs a single node. You
+can skip the subpackages at first: `values` lets handlers use mutable values, `serialization` saves runs as JSON, and
+`support` has helpers.
+
+The modules are private. Outside the model, the checker and the simulator, import only the names in `__all__`.
 """
 
 from consensus_lab.model.configuration import Configuration
@@ -27,6 +30,7 @@ from consensus_lab.model.events import (
     Duplicate,
     Envelope,
     Event,
+    MessageRecord,
     Propose,
     Restart,
     Timeout,
@@ -49,27 +53,41 @@ from consensus_lab.model.properties import (
     Termination,
     Validity,
     Violation,
+    add_assertion,
     always,
     at_most_one,
+    check_property,
     describe_fair_cycle,
-    every_message,
     every_step,
+    is_repeat,
     leads_to,
     never,
+    omit_delivered,
     require_properties,
     sometimes,
 )
-from consensus_lab.model.run import Run
+from consensus_lab.model.run import DEFAULT_TIME_STEP, Run, TimerRecord
 from consensus_lab.model.script import Script
+from consensus_lab.model.standalone import StandaloneNode
 from consensus_lab.model.support.recording import RecordingNode
 from consensus_lab.model.system import System
-from consensus_lab.model.values import Value, canonical_key
+from consensus_lab.model.values import (
+    Value,
+    canonical_key,
+    freeze,
+    get_attributes,
+    get_type,
+    sort_canonically,
+    strict_equal,
+    thaw,
+)
 
 __all__ = [
-    "Agreement", "Assertion", "CONSENSUS", "CheckResult", "Configuration", "Crash", "Deliver", "Drop", "Duplicate",
-    "Envelope", "Event", "EveryStep", "HandlerError", "LeadsTo", "Links", "Message", "NETWORKS", "Node", "Property",
-    "Propose", "ProtocolError", "Reaction", "RecordingNode", "Restart", "Run", "Script", "Sometimes", "StartSignal",
-    "System", "Termination", "Timeout", "Validity", "Value", "Violation", "always", "at_most_one", "canonical_key",
-    "describe_fair_cycle", "every_message", "every_step", "leads_to", "never", "require_properties", "sometimes",
-    "without_choices",
+    "Agreement", "Assertion", "CONSENSUS", "CheckResult", "Configuration", "Crash", "DEFAULT_TIME_STEP", "Deliver",
+    "Drop", "Duplicate", "Envelope", "Event", "EveryStep", "HandlerError", "LeadsTo", "Links", "Message",
+    "MessageRecord", "NETWORKS", "Node", "Property", "Propose", "ProtocolError", "Reaction", "RecordingNode", "Restart",
+    "Run", "Script", "Sometimes", "StandaloneNode", "StartSignal", "System", "Termination", "Timeout", "TimerRecord",
+    "Validity", "Value", "Violation", "add_assertion", "always", "at_most_one", "canonical_key", "check_property",
+    "describe_fair_cycle", "every_step", "freeze", "get_attributes", "get_type", "is_repeat", "leads_to", "never",
+    "omit_delivered", "require_properties", "sometimes", "sort_canonically", "strict_equal", "thaw", "without_choices",
 ]  # fmt: skip

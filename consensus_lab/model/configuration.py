@@ -5,7 +5,7 @@ from __future__ import annotations
 from collections.abc import Iterator
 from typing import TYPE_CHECKING, Any
 
-from consensus_lab.model.errors import ProtocolError
+from consensus_lab.model.errors import Failure, ProtocolError
 from consensus_lab.model.events import Deliver, Envelope, Event
 from consensus_lab.model.faults import Budgets
 from consensus_lab.model.local_state import LocalState, Reaction
@@ -28,14 +28,10 @@ class Configuration:
     have ``label`` (the node's name), ``up`` and ``timers``. They are copies, so changing one has no effect on a run.
     As in Python, ``==`` ignores the order of the dicts in their fields.
 
-    Parameters
+    Attributes
     ----------
     system : System
         The system this configuration belongs to.
-    local_states : tuple of LocalState
-        The state of each node.
-    network : frozenset
-        The messages in flight, in the representation of `consensus_lab.model.network`.
     pending : frozenset of (int, hashable)
         The (node, value) proposals that have not been made yet.
     proposed : frozenset
@@ -57,6 +53,7 @@ class Configuration:
         proposed: frozenset[Value],
         remaining_budgets: Budgets,
     ) -> None:
+        # `local_states` and `network`, in the form of `model.network`, are private to the model and the checker.
         self.system, self.local_states, self.network = system, local_states, network
         self.pending, self.proposed, self.remaining_budgets = pending, proposed, remaining_budgets
         self._hash: int | None = None
@@ -73,7 +70,7 @@ class Configuration:
         return (
             isinstance(other, Configuration)
             and hash(self) == hash(other)
-            and all(a == b or a.sort_dicts() == b.sort_dicts() for a, b in zip(self.local_states, other.local_states))
+            and all(map(_is_same_state, self.local_states, other.local_states))
             and len(self.local_states) == len(other.local_states)
             and self.network == other.network
             and self.pending == other.pending
@@ -167,12 +164,35 @@ class Configuration:
                 raise ProtocolError(f"nodes() requires one of this system's node classes ({self.system}), got {role!r}")
         return [self._get_view(i) for i, cls in enumerate(self.system.classes) if issubclass(cls, classes or object)]
 
+    def fields(self, node: int) -> dict[str, Value]:
+        """Return the fields of `node` by name, as copies in a property, or else read-only."""
+        values = self.local_states[self.system.validate_node_id(node)].fields
+        return dict(zip(self.system.classes[node].state_defaults, map(thaw, values) if self._thaws else values))
+
     def state(self, node: int) -> dict[str, Value]:
-        """Return the fields of `node` by name, including ``decided``, as copies in a property, or else read-only."""
-        local = self.local_states[self.system.validate_node_id(node)]
-        fields = dict(zip(self.system.classes[node].state_defaults, local.fields))
-        fields["decided"] = local.decisions[0] if local.decisions else None
-        return {name: thaw(value) for name, value in fields.items()} if self._thaws else fields
+        """Return the `fields` of `node`, and its first decision or None as ``decided``."""
+        fields, decisions = self.fields(node), self.local_states[node].decisions
+        fields["decided"] = self._read(decisions[0]) if decisions else None
+        return fields
+
+    def decided_values(self, node: int) -> tuple[Value, ...]:
+        """Return every value that `node` has decided, in order. More than one violates Agreement."""
+        return self._read(self.local_states[self.system.validate_node_id(node)].decisions)
+
+    def failure(self, node: int) -> Failure | None:
+        """Return the exception that has halted `node`, or None. See the `halt_on_error` argument of `System`."""
+        return self.local_states[self.system.validate_node_id(node)].failure
+
+    def has_same_state(self, other: Configuration, node: int | None = None) -> bool:
+        """Return whether `node`, or by default every node, is in the same state as in `other`.
+
+        A node's state is its fields, decisions and timers, and whether it is up. Messages in flight don't count, and as
+        with ``==``, neither does the order of a dict.
+        """
+        own, others = self.local_states, other.local_states
+        if node is None:
+            return own is others or len(own) == len(others) and all(map(_is_same_state, own, others))
+        return _is_same_state(own[self.system.validate_node_id(node)], others[node])
 
     def timers(self, node: int) -> tuple[str, ...]:
         """Return the names of the armed timers of `node`."""
@@ -195,6 +215,11 @@ class Configuration:
         return tuple(Envelope(sender, to, self._read(message)) for sender, to, message, _ in ordered)
 
     @property
+    def in_flight_count(self) -> int:
+        """The length of `in_flight`, without the cost of listing the messages."""
+        return len(self.network)
+
+    @property
     def crashed(self) -> frozenset[int]:
         """The IDs of the crashed nodes."""
         return frozenset(i for i, local in enumerate(self.local_states) if not local.up)
@@ -206,6 +231,11 @@ class Configuration:
 
 
 Trace = list[tuple[Reaction | None, Configuration]]  # the handler result and the configuration at each step of a run
+
+
+def _is_same_state(first: LocalState, second: LocalState) -> bool:
+    """Return whether two states are equal apart from the order of their dicts, which a search may have sorted."""
+    return first == second or first.fields == second.fields and first.sort_dicts() == second.sort_dicts()
 
 
 class _ThawingSet(SortedFrozenSet):

@@ -17,6 +17,7 @@ import operator
 from collections import Counter
 from collections.abc import Callable, Generator, Hashable, Iterable, Iterator, Sequence
 from contextlib import contextmanager
+from copy import copy
 from functools import cached_property
 from itertools import islice, zip_longest
 from typing import Any, NamedTuple, NoReturn
@@ -163,6 +164,12 @@ class HandlerRunner:
         """Return a new runner for an exhaustive search, which keeps its results."""
         runner = HandlerRunner(self.classes, self.names, self.servers, self.links, self.is_fifo, self.halt_on_error)
         runner.is_retained, runner.sorts_dicts, runner.checks_order = True, sort_dicts, checks_order
+        return runner
+
+    def copy_with_invoke(self, invoke: Callable[..., object]) -> HandlerRunner:
+        """Return a runner that calls handlers through `invoke`."""
+        runner = copy(self)
+        runner.invoke, runner.guard = invoke, self.guard
         return runner
 
     def get_search_runner(self, sort_dicts: bool) -> HandlerRunner:

@@ -72,12 +72,10 @@ class LocalState(NamedTuple):
 
 
 class Reaction(NamedTuple):
-    """The result of a node handling one event.
+    """What a node does when it handles one event. Read its next state from the next configuration.
 
     Attributes
     ----------
-    local : LocalState
-        The node's next state.
     sent : tuple of (int, Message)
         (receiver, message) pairs, in the order sent.
     timer_updates : tuple of (str, float or None)

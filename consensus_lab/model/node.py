@@ -76,6 +76,9 @@ class Node:
         The smallest number that is more than half of ``len(nodes)``.
     decided : hashable or None
         This node's decision, or None.
+    state_defaults : dict
+        On the class, the default of each field by name. It includes a field that is assigned in ``__init__`` or
+        ``start`` once a `System` has used the class.
     """
 
     id: int

@@ -2,21 +2,32 @@
 
 from __future__ import annotations
 
-from collections.abc import Iterable
+from collections.abc import Callable, Iterable
 from functools import cached_property
 from itertools import accumulate
-from typing import NamedTuple
+from typing import Any, NamedTuple
 
 from consensus_lab.model.configuration import Configuration, Trace
 from consensus_lab.model.errors import REPLAY_HINT, DisabledEventError, ProtocolError, hide_library_frames
-from consensus_lab.model.events import Deliver, Drop, Duplicate, Envelope, Event, MessageRecord, Timeout
+from consensus_lab.model.events import (
+    Deliver,
+    Drop,
+    Duplicate,
+    Envelope,
+    Event,
+    MessageRecord,
+    Timeout,
+    get_choices,
+    to_handler_call,
+)
 from consensus_lab.model.faults import Outage
 from consensus_lab.model.local_state import Reaction
 from consensus_lab.model.properties import CONSENSUS, Property, Violation, add_assertion, require_properties
-from consensus_lab.model.serialization.run import DecodedRun, decode_run, dump_run, load_run
+from consensus_lab.model.serialization.run import DecodedRun, decode_run, dump_run, encode_run, load_run
 from consensus_lab.model.serialization.values import Json, Protocols
 from consensus_lab.model.support import validation
 from consensus_lab.model.support.display import RichDisplayMixin
+from consensus_lab.model.support.output import ignore_breakpoints
 from consensus_lab.model.support.transcript import Transcript
 from consensus_lab.model.system import System
 from consensus_lab.model.values import Value
@@ -128,10 +139,39 @@ class Run(RichDisplayMixin):
             raise ProtocolError("step must be at least 1, got 0; events are numbered from 1")
         return reaction
 
+    def repeat_step(self, step: int, invoke: Callable[..., object]) -> bool:
+        """Call the handlers of a step again, so that a tool can watch them. ``breakpoint()`` is ignored.
+
+        Parameters
+        ----------
+        step : int
+            The number of a proposal, delivery, timeout or restart, counting from 1.
+        invoke : callable
+            Called with each handler and its arguments in place of the handler, which it must call.
+
+        Returns
+        -------
+        bool
+            Whether the handlers did the same as in this run. It is False if they, or `invoke`, raised anything new.
+        """
+        event: Event = self.events[step - 1]
+        expected = self.reaction(step)
+        local = self.configurations[step - 1].local_states[event.node]
+        choices = iter(get_choices(event))
+        try:
+            with ignore_breakpoints():
+                runner = self.system.runner.copy_with_invoke(invoke)
+                actual = runner.run_uncached(event.node, local, to_handler_call(event), lambda _: next(choices))
+        except ProtocolError:
+            return False
+        if (new := actual.local.failure) and (old := expected.local.failure):  # pytest rewords a failed assertion
+            return new.description == old.description or new.line == old.line
+        return actual[:3] == expected[:3]
+
     @property
     def last(self) -> Configuration:
         """The configuration in which the run ends."""
-        return self.configurations[-1]
+        return self.trace[-1][1]
 
     @property
     def decisions(self) -> dict[int, Value]:
@@ -179,6 +219,22 @@ class Run(RichDisplayMixin):
             shorter.trace = self.trace[: k + 1]
         return shorter
 
+    def skip(self, k: int) -> Run:
+        """Return the run without its first `k` events. The result can be drawn, but not replayed or saved."""
+        rest = Run(self.system, self.events[k:], self.times[k:], seed=self.seed)
+        rest.trace = self.trace[k:]
+        rest.message_records = tuple(
+            record._replace(sent=max(0, record.sent - k), end=record.end and record.end - k)
+            for record in self.message_records
+            if (record.end or record.sent) > k
+        )
+        rest.timer_records = tuple(
+            timer._replace(set_at=max(0, timer.set_at - k), ended_at=timer.ended_at and timer.ended_at - k)
+            for timer in self.timer_records
+            if timer.ended_at is None or timer.ended_at > k
+        )
+        return rest
+
     @cached_property
     def message_records(self) -> tuple[MessageRecord, ...]:
         """The lifetime of every message, in the order sent."""
@@ -218,6 +274,10 @@ class Run(RichDisplayMixin):
     def to_json(self) -> str:
         """Serialize the run; `consensus_lab.model.serialization.run` documents the format."""
         return dump_run(self)
+
+    def to_object(self) -> dict[str, Any]:
+        """Return the data that `to_json` writes, as dicts and lists."""
+        return encode_run(self)
 
     @classmethod
     def from_json(cls, text: str, protocol: Protocols | None = None) -> Run:

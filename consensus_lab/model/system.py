@@ -8,6 +8,7 @@ configuration is the state of every node plus every message in flight, and an ev
 from __future__ import annotations
 
 from collections.abc import Callable, Iterator, Mapping, Sequence
+from contextlib import AbstractContextManager
 from types import EllipsisType
 from typing import Any, NoReturn
 
@@ -88,10 +89,6 @@ class System(RichDisplayMixin):
         The fault and timeout limits.
     has_default_timeouts : bool
         Whether `timeouts` was omitted.
-    runner : HandlerRunner
-        Calls the nodes' handlers and memoizes the results.
-    origin : System
-        The system itself, or the one that `for_search` copied.
 
     Raises
     ------
@@ -138,6 +135,7 @@ class System(RichDisplayMixin):
         self._sort_keys: dict[Copy, tuple[object, ...]] = {}
         self._deliveries: dict[Copy, Deliver] = {}
         self.halt_on_error = validation.require_bool(halt_on_error=halt_on_error)
+        # `runner` and `origin`, the system that `for_search` copied, are private to the model and the checker.
         self.runner = HandlerRunner(
             self.classes, self.names, self.servers, self.links, self.network.ordered, halt_on_error
         )
@@ -247,6 +245,18 @@ class System(RichDisplayMixin):
         if any(local.timers for local in nodes) or any(nodes[i].up for i, _ in config.pending):
             return False
         return next(self.deliverable(config), None) is None
+
+    def default_fields(self, node: int) -> dict[str, Value]:
+        """Return the value that a crash gives each field of `node` unless it is durable, by name."""
+        return dict(zip(self.classes[node].state_defaults, self.runner.get_reset_values(node)))
+
+    def memoize(self) -> AbstractContextManager[None]:
+        """Return a context in which runs of this system share their handlers' results. Don't edit the code in it."""
+        return self.runner.retain()
+
+    def is_library_module(self, module: str) -> bool:
+        """Return whether `module` is part of Python, this package or an installed one other than the protocol's."""
+        return self.runner.guard.shared.is_library(module)
 
     def has_effect(self, node: int, local: LocalState, sender: int, message: Message) -> bool:
         """Return whether `message` from `sender` makes `node` in state `local` change state, send or set a timer."""

@@ -1,6 +1,6 @@
 """The process that runs one node of a `Cluster`.
 
-Each event goes through the model's `HandlerRunner`, so handlers behave exactly as they do in the model. Their messages
+Each event goes through the model's `StandaloneNode`, so handlers behave exactly as they do in the model. Their messages
 are held back until the durable fields are on disk. A burst of events shares one disk sync (group commit).
 
 The parent writes JSON lines to standard input: a configuration, and then requests. The process writes replies and
@@ -10,7 +10,6 @@ reports to standard output. It exits when its input closes, which means that the
 import asyncio
 import json
 import os
-import random
 import socket
 import sys
 import threading
@@ -19,11 +18,19 @@ from collections.abc import Callable
 from functools import partial
 from typing import Any, NoReturn
 
-from consensus_lab.model.errors import ProtocolError
-from consensus_lab.model.local_state import LocalState, Reaction
-from consensus_lab.model.serialization.values import bind_arguments, decode_value, encode_value
-from consensus_lab.model.system import System
-from consensus_lab.model.values import Value
+from consensus_lab.io import bind_arguments, decode_value, encode_value
+from consensus_lab.model import (
+    Deliver,
+    Envelope,
+    Message,
+    Propose,
+    ProtocolError,
+    Reaction,
+    StandaloneNode,
+    System,
+    Timeout,
+    Value,
+)
 from consensus_lab.runtime.registry import ClassRegistry, import_class
 from consensus_lab.runtime.storage import Storage
 from consensus_lab.runtime.transport import MAX_BUFFER_BYTES, Link, Listener
@@ -47,10 +54,9 @@ class Host:
         send: Callable[[int, bytes], object],
         report: Callable[..., object],
     ) -> None:
-        self._runner, self._node_id, self._class = system.runner, node_id, system.classes[node_id]
+        self._node, self._node_id, self._class = StandaloneNode(system, node_id), node_id, system.classes[node_id]
         self._registry, self._storage, self._tick = registry, storage, tick
         self._loop, self._send, self._report = loop, send, report
-        self._local = self._runner.default_state(node_id)
         self._timers: dict[Value, asyncio.TimerHandle] = {}
         self._effects: list[Callable[[], object]] = []  # what to do after the next save
         self._is_flush_scheduled = self._is_decision_reported = False
@@ -58,27 +64,22 @@ class Host:
 
     def start(self) -> None:
         """Start the node, or restart it from its saved fields."""
-        runner, node_id, saved = self._runner, self._node_id, self._storage.fields
-        if saved:
-            fields = tuple(map(saved.get, self._class.state_defaults, runner.get_reset_values(node_id)))
-            self._local = LocalState.create(fields, saved["decided"], ())
-            self._handle("restart")
-        else:
-            self._apply(runner.start(node_id))
+        saved = self._storage.fields
+        self._apply(self._node.restart(saved, saved["decided"]) if saved else self._node.start())
 
     def receive(self, sender: int, line: bytes) -> None:
         """Handle a message from an authenticated peer."""
-        self._handle("receive", sender, decode_value(json.loads(line), self._registry))
+        self._deliver(sender, decode_value(json.loads(line), self._registry))
 
     def answer(self, request_id: int, action: str, argument: Any) -> None:
         """Carry out a request from the parent, and reply after the next save."""
         result = error = None
         if action == "propose":
-            self._handle("propose", decode_value(argument, self._registry))
+            self._apply(self._node.handle(Propose(self._node_id, decode_value(argument, self._registry))))
             if self._class.client:  # reply with the serial number of the last command
-                result = len(self._fields["answers"]) + len(self._fields["queue"])
+                result = len(self._node.fields["answers"]) + len(self._node.fields["queue"])
         elif action == "state":
-            state = self._fields | {"decided": next(iter(self._local.decisions), None)}
+            state = self._node.fields | {"decided": next(iter(self._node.decisions), None)}
             result = {name: encode_value(value) for name, value in state.items() if name in argument or not argument}
         elif action == "import":
             try:
@@ -88,15 +89,10 @@ class Host:
         self._effects.append(partial(self._report, "reply", request_id, result, error))
         self._schedule_flush()
 
-    @property
-    def _fields(self) -> dict[str, Value]:
-        return dict(zip(self._class.state_defaults, self._local.fields))
-
-    def _handle(self, *call: Any) -> None:
-        self._apply(self._runner.run_uncached(self._node_id, self._local, call, random.choice))
+    def _deliver(self, sender: int, message: Message) -> None:
+        self._apply(self._node.handle(Deliver(Envelope(sender, self._node_id, message))))
 
     def _apply(self, reaction: Reaction) -> None:
-        self._local = reaction.local
         print(reaction.output, end="", file=sys.stderr)
         for name, after in reaction.timer_updates:
             if name in self._timers:
@@ -105,14 +101,14 @@ class Host:
                 self._timers[name] = self._loop.call_later(after * self._tick, self._expire, name)
         for to, message in reaction.sent:
             if to == self._node_id:  # the StartSignal of a `start` handler that makes choices
-                self._handle("receive", to, message)
+                self._deliver(to, message)
             else:
                 self._effects.append(partial(self._send, to, json.dumps(encode_value(message)).encode() + b"\n"))
         self._schedule_flush()
 
     def _expire(self, name: Value) -> None:
         del self._timers[name]
-        self._handle("timeout", name)
+        self._apply(self._node.handle(Timeout(self._node_id, name)))
 
     def _schedule_flush(self) -> None:
         if not self._is_flush_scheduled:
@@ -121,7 +117,7 @@ class Host:
 
     def flush(self) -> None:
         """Save the durable fields, and only then let the outside world learn of them."""
-        fields, decisions = self._fields, self._local.decisions
+        fields, decisions = self._node.fields, self._node.decisions
         if self._storage.save({name: fields[name] for name in self._class.durable} | {"decided": decisions}):
             self._report("saved", self._storage.saves)
         if decisions and not self._is_decision_reported:

@@ -10,9 +10,8 @@ from collections.abc import Sequence
 from operator import is_
 from pathlib import Path
 
-from consensus_lab.model.errors import ProtocolError
-from consensus_lab.model.serialization.values import MessageClasses, decode_value, encode_value
-from consensus_lab.model.values import FrozenList, Value, freeze, strict_equal
+from consensus_lab.io import MessageClasses, decode_value, encode_value
+from consensus_lab.model import ProtocolError, Value, freeze, get_type, strict_equal
 
 SCHEMA = """
 CREATE TABLE marker (owner TEXT, saves INTEGER);
@@ -110,7 +109,7 @@ def _split(value: Value) -> tuple[Value, Sequence[Value]]:
     """Return the value for a field's `HEAD` row, and the items for its other rows."""
     if type(value) is tuple:
         return (), value
-    if type(value) is FrozenList and value.origin is list:
+    if get_type(value) is list:
         return [], value
     return value, ()
 

@@ -10,13 +10,9 @@ from collections.abc import Sequence
 from concurrent.futures import Future
 from typing import Any
 
-from consensus_lab.model.errors import ProtocolError
-from consensus_lab.model.events import Crash, Restart
-from consensus_lab.model.run import Run
-from consensus_lab.model.system import System
-from consensus_lab.model.values import Value
+from consensus_lab.model import Crash, ProtocolError, Restart, Run, System, Value
 from consensus_lab.protocols.state_machines import Get, PutIfAbsent
-from consensus_lab.simulation.simulation import Simulation
+from consensus_lab.simulation import Simulation
 
 MAX_WAIT_EVENTS = 10_000  # events to simulate while waiting for a decision
 MAX_WAIT_TIME = 500.0  # virtual time to wait for the response to a client

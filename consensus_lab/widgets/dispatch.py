@@ -8,10 +8,9 @@ import json
 from collections.abc import Callable, Sequence
 from typing import Any, NamedTuple
 
-from consensus_lab.model.errors import ProtocolError, format_error
-from consensus_lab.model.properties import Property
-from consensus_lab.model.serialization.safe_json import parse
-from consensus_lab.model.serialization.values import Protocols
+from consensus_lab.io import Protocols, parse_json
+from consensus_lab.model import Property, ProtocolError
+from consensus_lab.text import format_error
 from consensus_lab.viz._types import JsonObject
 
 
@@ -56,7 +55,7 @@ def handle_json(text: str, handle: Callable[[Any], JsonObject]) -> str:
     """Decode a request, pass it to `handle`, and return the reply or any error as strict JSON, without ever raising."""
     encode = json.JSONEncoder(ensure_ascii=False, separators=(",", ":"), allow_nan=False).encode
     try:
-        reply = encode(handle(parse(text)))
+        reply = encode(handle(parse_json(text)))
     except BaseException as error:
         reply = encode(build_error_reply(error))
     return reply.encode(errors="replace").decode()  # JavaScript strings can contain unpaired surrogates

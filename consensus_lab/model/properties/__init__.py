@@ -29,7 +29,6 @@ from consensus_lab.model.properties.invariants import (
     at_most_one,
     describe_function,
     evaluate_condition,
-    every_message,
     every_step,
     has_happened,
     never,
@@ -38,9 +37,8 @@ from consensus_lab.model.properties.invariants import (
 from consensus_lab.model.properties.liveness import LeadsTo, leads_to
 
 __all__ = [
-    "CONSENSUS", "Agreement", "Assertion", "CheckResult", "Condition", "EveryStep", "LeadsTo", "Property", "RunLike",
+    "Agreement", "Assertion", "CONSENSUS", "CheckResult", "Condition", "EveryStep", "LeadsTo", "Property", "RunLike",
     "Sometimes", "Termination", "Validity", "Violation", "add_assertion", "always", "at_most_one", "check_property",
-    "describe_fair_cycle", "describe_function", "evaluate", "evaluate_condition", "every_message", "every_step",
-    "has_happened", "is_repeat", "leads_to", "list_decisions", "never", "omit_delivered", "require_properties",
-    "sometimes",
+    "describe_fair_cycle", "describe_function", "evaluate", "evaluate_condition", "every_step", "has_happened",
+    "is_repeat", "leads_to", "list_decisions", "never", "omit_delivered", "require_properties", "sometimes",
 ]  # fmt: skip

@@ -84,7 +84,7 @@ class Property:
         Whether this is a reachability property; see `Sometimes`.
     needs_history : bool
         Whether the property depends on the order of past operations, like `Linearizable`. It then defines
-        `violation` and ``allows_history`` instead of `check`.
+        `violation` instead of `check`, and `explore` refuses it.
     vacuous_reason : str
         Why a check is inconclusive if no configuration satisfies `is_exercised`.
 
@@ -187,7 +187,8 @@ def _call(prop: Property, function: Callable[[Configuration], Any], configuratio
     except (DictOrderError, *INTERRUPTS):
         raise
     except NotImplementedError:
-        raise ProtocolError(f"{prop.name} must define check(self, configuration); {CHECK_HINT}") from None
+        advice = f"{CHECK_HINT}. For a property of whole runs, set needs_history = True and use fuzz"
+        raise ProtocolError(f"{prop.name} must define check(self, configuration); {advice}") from None
     except Exception as error:
         detail = str(error) if isinstance(error, ProtocolError) else f"it raised {type(error).__name__}: {error}"
         detail = explain_missing_field(configuration.system, error) or detail

@@ -16,7 +16,6 @@ from typing import Any
 
 from consensus_lab.model.configuration import Configuration, NodeView
 from consensus_lab.model.errors import ProtocolError
-from consensus_lab.model.events import Envelope
 from consensus_lab.model.node import Node
 from consensus_lab.model.properties.base import Property, RunLike, Violation, evaluate
 from consensus_lab.model.support.introspection import has_statement
@@ -132,31 +131,6 @@ class AtMostOne(Property):
 
     def is_exercised(self, configuration: Configuration) -> bool:
         return any(evaluate_condition(self._condition, node) for node in configuration)
-
-
-class EveryMessage(Property):
-    """A condition that holds for every message in flight; see `every_message`."""
-
-    vacuous_reason = "no message is ever sent"
-
-    def __init__(self, condition: Callable[[Configuration, Envelope], Any], name: str | None) -> None:
-        _require_function("every_message", condition)
-        self._text = describe_function(condition)
-        self.name = name or f"every message: {self._text}"
-        self._condition = condition
-
-    def is_exercised(self, configuration: Configuration) -> bool:
-        return bool(configuration.network)
-
-    def check(self, configuration: Configuration) -> tuple[tuple[int, ...], str] | None:
-        """Return the sender of the first message that fails the condition and a reason, or None."""
-        for envelope in configuration.in_flight:
-            if not evaluate_condition(self._condition, configuration, envelope):
-                sender, receiver = (configuration.system.names[i] for i in (envelope.sender, envelope.receiver))
-                return (
-                    envelope.sender,
-                ), f"the condition does not hold for {envelope.message}, from {sender} to {receiver}"
-        return None
 
 
 class EveryStep(Property):
@@ -281,29 +255,6 @@ def at_most_one(condition: Callable[[NodeView], Any], name: str | None = None) -
     'at most one: node.role == "leader"'
     """
     return AtMostOne(condition, name)
-
-
-def every_message(condition: Callable[[Configuration, Envelope], Any], name: str | None = None) -> EveryMessage:
-    """Require a condition to hold for every message in flight.
-
-    Parameters
-    ----------
-    condition : function of a Configuration and an Envelope
-        Returns a true value if the message is valid.
-    name : str, optional
-        The property's name. Defaults to the condition's name or source.
-
-    Returns
-    -------
-    Property
-        An invariant to pass in the ``properties`` of `explore`, `fuzz` or `verdict`.
-
-    Examples
-    --------
-    >>> every_message(lambda c, m: m.sender != m.receiver).name
-    'every message: m.sender != m.receiver'
-    """
-    return EveryMessage(condition, name)
 
 
 def every_step(condition: Callable[[Configuration, Configuration], Any], name: str | None = None) -> EveryStep:

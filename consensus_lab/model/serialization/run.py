@@ -58,7 +58,7 @@ from consensus_lab.model.events import (
 )
 from consensus_lab.model.faults import Budgets, Outage, parse_links
 from consensus_lab.model.message import Message
-from consensus_lab.model.serialization.safe_json import parse
+from consensus_lab.model.serialization.safe_json import parse_json
 from consensus_lab.model.serialization.values import (
     ClassResolver,
     Json,
@@ -116,7 +116,7 @@ def load_run(text: object, protocol: Protocols | None = None) -> DecodedRun:
     if len(text) > MAX_TEXT_LENGTH:
         raise make_error(f"the text is {len(text):,} characters long", f"the limit is {MAX_TEXT_LENGTH:,}")
     try:
-        data = parse(text)
+        data = parse_json(text)
     except ProtocolError as error:
         raise make_error(str(error), "pass the result of run.to_json()") from None
     return decode_run(data, protocol)

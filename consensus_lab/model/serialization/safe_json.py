@@ -14,16 +14,16 @@ STRINGS = re.compile(r'"[^"\\]*+(?:\\.[^"\\]*+)*+"?', re.DOTALL)  # matching an 
 NO_BRACKETS = re.compile(r"[^][{}]+")
 
 
-def parse(text: object, max_depth: int = MAX_JSON_DEPTH) -> Any:
+def parse_json(text: object, max_depth: int = MAX_JSON_DEPTH) -> Any:
     """Parse JSON text; raise ProtocolError if it is malformed or nested deeper than `max_depth`.
 
     The depth is checked first, because a stack overflow in the recursive parser would crash Pyodide.
 
     Examples
     --------
-    >>> parse('[1, {"a": "[[[["}]', max_depth=2)
+    >>> parse_json('[1, {"a": "[[[["}]', max_depth=2)
     [1, {'a': '[[[['}]
-    >>> parse("[" * 5000 + "]" * 5000)
+    >>> parse_json("[" * 5000 + "]" * 5000)
     Traceback (most recent call last):
     consensus_lab.model.errors.ProtocolError: invalid JSON: nested more than 200 levels deep
     """

@@ -16,6 +16,7 @@ from consensus_lab.model.values.comparison import (
     canonical_key,
     get_attributes,
     get_fields,
+    get_type,
     show,
     sort_canonically,
     stable_repr,
@@ -36,8 +37,8 @@ from consensus_lab.model.values.freezing import (
 )
 
 __all__ = [
-    "ATOMIC_TYPES", "UNAMBIGUOUS_TYPES", "DefaultFactory", "Frozen", "FrozenDict", "FrozenList", "FrozenObject",
-    "Value", "canonical_key", "freeze", "get_attributes", "get_fields", "is_same_value", "make_tuple_getter", "show",
-    "sort_canonically", "sort_dicts", "stable_repr", "strict_equal", "thaw", "type_signature",
-    "update_signature",
+    "ATOMIC_TYPES", "DefaultFactory", "Frozen", "FrozenDict", "FrozenList", "FrozenObject", "UNAMBIGUOUS_TYPES",
+    "Value", "canonical_key", "freeze", "get_attributes", "get_fields", "get_type", "is_same_value",
+    "make_tuple_getter", "show", "sort_canonically", "sort_dicts", "stable_repr", "strict_equal", "thaw",
+    "type_signature", "update_signature",
 ]  # fmt: skip

@@ -254,3 +254,8 @@ def canonical_key(value: Value) -> tuple[Any, ...]:
     if attributes := get_attributes(value):
         return 8, cls.__name__, canonical_key(sorted(attributes.items()))
     return 6, cls.__name__, repr(value)
+
+
+def get_type(value: Value) -> type:
+    """Return the type of a value. For a frozen list, dict or set, that is the type that it had in the handler."""
+    return value.origin if issubclass(type(value), Frozen) else type(value)

@@ -9,12 +9,23 @@ The rules go by the shape of the fields, so they also work for a reader's protoc
 from collections.abc import Collection, Iterable
 from typing import NamedTuple
 
-from consensus_lab.model.local_state import LocalState
-from consensus_lab.model.node import Node
-from consensus_lab.model.values import Value, show
+from consensus_lab.model import Configuration, Node, Value
+from consensus_lab.text import show
 from consensus_lab.viz.scene.value_labels import ValueLabels
 
 VOTE_FIELDS = ("vote", "voted", "accepted")
+
+
+class NodeState(NamedTuple):
+    """A node's fields by name, and every value that it has decided."""
+
+    fields: dict[str, Value]
+    decisions: tuple[Value, ...]
+
+    @classmethod
+    def read(cls, configuration: Configuration, node: int) -> "NodeState":
+        """Return the state of `node` in a configuration."""
+        return cls(configuration.fields(node), configuration.decided_values(node))
 
 
 class Held(NamedTuple):
@@ -36,23 +47,23 @@ class Appearance(NamedTuple):
 class AppearanceRules:
     """The rules for one class in a system of `n` nodes, given the `states` that its nodes pass through in a run."""
 
-    def __init__(self, cls: type[Node], states: Collection[LocalState], labels: ValueLabels, n: int) -> None:
+    def __init__(self, cls: type[Node], states: Collection[NodeState], labels: ValueLabels, n: int) -> None:
         self._labels, self._nodes, self._names = labels, range(n), list(cls.state_defaults)
         candidates = [name for name in self._names if name in VOTE_FIELDS] or self._names
         # A field that starts out equal to a proposal, such as a counter at 0, only does so by coincidence.
         self._value_fields = [name for name in candidates if labels.get(cls.state_defaults[name]) is None]
-        histories = zip(self._names, zip(*(local.fields for local in states)))
-        self._tally_field = next((name for name, history in histories if self._is_tally(history)), None)
+        tallies = (name for name in self._names if self._is_tally(state.fields[name] for state in states))
+        self._tally_field = next(tallies, None)
 
-    def apply(self, local: LocalState) -> Appearance:
-        """Return the appearance of a node in state `local`."""
-        fields, tally = dict(zip(self._names, local.fields)), None
+    def apply(self, state: NodeState) -> Appearance:
+        """Return the appearance of a node in `state`."""
+        fields, tally = state.fields, None
         if self._tally_field:
             votes = fields[self._tally_field]
             if not isinstance(votes, dict):
                 votes = dict(reversed([*votes]))  # if a node has voted twice, show the vote that sorts first
             tally = [self._labels.get(votes[node]) if node in votes else None for node in self._nodes]
-        decided = [self._labels.get(value) or show(value) for value in local.decisions]
+        decided = [self._labels.get(value) or show(value) for value in state.decisions]
         return Appearance(decided, self._find_held(fields), tally)
 
     def _find_held(self, fields: dict[str, Value]) -> Held | None:

@@ -4,10 +4,8 @@ from collections.abc import Iterable, Iterator
 from itertools import groupby
 from typing import NamedTuple
 
-from consensus_lab.model.events import Crash, Deliver, Drop, Duplicate, Event, Propose, Restart, Timeout
-from consensus_lab.model.properties import omit_delivered
-from consensus_lab.model.support.text import capitalize, humanize_class_name
-from consensus_lab.model.values import show
+from consensus_lab.model import Crash, Deliver, Drop, Duplicate, Event, Propose, Restart, Timeout, omit_delivered
+from consensus_lab.text import capitalize, humanize_class_name, show
 from consensus_lab.viz._types import JsonObject
 from consensus_lab.viz.scene.printer import NONE, Chips, list_parts, to_text
 from consensus_lab.viz.scene.text import abbreviate, end_sentence, get_field_verbs, join_phrases
@@ -57,7 +55,7 @@ class Narrator:
             return Caption(label, "", "crash", self._describe_crash(step, event.node))
         output = self.run.output(step).splitlines()
         printed = [end_sentence(f"It prints {join_phrases(f'“{line}”' for line in output)}")] if output else []
-        before, after = (c.local_states[event.node].failure for c in self.run.configurations[step - 1 : step + 1])
+        before, after = (c.failure(event.node) for c in self.run.configurations[step - 1 : step + 1])
         if before:
             return Caption(label, "", "", f"{name} has halted and does nothing.")
         if after:
@@ -110,7 +108,7 @@ class Narrator:
         yield from changes
         if self.view_model.get_decisions(step, node) != self.view_model.get_decisions(step - 1, node):
             yield f"decides {self._print_decision(step, node)}"
-        armed = self.run.configurations[step - 1].local_states[node].timers
+        armed = self.run.configurations[step - 1].timers(node)
         for timer, delay in dict(reaction.timer_updates).items():
             if not reaction.sent and (delay and timer not in armed or not changes):
                 yield f"{'sets' if delay else 'stops'} its timer “{show(timer)}”"
@@ -125,9 +123,9 @@ class Narrator:
         """Describe the fields that changed, or only those on the node's card if any of them did."""
         view_model = self.view_model
         # A restarting node begins from its durable state, not from its state before the crash.
-        before, after = (c.local_states[node].fields for c in self.run.configurations[step - 1 : step + 1])
+        before, after = (c.fields(node) for c in self.run.configurations[step - 1 : step + 1])
         changes = {}
-        for name, old, new in zip(view_model.system.classes[node].state_defaults, before, after):
+        for (name, old), new in zip(before.items(), after.values()):
             if old is new or (chips := view_model.print_field(name, new)) == view_model.print_field(name, old):
                 continue
             kept = [chip for chip in view_model.print_field(name, old) if not isinstance(chip, dict)]
@@ -147,7 +145,7 @@ class Narrator:
         return [changes[name] for name in (shown or [*changes])[:MAX_CHANGES]]
 
     def _print_decision(self, step: int, node: int) -> str:
-        return to_text(self.view_model.to_chips(self.view_model.get_local_state(step, node).decisions[-1]))
+        return to_text(self.view_model.to_chips(self.view_model.get_state(step, node).decisions[-1]))
 
     def _describe_crash(self, step: int, node: int) -> str:
         records = [record for record in self.messages if record.envelope.sender == node and record.sent <= step]
@@ -159,8 +157,8 @@ class Narrator:
     def _describe_recovery(self, step: int, node: int) -> list[str]:
         """Describe which state survives a restart and which is lost."""
         before, system = self.view_model.get_fields(step - 1, node), self.view_model.system
-        defaults = system.runner.get_reset_values(node)
-        fields = [name for (name, value), default in zip(before.items(), defaults) if value != default]
+        defaults = system.default_fields(node)
+        fields = [name for name, value in before.items() if value != defaults[name]]
         retained = [name for name in fields if name in system.classes[node].durable]
         lost = [name for name in fields if name not in retained]
         retained += ["its decision"] if self.view_model.get_decisions(step - 1, node) else []

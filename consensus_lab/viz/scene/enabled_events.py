@@ -3,9 +3,8 @@
 from collections.abc import Iterable, Sequence
 from typing import Any
 
-from consensus_lab.model.events import Deliver, Drop, Duplicate, Envelope, Event, Propose, Timeout
-from consensus_lab.model.run import MessageRecord, Run
-from consensus_lab.model.values import show
+from consensus_lab.model import Deliver, Drop, Duplicate, Envelope, Event, MessageRecord, Propose, Run, Timeout
+from consensus_lab.text import show
 from consensus_lab.viz._types import JsonObject
 
 MAX_TOTAL_IN_FLIGHT = 200_000  # in-flight messages, summed over all steps
@@ -22,7 +21,7 @@ def tabulate_enabled_events(run: Run, start: int = 0) -> dict[str, list[list[Any
 
     The result is None if the run exceeds `MAX_TOTAL_IN_FLIGHT`.
     """
-    if sum(len(configuration.network) for configuration in run.configurations[start:]) > MAX_TOTAL_IN_FLIGHT:
+    if sum(configuration.in_flight_count for configuration in run.configurations[start:]) > MAX_TOTAL_IN_FLIGHT:
         return None
     indexes = {}
     for index, record in enumerate(run.message_records):

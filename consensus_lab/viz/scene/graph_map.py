@@ -11,14 +11,10 @@ from collections.abc import Hashable, Iterable, Sequence
 from statistics import fmean
 from typing import NamedTuple
 
-from consensus_lab.checker.exploration.state_graph import StateGraph
-from consensus_lab.model.configuration import Configuration
-from consensus_lab.model.errors import ProtocolError
-from consensus_lab.model.events import Event, describe
-from consensus_lab.model.local_state import LocalState
-from consensus_lab.model.run import Run
-from consensus_lab.model.support.text import capitalize, format_count
-from consensus_lab.model.values import Value, show
+from consensus_lab.checker import StateGraph
+from consensus_lab.model import Configuration, Event, ProtocolError, Run, Value
+from consensus_lab.text import capitalize, describe, format_count, show
+from consensus_lab.viz.scene.appearance import NodeState
 from consensus_lab.viz.scene.text import get_field_verbs, join_phrases
 from consensus_lab.viz.scene.value_labels import assign_color_slots
 from consensus_lab.viz.scene.view_model import RunViewModel
@@ -99,13 +95,13 @@ class GraphMap:
         vertices, eventual = [], [prop for prop in self.graph.properties if prop.eventual]
         for parent, event, configuration, steps in self.graph.spanning_tree():
             depth = 0 if parent is None else vertices[parent].depth + 1
-            decided = self._sort_labels(value for local in configuration.local_states for value in local.decisions)
+            decided = self._sort_labels(value for i in self.system.nodes for value in configuration.decided_values(i))
             valency = self._find_valency(configuration)
             is_terminal = steps == {}
             steps = steps or {}
             stuck = valency == () or is_terminal and any(prop.check(configuration) for prop in eventual)
             steps.pop(len(vertices), None)  # ignore self-loops
-            node_labels = tuple(self._describe_node(i, local) for i, local in enumerate(configuration.local_states))
+            node_labels = tuple(self._describe_node(configuration, i) for i in self.system.nodes)
             vertices.append(Vertex(parent, event, depth, node_labels, Category(valency, decided, stuck), steps))
         return vertices
 
@@ -121,11 +117,12 @@ class GraphMap:
         planned = [text for text in dict.fromkeys(map(show, self.system.proposals.values())) if text in texts]
         return (*planned, *sorted(texts.difference(planned)))
 
-    def _describe_node(self, node: int, local: LocalState) -> str:
-        decided = ["decided " + ", then ".join(map(show, local.decisions))] if local.decisions else []
-        if decided or not local.up:
-            return ", then ".join([*decided, *["crashed"] * (not local.up)])
-        if held := self._view_model.find_appearance(node, local).held:
+    def _describe_node(self, configuration: Configuration, node: int) -> str:
+        state, is_down = NodeState.read(configuration, node), node in configuration.crashed
+        decided = ["decided " + ", then ".join(map(show, state.decisions))] if state.decisions else []
+        if decided or is_down:
+            return ", then ".join([*decided, *["crashed"] * is_down])
+        if held := self._view_model.find_appearance(node, state).held:
             return f"{get_field_verbs(held.field)[1]} {held.label}"
         return "undecided" if self.system.classes[node].decides else "empty"
 

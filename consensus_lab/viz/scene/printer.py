@@ -9,11 +9,8 @@ from collections.abc import Mapping, Sequence
 from contextlib import suppress
 from enum import Enum
 
-from consensus_lab.model.message import Message
-from consensus_lab.model.run import Run
-from consensus_lab.model.support.node_ids import find_node_fields, iter_changed_fields
-from consensus_lab.model.support.node_names import MANY_NODES, ONE_NODE
-from consensus_lab.model.values import Value, get_attributes, show, sort_canonically, thaw
+from consensus_lab.model import Message, Run, Value, get_attributes, get_type, sort_canonically, thaw
+from consensus_lab.text import MANY_NODES, ONE_NODE, find_node_fields, show
 
 Chip = str | list[str] | dict[str, str]  # a box, a box with several parts, or {"word": unboxed text}
 Chips = list[Chip]
@@ -151,7 +148,7 @@ class Printer:
         """Print one chip per item. If `has_nodes`, the items, or the first part of each pair, are node IDs."""
         is_dict = issubclass(type(value), dict)
         if is_dict:
-            is_ordered = issubclass(getattr(value, "origin", type(value)), OrderedDict)  # else equal dicts look alike
+            is_ordered = issubclass(get_type(value), OrderedDict)  # else equal dicts look alike
             items = [(key, value[key]) for key in (value if is_ordered else sort_canonically(value))]
         else:
             items = sort_canonically(value) if issubclass(type(value), (set, frozenset)) else list(value)
@@ -166,8 +163,9 @@ class Printer:
     def _name_ballots(self, run: Run) -> dict[Value, Chips]:
         """Name each (round, node) pair in a field called ``ballot`` or ``promised``. Round 0 means no ballot."""
         values = [getattr(record.envelope.message, "ballot", None) for record in run.message_records]
-        changes = iter_changed_fields(run.events, run.configurations)
-        values += [value for _, _, name, _, value in changes if name in BALLOT_NAMES]
+        steps = [(0, node) for node in run.system.nodes] + [(k, event.node) for k, event in enumerate(run.events, 1)]
+        for step, node in steps:
+            values += map(run.configurations[step].fields(node).get, BALLOT_NAMES)
         pairs = {value for value in values if type(value) is tuple and [*map(type, value)] == [int, int]}
         separator = "" if all(len(self._names[i]) == 1 for i in self._servers) else " "
         return {

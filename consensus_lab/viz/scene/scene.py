@@ -8,16 +8,23 @@ import re
 from collections.abc import Collection, Iterable, Iterator
 from typing import Any, TypeVar
 
-from consensus_lab.checker.valency import compute_valencies
-from consensus_lab.model.errors import ProtocolError
-from consensus_lab.model.events import Drop, Duplicate, Propose, Timeout
-from consensus_lab.model.faults import BUDGET_BY_EVENT
-from consensus_lab.model.properties import CONSENSUS, Property, add_assertion
-from consensus_lab.model.run import MessageRecord, Run, TimerRecord
-from consensus_lab.model.serialization.run import encode_run
-from consensus_lab.model.system import System
-from consensus_lab.model.values import show
+from consensus_lab.checker import compute_valencies
+from consensus_lab.model import (
+    CONSENSUS,
+    Drop,
+    Duplicate,
+    MessageRecord,
+    Property,
+    Propose,
+    ProtocolError,
+    Run,
+    System,
+    Timeout,
+    TimerRecord,
+    add_assertion,
+)
 from consensus_lab.protocols.raft.properties import FIGURE_3, is_raft
+from consensus_lab.text import show
 from consensus_lab.viz._types import JsonObject
 from consensus_lab.viz.scene.ballot_table import BallotTable
 from consensus_lab.viz.scene.captions import Narrator
@@ -33,6 +40,7 @@ from consensus_lab.viz.scene.view_model import RunViewModel
 T = TypeVar("T")
 
 MAX_CARD_FIELDS = 4
+BUDGET_BY_EVENT = {"crash": "crashes", "restart": "restarts", "timeout": "timeouts", "drop": "losses"}
 SIGNS = {"Agreement": "ne", "Validity": "cross", "Termination": "none"}
 HEADLINES = {
     "Validity": "Nobody proposed that value",
@@ -95,7 +103,7 @@ def build_scene(
     )
     tracer = RunTracer(view_model) if code else None
     if tracer:
-        steps = _collect((step | tracer.trace(k) for k, step in enumerate(steps, 1)), max_size)
+        steps = _collect((step | tracer.trace_step(k) for k, step in enumerate(steps, 1)), max_size)
     colors = dict(view_model.labels.slots)
     for step in steps:
         if "printed" in step:  # A command has the same color however it is written.
@@ -117,7 +125,7 @@ def build_scene(
         "budgets": {
             kind: system.budgets.get(name) for kind, name in BUDGET_BY_EVENT.items() if system.budgets.get(name) != 0
         },
-        "run": encode_run(run) | ({"manual_steps": sorted(manual_steps)} if manual_steps else {}),
+        "run": run.to_object() | ({"manual_steps": sorted(manual_steps)} if manual_steps else {}),
     }
     proposals = view_model.labels.texts if len(view_model.labels.texts) < len(colors) else None
     ballots, changes = BallotTable(view_model), list(iter_changes(view_model))
@@ -165,9 +173,7 @@ class _NodeViewBuilder:
 
     def build_update(self, step: int, node: int) -> JsonObject | None:
         """Return the view of `node` after `step` with only its changed fields, or None if it is unchanged."""
-        earlier, later = self.view_model.run.configurations[step - 1 : step + 1]
-        is_same = earlier.local_states[node] is later.local_states[node]
-        if is_same and not self.view_model.run.reaction(step).timer_updates:
+        if not (self.view_model.has_changed(step) or self.view_model.run.reaction(step).timer_updates):
             return None
         before, after = self._last[node], self.build(step, node)
         self._last[node] = after
@@ -185,7 +191,7 @@ class _NodeViewBuilder:
         if not view_model.is_up(step, node):
             state, label = "crashed", "crashed"
         elif decided:
-            decisions = view_model.get_local_state(step, node).decisions
+            decisions = view_model.get_state(step, node).decisions
             state, label = "decided", "decided " + ", then ".join(to_text(view_model.to_chips(d)) for d in decisions)
         elif held:
             state, label = "voted", f"{get_field_verbs(held.field)[1]} {held.label}"

@@ -10,16 +10,11 @@ if it shows the scopes around that one, so its lines never mix two executions of
 import ast
 import reprlib
 from collections.abc import Callable, Iterable
-from copy import copy
 from functools import lru_cache, partial
 from types import CellType, FunctionType, MethodType
 from typing import Any, NamedTuple
 
-from consensus_lab.model.errors import ProtocolError
-from consensus_lab.model.events import Crash, Drop, Duplicate, get_choices, to_handler_call
-from consensus_lab.model.node import Node
-from consensus_lab.model.support.output import ignore_breakpoints
-from consensus_lab.model.values import ATOMIC_TYPES, Value, freeze, thaw
+from consensus_lab.model import Crash, Drop, Duplicate, Node, Value, freeze, thaw
 from consensus_lab.viz._types import JsonObject
 from consensus_lab.viz.scene.instrumentation import FRAME, Instrumented, Listing, Site, instrument, list_targets
 from consensus_lab.viz.scene.printer import COLLECTIONS, Chips, to_text
@@ -238,7 +233,6 @@ class RunTracer:
 
     def __init__(self, view_model: RunViewModel) -> None:
         self._view_model, self._run = view_model, view_model.run
-        self._runner = copy(view_model.system.runner)
         self._load = lru_cache(maxsize=None)(self._instrument)
         self._traces: dict[int, JsonObject] = {}
         self.code: list[list[Any]] = []
@@ -249,7 +243,7 @@ class RunTracer:
 
     def _instrument(self, function: FunctionType) -> Instrumented | None:
         module = str(function.__globals__.get("__name__"))
-        is_own = module.startswith("consensus_lab.protocols") or not self._runner.guard.shared.is_library(module)
+        is_own = module.startswith("consensus_lab.protocols") or not self._run.system.is_library_module(module)
         return instrument(function) if is_own else None
 
     def _add_listing(self, listing: Listing) -> dict[int, int]:
@@ -260,7 +254,7 @@ class RunTracer:
             self.code += map(list, listing.rows)
         return rows
 
-    def trace(self, step: int) -> JsonObject:
+    def trace_step(self, step: int) -> JsonObject:
         """Return the keys to add to a step, which are none if no code ran or it can't be shown."""
         reaction = id(self._run.reaction(step))  # equal calls, such as heartbeats, share their result
         if reaction not in self._traces:
@@ -268,7 +262,7 @@ class RunTracer:
         return self._traces[reaction]
 
     def _trace(self, step: int) -> JsonObject:
-        tracer, failure = self._repeat(step), self._run.reaction(step).local.failure
+        tracer, failure = self._repeat(step), self._run.configurations[step].failure(self._run.events[step - 1].node)
         if not tracer or not tracer.first:
             return {}
         culprit = [*tracer.raised.values()][-1][1] if failure and tracer.raised else None
@@ -295,20 +289,10 @@ class RunTracer:
 
     def _repeat(self, step: int) -> _StepTracer | None:
         """Call a step's handler again, and return its trace if the result is the same."""
-        event = self._run.events[step - 1]
-        if isinstance(event, (Crash, Drop, Duplicate)):
+        if isinstance(self._run.events[step - 1], (Crash, Drop, Duplicate)):
             return None
-        tracer, choices = _StepTracer(self._load), iter(get_choices(event))
-        local, self._runner.invoke = self._run.configurations[step - 1].local_states[event.node], tracer.invoke
-        try:
-            with ignore_breakpoints():
-                actual = self._runner.run_uncached(event.node, local, to_handler_call(event), lambda _: next(choices))
-        except (ProtocolError, _TooLong):
-            return None
-        expected = self._run.reaction(step)
-        if (new := actual.local.failure) and (old := expected.local.failure):  # pytest rewords a failed assertion
-            return tracer if new.description == old.description or new.line == old.line else None
-        return tracer if actual[:3] == expected[:3] else None
+        tracer = _StepTracer(self._load)
+        return tracer if self._run.repeat_step(step, tracer.invoke) else None
 
     def _describe(self, record: Record, label: str) -> Chips:
         """Return the note beside a line: why its condition held or failed, which scope it starts, or its values."""
@@ -454,8 +438,6 @@ def _list_names(node: ast.expr) -> tuple[frozenset[str], frozenset[str]]:
 
 def _take_snapshot(value: Any) -> Value:
     """Copy a value that the handler may go on to change."""
-    if type(value) in ATOMIC_TYPES:
-        return value
     if issubclass(type(value), COLLECTIONS) and len(value) > MAX_COPIED_ITEMS:
         return f"{len(value)} items"
     try:

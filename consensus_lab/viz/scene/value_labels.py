@@ -3,10 +3,8 @@
 import re
 from collections.abc import Collection, Iterator, Sequence
 
-from consensus_lab.model.events import Propose
-from consensus_lab.model.message import Message
-from consensus_lab.model.run import Run
-from consensus_lab.model.values import Value, show
+from consensus_lab.model import Message, Propose, Run, Value
+from consensus_lab.text import show
 
 COLOR_SLOTS = {"red": 0, "blue": 1, "amber": 2, "violet": 3}  # positions in the palette
 FALLBACK_SLOT = 4  # shared by all remaining values once the palette is exhausted
@@ -59,17 +57,15 @@ def _iter_values(run: Run) -> Iterator[Value]:
     """Yield every planned, proposed and decided value of a run."""
     yield from run.system.proposals.values()
     yield from (event.value for event in run.events if isinstance(event, Propose))
-    for local in run.last.local_states:
-        yield from local.decisions
+    for node in run.system.nodes:
+        yield from run.last.decided_values(node)
 
 
 def _list_terms(run: Run) -> list[int]:
     """Return the terms up to the highest one that a server with a log reaches."""
-    terms = set()
-    for node, cls in enumerate(run.system.classes):
-        if {"current_term", "log"} <= cls.state_defaults.keys():
-            position = list(cls.state_defaults).index("current_term")
-            terms |= {configuration.local_states[node].fields[position] for configuration in run.configurations}
+    servers = [i for i, cls in enumerate(run.system.classes) if {"current_term", "log"} <= cls.state_defaults.keys()]
+    steps = [(0, i) for i in servers] + [(k, e.node) for k, e in enumerate(run.events, 1) if e.node in servers]
+    terms = (run.configurations[step].fields(node)["current_term"] for step, node in steps)
     last = max((term for term in terms if type(term) is int), default=0)
     return list(range(max(1, last - MAX_TERMS), last + 1))
 

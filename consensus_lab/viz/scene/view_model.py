@@ -9,12 +9,9 @@ import re
 from collections.abc import Callable, Collection, Iterator
 from typing import Any, TypeVar
 
-from consensus_lab.model.events import Deliver, Event, Propose, describe
-from consensus_lab.model.local_state import LocalState
-from consensus_lab.model.message import Message
-from consensus_lab.model.run import Run
-from consensus_lab.model.values import Value
-from consensus_lab.viz.scene.appearance import Appearance, AppearanceRules
+from consensus_lab.model import Deliver, Event, Message, Propose, Run, Value
+from consensus_lab.text import describe
+from consensus_lab.viz.scene.appearance import Appearance, AppearanceRules, NodeState
 from consensus_lab.viz.scene.printer import Chips, Printer, list_parts, to_text
 from consensus_lab.viz.scene.text import isolate_bidi
 from consensus_lab.viz.scene.value_labels import ValueLabels
@@ -33,6 +30,7 @@ class RunViewModel:
         self.names = tuple(isolate_bidi(name) for name in run.system.names)
         self.labels = ValueLabels(run)
         self.printer = Printer(run, self.names, self.labels.indivisible)
+        self._crashed = [configuration.crashed for configuration in run.configurations]
         self._live_states = self._track_live_states()
         self._rules = {cls: self._create_rules(cls) for cls in set(run.system.classes)}
         self._cache: dict[tuple[str, int], tuple[Any, Value]] = {}
@@ -49,17 +47,17 @@ class RunViewModel:
         """Print what follows a message's name on its pill."""
         return self._memoize("content", message, self.printer.print_content)
 
-    def get_local_state(self, step: int, node: int) -> LocalState:
+    def get_state(self, step: int, node: int) -> NodeState:
         """Return the state of `node` after `step`, or its last live state if it is down."""
         return self._live_states[step][node]
 
     def is_up(self, step: int, node: int) -> bool:
         """Return whether `node` is up after `step`."""
-        return self.run.configurations[step].local_states[node].up
+        return node not in self._crashed[step]
 
     def get_fields(self, step: int, node: int) -> dict[str, Value]:
-        """Return the fields of `get_local_state` by name."""
-        return dict(zip(self.system.classes[node].state_defaults, self.get_local_state(step, node).fields))
+        """Return the fields of `get_state` by name, which must not be changed."""
+        return self.get_state(step, node).fields
 
     def iter_fields(self, nodes: Collection[int]) -> Iterator[tuple[int, int, dict[str, Value]]]:
         """Yield (step, node, fields) for each of `nodes` at the start, and then for each step that one takes."""
@@ -69,11 +67,11 @@ class RunViewModel:
 
     def get_appearance(self, step: int, node: int) -> Appearance:
         """Return the appearance of `node` after `step`; a crash leaves it unchanged."""
-        return self.find_appearance(node, self.get_local_state(step, node))
+        return self._memoize("appearance", self.get_state(step, node), self._rules[self.system.classes[node]].apply)
 
-    def find_appearance(self, node: int, local: LocalState) -> Appearance:
+    def find_appearance(self, node: int, state: NodeState) -> Appearance:
         """Return the appearance of `node` in any state, which need not be in the run."""
-        return self._memoize(f"node {node}", local, self._rules[self.system.classes[node]].apply)
+        return self._rules[self.system.classes[node]].apply(state)
 
     def get_decisions(self, step: int, node: int) -> list[str]:
         """Return the labels of the values that `node` has decided by `step`."""
@@ -107,8 +105,12 @@ class RunViewModel:
                 REFUSAL.search(type(reply).__name__) or any(map(CONSENT.search, denied))
             ):
                 return "rejected"
-        before, after = (c.local_states[event.node] for c in self.run.configurations[step - 1 : step + 1])
-        return "ignored" if before == after and not reaction.sent and not reaction.timer_updates else None
+        return None if self.has_changed(step) or reaction.sent or reaction.timer_updates else "ignored"
+
+    def has_changed(self, step: int) -> bool:
+        """Return whether `step` changes the state of its node."""
+        before, after = self.run.configurations[step - 1 : step + 1]
+        return not after.has_same_state(before, self.run.events[step - 1].node)
 
     def get_tally(self, step: int, node: int) -> list[str | None] | None:
         """Return the vote that `node` has received from each node, or None if it keeps no tally."""
@@ -166,19 +168,20 @@ class RunViewModel:
             self._cache[key] = compute(value), value
         return self._cache[key][0]
 
-    def _track_live_states(self) -> list[tuple[LocalState, ...]]:
+    def _track_live_states(self) -> list[tuple[NodeState, ...]]:
         """Return each node's most recent live state, for every step."""
-        initial, *others = self.run.configurations
-        rows = [initial.local_states]
-        for event, configuration in zip(self.run.events, others):
+        configurations = self.run.configurations
+        rows = [tuple(NodeState.read(configurations[0], i) for i in self.system.nodes)]
+        for step, event in enumerate(self.run.events, 1):
             i, row = event.node, rows[-1]
-            local = configuration.local_states[i]
-            rows.append((*row[:i], local, *row[i + 1 :]) if local.up and local is not row[i] else row)
+            if self.is_up(step, i) and self.has_changed(step):
+                row = (*row[:i], NodeState.read(configurations[step], i), *row[i + 1 :])
+            rows.append(row)
         return rows
 
     def _create_rules(self, cls: type) -> AppearanceRules:
         """Return the rules for a class, which depend on every state that its nodes are in while they are up."""
-        states = [local for local, other in zip(self._live_states[0], self.system.classes) if other is cls]
+        states = [state for state, other in zip(self._live_states[0], self.system.classes) if other is cls]
         for event, row in zip(self.run.events, self._live_states[1:]):
             if self.system.classes[event.node] is cls:
                 states.append(row[event.node])

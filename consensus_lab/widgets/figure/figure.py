@@ -4,10 +4,7 @@ from collections.abc import Mapping, Sequence
 from html import escape
 from typing import Any, Literal, get_args
 
-from consensus_lab.model.errors import ProtocolError
-from consensus_lab.model.properties import CONSENSUS, Property
-from consensus_lab.model.run import Run
-from consensus_lab.model.system import System
+from consensus_lab.model import CONSENSUS, Property, ProtocolError, Run, System
 from consensus_lab.viz.figures.spacetime import draw_scene
 from consensus_lab.viz.scene.scene import default_properties
 from consensus_lab.widgets.figure.moments import Condition, Moment, find_steps, list_default_moments, locate_moments

@@ -4,18 +4,13 @@ import random
 from collections.abc import Collection
 from typing import Any
 
-from consensus_lab.checker.linearizability.linearizable import Linearizable
-from consensus_lab.model.errors import ProtocolError
-from consensus_lab.model.events import Event, without_choices
-from consensus_lab.model.properties import CONSENSUS, Property
-from consensus_lab.model.run import Run
-from consensus_lab.model.serialization.values import MAX_SAFE_INT
-from consensus_lab.model.system import System
+from consensus_lab.checker import Linearizable
+from consensus_lab.io import MAX_SAFE_INT
+from consensus_lab.model import CONSENSUS, Event, Property, ProtocolError, Run, System, without_choices
 from consensus_lab.protocols.paxos.properties import OneValuePerBallot, P2c, ValueSafeAtBallot
 from consensus_lab.protocols.raft.properties import has_raft_fields
 from consensus_lab.protocols.replication.properties import AnswersStand, NothingTwice, SameLog, SameStates
-from consensus_lab.simulation.faults import Cut
-from consensus_lab.simulation.simulation import simulate
+from consensus_lab.simulation import Cut, simulate
 from consensus_lab.viz._types import JsonObject
 from consensus_lab.viz.scene.enabled_events import MAX_TOTAL_IN_FLIGHT, tabulate_enabled_events
 from consensus_lab.viz.scene.scene import build_scene, default_properties
@@ -81,7 +76,7 @@ def handle_open(request: JsonObject, context: Context) -> JsonObject:
     data = request.get("run")
     _check_size(data)
     run = Run.from_object(data, context.protocols)
-    if sum(len(configuration.network) for configuration in run.configurations) > MAX_TOTAL_IN_FLIGHT:
+    if sum(configuration.in_flight_count for configuration in run.configurations) > MAX_TOTAL_IN_FLIGHT:
         raise ProtocolError("this run has too many messages in flight to replay here; open it in a notebook")
     return build_scene_reply(request, context, run, read_manual_steps(request, len(run)))
 

@@ -4,15 +4,10 @@ import json
 from typing import Any
 
 import consensus_lab.widgets.state_graph.handlers  # noqa: F401  registers the widget's requests
-from consensus_lab.checker.exploration.state_graph import StateGraph
-from consensus_lab.model.errors import ProtocolError
-from consensus_lab.model.events import Event
-from consensus_lab.model.node import Node
-from consensus_lab.model.run import Run
-from consensus_lab.model.serialization.run import encode_run
-from consensus_lab.model.support.class_source import collect_source
-from consensus_lab.model.support.text import format_count
-from consensus_lab.model.system import System
+from consensus_lab.checker import StateGraph
+from consensus_lab.model import Event, Node, ProtocolError, Run, System
+from consensus_lab.text import format_count
+from consensus_lab.user_code import collect_source
 from consensus_lab.viz.figures.graph_map import draw_graph_map
 from consensus_lab.viz.figures.picture import Picture
 from consensus_lab.viz.scene.graph_map import Category, GraphMap, describe_category, label_category
@@ -137,7 +132,7 @@ def _build_payload(graph_map: GraphMap, title: str) -> dict[str, Any]:
         "rows": rows.items,
         "tree": parent_links,
         "inside": [graph_map.point_of[number] for number in tree[len(representatives) :]],
-        "run": encode_run(Run(system)),
+        "run": Run(system).to_object(),
         "recorded": [
             {"passes": [position[number] for number in path], "scene": build_scene(graph_map.build_run(path), title)}
             for path in recorded
@@ -158,7 +153,7 @@ def _encode_category(graph_map: GraphMap, category: Category) -> dict[str, Any]:
 
 def _encode_event(system: System, event: Event) -> list[Any]:
     """Serialize an event as in a saved run, but without its timestamp."""
-    ((kind, _, *rest),) = encode_run(Run(system, [event]))["events"]
+    ((kind, _, *rest),) = Run(system, [event]).to_object()["events"]
     return [kind, *rest]
 
 

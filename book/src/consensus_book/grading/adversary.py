@@ -53,9 +53,9 @@ class Adversary(Script):
         for event in events:
             if self.violated or (isinstance(event, Propose) and not self.system.classes[event.node].handles_proposals):
                 continue
-            before = self.last.local_states
+            before = self.last
             sent += super().apply(without_choices(event))
-            if self.last.local_states != before:
+            if not self.last.has_same_state(before):
                 self.violated = next((prop for prop in (Assertion(), *self.properties) if prop.check(self.last)), None)
         return sent
 

@@ -37,7 +37,7 @@ def can_all_decide(*values: str) -> tuple[Sometimes, ...]:
     """Require, for each value, a schedule in which every live node decides it."""
 
     def has_decided(value: str, c: Configuration) -> bool:
-        return all(local.decisions == (value,) for local in c.local_states if local.up)
+        return all(c.decided_values(i) == (value,) for i in c.system.nodes if i not in c.crashed)
 
     return tuple(Sometimes(f"every node decides {value}", partial(has_decided, value)) for value in values)
 
@@ -173,14 +173,18 @@ def _find_divergence(run: Run, originals: Mapping[Any, Any]) -> int | None:
             reaction, configuration = other.react(configuration, event, within_budget=False)
         except ProtocolError:  # the other code can't take this step
             return step
-        own = run.reaction(step)
-        states = run.configurations[step].state(event.node), configuration.state(event.node)
-        shared = [name for name in states[0] if name in states[1]]
+        own, node = run.configurations[step], event.node
+        shared = [name for name in own.fields(node) if name in configuration.fields(node)]
         own_effect, other_effect = (
             stable_repr(
-                ([state[name] for name in shared], sorted(map(repr, r.sent)), r.local.decisions, r.local.timers)
+                (
+                    [c.fields(node)[name] for name in shared],
+                    sorted(map(repr, sent)),
+                    c.decided_values(node),
+                    c.timers(node),
+                )
             )
-            for r, state in zip((own, reaction), states)
+            for c, sent in ((own, run.reaction(step).sent), (configuration, reaction.sent))
         )
         if own_effect != other_effect:
             if not isinstance(event, Crash):

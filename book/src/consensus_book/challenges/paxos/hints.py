@@ -123,7 +123,7 @@ def _explain_violation(history: History) -> Iterator[str]:
         for note in history.sent:
             if note.step == step and (check := CHECKS.get(type(note.message))):
                 problems += check(history, *note)
-        before, after = (history.run.configurations[k].local_states[node].decisions for k in (step - 1, step))
+        before, after = (history.run.configurations[k].decided_values(node) for k in (step - 1, step))
         for value in after[len(before) :]:
             problems += _check_decision(history, step, node, value)
         yield from (f"At step {step}, {history.names[node]} {problem}" for problem in problems)

@@ -272,7 +272,7 @@ def require(about: str, *groups: Iterable[Scenario]) -> Schedules:
         systems = {n: System(protocol, n, halt_on_error=True, **FAULTS) for n in sorted({n for n, _ in scripts})}
         with ExitStack() as stack:
             for system in systems.values():
-                stack.enter_context(system.runner.retain())
+                stack.enter_context(system.memoize())
             for n, script in scripts:
                 yield PaxosAdversary(systems[n]).play(script)
 

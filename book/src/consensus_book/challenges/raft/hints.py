@@ -68,8 +68,10 @@ class Monitor:
 
     def scan(self) -> Iterator[tuple[int, int, str]]:
         """Yield the step, kind and explanation of each broken rule."""
-        for node, local in enumerate(self.run.configurations[0].local_states):
-            if local.started and "election" not in local.timers:
+        initial = self.run.configurations[0]
+        waiting = {envelope.receiver for envelope in initial.in_flight if isinstance(envelope.message, StartSignal)}
+        for node in self.run.system.nodes:
+            if node not in waiting and "election" not in initial.timers(node):
                 rule = "A follower that hears from no leader must time out and start an election."
                 yield 0, PROGRESS, f"{self.names[node]} starts with no election timer. {rule}"
         servers = [self._read(0, node) for node in self.run.system.nodes]
@@ -78,7 +80,8 @@ class Monitor:
             self.node, reaction = self.event.node, self.run.reaction(self.step)
             self.before, self.after = servers[self.node], self._read(step, self.node)
             servers[self.node] = self.after
-            self.term, self.sent, self.local = self.after.current_term, reaction.sent, reaction.local
+            self.term, self.sent = self.after.current_term, reaction.sent
+            self.timers = self.run.configurations[step].timers(self.node)
             delays = [after for name, after in reaction.timer_updates if name == "election" and after]
             self.has_reset = bool(delays)
             self.timeouts.update(delays)
@@ -121,7 +124,7 @@ class Monitor:
             yield SAFETY, f"went back from term {before.current_term} to {self.term}. A term never decreases."
         if after.role == "leader":
             yield from self._check_leader()
-        elif "election" not in self.local.timers:
+        elif "election" not in self.timers:
             how = "restarted" if isinstance(self.event, Restart) else "stepped down" if before.role == "leader" else ""
             rule = "Every server but the leader keeps one running, or it could never start another election."
             yield PROGRESS, f"{how or f'was left as a {after.role}'} with no election timer. {rule}"
@@ -179,7 +182,7 @@ class Monitor:
         elif isinstance(message, AppendEntries):
             yield from self._check_append(sender, message, reply)
         elif message.term < self.term:
-            if self.local != self.run.configurations[self.step - 1].local_states[self.node]:
+            if not self.run.configurations[self.step].has_same_state(self.run.configurations[self.step - 1]):
                 yield MINOR, f"acted on a reply from term {message.term} while in term {self.term}. {STALE}"
         elif isinstance(message, RequestVoteReply):
             if after.role == "candidate" and len(self._list_voters()) >= self.majority:
@@ -333,7 +336,7 @@ class Monitor:
             yield SAFETY, "changed an entry of its log as the leader. A leader only appends."
         if any(term != self.term for term, _ in after.log[len(before.log) :]):
             yield SAFETY, "created an entry with another term. A leader's new entries carry its current term."
-        if "heartbeat" not in self.local.timers:
+        if "heartbeat" not in self.timers:
             yield (
                 PROGRESS,
                 "was the leader with no heartbeat timer. A leader repeats its heartbeats to prevent elections.",

@@ -198,9 +198,9 @@ class RaftAdversary(Adversary):
         rejections = [e for e in replies if isinstance(e.message, AppendEntriesReply) and not e.message.success]
         count = len(self.sent)
         for _ in range(len(self.last[leader].log) + 2):
-            before = self.last.local_states
+            before = self.last
             self.apply(*map(Deliver, rejections[-1:]))
-            if self.last.local_states == before:
+            if self.last.has_same_state(before):
                 break
         if len(self.sent) == count:
             self.beat(leader)
@@ -236,10 +236,10 @@ class RaftAdversary(Adversary):
         term = self.last[leader].current_term
         self.settle(self.propose(leader) if proposes and goal != "elect" else [], nodes)
         for _ in range(MAX_HEARTBEATS):
-            before = self.last.local_states
+            before = self.last
             for node in sorted(nodes, key=lambda node: node != leader):
                 self.sync(node, *nodes)
-            if not self.find_problem(goal, nodes) or self.last.local_states == before:
+            if not self.find_problem(goal, nodes) or self.last.has_same_state(before):
                 break
         return (self.last[leader].role, self.last[leader].current_term) == ("follower", term)
 
@@ -301,7 +301,7 @@ A = TypeVar("A", bound=RaftAdversary)
 def play_each(create: Callable[[System], A], protocol: type[Node], scripts: Iterable[str]) -> Iterator[A]:
     """Play each script, starting with those for three servers. A script that mentions E has five."""
     three, five = (System(with_history(protocol), n, halt_on_error=True, **FAULTS) for n in (3, 5))
-    with three.runner.retain(), five.runner.retain():
+    with three.memoize(), five.memoize():
         for script in sorted(scripts, key=lambda script: "E" in script):
             yield create(five if "E" in script else three).play(f"start;{script}")
 

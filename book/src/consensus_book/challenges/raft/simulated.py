@@ -174,7 +174,7 @@ class TimedAdversary(RaftAdversary):
     def _advance(self, until: float) -> None:
         self.simulation.run(until, MAX_EVENTS_PER_TICK)
         run = self.run
-        self.events, self.last = [*run.events], run.trace[-1][1]
+        self.events, self.last = [*run.events], run.last
         self.violated = next((prop for prop in (Assertion(), *self.properties) if prop.check(self.last)), None)
 
     def explain(self, protocol: type[Node]) -> Outcome:

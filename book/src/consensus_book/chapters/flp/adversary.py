@@ -73,7 +73,7 @@ class Outlook(BoundedValency):
 
         A configuration in which nothing has been or can be proposed does not count as blocked.
         """
-        can_propose = any(config.local_states[i].up for i, _ in config.pending)
+        can_propose = any(i not in config.crashed for i, _ in config.pending)
         if self.system.proposals and not config.proposed and not can_propose:
             return False
         if self.exact:
@@ -233,7 +233,7 @@ class _Adversary:
 
     def _list_enabled_crashes(self, config: Configuration) -> list[Crash]:
         return (
-            [Crash(i) for i, local in enumerate(config.local_states) if local.up]
+            [Crash(i) for i in self.system.nodes if i not in config.crashed]
             if config.remaining_budgets.crashes != 0
             else []
         )

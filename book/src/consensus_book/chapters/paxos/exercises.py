@@ -84,7 +84,7 @@ class _Adversary(PaxosAdversary):
 
 def _play(protocol: type[Node]) -> Iterator[_Adversary]:
     system = System(protocol, 3, dict(enumerate(COLORS[:3])), halt_on_error=True, **FAULTS)
-    with system.runner.retain():
+    with system.memoize():
         yield from (_Adversary(system).play(script) for _, script in permute(3, *SCRIPTS))
 
 

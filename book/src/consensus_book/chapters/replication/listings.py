@@ -32,7 +32,7 @@ class Worker(Node):
 
 def _read_text(c: Configuration) -> str | None:
     """Return the write that the storage server holds, whatever its field is called."""
-    return next((value for value in c.local_states[STORAGE].fields if isinstance(value, str) and value in TOKENS), None)
+    return next((value for value in c.fields(STORAGE).values() if isinstance(value, str) and value in TOKENS), None)
 
 
 def _keeps_newer_write(before: Configuration, after: Configuration) -> bool:
@@ -90,7 +90,7 @@ FENCED_STORAGE = Listing(
         _create_case(
             Fencing(),
             "a late write is ignored",
-            sometimes=(Sometimes("every write arrives", lambda c: not c.network),),
+            sometimes=(Sometimes("every write arrives", lambda c: not c.in_flight_count),),
             opening=_delay_first_write,
         ),
         _create_case(Fencing(), "no write ever replaces one with a higher token"),

@@ -66,7 +66,7 @@ def _play(values: Sequence[str], breaks_ties: bool, protocol: type[Node]) -> Ite
             votes = dict(enumerate(rng.sample(split, n)))
             system = System(protocol, n, votes, crashes=None, timeouts=None, halt_on_error=True)
             winners = [node for node, value in votes.items() if 2 * split.count(value) > n]
-            with system.runner.retain():
+            with system.memoize():
                 for is_partitioned in True, False:
                     election = Election(system)
                     if is_partitioned:  # a majority has to manage without the others

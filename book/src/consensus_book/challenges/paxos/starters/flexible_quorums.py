@@ -1,4 +1,5 @@
-from consensus_lab.protocols import QuorumSynod, at_least
+from consensus_book.protocols import QuorumSynod
+from consensus_lab.protocols import at_least
 
 
 class TwoVotes(QuorumSynod):

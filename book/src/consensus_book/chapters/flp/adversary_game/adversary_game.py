@@ -7,9 +7,10 @@ from typing import Any
 from consensus_book.chapters.flp.adversary import play_adversary
 from consensus_book.chapters.flp.adversary_game.handlers import RULES, build_hint, build_opening
 from consensus_book.games.positions import MAX_EVENTS, build_demo, build_position
+from consensus_book.protocols import BenOr
 from consensus_lab import Node, ProtocolError, Run, System
 from consensus_lab.model import without_choices
-from consensus_lab.protocols import BenOr, Coordinator, MajorityVote, TieBreakVote
+from consensus_lab.protocols import Coordinator, MajorityVote, TieBreakVote
 from consensus_lab.user_code import collect_source
 from consensus_lab.viz import Picture, draw_run
 from consensus_lab.widgets import BaseWidget

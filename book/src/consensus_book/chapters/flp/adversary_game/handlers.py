@@ -49,7 +49,7 @@ def build_opening(system: System) -> Run:
     for event in system.enabled_events(run.last):
         if isinstance(event, Deliver) and not run.last.decisions and event == without_choices(event):
             reaction, after = system.react(run.last, event)
-            if after.local_states == run.last.local_states and not reaction.sent:
+            if after.has_same_state(run.last) and not reaction.sent:
                 run = run.then(event)
     return run
 
@@ -92,7 +92,7 @@ def _find_ending(run: Run, outlook: Outlook, values: list[Value]) -> Ending | No
         return Ending(f"Game over: {show(values[0])} wins", f"{cause} settled it. {proof}", values[0])
     if not outlook.exact:
         return Ending("Game over: stuck", "Our search finds no way for any value to win.")
-    live = join_words([names[i] for i in run.system.nodes if config.local_states[i].up])
+    live = join_words([names[i] for i in run.system.nodes if i not in config.crashed])
     reason = f"The protocol depends on {names[last.node]}." if isinstance(last, Crash) else f"{cause} was a dead end."
     return Ending("Game over: stuck", f"{reason} Now {live} can never decide, so no value can win.")
 

@@ -191,21 +191,14 @@ def _read_actions(spec: JsonObject, system: System) -> list[JsonObject]:
 
 
 def _skip_steps(run: Run, count: int) -> Run:
-    """Return a run without its first `count` steps. The result can be drawn but not replayed."""
-    rest = Run(run.system, run.events[count:], run.times[count:], seed=run.seed)
-    rest.trace = run.trace[count:]
-    rest.message_records = tuple(
-        record._replace(sent=max(0, record.sent - count), end=record.end and record.end - count)
-        for record in run.message_records
-        if (record.end or record.sent) > count
+    """Return a run without its first `count` steps, in which each timer that fires, even early, is due just then."""
+    rest = run.skip(count)
+    fired = {
+        step: time for step, (event, time) in enumerate(zip(rest.events, rest.times), 1) if isinstance(event, Timeout)
+    }
+    rest.timer_records = tuple(
+        timer._replace(due=fired.get(timer.ended_at or 0, timer.due)) for timer in rest.timer_records
     )
-    timers = []
-    for timer in run.timer_records:
-        end = timer.ended_at
-        if end is None or end > count:
-            due = run.times[end - 1] if end and isinstance(run.events[end - 1], Timeout) else timer.due  # may be early
-            timers.append(timer._replace(set_at=max(0, timer.set_at - count), due=due, ended_at=end and end - count))
-    rest.timer_records = tuple(timers)
     return rest
 
 

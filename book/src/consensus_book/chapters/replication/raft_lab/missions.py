@@ -54,7 +54,7 @@ def narrate(run: Run) -> Iterator[Note]:
     closings = _find_closings(run)
     for step, (event, time) in enumerate(zip(run.events, run.times), 1):
         i, (earlier, later) = event.node, run.configurations[step - 1 : step + 1]
-        if earlier.local_states[i] == later.local_states[i] and step not in closings:
+        if later.has_same_state(earlier, i) and step not in closings:
             continue
         before, states[i] = states[i], later.state(i)
         for text, mission in (

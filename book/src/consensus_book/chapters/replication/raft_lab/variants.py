@@ -2,9 +2,10 @@
 
 from consensus_book.chapters.replication import raft_bugs as bugs
 from consensus_book.chapters.replication.raft_scenarios import SCENARIOS
+from consensus_book.protocols.raft_extensions import AddServer, RemoveServer
 from consensus_lab import ProtocolError, Run, System, fuzz
 from consensus_lab.protocols import Raft
-from consensus_lab.protocols.raft import FIGURE_3, AddServer, RemoveServer, with_fixed_timeout, with_history
+from consensus_lab.protocols.raft import FIGURE_3, with_fixed_timeout, with_history
 from consensus_lab.widgets.handlers import Context, JsonObject, build_entry, build_scene, handler, read_int
 
 CLUSTER_SIZES = (3, 5)
