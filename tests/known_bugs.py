@@ -10,10 +10,27 @@ from consensus_book.chapters.paxos import (
     Paxos,
     SharedBallots,
 )
-from consensus_book.chapters.replication import AppliesPastGaps, PicksWhenApplied
-from consensus_book.chapters.replication.raft_bugs import BUGS
+from consensus_book.chapters.replication import (
+    AcceptsStaleTerms,
+    AlwaysTruncates,
+    AppendsBlindly,
+    ChangesEarly,
+    CommitsOldTerms,
+    ElectsByHalf,
+    ForgetsItsLog,
+    ForgetsItsTerm,
+    ForgetsItsVote,
+    PicksWhenApplied,
+    VotesAgain,
+    VotesBlindly,
+)
 from consensus_lab.protocols import Raft, ReplicatedLog
+from tests.protocols.variants import AppliesPastGaps
 
+BUGS = (
+    ElectsByHalf, VotesAgain, VotesBlindly, AppendsBlindly, AlwaysTruncates, AcceptsStaleTerms, CommitsOldTerms,
+    ChangesEarly, ForgetsItsVote, ForgetsItsTerm, ForgetsItsLog,
+)  # fmt: skip
 KNOWN_BUGS = {
     Paxos: (AdoptAny, AdoptEarliest, AdoptMostCommon, AcceptAlways, SharedBallots, ForgetsPromise, ForgetsVote),
     ReplicatedLog: (PicksWhenApplied, AppliesPastGaps),

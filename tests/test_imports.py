@@ -2,6 +2,7 @@
 
 import ast
 import importlib
+import inspect
 import re
 from graphlib import TopologicalSorter
 
@@ -9,9 +10,20 @@ import grimp
 import nbformat
 import pytest
 
-from tools.notebooks import NOTEBOOKS
+from tools.notebooks import BOOK, NOTEBOOKS
 
-PUBLIC_MODULE = re.compile(r"consensus_(lab|book)(\.\w+|\.protocols\.(voting|paxos|replication|raft)|\.chapters\..+)?")
+PUBLIC_MODULE = re.compile(
+    r"consensus_(lab|book)(\.\w+|\.protocols\.(voting|paxos|replication|raft)|\.protocols\.raft_extensions|\.chapters\..+)?"
+)
+PRIVATE_MODULE = re.compile(r"consensus_lab\.(model|checker|simulation)\.\w")
+# The attributes through which the model's classes share their representation with the checker and the simulator.
+PRIVATE_ATTRIBUTES = {
+    "deliverable", "for_search", "local", "local_states", "runner", "sort_key", "trace", "with_network",
+}  # fmt: skip
+OUTSIDE_THE_CORE = [
+    "benchmarks", "book/src", "consensus_lab/protocols", "consensus_lab/runtime", "consensus_lab/viz",
+    "consensus_lab/widgets", "tests", "tools",
+]  # fmt: skip
 
 
 @pytest.fixture(scope="module")
@@ -29,7 +41,7 @@ def test_model_has_only_one_small_cycle_counting_type_imports():
     cycles = set()
     for module in graph.find_descendants("consensus_lab.model"):
         if cycle := graph.find_upstream_modules(module) & graph.find_downstream_modules(module):
-            cycles.add(tuple(sorted(name.removeprefix("consensus_lab.model.") for name in {module, *cycle})))
+            cycles.add(tuple(sorted(name.rpartition(".")[2] for name in {module, *cycle})))
     assert cycles == {("configuration", "system")}  # a configuration knows its system
 
 
@@ -54,3 +66,35 @@ def test_book_imports_only_public_names(path):
                 used = set(re.findall(r"(?<![.\w])protocols\.(\w+)", code))
                 assert used <= set(importlib.import_module("consensus_lab.protocols").__all__)
             assert names <= set(importlib.import_module(node.module).__all__)
+
+
+def find_private_uses(code):
+    """Yield the line of each use of the core's internals, and of each import from a test file."""
+    for node in ast.walk(ast.parse(code)):
+        match node:
+            case ast.Attribute(attr=name) if name in PRIVATE_ATTRIBUTES:
+                yield node.lineno
+            case ast.Attribute(value, "network") if not ast.unparse(value).endswith(("system", "self", "case")):
+                yield node.lineno  # A system's network is public, but a configuration's isn't.
+            case ast.ImportFrom(module, aliases) if module.startswith("consensus_lab"):
+                submodules = {name for name, _ in inspect.getmembers(importlib.import_module(module), inspect.ismodule)}
+                names = [module, *(f"{module}.{alias.name}" for alias in aliases if alias.name in submodules)]
+                yield from (node.lineno for name in names if PRIVATE_MODULE.match(name))
+            case ast.ImportFrom(name) | ast.alias(name) if re.match(r"tests\b.*\.test_", name):
+                yield node.lineno
+            case ast.Constant(str(name)) | ast.alias(name) if PRIVATE_MODULE.match(name):  # as in monkeypatch.setattr
+                yield node.lineno
+
+
+@pytest.mark.parametrize("folder", OUTSIDE_THE_CORE)
+def test_only_the_core_uses_its_internals(folder):
+    paths = (BOOK.parent / folder).rglob("*.py")
+    assert [f"{path}:{line}" for path in paths for line in find_private_uses(path.read_bytes())] == []
+
+
+@pytest.mark.parametrize("code", [
+    "c.local_states", "len(run.last.network)", "from consensus_lab.model import system",
+    "from consensus_lab.model.run import Run", "patch('consensus_lab.checker.valency.X')", "from tests.test_x import y",
+])  # fmt: skip
+def test_private_use_is_found(code):
+    assert list(find_private_uses(code)) == [1]

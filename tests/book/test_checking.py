@@ -2,7 +2,7 @@
 
 import pytest
 
-from tests.book.test_paxos import check_agreement, load_paxos
+from tests.book.paxos_checks import check_agreement, load_paxos
 
 
 @pytest.mark.parametrize(

@@ -10,6 +10,7 @@ import pytest
 
 from consensus_book import catalog
 from consensus_book.chapters.voting import Failover
+from consensus_book.protocols import BenOr, Report, Suggest
 from consensus_lab import protocols
 from consensus_lab.protocols import voting
 from consensus_lab.protocols.voting.rotating import Adopt, Adopted, Decision, Estimate, InRound
@@ -22,7 +23,7 @@ LISTINGS = {  # page -> the library's versions of the classes that it lists
     "consensus": [voting.Initialize, voting.Final, protocols.Coordinator, Failover],
     "voting": [voting.VoteFor, voting.Voted, protocols.MajorityVote, protocols.TieBreakVote],
     "flp": [InRound, Estimate, Adopt, Adopted, Decision, protocols.RotatingCoordinator],
-    "deeper/randomized": [voting.Report, voting.Suggest, protocols.BenOr],
+    "deeper/randomized": [Report, Suggest, BenOr],
 }
 DISPLAY_ATTRIBUTES = {"caption", "label", "card_fields", "format_field"}  # these only affect how a run is shown
 COLLAPSED_CODE = re.compile(r"```python\n([^`]*)```\s*</details>")

@@ -1,37 +1,17 @@
 """Claims in the Paxos chapter, checked against the code that it prints."""
 
-from pathlib import Path
-
-import nbformat
 import pytest
 
 from consensus_book.chapters.paxos import ForgetsVote
 from consensus_lab import Agreement, Crash, System, Validity, explore, fuzz, never, simulate
 from consensus_lab.protocols import Synod
 from consensus_lab.protocols.paxos import Decided, with_history, within
-from consensus_lab.protocols.paxos.properties import chosen_proposals
 from consensus_lab.runtime import SimulatedCluster
 from consensus_lab.simulation import constant
+from tests.book.paxos_checks import CELLS, PROPOSALS, check_agreement, load_paxos
 from tests.book.variables import evaluate, read_experiment
+from tests.protocols.quorums import chosen_proposals
 from tests.runtime.examples import Order
-
-CHAPTER = Path(__file__).resolve().parents[2] / "book" / "paxos.ipynb"
-CELLS = [cell.source for cell in nbformat.read(CHAPTER, as_version=4).cells if cell.cell_type == "code"]
-LISTING = next(cell for cell in CELLS if cell.startswith("class Paxos"))
-PROPOSALS = {0: "red", 1: "blue"}
-
-
-def load_paxos(old="", new=""):
-    """Return the chapter's Paxos class, optionally with one edit."""
-    assert old in LISTING
-    namespace = {"__name__": "__main__"}
-    exec(f"{CELLS[0]}\n{CELLS[1]}\n{LISTING.replace(old, new)}", namespace)
-    return namespace["Paxos"]
-
-
-def check_agreement(protocol, rounds, **faults):
-    system = System(within(protocol, rounds), 3, PROPOSALS, network="lossy", **faults)
-    return explore(system, properties=[Agreement()], stop_on_violation=True).results["Agreement"].status
 
 
 def test_promise_makes_the_acceptor_ignore_the_late_request():
@@ -111,7 +91,7 @@ def test_takeover_leaves_no_request_without_a_proposer():
         live = [i for i in c.system.nodes if i not in c.crashed]
         has_heard = any(c[i].client_value or c[i].accepted or c[i].decided for i in live)
         told = {envelope.receiver for envelope in c.in_flight if isinstance(envelope.message, Decided)}
-        is_trying = any(c.local_states[i].timers and c[i].decided is None for i in live)
+        is_trying = any(c.timers(i) and c[i].decided is None for i in live)
         return has_heard and not is_trying and any(c[i].decided is None and i not in told for i in live)
 
     for protocol, expected in [(load_paxos(), True), (evaluate("paxos", "TakesOver"), False)]:

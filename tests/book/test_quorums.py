@@ -4,12 +4,15 @@ from itertools import combinations, product
 
 import pytest
 
-from consensus_book.chapters.paxos import PromiseAgain, SharedRounds
+from consensus_book.chapters.paxos import PromiseAgain
+from consensus_book.protocols import grid
 from consensus_lab import System, explore
-from consensus_lab.protocols import MajorityVote, at_least, find_disjoint, grid
+from consensus_lab.protocols import MajorityVote, at_least
 from consensus_lab.protocols.voting import Voted
-from tests.book.test_paxos import check_agreement
+from tests.book.paxos_checks import check_agreement
 from tests.book.variables import load_variables, read_experiment
+from tests.protocols.quorums import find_disjoint
+from tests.protocols.variants import SharedRounds
 
 
 def test_phases_intersect_when_their_sizes_exceed_n():

@@ -2,10 +2,10 @@
 
 from consensus_book.chapters.deeper import REAL_FAILURES
 from consensus_book.chapters.deeper.real_failures import A, B, C, RollingUpgrade
+from consensus_book.protocols.raft_extensions import PreVote, QuorumReadRaft
 from consensus_lab import Partition, System, simulate
 from consensus_lab.checker import extract_history, linearize
-from consensus_lab.protocols import KeyValue, PreVote, Raft
-from consensus_lab.protocols.raft import QuorumReadRaft
+from consensus_lab.protocols import KeyValue, Raft
 
 
 def test_old_entry_is_committed_and_overwritten():

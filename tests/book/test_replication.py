@@ -5,23 +5,14 @@ from dataclasses import replace
 
 import pytest
 
-from consensus_book.chapters.replication import (
-    BUGS,
-    SCENARIOS,
-    figure_7,
-    questions,
-    simulate_constrained_election,
-    simulate_disruptive_server,
-    simulate_isolated_leader,
-)
+from consensus_book.chapters.replication import SCENARIOS, figure_7, questions
+from consensus_book.protocols.raft_extensions import CheckQuorum, LeaseReadRaft, PreVote, QuorumReadRaft
 from consensus_lab import Crash, Propose, Run, System, simulate
 from consensus_lab.checker import extract_history, linearize
 from consensus_lab.protocols import (
     Cancel,
-    CheckQuorum,
     Client,
     MultiPaxos,
-    PreVote,
     Put,
     Raft,
     Read,
@@ -32,8 +23,14 @@ from consensus_lab.protocols import (
     paxos,
     raft,
 )
-from consensus_lab.protocols.paxos.properties import chosen_proposals
 from tests.book.variables import load_variables, read_experiment
+from tests.known_bugs import BUGS
+from tests.protocols.partial_networks import (
+    simulate_constrained_election,
+    simulate_disruptive_server,
+    simulate_isolated_leader,
+)
+from tests.protocols.quorums import chosen_proposals
 
 A, B, C, ALICE, BOB = range(5)
 
@@ -92,7 +89,7 @@ def test_counting_copies_loses_an_applied_entry(chapter):
 def test_read_index_prevents_the_stale_read(building):
     assert list_answers(building.stale, ALICE)[1:] == ["red"]
     assert not building.stale.check(raft.FIGURE_3)
-    fixed = building.read_during_partition(with_register(raft.QuorumReadRaft))
+    fixed = building.read_during_partition(with_register(QuorumReadRaft))
     assert len(list_answers(fixed, ALICE)) == len(list_answers(fixed, BOB)) == 1
 
 
@@ -165,7 +162,7 @@ def test_majority_across_ballots_is_not_chosen():
 def test_raft_production_page():
     page = load_variables("deeper/raft_production", "snapshot, slow_clock, read_with_lease")
     assert [server.state[0] for server in page.snapshot.last] == [40, 40, 40]
-    runs = page.slow_clock, page.read_with_lease(with_register(raft.LeaseReadRaft))
+    runs = page.slow_clock, page.read_with_lease(with_register(LeaseReadRaft))
     assert [linearize(extract_history(run), RegisterMachine()).status for run in runs] == ["violated", "holds"]
     assert simulate_disruptive_server(PreVote, until=60).last[A].is_leader_of(1)
     assert simulate_isolated_leader(CheckQuorum).decisions and not simulate_isolated_leader(PreVote).decisions

@@ -3,8 +3,9 @@
 import pytest
 
 from consensus_book.chapters.flp.adversary import Outlook, pending_events, play_adversary, suggest_move
+from consensus_book.protocols import BenOr
 from consensus_lab import Crash, Deliver, Envelope, Propose, ProtocolError, Run, System, Timeout, explore
-from consensus_lab.protocols import BenOr, Coordinator, MajorityVote, RotatingCoordinator, TieBreakVote
+from consensus_lab.protocols import Coordinator, MajorityVote, RotatingCoordinator, TieBreakVote
 from consensus_lab.protocols.voting.coordinator import Initialize
 
 PROPOSALS = {0: "red", 1: "blue"}

@@ -3,13 +3,12 @@
 from collections import Counter, OrderedDict, defaultdict, deque
 from dataclasses import dataclass
 from enum import Enum, Flag
-from itertools import count
 from typing import NamedTuple
 
 import pytest
 
 from consensus_lab import Message, Node, System, always, explore, fuzz, verdict
-from consensus_lab.checker.exploration.engine import bounds
+from tests.checker.clock import set_clock
 from tests.model.small import Spy
 
 
@@ -156,15 +155,14 @@ def every_kind(test):
 @pytest.fixture
 def clock(monkeypatch):
     """Install a fake clock that advances one second per reading."""
-    monkeypatch.setattr(bounds, "monotonic", count().__next__)
+    set_clock(monkeypatch)
 
 
 @every_kind
-@pytest.mark.parametrize("engine", ["python", "compiled"])
-def test_explore(kind, engine, clock):
+def test_explore(kind, clock):
     def search(prop=HOLDS, timeouts=None, on_tick=lambda ticks: None, **options):
         system = System(build_clock(VALUES[kind], on_tick), 2, timeouts=timeouts)
-        return explore(system, properties=[prop], engine=engine, **options)
+        return explore(system, properties=[prop], **options)
 
     assert_prints(search(timeouts=3), "holds", "configurations explored")
     assert_prints(search(max_states=FEW), "inconclusive", "search incomplete")

@@ -2,7 +2,6 @@
 
 import pytest
 
-from consensus_book.chapters.voting import FirstHeard
 from consensus_lab import (
     Agreement,
     Propose,
@@ -15,8 +14,9 @@ from consensus_lab import (
     simulate,
     verdict,
 )
-from consensus_lab.checker.root_cause import explain_violation, find_terminating_branch
+from consensus_lab.checker import explain_violation, find_terminating_branch
 from consensus_lab.protocols import Coordinator, MajorityVote, TieBreakVote
+from tests.protocols.variants import FirstHeard
 
 PROPOSALS = {0: "red", 1: "blue"}
 CASES = {

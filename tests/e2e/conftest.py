@@ -4,6 +4,7 @@ import pytest
 
 from tests.browser import page_factory, serve_directory
 from tests.e2e.harness import PYTHON, WidgetHarness, write_page
+from tests.e2e.sharing import go_to, open_tab
 from tools.serve import Handler
 
 
@@ -46,3 +47,23 @@ def show(harness):
         return harness.show(widget.kind, payload or widget.payload, request, fragment)
 
     return show
+
+
+@pytest.fixture
+def stage(harness):
+    """Return a function that mounts a stage, with reduced motion unless it is called with ``**ANIMATED``.
+
+    `request` is the source of a JavaScript function that takes a message and an abort signal.
+    """
+
+    def stage(scenes, request="null", fragment="", step=None, tab=None, **media):
+        # The whole stage is in view, so that no scrolling moves it under the mouse.
+        harness.emulate(**{"width": 892, "height": 1400, "reduced_motion": "reduce", **media})
+        page = harness.show("stage", scenes, request=request, fragment=fragment)
+        if step is not None:
+            go_to(page, step)
+        if tab:
+            open_tab(page, tab)
+        return page
+
+    return stage

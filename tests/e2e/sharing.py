@@ -61,3 +61,19 @@ def encode_link(run, k=3, name="majorityvote"):
     """Return the URL fragment for step `k` of a run, given as JSON data or raw bytes."""
     text = base64.urlsafe_b64encode(zlib.compress(run if isinstance(run, bytes) else json.dumps(run).encode(), 9))
     return f"#run={name}&step={k}&data=1.{text.decode().rstrip('=')}"
+
+
+def sent_requests(page):
+    """Return the requests sent so far, except those that list enabled events."""
+    return [message for message in json.loads(page.evaluate("JSON.stringify(requests)")) if message["type"] != "moves"]
+
+
+def follow_link(page, fragment):
+    """Change the URL fragment and wait until the page has seen the change."""
+    page.evaluate(
+        """fragment => new Promise(resolve => {
+            addEventListener("hashchange", () => setTimeout(resolve), { once: true });
+            location.hash = fragment;
+        })""",
+        fragment,
+    )

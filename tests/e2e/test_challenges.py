@@ -6,9 +6,9 @@ import pytest
 from playwright.sync_api import expect
 
 from consensus_book.exercises import CATALOG
-from tests.book_package.exercises.test_solutions import read_solution
+from tests.book_package.exercises.answers import read_solution
 from tests.browser import scroll_to_widget
-from tests.e2e.test_exercise import check, enter_code
+from tests.e2e.editor import check, enter_code
 
 RAFT_STEPS = "raft_election", "raft_replication", "raft_commit", "write_raft"
 POSITIONS = {"write_paxos": 6} | {name: i for i, name in enumerate(RAFT_STEPS, 8)}

@@ -3,12 +3,12 @@
 import pytest
 from playwright.sync_api import expect
 
-from consensus_book.chapters.voting import FirstHeard
 from consensus_lab import System, simulate, verdict
 from consensus_lab.protocols import MajorityVote
 from consensus_lab.widgets import Stage
 from tests.e2e.sharing import expect_branch, expect_step, go_to, open_tab, press
-from tests.widgets.handlers.test_findings import Relay
+from tests.protocols.variants import FirstHeard
+from tests.widgets.relay import Relay
 
 
 @pytest.fixture

@@ -5,9 +5,8 @@ from playwright.sync_api import expect
 
 from consensus_book.widgets import YourProtocol
 from tests.browser import STORAGE_BLOCKED, STORAGE_FULL
+from tests.e2e.editor import download_code, enter_code, open_playground, restore
 from tests.e2e.harness import open_widget
-from tests.e2e.test_exercise import download_code, enter_code
-from tests.e2e.test_playground import open_playground, restore
 
 FILL_STORAGE = """() => {
     for (let size = 1 << 22, n = 0; size >= 1; )

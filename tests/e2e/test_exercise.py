@@ -5,11 +5,12 @@ from playwright.sync_api import expect
 
 from consensus_book.exercises import CATALOG
 from consensus_book.widgets import Exercise, YourProtocol
-from tests.book_package.exercises.test_solutions import read_solution
+from tests.book_package.exercises.answers import read_solution
 from tests.browser import page_factory, scroll_to_widget
+from tests.e2e.editor import check, download_code, enter_code, get_headline, wait_for_effects
 from tests.e2e.harness import open_widget
 from tests.e2e.sharing import explore, simulate_branch
-from tests.test_front_ends import TABLE
+from tests.verdict_table import TABLE
 
 FIRST_EXERCISE = CATALOG["single_coordinator"]
 FIXED = f"{FIRST_EXERCISE.starter}\n\n{read_solution('single_coordinator')}"
@@ -37,38 +38,6 @@ def exercise(chapter):
     scroll_to_widget(exercise)
     exercise.locator(".cm-editor").wait_for()
     return exercise
-
-
-def enter_code(exercise, code):
-    box = exercise.get_by_role("textbox", name="Your code")
-    box.press("Control+a")
-    box.page.keyboard.insert_text(code)
-
-
-def check(exercise):
-    exercise.get_by_role("button", name="Check").click()
-    exercise.get_by_role("button", name="Check").wait_for()  # the button reads "Cancel" during the check
-
-
-def wait_for_effects(page):
-    """Wait until Preact has run its deferred effects, which follow the next paint."""
-    for _ in range(2):
-        page.evaluate("new Promise(resolve => requestAnimationFrame(() => setTimeout(resolve)))")
-
-
-def download_code(editor):
-    with editor.locator(".cl-task").page.expect_download() as download:
-        editor.get_by_role("button", name="Download", exact=True).click()
-    return download.value.path().read_text(encoding="utf-8")
-
-
-def list_font_sizes(editor):
-    fields = editor.locator(".cm-content, .cl-task :is(textarea, input, select)")
-    return fields.evaluate_all("fields => fields.map(field => parseFloat(getComputedStyle(field).fontSize))")
-
-
-def get_headline(exercise):
-    return exercise.locator(".cl-result h4").inner_text()
 
 
 def test_buggy_protocol_fails_and_fixed_one_passes(exercise):

@@ -15,7 +15,6 @@ from consensus_lab.viz.scene.scene import build_scene
 from consensus_lab.widgets import Stage
 from tests.e2e.sharing import go_to, open_tab
 from tests.e2e.stage_payloads import entry, payload, sample_payload
-from tests.e2e.test_stage import stage  # noqa: F401
 
 UNLIMITED_FAULTS = {"crashes": None, "restarts": None, "timeouts": None}
 
@@ -39,7 +38,7 @@ def log_scene():
     return raft_scene()
 
 
-def show(stage, data, **options):  # noqa: F811
+def show(stage, data, **options):
     """Show a scene and wait for its table."""
     page = stage(payload(entry("run", [data])), **options)
     page.locator(".cl-history, .cl-logs").wait_for()
@@ -52,13 +51,13 @@ def read_rows(page):
     return [" ".join(row.split()) for row in text]
 
 
-def test_no_table_without_ballots_or_logs(stage):  # noqa: F811
+def test_no_table_without_ballots_or_logs(stage):
     page = stage(sample_payload())
     page.locator(".cl-cards").wait_for()
     assert page.locator(".cl-history").count() == 0
 
 
-def test_ballot_row_tracks_progress(stage):  # noqa: F811
+def test_ballot_row_tracks_progress(stage):
     page = show(stage, synod_scene())
     go_to(page, 0)
     assert read_rows(page) == ["ballot A B C outcome"]
@@ -68,14 +67,14 @@ def test_ballot_row_tracks_progress(stage):  # noqa: F811
     assert read_rows(page)[-1] == "1B accepted blue accepted blue promised blue chosen"
 
 
-def test_messages_show_ballot_and_value(stage):  # noqa: F811
+def test_messages_show_ballot_and_value(stage):
     page = show(stage, synod_scene())
     go_to(page, 8)
     for receiver in "AC":
         assert page.get_by_role("button", name=f"Message Accept 1B blue, B to {receiver}").count() == 1
 
 
-def test_only_latest_ballots_are_shown(stage):  # noqa: F811
+def test_only_latest_ballots_are_shown(stage):
     data = build_scene(build_duel(9), valencies=False)
     page = show(stage, data)
     go_to(page, len(data["steps"]))
@@ -86,7 +85,7 @@ def read_entries(page, selector=""):
     return page.locator(f".entry:not(.empty){selector}").all_text_contents()
 
 
-def test_logs_are_aligned_by_index_and_colored_by_term(stage, log_scene):  # noqa: F811
+def test_logs_are_aligned_by_index_and_colored_by_term(stage, log_scene):
     page = show(stage, log_scene)
     go_to(page, len(log_scene["steps"]))
     assert read_entries(page, ".committed") == [*["T1x=1"] * 3, *["T2y=2"] * 3, *["T2Get x"] * 3]
@@ -97,7 +96,7 @@ def test_logs_are_aligned_by_index_and_colored_by_term(stage, log_scene):  # noq
 
 
 @pytest.mark.slow
-def test_long_logs_show_their_latest_terms_on_a_phone(stage):  # noqa: F811
+def test_long_logs_show_their_latest_terms_on_a_phone(stage):
     run = figure_7()
     page = show(stage, build_scene(run, valencies=False), width=390)
     go_to(page, len(run))
@@ -105,7 +104,7 @@ def test_long_logs_show_their_latest_terms_on_a_phone(stage):  # noqa: F811
     assert len(run.last.in_flight) > 100 and page.locator(".msg").count() < 30
 
 
-def test_log_rows_show_roles_and_uncommitted_entries(stage, log_scene):  # noqa: F811
+def test_log_rows_show_roles_and_uncommitted_entries(stage, log_scene):
     page = show(stage, log_scene)
     go_to(page, next(step for step, *place in log_scene["logs"]["changes"] if place[:2] == [2, 2]))
     headers = page.locator(".node:not(.client) .card-status:first-child").all_text_contents()
@@ -113,7 +112,7 @@ def test_log_rows_show_roles_and_uncommitted_entries(stage, log_scene):  # noqa:
     assert read_entries(page, ":not(.committed)") == ["T2y=2"] * 2
 
 
-def test_commit_outlines_the_entries_that_make_a_majority(stage, log_scene):  # noqa: F811
+def test_commit_outlines_the_entries_that_make_a_majority(stage, log_scene):
     page = show(stage, log_scene)
     go_to(page, next(majority["step"] for majority in log_scene["majorities"] if majority.get("index") == 2))
     assert page.locator(".outline .label").text_content() == "y=2 is committed: 2 of 3"
@@ -123,7 +122,7 @@ def test_commit_outlines_the_entries_that_make_a_majority(stage, log_scene):  # 
 
 
 @pytest.mark.parametrize("name", ["synod", "raft"])
-def test_seeking_back_restores_table(stage, log_scene, name):  # noqa: F811
+def test_seeking_back_restores_table(stage, log_scene, name):
     page = show(stage, synod_scene() if name == "synod" else log_scene)
     go_to(page, 9)
     parts = page.locator(".cl-history, .msgs, .cl-logs > :has(.entry)")
@@ -134,7 +133,7 @@ def test_seeking_back_restores_table(stage, log_scene, name):  # noqa: F811
 
 
 @pytest.mark.parametrize("name", ["synod", "raft"])
-def test_table_causes_no_layout_shift(stage, log_scene, name):  # noqa: F811
+def test_table_causes_no_layout_shift(stage, log_scene, name):
     page = show(stage, synod_scene() if name == "synod" else log_scene)
     positions = set()
     for k in (0, 1, 5, 9, 14):
@@ -146,7 +145,7 @@ def test_table_causes_no_layout_shift(stage, log_scene, name):  # noqa: F811
 @pytest.mark.sample(every=4)
 @pytest.mark.parametrize("width, scheme", [(320, "dark"), (1280, "light")])
 @pytest.mark.parametrize("name", ["synod", "raft"])
-def test_table_is_accessible_and_fits_viewport(stage, log_scene, axe, name, width, scheme):  # noqa: F811
+def test_table_is_accessible_and_fits_viewport(stage, log_scene, axe, name, width, scheme):
     page = show(stage, synod_scene() if name == "synod" else log_scene, width=width, color_scheme=scheme)
     go_to(page, 9 if name == "synod" else 50)
     assert axe(page) == []
@@ -154,14 +153,14 @@ def test_table_is_accessible_and_fits_viewport(stage, log_scene, axe, name, widt
 
 
 @pytest.mark.parametrize("width", [390, 892])
-def test_long_role_does_not_squeeze_entries(stage, log_scene, width):  # noqa: F811
+def test_long_role_does_not_squeeze_entries(stage, log_scene, width):
     long_role = json.dumps("a follower with a very long role description that cannot possibly fit in its row")
     page = show(stage, json.loads(json.dumps(log_scene).replace('"follower"', long_role)), width=width)
     go_to(page, 50)
     assert page.locator(".entry").first.bounding_box()["width"] > 35
 
 
-def test_table_escapes_markup(stage):  # noqa: F811
+def test_table_escapes_markup(stage):
     markup = "<img src=x onerror='window.injected = 1'>"
     data = json.loads(json.dumps(synod_scene()).replace("1B", markup.replace('"', "'")))
     page = show(stage, data)

@@ -4,11 +4,11 @@ import json
 
 import pytest
 
+from consensus_book.protocols import BenOr
 from consensus_lab import Crash, System, simulate
-from consensus_lab.protocols import BenOr, MajorityVote, Synod
+from consensus_lab.protocols import MajorityVote, Synod
 from consensus_lab.widgets import Stage
 from tests.e2e.sharing import go_to, open_tab
-from tests.e2e.test_stage import stage  # noqa: F401
 from tests.model.small import FULL_SUITE
 
 ALL_WIDTHS = range(320, 1601, 40)
@@ -82,7 +82,7 @@ def runs():
 
 
 @pytest.mark.slow
-def test_text_does_not_overlap_or_clip(stage):  # noqa: F811
+def test_text_does_not_overlap_or_clip(stage):
     first, *others = (Stage(run).payload for run in runs())
     page = stage(first, request="async () => ({})", width=1600, reduced_motion="reduce")
     page.evaluate(MOUNT, json.dumps(others))
@@ -99,14 +99,14 @@ SPACED = "* { letter-spacing: .12em !important; word-spacing: .16em !important; 
 
 
 @pytest.mark.parametrize("width", [320, 784])
-def test_layout_tolerates_custom_text_spacing(stage, width):  # noqa: F811
+def test_layout_tolerates_custom_text_spacing(stage, width):
     page = stage(Stage(next(runs())).payload, request="async () => ({})", width=width, reduced_motion="reduce")
     page.evaluate(ADD_STYLE, SPACED)
     page.evaluate(MOUNT, "[]")
     assert page.evaluate(FIND_LAYOUT_PROBLEMS, 9) == []
 
 
-def test_event_rows_wrap_with_letter_spacing(stage):  # noqa: F811
+def test_event_rows_wrap_with_letter_spacing(stage):
     count_clipped = """[...document.querySelectorAll(".ev, .ev span")]
         .filter(part => part.scrollWidth > part.clientWidth || part.scrollHeight > part.clientHeight).length"""
     page = stage(Stage(simulate(System(Synod, 3, {0: "red", 1: "blue"}), seed=3)).payload, width=1280)
@@ -116,7 +116,7 @@ def test_event_rows_wrap_with_letter_spacing(stage):  # noqa: F811
     assert page.evaluate(count_clipped) == 0
 
 
-def test_touch_targets_are_at_least_24px(stage):  # noqa: F811
+def test_touch_targets_are_at_least_24px(stage):
     page = stage(Stage(next(runs())).payload, request="async () => ({})", width=320, reduced_motion="reduce")
     go_to(page, 4)
     assert page.locator(".msg").count() > 3 and page.evaluate(FIND_SMALL_TARGETS, TARGETS) == []

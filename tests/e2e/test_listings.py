@@ -9,26 +9,20 @@ from playwright.sync_api import expect
 
 from consensus_book.catalog import LISTINGS
 from tests.browser import load_page, page_factory, scroll_to_widget
+from tests.e2e.editor import (
+    check,
+    download_code,
+    enter_code,
+    find_buttons,
+    get_headline,
+    list_font_sizes,
+    open_editor,
+    wait_for_effects,
+)
 from tests.e2e.sharing import explore, simulate_branch
-from tests.e2e.test_exercise import check, download_code, enter_code, get_headline, list_font_sizes, wait_for_effects
 
 PAXOS = read_code(LISTINGS["Paxos"])
 OLDEST_VOTE = PAXOS.replace("max(reported)", "min(reported)")
-
-
-def find_buttons(page, name):
-    """Mount the buttons under a listing and return them."""
-    listings = [listing.name for listing in LISTINGS.values() if listing.chapter == LISTINGS[name].chapter]
-    element = page.locator("[data-widget=listing]").nth(listings.index(name))
-    scroll_to_widget(element)
-    return element.get_by_role("group", name=f"Edit {LISTINGS[name].title}", exact=True)
-
-
-def open_editor(page, name, button="Edit"):
-    find_buttons(page, name).get_by_role("button", name=button).first.click()
-    editor = page.locator(".cl-listing-dialog")
-    editor.locator(".cm-editor").wait_for()
-    return editor
 
 
 def close_editor(editor):

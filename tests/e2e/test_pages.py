@@ -3,30 +3,15 @@
 import json
 from functools import cache
 from html.parser import HTMLParser
-from pathlib import Path
 from urllib.parse import unquote, urlsplit
 
 import pytest
-import yaml
 
 from tests.browser import load_page, page_factory, resize, scroll_to_widget
+from tests.e2e.pages import WIDGET_PAGES, list_documents
 from tests.model.small import FULL_SUITE
 
-ROOT = Path(__file__).resolve().parent.parent.parent
-
-
-def list_documents():
-    contents = yaml.safe_load((ROOT / "_toc.yml").read_text(encoding="utf-8"))
-    chapters = [chapter for part in contents["parts"] for chapter in part["chapters"]]
-    return [contents["root"], *(page["file"] for c in chapters for page in (c, *c.get("sections", ())))]
-
-
 PAGES = [f"{document}.html" for document in list_documents()]
-WIDGET_PAGES = [
-    f"{document}.html"
-    for document in list_documents()
-    if (notebook := ROOT / f"{document}.ipynb").exists() and "data-widget=" in notebook.read_text(encoding="utf-8")
-]
 
 every_page = pytest.mark.parametrize("name", PAGES)
 every_page_with_widgets = pytest.mark.parametrize("name", WIDGET_PAGES)

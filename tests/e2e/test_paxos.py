@@ -6,9 +6,9 @@ import pytest
 
 from consensus_book.exercises import CATALOG
 from tests.browser import page_factory, scroll_to_widget
+from tests.e2e.editor import check, enter_code, get_headline
 from tests.e2e.games import deliver
 from tests.e2e.sharing import explore
-from tests.e2e.test_exercise import check, enter_code, get_headline
 
 
 @pytest.fixture(scope="module")

@@ -6,9 +6,9 @@ from playwright.sync_api import expect
 from consensus_book.exercises import read_template
 from consensus_book.widgets import YourProtocol
 from tests.browser import resize
+from tests.e2e.editor import check, download_code, enter_code, get_headline, list_font_sizes, open_playground, restore
 from tests.e2e.harness import open_widget
 from tests.e2e.sharing import encode_link, explore
-from tests.e2e.test_exercise import check, download_code, enter_code, get_headline, list_font_sizes
 
 
 def test_custom_protocol_can_be_checked(site, new_page, axe):
@@ -44,17 +44,6 @@ def assert_accessible(page, axe, within):
         resize(page, width)
         assert page.evaluate("document.documentElement.scrollWidth <= innerWidth")
         assert axe(page, within) == []
-
-
-def open_playground(page, url):
-    open_widget(page, YourProtocol(), url)
-    page.locator(".cm-editor").wait_for()
-    return page
-
-
-def restore(page):
-    page.get_by_role("button", name="Restore my code").click()
-    return download_code(page)
 
 
 def test_download_saves_the_code(page, harness_url):

@@ -3,7 +3,7 @@
 import pytest
 
 from tests.browser import load_page, serve_directory
-from tests.e2e.test_exercise import check, enter_code
+from tests.e2e.editor import check, enter_code
 from tools.serve import Handler
 
 REQUEST_FROM_PAGE = """async url => {

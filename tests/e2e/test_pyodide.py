@@ -12,6 +12,7 @@ from consensus_lab.viz.scene.compression import unpack
 from consensus_lab.widgets.dispatch import handle_request
 from tests.browser import POLL_INTERVAL_MS
 from tests.e2e.sharing import encode_link, expect_branch, expect_step, explore, go_to, list_branches, open_tab, press
+from tests.e2e.worker import connect_pyodide
 
 STAGE_DATA = r'data-widget="figure"[^>]*><script type="application/(json|zlib)">(.*?)</script>'
 RECORDED_FORKS = 5  # in the first figure, one per node
@@ -36,20 +37,6 @@ def wait_for_branch(stage, number, steps):
     """Wait until a branch is shown. The original run is number 1, and the recorded forks aren't counted."""
     expect_branch(stage, RECORDED_FORKS + number)
     expect_step(stage, steps)
-
-
-def connect_pyodide(page, site, book, use_snapshot=True):
-    """Define `window.request` on a new page. Its first call starts Pyodide."""
-    (wheel,), (snapshot,) = ((book / "_static").glob(f"consensus_lab-*.{suffix}") for suffix in ("whl", "memory"))
-    urls = {
-        "pyodide": f"{site}/_static/pyodide/",
-        "wheel": f"{site}/_static/{wheel.name}",
-        "memory": f"{site}/_static/{snapshot.name if use_snapshot else 'book.css'}",  # invalid data forces a cold start
-    }
-    page.goto(f"{site}/book/glossary.html")
-    (client,) = (book / "_static").glob("module-python-*.js")
-    page.add_script_tag(url=f"{site}/_static/{client.name}")
-    page.evaluate("urls => { window.request = consensusLab.python.connect(urls) }", urls)
 
 
 @pytest.mark.sample("True")

@@ -9,15 +9,22 @@ from playwright.sync_api import expect
 
 from consensus_book.chapters.replication.raft_lab.live import simulate_actions
 from consensus_book.chapters.replication.raft_lab.raft_lab import OPENING, RECORDED_UNTIL
+from consensus_book.widgets import RaftLab
 from tests.browser import load_page
 from tests.e2e.figures import PAGE_HEADER
 from tests.e2e.film import FPS, follow_messages, record
 from tests.e2e.games import SLOW_PYTHON, busy_python, slow_click
-from tests.widgets.test_raft_lab import A, B, C, D, E, lab  # noqa: F401
+
+A, B, C, D, E = range(5)
+
+
+@pytest.fixture(scope="module")
+def lab():
+    return RaftLab()
 
 
 @pytest.fixture
-def open_lab(show, lab):  # noqa: F811
+def open_lab(show, lab):
     """Return a function that mounts the playground, paused unless motion is allowed."""
     return lambda **options: show(lab, **{"reduced_motion": "reduce", **options})
 

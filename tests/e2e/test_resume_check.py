@@ -7,8 +7,8 @@ from playwright.sync_api import expect
 
 from consensus_book.grading.editor import handlers as exercise
 from consensus_book.widgets import YourProtocol
+from tests.e2e.editor import enter_code
 from tests.e2e.harness import open_widget
-from tests.e2e.test_exercise import enter_code
 
 COUNTS = """class Counts(Node):
     count: int = 0

@@ -12,7 +12,7 @@ from consensus_lab.protocols import TieBreakVote
 from consensus_lab.widgets import Figure, Stage
 from tests.e2e.figures import seek
 from tests.e2e.legibility import find_defects
-from tests.viz.scene.test_key_moments import elect
+from tests.viz.scene.scenes import elect
 
 A, B, C, D, E = range(5)
 SYSTEM = System(TieBreakVote, 5, {A: "red", D: "blue"}, crashes=1, timeouts=None)

@@ -16,15 +16,15 @@ from tests.e2e.sharing import (
     encode_link,
     expect_branch,
     expect_step,
+    follow_link,
     go_to,
     list_branches,
     open_tab,
     press,
+    sent_requests,
     simulate_branch,
 )
-from tests.e2e.test_stage import follow_link, sent_requests
-from tests.e2e.test_stage import stage as bare_stage  # noqa: F401
-from tests.viz.scene.test_enabled_events import make_event_key
+from tests.viz.scene.scenes import make_event_key
 
 VOTE = System(MajorityVote, 4, {0: "red", 3: "blue"}, crashes=1, restarts=1)
 TIE = System(TieBreakVote, 4, {0: "red", 3: "blue"}, network="lossy", crashes=1, restarts=1, timeouts=2)
@@ -32,13 +32,13 @@ RUN, LOSSY = simulate(VOTE, seed=7), simulate(TIE, seed=1)
 
 
 @pytest.fixture
-def stage(bare_stage):  # noqa: F811
+def stage(stage):
     """Return a function that mounts a stage of real runs, backed by this Python process."""
 
-    def stage(runs=RUN, fragment="", request=PYTHON, **options):
-        return bare_stage(Stage(runs).payload, request, fragment, **options)
+    def mount(runs=RUN, fragment="", request=PYTHON, **options):
+        return stage(Stage(runs).payload, request, fragment, **options)
 
-    return stage
+    return mount
 
 
 def open_groups(page):

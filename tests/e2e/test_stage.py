@@ -7,7 +7,17 @@ import pytest
 from playwright.sync_api import expect
 
 from tests.e2e.harness import WidgetHarness
-from tests.e2e.sharing import copy_link, expect_branch, expect_step, go_to, list_branches, open_tab, press
+from tests.e2e.sharing import (
+    copy_link,
+    expect_branch,
+    expect_step,
+    follow_link,
+    go_to,
+    list_branches,
+    open_tab,
+    press,
+    sent_requests,
+)
 from tests.e2e.stage_payloads import entry, gossip_scene, payload, sample_payload, split_vote_scene
 
 ANIMATED = {"reduced_motion": "no-preference"}
@@ -27,26 +37,6 @@ CLICK_ALL = """names => {
 PENDING = "(message, signal) => new Promise(reply => (window.waiting ??= []).push({ reply, signal }))"
 
 
-@pytest.fixture
-def stage(harness):
-    """Return a function that mounts a stage, with reduced motion unless it is called with ``**ANIMATED``.
-
-    `request` is the source of a JavaScript function that takes a message and an abort signal.
-    """
-
-    def stage(scenes, request="null", fragment="", step=None, tab=None, **media):
-        # The whole stage is in view, so that no scrolling moves it under the mouse.
-        harness.emulate(**{"width": 892, "height": 1400, "reduced_motion": "reduce", **media})
-        page = harness.show("stage", scenes, request=request, fragment=fragment)
-        if step is not None:
-            go_to(page, step)
-        if tab:
-            open_tab(page, tab)
-        return page
-
-    return stage
-
-
 def one_run():
     return payload(entry("split", [split_vote_scene()]))
 
@@ -55,24 +45,8 @@ def reply_with(scene):
     return f"async () => ({{ scene: {json.dumps(scene)} }})"
 
 
-def sent_requests(page):
-    """Return the requests sent so far, except those that list enabled events."""
-    return [message for message in json.loads(page.evaluate("JSON.stringify(requests)")) if message["type"] != "moves"]
-
-
 def expect_playing(page, is_playing=True):
     expect(page.get_by_role("button", name="Pause")).to_have_count(int(is_playing))
-
-
-def follow_link(page, fragment):
-    """Change the URL fragment and wait until the page has seen the change."""
-    page.evaluate(
-        """fragment => new Promise(resolve => {
-            addEventListener("hashchange", () => setTimeout(resolve), { once: true });
-            location.hash = fragment;
-        })""",
-        fragment,
-    )
 
 
 def remember_pictures(page):

@@ -6,7 +6,7 @@ import pytest
 from bs4 import BeautifulSoup
 
 from tests.browser import STORAGE_BLOCKED, STORAGE_FULL, load_page, scroll_to_widget
-from tests.e2e.test_pages import WIDGET_PAGES
+from tests.e2e.pages import WIDGET_PAGES
 
 
 @pytest.mark.sample("glossary")

@@ -4,7 +4,7 @@ The memory is a node that serves reads and writes one at a time. Each thread is 
 messages, so thread interleavings correspond to delivery orders.
 """
 
-from consensus_lab.model.node import Message, Node
+from consensus_lab import Message, Node
 
 MEMORY = 0  # the memory is node 0, the threads are the others
 

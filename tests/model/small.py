@@ -6,11 +6,11 @@ from collections import deque
 import pytest
 from hypothesis import strategies as st
 
-from consensus_lab import Deliver, Message, Node, Propose, System, Timeout
-from consensus_lab.model.network import NETWORK_NAMES
+from consensus_lab import Deliver, Message, Node, Propose, System, Timeout, model
 from consensus_lab.protocols import Coordinator, MajorityVote, TieBreakVote
 from tests.model.shared_memory import CheckThenAct, LockThenAct, Memory
 
+NETWORK_NAMES = tuple(model.NETWORKS)
 FULL_SUITE = "EXAMPLES" in os.environ  # set by the weekly CI run
 
 
@@ -206,9 +206,10 @@ def is_stuck(c):
     waiting = any(i not in c.crashed and i not in c.decisions and system.classes[i].decides for i in system.nodes)
     if not waiting or any(map(c.timers, system.nodes)) or not (c.proposed or not system.proposals):
         return False
-    if system.network.faulty:  # it may lose everything but a node's start signal
-        c = c.with_network(frozenset(copy for copy in c.network if copy[0] == copy[1]))
-    return not any(isinstance(event, (Propose, Deliver, Timeout)) for event, _ in system.successors(c))
+    events = [event for event, _ in system.successors(c) if isinstance(event, (Propose, Deliver, Timeout))]
+    # A lossy network may lose everything but the signal that a node sends to start itself.
+    losable = (isinstance(event, Deliver) and event.envelope.sender != event.node for event in events)
+    return not events or system.network.faulty and all(losable)
 
 
 def apply_schedule(system, events):

@@ -60,7 +60,7 @@ def list_edges(system):
                 queue.append(target)
             label = str(event.envelope.message) if hasattr(event, "envelope") else repr(event)
             edges.append((numbers[source], label.replace("[", "(").replace("]", ")"), numbers[target]))
-    assert len(explore(system, reduce=False, properties=[], engine="python")) == len(queue)
+    assert len(explore(system, reduce=False, properties=[])) == len(queue)
     return edges
 
 

@@ -30,7 +30,7 @@ PASSIVE = SOURCE + "    decides = False\n"
 REASON = 'A raised AssertionError: out of order (<your code>, line 14: assert sender > self.last, "out of order")'
 SEARCHES = {
     "explore": lambda cls: explore(System(cls, 3)),
-    "compiled": lambda cls: explore(System(cls, 3, crashes=1, restarts=1), engine="compiled"),
+    "faults": lambda cls: explore(System(cls, 3, crashes=1, restarts=1)),
     "lossy": lambda cls: explore(System(cls, 3, network="lossy"), reduce=False),
     "resume": lambda cls: explore(System(cls, 3), max_states=1).resume(),
     "fuzz": lambda cls: fuzz(System(cls, 3), properties=[], schedules=25),

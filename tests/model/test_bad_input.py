@@ -1,7 +1,6 @@
 """Errors in a protocol or its use report the location and suggest a fix."""
 
 import signal
-from contextlib import contextmanager
 
 import pytest
 
@@ -30,51 +29,17 @@ from consensus_lab import (
 )
 from consensus_lab.protocols import MajorityVote, TieBreakVote
 from consensus_lab.protocols.voting.majority import Voted, VoteFor
+from tests.model.failures import Idle, assert_proposal_fails, expect_error, make_protocol
 from tests.model.small import catch_interrupt
+
+
+@pytest.fixture
+def system():
+    return System(MajorityVote, 3, {0: "red"}, crashes=1)
 
 
 class Hello(Message):
     word: object = "hi"
-
-
-class Idle(Node):
-    """A node whose handlers do nothing."""
-
-    def propose(self, value):
-        pass
-
-    def receive(self, sender, message):
-        pass
-
-    def timeout(self, name):
-        pass
-
-
-@contextmanager
-def expect_error(*fragments):
-    """Expect a ProtocolError whose message contains every fragment."""
-    with pytest.raises(ProtocolError) as error:
-        yield
-    for fragment in fragments:
-        assert fragment in str(error.value)
-
-
-def make_protocol(action, fields=None, base=Idle, name="Faulty"):
-    """Build a protocol whose `propose` calls `action(node)`."""
-    annotations = {field: object for field in fields or {}}
-    body = {"__annotations__": annotations, **(fields or {}), "propose": lambda self, value: action(self)}
-    return type(name, (base,), body)
-
-
-def assert_proposal_fails(protocol, *fragments, n=2):
-    """Assert that step, simulate and explore all report the error when node 1 proposes."""
-    system = System(protocol, n, {1: "x"})
-    with expect_error(*fragments):
-        system.step(system.initial(), Propose(1, "x"))
-    with expect_error(*fragments):
-        simulate(System(protocol, n, {1: "x"}))
-    with expect_error(*fragments):
-        explore(System(protocol, n, {1: "x"}))
 
 
 def assert_proposal_fails_with_run(action, *fragments):
@@ -371,11 +336,6 @@ def test_system_requires_one_unique_name_per_node(names):
 
 
 # -- events ---------------------------------------------------------------------------------------------------
-
-
-@pytest.fixture
-def system():
-    return System(MajorityVote, 3, {0: "red"}, crashes=1)
 
 
 def test_deliver_requires_message_in_flight(system):

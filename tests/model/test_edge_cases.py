@@ -22,7 +22,6 @@ from consensus_lab import (
     simulate,
     uniform,
 )
-from consensus_lab.model.serialization.values import encode_message
 from consensus_lab.protocols import Coordinator, MajorityVote
 from tests.model.small import explore_naively
 
@@ -226,10 +225,6 @@ def test_from_json_does_linear_work(monkeypatch):
     calls = []
     run = simulate(System(Player, 2, {0: "red"}), max_events=400)
     text = run.to_json()
-    monkeypatch.setattr(
-        "consensus_lab.model.serialization.run.encode_message",
-        lambda message: calls.append(message) or encode_message(message),
-    )
     monkeypatch.setattr(Ball, "__eq__", lambda self, other: calls.append(self) or self.number == other.number)
     assert Run.from_json(text, Player).last.state(0)["number"] == run.last.state(0)["number"]
     assert len(calls) < 5 * len(run)

@@ -7,6 +7,7 @@ import pytest
 from consensus_lab import (
     Crash,
     Deliver,
+    Envelope,
     Message,
     Node,
     Partition,
@@ -18,7 +19,6 @@ from consensus_lab import (
     exponential,
     simulate,
 )
-from consensus_lab.model.events import Envelope
 from tests.model.small import explore_naively
 
 

@@ -41,9 +41,9 @@ class Leaky(Greeter):
 SCRIPT = """
 import consensus_book
 import greeters
-from consensus_book.chapters.paxos import SharedRounds
+from consensus_book.chapters.paxos import PromiseAgain
 from consensus_lab import ProtocolError, System, explore
-from consensus_lab.model.serialization.values import collect_value_classes
+from consensus_lab.io import collect_value_classes
 
 
 class Derived(greeters.Leaky):
@@ -51,7 +51,7 @@ class Derived(greeters.Leaky):
 
 
 print(consensus_book.__file__)
-for protocol in greeters.Greeter, greeters.Leaky, Derived, SharedRounds:
+for protocol in greeters.Greeter, greeters.Leaky, Derived, PromiseAgain:
     try:
         print(explore(System(protocol, 2, {0: 1, 1: 2}, timeouts=0)))
     except ProtocolError as error:

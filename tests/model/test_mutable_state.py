@@ -32,11 +32,12 @@ from consensus_lab import (
     simulate,
     verdict,
 )
-from consensus_lab.model.values import canonical_key, freeze, show, strict_equal, thaw
+from consensus_lab.model import canonical_key, freeze, strict_equal, thaw
+from consensus_lab.text import show
 from consensus_lab.viz.scene.scene import build_scene
+from tests.model.failures import assert_proposal_fails, make_protocol
 from tests.model.mutable import VALUES, Box, CoinCourier, Courier, Parcel
 from tests.model.small import explore_naively
-from tests.model.test_bad_input import assert_proposal_fails, make_protocol
 
 
 @pytest.mark.parametrize("value", VALUES)
@@ -50,9 +51,8 @@ def test_value_survives_every_tool(value):
     assert run.last.state(0)["log"] == [] and run.last.state(1)["counts"] == {}
     assert Run.from_json(run.to_json()) == run
     assert show(frozen) in json.dumps(build_scene(run))
-    for engine in "python", "compiled":
-        graph = explore(system, engine=engine, reduce=False)
-        assert len(graph) == 4 and list(graph.violations) == ["Termination"]
+    graph = explore(system, reduce=False)
+    assert len(graph) == 4 and list(graph.violations) == ["Termination"]
 
 
 def test_different_values_stay_different():
@@ -150,8 +150,7 @@ def test_start_can_choose(options):
     assert len(run) == 2 and "B starts [1]" in str(run) and Run.from_json(run.to_json()) == run
     assert fuzz(system, properties=properties).run and "B starts" in json.dumps(build_scene(run))
     assert {simulate(system, seed).last[1].coin for seed in range(8)} == {0, 1}
-    for engine in "python", "compiled":
-        assert len(explore(system, reduce=False, engine=engine)) == len(explore_naively(system))
+    assert len(explore(system, reduce=False)) == len(explore_naively(system))
 
 
 def test_verdict_covers_choices_in_start():

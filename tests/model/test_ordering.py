@@ -10,10 +10,8 @@ from types import SimpleNamespace
 
 import pytest
 
-from consensus_lab import Agreement, Message, Node, Run, System, explore, fuzz, never, simulate
-from consensus_lab.model.errors import ProtocolError
-from consensus_lab.model.local_state import LocalState
-from consensus_lab.model.values import freeze
+from consensus_lab import Agreement, Message, Node, ProtocolError, Run, System, explore, fuzz, never, simulate
+from consensus_lab.model import freeze
 from consensus_lab.protocols import Synod
 from consensus_lab.protocols.paxos import within
 
@@ -88,9 +86,8 @@ def test_search_finds_what_python_would_do(pick):
 
 
 @pytest.mark.parametrize("votes", [Counter(), defaultdict(list), OrderedDict()])
-@pytest.mark.parametrize("engine", ["python", "compiled"])
-def test_every_kind_of_dict_keeps_its_order(votes, engine):
-    assert list_decisions(elect(tuple, votes), engine=engine) == set(permutations([1, 2, 3]))
+def test_every_kind_of_dict_keeps_its_order(votes):
+    assert list_decisions(elect(tuple, votes)) == set(permutations([1, 2, 3]))
 
 
 @pytest.mark.parametrize("pick", [sum, max, len, lambda votes: tuple(sorted(votes)), lambda votes: sum(votes.values())])
@@ -235,7 +232,6 @@ def test_values_that_differ_only_in_order_have_different_hashes(wrap):
     """They are distinct to a search, so sharing a hash would make it quadratic."""
     values = [freeze(wrap(dict.fromkeys(order, 1))) for order in permutations(range(4))]
     assert len({hash(Note(value)) for value in values}) == 24
-    assert len({hash(LocalState.create((value,), (), ())) for value in values}) == 24
 
 
 def test_handler_can_look_up_a_message_whatever_the_order_of_its_dict():

@@ -17,7 +17,6 @@ from consensus_lab import (
     ProtocolError,
     System,
     always,
-    every_message,
     every_step,
     explore,
     fuzz,
@@ -122,9 +121,9 @@ TRAPS = {
     "match": (never(matches_envelopes), ENVELOPE),
     "in": (never(lambda c: Term(1) in c.in_flight), ENVELOPE),
     "type": (never(lambda c: any(type(m) is Term for m in c.in_flight)), ENVELOPE),
-    "type name": (every_message(lambda c, m: type(m).__name__ != "Term"), ENVELOPE),
+    "type name": (always(lambda c: all(type(m).__name__ != "Term" for m in c.in_flight)), ENVELOPE),
     "getattr": (never(lambda c: any(getattr(m, "number", 0) for m in c.in_flight)), ENVELOPE),
-    "every_message": (every_message(lambda c, m: m != Term(1)), ENVELOPE),
+    "not equal": (always(lambda c: all(m != Term(1) for m in c.in_flight)), ENVELOPE),
     "step with memory": (every_step(lambda before, after: remembers_in_a_dict(after)), STATE),
     "step on envelopes": (every_step(lambda before, after: Term(1) not in before.in_flight), ENVELOPE),
 }
@@ -208,7 +207,7 @@ def test_property_sees_the_message_that_a_handler_would(value):
         never(lambda c: any(isinstance(e.message.content, type(value)) for e in c.in_flight), name="isinstance"),
         never(lambda c: any(e.message.content == value for e in c.in_flight), name="=="),
         never(lambda c: Envelope(0, 1, Parcel(value)) in set(c.in_flight), name="envelope"),
-        every_message(lambda c, e: e.message != Parcel(value), name="every_message"),
+        always(lambda c: all(e.message != Parcel(value) for e in c.in_flight), name="!="),
     ]
     system = System(Sender, 2)
     assert len(explore(system, properties=properties).violations) == 4

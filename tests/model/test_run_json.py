@@ -1,6 +1,5 @@
 """Tests for JSON serialization of runs, including malformed input."""
 
-import copy
 import json
 import re
 
@@ -9,9 +8,9 @@ from hypothesis import given, settings
 from hypothesis import strategies as st
 
 from consensus_lab import Crash, Message, Node, ProtocolError, Run, System, simulate
-from consensus_lab.model.serialization.run import encode_run
-from consensus_lab.model.values import freeze
+from consensus_lab.model import freeze
 from consensus_lab.protocols import MajorityVote, Raft
+from tests.model.damage import damage
 from tests.model.small import examples
 from tests.widgets.schedules import Coin, runs, systems
 
@@ -85,11 +84,11 @@ def test_class_lookup_precedence():
 
 
 def override_run(**changes):
-    return encode_run(simulate(VOTE, seed=1)) | changes
+    return simulate(VOTE, seed=1).to_object() | changes
 
 
 def override_system(**changes):
-    return override_run(system=encode_run(Run(VOTE))["system"] | changes)
+    return override_run(system=Run(VOTE).to_object()["system"] | changes)
 
 
 @pytest.mark.parametrize(
@@ -139,27 +138,6 @@ def test_invalid_text_is_rejected(text):
 UNEXPECTED_VALUES = st.sampled_from(
     [None, True, -1, 0, 1, 2**70, 1e308, float("nan"), "", "red", [], {}, ["crash", 1, 0], {"set": [[]]}]
 )
-
-
-def iter_paths(data, path=()):
-    yield path
-    for key in data if isinstance(data, dict) else range(len(data)) if isinstance(data, list) else ():
-        yield from iter_paths(data[key], (*path, key))
-
-
-def damage(tree, draw, replacements):
-    """Delete or replace up to three random parts of a JSON tree."""
-    for _ in range(draw(st.integers(1, 3))):
-        *path, last = draw(st.sampled_from([path for path in iter_paths(tree) if path]))
-        parent = tree
-        for key in path:
-            parent = parent[key]
-        if draw(st.booleans()):
-            parent[last] = copy.deepcopy(draw(replacements))
-        else:
-            del parent[last]
-        if not tree:
-            break
 
 
 @settings(max_examples=examples(80))

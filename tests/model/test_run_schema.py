@@ -6,8 +6,9 @@ from importlib.resources import files
 import pytest
 from jsonschema import Draft202012Validator
 
+from consensus_book.protocols import BenOr
 from consensus_lab import Crash, ProtocolError, Restart, Run, System, simulate
-from consensus_lab.protocols import BenOr, MajorityVote, Raft, TieBreakVote
+from consensus_lab.protocols import MajorityVote, Raft, TieBreakVote
 
 HOSTILE = 'red; end\n"<script>#*/'
 NAMES = ['a "b"', "end", "c;d"]
@@ -20,7 +21,7 @@ RUNS = {
     "choices": simulate(System(BenOr, 3, {0: 0, 1: 1, 2: 1}), 5, max_events=200),
     "raft": simulate(System(Raft, 3, {0: "x"}, links=[{0, 1, 2}]), 2, until=20),
 }
-SCHEMA_FILE = files("consensus_lab.model.serialization") / "run.schema.json"
+(SCHEMA_FILE,) = files("consensus_lab").rglob("run.schema.json")
 SCHEMA = Draft202012Validator(json.loads(SCHEMA_FILE.read_text("utf-8")))
 
 

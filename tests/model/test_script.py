@@ -5,7 +5,6 @@ from math import inf
 import pytest
 
 from consensus_lab import Crash, Drop, Message, Node, Propose, ProtocolError, Run, Script, System, simulate
-from consensus_lab.model import script as script_module
 
 A, B, C = range(3)
 
@@ -86,13 +85,12 @@ def test_a_partition_is_part_of_the_run():
     assert ping(1).partition({A, B}, {B, C}).settle().run.outages == ((1.0, inf, {(A, C), (C, A)}),)
 
 
-def test_settle_reports_nodes_that_never_stop(monkeypatch):
+def test_settle_reports_nodes_that_never_stop():
     class Rally(Echo):
         def receive(self, sender, message):
             self.send(sender, message)
 
-    monkeypatch.setattr(script_module, "MAX_DELIVERIES", 10)
-    with pytest.raises(ProtocolError, match="still sending after 10 deliveries"):
+    with pytest.raises(ProtocolError, match="still sending after 1,000 deliveries"):
         Script(System(Rally, 2)).propose(A, 1).settle()
 
 

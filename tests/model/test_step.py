@@ -22,8 +22,7 @@ from consensus_lab import (
     Timeout,
     simulate,
 )
-from consensus_lab.model.network import NETWORK_NAMES
-from tests.model.small import BOOK, BUDGETS, UNLIMITED, make_book_systems, systems
+from tests.model.small import BOOK, BUDGETS, NETWORK_NAMES, UNLIMITED, make_book_systems, systems
 
 
 def find_reachable(system, limit=400):

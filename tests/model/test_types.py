@@ -9,7 +9,7 @@ from pathlib import Path
 import jedi
 import pytest
 
-from tests.model.test_contract import CONTRACT
+from tests.model.contract import CONTRACT
 
 ROOT = Path(__file__).resolve().parent.parent.parent
 PROTOCOL = """
@@ -55,7 +55,7 @@ TYPE_ERRORS = {
     "explore(system).stuk": 'Attribute "stuk" is unknown',
     "verdict(Greeter).stauts": 'Attribute "stauts" is unknown',
     "status: Literal['holds'] = verdict(Greeter).status": 'is not assignable to declared type "Literal',
-    "system.initial().local_states[0].up.value": 'Attribute "value" is unknown',
+    "system.initial().in_flight[0].sender.value": 'Attribute "value" is unknown',
     "system.step(system.initial(), 'crash')": 'cannot be assigned to parameter "event" of type "Event"',
     "simulate(system, sede=7)": 'No parameter named "sede"',
     "def steps(run: Run): return run.step": 'Attribute "step" is unknown',

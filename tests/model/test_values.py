@@ -1,19 +1,11 @@
 """Strict equality compares types as well as values: `False` is not 0, and 1 is not 1.0."""
 
 from collections import deque
-from itertools import product
 
 import pytest
 
 from consensus_lab import Message, Node, Propose, ProtocolError, Run, Simulation, System, explore, simulate
-from consensus_lab.model.values import (
-    canonical_key,
-    freeze,
-    strict_equal,
-    type_signature,
-    update_signature,
-)
-from consensus_lab.model.values.comparison import MAX_DEPTH, MIN_LOG_LENGTH
+from consensus_lab.model import canonical_key, strict_equal
 from tests.model.small import explore_naively
 
 PAIRS = [
@@ -35,7 +27,6 @@ class Pair(Message):
 @pytest.mark.parametrize("first, second", PAIRS)
 def test_equal_values_of_different_types_are_distinct(first, second):
     assert first == second and not strict_equal(first, second) and strict_equal(first, first)
-    assert type_signature(first) != type_signature(second)
     assert Box(first) != Box(second) and Box(first) == Box(first)
     assert Pair("x", first) != Pair("x", second) and Pair(first) != Pair(second)
     assert len({Box(first), Box(second)}) == 2
@@ -201,11 +192,21 @@ def test_nan_and_deep_nesting_are_rejected():
                 str(simulate(system))
     with pytest.raises(ProtocolError, match="deep"):
         System(Sender, 2, {0: make_deep()})
-    assert type_signature(((("x",),),)) is None and MAX_DEPTH > 20
 
 
-def test_updated_signature_equals_signature_from_scratch():
-    logs = [[first, *range(MIN_LOG_LENGTH), *end] for first in (1, True) for end in ([], [2], [2.0], [2, (False,)])]
-    values = [None, *(freeze(kind(log)) for kind in (tuple, list, deque, set) for log in logs)]
-    for old, new in product(values, repeat=2):
-        assert update_signature(new, old, type_signature(old)) == type_signature(new)
+@pytest.mark.parametrize("kind", [tuple, list, deque, set])
+def test_long_logs_that_differ_only_in_a_type_are_distinct(kind):
+    """A long log may be compared incrementally, so try every log after every other."""
+    logs = [(first, *range(3, 100), *end) for first in (1, True) for end in ([], [2], [2.0], [2, (False,)], [2, (0,)])]
+
+    class Logger(Node):
+        log: object = None
+
+        def start(self):
+            self.set_timer("replace")
+
+        def timeout(self, name):
+            self.log = kind(logs[self.choose(range(len(logs)))])
+            self.set_timer("replace")
+
+    assert len(explore(System(Logger, 1, timeouts=None), properties=[], reduce=False)) == 1 + len(logs)

@@ -6,16 +6,17 @@ from consensus_book.chapters.paxos import AdoptAny, AdoptEarliest, AdoptMostComm
 from consensus_book.chapters.replication import OneByOne, figure_8
 from consensus_book.chapters.replication.raft_script import RaftScript
 from consensus_book.grading.adversary import FAULTS
+from consensus_book.protocols.raft_extensions import QuorumReadRaft
+from consensus_book.protocols.raft_extensions.reads import ConfirmLeader, LeaderConfirmed
 from consensus_lab import Agreement, Crash, Deliver, Node, Script, System, explore
-from consensus_lab.protocols import BackoffSynod, Client, Get, Put, Synod, TieBreakVote, paxos, raft
+from consensus_lab.protocols import BackoffSynod, Client, Get, Put, Synod, TieBreakVote, paxos
 from consensus_lab.protocols.paxos import Accept, Prepare, Promise
-from consensus_lab.protocols.paxos.properties import chosen_proposals
 from consensus_lab.protocols.paxos.synod_proposers import Nack
-from consensus_lab.protocols.raft.reads import ConfirmLeader, LeaderConfirmed
 from consensus_lab.protocols.replication import Answer, Request
 from consensus_lab.protocols.state_machines import Write
 from consensus_lab.protocols.voting import Voted, VoteFor
 from tests.known_bugs import KNOWN_BUGS
+from tests.protocols.quorums import chosen_proposals
 
 A, B, C = range(3)
 
@@ -57,14 +58,14 @@ def test_entry_on_majority_can_be_overwritten():
     assert any(node.commit_index >= 2 and node.log[1] != entry for node in after)
 
 
-class ConfirmOnlyRaft(raft.QuorumReadRaft):
+class ConfirmOnlyRaft(QuorumReadRaft):
     """The leader confirms its leadership before a read, but trusts its current commit index."""
 
     def postpone(self, entry, read_index):
         super().postpone(entry, self.commit_index)
 
 
-@pytest.mark.parametrize("protocol, expected", [(ConfirmOnlyRaft, None), (raft.QuorumReadRaft, "red")])
+@pytest.mark.parametrize("protocol, expected", [(ConfirmOnlyRaft, None), (QuorumReadRaft, "red")])
 def test_new_leader_must_commit_before_serving_reads(protocol, expected):
     writer, reader = 3, 4
     script = RaftScript([protocol] * 3 + [Client] * 2, "ABCWR")

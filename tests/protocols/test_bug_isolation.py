@@ -9,10 +9,12 @@ import pytest
 
 from consensus_book.chapters import paxos, replication
 from consensus_book.chapters.paxos.derivation import Draft
+from consensus_book.protocols.raft_extensions import LeaseReadRaft, LocalReadRaft, MembershipRaft
 from consensus_lab import Deliver, Node, System, exponential, protocols, simulate
 from consensus_lab.protocols import raft
 from consensus_lab.protocols.paxos import Accept, Prepare, Promise
 from tests.known_bugs import KNOWN_BUGS
+from tests.protocols.variants import AppliesPastGaps, ForgetsItsLease, LongestLogLeads, RenumbersRetries, SharedRounds
 
 # reference protocol -> variant -> the attributes in which they differ
 DIFFERENCES = {
@@ -28,21 +30,20 @@ DIFFERENCES = {
         paxos.AdoptMostCommon: {"receive"},
         paxos.AcceptAlways: {"receive"},
         paxos.PromiseAgain: {"receive"},
-        paxos.SharedRounds: {"start_ballot"},
+        SharedRounds: {"start_ballot"},
         paxos.ForgetsPromise: {"durable promised"},
         paxos.ForgetsVote: {"durable accepted"},
         paxos.HalvesSynod: {"receive", "phase_2"},
         paxos.TwoThenOneSynod: {"receive", "phase_2"},
     },
     paxos.PromiseAgain: {paxos.SharedBallots: {"start_ballot", "format_field"}},
-    protocols.ReplicatedLog: {replication.PicksWhenApplied: {"apply_entry"}, replication.AppliesPastGaps: {"learn"}},
-    protocols.Client: {replication.RenumbersRetries: {"send_request", "serial", "tries", "durable tries"}},
-    protocols.MultiPaxos: {protocols.LocalReads: {"submit", "read", "answer_read"}},
+    protocols.ReplicatedLog: {replication.PicksWhenApplied: {"apply_entry"}, AppliesPastGaps: {"learn"}},
+    protocols.Client: {RenumbersRetries: {"send_request", "serial", "tries", "durable tries"}},
     protocols.Raft: {
         replication.ElectsByHalf: {"count_votes"},
         replication.VotesAgain: {"receive"},
         replication.VotesBlindly: {"is_up_to_date"},
-        replication.LongestLogLeads: {"is_up_to_date"},
+        LongestLogLeads: {"is_up_to_date"},
         replication.AppendsBlindly: {"has_entry"},
         replication.AlwaysTruncates: {"store"},
         replication.AcceptsStaleTerms: {"receive"},
@@ -50,13 +51,13 @@ DIFFERENCES = {
         replication.ForgetsItsTerm: {"durable current_term"},
         replication.ForgetsItsLog: {"durable log"},
         replication.OneByOne: {"batch"},
-        raft.LocalReadRaft: {"submit", "read", "answer_read"},
+        LocalReadRaft: {"submit", "read", "answer_read"},
     },
     replication.OneByOne: {replication.CommitsOldTerms: {"can_commit"}},
-    raft.LocalReadRaft: {replication.FastReads: {"machine", "state"}},
-    protocols.MembershipRaft: {replication.FourMembers: {"initial"}},
+    LocalReadRaft: {replication.FastReads: {"machine", "state"}},
+    MembershipRaft: {replication.FourMembers: {"initial"}},
     replication.FourMembers: {replication.ChangesEarly: {"can_change_members"}},
-    raft.LeaseReadRaft: {replication.SlowClockRaft: {"lease"}, replication.ForgetsItsLease: {"restart"}},
+    LeaseReadRaft: {replication.SlowClockRaft: {"lease"}, ForgetsItsLease: {"restart"}},
 }
 REFERENCES = {variant: reference for reference, variants in DIFFERENCES.items() for variant in variants}
 
@@ -130,8 +131,7 @@ def test_variant_diverges_only_on_its_trigger(variant):
         run = simulate(system, seed, delay=exponential(5.0), duplication=0.2, max_events=100)
         for before, event in zip(run.configurations, run.events):
             if isinstance(event, Deliver):
-                expected, _ = system.react(before, event)
-                actual, _ = buggy_system.react(before, event)
+                expected, actual = system.react(before, event), buggy_system.react(before, event)
                 if actual != expected:
                     message = event.envelope.message
                     assert isinstance(message, message_type) and is_triggered(before[event.node], message)

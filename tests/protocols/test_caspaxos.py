@@ -5,10 +5,10 @@ from collections import Counter
 import pytest
 
 from consensus_book.chapters.flp.adversary import find_round_boundaries, play_adversary
-from consensus_lab import Agreement, Crash, Restart, System, Validity, explore, simulate
-from consensus_lab.checker import Linearizable
+from consensus_book.protocols import Register
+from consensus_lab import Agreement, Crash, Restart, System, Validity, explore, fuzz, simulate
+from consensus_lab.checker import Linearizable, extract_history
 from consensus_lab.protocols.paxos.synod import within
-from consensus_lab.protocols.replication.caspaxos import Register
 from consensus_lab.protocols.replication.clients import Client
 from consensus_lab.protocols.replication.properties import AnswersStand
 from consensus_lab.protocols.state_machines import Add, CompareAndSet, KeyValue, Read, Write
@@ -51,8 +51,9 @@ def test_concurrent_compare_and_set_has_one_winner():
 @pytest.mark.parametrize("commands", [(CompareAndSet(None, 1), CompareAndSet(None, 2)), (Write(1), Read())])
 def test_histories_are_linearizable(commands):
     system = System([within(Register, 1)] * 3 + [Client] * 2, proposals=dict(enumerate(commands, 3)), network="lossy")
-    report = explore(system.replace(timeouts=0), properties=[Linearizable(Register.machine)]).results
-    assert report and report.coverage == "all 9 histories checked"
+    found = fuzz(system.replace(timeouts=2), properties=[Linearizable(Register.machine)], schedules=200, seconds=600)
+    assert found.run is None and found.schedules == 200
+    assert any(op.returned for op in extract_history(simulate(system, until=50))), "there is something to check"
 
 
 def test_changes_apply_once_under_faults():

@@ -5,6 +5,17 @@ from random import Random
 import pytest
 
 from consensus_book.chapters import paxos, replication
+from consensus_book.protocols import BenOr, Register
+from consensus_book.protocols.raft_extensions import (
+    CheckQuorum,
+    LeaseReadRaft,
+    LocalReadRaft,
+    MembershipRaft,
+    PreVote,
+    QuorumReadRaft,
+    SnapshotRaft,
+    TransferRaft,
+)
 from consensus_lab import (
     Agreement,
     Crash,
@@ -19,20 +30,21 @@ from consensus_lab import (
     simulate,
 )
 from consensus_lab.checker import Linearizable, extract_history
-from consensus_lab.protocols import Client, Read, RegisterMachine, Write, raft
+from consensus_lab.protocols import Client, Read, RegisterMachine, Write
 from tests.model.small import FULL_SUITE
+from tests.protocols.quorums import AllThenOneSynod, FlexibleSynod, GridSynod, WeightedSynod
 
 SYNODS = (
     protocols.Synod, protocols.BroadcastSynod, protocols.EagerSynod, protocols.BackoffSynod, protocols.LeaderSynod,
-    protocols.AllThenOneSynod, protocols.WeightedSynod, protocols.FlexibleSynod, protocols.GridSynod,
+    AllThenOneSynod, WeightedSynod, FlexibleSynod, GridSynod,
 )  # fmt: skip
 STATE_MACHINES = (
-    protocols.CoordinatedMachine, protocols.Register, protocols.ReplicatedLog, protocols.MultiPaxos,
-    protocols.QuorumReads, protocols.Raft, replication.OneByOne, protocols.PreVote, protocols.CheckQuorum,
-    protocols.SnapshotRaft, protocols.TransferRaft, protocols.MembershipRaft, raft.QuorumReadRaft, raft.LeaseReadRaft,
+    protocols.CoordinatedMachine, Register, protocols.ReplicatedLog, protocols.MultiPaxos,
+    protocols.Raft, replication.OneByOne, PreVote, CheckQuorum,
+    SnapshotRaft, TransferRaft, MembershipRaft, QuorumReadRaft, LeaseReadRaft,
 )  # fmt: skip
 CRASH_STOP = (
-    protocols.Coordinator, protocols.MajorityVote, protocols.BenOr, protocols.RotatingCoordinator,
+    protocols.Coordinator, protocols.MajorityVote, BenOr, protocols.RotatingCoordinator,
     paxos.PromiseAndAdopt,
 )  # fmt: skip
 END = 200
@@ -41,7 +53,7 @@ EFFORT = 8 if FULL_SUITE else 1
 
 def fuzz_consensus(protocol, restarts=3, schedules=100):
     """Return the violated safety property, if any. A lossy network subsumes every partition."""
-    n = 4 if protocol in (protocols.FlexibleSynod, protocols.GridSynod) else 3
+    n = 4 if protocol in (FlexibleSynod, GridSynod) else 3
     faults = {"network": "lossy", "crashes": 3, "restarts": restarts, "timeouts": None}
     system = System(protocol, n, {0: "red", 1: "blue", 2: "blue"}, **faults)
     return fuzz(system, properties=[Agreement(), Validity()], schedules=schedules * EFFORT, seconds=3600).property
@@ -94,6 +106,4 @@ def test_state_machines_are_linearizable(protocol):
 
 
 def test_faults_expose_stale_reads():
-    assert any(
-        simulate_register(raft.LocalReadRaft, seed).check([Linearizable(RegisterMachine())]) for seed in range(10)
-    )
+    assert any(simulate_register(LocalReadRaft, seed).check([Linearizable(RegisterMachine())]) for seed in range(10))

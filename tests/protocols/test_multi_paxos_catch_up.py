@@ -22,7 +22,7 @@ from consensus_lab import (
     simulate,
     sometimes,
 )
-from consensus_lab.protocols import Client, MultiPaxos, Put, QuorumReads
+from consensus_lab.protocols import Client, MultiPaxos, Put
 from consensus_lab.protocols.paxos import within
 from consensus_lab.protocols.replication.multi_paxos import Accept, Missing, Prepare
 from consensus_lab.protocols.replication.properties import REPLICATION
@@ -49,7 +49,7 @@ def deliver_all(run):
     return run
 
 
-@pytest.mark.parametrize("protocol", [MultiPaxos, Compacting, QuorumReads])
+@pytest.mark.parametrize("protocol", [MultiPaxos, Compacting])
 @pytest.mark.parametrize("outage", [
     [Partition(30.0, 50.0, [{A, B}, {C}])],
     [Partition(0.0, 500.0, [{A, B}, {C}])],

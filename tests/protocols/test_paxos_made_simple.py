@@ -8,20 +8,32 @@ import pytest
 
 from consensus_book.chapters.paxos import PromiseOnly
 from consensus_book.chapters.paxos.proposer_duel import build_duel
-from consensus_lab import Agreement, Crash, Deliver, Envelope, Propose, Restart, Run, System, Timeout, Validity, explore
-from consensus_lab.model.properties import Property
+from consensus_lab import (
+    Agreement,
+    Crash,
+    Deliver,
+    Envelope,
+    Property,
+    Propose,
+    Restart,
+    Run,
+    System,
+    Timeout,
+    Validity,
+    explore,
+)
 from consensus_lab.protocols import BroadcastSynod, EagerSynod, LeaderSynod, Synod
 from consensus_lab.protocols.paxos.properties import (
     OneValuePerBallot,
     P2c,
     ValueSafeAtBallot,
-    chosen_proposals,
     issued_proposals,
     votes_by_node,
     with_history,
 )
 from consensus_lab.protocols.paxos.synod import NO_BALLOT, Accept, Accepted, Decided, Prepare, Promise, within
 from consensus_lab.protocols.paxos.synod_proposers import Nack
+from tests.protocols.quorums import chosen_proposals
 
 TWO = {0: "red", 1: "blue"}
 
@@ -147,7 +159,7 @@ def test_p1a_acceptor_honors_promise():
 def test_2_2_stale_prepare_is_ignored():
     run = _propose_red().then(Propose(1, "blue"), _deliver(1, 2, Prepare((1, 1))))
     after = run.then(_deliver(0, 2, Prepare((1, 0))))
-    assert after.last.local_states == run.last.local_states and set(after.last.in_flight) < set(run.last.in_flight)
+    assert after.last.has_same_state(run.last) and set(after.last.in_flight) < set(run.last.in_flight)
 
 
 def test_2_2_acceptor_state_survives_restart():
@@ -161,7 +173,7 @@ def test_2_2_proposer_can_abandon_proposal():
     run = Run(system).then(Propose(0, "red"), _deliver(0, 2, Prepare((1, 0))), Crash(0), Restart(0))
     assert run.last.state(0)["ballot"] is None
     after = run.then(_deliver(2, 0, Promise((1, 0), None)))
-    assert after.last.local_states == run.last.local_states
+    assert after.last.has_same_state(run.last)
 
 
 def test_2_2_phase_1a_sends_prepare():

@@ -8,12 +8,14 @@ from hypothesis import strategies as st
 
 from consensus_book.chapters.deeper import draw_quorums
 from consensus_book.chapters.paxos import HalvesSynod, TwoThenOneSynod
+from consensus_book.protocols import QuorumSynod, grid
 from consensus_lab import Crash, ProtocolError, System, explore, simulate
-from consensus_lab.protocols import AllThenOneSynod, FlexibleSynod, GridSynod, QuorumSynod, Synod, WeightedSynod
+from consensus_lab.protocols import Synod
 from consensus_lab.protocols.paxos.properties import ValueSafeAtBallot, with_history
 from consensus_lab.protocols.paxos.synod import within
-from consensus_lab.protocols.quorums import at_least, find_disjoint, grid, has_quorum, majorities, weighted
+from consensus_lab.protocols.quorums import at_least, has_quorum, majorities
 from tests.model.small import weekly
+from tests.protocols.quorums import AllThenOneSynod, FlexibleSynod, GridSynod, WeightedSynod, find_disjoint, weighted
 
 TWO = {0: "red", 1: "blue"}
 SMALL = st.integers(1, 6)

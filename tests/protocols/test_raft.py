@@ -191,9 +191,14 @@ def test_log_replay_is_linear():
             self.reads += len(result) if isinstance(index, slice) else 1
             return result
 
-    runner = System(Raft, 3).runner
-    server = runner.instantiate(0, runner.default_state(0), None)
-    server.log = CountingList((1, Entry(3, serial, Put("x", serial))) for serial in range(1, 101))
-    server.learn(100)
+    class Replaying(Raft):
+        reads: int = 0
+
+        def start(self):
+            self.log = CountingList((1, Entry(3, serial, Put("x", serial))) for serial in range(1, 101))
+            self.learn(100)
+            self.reads, self.log = self.log.reads, []
+
+    server = System(Replaying, 1).initial()[0]
     assert server.last_applied == 100
-    assert server.log.reads <= 200
+    assert 100 <= server.reads <= 200

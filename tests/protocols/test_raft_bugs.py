@@ -3,7 +3,6 @@
 import pytest
 
 from consensus_book.chapters.replication.raft_bugs import (
-    BUGS,
     AlwaysTruncates,
     AppendsBlindly,
     CommitsOldTerms,
@@ -19,6 +18,7 @@ from consensus_book.chapters.replication.raft_scenarios import SCENARIOS, Sectio
 from consensus_lab import Propose, System, explore, simulate
 from consensus_lab.protocols.raft.properties import FIGURE_3, with_history
 from consensus_lab.protocols.raft.raft import within
+from tests.known_bugs import BUGS
 
 A, B = ({i} for i in range(2))
 RIVALS, IN_TURN = (A | B,), (A, B)

@@ -3,9 +3,22 @@
 import pytest
 
 from consensus_book.chapters.replication.raft_script import RaftScript
+from consensus_book.protocols.raft_extensions import (
+    AddServer,
+    HandOver,
+    InstallSnapshot,
+    Members,
+    MembershipRaft,
+    RemoveServer,
+    SnapshotRaft,
+    TransferRaft,
+)
+from consensus_book.protocols.raft_extensions.transfer import TimeoutNow
 from consensus_lab import (
     Agreement,
     Crash,
+    Deliver,
+    Envelope,
     Partition,
     Propose,
     ProtocolError,
@@ -15,14 +28,12 @@ from consensus_lab import (
     explore,
     simulate,
 )
-from consensus_lab.protocols.raft.membership import AddServer, Members, MembershipRaft, RemoveServer
 from consensus_lab.protocols.raft.messages import AppendEntries, AppendEntriesReply
 from consensus_lab.protocols.raft.properties import FIGURE_3, with_history
 from consensus_lab.protocols.raft.raft import Raft, within
-from consensus_lab.protocols.raft.snapshots import InstallSnapshot, SnapshotRaft
-from consensus_lab.protocols.raft.transfer import HandOver, TimeoutNow, TransferRaft
 from consensus_lab.protocols.replication.clients import Client
 from consensus_lab.protocols.state_machines import Add, Counter, Put
+from tests.protocols.delivery import receive_in_state
 
 A, B, C, D = range(4)
 SAFETY = (Agreement(), Validity(), *FIGURE_3)
@@ -95,18 +106,16 @@ def test_stale_snapshot_is_ignored():
     before = script.last.state(C)
     snapshots = [e.message for e in script.last.in_flight if isinstance(e.message, InstallSnapshot)]
     late = next(message for message in snapshots if message.last_index == 2)
-    system = script.run.system
-    ((_, reaction),) = system.runner(C, script.last.local_states[C], ("receive", A, late))
-    assert before["commit_index"] == 3 and reaction.local.fields == script.last.local_states[C].fields
+    script.apply(Deliver(Envelope(A, C, late)))
+    assert before["commit_index"] == 3 and script.last.state(C) == before
 
 
 def test_compacted_entries_count_as_matching():
     script = start_with_lagging_follower(SnapshotAlways, Put("k", 1), Put("k", 2))
-    system, local = script.run.system, script.last.local_states[B]
     entries = tuple(script.run.configurations[-3].state(A)["log"])
     late = AppendEntries(1, 0, 0, ((1, "whatever"), *entries), 0)
-    ((_, reaction),) = system.runner(B, local, ("receive", A, late))
-    assert [message.success for _, message in reaction.sent] == [True]
+    (reply,), _, _ = receive_in_state(script.last.fields(B), B, late, SnapshotAlways)
+    assert reply.success
 
 
 def test_snapshots_preserve_safety():

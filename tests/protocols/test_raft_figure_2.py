@@ -6,11 +6,11 @@ https://raft.github.io/raft.pdf. Each docstring quotes the sentence, shortened.
 
 from consensus_book.chapters.replication.raft_script import RaftScript
 from consensus_lab import Deliver, Envelope
-from consensus_lab.model.values import freeze
 from consensus_lab.protocols import Raft
 from consensus_lab.protocols.raft.messages import AppendEntries, AppendEntriesReply, NoOp, RequestVote, RequestVoteReply
 from consensus_lab.protocols.replication.clients import Answer, Client, Request
 from consensus_lab.protocols.state_machines import Get, Put
+from tests.protocols import delivery
 
 A, B, C = range(3)
 
@@ -50,15 +50,8 @@ def commands(script, node):
     return [getattr(entry, "command", entry) for _, entry in state(script, node)["log"]]
 
 
-def receive_in_state(fields, sender, message, protocol=Raft):
-    """Deliver a message to node A with the given fields. Return its replies, new fields and handler result."""
-    system = start(3, protocol).run.system
-    first = system.initial().local_states[A]
-    names = list(protocol.state_defaults)
-    values = dict(zip(names, first.fields)) | fields | {"log": list(fields.get("log", ()))}
-    local = first.create(freeze(tuple(values.values())), (), first.timers)
-    ((_, reaction),) = system.runner(A, local, ("receive", sender, message))
-    return [reply for to, reply in reaction.sent if to == sender], dict(zip(names, reaction.local.fields)), reaction
+def receive_in_state(fields, sender, message):
+    return delivery.receive_in_state(fields | {"log": list(fields.get("log", ()))}, sender, message, Raft)
 
 
 # -- state ----------------------------------------------------------------------------------------------------

@@ -2,14 +2,15 @@
 
 import pytest
 
-from consensus_book.chapters.replication import ForgetsItsLease, SlowClockRaft
+from consensus_book.chapters.replication import SlowClockRaft
+from consensus_book.protocols.raft_extensions import LeaseReadRaft, LocalReadRaft, QuorumReadRaft
 from consensus_lab import Crash, Partition, Propose, Restart, Run, System, Timeout, constant, simulate
-from consensus_lab.checker.linearizability import extract_history, linearize
+from consensus_lab.checker import extract_history, linearize
 from consensus_lab.protocols import state_machines
 from consensus_lab.protocols.raft.raft import Raft
-from consensus_lab.protocols.raft.reads import LeaseReadRaft, LocalReadRaft, QuorumReadRaft
 from consensus_lab.protocols.replication.clients import Client
 from consensus_lab.protocols.state_machines import Read, Write
+from tests.protocols.variants import ForgetsItsLease
 
 WRITER, READER = 3, 4
 

@@ -2,16 +2,17 @@
 
 import pytest
 
-from consensus_book.chapters.replication import AppliesPastGaps, PicksWhenApplied, RenumbersRetries
+from consensus_book.chapters.replication import PicksWhenApplied
 from consensus_book.chapters.replication.log_bugs import Pick
 from consensus_lab import Partition, Propose, System, explore, exponential, simulate
-from consensus_lab.checker.linearizability import Linearizable
-from consensus_lab.protocols import Client, LocalReads, MultiPaxos, QuorumReads, ReplicatedLog
+from consensus_lab.checker import Linearizable
+from consensus_lab.protocols import Client, MultiPaxos, ReplicatedLog
 from consensus_lab.protocols.paxos.synod import within
 from consensus_lab.protocols.replication.properties import REPLICATION, AnswersStand, NothingTwice, SameLog, SameStates
 from consensus_lab.protocols.state_machines import Add, Entry, Get, KeyValue, Put, PutIfAbsent
-from tests.model.small import examples
-from tests.protocols.soak import is_sequential, outstanding, run_soak, with_counter
+from tests.protocols import delivery
+from tests.protocols.soak import with_counter
+from tests.protocols.variants import AppliesPastGaps, RenumbersRetries
 
 ALL = (*REPLICATION, NothingTwice())
 
@@ -60,15 +61,11 @@ def test_properties_hold_initially(prop):
 
 def with_fields(system, **fields):
     """Return the initial configuration with fields overridden. Each keyword gives one value per node."""
-    c = system.initial()
-    nodes = list(c.local_states)
-    for name, values in fields.items():
-        for i, value in enumerate(values):
-            names = list(system.classes[i].state_defaults)
-            if name in names:
-                index = names.index(name)
-                nodes[i] = nodes[i]._replace(fields=(*nodes[i].fields[:index], value, *nodes[i].fields[index + 1 :]))
-    return type(c)(system, tuple(nodes), c.network, c.pending, c.proposed, c.remaining_budgets)
+    classes = []
+    for i, cls in enumerate(system.classes):
+        own = {name: values[i] for name, values in fields.items() if i < len(values) and name in cls.state_defaults}
+        classes.append(delivery.with_fields(cls, own))
+    return system.replace(protocol=classes).initial()
 
 
 SYSTEM = System([ReplicatedLog] * 2 + [Client], proposals={2: "red"})
@@ -112,22 +109,8 @@ def read_behind_a_partition(protocol, seed):
     return run
 
 
-@pytest.mark.parametrize("protocol, value", [(LocalReads, 1), (QuorumReads, 2), (MultiPaxos, 2)])
-def test_local_read_is_stale_behind_partition(protocol, value):
+def test_read_is_not_stale_behind_partition():
     for seed in range(10):
-        run = read_behind_a_partition(protocol, seed)
-        assert run.last.state(3)["answers"][-1] == (2, Get("x"), value)
-        assert bool(run.check([Linearizable(KeyValue())])) == (value == 1)
-
-
-def test_quorum_read_uses_no_slot():
-    system = System([QuorumReads] * 3 + [Client], proposals={3: (Put("x", 1), Get("x"), Get("x"))})
-    run = simulate(system, seed=1)
-    assert [answer for *_, answer in run.last.state(3)["answers"]] == [1, 1, 1]
-    assert [entry.command for entry in run.last.state(0)["log"].values()] == [Put("x", 1)]
-
-
-def test_quorum_reads_survive_soak():
-    for seed in range(examples(3)):
-        run = run_soak(with_counter(QuorumReads, snapshot_interval=5), seed)
-        assert not run.check(REPLICATION) and not outstanding(run) and is_sequential(run)
+        run = read_behind_a_partition(MultiPaxos, seed)
+        assert run.last.state(3)["answers"][-1] == (2, Get("x"), 2)
+        assert not run.check([Linearizable(KeyValue())])

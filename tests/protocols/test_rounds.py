@@ -2,9 +2,10 @@
 
 import pytest
 
-from consensus_book.chapters.voting import AlwaysRed, FirstHeard
+from consensus_book.protocols import BenOr
 from consensus_lab import Crash, System, explore, simulate
-from consensus_lab.protocols import BenOr, RotatingCoordinator
+from consensus_lab.protocols import RotatingCoordinator
+from tests.protocols.variants import AlwaysRed, FirstHeard
 
 ROUNDS = (BenOr, RotatingCoordinator)
 

@@ -59,7 +59,7 @@ def test_search_is_not_vacuous():
         values = set(c.decisions.values())
         seen |= {("decided", value) for value in values}
         seen |= {("crashed", value) for value in values if c.crashed}
-        if any(c.local_states[i].fields[1] == ((2, 0), "blue") for i in range(3)):
+        if any(c[i].accepted == ((2, 0), "blue") for i in range(3)):
             seen.add("adopted")
     assert seen == {(outcome, value) for outcome in ("decided", "crashed") for value in ("red", "blue")} | {"adopted"}
 
@@ -87,13 +87,12 @@ def test_history_variable_preserves_behavior():
         explore(System(cls, 3, TWO, **ASYNC), reduce=False)
         for cls in (within(Synod, 1), with_history(within(Synod, 1)))
     )
-    projected = {
-        tuple((local.decisions, local.timers, local.up, local.fields[:-1]) for local in c.local_states)
-        for c in recorded
-    }
-    assert projected == {
-        tuple((local.decisions, local.timers, local.up, local.fields) for local in c.local_states) for c in plain
-    }
+    names = [*plain.system.initial().fields(0)]
+
+    def project(c):
+        return tuple((*map(c.fields(i).get, names), c.decided_values(i), c.timers(i), c[i].up) for i in range(3))
+
+    assert set(map(project, recorded)) == set(map(project, plain))
 
 
 # -- what it decides ------------------------------------------------------------------------------------------

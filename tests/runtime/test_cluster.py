@@ -1,36 +1,20 @@
 """Tests for `Cluster`: decisions, durability and errors."""
 
 import sys
-import time
 from enum import Enum
 from types import ModuleType
 
 import pytest
 
 from consensus_lab import Propose, ProtocolError, Run
-from consensus_lab.model.values import freeze, strict_equal
+from consensus_lab.model import freeze, strict_equal
 from consensus_lab.protocols import Coordinator, Synod
 from consensus_lab.protocols.paxos.synod import NO_BALLOT
 from consensus_lab.runtime import Cluster
 from tests.model.mutable import VALUES, CoinCourier, Courier
+from tests.runtime.clusters import wait_for_value, wait_until
 from tests.runtime.nodes import Clock, Dice, FailsOnBoo, Hangs, Orderly, Recorder
 from tests.runtime.values import Address, Parcel, Size
-
-TIMEOUT = 20  # seconds; generous, for busy machines
-
-
-def wait_until(condition, seconds=TIMEOUT):
-    """Poll `condition` until it returns a truthy value, and return that value."""
-    deadline = time.monotonic() + seconds
-    while not (result := condition()):
-        if time.monotonic() > deadline:
-            raise TimeoutError(f"condition not met within {seconds} s")
-        time.sleep(0.01)
-    return result
-
-
-def wait_for_value(cluster, node):
-    return cluster.write_once(node).final_value().result(TIMEOUT)
 
 
 def test_nodes_import_classes_of_proposed_value():

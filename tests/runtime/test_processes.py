@@ -15,15 +15,14 @@ import psutil
 import pytest
 
 from consensus_lab import ProtocolError, System
-from consensus_lab.model.serialization.values import encode_value
 from consensus_lab.protocols import Coordinator, Synod
 from consensus_lab.protocols.paxos.synod import Prepare, Promise
 from consensus_lab.runtime import Cluster
 from consensus_lab.runtime.host import Host
 from consensus_lab.runtime.registry import ClassRegistry
 from consensus_lab.runtime.storage import Storage
+from tests.runtime.clusters import encode_line, wait_for_value, wait_until
 from tests.runtime.nodes import Clock, Dice, FailsOnStart, Note, Recorder
-from tests.runtime.test_cluster import wait_for_value, wait_until
 
 PROTOCOL_SOURCE = """
 from consensus_lab import Message, Node
@@ -142,10 +141,6 @@ def start_host(tmp_path):
         yield start
 
 
-def encode_line(message):
-    return json.dumps(encode_value(message)).encode() + b"\n"
-
-
 def test_timer_delay_is_scaled_by_tick(start_host):
     host, _ = start_host(Clock, tick=0.25)
     assert host._loop.call_later.call_args.args[0] == 0.25
@@ -173,7 +168,7 @@ def test_volatile_change_skips_disk_sync(start_host):
     host, spy = start_host(Dice)
     host.receive(1, encode_line(Note(6)))
     host.flush()
-    assert host._fields["seen"] == (6,) and spy.mock_calls == []
+    assert host._node.fields["seen"] == (6,) and spy.mock_calls == []
 
 
 def test_batched_events_share_one_disk_sync(start_host):

@@ -8,14 +8,14 @@ from itertools import count
 import pytest
 
 from consensus_book.chapters.replication.raft_bugs import ForgetsItsLog
-from consensus_lab.checker.linearizability import Operation, linearize
+from consensus_lab.checker import Operation, linearize
 from consensus_lab.protocols.raft.raft import Raft
 from consensus_lab.protocols.replication.clients import Client
 from consensus_lab.protocols.state_machines import Entry, Get, KeyValue, Put, PutIfAbsent
 from consensus_lab.runtime import Cluster
+from tests.runtime.clusters import TIMEOUT, wait_until
 from tests.runtime.examples import Order, user_of_the_day
 from tests.runtime.nodes import VolatileClient
-from tests.runtime.test_cluster import TIMEOUT, wait_until
 
 COMMANDS = int(os.environ.get("SOAK", 300))  # `make soak` raises this
 SOAK_TIMEOUT = 120 + COMMANDS // 200  # seconds; detects a hang, allowing for the time to replay or send a long log

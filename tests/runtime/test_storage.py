@@ -8,13 +8,13 @@ from contextlib import closing, suppress
 import pytest
 
 from consensus_lab import ProtocolError
-from consensus_lab.model.values import freeze, strict_equal
+from consensus_lab.model import freeze, strict_equal
 from consensus_lab.protocols import Synod
 from consensus_lab.protocols.paxos.synod import Prepare
 from consensus_lab.runtime import Cluster
 from consensus_lab.runtime.registry import ClassRegistry
 from consensus_lab.runtime.storage import Storage
-from tests.runtime.test_cluster import wait_for_value
+from tests.runtime.clusters import wait_for_value
 
 
 def list_files(directory, node=0):

@@ -12,9 +12,8 @@ from consensus_lab.protocols import Synod
 from consensus_lab.protocols.paxos.synod import Decided
 from consensus_lab.runtime import Cluster
 from consensus_lab.runtime.transport import ACCEPTED, CHALLENGE_BYTES, MAX_BACKLOG, RESPONSE, Link, sign
+from tests.runtime.clusters import TIMEOUT, encode_line, wait_for_value
 from tests.runtime.nodes import FailsOnBoo
-from tests.runtime.test_cluster import TIMEOUT, wait_for_value
-from tests.runtime.test_processes import encode_line
 
 FORGED = encode_line(Decided("forged"))
 

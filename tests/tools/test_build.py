@@ -12,8 +12,7 @@ import pytest
 from playwright.sync_api import expect
 
 from tests.browser import ExposedLiteHandler, load_page, serve_directory
-from tests.e2e.test_exercise import check, get_headline
-from tests.e2e.test_listings import open_editor
+from tests.e2e.editor import check, get_headline, open_editor
 from tests.jupyterlab.chapter import NOTEBOOK, browse, open_chapter
 from tools.build import SETTINGS
 from tools.cache import ROOT

@@ -1,6 +1,6 @@
 """A toy replicated log. The node that receives a request copies its log to the others."""
 
-from consensus_lab.model.node import Message, Node
+from consensus_lab import Message, Node
 
 
 class Set(Message):

@@ -66,12 +66,12 @@ def runs(draw, longest=25, among=None):
             events += [
                 Deliver(envelope)
                 for envelope in envelopes
-                if run.last.local_states[envelope.receiver].up and not _uses_coin(system)
+                if envelope.receiver not in run.last.crashed and not _uses_coin(system)
             ]
         events += [
             Propose(i, "violet")
             for i in system.nodes
-            if system.classes[i] is MajorityVote and run.last.local_states[i].up
+            if system.classes[i] is MajorityVote and i not in run.last.crashed
         ]
         if not events:
             break

@@ -12,7 +12,7 @@ from consensus_lab import Crash, Propose, Run, System, simulate
 from consensus_lab.protocols import MajorityVote
 from consensus_lab.widgets import Stage
 from tests.model.shared_memory import CheckThenAct, Memory
-from tests.viz.scene.test_scene import check_scene
+from tests.viz.scene.scenes import check_scene
 from tests.widgets.schedules import THREADS
 
 SYSTEM = System(MajorityVote, 4, {0: "red", 3: "blue"}, crashes=1)

@@ -7,13 +7,13 @@ import pytest
 from hypothesis import given
 from hypothesis import strategies as st
 
-from consensus_lab import Node, System, explore
-from consensus_lab.model.errors import ProtocolError
-from consensus_lab.model.values import show
+from consensus_lab import Node, ProtocolError, System, explore
 from consensus_lab.protocols import Coordinator, MajorityVote, TieBreakVote
+from consensus_lab.text import show
 from consensus_lab.viz.scene.graph_map import MAX_POINTS, GraphMap
 from consensus_lab.widgets import GraphView
 from consensus_lab.widgets.dispatch import handle_request
+from tests.model.states import node_states
 
 VOTE = {"n": 3, "proposals": {0: "red", 2: "blue"}}
 SYSTEMS = {
@@ -67,7 +67,7 @@ def test_paths_replay_to_their_configurations(graph):
     graph_map = GraphMap(graph)
     for number, configuration in enumerate(graph):
         run = graph_map.build_run(graph_map.find_path(number))
-        assert tuple(local.sort_dicts() for local in run.last.local_states) == configuration.local_states
+        assert node_states(run.last) == node_states(configuration)
         assert graph.valency(run.last) == graph.valency(configuration)
 
 

@@ -5,6 +5,7 @@ from dataclasses import replace
 
 from consensus_book.exercises import CATALOG
 from consensus_book.grading.submission import find_last_protocol, load_submission
+from consensus_lab.widgets.dispatch import handle_request
 
 CODE = re.compile(r"^```python\n(.*?)^```$", re.MULTILINE | re.DOTALL)
 
@@ -25,3 +26,7 @@ def grade_protocol(name, protocol, names, case=None):
 def grade(name, code, case=None):
     names = load_submission(code)
     return grade_protocol(name, find_last_protocol(names), names, case)
+
+
+def check_code(code, exercise="hand_over", **options):
+    return handle_request({"type": "check", "exercise": exercise, "code": code, **options})["check"]

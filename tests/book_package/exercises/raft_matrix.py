@@ -11,8 +11,8 @@ from typing import NamedTuple
 
 from consensus_book.exercises import CATALOG, Schedules
 from consensus_book.grading.submission import find_last_protocol, load_submission
+from tests.book_package.exercises.answers import read_solution
 from tests.book_package.exercises.raft_mistakes import ADVANCE, ANY_REJECTION, BACK_UP, DECREMENT, MISTAKES, PIPELINED
-from tests.book_package.exercises.test_solutions import read_solution
 
 BACKTRACKING = {
     "index": {},  # to the index that was rejected, as in the solution

@@ -14,8 +14,8 @@ from consensus_book.widgets import Exercise as ExerciseWidget
 from consensus_lab import Propose, System
 from consensus_lab.protocols import Coordinator
 from consensus_lab.widgets.dispatch import handle_request
+from tests.book_package.exercises.noted import CODE, NOTED, NotedCase
 
-CODE = "from consensus_lab.protocols import Coordinator\n\nclass Mine(Coordinator):\n    pass\n"
 IMPATIENT_E = CODE.replace(
     "pass", "def propose(self, v):\n        (self.decide if self.id == 4 else super().propose)(v)"
 )
@@ -38,16 +38,6 @@ def create_schedules(script):
 
 
 MIXED = Exercise("mixed", "Mixed", "", "Mine", (Case(), create_schedules("propose B red; reboot C; propose E blue")))
-
-
-class NotedCase(Case):
-    def start(self, protocol, namespace):
-        check = super().start(protocol, namespace)
-        note = f"At step {self.n}, B hesitated. A node should answer at once."
-        return lambda *limits: replace(check(*limits), note=note, step=self.n)
-
-
-NOTED = Exercise("noted", "Noted", "", "Mine", (Case(n=2), NotedCase(n=3), NotedCase(n=4)))
 
 
 def load(code):

@@ -15,7 +15,7 @@ from consensus_book.printed import read_printed
 from consensus_book.widgets import YourProtocol
 from consensus_lab import Message, Node
 from consensus_lab.protocols import Raft
-from tests.book_package.exercises.test_widget import check_code
+from tests.book_package.exercises.answers import check_code
 
 
 class Number(Message):

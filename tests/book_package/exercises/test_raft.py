@@ -9,6 +9,7 @@ import pytest
 from consensus_book.exercises import CATALOG
 from consensus_book.grading import search
 from consensus_book.grading.submission import find_last_protocol, load_submission
+from tests.book_package.exercises.answers import grade, read_solution
 from tests.book_package.exercises.raft_matrix import edit
 from tests.book_package.exercises.raft_mistakes import (
     CHECK_QUORUM,
@@ -20,7 +21,6 @@ from tests.book_package.exercises.raft_mistakes import (
     SEPARATE_HEARTBEATS,
 )
 from tests.book_package.exercises.raft_styles import STYLES
-from tests.book_package.exercises.test_solutions import grade, read_solution
 from tests.book_package.listings.cells import send
 from tests.model.small import FULL_SUITE
 

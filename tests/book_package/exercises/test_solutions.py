@@ -1,36 +1,17 @@
 """The exercises' solutions pass their graders."""
 
 import re
-from dataclasses import replace
 
 import nbformat
 import pytest
 
 from consensus_book.exercises import CATALOG
-from consensus_book.grading.submission import find_last_protocol, load_submission
+from consensus_book.grading.submission import load_submission
+from tests.book_package.exercises.answers import CODE, grade, grade_protocol, read_solution
 from tests.subprocesses import run_pytest
 from tools.notebooks import NOTEBOOKS
 
-CODE = re.compile(r"^```python\n(.*?)^```$", re.MULTILINE | re.DOTALL)
 GRADED = re.compile(r'^Exercise\("(\w+)"\)$', re.MULTILINE)
-
-
-def read_solution(name):
-    """Return the code in an exercise's solution."""
-    return "\n".join(CODE.findall(CATALOG[name].solution))
-
-
-def grade_protocol(name, protocol, names, case=None):
-    """Grade a protocol against an exercise or one of its cases, stopping at the first violation."""
-    exercise = CATALOG[name]
-    if case is not None:
-        exercise = replace(exercise, cases=(exercise.cases[case],))
-    return exercise.check(protocol, names)
-
-
-def grade(name, code, case=None):
-    names = load_submission(code)
-    return grade_protocol(name, find_last_protocol(names), names, case)
 
 
 def test_every_exercise_is_in_a_chapter_and_has_a_solution():

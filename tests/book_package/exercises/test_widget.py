@@ -18,10 +18,10 @@ from consensus_book.grading.playground import (
 from consensus_book.grading.submission import find_last_protocol, load_submission
 from consensus_book.widgets import Exercise, YourProtocol
 from consensus_lab import ProtocolError, System, explore
-from consensus_lab.model.properties import CONSENSUS
+from consensus_lab.model import CONSENSUS
 from consensus_lab.widgets.dispatch import handle_request
-from tests.book_package.exercises.test_solutions import grade, read_solution
-from tests.viz.scene.test_scene import check_scene
+from tests.book_package.exercises.answers import check_code, grade, read_solution
+from tests.viz.scene.scenes import check_scene
 
 STARTER, SOLUTION = CATALOG["hand_over"].starter, read_solution("hand_over")
 FIXED = f"{STARTER}\n\n{SOLUTION}"
@@ -34,10 +34,6 @@ def edit_starter(name, *replacements):
         assert old in code
         code = code.replace(old, new)
     return code
-
-
-def check_code(code, exercise="hand_over", **options):
-    return handle_request({"type": "check", "exercise": exercise, "code": code, **options})["check"]
 
 
 # -- the checker --------------------------------------------------------------------------------------------

@@ -3,7 +3,8 @@
 import pytest
 
 from consensus_book.chapters.deeper.replication_cost import Costs, measure_costs
-from consensus_lab.protocols import CoordinatedMachine, MultiPaxos, Register, ReplicatedLog
+from consensus_book.protocols import Register
+from consensus_lab.protocols import CoordinatedMachine, MultiPaxos, ReplicatedLog
 
 
 @pytest.mark.parametrize("protocol, messages, latency", [

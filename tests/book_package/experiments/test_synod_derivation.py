@@ -19,7 +19,6 @@ from consensus_book.chapters.paxos import (
     PromiseAndAdopt,
     PromiseOnly,
     SharedBallots,
-    SharedRounds,
     VoteAsBefore,
     drafts,
 )
@@ -29,6 +28,7 @@ from consensus_lab import Agreement, Crash, Deliver, Propose, Restart, Run, Syst
 from consensus_lab.protocols.paxos.properties import OneValuePerBallot, P2c, ValueSafeAtBallot, with_history
 from consensus_lab.protocols.paxos.synod import Accept, Promise, within
 from tests.model.small import weekly
+from tests.protocols.variants import SharedRounds
 
 PROPOSALS = {0: "red", 1: "blue"}
 LENGTHS = {  # events in the shortest counterexample

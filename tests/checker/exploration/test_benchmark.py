@@ -12,7 +12,7 @@ def test_naive_search_matches_reference_count():
 
 
 def test_search_table_reports_median_ratios():
-    seconds = {"Spin": [1.0, 2.0, 3.0], "explore, Python": [2.0, 5.0, 4.0], "TLC": [40.0]}
+    seconds = {"Spin": [1.0, 2.0, 3.0], "explore": [2.0, 5.0, 4.0], "TLC": [40.0]}
     lines = explore.format_table(seconds).splitlines()
-    assert [line.split()[-1] for line in lines[1:]] == ["0.50", "1.00", "20.00", "2.46"]
-    assert [line.split()[-3] for line in lines[1:4]] == ["2.00", "4.00", "40.00"]
+    assert [line.split()[-1] for line in lines[1:]] == ["0.50", "1.00", "20.00"]
+    assert [line.split()[-2] for line in lines[1:4]] == ["2.00", "4.00", "40.00"]

@@ -1,34 +1,31 @@
 """Time limits, state limits and resuming a search."""
 
-from itertools import count
-
 import pytest
 from hypothesis import given, settings
 from hypothesis import strategies as st
 
 from consensus_lab import Agreement, ProtocolError, System, always, explore, leads_to, verdict
-from consensus_lab.checker.exploration.engine import bounds, selection
 from consensus_lab.protocols import MajorityVote, TieBreakVote
+from tests.checker.clock import set_clock
 from tests.checker.exploration.reference_paxos import COUNTS, paxos_system
 from tests.model.small import Spy, catch_interrupt, systems
 
 MAX_STATES = 800
 PROPOSALS = {0: "red", 1: "blue"}
-ENGINES = "python", "compiled"
 
 
 @pytest.fixture
 def clock(monkeypatch):
     """Install a fake clock that advances one second per reading."""
-    monkeypatch.setattr(bounds, "monotonic", count().__next__)
+    set_clock(monkeypatch)
 
 
 @pytest.mark.slow
-@given(systems(), st.sampled_from((True, False)), st.sampled_from(ENGINES), st.integers(1, 60))
+@given(systems(), st.sampled_from((True, False)), st.integers(1, 60))
 @settings(max_examples=60)
-def test_resumed_search_matches_uninterrupted_search(system, reduce, engine, step):
-    full = explore(system, reduce=reduce, engine=engine, max_states=MAX_STATES)
-    graph = explore(system, reduce=reduce, engine=engine, max_states=step)
+def test_resumed_search_matches_uninterrupted_search(system, reduce, step):
+    full = explore(system, reduce=reduce, max_states=MAX_STATES)
+    graph = explore(system, reduce=reduce, max_states=step)
     while not graph.complete and len(graph) < MAX_STATES:
         assert graph.resume(max_states=min(MAX_STATES, 2 * len(graph) + step)) is graph
     assert (len(graph), graph.complete) == (len(full), full.complete)
@@ -37,11 +34,9 @@ def test_resumed_search_matches_uninterrupted_search(system, reduce, engine, ste
         assert set(graph) == set(full)
 
 
-@pytest.mark.parametrize("engine", ENGINES)
-def test_search_resumes_after_time_limit(engine, clock, monkeypatch):
-    monkeypatch.setattr(selection, "BATCH_SIZE", 500)
+def test_search_resumes_after_time_limit(clock):
     system = paxos_system(1, 1, "lossy")
-    graph = explore(system, reduce=False, seconds=60, engine=engine, properties=[Agreement()])
+    graph = explore(system, reduce=False, seconds=60, properties=[Agreement()])
     assert not graph.complete and 1 < len(graph) < COUNTS[1, 1, "lossy"]
     assert "raise seconds" in str(graph) and f"every run of up to {graph.explored_depth} steps" in str(graph)
     assert len(graph.run_to(next(iter(graph)))) == 0 and not graph.violations, "handlers can still be called"
@@ -74,10 +69,10 @@ def test_verdict_names_the_limit_that_stopped_it(seconds, max_states, limit):
 
 
 @pytest.mark.parametrize("kind", ["always", "leads_to", "reads messages"])
-@pytest.mark.parametrize("search", ["python", "compiled", "verdict"])
+@pytest.mark.parametrize("search", ["explore", "verdict"])
 def test_time_limit_covers_property_checks(kind, search, monkeypatch):
     calls = Spy()  # only evaluating the property takes time: one second per call
-    monkeypatch.setattr(bounds, "monotonic", lambda: len(calls))
+    set_clock(monkeypatch, lambda: len(calls))
 
     def slow(c):
         calls.append([node.votes for node in c])
@@ -87,16 +82,15 @@ def test_time_limit_covers_property_checks(kind, search, monkeypatch):
     if search == "verdict":
         found = verdict(MajorityVote, proposals=PROPOSALS, crashes=0, properties=properties, seconds=20)
     else:
-        found = explore(System(MajorityVote, 3, PROPOSALS), properties=properties, seconds=20, engine=search)
+        found = explore(System(MajorityVote, 3, PROPOSALS), properties=properties, seconds=20)
     assert found.results["P"].summary == "inconclusive: search incomplete; raise seconds"
     assert len(calls) <= (45 if search == "verdict" else 30)  # fuzzing finishes the schedule that it has started
     assert search == "verdict" or not found.complete and found.resume().results
 
 
-@pytest.mark.parametrize("engine", ENGINES)
-def test_violation_found_at_the_deadline_is_kept_without_a_rescan(engine, monkeypatch):
+def test_violation_found_at_the_deadline_is_kept_without_a_rescan(monkeypatch):
     late_calls = Spy()  # time runs out when the violation is found
-    monkeypatch.setattr(bounds, "monotonic", lambda: 100 * len(late_calls))
+    set_clock(monkeypatch, lambda: 100 * len(late_calls))
 
     def has_few_votes(c):
         if len(c[2].votes) == 2 or late_calls:
@@ -104,7 +98,7 @@ def test_violation_found_at_the_deadline_is_kept_without_a_rescan(engine, monkey
         return len(c[2].votes) < 2
 
     system, properties = System(MajorityVote, 3, PROPOSALS), [always(has_few_votes, "P")]
-    result = explore(system, properties=properties, seconds=20, stop_on_violation=True, engine=engine).results["P"]
+    result = explore(system, properties=properties, seconds=20, stop_on_violation=True).results["P"]
     assert result.status == "violated"
     assert len(late_calls) == 1 + len(result.run.configurations), "only the replay may follow"
     assert len(result.run) == len(explore(system, properties=properties).violations["P"])

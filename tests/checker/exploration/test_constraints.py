@@ -1,7 +1,6 @@
 """Bounded searches, properties of a step, and stopping once every property is violated."""
 
 import random
-from itertools import product
 
 import pytest
 
@@ -10,7 +9,6 @@ from consensus_lab import (
     Message,
     Node,
     ProtocolError,
-    RecordingNode,
     System,
     Termination,
     Validity,
@@ -22,15 +20,13 @@ from consensus_lab import (
     sometimes,
     verdict,
 )
-from consensus_lab.checker import Linearizable
-from consensus_lab.model.events import FAULTS
-from consensus_lab.protocols import MajorityVote, Raft, Read, RegisterMachine, TieBreakVote
-from tests.checker.exploration.test_fair_loss import make_system, naive_status
+from consensus_lab.protocols import MajorityVote, Raft, TieBreakVote
+from tests.checker.exploration.fair_runs import make_system, naive_status
 from tests.model.small import examples
+from tests.model.states import FAULTS, node_states, without_messages
 
 DATA = ["a", "b", "c"]
-SEARCHES = [{"reduce": reduce, "engine": engine} for reduce, engine in product([False, True], ["python", "compiled"])]
-every_engine = pytest.mark.parametrize("engine", ["python", "compiled"])
+SEARCHES = [{"reduce": False}, {"reduce": True}]
 
 
 class Frame(Message):
@@ -107,31 +103,28 @@ class Counter(Node):
 COUNTER = System(Counter, 1, timeouts=None)
 
 
-@every_engine
-def test_alternating_bit_is_live_with_bounded_channels(engine):
-    results = check_alternating_bit(capacity=2, engine=engine)
+def test_alternating_bit_is_live_with_bounded_channels():
+    results = check_alternating_bit(capacity=2)
     assert results and "at most 2 messages per channel" in results.scope
-    results = check_alternating_bit(bound=lambda c: len(c.in_flight) <= 3, engine=engine)
+    results = check_alternating_bit(bound=lambda c: len(c.in_flight) <= 3)
     assert results and results["Delivers"].scope.endswith("bounded by len(c.in_flight) <= 3")
-    assert "repeat forever" in check_alternating_bit(IgnoresDuplicates, capacity=2, engine=engine)["Delivers"].reason
+    assert "repeat forever" in check_alternating_bit(IgnoresDuplicates, capacity=2)["Delivers"].reason
 
 
-@every_engine
-def test_an_unfinished_search_names_what_grows(engine):
-    assert "capacity=" in check_alternating_bit(max_states=500, engine=engine)["Delivers"].reason
-    assert "A.count can grow" in explore(COUNTER, max_states=50, engine=engine).results["Termination"].reason
-    raft = explore(System(Raft, 3, timeouts=None), max_states=50, engine=engine)
+def test_an_unfinished_search_names_what_grows():
+    assert "capacity=" in check_alternating_bit(max_states=500)["Delivers"].reason
+    assert "A.count can grow" in explore(COUNTER, max_states=50).results["Termination"].reason
+    raft = explore(System(Raft, 3, timeouts=None), max_states=50)
     assert "A.current_term can grow" in raft.results["Agreement"].reason
-    finite = explore(System(MajorityVote, 4, {0: "red"}), max_states=500, engine=engine)
+    finite = explore(System(MajorityVote, 4, {0: "red"}), max_states=500)
     assert finite.results["Agreement"].reason == "search incomplete; raise max_states"
 
 
-@every_engine
 @pytest.mark.parametrize("goal, status", [(3, "holds"), (4, "holds"), (5, "inconclusive"), (None, "inconclusive")])
-def test_a_run_that_is_cut_off_while_waiting_proves_nothing(engine, goal, status):
+def test_a_run_that_is_cut_off_while_waiting_proves_nothing(goal, status):
     system = System(type("Counts", (Counter,), {"goal": goal}), 1, timeouts=None)
     properties = Termination(), leads_to(lambda c: True, lambda c: c.decisions)
-    graph = explore(system, properties=properties, bound=lambda c: c[0].count <= 3, engine=engine)
+    graph = explore(system, properties=properties, bound=lambda c: c[0].count <= 3)
     assert graph.complete and [result.status for result in graph.results] == [status, status]
 
 
@@ -152,30 +145,17 @@ def test_a_property_that_waits_only_outside_the_bound_is_not_proved():
     assert explore(system, bound=lambda c: not c.proposed).results["Termination"].status == "inconclusive"
 
 
-@every_engine
-def test_the_first_configuration_outside_the_bound_is_checked_but_not_expanded(engine):
+def test_the_first_configuration_outside_the_bound_is_checked_but_not_expanded():
     properties = [
         always(lambda c: c[0].count <= 3),
         always(lambda c: c[0].count < 5),
         sometimes(lambda c: c[0].count > 9),
     ]
-    graph = explore(COUNTER, properties=properties, bound=lambda c: c[0].count <= 3, engine=engine)
+    graph = explore(COUNTER, properties=properties, bound=lambda c: c[0].count <= 3)
     assert [result.status for result in graph.results] == ["violated", "holds", "inconclusive"]
     assert [c[0].count for c in graph] == [0, 1, 2, 3, 4]
     with pytest.raises(ProtocolError, match="valency unknown: the search was bounded"):
         graph.valency(COUNTER.initial())
-
-
-def test_the_search_of_histories_is_bounded_too():
-    class Reader(RecordingNode, Counter):
-        def timeout(self, name):
-            super().timeout(name)
-            self.record_call(Read())
-            self.record_return(None if self.count < 5 else "stale")
-
-    system, properties = System(Reader, 1, timeouts=None), [Linearizable(RegisterMachine())]
-    assert explore(system, properties=properties, bound=lambda c: c[0].count < 4)
-    assert explore(system, properties=properties, bound=lambda c: c[0].count < 5).violations
 
 
 class Burst(Node):
@@ -194,18 +174,17 @@ class Burst(Node):
                 self.send(1 - self.id, Frame(0, data))
 
 
-@every_engine
 @pytest.mark.parametrize("network", ["reliable", "fifo"])
 @pytest.mark.parametrize("at_once, reason", [(True, "every first step"), (False, "no Frame message is ever delivered")])
-def test_a_capacity_that_a_protocol_never_fits_in_proves_nothing(engine, network, at_once, reason):
+def test_a_capacity_that_a_protocol_never_fits_in_proves_nothing(network, at_once, reason):
     protocol, options = type("Bursts", (Burst,), {"at_once": at_once}), {"network": network, "crashes": 1}
     system, properties = System(protocol, 2, {0: "red"}, **options), [Validity()]
-    graph = explore(system, properties=properties, capacity=2, engine=engine)
+    graph = explore(system, properties=properties, capacity=2)
     for check in graph, verdict(protocol, 2, proposals={0: "red"}, capacity=2, **options):
         result = check.results["Validity"]
         assert result.status == "inconclusive" and reason in result.reason and "raise capacity" in result.reason
         assert "at most 2 messages per channel" in check.results.scope
-    assert explore(system, properties=properties, capacity=3, engine=engine).violations
+    assert explore(system, properties=properties, capacity=3).violations
 
 
 def test_a_bound_that_excludes_every_first_step_still_finds_violations():
@@ -245,7 +224,7 @@ STEPS = [
     lambda before, after: after[1].phase >= before[1].phase,
     lambda before, after: after[0].phase == before[0].phase or after[1].phase != 1,
     lambda before, after: len(after.in_flight) <= len(before.in_flight) + 1,
-    lambda before, after: not before[1].phase or before.local_states != after.local_states,  # forbids ignoring
+    lambda before, after: not before[1].phase or not after.has_same_state(before),  # forbids ignoring
 ]
 
 
@@ -256,7 +235,19 @@ def find_backlogs(system, inside, waiting):
     while hopeful := {c for c in inside if c in doomed and not edges[c] <= doomed}:
         doomed -= hopeful
     hopeful = set(inside) - doomed
-    return {c for c in doomed if any(d.network < c.network and d.with_network(c.network) == c for d in hopeful)}
+    return {c for c in doomed if any(has_fewer_messages(d, c) for d in hopeful)}
+
+
+def has_fewer_messages(first, second):
+    """Return whether two configurations differ only in that `second` has more messages, behind those of `first`."""
+    return number_messages(first) < number_messages(second) and without_messages(first) == without_messages(second)
+
+
+def number_messages(c):
+    """Return the messages in flight, each with its position in its FIFO channel or among its identical copies."""
+    envelopes = c.in_flight
+    queues = [(e.sender, e.receiver) if c.system.network.ordered else e for e in envelopes]
+    return {(envelope, queues[:i].count(queues[i])) for i, envelope in enumerate(envelopes)}
 
 
 def check_against_oracle(seed):
@@ -290,7 +281,7 @@ def check_against_oracle(seed):
         run = graph.violations.get("Step")
         assert (run and len(run)) == min(bad_steps, default=None), (seed, options)
         assert graph.results["Termination"].status == status, (seed, options)
-        assert {c.local_states for c in graph} == {c.local_states for c in depths}, (seed, options)
+        assert set(map(node_states, graph)) == set(map(node_states, depths)), (seed, options)
         assert options["reduce"] or set(graph) == set(depths), (seed, options)
     return [status, graph.results["Step"].status]
 
@@ -322,23 +313,21 @@ def test_every_check_finds_the_shortest_bad_step():
     assert explore(system.replace(crashes=0), properties=[keeps_vote])
 
 
-@every_engine
 @pytest.mark.parametrize("stop_on_violation", [False, True])
-def test_a_search_stops_once_every_property_is_violated(engine, stop_on_violation):
+def test_a_search_stops_once_every_property_is_violated(stop_on_violation):
     properties = [every_step(lambda before, after: after[0].count < 900), always(lambda c: c[0].count < 901)]
-    options = {"engine": engine, "stop_on_violation": stop_on_violation, "max_states": 20_000}
+    options = {"stop_on_violation": stop_on_violation, "max_states": 20_000}
     graph = explore(COUNTER, properties=properties[: 2 - stop_on_violation], **options)
     assert len(graph) <= 3_000 and not graph.complete
     assert [len(result.run) for result in graph.results] == [900, 901][: 2 - stop_on_violation]
 
 
-@every_engine
-def test_a_search_that_stopped_early_can_be_completed(engine):
+def test_a_search_that_stopped_early_can_be_completed():
     system = System(TieBreakVote, 3, {0: "red", 1: "blue"}, timeouts=2)
-    full = explore(system, properties=[Agreement()], reduce=False, engine=engine)
-    graph = explore(system, properties=[Agreement()], engine=engine)
+    full = explore(system, properties=[Agreement()], reduce=False)
+    graph = explore(system, properties=[Agreement()])
     assert full.complete and not graph.complete and "stopped after" in graph.results.scope
     assert len(graph.violations["Agreement"]) == len(full.violations["Agreement"])
     with pytest.raises(ProtocolError, match="call resume"):
         graph.run_to(list(full)[-1])
-    assert graph.resume().complete and explore(system, engine=engine).complete  # Validity holds
+    assert graph.resume().complete and explore(system).complete  # Validity holds

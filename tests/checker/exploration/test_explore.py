@@ -4,6 +4,7 @@ import pickle
 import subprocess
 import sys
 from functools import cache
+from itertools import islice
 
 import pytest
 from hypothesis import assume, given, settings
@@ -24,13 +25,13 @@ from consensus_lab import (
     explore,
     simulate,
 )
-from consensus_lab.checker.exploration.engine import breadth_first
-from consensus_lab.model.network import NETWORK_NAMES
 from consensus_lab.protocols import MajorityVote, TieBreakVote
+from tests.checker.exploration.gossip import gossip_systems
 from tests.checker.exploration.reference_paxos import COUNTS, paxos_system
 from tests.model.small import (
     BOOK,
     BUDGETS,
+    NETWORK_NAMES,
     Spy,
     TooManyStates,
     catch_interrupt,
@@ -41,6 +42,7 @@ from tests.model.small import (
     systems,
     weekly,
 )
+from tests.model.states import decisions, node_states, without_messages
 
 
 def search_naively(system, max_states=1_000):
@@ -48,11 +50,6 @@ def search_naively(system, max_states=1_000):
         return explore_naively(system, max_states)
     except TooManyStates:
         assume(False)
-
-
-def decisions(c):
-    """Return all values decided in a configuration, including a node's repeated decisions."""
-    return {value for local in c.local_states for value in local.decisions}
 
 
 def naive_valencies(system, configurations):
@@ -69,11 +66,6 @@ def naive_valencies(system, configurations):
 
 def min_depth(depths, predicate):
     return min((depth for c, depth in depths.items() if predicate(c)), default=None)
-
-
-def node_states(c):
-    """Return the local states without the order of their dicts, which configurations also ignore in ``==``."""
-    return tuple(local.sort_dicts() for local in c.local_states)
 
 
 def assert_matches_naive(system, depths, *graphs):
@@ -116,32 +108,31 @@ class Announcer(Node):
 
 
 @pytest.mark.parametrize(("network", "losses"), [("lossy", 0), ("reliable", 0), ("reliable", 1), ("fifo", 1)])
-@pytest.mark.parametrize("engine", ["python", "compiled"])
-def test_crash_loses_messages_without_loss_budget(network, losses, engine):
+def test_crash_loses_messages_without_loss_budget(network, losses):
     system = System(Announcer, 3, {0: "red"}, network=network, crashes=1, losses=losses, atomic_broadcast=False)
-    depths, graph = explore_naively(system), explore(system, reduce=False, engine=engine)
+    depths, graph = explore_naively(system), explore(system, reduce=False)
     assert "Termination" in graph.violations and set(graph) == set(depths)
     assert all(exact for *_, exact in graph.to_networkx().edges(data="exact"))
-    assert_matches_naive(system, depths, graph, explore(system, engine=engine))
+    assert_matches_naive(system, depths, graph, explore(system))
 
 
-@given(systems())
-@settings(max_examples=examples(50))
+@given(systems() | gossip_systems())
+@settings(max_examples=examples(70))
 def test_unreduced_search_matches_naive_search(system):
     depths = search_naively(system)
     graph = explore(system, reduce=False)
     assert len(graph) == len(depths)
     assert set(graph) == set(depths)
     assert_matches_naive(system, depths, graph)
-    assert len(graph.stuck) == len({(c.local_states, c.pending, c.remaining_budgets) for c in depths if is_stuck(c)})
+    assert len(graph.stuck) == len({without_messages(c) for c in depths if is_stuck(c)})
     for c, values in naive_valencies(system, list(depths)[:: len(depths) // 12 + 1]):
         run = graph.run_to(c)
         assert len(run) == depths[c] and run.last == c
         assert graph.valency(c) == values
 
 
-@given(systems())
-@settings(max_examples=examples(50))
+@given(systems() | gossip_systems())
+@settings(max_examples=examples(70))
 def test_reduced_search_matches_naive_search(system):
     depths = search_naively(system)
     graph = explore(system)
@@ -169,7 +160,7 @@ def test_reduction_preserves_stuck_states(system):
     search_naively(system)
     full, reduced = explore(system, reduce=False), explore(system)
     assert len(reduced.stuck) == len(full.stuck)
-    assert {run.last.local_states for run in reduced.stuck} == {run.last.local_states for run in full.stuck}
+    assert {node_states(run.last) for run in reduced.stuck} == {node_states(run.last) for run in full.stuck}
 
 
 class Word(Message):
@@ -301,7 +292,7 @@ def test_reduction_preserves_paxos_states_and_valency(network):
     reduced = explore(system, properties=[Agreement()])
     assert len(reduced) < len(full) / 3
     assert full.valency(system.initial()) == reduced.valency(system.initial()) == {1, 2}
-    assert {c.local_states for c in reduced} == {c.local_states for c in full}
+    assert set(map(node_states, reduced)) == set(map(node_states, full))
 
 
 @pytest.mark.parametrize("network", ["lossy", *weekly("reliable")])
@@ -453,12 +444,6 @@ for graph, text, stuck in graphs:
     )
 
 
-def test_compiled_graph_rejects_pickling():
-    graph = explore(System(MajorityVote, 3, {0: "red"}), engine="compiled")
-    with pytest.raises(ProtocolError, match=r'cannot be pickled; .*engine="python"'):
-        pickle.dumps(graph)
-
-
 def test_progress_leaves_stdout_and_result_unchanged(capsys):
     system = System(MajorityVote, 3, {0: "red", 1: "blue"})
     assert str(explore(system, progress=True)) == str(explore(system))
@@ -470,7 +455,7 @@ def test_progress_accepts_callback():
     graph = explore(
         paxos_system(1, 1, "reliable"), reduce=False, properties=[], progress=lambda *numbers: reports.append(numbers)
     )
-    assert [found // 10_000 for found, _ in reports] == [1, 2, 3, 4, 10], "the compiled engine reports less often"
+    assert len(reports) > 5 and reports == sorted(reports)
     assert all(0 <= remaining < found <= len(graph) for found, remaining in reports)
 
 
@@ -484,32 +469,29 @@ def test_interrupt_in_handler_returns_partial_graph(call):
             super().receive(sender, message)
 
     calls, interrupt_at, system = Spy(), None, System(Impatient, 3, {0: "red", 1: "blue"})
-    known = {(c.local_states, c.network) for c in explore_naively(System(Impatient, 3, {0: "red", 1: "blue"}))}
+    known = explore_naively(System(Impatient, 3, {0: "red", 1: "blue"}))
     interrupt_at = len(calls) + call
     graph = catch_interrupt(explore, system, reduce=False)
     assert "search interrupted" in str(graph)
     assert not graph.complete and 0 < len(graph) < len(known)
     for run in (*graph.violations.values(), *graph.stuck, *map(graph.run_to, graph)):
-        assert (run.last.local_states, run.last.network) in known
+        assert run.last in known
     with pytest.raises(ProtocolError, match="search stopped at"):
         graph.valency(system.initial())
 
 
 @pytest.mark.parametrize("reduce", [True, False])
-def test_interrupt_in_progress_callback_returns_partial_graph(reduce, monkeypatch):
+def test_interrupt_in_progress_callback_returns_partial_graph(reduce):
     def interrupt(found, remaining):
-        if found > 200:
-            __import__("signal").raise_signal(2)
+        reports.append(found)
+        __import__("signal").raise_signal(2)
 
-    monkeypatch.setattr(breadth_first, "CHUNK_SIZE", 7)
-    monkeypatch.setattr(breadth_first, "REPORT_INTERVAL", 20)
-    system = System(MajorityVote, 3, {0: "red", 1: "blue"}, crashes=1)
+    reports, system = [], System(MajorityVote, 5, {0: "red", 1: "blue"})
     graph = catch_interrupt(explore, system, reduce=reduce, progress=interrupt)
-    assert not graph.complete and 200 < len(graph) < 300
-    assert "search interrupted" in str(graph)
-    assert ("every run of up to" in str(graph)) == (not reduce), "discarded messages have not been verified yet"
-    for c in graph:
-        assert node_states(graph.run_to(c).last) == c.local_states
+    assert not graph.complete and [len(graph)] == reports
+    assert "search interrupted" in str(graph) and "every run of up to" in str(graph)
+    for c in islice(graph, 0, None, 500):
+        assert node_states(graph.run_to(c).last) == node_states(c)
 
 
 def test_unplanned_proposal_is_not_in_graph():

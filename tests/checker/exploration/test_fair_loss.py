@@ -1,14 +1,10 @@
 """Liveness on a lossy network: only a message that is sent infinitely often must be delivered."""
 
-import random
-from itertools import combinations
-
-import networkx
 import pytest
 
 from consensus_lab import (
-    Deliver,
     Drop,
+    Envelope,
     Message,
     Node,
     Run,
@@ -21,59 +17,8 @@ from consensus_lab import (
     simulate,
     verdict,
 )
-from consensus_lab.model.events import FAULTS, Envelope, without_choices
+from tests.checker.exploration.fair_runs import make_system, naive_status
 from tests.model.small import TooManyStates, examples, explore_naively
-
-
-class Note(Message):
-    kind: int
-
-
-def make_system(seed, network="lossy"):
-    """Return a random table-driven protocol that sends, resends and ignores two kinds of message."""
-    rng = random.Random(seed)
-    n, resend_rate = rng.choice([2, 2, 2, 3]), rng.choice([0.3, 0.9, 1])
-
-    def draw_rule(trigger):
-        if isinstance(trigger, int) and rng.random() < 0.25:
-            return None
-        phases = rng.sample(range(3), rng.choice([1, 1, 1, 1, 2]))
-        kinds = [kind for kind in range(2) if rng.random() < (0.4 if isinstance(trigger, int) else 0.7)]
-        arms = rng.random() < (0.15 if isinstance(trigger, int) else resend_rate)
-        return phases, kinds, arms, rng.random() < (0.7 if isinstance(trigger, int) else 0.1)
-
-    triggers = 0, 1, "propose", "timeout", "restart"
-    rules = {(i, phase, trigger): draw_rule(trigger) for i in range(n) for phase in range(3) for trigger in triggers}
-
-    class Player(Node):
-        phase: int = 0
-
-        def follow(self, trigger):
-            if rule := rules[self.id, self.phase, trigger]:
-                phases, kinds, arms, decides = rule
-                self.phase = self.choose(phases) if len(phases) > 1 else phases[0]
-                for kind in kinds:
-                    self.send((self.id + 1) % n, Note(kind))
-                if arms:
-                    self.set_timer("resend")
-                if decides:
-                    self.decide("red")
-
-        def propose(self, value):
-            self.follow("propose")
-
-        def receive(self, sender, message):
-            self.follow(message.kind)
-
-        def timeout(self, name):
-            self.follow("timeout")
-
-        def restart(self):
-            self.follow("restart")
-
-    crashes, timeouts = rng.choice([0, 0, 1]), rng.choice([None, None, None, 2])
-    options = {"crashes": crashes, "restarts": rng.choice([0, crashes]), "timeouts": timeouts}
-    return System(Player, n, {0: "red"}, network=network, **options)
 
 
 def list_waiting(system, configurations, trigger, response):
@@ -87,44 +32,6 @@ def list_waiting(system, configurations, trigger, response):
     return waiting
 
 
-def is_losable(system, event):
-    return system.network.faulty and isinstance(event, Deliver)
-
-
-def naive_status(system, waiting, cut=()):
-    """Try every set of messages as the ones sent infinitely often, and look for a place where a fair run can stay.
-
-    The result is inconclusive if a run can stay only because a timer can't fire or an event leads into `cut`.
-    """
-    steps, status, possible = [], "holds", {c: set() for c in waiting}
-    for c in waiting:
-        for event, after in system.successors(c):
-            if not isinstance(event, FAULTS):
-                reaction = system.react(c, event)[0]
-                sent = {Deliver(Envelope(event.node, to, message)) for to, message in reaction.sent}
-                served = {without_choices(event), *(Timeout(event.node, name) for name, _ in reaction.timer_updates)}
-                steps.append((c, after, sent, served))
-                possible[c] |= set() if after in cut else {without_choices(event)}
-    messages = set().union(*(sent for _, _, sent, _ in steps)) if system.network.faulty else set()
-    enabled = {c: set(system.non_fault_events(c)) for c in waiting}
-    timers = {c: {Timeout(node.id, name) for node in c for name in node.timers} for c in waiting}
-    for resent in (set(subset) for size in range(len(messages) + 1) for subset in combinations(messages, size)):
-        graph = networkx.MultiDiGraph()
-        graph.add_nodes_from(waiting)
-        graph.add_edges_from(
-            (c, d, {"served": e}) for c, d, sent, e in steps if d in enabled and not sent & messages - resent
-        )
-        for component in networkx.strongly_connected_components(graph):
-            served = set().union(*(events for _, _, events in graph.subgraph(component).edges(data="served")))
-            always_enabled = set.intersection(*(enabled[c] for c in component))
-            owed = {event for event in always_enabled if event in resent or not is_losable(system, event)}
-            if owed | set.intersection(*(timers[c] for c in component)) <= served:
-                return "violated"
-            if owed.intersection(*(possible[c] for c in component)) <= served:
-                status = "inconclusive"
-    return status
-
-
 def has_proposed(c):
     return bool(c.proposed) and c[0].up
 
@@ -134,7 +41,7 @@ def has_moved(c):
 
 
 def check_against_oracle(seed):
-    """Assert that every engine and reduction agrees with `naive_status`, and return the statuses."""
+    """Assert that the reduced and the unreduced search agree with `naive_status`, and return the statuses."""
     system = make_system(seed)
     try:
         configurations = explore_naively(system, 400)
@@ -145,9 +52,9 @@ def check_against_oracle(seed):
         naive_status(system, list_waiting(system, configurations, has_proposed, has_moved)),
     ]
     properties = Termination(), leads_to(has_proposed, has_moved)
-    for options in {"reduce": False}, {"engine": "python"}, {"engine": "compiled"}:
-        results = explore(system, properties=properties, **options).results
-        assert [result.status for result in results] == expected, (seed, options)
+    for reduce in False, True:
+        results = explore(system, properties=properties, reduce=reduce).results
+        assert [result.status for result in results] == expected, (seed, reduce)
         for name, run in results.counterexamples.items():
             assert name in Run(system).then(*run.events).check(properties)
     return expected
@@ -213,7 +120,6 @@ def test_every_check_finds_that_a_message_sent_once_can_be_lost(protocol, n):
     checks = [
         explore(system),
         explore(system, stop_on_violation=True),
-        explore(system, engine="compiled", stop_on_violation=True),
         verdict(protocol, n, proposals={0: "red"}, network="lossy", crashes=0),
         fuzz(system, schedules=50),
     ]

@@ -1,12 +1,11 @@
 """Discarding ignored messages changes no answer."""
 
-from itertools import count
-
 import pytest
 
 from consensus_lab import Message, Node, System, always, explore, never
-from consensus_lab.checker.exploration.engine import bounds
+from tests.checker.clock import set_clock
 from tests.model.small import Spy, catch_interrupt
+from tests.model.states import node_states
 
 
 class Ping(Message):
@@ -82,10 +81,10 @@ def test_shortest_run_counts_ignored_deliveries(protocol, n, options):
     assert len(full.violations["Termination"]) == len(reduced.violations["Termination"]) == 2
     expected = {}
     for run in full.stuck:  # ignore differences in the remaining budgets
-        expected[run.last.local_states] = min(len(run), expected.get(run.last.local_states, len(run)))
+        expected[node_states(run.last)] = min(len(run), expected.get(node_states(run.last), len(run)))
     found = {}
     for run in reduced.stuck:
-        found[run.last.local_states] = min(len(run), found.get(run.last.local_states, len(run)))
+        found[node_states(run.last)] = min(len(run), found.get(node_states(run.last), len(run)))
     assert found == expected
 
 
@@ -247,12 +246,11 @@ class Sleeper(Node):
         self.pinged = self.ticks == 3
 
 
-@pytest.mark.parametrize("engine", ["python", "compiled"])
 @pytest.mark.parametrize("limit", ["max_states", "seconds"])
-def test_unfinished_search_claims_only_what_it_verified(engine, limit, monkeypatch):
-    monkeypatch.setattr(bounds, "monotonic", count().__next__)
+def test_unfinished_search_claims_only_what_it_verified(limit, monkeypatch):
+    set_clock(monkeypatch)
     system, properties = System(Sleeper, 2, timeouts=9), [never(lambda c: c[1].pinged, "P")]
     for value in range(1, 16) if limit == "max_states" else range(1, 90, 6):
-        graph = explore(system, properties=properties, engine=engine, **{limit: value})
+        graph = explore(system, properties=properties, **{limit: value})
         assert graph.violations or not graph.complete and graph.explored_depth < 4
         assert len(graph.resume().violations["P"]) == 4

@@ -59,8 +59,7 @@ def after_deciding(condition):
 PROPERTIES = {
     "subclass of Agreement": BDecidesFirst(),
     "in_flight": after_deciding(lambda c: c.in_flight),
-    "comparison": after_deciding(lambda c: c.network != frozenset()),
-    "set operation": after_deciding(lambda c: c.network - frozenset()),
+    "in_flight_count": after_deciding(lambda c: c.in_flight_count),
     "text": after_deciding(lambda c: "2 in flight" in str(c)),
     "quiescence": after_deciding(lambda c: not c.system.is_quiescent(c)),
     "trigger": leads_to(lambda c: len(c.decisions) == 3 and c.in_flight, lambda c: False),
@@ -70,11 +69,10 @@ PROPERTIES = {
 }
 
 
-@pytest.mark.parametrize("engine", ["python", "compiled"])
 @pytest.mark.parametrize("stop_on_violation", [False, True])
 @pytest.mark.parametrize("prop", PROPERTIES.values(), ids=PROPERTIES)
-def test_violation_is_found(prop, stop_on_violation, engine):
-    graph = explore(System(Chatty, 3, crashes=1), properties=[prop], stop_on_violation=stop_on_violation, engine=engine)
+def test_violation_is_found(prop, stop_on_violation):
+    graph = explore(System(Chatty, 3, crashes=1), properties=[prop], stop_on_violation=stop_on_violation)
     assert graph.results[prop.name].status == "violated"
 
 

@@ -1,4 +1,4 @@
-"""Reduced and unreduced searches give the same answers for random protocols, in both engines.
+"""Reduced and unreduced searches give the same answers for random protocols.
 
 Set ``EXAMPLES=5000`` to compare that many protocols.
 """
@@ -7,10 +7,22 @@ import random
 
 import pytest
 
-from consensus_lab import Message, Node, ProtocolError, Run, System, every_step, explore, leads_to, never, sometimes
-from consensus_lab.checker.exploration import ignored_messages
-from consensus_lab.model.properties import CONSENSUS
+from consensus_lab import (
+    Deliver,
+    Message,
+    Node,
+    ProtocolError,
+    Run,
+    System,
+    every_step,
+    explore,
+    leads_to,
+    never,
+    sometimes,
+)
+from consensus_lab.model import CONSENSUS
 from tests.model.small import examples
+from tests.model.states import node_states
 
 MAX_STATES = 1_500
 BATCH_SIZE = 20
@@ -28,7 +40,7 @@ OPTIONS = (
     *[{}] * 7,
     {"bound": lambda c: c[0].phase + c[1].phase <= 4},
     {"bound": lambda c: len(c.in_flight) <= 2},
-    {"properties": [every_step(lambda before, after: before.local_states != after.local_states, "NeverStutters")]},
+    {"properties": [every_step(lambda before, after: not after.has_same_state(before), "NeverStutters")]},
 )
 
 
@@ -138,25 +150,25 @@ def assert_same_answers(graph, full):
     assert {r.name: r.status for r in graph.results} == {r.name: r.status for r in full.results}
     assert get_lengths(graph) == get_lengths(full)
     assert [len(run) for run in graph.stuck] == [len(run) for run in full.stuck]
-    assert {c.local_states for c in graph} == {c.local_states for c in full}
+    assert set(map(node_states, graph)) == set(map(node_states, full))
     for c in list(full)[:: len(full) // 10 + 1]:
         assert get_valency(graph, c) == get_valency(full, c)
 
 
-def assert_claims_are_true(graph, full):
+def assert_claims_are_true(graph, full, start):
     """Assert that an unfinished search claims nothing that the complete, unreduced search contradicts."""
     for result in graph.results:
         assert result.status in ("inconclusive", full.results[result.name].status)
-    found, covered = get_lengths(graph), len(graph._analysis.start) + (graph.explored_depth or 0)
+    found, covered = get_lengths(graph), len(start) + (graph.explored_depth or 0)
     for name, length in get_lengths(full).items():
         assert found.get(name) == length if length <= covered else found.get(name, length) == length
 
 
 def compare_searches(seed):
-    """Compare the searches of one random system, and return whether they discarded and kept messages."""
+    """Compare the searches of one random system, and return the unreduced one if the other discarded messages."""
     rng = random.Random(seed)
     start = build_start(rng)
-    with start.system.runner.retain():  # for speed
+    with start.system.memoize():  # for speed
         return _compare_searches(start, rng)
 
 
@@ -168,32 +180,42 @@ def _compare_searches(start, rng):
     def search(max_states=MAX_STATES, **options):
         return explore(start.system, max_states=max_states, **shared, **options)
 
-    full = search(reduce=False, engine="python")
+    full = search(reduce=False)
     if "Assertion" in full.violations:
-        for engine in "python", "compiled":
-            graph = search(engine=engine)
-            if graph._analysis.state.stop_reason == "settled":  # every property was violated before a handler failed
-                graph.resume(max_states=MAX_STATES)
-            assert len(graph.violations["Assertion"]) == len(full.violations["Assertion"])
+        graph = search()
+        if "every result was known" in graph.results.coverage:  # every property was violated before a handler failed
+            graph.resume(max_states=MAX_STATES)
+        assert len(graph.violations["Assertion"]) == len(full.violations["Assertion"])
     if not full.complete:
-        return False, False
-    python, compiled = (search(engine=engine).resume() for engine in ("python", "compiled"))
-    assert_same_answers(python, full)
-    assert_same_answers(compiled, full)
-    assert set(python) == set(compiled)
+        return None
+    reduced = search().resume()
+    assert_same_answers(reduced, full)
 
-    partial = search(rng.randint(1, len(python)), engine=rng.choice(["python", "compiled"]))
-    assert_claims_are_true(partial, full)
+    partial = search(rng.randint(1, len(reduced)))
+    assert_claims_are_true(partial, full, start)
     assert_same_answers(partial.resume().resume(), full)  # it may pause once every property is violated
-    assert set(partial) == set(python)
-    assert_claims_are_true(search(stop_on_violation=True, engine=rng.choice(["python", "compiled"])), full)
-    reduction = python._space.reduction
-    return len(python) < len(full), bool(reduction and reduction._kept)
+    assert set(partial) == set(reduced)
+    assert_claims_are_true(search(stop_on_violation=True), full, start)
+    return full if len(reduced) < len(full) else None
+
+
+def has_ignored_message_that_matters_later(graph):
+    def has_effect(c, envelope):
+        reaction, after = system.react(c, system.expand_choices(c, Deliver(envelope))[0])
+        return bool(reaction.sent) or not after.has_same_state(c)
+
+    system = graph.system
+    return any(
+        envelope in after.in_flight and not has_effect(c, envelope) and has_effect(after, envelope)
+        for c in graph
+        for _, after in system.successors(c)
+        for envelope in c.in_flight
+        if envelope.receiver not in c.crashed | after.crashed
+    )
 
 
 @pytest.mark.sample("20")
 @pytest.mark.parametrize("first", range(0, examples(40), BATCH_SIZE))
-def test_reduction_changes_no_answer(first, monkeypatch):
-    monkeypatch.setattr(ignored_messages, "FIRST_CHECKPOINT", 10)
-    discarded, kept = zip(*map(compare_searches, range(first, first + BATCH_SIZE)))
-    assert first or any(discarded) and any(kept), "the generator must exercise the reduction"
+def test_reduction_changes_no_answer(first):
+    graphs = [graph for graph in map(compare_searches, range(first, first + BATCH_SIZE)) if graph is not None]
+    assert first or any(map(has_ignored_message_that_matters_later, graphs)), "the reduction must be exercised"

@@ -26,6 +26,7 @@ from consensus_lab import (
 )
 from consensus_lab.protocols import MajorityVote, TieBreakVote
 from tests.checker.exploration.reference_paxos import paxos_system
+from tests.model.states import without_messages
 
 PROPOSALS = {0: "red", 1: "blue"}
 SYSTEM = System(MajorityVote, 3, PROPOSALS)
@@ -106,11 +107,29 @@ def test_report_confirms_termination():
     assert explore(System(TieBreakVote, 3, PROPOSALS, timeouts=None)).results["Termination"]
 
 
-def test_skipped_cycle_check_is_inconclusive(monkeypatch):
-    monkeypatch.setattr("consensus_lab.checker.exploration.analysis.QUICK_CYCLE_STATES", 2)
-    system = System(Pingpong, 2, {0: "red"})
-    assert "rule out a livelock" in explore(system).results["Termination"].reason
-    assert explore(system, seconds=600).results["Termination"].status == "violated"
+class RareLivelock(Node):
+    """Makes two choices, and decides unless both were the last option. Then its timer fires forever."""
+
+    picks: tuple = ()
+
+    def start(self):
+        self.set_timer("pick")
+
+    def timeout(self, name):
+        if len(self.picks) < 2:
+            self.picks += (self.choose(range(240)),)
+        if len(self.picks) < 2 or self.picks == (239, 239):
+            self.set_timer("pick")
+        else:
+            self.decide("done")
+
+
+@pytest.mark.slow
+def test_livelock_at_the_end_of_a_large_search_is_not_overlooked():
+    system, properties = System(RareLivelock, 1, timeouts=None), [Termination()]
+    result = explore(system, properties=properties).results["Termination"]
+    assert result.status == "violated" or "rule out a livelock" in result.reason
+    assert explore(system, properties=properties, seconds=600).results["Termination"].status == "violated"
 
 
 @pytest.mark.parametrize("timeouts, status", [(0, "inconclusive"), (1, "holds"), (None, "holds")])
@@ -306,7 +325,7 @@ def test_networkx_edges_report_exactness(system, reduce):
             after = system.step(c, data["event"])
             assert data["exact"] == (after == configurations[successor])
             if after not in reached:
-                assert graph.run_to(after).last.with_network(after.network) == after and after in graph
+                assert without_messages(graph.run_to(after).last) == without_messages(after) and after in graph
                 reached.add(after)
             exact += data["exact"]
     assert exported.number_of_edges() >= exact > 0

@@ -8,8 +8,8 @@ from hypothesis import assume, given, settings
 from hypothesis import strategies as st
 
 from consensus_lab import Message, Node, System, Termination, Timeout, explore
-from consensus_lab.model.events import FAULTS
 from tests.model.small import examples
+from tests.model.states import FAULTS
 
 
 class Token(Message):
@@ -73,11 +73,11 @@ def naive_status(system, configurations):
     return status
 
 
-@given(token_games(), st.sampled_from(["python", "compiled"]))
+@given(token_games())
 @settings(max_examples=examples(150))
-def test_termination_matches_naive_analysis(system, engine):
+def test_termination_matches_naive_analysis(system):
     full = explore(system, reduce=False, max_states=500)
     assume(full.complete)
-    reduced, expected = explore(system, engine=engine).results, naive_status(system, full)
+    reduced, expected = explore(system).results, naive_status(system, full)
     assert full.results["Termination"].status == reduced["Termination"].status == expected
     assert full.results.notes == reduced.notes

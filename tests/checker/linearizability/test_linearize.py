@@ -8,9 +8,18 @@ import pytest
 from hypothesis import given, settings
 from hypothesis import strategies as st
 
-from consensus_lab import Crash, Node, ProtocolError, Run, System, explore, exponential, simulate
-from consensus_lab.checker.linearizability import Linearizable, Operation, extract_history, linearization, linearize
-from consensus_lab.checker.results import Result
+from consensus_lab import (
+    Crash,
+    Node,
+    Propose,
+    ProtocolError,
+    RecordingNode,
+    Result,
+    Run,
+    System,
+    simulate,
+)
+from consensus_lab.checker import Linearizable, Operation, extract_history, linearize
 from consensus_lab.protocols.replication.clients import Answer, Client, Request
 from consensus_lab.protocols.state_machines import (
     Add,
@@ -332,22 +341,42 @@ def test_conflict_is_minimal(name, clients):
 
 @pytest.mark.sample("map")
 @pytest.mark.parametrize("name", ["compare and set", "map"])
-def test_long_history_needs_few_states_per_operation(name, monkeypatch):
+def test_long_history_needs_few_steps_per_operation(name, monkeypatch):
     machine, command = WORKLOADS[name]
     history = generate_valid_history(machine, command, 10_000, 10, seed=1)
-    monkeypatch.setattr(linearization, "MAX_STATES", 20 * len(history))
-    assert linearize(history, machine)
+    steps, apply = [], machine.apply
+    monkeypatch.setattr(machine, "apply", lambda state, command: steps.append(None) or apply(state, command))
+    assert linearize(history, machine) and len(steps) < 100 * len(history)
 
 
-def test_search_limit_is_reported(monkeypatch):
-    history = generate_valid_history(RegisterMachine(), lambda rng, number: Write(number), 40, 12, seed=1)
-    bad = [*history, Operation("late", Read(), "never written", 10_000, 10_001)]
-    monkeypatch.setattr(linearization, "MAX_STATES", 100)
-    result = linearize(bad, RegisterMachine())
-    assert result.gave_up and not result and "inconclusive: gave up on 41 operations" in str(result)
-    monkeypatch.setattr(linearization, "MAX_STATES", 1)
+class Appender:
+    """A log that returns its length. No two orders of distinct commands lead to the same state."""
+
+    initial = ()
+
+    def apply(self, state, command):
+        return (state, len(state)) if command == "count" else ((*state, command), None)
+
+
+class HardToCheck(RecordingNode):
+    """Records twelve concurrent appends, and then a count that none of their orders explains."""
+
+    def propose(self, value):
+        for call in [self.record_call(number) for number in range(12)]:
+            self.record_return(None, call)
+        self.record_return(0, self.record_call("count"))
+
+    def receive(self, sender, message):
+        pass
+
+
+@pytest.mark.slow
+def test_search_limit_is_reported():
+    run = Run(System(HardToCheck, 1), [Propose(0, "go")])
+    result = linearize(extract_history(run), Appender())
+    assert result.gave_up and not result and "inconclusive: gave up on 13 operations" in str(result)
     with pytest.raises(ProtocolError, match="cannot determine linearizability .*inconclusive"):
-        simulate(make_system([OneServer]), seed=3).check([Linearizable(RegisterMachine())])
+        run.check([Linearizable(Appender())])
 
 
 @pytest.mark.parametrize("returned", [4, float("nan")])
@@ -444,88 +473,6 @@ def test_violation_step_is_first_invalid_response():
     run, violations = next((run, violations) for run, violations in result if violations)
     step = violations["Linearizable"].step
     assert run.rewind(step).check([prop]) and not run.rewind(step - 1).check([prop])
-
-
-# -- every history of a system ------------------------------------------------------------------------------
-
-
-def make_small_system(servers, *commands):
-    return System([*servers, *[Client] * len(commands)], proposals=dict(enumerate(commands, len(servers))), timeouts=0)
-
-
-def search_histories(system, max_states=100_000):
-    graph = explore(system, properties=[Linearizable(RegisterMachine())], max_states=max_states)
-    return graph, graph.results["Linearizable"]
-
-
-def count_histories(graph):
-    return int(graph.results.coverage.removeprefix("all ").split()[0])
-
-
-def test_every_history_of_one_server_is_linearizable():
-    graph, result = search_histories(make_small_system([OneServer], (Write(1), Read()), Write(2)))
-    assert result and graph.complete and result.run is None
-    assert count_histories(graph) > 10
-
-
-def test_history_search_finds_shortest_counterexample():
-    system = make_small_system([AsyncReplica] * 2, Write(1), (Read(), Read()))
-    graph, result = search_histories(system)
-    assert result.status == "violated" and not graph.complete
-    assert result.run.check([Linearizable(RegisterMachine())])["Linearizable"].step == len(result.run)
-    runs = (simulate(system, seed, delay=exponential(1.0)) for seed in range(300))
-    violations = [result for run in runs for result in run.check([Linearizable(RegisterMachine())]).values()]
-    assert violations and len(result.run) <= min(violation.step for violation in violations)
-
-
-def test_equivalent_histories_are_counted_once():
-    graph, result = search_histories(make_small_system([OneServer], Read(), Read()))
-    assert count_histories(graph) == len(
-        {
-            h
-            for run in enumerate_runs(make_small_system([OneServer], Read(), Read()))
-            for h in generate_precedence_orders(run)
-        }
-    )
-
-
-def enumerate_runs(system):
-    runs, open_runs = [], [Run(system)]
-    while open_runs:
-        run = open_runs.pop()
-        longer = [run.then(event) for event in system.enabled_events(run.last)]
-        open_runs += longer
-        runs += [] if longer else [run]
-    return runs
-
-
-def generate_precedence_orders(run):
-    """Yield the precedence relation of each prefix that contains a response."""
-    for k in range(len(run) + 1):
-        operations = extract_history(run.rewind(k))
-        if any(op.returned for op in operations):
-            before = {(a.client, b.client) for a in operations for b in operations if precedes(a, b)}
-            yield frozenset((op.client, op.returned is not None) for op in operations), frozenset(before)
-
-
-def test_history_search_reports_limit():
-    graph, result = search_histories(make_small_system([OneServer], (Write(1), Read()), Write(2)), max_states=20)
-    assert not result and not graph.complete and result.run is None
-    assert result.summary.startswith("inconclusive: search incomplete") and len(graph) == 20
-
-
-def test_history_that_is_too_long_is_inconclusive(monkeypatch):
-    monkeypatch.setattr(linearization, "MAX_STATES", 1)
-    _, result = search_histories(make_small_system([OneServer], (Write(1), Read()), Write(2)))
-    assert result.summary == "inconclusive: a history is too long to check; use fewer operations"
-
-
-def test_graph_of_histories_accepts_plain_configurations():
-    system = make_small_system([OneServer], Write(1), Read())
-    plain = explore(system, reduce=False)
-    graph = explore(system, properties=[Linearizable(RegisterMachine())], reduce=False)
-    assert set(graph) == set(plain) and len(graph) > len(plain)
-    assert all(len(graph.run_to(c)) == len(plain.run_to(c)) for c in plain)
 
 
 class Cell:

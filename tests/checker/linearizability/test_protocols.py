@@ -7,9 +7,11 @@ import random
 
 import pytest
 
+from consensus_book.protocols import Register
+from consensus_book.protocols.raft_extensions import QuorumReadRaft
 from consensus_lab import Crash, Partition, Propose, Restart, System, simulate
-from consensus_lab.checker.linearizability import Linearizable, extract_history
-from consensus_lab.protocols import CoordinatedMachine, MultiPaxos, QuorumReads, Raft, Register, ReplicatedLog
+from consensus_lab.checker import Linearizable, extract_history
+from consensus_lab.protocols import CoordinatedMachine, MultiPaxos, Raft, ReplicatedLog
 from consensus_lab.protocols.replication.clients import Client
 from consensus_lab.protocols.state_machines import Add, Counter, Entry, ExactlyOnce, Get, KeyValue, Put
 from tests.model.small import FULL_SUITE
@@ -19,7 +21,7 @@ class MapRegister(Register):
     machine = KeyValue()
 
 
-MACHINES = (Raft, MultiPaxos, QuorumReads, ReplicatedLog, MapRegister, CoordinatedMachine)
+MACHINES = (Raft, MultiPaxos, QuorumReadRaft, ReplicatedLog, MapRegister, CoordinatedMachine)
 SERVERS, CLIENTS, END = 3, 3, 260.0
 
 

@@ -5,8 +5,7 @@ from hypothesis import assume, given, settings
 from hypothesis import strategies as st
 
 from consensus_lab import Agreement, Crash, Node, System, Validity, verdict
-from consensus_lab.model.network import NETWORK_NAMES
-from tests.model.small import RULES, TooManyStates, examples, explore_naively, make_automaton
+from tests.model.small import NETWORK_NAMES, RULES, TooManyStates, examples, explore_naively, make_automaton
 
 ASSIGNMENTS = [
     *({i: value} for i in (0, 1) for value in ("red", "blue")),

@@ -4,7 +4,8 @@ import signal
 
 import pytest
 
-from consensus_book.chapters.voting import AlwaysRed, Failover, FirstHeard
+from consensus_book.chapters.voting import Failover
+from consensus_book.protocols import BenOr
 from consensus_lab import (
     Crash,
     Deliver,
@@ -13,17 +14,19 @@ from consensus_lab import (
     Property,
     ProtocolError,
     System,
+    Termination,
     Timeout,
     Validity,
     explore,
     never,
     verdict,
 )
-from consensus_lab.protocols import BenOr, Coordinator, MajorityVote, RotatingCoordinator, TieBreakVote
+from consensus_lab.protocols import Coordinator, MajorityVote, RotatingCoordinator, TieBreakVote
 from tests.checker.verdict.invented import INVENTED, Commit, Waverer
 from tests.checker.verdict.published import AtomicCommit
 from tests.model.shared_memory import CheckThenAct, LockThenAct, Memory
 from tests.model.small import Spy, catch_interrupt
+from tests.protocols.variants import AlwaysRed, FirstHeard
 
 PROPOSALS = {0: "red", 1: "blue"}
 CLIENTS = {1: "red", 2: "blue"}
@@ -252,10 +255,13 @@ def test_interrupt_in_handler_stops_search(stop):
     assert len(calls) < stop + 100 and {result.summary for result in report} == {"inconclusive: search interrupted"}
 
 
-def test_interrupted_verdict_keeps_partial_results(monkeypatch):
-    def interrupt(*arguments, **options):
-        signal.raise_signal(signal.SIGINT)
+def test_verdict_that_is_interrupted_while_fuzzing_keeps_partial_results():
+    class Interrupts(Termination):
+        def check(self, configuration):
+            return None
 
-    monkeypatch.setattr("consensus_lab.checker.fuzzing.fuzz.check_schedules", interrupt)
-    report = catch_interrupt(verdict, Coordinator, max_states=500)
+        def violation(self, run):  # Only the fuzzer checks a run that isn't a counterexample.
+            signal.raise_signal(signal.SIGINT)
+
+    report = catch_interrupt(verdict, Coordinator, max_states=500, properties=[Interrupts()])
     assert report["Termination"].status == "violated" and report["Agreement"].reason == "search interrupted"

@@ -6,40 +6,16 @@ import pytest
 from hypothesis import given
 
 from consensus_lab import Crash, Deliver, Propose, Restart, Run, System, Timeout, simulate
-from consensus_lab.model.values import show
 from consensus_lab.protocols import MajorityVote, TieBreakVote
 from consensus_lab.viz.scene.enabled_events import tabulate_enabled_events
 from consensus_lab.viz.scene.scene import build_scene
 from consensus_lab.widgets.dispatch import handle_request
+from tests.viz.scene.scenes import list_offered, make_event_key
 from tests.widgets.schedules import Coin, runs
 
 KINDS = {"propose": Propose, "deliver": Deliver, "timeout": Timeout, "crash": Crash, "restart": Restart}
 VOTE = System(MajorityVote, 3, {0: "red", 2: "blue"}, crashes=1, restarts=1)
 SPLIT = System(TieBreakVote, 4, {0: "red", 3: "blue"}, network="lossy", crashes=1, restarts=1, timeouts=None)
-
-
-def list_offered(run, k, table):
-    """Return (kind, index, label) for each event offered after step `k`."""
-    explicit = {row[0] for row in table.get("deliver", ())}
-    in_flight = [f.sent <= k and (f.end is None or k < f.end) for f in run.message_records]
-    implicit = [
-        ("deliver", number, "")
-        for number, is_in_flight in enumerate(in_flight)
-        if is_in_flight and number not in explicit
-    ]
-    rows = [(kind, *row) for kind, group in table.items() for row in group]
-    current = [row for row in rows if row[2] <= k and (row[3] is None or k <= row[3])]
-    return implicit + [(kind, number, "".join(text)) for kind, number, _, _, *text in current]
-
-
-def make_event_key(event):
-    """Convert a model event to the form of an offer, identifying a delivery by its envelope."""
-    match event:
-        case Deliver(envelope):
-            return "deliver", envelope, ""
-        case Propose(node, argument) | Timeout(node, argument):
-            return type(event).__name__.lower(), node, show(argument)
-    return type(event).__name__.lower(), event.node, ""
 
 
 @given(runs(longest=20))

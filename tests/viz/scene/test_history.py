@@ -8,13 +8,12 @@ from consensus_book.chapters.paxos.bugs import SharedBallots
 from consensus_book.chapters.paxos.derivation import DETOURS, DRAFTS
 from consensus_book.chapters.replication.raft_bugs import CommitsOldTerms
 from consensus_book.chapters.replication.raft_scenarios import figure_8
+from consensus_book.protocols.raft_extensions import SnapshotRaft
 from consensus_lab import Crash, Deliver, Propose, Restart, Run, Script, System, Timeout, simulate
 from consensus_lab.protocols import MajorityVote, Raft, Synod
 from consensus_lab.protocols.paxos.synod import Accept, Prepare, Promise
 from consensus_lab.protocols.paxos.synod_learners import BroadcastSynod
 from consensus_lab.protocols.paxos.synod_proposers import BackoffSynod, EagerSynod, LeaderSynod
-from consensus_lab.protocols.paxos.synod_quorums import AllThenOneSynod, WeightedSynod
-from consensus_lab.protocols.raft.snapshots import SnapshotRaft
 from consensus_lab.protocols.replication.clients import Client
 from consensus_lab.protocols.replication.multi_paxos import MultiPaxos
 from consensus_lab.protocols.replication.replicated_log import ReplicatedLog
@@ -22,7 +21,9 @@ from consensus_lab.protocols.state_machines import Put
 from consensus_lab.protocols.voting import VoteFor
 from consensus_lab.viz.scene.printer import to_text
 from consensus_lab.viz.scene.scene import build_scene
-from tests.viz.scene.test_scene import check_scene
+from tests.model.states import decisions
+from tests.protocols.quorums import AllThenOneSynod, WeightedSynod
+from tests.viz.scene.scenes import check_scene
 from tests.widgets.copying import Asking, Copied, Copy, Copying, Set
 
 TWO = {0: "red", 1: "blue"}
@@ -72,7 +73,7 @@ def test_decided_value_is_shown_as_chosen(protocol):
     for seed in range(3):
         system = System(protocol, 3, TWO, network="lossy", crashes=1, restarts=1, timeouts=None)
         run = simulate(system, seed=seed, faults=[(1.5, Crash(2)), (3.0, Restart(2))], loss=0.1, duplication=0.1)
-        (decision,) = {value for local in run.last.local_states for value in local.decisions}
+        (decision,) = decisions(run.last)
         assert {row.get(4) for row in read_history(run)} - {None, "outbid"} == {f"{decision} chosen"}
 
 

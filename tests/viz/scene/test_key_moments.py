@@ -2,42 +2,10 @@
 
 import pytest
 
-from consensus_lab import Crash, Message, Node, System, simulate
+from consensus_lab import Crash, System, simulate
 from consensus_lab.protocols import MajorityVote, Raft, Synod
 from consensus_lab.viz.scene.scene import build_scene
-
-
-class Elect(Message):
-    uid: int
-
-
-class Elected(Message):
-    uid: int
-
-
-class RingElection(Node):
-    decides = False
-    leader: int | None = None
-
-    def __init__(self):
-        self.uid = 10 + (7 * self.id) % len(self.nodes)
-
-    def start(self):
-        self.forward(Elect(self.uid))
-
-    def forward(self, message):
-        self.send((self.id + 1) % len(self.nodes), message)
-
-    def receive(self, sender, message):
-        if isinstance(message, Elect) and message.uid > self.uid:
-            self.forward(message)
-        elif self.leader is None and (isinstance(message, Elected) or message.uid == self.uid):
-            self.leader = message.uid
-            self.forward(Elected(message.uid))
-
-
-def elect(n):
-    return simulate(System(RingElection, n, network="fifo"))
+from tests.viz.scene.scenes import elect
 
 
 def test_protocol_that_does_not_decide_is_not_judged_as_consensus():

@@ -5,18 +5,18 @@ from enum import Enum
 
 import pytest
 
+from consensus_book.protocols import BenOr, Register
 from consensus_lab import Deliver, Message, Node, Propose, Run, System, simulate
-from consensus_lab.protocols import BenOr, MajorityVote, Synod
+from consensus_lab.protocols import MajorityVote, Synod
 from consensus_lab.protocols.raft.messages import AppendEntries, RequestVoteReply
 from consensus_lab.protocols.raft.raft import Raft
-from consensus_lab.protocols.replication.caspaxos import Register
 from consensus_lab.protocols.replication.clients import Client
 from consensus_lab.protocols.replication.replicated_log import ReplicatedLog
 from consensus_lab.protocols.state_machines import Entry, Put, Read, Write
 from consensus_lab.viz.scene.printer import NONE, to_text
 from consensus_lab.viz.scene.scene import build_scene
 from consensus_lab.viz.scene.view_model import RunViewModel
-from tests.viz.scene.test_scene import check_scene
+from tests.viz.scene.scenes import check_scene
 
 TWO = {0: "red", 1: "blue"}
 Phase = Enum("Phase", "OPEN CLOSED")

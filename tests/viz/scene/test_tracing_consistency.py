@@ -9,12 +9,13 @@ from consensus_book.exercises import CATALOG
 from consensus_book.grading.editor.handlers import load_namespace
 from consensus_book.grading.playground import TEMPLATES, read_template
 from consensus_book.grading.submission import find_last_protocol
-from consensus_lab import Crash, Restart, System, protocols, simulate
+from consensus_lab import Crash, Restart, System, simulate
 from consensus_lab.protocols import Put, Raft
 from consensus_lab.protocols.raft.messages import AppendEntries
 from consensus_lab.viz.scene.printer import to_text
 from consensus_lab.viz.scene.scene import build_scene
-from tests.book_package.exercises.test_solutions import read_solution
+from tests.book_package.exercises.answers import read_solution
+from tests.catalog import PROTOCOLS
 from tests.viz.scene.snapshots.samples import RUNS
 
 
@@ -72,7 +73,7 @@ def test_sample_run(name):
     "name", ["BackoffSynod", "CheckQuorum", "MultiPaxos", "PreVote", "Raft", "RotatingCoordinator", "SnapshotRaft"]
 )
 def test_library_protocol(name):
-    check_protocol(getattr(protocols, name))
+    check_protocol(PROTOCOLS[name])
 
 
 @pytest.mark.parametrize("name", TEMPLATES)

@@ -12,7 +12,7 @@ from consensus_lab.protocols import MajorityVote, TieBreakVote
 from consensus_lab.viz.scene.scene import build_scene
 from consensus_lab.widgets.dispatch import HANDLERS, handle_request
 from tests.model.small import FULL_SUITE, examples
-from tests.viz.scene.test_scene import check_scene
+from tests.viz.scene.scenes import check_scene
 from tests.widgets.schedules import Coin, runs, systems
 
 SYSTEM = System(TieBreakVote, 4, {0: "red", 3: "blue"}, network="lossy", crashes=1, restarts=1, timeouts=None)

@@ -2,24 +2,11 @@
 
 import pytest
 
-from consensus_lab import Deliver, Message, Node, verdict
+from consensus_lab import Deliver, verdict
 from consensus_lab.protocols import Coordinator, MajorityVote
 from consensus_lab.widgets.stage.findings import build_report_entries
 from tests.checker.verdict.invented import Waverer
-
-
-class Token(Message):
-    holder: int
-
-
-class Relay(Node):
-    """Forwards every message and never decides."""
-
-    def propose(self, value):
-        self.send((self.id + 1) % 3, Token(self.id))
-
-    def receive(self, sender, message):
-        self.send((self.id + 1) % 3, message)
+from tests.widgets.relay import Relay
 
 
 def find_annotation(cls, **options):

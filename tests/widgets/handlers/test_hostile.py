@@ -4,6 +4,7 @@ import builtins
 import json
 import random
 import sys
+from contextlib import nullcontext
 
 import pytest
 
@@ -11,13 +12,13 @@ from consensus_book.exercises import CATALOG
 from consensus_book.grading.interpreter_state import InterpreterSnapshot
 from consensus_book.grading.submission import SubmissionError, load_submission
 from consensus_book.hosts.handlers import handle_request_json
-from consensus_lab import Node, Run, System, simulate
-from consensus_lab.model.errors import ProtocolError, format_error
-from consensus_lab.model.serialization.safe_json import MAX_JSON_DEPTH, is_too_deep, parse
+from consensus_lab import Node, ProtocolError, Run, System, simulate
+from consensus_lab.io import parse_json
 from consensus_lab.protocols import MajorityVote
+from consensus_lab.text import format_error
 from consensus_lab.widgets.dispatch import HANDLERS, handle_request
 from tests.model.small import examples
-from tests.viz.scene.test_scene import check_scene
+from tests.viz.scene.scenes import check_scene
 
 STARTER, HANDLER_BODY = CATALOG["hand_over"].starter, "self.decide(value)"
 RUN = simulate(System(MajorityVote, 3, {0: "red", 1: "blue"}), seed=1)
@@ -197,8 +198,8 @@ def test_deep_json_is_rejected_before_parsing(opening, closed, monkeypatch):
     closing = "".join({"[": "]", "{": "}"}.get(c, "") for c in opening)[::-1]
     text = opening * 4_000 + ("1" + closing * 4_000 if closed else "")
     monkeypatch.setattr(json, "loads", None)  # must not be called
-    with pytest.raises(ProtocolError, match=f"more than {MAX_JSON_DEPTH} levels deep"):
-        parse(text)
+    with pytest.raises(ProtocolError, match="more than 200 levels deep"):
+        parse_json(text)
     with pytest.raises(ProtocolError, match="invalid run: invalid JSON"):
         Run.from_json(text)
     monkeypatch.undo()
@@ -206,14 +207,15 @@ def test_deep_json_is_rejected_before_parsing(opening, closed, monkeypatch):
 
 
 @pytest.mark.parametrize("depth", [0, 1, 199, 200, 201, 400])
-@pytest.mark.parametrize("pair", ["[]", "{}", "[{}]"])
-def test_depth_limit_is_exact(depth, pair):
-    half = len(pair) // 2
-    text = pair[:half] * (depth // half) + pair[half:] * (depth // half)
-    assert is_too_deep(text, MAX_JSON_DEPTH) == (depth // half * half > MAX_JSON_DEPTH)
-    assert not is_too_deep(json.dumps(["[" * depth, '"[\\"[' * depth]), MAX_JSON_DEPTH), (
-        "brackets in strings don't count"
-    )
+@pytest.mark.parametrize("brackets", [["[]"], [('{"a":', "}")], ["[]", ('{"a":', "}")]])
+def test_depth_limit_is_exact(depth, brackets):
+    text = "1"
+    for level in range(depth):
+        opening, closing = brackets[level % len(brackets)]
+        text = opening + text + closing
+    with pytest.raises(ProtocolError, match="levels deep") if depth > 200 else nullcontext():
+        parse_json(text)
+    assert parse_json(json.dumps(["[" * depth, '"[\\"[' * depth])), "brackets in strings don't count"
 
 
 @pytest.mark.parametrize(
@@ -252,12 +254,12 @@ def test_interpreter_state_is_restored():
     with pytest.raises(ZeroDivisionError), InterpreterSnapshot():
         vars(builtins).clear()
         Node.decide = None
-        sys.modules["consensus_lab.model.node"] = None
+        sys.modules["consensus_lab.model"] = None
         sys.setrecursionlimit(limit + 5)
         builtins.__dict__["fresh"] = 1
         1 / 0  # noqa: B018
     assert Node.decide is decide and sys.getrecursionlimit() == limit and not hasattr(builtins, "fresh")
-    assert sys.modules["consensus_lab.model.node"].Node is Node
+    assert sys.modules["consensus_lab.model"].Node is Node
 
 
 def test_errors_are_formatted_on_one_line():

@@ -9,19 +9,18 @@ from hypothesis import given, settings
 from hypothesis import strategies as st
 
 from consensus_lab import Crash, ProtocolError, System, explore, simulate
-from consensus_lab.model.serialization.run import encode_run
 from consensus_lab.protocols import MajorityVote
 from consensus_lab.protocols.raft.raft import Raft
 from consensus_lab.viz.scene.captions import Narrator
 from consensus_lab.viz.scene.scene import build_scene
 from consensus_lab.widgets.dispatch import handle_request
 from consensus_lab.widgets.parsing import MAX_EVENTS
+from tests.model.damage import damage
 from tests.model.small import examples
-from tests.model.test_run_json import damage
 from tests.widgets.schedules import Coin, runs
 
 RUN = simulate(System(MajorityVote, 3, {0: "red", 2: "blue"}, crashes=1), seed=1, faults=[(1.0, Crash(1))])
-DATA = json.loads(json.dumps(encode_run(RUN) | {"manual_steps": [4]}))
+DATA = json.loads(json.dumps(RUN.to_object() | {"manual_steps": [4]}))
 
 
 def open_run(run, protocol=None):
@@ -108,7 +107,7 @@ def test_open_run_handles_arbitrary_json(value):
 @pytest.mark.slow
 def test_message_flood_is_rejected_before_building_scene(monkeypatch):
     flood = [["propose", 0.0, k % 30, "red"] for k in range(666)]
-    system = encode_run(simulate(System(MajorityVote, 30, {0: "red"}), max_events=0))["system"]
+    system = simulate(System(MajorityVote, 30, {0: "red"}), max_events=0).to_object()["system"]
     monkeypatch.delattr("consensus_lab.widgets.stage.handlers.build_scene_reply")
     assert "too many messages in flight" in open_run(DATA | {"system": system, "events": flood})["error"]
 
@@ -119,13 +118,13 @@ TOO_LARGE = "needs more than 5 MB to draw"
 
 def test_small_link_with_a_large_scene_is_refused():
     run = simulate(System(MajorityVote, 30, {0: LONG_VALUE}), max_events=1)
-    assert TOO_LARGE in open_run(encode_run(run))["error"]
+    assert TOO_LARGE in open_run(run.to_object())["error"]
 
 
 @pytest.mark.parametrize("kind", ["extend", "continue", "seed", "why"])
 def test_request_that_follows_a_link_is_capped_too(kind, monkeypatch):
     run = explore(System(MajorityVote, 2, {0: "red", 1: "blue"})).results["Termination"].run
-    request = {"type": kind, "run": encode_run(run), "at": 1, "seed": 1, "event": {"kind": "deliver", "msg": 0}}
+    request = {"type": kind, "run": run.to_object(), "at": 1, "seed": 1, "event": {"kind": "deliver", "msg": 0}}
     assert "scene" in handle_request(request)
     for module in "handlers", "findings":
         monkeypatch.setattr(f"consensus_lab.widgets.stage.{module}.MAX_SCENE_SIZE", 1000)
@@ -151,4 +150,4 @@ def test_scene_is_abandoned_as_soon_as_it_is_too_large(monkeypatch):
 @pytest.mark.slow
 def test_longest_ordinary_run_opens():
     run = simulate(System(Raft, 5, {0: "x"}), seed=1, max_events=MAX_EVENTS)
-    assert len(open_run(encode_run(run))["scene"]["steps"]) == MAX_EVENTS
+    assert len(open_run(run.to_object())["scene"]["steps"]) == MAX_EVENTS

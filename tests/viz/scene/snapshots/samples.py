@@ -3,19 +3,10 @@
 import json
 from pathlib import Path
 
+from consensus_book.protocols import BenOr, Register
+from consensus_book.protocols.raft_extensions import MembershipRaft
 from consensus_lab import Crash, Partition, Propose, Restart, System, explore, simulate
-from consensus_lab.protocols import (
-    BenOr,
-    Coordinator,
-    MajorityVote,
-    MembershipRaft,
-    MultiPaxos,
-    Raft,
-    Register,
-    ReplicatedLog,
-    Synod,
-    TieBreakVote,
-)
+from consensus_lab.protocols import Coordinator, MajorityVote, MultiPaxos, Raft, ReplicatedLog, Synod, TieBreakVote
 from consensus_lab.viz.scene.scene import build_scene
 
 HERE = Path(__file__).parent

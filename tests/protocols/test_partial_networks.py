@@ -2,8 +2,9 @@
 
 import pytest
 
-from consensus_book.chapters.replication.partial_networks import simulate_disruptive_server, simulate_isolated_leader
-from consensus_lab.protocols import CheckQuorum, PreVote, Raft
+from consensus_book.protocols.raft_extensions import CheckQuorum, PreVote
+from consensus_lab.protocols import Raft
+from tests.protocols.partial_networks import simulate_disruptive_server, simulate_isolated_leader
 
 
 def get_final_terms(protocol):
