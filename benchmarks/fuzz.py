@@ -1,4 +1,4 @@
-"""Measure how long `fuzz` takes to find each known bug, with and without its novelty search.
+"""Measure how long `fuzz` takes to find each known bug.
 
 Each buggy protocol gets two proposals and a fault budget. The figures are medians over three seeds. Times are CPU
 seconds and include shrinking.
@@ -13,11 +13,10 @@ from time import process_time
 
 from consensus_book.chapters.paxos import Paxos
 from consensus_book.chapters.replication.raft_bugs import ChangesEarly
+from consensus_book.protocols.raft_extensions import AddServer, RemoveServer
 from consensus_lab import Agreement, System, fuzz
 from consensus_lab.protocols import Raft
-from consensus_lab.protocols.raft.membership import AddServer, RemoveServer
 from consensus_lab.protocols.raft.properties import FIGURE_3, with_history
-from tests.checker.fuzzing.viewstamped import COMMITS_AGREE, LongestLog, build_system
 from tests.known_bugs import KNOWN_BUGS
 
 SEEDS = range(3)
@@ -27,8 +26,6 @@ FAULTS = {"network": "lossy", "crashes": 2, "restarts": 2, "timeouts": None}
 
 def build_case(protocol):
     """Return the system to fuzz and the properties to check."""
-    if protocol is LongestLog:
-        return build_system(protocol), [COMMITS_AGREE]
     if not issubclass(protocol, Raft):
         return System(protocol, 3, {0: "red", 1: "blue"}, **FAULTS), [Agreement()]
     if protocol is ChangesEarly:
@@ -36,24 +33,23 @@ def build_case(protocol):
     return System(with_history(protocol), 3, {0: "x", 1: "y"}, **FAULTS), FIGURE_3
 
 
-def measure(protocol, guided):
+def measure(protocol):
     """Return the median number of schedules and of seconds, counting a miss as infinite."""
     samples = []
     for seed in SEEDS:
         system, properties = build_case(protocol)
         start = process_time()
-        result = fuzz(system, seconds=3600, schedules=MAX_SCHEDULES, seed=seed, properties=properties, guided=guided)
+        result = fuzz(system, seconds=3600, schedules=MAX_SCHEDULES, seed=seed, properties=properties)
         samples.append((result.schedules, process_time() - start) if result.run else (inf, inf))
     return map(median, zip(*samples))
 
 
 def main(names):
-    print(f"{'':20}{'schedules':>16}{'seconds':>16}\n{'protocol':20}{'  random  guided' * 2}   ratio")
-    for protocol in (*KNOWN_BUGS[Raft], *KNOWN_BUGS[Paxos], LongestLog):
+    print(f"{'protocol':20}{'schedules':>10}{'seconds':>10}")
+    for protocol in (*KNOWN_BUGS[Raft], *KNOWN_BUGS[Paxos]):
         if not names or protocol.__name__ in names:
-            (count, seconds), (guided_count, guided_seconds) = measure(protocol, False), measure(protocol, True)
-            times = f"{seconds:8.1f}{guided_seconds:8.1f}{guided_seconds / seconds:8.2f}"
-            print(f"{protocol.__name__:20}{count:8}{guided_count:8}{times}", flush=True)
+            count, seconds = measure(protocol)
+            print(f"{protocol.__name__:20}{count:10}{seconds:10.1f}", flush=True)
 
 
 if __name__ == "__main__":

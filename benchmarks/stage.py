@@ -20,7 +20,7 @@ from consensus_lab.viz.scene.scene import build_scene
 from tests.browser import CHROMIUM_FLAGS, serve_directory
 from tests.e2e.harness import WidgetHarness, write_page
 from tests.e2e.stage_payloads import entry, gossip_scene, payload
-from tests.e2e.test_pyodide import connect_pyodide
+from tests.e2e.worker import connect_pyodide
 from tools.install_browser import find_chromium
 from tools.serve import Handler
 
