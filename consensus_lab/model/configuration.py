@@ -235,7 +235,9 @@ Trace = list[tuple[Reaction | None, Configuration]]  # the handler result and th
 
 def _is_same_state(first: LocalState, second: LocalState) -> bool:
     """Return whether two states are equal apart from the order of their dicts, which a search may have sorted."""
-    return first == second or first.fields == second.fields and first.sort_dicts() == second.sort_dicts()
+    if first == second:
+        return True
+    return hash(first.fields) == hash(second.fields) and first.sort_dicts() == second.sort_dicts()  # sorting is slow
 
 
 class _ThawingSet(SortedFrozenSet):

@@ -1,5 +1,7 @@
 """The methods through which properties and tools read a configuration or a run."""
 
+from dataclasses import dataclass
+
 import pytest
 
 from consensus_lab import Message, Node, ProtocolError, Run, Script, System, explore, never, simulate
@@ -27,8 +29,8 @@ class Greeter(Node):
 SYSTEM = System(Greeter, 3, {1: "x", 2: "y"})
 
 
-def greet(*senders):
-    script = Script(SYSTEM).propose(1, "x").propose(2, "y")
+def greet(*senders, system=SYSTEM):
+    script = Script(system).propose(1, "x").propose(2, "y")
     return script.deliver_all(*((sender, 0) for sender in senders)).last
 
 
@@ -81,3 +83,18 @@ def test_skipping_steps_renumbers_messages_and_timers():
 def test_run_survives_a_round_trip_as_an_object():
     run = simulate(SYSTEM, seed=1)
     assert Run.from_object(run.to_object(), Greeter) == run
+
+
+def test_same_state_ignores_the_order_of_a_dict_inside_an_object():
+    @dataclass
+    class Book:
+        seen: dict
+
+    class Keeper(Greeter):
+        book: Book = Book({})
+
+        def receive(self, sender, message):
+            self.book.seen[sender] = True
+
+    first, second = (greet(*order, system=System(Keeper, 3)) for order in ((1, 2), (2, 1)))
+    assert first == second and first.has_same_state(second)
