@@ -18,7 +18,6 @@ from tools.install_browser import find_chromium
 from tools.serve import Handler
 
 ROOT = Path(__file__).resolve().parents[1]
-PYODIDE = ROOT / "node_modules" / "pyodide"
 CHROMIUM_FLAGS = (
     "--disable-gpu",
     "--disable-quic",

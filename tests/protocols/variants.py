@@ -6,6 +6,7 @@ from consensus_book.protocols.raft_extensions import LeaseReadRaft, QuorumReadRa
 from consensus_lab import Message, Node
 from consensus_lab.protocols import Client, Raft, ReplicatedLog
 from consensus_lab.protocols.paxos import Accept, Accepted, Decided, Prepare, Promise  # noqa: F401  for `edit`
+from consensus_lab.user_code import register_protocols
 
 
 class Proposal(Message):
@@ -83,3 +84,9 @@ class ForgetsItsLease(LeaseReadRaft):
 
     def restart(self):
         QuorumReadRaft.restart(self)
+
+
+# A widget's request names its protocol, and the playground's templates reuse some of these names.
+register_protocols(
+    [FirstHeard, AlwaysRed, SharedRounds, AppliesPastGaps, RenumbersRetries, LongestLogLeads, ForgetsItsLease]
+)
