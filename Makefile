@@ -90,7 +90,6 @@ lock: setup-book
 bench: setup
 	@$(BIN)/python -m benchmarks.import_time
 	@$(BIN)/python -m benchmarks.explore
-	@$(BIN)/python -m benchmarks.mutable_state
 	@$(BIN)/python -m benchmarks.time_limits
 	@$(BIN)/python -m benchmarks.fuzz
 

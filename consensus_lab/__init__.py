@@ -2,20 +2,30 @@
 
 from importlib import import_module
 
-from consensus_lab.checker.exploration.explore import StateGraph, explore
-from consensus_lab.checker.fuzzing.fuzz import FuzzResult, fuzz
-from consensus_lab.checker.results import Report, Result
-from consensus_lab.checker.verdicts import verdict
-from consensus_lab.model.configuration import Configuration
-from consensus_lab.model.errors import HandlerError, ProtocolError
-from consensus_lab.model.events import Crash, Deliver, Drop, Duplicate, Envelope, Propose, Restart, Timeout
-from consensus_lab.model.node import Message, Node
-from consensus_lab.model.properties import (
+from consensus_lab.checker import FuzzResult, Report, Result, StateGraph, explore, fuzz, verdict
+from consensus_lab.model import (
     Agreement,
     Assertion,
+    Configuration,
+    Crash,
+    Deliver,
+    Drop,
+    Duplicate,
+    Envelope,
+    HandlerError,
+    Message,
+    Node,
     Property,
+    Propose,
+    ProtocolError,
+    RecordingNode,
+    Restart,
+    Run,
+    Script,
     Sometimes,
+    System,
     Termination,
+    Timeout,
     Validity,
     Violation,
     always,
@@ -25,14 +35,8 @@ from consensus_lab.model.properties import (
     never,
     sometimes,
 )
-from consensus_lab.model.run import Run
-from consensus_lab.model.script import Script
-from consensus_lab.model.support.display import set_renderer
-from consensus_lab.model.support.recording import RecordingNode
-from consensus_lab.model.system import System
-from consensus_lab.simulation.delays import constant, exponential, uniform
-from consensus_lab.simulation.faults import Cut, Partition
-from consensus_lab.simulation.simulation import Simulation, simulate
+from consensus_lab.model.notebook import set_renderer
+from consensus_lab.simulation import Cut, Partition, Simulation, constant, exponential, simulate, uniform
 
 __version__ = "0.1.0"
 

@@ -15,10 +15,11 @@ from tools.notebooks import BOOK, NOTEBOOKS
 PUBLIC_MODULE = re.compile(
     r"consensus_(lab|book)(\.\w+|\.protocols\.(voting|paxos|replication|raft)|\.protocols\.raft_extensions|\.chapters\..+)?"
 )
-PRIVATE_MODULE = re.compile(r"consensus_lab\.(model|checker|simulation)\.\w")
+PRIVATE_MODULE = re.compile(r"consensus_lab\.(model|checker|io)\.\w")
 # The attributes through which the model's classes share their representation with the checker and the simulator.
 PRIVATE_ATTRIBUTES = {
-    "deliverable", "for_search", "local", "local_states", "runner", "sort_key", "trace", "with_network",
+    "derive", "explain_disabled", "list_non_faults", "list_starts", "local", "local_states", "pending_events", "runner",
+    "sort_key", "space", "trace", "vector", "with_messages",
 }  # fmt: skip
 OUTSIDE_THE_CORE = [
     "benchmarks", "book/src", "consensus_lab/protocols", "consensus_lab/runtime", "consensus_lab/viz",
@@ -36,13 +37,12 @@ def test_no_runtime_import_cycle(graph):
     TopologicalSorter(imports).prepare()  # Raises CycleError.
 
 
-def test_model_has_only_one_small_cycle_counting_type_imports():
+@pytest.mark.parametrize("package", ["consensus_lab.model", "consensus_lab.checker"])
+def test_core_is_flat_and_has_no_cycle_even_of_type_imports(package):
     graph = grimp.build_graph("consensus_lab", cache_dir=None)
-    cycles = set()
-    for module in graph.find_descendants("consensus_lab.model"):
-        if cycle := graph.find_upstream_modules(module) & graph.find_downstream_modules(module):
-            cycles.add(tuple(sorted(name.rpartition(".")[2] for name in {module, *cycle})))
-    assert cycles == {("configuration", "system")}  # a configuration knows its system
+    assert graph.find_descendants(package) == graph.find_children(package)
+    for module in graph.find_children(package):
+        assert not graph.find_upstream_modules(module) & graph.find_downstream_modules(module), module
 
 
 def test_exports_exist_and_do_not_shadow_submodules(graph):
@@ -74,8 +74,6 @@ def find_private_uses(code):
         match node:
             case ast.Attribute(attr=name) if name in PRIVATE_ATTRIBUTES:
                 yield node.lineno
-            case ast.Attribute(value, "network") if not ast.unparse(value).endswith(("system", "self", "case")):
-                yield node.lineno  # A system's network is public, but a configuration's isn't.
             case ast.ImportFrom(module, aliases) if module.startswith("consensus_lab"):
                 submodules = {name for name, _ in inspect.getmembers(importlib.import_module(module), inspect.ismodule)}
                 names = [module, *(f"{module}.{alias.name}" for alias in aliases if alias.name in submodules)]
@@ -93,7 +91,7 @@ def test_only_the_core_uses_its_internals(folder):
 
 
 @pytest.mark.parametrize("code", [
-    "c.local_states", "len(run.last.network)", "from consensus_lab.model import system",
+    "c.local_states", "len(run.last.vector)", "from consensus_lab.model import system",
     "from consensus_lab.model.run import Run", "patch('consensus_lab.checker.valency.X')", "from tests.test_x import y",
 ])  # fmt: skip
 def test_private_use_is_found(code):

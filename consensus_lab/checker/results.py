@@ -13,11 +13,11 @@ from typing import Any, Literal
 
 from consensus_lab.model.errors import REPLAY_HINT
 from consensus_lab.model.node import Node
+from consensus_lab.model.notebook import RichDisplayMixin
 from consensus_lab.model.properties import Assertion, Property
 from consensus_lab.model.run import Run
-from consensus_lab.model.support.display import RichDisplayMixin
-from consensus_lab.model.support.text import format_count, join_words
 from consensus_lab.model.system import System
+from consensus_lab.model.text import format_count, join_words
 
 Status = Literal["violated", "inconclusive", "holds"]
 NO_PROPERTIES = "Inconclusive: there are no properties to check"
@@ -53,9 +53,9 @@ class Result:
 
     @classmethod
     def from_counterexample(cls, prop: Property, run: Run) -> Result:
-        """Replay `run` from the initial configuration and report how it violates `prop`."""
-        replay = Run(run.system, run.events, run.times, properties=(prop,))
-        violation = prop.violation(replay)
+        """Report how `run` violates `prop`. The run is checked again, so a search can't claim too much."""
+        replay = run.derive(run.trace, seed=None, properties=(prop,), outages=())
+        violation = replay.violations.get(prop.name)
         if violation is None:
             reason = f"a counterexample failed to replay; a property must depend only on its argument. {REPLAY_HINT}"
             return cls(prop.name, "inconclusive", run.system, reason)
@@ -63,7 +63,10 @@ class Result:
 
     @classmethod
     def from_obstacle(cls, prop: Property, system: System, obstacle: str = "") -> Result:
-        """Report a search that found no counterexample. The property holds unless `obstacle` may have hidden one."""
+        """Report a search that found no counterexample.
+
+        `obstacle` says what may have hidden one, and makes the result inconclusive. If it is empty, the property holds.
+        """
         return cls(prop.name, "inconclusive" if obstacle else "holds", system, obstacle)
 
     @property
@@ -155,7 +158,7 @@ class Report(ReportDisplayMixin):
         names = [name if name.isidentifier() else f"“{name}”" for name in names]
         if not names:
             return NO_PROPERTIES
-        if self:
+        if self.status == "holds":
             return f"{names[0]} holds" if len(names) == 1 else "All properties hold"
         return f"{join_words(names)} {'is' if len(names) == 1 else 'are'} {self.status}"
 
@@ -187,7 +190,7 @@ class Report(ReportDisplayMixin):
                 can_extend = len(short) == len(long) or not any(prop.eventual for prop in short.properties)
                 if can_extend and long.events[: len(short)] == short.events and long.system.is_equivalent(short.system):
                     properties = tuple({prop.name: prop for prop in (*short.properties, *long.properties)}.values())
-                    runs[i] = Run(long.system, long.events, long.times, properties=properties)
+                    runs[i] = long.derive(long.trace, properties=properties)
                     break
             else:
                 runs.append(run)
@@ -236,6 +239,7 @@ def describe_scope(system: System, bound: str = "") -> str:
         for name, count in system.budgets._asdict().items()
         if count != 0 and (name != "timeouts" or any(cls.timeout is not Node.timeout for cls in system.classes))
     ]
-    return ", ".join(
-        [str(system), *(["no crashes"] if system.budgets.crashes == 0 else []), *budgets, *filter(None, [bound])]
-    )
+    if system.budgets.crashes == 0:
+        budgets.insert(0, "no crashes")
+    scope = ", ".join([str(system), *budgets])
+    return f"{scope}, {bound}" if bound else scope

@@ -10,19 +10,22 @@ The analysis answers three questions:
 """
 
 import random
+from collections import Counter, defaultdict
 from collections.abc import Callable, Iterable, Iterator
 from dataclasses import dataclass
 
-from consensus_lab.checker.exploration.explore import explore
-from consensus_lab.checker.exploration.graph_algorithms import iter_shortest_paths
-from consensus_lab.checker.exploration.ignored_messages import create_crash_stop_space
-from consensus_lab.checker.exploration.labeled_graph import LabeledGraph
-from consensus_lab.checker.random_walk import RandomWalk
+from consensus_lab.checker.exhaustive import explore
+from consensus_lab.checker.reduction import CrashStopSpace
+from consensus_lab.checker.search import Search, iter_shortest_paths
+from consensus_lab.checker.valency import list_inputs, list_timeouts
+from consensus_lab.model.conditions import Sometimes
 from consensus_lab.model.configuration import Configuration
 from consensus_lab.model.errors import ProtocolError
 from consensus_lab.model.events import Event, Timeout
-from consensus_lab.model.properties import CONSENSUS, Property, Sometimes, check_property
+from consensus_lab.model.properties import CONSENSUS, Property, Termination, check_property
 from consensus_lab.model.run import Run
+from consensus_lab.model.script import Script
+from consensus_lab.model.transitions import Vector
 
 SAMPLE_SIZE = 6  # random continuations to try before an exhaustive search
 MAX_SAMPLE_EVENTS = 150
@@ -55,7 +58,7 @@ class RootCause:
 def explain_violation(run: Run, prop: Property, max_states: int = MAX_STATES) -> RootCause:
     """Explain why `run` violates `prop`, exploring about `max_states` continuations.
 
-    Raises `ProtocolError` if the run does not violate the property.
+    Raises `ProtocolError` if the run does not violate the property, or if the property depends on a run's history.
 
     Examples
     --------
@@ -83,9 +86,12 @@ def explain_violation(run: Run, prop: Property, max_states: int = MAX_STATES) ->
 
 def find_terminating_branch(run: Run, max_states: int = MAX_STATES) -> Run | None:
     """Return a successful run that diverges from an undecided one as late as possible, or None."""
-    continuations = _Continuations(_disable_faults(run), CONSENSUS[2], max_states)
+    continuations = _Continuations(_disable_faults(run), Termination(), max_states)
     branch = continuations.find_successful_branch()
-    return branch and run.rewind(branch[0]).then(*branch[1])
+    if branch is None:
+        return None
+    step, events = branch
+    return run.rewind(step).then(*events)
 
 
 def _disable_faults(run: Run) -> Run:
@@ -142,16 +148,16 @@ def _sample_endings(start: Configuration) -> Iterator[tuple[list[Event], Configu
     """Try a few random schedules from `start`, and yield the events and the end of each that becomes quiescent."""
     rng = random.Random(0)
     for _ in range(SAMPLE_SIZE):
-        walk, events = RandomWalk(start, rng), []
-        while len(events) < MAX_SAMPLE_EVENTS:
-            enabled = walk.list_enabled_calls(start.crashed)
-            if not enabled or rng.random() < 0.1:
-                enabled += walk.timeouts(start.crashed)
-            if not enabled:
+        script = Script(start)
+        while len(script.events) < MAX_SAMPLE_EVENTS:
+            events = list_inputs(script)
+            if not events or rng.random() < 0.1:
+                events += list_timeouts(script)
+            if not events:
                 break
-            events.append(walk.take(rng.choice(enabled)))
-        if len(events) < MAX_SAMPLE_EVENTS and start.system.is_quiescent(walk.last):
-            yield events, walk.last
+            script.apply(rng.choice(start.system.expand_choices(script.last, rng.choice(events))))
+        if len(script.events) < MAX_SAMPLE_EVENTS and script.last.is_quiescent():
+            yield script.events, script.last
 
 
 class _SearchLimitError(Exception):
@@ -165,57 +171,63 @@ class _Continuations:
     """
 
     def __init__(self, run: Run, prop: Property, max_states: int) -> None:
-        self.run, self.prop, self.max_states = run, prop, max_states
-        self.first_step = next((k for k in range(len(run), -1, -1) if not self._explore_from(k).complete), -1) + 1
-        self.steps = range(self.first_step, len(run) + 1)  # steps whose continuations are fully explored
-        self.state_ids, self.doomed = [], set()
-        if self.steps:
-            self.graph = self._explore_from(*self.steps)
-            self.state_ids = [self.graph.add_root(run.configurations[k]) for k in self.steps]
-            self.doomed = self._find_doomed_states()
+        self.run, self.prop = run, prop
+        self.first_step = len(run) + 1  # the first step whose continuations are all known
+        while self.first_step and self._fits(run.configurations[self.first_step - 1], max_states):
+            self.first_step -= 1
+        steps = range(self.first_step, len(run) + 1)
+        self._search = Search(CrashStopSpace(run.system), run.configurations[min(self.first_step, len(run))].vector)
+        self._roots = {step: self._search.add_root(run.configurations[step].vector) for step in steps}
+        self._doomed: set[Vector] = set()
+        if steps:
+            self._search.expand()
+            self._doomed = self._find_doomed_states()
 
-    def _explore_from(self, *steps: int) -> LabeledGraph:
-        """Explore the configurations reachable after any of `steps`."""
-        run = self.run
-        graph = LabeledGraph(create_crash_stop_space(run.system), run.configurations[steps[0]])
-        for k in steps:
-            graph.add_root(run.configurations[k])
-        return graph.grow(self.max_states * len(steps))  # If the search from each step is complete, so is this one.
+    def _fits(self, start: Configuration, max_states: int) -> bool:
+        search = Search(CrashStopSpace(start.system, start.space.runner), start.vector)
+        search.expand(max_states)
+        return search.is_finished
 
-    def _find_doomed_states(self) -> set[int]:
-        """Return the IDs of the states from which every schedule violates the property."""
-        graph = self.graph
+    def _find_doomed_states(self) -> set[Vector]:
+        """Return the configurations from which every schedule violates the property."""
+        search = self._search
         if self.prop.eventual:
-            can_succeed = graph.propagate_backward(
-                [int(self._is_fulfilled(state_id)) for state_id in range(len(graph))]
-            )
-            return {state_id for state_id, bit in enumerate(can_succeed) if not bit}
-        doomed = {
-            state_id for state_id in range(len(graph)) if check_property(self.prop, graph.configuration(state_id))
-        }
-        open_edges, predecessors = [len(moves) for moves in graph.edges], [[] for _ in range(len(graph))]
-        for source, moves in enumerate(graph.edges):
-            for _, target in moves:
-                predecessors[target].append(source)
-        stack = list(doomed)
+            can_succeed = search.find_reachable(lambda vector: (True,) if self._is_fulfilled(vector) else ())
+            return {vector for vector in search.queue if not can_succeed[vector]}
+        stack = [vector for vector in search.queue if check_property(self.prop, self._present(vector))]
+        # Work backward from the violations. A configuration is doomed once all of its steps lead to doomed ones, and
+        # `open_steps` counts those that are not yet known to.
+        doomed, sources, open_steps = set(stack), defaultdict(list), Counter[Vector]()
+        for vector in search.queue:
+            for _, after in search.list_steps(vector):
+                sources[after].append(vector)
+                open_steps[vector] += 1
         while stack:
-            for source in predecessors[stack.pop()]:
-                open_edges[source] -= 1
-                if not open_edges[source] and source not in doomed:
+            for source in sources[stack.pop()]:
+                open_steps[source] -= 1
+                if not open_steps[source] and source not in doomed:
                     doomed.add(source)
                     stack.append(source)
         return doomed
 
-    def _is_fulfilled(self, state_id: int) -> bool:
-        """Return whether the liveness property can no longer be violated from this state."""
-        c = self.graph.configuration(state_id)
-        return self.prop.is_satisfied(c) or not self.graph.edges[state_id] and not check_property(self.prop, c)
+    def _is_fulfilled(self, vector: Vector) -> bool:
+        """Return whether the liveness property can no longer be violated from a configuration."""
+        config = self._present(vector)
+        return self.prop.is_satisfied(config) or not (
+            self._search.list_moves(vector) or check_property(self.prop, config)
+        )
+
+    def _present(self, vector: Vector) -> Configuration:
+        return Configuration(self.run.system, vector)
 
     def find_first_doomed_step(self) -> int | None:
         """Return the first step after which every schedule violates the property, or None if unknown."""
-        doomed = [k for k, state_id in zip(self.steps, self.state_ids) if state_id in self.doomed]
-        if not doomed or doomed[0] > self.first_step or doomed[0] == 0:
-            return doomed[0] if doomed else None
+        doomed = [k for k, root in self._roots.items() if root in self._doomed]
+        if not doomed:
+            return None
+        if doomed[0] > self.first_step or doomed[0] == 0:
+            return doomed[0]
+        # The earliest step that was searched is already doomed, so an even earlier one may be too.
         return self._bisect_doomed_step(doomed[0]) if self.prop.eventual else None
 
     def _bisect_doomed_step(self, step: int) -> int | None:
@@ -248,8 +260,8 @@ class _Continuations:
 
     def find_successful_branch(self) -> tuple[int, list[Event]] | None:
         """Return the latest step found to have a successful continuation, and that continuation's events."""
-        for k, state_id in reversed(list(zip(self.steps, self.state_ids))):
-            events = self._find_path_to_success(state_id)
+        for k, root in reversed(self._roots.items()):
+            events = self._find_path_to_success(root)
             if events is not None:
                 return k, events
         for k in range(self.first_step - 1, -1, -1):
@@ -258,19 +270,16 @@ class _Continuations:
                     return k, events
         return None
 
-    def _find_path_to_success(self, start: int) -> list[Event] | None:
-        """Return a shortest schedule from `start` to a successful final state, or None."""
-        paths = iter_shortest_paths(start, self.graph.edges.__getitem__)
-        return next((list(events) for end, events in paths if self._is_successful_end(end)), None)
-
-    def _is_successful_end(self, state_id: int) -> bool:
-        """Return whether the state is successful and only timeouts remain enabled."""
-        if any(not isinstance(event, Timeout) for event, _ in self.graph.edges[state_id]):
-            return False
-        return self._is_successful(self.graph.configuration(state_id))
+    def _find_path_to_success(self, start: Vector) -> list[Event] | None:
+        """Return a shortest schedule from `start` to a successful configuration in which only timers are left."""
+        for end, moves in iter_shortest_paths(start, self._search.list_steps):
+            is_final = all(isinstance(move.event, Timeout) for move in self._search.list_moves(end))
+            if is_final and self._is_successful(self._present(end)):
+                return [move.event for move in moves]
+        return None
 
     def _is_successful(self, config: Configuration) -> bool:
         """Return whether every required decision has been made and no property is violated."""
-        return not CONSENSUS[2].undecided(config) and not any(
+        return not Termination().undecided(config) and not any(
             check_property(prop, config) for prop in (*CONSENSUS, self.prop)
         )

@@ -4,29 +4,32 @@ import random
 from collections.abc import Iterable, Sequence
 from contextlib import suppress
 from itertools import product
+from math import inf
 from typing import Any
 
-from consensus_lab.checker.exploration.engine.bounds import MAX_SECONDS, NO_BOUND, Deadline, validate_bounds
-from consensus_lab.checker.exploration.engine.constraint import parse_constraint
-from consensus_lab.checker.exploration.explore import explore
-from consensus_lab.checker.fuzzing.fuzz import fuzz
+from consensus_lab.checker.exploration import MAX_SECONDS, Exploration, Runners, validate_limits
+from consensus_lab.checker.fuzzing import fuzz
+from consensus_lab.checker.monitor import Constraint
+from consensus_lab.checker.report import describe_unused_handlers, list_called_handlers
 from consensus_lab.checker.results import Report, Result, build_interrupt
+from consensus_lab.checker.search import Deadline
+from consensus_lab.model.conditions import Condition
 from consensus_lab.model.errors import ProtocolError, hide_library_frames
 from consensus_lab.model.node import Node
+from consensus_lab.model.ordering import Value
 from consensus_lab.model.properties import (
     CONSENSUS,
     Agreement,
     Assertion,
-    Condition,
     Property,
     Validity,
     add_assertion,
     require_properties,
 )
-from consensus_lab.model.serialization.values import short_repr
-from consensus_lab.model.support.text import format_count
+from consensus_lab.model.run import Run
 from consensus_lab.model.system import System
-from consensus_lab.model.values import Value, freeze
+from consensus_lab.model.text import format_count, short_repr
+from consensus_lab.model.values import copy_value, freeze
 
 DEFAULT_MAX_STATES = 100_000
 MAX_ASSIGNMENTS = 80  # enough for four proposers and two values
@@ -105,69 +108,85 @@ def verdict(
     >>> verdict(Coordinator, crashes=0).headline
     'All properties hold'
     """
-    max_states = validate_bounds(seconds, max_states, DEFAULT_MAX_STATES)
-    if type(schedules) is not int or not 1 <= schedules <= NO_BOUND:
+    limit = validate_limits(seconds, max_states, DEFAULT_MAX_STATES)
+    if type(schedules) is not int or not 1 <= schedules <= 2**62:
         raise ProtocolError(f"schedules must be a positive integer of at most 2**62, got {short_repr(schedules)}")
     n = len(protocol) if isinstance(protocol, (list, tuple)) else n
     base = System(protocol, n, crashes=crashes, timeouts=timeouts, **options)
-    required, scope = _list_properties(base, properties), "".join(map(str, parse_constraint(base, bound, capacity)))
+    required, constraint = _list_properties(base, properties), Constraint(base, bound, capacity)
     # `decides = False` only exempts a node from Termination. If it decides anyway, the decision must be safe.
     optional = tuple(prop for prop in (Agreement(), Validity()) if prop.name not in [other.name for other in required])
-    properties = *required, *optional
     assignments, total = _list_assignments(base, _validate_values(values))
     systems = [base.with_proposals(proposals) for proposals in assignments]
-    for system in systems:
-        system.runner = base.runner  # the assignments have most handler calls in common
 
-    deadline, explore_deadline = Deadline(seconds), Deadline(seconds and EXPLORE_TIME_SHARE * seconds)
-    results: list[Result] = []
-    notes, unfinished, states, sampled = [], [], 0, 0
+    checks, deadline = _Checks((*required, *optional)), Deadline(seconds)
     skipped = "some proposal assignments were skipped; choose one with proposals" if len(systems) < total else ""
     try:
-        with base.runner.retain():
-            for index, system in enumerate(systems):  # smallest first, so that what they leave goes to the larger ones
-                shares, time_left = len(systems) - index, explore_deadline.remaining
-                limit = max(1, (max_states - states) // shares)
-                share = time_left and time_left / shares
-                graph = explore(
-                    system, properties=properties, bound=bound, capacity=capacity, max_states=limit, seconds=share
-                )
-                results += graph.results
-                notes.append(graph.results.notes)
-                states += len(graph)
-                unfinished += [] if graph.complete else [system]
-            plan = _plan_fuzzing(unfinished, schedules)
-            for index, (system, limit) in enumerate(plan):
-                while unviolated := _list_unviolated(properties, results):
-                    time_left = MAX_SECONDS if deadline.remaining is None else deadline.remaining
-                    share = time_left * (limit / sum(count for _, count in plan[index:]))
-                    found = fuzz(system, properties=unviolated, schedules=limit, seconds=share, seed=index)
-                    violations = [result for result in found.results if result.status == "violated"]
-                    results += violations
-                    sampled += found.schedules
-                    if not violations:
-                        break
-    except KeyboardInterrupt as interrupt:
+        checks.explore(systems, constraint, limit, Deadline(seconds and EXPLORE_TIME_SHARE * seconds))
+        checks.fuzz(schedules, deadline)
+    except KeyboardInterrupt:
         skipped = INTERRUPTED
-        if (partial := getattr(interrupt, "result", None)) is not None:
-            results += partial.results
 
-    coverage = f"{len(notes) - len(unfinished)} of {format_count(total, 'proposal assignment')} explored completely"
-    coverage += f" ({format_count(states, 'configuration')})"
-    coverage += f", plus {format_count(sampled, 'random schedule')}" if sampled else ""
-    if any(result.name == Assertion.name for result in results):
-        properties = add_assertion(base.replace(halt_on_error=True), properties)
-    combined = tuple(
-        row
-        for prop in properties
-        if (row := _combine(prop, results, systems[-1], skipped)).status != "inconclusive" or prop not in optional
-    )
-    # The searches share their record of the handlers that ran, so the last one's notes cover them all.
-    is_complete = not (skipped or unfinished or any(row.name == Assertion.name and not row for row in combined))
-    report = Report(combined, systems[-1], coverage, notes[-1] if is_complete else (), scope)
+    has_failed = any(result.name == Assertion.name for result in checks.results)
+    properties = add_assertion(base.replace(halt_on_error=True), checks.properties) if has_failed else checks.properties
+    rows = [(prop, _combine(prop, checks.results, systems[-1], skipped)) for prop in properties]
+    shown = tuple(row for prop, row in rows if row.status != "inconclusive" or prop not in optional)
+    is_complete = not (skipped or checks.unfinished or any(row.name == Assertion.name and not row for row in shown))
+    notes = describe_unused_handlers(base, checks.called) if is_complete else ()
+    report = Report(shown, systems[-1], checks.describe_coverage(total), notes, str(constraint))
     if skipped == INTERRUPTED:
         raise build_interrupt(report)
     return report
+
+
+class _Checks:
+    """The searches of one verdict, and their `results` so far."""
+
+    def __init__(self, properties: tuple[Property, ...]) -> None:
+        self.properties, self.results, self.unfinished = properties, list[Result](), list[System]()
+        self.called: set[object] = set()  # the handlers that have run
+        self._finished = self._states = self._schedules = 0
+
+    def explore(self, systems: list[System], constraint: Constraint, max_states: float, deadline: Deadline) -> None:
+        """Search each system. The smallest come first, so that what they leave of the limits goes to the larger."""
+        runners: Runners = {}  # the systems have most handler calls in common
+        for index, system in enumerate(systems):
+            shares, seconds = len(systems) - index, deadline.remaining
+            limit = max_states if max_states == inf else max(1, (max_states - self._states) // shares)
+            exploration = Exploration(Run(system), self.properties, constraint, runners=runners)
+            exploration.run(limit, seconds and seconds / shares)
+            self.results += exploration.report
+            if (analysis := exploration.analysis).stop_reason == "interrupted":
+                raise KeyboardInterrupt
+            self.called |= list_called_handlers(analysis.space)
+            self._states += len(analysis.search)
+            self._finished += analysis.is_complete
+            if not analysis.is_complete:
+                self.unfinished.append(system)
+
+    def fuzz(self, schedules: int, deadline: Deadline) -> None:
+        """Fuzz the systems whose search didn't finish, until no more properties are violated."""
+        plan = _plan_fuzzing(self.unfinished, schedules)
+        for index, (system, limit) in enumerate(plan):
+            while unviolated := _list_unviolated(self.properties, self.results):
+                time_left = MAX_SECONDS if deadline.remaining is None else deadline.remaining
+                share = time_left * (limit / sum(count for _, count in plan[index:]))
+                try:
+                    found = fuzz(system, properties=unviolated, schedules=limit, seconds=share, seed=index)
+                except KeyboardInterrupt as interrupt:
+                    self.results += getattr(getattr(interrupt, "result", None), "results", ())
+                    raise
+                violations = [result for result in found.results if result.status == "violated"]
+                self.results += violations
+                self._schedules += found.schedules
+                if not violations:
+                    break
+
+    def describe_coverage(self, total: int) -> str:
+        """Say how much of `total` assignments was searched."""
+        coverage = f"{self._finished} of {format_count(total, 'proposal assignment')} explored completely"
+        coverage += f" ({format_count(self._states, 'configuration')})"
+        return coverage + (f", plus {format_count(self._schedules, 'random schedule')}" if self._schedules else "")
 
 
 def _list_properties(system: System, extra: Iterable[Property]) -> tuple[Property, ...]:
@@ -182,10 +201,10 @@ def _list_properties(system: System, extra: Iterable[Property]) -> tuple[Propert
 
 
 def _validate_values(values: Iterable[Value]) -> tuple[Value, ...]:
-    with suppress(TypeError):  # not iterable, or not hashable
-        frozen = () if isinstance(values, (str, bytes)) else freeze(tuple(values), "values")
-        if frozen and len(set(frozen)) == len(frozen) and None not in frozen:
-            return frozen
+    with suppress(TypeError):  # not iterable
+        copies = () if isinstance(values, (str, bytes)) else copy_value(tuple(values), "values")
+        if copies and None not in copies and all(copies.count(value) == 1 for value in copies):
+            return copies
     raise ProtocolError(f"values must be distinct and not None, such as ('red', 'blue'), got {short_repr(values)}")
 
 
@@ -197,16 +216,17 @@ def _list_assignments(system: System, values: Sequence[Value]) -> tuple[list[dic
     total, rng = (len(values) + 1) ** len(nodes) - 1, random.Random(0)
     if total <= MAX_ASSIGNMENTS:
         rows = product((*values, None), repeat=len(nodes))
-        chosen = [[(i, value) for i, value in zip(nodes, row) if value is not None] for row in rows][:-1]
+        chosen = [[(i, value) for i, value in zip(nodes, row) if value is not None] for row in rows]
+        chosen.pop()  # None stands for no proposal, so in the last row nobody proposes
     else:  # the most revealing cases are a lone proposer, a pair of rivals, and everyone at once
         sizes = (min(rng.choice((1, 2, len(nodes))), len(nodes)) for _ in range(MAX_ASSIGNMENTS))
         chosen = [[(i, rng.choice(values)) for i in sorted(rng.sample(nodes, size))] for size in sizes]
-    return sorted(map(dict, dict.fromkeys(map(tuple, chosen))), key=len), total
+    return sorted({freeze(pairs): dict(pairs) for pairs in chosen}.values(), key=len), total
 
 
 def _plan_fuzzing(systems: Sequence[System], schedules: int) -> list[tuple[System, int]]:
     """Pair systems with numbers of schedules. Most go to two systems in which the proposals conflict."""
-    conflicting = [system for system in systems if len(set(system.proposals.values())) > 1] or [*systems]
+    conflicting = [system for system in systems if len(set(map(freeze, system.proposals.values()))) > 1] or [*systems]
     deep = dict.fromkeys(conflicting[:1] + conflicting[-1:], schedules)
     return [*((system, min(schedules, QUICK_SCHEDULES)) for system in systems if system not in deep), *deep.items()]
 
@@ -226,4 +246,6 @@ def _combine(prop: Property, results: Sequence[Result], system: System, skipped:
         return results[min(with_runs)[1]]  # a counterexample, or a witness for a `sometimes` property
     exercised = [result for result in results if result.reason != prop.vacuous_reason] or results
     reason = next((result.reason for result in exercised if result.status == "inconclusive"), "")
-    return Result(prop.name, "inconclusive", system, skipped or reason) if skipped or reason else exercised[-1]
+    if skipped or reason:
+        return Result(prop.name, "inconclusive", system, skipped or reason)
+    return exercised[-1]

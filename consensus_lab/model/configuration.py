@@ -1,23 +1,27 @@
-"""A configuration: the state of every node and every message in flight."""
+"""A configuration as users see it: ordinary nodes and messages, built on demand from a state vector."""
 
 from __future__ import annotations
 
-from collections.abc import Iterator
-from typing import TYPE_CHECKING, Any
+from collections.abc import Hashable, Iterable, Iterator
+from functools import cached_property
+from operator import attrgetter
+from typing import Any, Self
 
 from consensus_lab.model.errors import Failure, ProtocolError
-from consensus_lab.model.events import Deliver, Envelope, Event
-from consensus_lab.model.faults import Budgets
-from consensus_lab.model.local_state import LocalState, Reaction
-from consensus_lab.model.network import InFlight
-from consensus_lab.model.values import Value, freeze, show, thaw, type_signature
-from consensus_lab.model.values.ordering import SortedFrozenSet
-
-if TYPE_CHECKING:
-    from consensus_lab.model.system import System
+from consensus_lab.model.events import Deliver, Event, Propose, Timeout
+from consensus_lab.model.handlers import explain_erased
+from consensus_lab.model.messages import Envelope
+from consensus_lab.model.node import Effects
+from consensus_lab.model.ordering import Value
+from consensus_lab.model.parameters import Budgets
+from consensus_lab.model.states import LocalState
+from consensus_lab.model.text import show
+from consensus_lab.model.transitions import Environment, Site, StateSpace, Vector
+from consensus_lab.model.values import freeze, thaw, thaw_set
 
 NodeView = Any  # an instance of a user's Node subclass, whose fields a type checker can't know
-STATE_ATTRIBUTES = {"up": "up", "timers": "timers", "_decisions": "decisions"}  # attribute -> part of the LocalState
+
+NO_ACTIONS = "a property can read a node, but can't make it send, choose, decide or set a timer"
 
 
 class Configuration:
@@ -25,93 +29,51 @@ class Configuration:
 
     Get one from `System.initial` or `System.step`. A configuration ``c`` is a sequence of nodes: ``c[0]``, ``c["A"]``,
     ``c[1:]`` and ``c.nodes(Store)`` return instances of your own classes, with their methods and properties. They also
-    have ``label`` (the node's name), ``up`` and ``timers``. They are copies, so changing one has no effect on a run.
-    As in Python, ``==`` ignores the order of the dicts in their fields.
+    have ``label`` (the node's name), ``up`` and ``timers``. Like every value that a configuration returns, they are
+    copies, so changing one has no effect on a run. As in Python, ``==`` ignores the order of the dicts in their fields.
 
     Attributes
     ----------
     system : System
         The system this configuration belongs to.
-    pending : frozenset of (int, hashable)
-        The (node, value) proposals that have not been made yet.
-    proposed : frozenset
-        The values proposed so far.
-    remaining_budgets : Budgets
-        How many more faults and timeouts are allowed.
     """
 
-    __slots__ = (
-        "system", "local_states", "network", "pending", "proposed", "remaining_budgets", "_hash", "_views", "_thaws",
-    )  # fmt: skip
-
-    def __init__(
-        self,
-        system: System,
-        local_states: tuple[LocalState, ...],
-        network: InFlight,
-        pending: frozenset[tuple[int, Value]],
-        proposed: frozenset[Value],
-        remaining_budgets: Budgets,
-    ) -> None:
-        # `local_states` and `network`, in the form of `model.network`, are private to the model and the checker.
-        self.system, self.local_states, self.network = system, local_states, network
-        self.pending, self.proposed, self.remaining_budgets = pending, proposed, remaining_budgets
-        self._hash: int | None = None
-        self._views: dict[int, NodeView] | None = None
-        self._thaws = False  # see `copy_for_property`
-
-    def __hash__(self) -> int:
-        if self._hash is None:  # computed lazily, since many configurations are never hashed
-            states = tuple([(local.fields, local.decisions, local.timers, local.up) for local in self.local_states])
-            self._hash = hash((states, self.network, self.pending, self.remaining_budgets))
-        return self._hash
-
-    def __eq__(self, other: object) -> bool:
-        return (
-            isinstance(other, Configuration)
-            and hash(self) == hash(other)
-            and all(map(_is_same_state, self.local_states, other.local_states))
-            and len(self.local_states) == len(other.local_states)
-            and self.network == other.network
-            and self.pending == other.pending
-            and self.remaining_budgets == other.remaining_budgets
-            and self.proposed == other.proposed
-            and type_signature(self.proposed) == type_signature(other.proposed)
-            and (self.system is other.system or type_signature(self.pending) == type_signature(other.pending))
-        )
-
-    def __reduce__(self) -> tuple[Any, ...]:
-        parts = self.system, self.local_states, self.network, self.pending, self.proposed, self.remaining_budgets
-        return Configuration, parts  # omit the cached hash, which varies between processes
-
-    def with_network(self, network: InFlight) -> Configuration:
-        """Return a copy whose in-flight messages are `network`."""
-        return Configuration(
-            self.system, self.local_states, network, self.pending, self.proposed, self.remaining_budgets
-        )
-
-    def copy_for_property(self) -> Configuration:
-        """Return a copy for one call of a property, whose values are mutable copies like those that a handler gets."""
-        copy = self.with_network(self.network)
-        copy.proposed, copy._thaws = _ThawingSet(self.proposed), True
-        return copy
-
-    def _read(self, value: Value) -> Any:
-        return thaw(value) if self._thaws else value
+    def __init__(self, system: Any, vector: Vector) -> None:
+        self.system, self._vector = system, vector
+        self._views: dict[int, NodeView] = {}
 
     def __repr__(self) -> str:
         return f"<configuration: {self}>"
 
     def __str__(self) -> str:
-        return f"{self.describe()}; {len(self.in_flight)} in flight"
+        return f"{self.describe()}; {self.in_flight_count} in flight"
+
+    def __eq__(self, other: object) -> bool:
+        if not isinstance(other, Configuration):
+            return NotImplemented
+        return self.vector == other.vector or self.has_same_state(other) and self._key == other._key
+
+    def __hash__(self) -> int:
+        return self._hash
+
+    def __reduce__(self) -> tuple[Any, ...]:
+        environment = self.environment
+        sites = [(site.local.snapshot, site.list_envelopes()) for site in self.sites]
+        return _restore, (self.system, sites, (environment.budgets, environment.proposals, environment.lossy_senders))
+
+    def __copy__(self) -> Self:
+        """Return the same configuration, with nodes of its own."""
+        return type(self)(self.system, self._vector)
 
     def describe(self) -> str:
         """Return the state of every node as text."""
         parts: list[str] = []
-        for i, name in enumerate(self.system.names):
-            fields = ", ".join(f"{key}={show(value)}" for key, value in self.state(i).items())
-            parts.append(f"{name}({fields})" + ("" if self.local_states[i].up else " crashed"))
+        for local in self.local_states:
+            fields = ", ".join(f"{name}={show(value)}" for name, value in self.state(local.node).items())
+            parts.append(f"{self.system.names[local.node]}({fields})" + ("" if local.up else " crashed"))
         return "; ".join(parts)
+
+    # -- Nodes --
 
     def __getitem__(self, node: int | str | slice) -> NodeView:
         system = self.system
@@ -126,13 +88,6 @@ class Configuration:
 
     def __len__(self) -> int:
         return self.system.n
-
-    def _get_view(self, node: int) -> NodeView:
-        if self._views is None:
-            self._views = {}
-        if node not in self._views:
-            self._views[node] = create_view(self.system, node, self.local_states[node])
-        return self._views[node]
 
     def nodes(self, *classes: type) -> list[NodeView]:
         """Return the nodes that have a given role, including crashed ones.
@@ -164,24 +119,29 @@ class Configuration:
                 raise ProtocolError(f"nodes() requires one of this system's node classes ({self.system}), got {role!r}")
         return [self._get_view(i) for i, cls in enumerate(self.system.classes) if issubclass(cls, classes or object)]
 
+    def field(self, node: int, name: str) -> Value:
+        """Return one field of `node`, which is faster than copying them all. Raise KeyError if there is none."""
+        return thaw(self._get_local(node).fields[name])
+
     def fields(self, node: int) -> dict[str, Value]:
-        """Return the fields of `node` by name, as copies in a property, or else read-only."""
-        values = self.local_states[self.system.validate_node_id(node)].fields
-        return dict(zip(self.system.classes[node].state_defaults, map(thaw, values) if self._thaws else values))
+        """Return the fields of `node` by name."""
+        return self._get_local(node).copy_fields()
 
     def state(self, node: int) -> dict[str, Value]:
         """Return the `fields` of `node`, and its first decision or None as ``decided``."""
-        fields, decisions = self.fields(node), self.local_states[node].decisions
-        fields["decided"] = self._read(decisions[0]) if decisions else None
-        return fields
+        return self.fields(node) | {"decided": next(iter(self.decided_values(node)), None)}
 
     def decided_values(self, node: int) -> tuple[Value, ...]:
         """Return every value that `node` has decided, in order. More than one violates Agreement."""
-        return self._read(self.local_states[self.system.validate_node_id(node)].decisions)
+        return tuple(map(thaw, self._get_local(node).snapshot.decisions))
+
+    def timers(self, node: int) -> tuple[Value, ...]:
+        """Return the names of the armed timers of `node`."""
+        return tuple(map(thaw, self._get_local(node).snapshot.timers))
 
     def failure(self, node: int) -> Failure | None:
         """Return the exception that has halted `node`, or None. See the `halt_on_error` argument of `System`."""
-        return self.local_states[self.system.validate_node_id(node)].failure
+        return self._get_local(node).snapshot.failure
 
     def has_same_state(self, other: Configuration, node: int | None = None) -> bool:
         """Return whether `node`, or by default every node, is in the same state as in `other`.
@@ -189,95 +149,171 @@ class Configuration:
         A node's state is its fields, decisions and timers, and whether it is up. Messages in flight don't count, and as
         with ``==``, neither does the order of a dict.
         """
-        own, others = self.local_states, other.local_states
-        if node is None:
-            return own is others or len(own) == len(others) and all(map(_is_same_state, own, others))
-        return _is_same_state(own[self.system.validate_node_id(node)], others[node])
+        if node is not None:
+            return self._get_local(node).is_same(other._get_local(node))
+        return len(self) == len(other) and all(map(LocalState.is_same, self.local_states, other.local_states))
 
-    def timers(self, node: int) -> tuple[str, ...]:
-        """Return the names of the armed timers of `node`."""
-        return self.local_states[self.system.validate_node_id(node)].timers
+    def list_changed_fields(self, before: Configuration, node: int) -> list[str]:
+        """Return the names of the fields of `node` that were different or missing in the configuration `before`."""
+        old, new = before._get_local(node).fields, self._get_local(node).fields
+        return [name for name, value in new.items() if name not in old or value != old[name]]
+
+    @property
+    def crashed(self) -> frozenset[int]:
+        """The IDs of the crashed nodes."""
+        return frozenset([local.node for local in self.local_states if not local.up])
+
+    @property
+    def decisions(self) -> dict[int, Value]:
+        """The first decision of each node that has decided, by node ID."""
+        states = self.local_states
+        return {local.node: thaw(local.snapshot.decisions[0]) for local in states if local.snapshot.decisions}
+
+    # -- Proposals and budgets --
+
+    @property
+    def proposed(self) -> frozenset[Value]:
+        """The values proposed so far. This is a tuple instead if one of them, such as a list, can't be hashed."""
+        values = thaw_set({event.snapshot for event in self.environment.proposals})
+        return values or type(self.pending)()  # an empty frozenset couldn't be asked whether it holds a list
+
+    @property
+    def pending(self) -> frozenset[tuple[int, Value]]:
+        """The planned (node, value) proposals that have not been made yet, in the same form as `proposed`."""
+        return thaw_set(freeze((event.node, event.value)) for event in self.pending_events)
+
+    @property
+    def remaining_budgets(self) -> Budgets:
+        """How many more faults and timeouts are allowed."""
+        return self.environment.budgets
+
+    # -- Messages --
+
+    @property
+    def in_flight(self) -> tuple[Envelope, ...]:
+        """The messages that can still be delivered, including duplicates, in a stable order."""
+        envelopes = sorted((e for site in self.sites for e in site.list_envelopes()), key=attrgetter("sender"))
+        return tuple([Envelope(e.sender, e.receiver, thaw(e.frozen_message)) for e in envelopes])
+
+    @property
+    def in_flight_count(self) -> int:
+        """The length of `in_flight`, without the cost of listing the messages."""
+        return sum([len(site.inbox) for site in self.sites])
 
     def is_deliverable(self, event: Event) -> bool:
         """Return whether the message of `event` can be delivered next; True for events other than `Deliver`."""
         if not isinstance(event, Deliver):
             return True
-        envelope = event.envelope
-        return (envelope.sender, envelope.receiver, envelope.message, 0) in self.network
+        space, packet = self.space, self.space.packets.get(event.envelope)
+        if packet is None:
+            return False
+        site = self.vector[packet.receiver]
+        return packet in (site.list_ready() if space.network.ordered else site.inbox)
+
+    # -- Private to the model, the checker and the simulator --
 
     @property
-    def in_flight(self) -> tuple[Envelope, ...]:
-        """The messages that can still be delivered, including duplicates, in a stable order.
+    def vector(self) -> Vector:
+        """The state vector: the `Site` of each node, and then the `Environment`.
 
-        A property gets copies of the messages, as a handler does. Elsewhere, they are read-only.
+        A method that looks at the messages must use this and not `_vector`. `consensus_lab.checker.monitor` overrides
+        it, to find out whether a property depends on them.
         """
-        ordered = sorted(self.network, key=self.system.sort_key)
-        return tuple(Envelope(sender, to, self._read(message)) for sender, to, message, _ in ordered)
+        return self._vector
 
     @property
-    def in_flight_count(self) -> int:
-        """The length of `in_flight`, without the cost of listing the messages."""
-        return len(self.network)
+    def environment(self) -> Environment:
+        """The budgets, and the proposals that have been made."""
+        return self._vector[-1]
 
     @property
-    def crashed(self) -> frozenset[int]:
-        """The IDs of the crashed nodes."""
-        return frozenset(i for i, local in enumerate(self.local_states) if not local.up)
+    def sites(self) -> tuple[Site, ...]:
+        """The state and the inbox of each node."""
+        return self.vector[:-1]
 
     @property
-    def decisions(self) -> dict[int, Value]:
-        """The first decision of each node that has decided, by node ID: a copy in a property, or else read-only."""
-        return {i: self._read(local.decisions[0]) for i, local in enumerate(self.local_states) if local.decisions}
+    def space(self) -> StateSpace:
+        """The space that the state vector belongs to."""
+        return self._vector[0].space
+
+    @property
+    def local_states(self) -> list[LocalState]:
+        """The state of each node."""
+        return [site.local for site in self._vector[:-1]]
+
+    @property
+    def pending_events(self) -> list[Propose]:
+        """The planned proposals that have not been made yet, by node."""
+        return [event for event in self.space.planned.values() if event not in self.environment.proposals]
+
+    def list_non_faults(self) -> list[Propose | Deliver | Timeout]:
+        """Return the proposals, deliveries and timeouts that are enabled, node by node and without choices."""
+        events = (event for site in self.sites for event in site.list_events(self.environment))
+        return [event for event in events if isinstance(event, (Propose, Deliver, Timeout))]
+
+    def is_quiescent(self) -> bool:
+        """See `System.is_quiescent`."""
+        return not (any(local.snapshot.timers for local in self.local_states) or self.list_non_faults())
+
+    def with_messages(self, envelopes: Iterable[Envelope]) -> Configuration:
+        """Return a copy in which only `envelopes` are in flight."""
+        space, packets = self.space, [self.space.get_packet(envelope) for envelope in envelopes]
+        sites = [
+            space.get_site(local, space.sort([packet for packet in packets if packet.receiver == local.node]))
+            for local in self.local_states
+        ]
+        return Configuration(self.system, (*sites, self.environment))
+
+    def explain_missing_field(self, error: Exception) -> str | None:
+        """Suggest a fix if `error` comes from reading an attribute that one of the nodes lacks."""
+        if not (isinstance(error, AttributeError) and error.name and isinstance(error.obj, self.system.classes)):
+            return None
+        node: NodeView = error.obj
+        name, label = error.name, self.system.names[node.id]
+        if name in self._get_local(node.id).snapshot.names:
+            return explain_erased(f"{label}.{name}", name)
+        for local, cls in zip(self.local_states, self.system.classes):
+            if cls is not type(node) and (name in local.snapshot.names or hasattr(cls, name)):
+                return (
+                    f"{label}, a {type(node).__name__}, has no field {name}; select the nodes that do "
+                    f"with c.nodes({cls.__name__}) or isinstance(node, {cls.__name__})"
+                )
+        fields = dict.fromkeys(field for local in self.local_states for field in local.snapshot.names)
+        if name in fields:
+            return f"{label} has no field {name}, which only some nodes create; declare it: {name}: ... = None"
+        declared = ", ".join(fields) or "none"
+        return f"no node has a field {name}; declared: {declared}; built in: id, label, up, decided, timers"
+
+    def _get_local(self, node: int) -> LocalState:
+        return self._vector[self.system.validate_node_id(node)].local
+
+    def _get_view(self, node: int) -> NodeView:
+        views = self._views
+        if node not in views:
+            local, cls = self._vector[node].local, self.system.classes[node]
+            extras = {"label": self.system.names[node], "up": local.up, "timers": self.timers(node)}
+            attributes = {name: value for name, value in extras.items() if not hasattr(cls, name)} | local.copy_fields()
+            effects = Effects(self.system.nodes, local.snapshot.decisions, (), NO_ACTIONS)
+            views[node] = self.space.runner.instantiate(node, attributes, effects)
+        return views[node]
+
+    @cached_property
+    def _key(self) -> Hashable:
+        """Everything but the states of the nodes, in a form that doesn't depend on the space."""
+        inboxes = tuple([tuple([envelope.frozen_parts for envelope in site.list_envelopes()]) for site in self.sites])
+        proposed = frozenset([event.snapshot for event in self.environment.proposals])
+        return inboxes, proposed, tuple(self.pending_events), self.remaining_budgets
+
+    @cached_property
+    def _hash(self) -> int:
+        return hash((self._key, *[local.unordered for local in self.local_states]))
 
 
-Trace = list[tuple[Reaction | None, Configuration]]  # the handler result and the configuration at each step of a run
-
-
-def _is_same_state(first: LocalState, second: LocalState) -> bool:
-    """Return whether two states are equal apart from the order of their dicts, which a search may have sorted."""
-    if first == second:
-        return True
-    return hash(first.fields) == hash(second.fields) and first.sort_dicts() == second.sort_dicts()  # sorting is slow
-
-
-class _ThawingSet(SortedFrozenSet):
-    """A set of frozen values that a property can use as if it held the originals."""
-
-    def __iter__(self) -> Iterator[Any]:
-        return map(thaw, super().__iter__())
-
-    def __contains__(self, value: object) -> bool:
-        return super().__contains__(freeze(value))
-
-
-def create_view(system: System, node_id: int, local: LocalState) -> NodeView:
-    """Instantiate node `node_id` with a copy of the state `local`. It can't send or set timers."""
-    cls = system.classes[node_id]
-    attributes = {name: getattr(local, part) for name, part in STATE_ATTRIBUTES.items()}
-    attributes |= {
-        "id": node_id,
-        "label": system.names[node_id],
-        "nodes": system.servers,
-        "majority": len(system.servers) // 2 + 1,
-    }
-    node = object.__new__(cls)
-    vars(node).update({name: value for name, value in attributes.items() if not hasattr(cls, name)})
-    vars(node).update(zip(cls.state_defaults, map(thaw, local.fields) if local.signature else local.fields))
-    return node
-
-
-def explain_missing_field(system: System, error: Exception) -> str | None:
-    """Suggest a fix if `error` comes from reading an attribute that a node lacks."""
-    if not (isinstance(error, AttributeError) and error.name and isinstance(error.obj, system.classes)):
-        return None
-    node, name = error.obj, error.name
-    if name in ("_addresses", "_timers", "_choose"):
-        return "a property can read a node, but can't make it send, choose or set a timer"
-    for cls in system.classes:
-        if name in cls.state_defaults or hasattr(cls, name):
-            return (
-                f"{system.names[node.id]}, a {node.__class__.__name__}, has no field {name}; select the nodes that do "
-                f"with c.nodes({cls.__name__}) or isinstance(node, {cls.__name__})"
-            )
-    fields = ", ".join(dict.fromkeys(field for cls in system.classes for field in cls.state_defaults))
-    return f"no node has a field {name}; declared: {fields or 'none'}; built in: id, label, up, decided, timers"
+def _restore(system: Any, sites: list[Any], environment: tuple[Any, ...]) -> Configuration:
+    """Rebuild a configuration that was pickled."""
+    space = StateSpace(system)
+    vector = [
+        space.get_site(space.runner.intern(LocalState(node, snapshot)), space.sort([*map(space.get_packet, envelopes)]))
+        for node, (snapshot, envelopes) in enumerate(sites)
+    ]
+    return Configuration(system, (*vector, space.get_environment(*environment)))

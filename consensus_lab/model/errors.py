@@ -1,4 +1,4 @@
-"""Exceptions and error formatting."""
+"""Exceptions, and the work of making them useful: finding the user's line, hiding ours, and suggesting a fix."""
 
 from __future__ import annotations
 
@@ -11,12 +11,13 @@ from collections.abc import Callable, Iterable
 from difflib import get_close_matches
 from functools import wraps
 from types import TracebackType
-from typing import NamedTuple, ParamSpec, TypeVar
+from typing import Any, NamedTuple, ParamSpec, TypeGuard, TypeVar
 
 P = ParamSpec("P")
 T = TypeVar("T")
 
-ENGINE_MODULES = tuple(f"consensus_lab.{name}." for name in ("model", "checker", "simulation", "runtime"))
+LIBRARY_MODULES = tuple(f"consensus_lab.{name}" for name in ("model", "checker", "simulation", "io", "runtime", "_"))
+SURROGATE = re.compile("[\ud800-\udfff]")  # can't be encoded as UTF-8
 INTERRUPTS = (KeyboardInterrupt, BdbQuit)  # Ctrl-C and quitting the debugger, which are not the protocol's fault
 REPLAY_HINT = (
     "If the protocol has not changed since the run was recorded, the likely cause is a loop over a set that a handler "
@@ -47,10 +48,6 @@ class HandlerError(ProtocolError):
 
 class DisabledEventError(ProtocolError):
     """Raised when an event can't happen in a configuration, for example because its message was never sent."""
-
-
-class DictOrderError(ProtocolError):
-    """Raised when a search has sorted a dict whose order may matter. The search starts over and keeps the order."""
 
 
 class Failure(NamedTuple):
@@ -90,10 +87,6 @@ def _list_user_calls(error: BaseException) -> list[str]:
             file, line = entry.tb_frame.f_code.co_filename, entry.tb_lineno
             calls.append(f"In {_format_line(file, line, linecache.getline(file, line).strip())}")
     return calls
-
-
-class TooManyChoices(Exception):
-    """Raised when a handler has more outcomes than a search allows, which leaves the search incomplete."""
 
 
 IMMUTABLE_ALTERNATIVES = {  # what to write instead of each mutating method
@@ -173,7 +166,9 @@ def list_call_sites(error: BaseException) -> list[TracebackType]:
     Where it overflows is an accident of how deep the stack was to begin with.
     """
     entries, seen = _list_entries(error), set[tuple[str, int]]()
-    for position, entry in enumerate(entries if isinstance(error, RecursionError) else ()):
+    if not isinstance(error, RecursionError):
+        return entries
+    for position, entry in enumerate(entries):
         if (site := (entry.tb_frame.f_code.co_filename, entry.tb_lineno)) in seen and not _is_library_frame(entry):
             return entries[: position + 1]
         seen.add(site)
@@ -182,7 +177,7 @@ def list_call_sites(error: BaseException) -> list[TracebackType]:
 
 def _is_library_frame(entry: TracebackType) -> bool:
     module = str(entry.tb_frame.f_globals.get("__name__"))
-    return module.startswith(ENGINE_MODULES) or module.partition(".")[0] in sys.stdlib_module_names
+    return module.startswith(LIBRARY_MODULES) or module.partition(".")[0] in sys.stdlib_module_names
 
 
 def describe_mistake(error: BaseException) -> str:
@@ -230,3 +225,31 @@ def format_error(error: BaseException) -> str:
         return line.encode(errors="replace").decode()
     except BaseException as str_error:
         return f"{type_name} (str() of the exception raised {type(str_error).__name__})"
+
+
+# -- Arguments --
+
+
+def is_int(value: object) -> TypeGuard[int]:
+    """Return whether a value is an int and not a bool."""
+    return isinstance(value, int) and not isinstance(value, bool)
+
+
+def require(is_valid: object, requirement: str, value: object, fix: str = "") -> None:
+    """Raise a ProtocolError that states the `requirement`, the `value` and the `fix`, unless the value `is_valid`."""
+    if not is_valid:
+        raise ProtocolError(f"{requirement}, got {value!r:.120}" + (f"; {fix}" if fix else ""))
+
+
+def require_seed(seed: object) -> None:
+    """Raise ProtocolError unless a value can seed a random generator, and be saved with the run."""
+    is_valid = is_int(seed) or isinstance(seed, str) and not SURROGATE.search(seed)
+    require(is_valid, "seed must be an int or a valid Unicode string", seed)
+
+
+def as_tuple(items: Any, requirement: str) -> tuple[Any, ...]:
+    """Convert an iterable to a tuple. `requirement` starts the error message for any other value."""
+    try:
+        return tuple(items)
+    except TypeError:
+        raise ProtocolError(f"{requirement}, got {items!r:.80}") from None

@@ -1,62 +1,64 @@
 """Events: the transitions from one configuration to the next.
 
-Two events are equal only if they have the same class and equal fields. ``choices`` holds the results of the handler's
-``choose`` calls, which makes every event deterministic.
+An event's ``choices`` are the results of its handler's `choose` calls, which makes every event deterministic. Events
+are compared by snapshots of their values, so proposing 1 differs from proposing True, and proposing a list is hashable.
 """
 
 from __future__ import annotations
 
-from collections.abc import Sequence
-from dataclasses import dataclass, fields, replace
+from collections.abc import Hashable, Sequence
+from dataclasses import dataclass, replace
 from enum import Enum
-from operator import attrgetter
-from typing import Any, Literal, NamedTuple, cast, get_args
+from functools import cached_property
+from typing import Any, cast, get_args
 
-from consensus_lab.model.message import Message, MessageHolder, StartSignal
-from consensus_lab.model.support.node_names import show_field
-from consensus_lab.model.values import Value, freeze, show, strict_equal
-
-# A handler's name and arguments, or just the event's name if it has no handler.
-HandlerCall = tuple[str, *tuple[Value, ...]]
+from consensus_lab.model.messages import Envelope, Message, StartSignal
+from consensus_lab.model.ordering import Value
+from consensus_lab.model.text import show, show_field
+from consensus_lab.model.values import Snapshot, copy_value, freeze
 
 
-@dataclass(frozen=True)
-class Envelope(MessageHolder):
-    """A message with its sender and receiver.
+class _Event:
+    __match_args__: tuple[str, ...]
 
-    Attributes
-    ----------
-    sender, receiver : int
-        Node IDs.
-    message : Message
-        The payload.
-    """
+    @cached_property
+    def key(self) -> tuple[Hashable, ...]:
+        """The event's class and a snapshot of each of its fields."""
+        parts = [getattr(self, name) for name in self.__match_args__]
+        return type(self), *[
+            part.frozen_parts if type(part) is Envelope else freeze(part, "the event") for part in parts
+        ]
 
-    sender: int
-    receiver: int
-    message: Message
+    @property
+    def snapshot(self) -> Snapshot:
+        """The snapshot of a proposal's value, or of a timer's name."""
+        return self.key[2]
 
-    _values_of = attrgetter("sender", "receiver", "message")  # tells `freeze` that equality is structural
+    def __eq__(self, other: object) -> bool:
+        return self.key == other.key if isinstance(other, _Event) else NotImplemented
+
+    def __hash__(self) -> int:
+        return hash(self.key)
 
 
-class MessageRecord(NamedTuple):
-    """A message's lifetime: the steps at which it was sent and delivered or dropped. `end` is None while in flight."""
-
+class _MessageEvent(_Event):
     envelope: Envelope
-    sent: int
-    end: int | None
-    outcome: Literal["deliver", "drop"] | None
+
+    @property
+    def node(self) -> int:
+        """The receiver."""
+        return self.envelope.receiver
 
 
-@dataclass(frozen=True)
-class Propose:
+@dataclass(frozen=True, eq=False)
+class Propose(_Event):
     """A client of `node` proposes `value`.
 
     Attributes
     ----------
     node : int
         The node ID.
-    value : hashable
+    value : object
         The proposed value.
     choices : tuple
         The results of the handler's `choose` calls, in order.
@@ -67,20 +69,11 @@ class Propose:
     choices: tuple[Value, ...] = ()
 
     def __post_init__(self) -> None:
-        object.__setattr__(self, "value", freeze(self.value, "the proposal"))
-
-    def __eq__(self, other: object) -> bool:
-        if not isinstance(other, Propose):
-            return NotImplemented
-        return (
-            self.node == other.node
-            and strict_equal(self.value, other.value)
-            and strict_equal(self.choices, other.choices)
-        )
+        object.__setattr__(self, "value", copy_value(self.value, "the proposal"))
 
 
-@dataclass(frozen=True)
-class Deliver:
+@dataclass(frozen=True, eq=False)
+class Deliver(_MessageEvent):
     """A message reaches its receiver.
 
     Attributes
@@ -94,19 +87,9 @@ class Deliver:
     envelope: Envelope
     choices: tuple[Value, ...] = ()
 
-    def __eq__(self, other: object) -> bool:
-        return (
-            isinstance(other, Deliver) and self.envelope == other.envelope and strict_equal(self.choices, other.choices)
-        )
 
-    @property
-    def node(self) -> int:
-        """The receiver."""
-        return self.envelope.receiver
-
-
-@dataclass(frozen=True)
-class Drop:
+@dataclass(frozen=True, eq=False)
+class Drop(_MessageEvent):
     """The network loses a message. A lossy network loses all its in-flight copies.
 
     Attributes
@@ -117,14 +100,9 @@ class Drop:
 
     envelope: Envelope
 
-    @property
-    def node(self) -> int:
-        """The intended receiver."""
-        return self.envelope.receiver
 
-
-@dataclass(frozen=True)
-class Duplicate:
+@dataclass(frozen=True, eq=False)
+class Duplicate(_MessageEvent):
     """A lossy network makes a second copy of a message.
 
     Attributes
@@ -135,21 +113,16 @@ class Duplicate:
 
     envelope: Envelope
 
-    @property
-    def node(self) -> int:
-        """The receiver."""
-        return self.envelope.receiver
 
-
-@dataclass(frozen=True)
-class Timeout:
+@dataclass(frozen=True, eq=False)
+class Timeout(_Event):
     """An armed timer of `node` fires.
 
     Attributes
     ----------
     node : int
         The node ID.
-    name : hashable
+    name : object
         The name passed to `set_timer`.
     choices : tuple
         The results of the handler's `choose` calls, in order.
@@ -159,14 +132,9 @@ class Timeout:
     name: Value
     choices: tuple[Value, ...] = ()
 
-    def __eq__(self, other: object) -> bool:
-        if not isinstance(other, Timeout):
-            return NotImplemented
-        return self.node == other.node and strict_equal((self.name, self.choices), (other.name, other.choices))
 
-
-@dataclass(frozen=True)
-class Crash:
+@dataclass(frozen=True, eq=False)
+class Crash(_Event):
     """A node crashes: it loses its non-durable state and takes no steps until it restarts.
 
     Attributes
@@ -178,8 +146,8 @@ class Crash:
     node: int
 
 
-@dataclass(frozen=True)
-class Restart:
+@dataclass(frozen=True, eq=False)
+class Restart(_Event):
     """A crashed node restarts with its durable fields and its decision.
 
     Attributes
@@ -193,30 +161,15 @@ class Restart:
     node: int
     choices: tuple[Value, ...] = ()
 
-    def __eq__(self, other: object) -> bool:
-        return isinstance(other, Restart) and self.node == other.node and strict_equal(self.choices, other.choices)
-
 
 Event = Propose | Deliver | Drop | Duplicate | Timeout | Crash | Restart
 EVENTS = get_args(Event)
 FAULTS = (Crash, Restart, Drop)
 
 
-def freeze_event(event: Event) -> Event:
-    """Freeze the message, timer name and choices of an event, which may have been written by hand."""
-    parts = tuple(vars(event).values())
-    frozen = freeze(parts, "the event")
-    return event if frozen is parts else type(event)(*frozen)
-
-
 def get_choices(event: Event) -> tuple[Value, ...]:
     """Return the event's choices, or an empty tuple if it has none."""
     return getattr(event, "choices", ())
-
-
-def with_choices(event: Event, choices: Sequence[Value]) -> Event:
-    """Return a copy of an event that has no choices yet, with the results of its handler's `choose` calls."""
-    return replace(event, choices=tuple(choices)) if choices else event
 
 
 def without_choices(event: Event) -> Event:
@@ -235,41 +188,12 @@ def without_choices(event: Event) -> Event:
     return replace(event, choices=()) if get_choices(event) else event
 
 
-def to_handler_call(event: Event) -> HandlerCall:
-    """Return the name and arguments of the handler that an event calls."""
-    match event:
-        case Deliver(Envelope(sender, _, message)):
-            return "receive", sender, message
-        case Propose(_, value):
-            return "propose", value
-        case Timeout(_, name):
-            return "timeout", name
-        case Crash():
-            return ("crash",)
-        case Restart():
-            return ("restart",)
-        case Drop():
-            return ("drop",)
-        case Duplicate():
-            return ("duplicate",)
+def is_start_signal(event: Event) -> bool:
+    """Return whether an event concerns the message that makes a node run `start`."""
+    return isinstance(event, _MessageEvent) and type(event.envelope.message) is StartSignal
 
 
-def from_handler_call(node: int, call: HandlerCall, choices: tuple[Value, ...] = ()) -> Event:
-    """Return the event that makes `call` at `node`; the inverse of `to_handler_call`."""
-    match call:
-        case ("receive", sender, message):
-            return Deliver(Envelope(sender, node, message), choices)
-        case ("propose", value):
-            return Propose(node, value, choices)
-        case ("timeout", name):
-            return Timeout(node, name, choices)
-        case ("crash",):
-            return Crash(node)
-        case _:
-            return Restart(node, choices)
-
-
-def format_proposal(proposal: Value) -> str:
+def _format_proposal(proposal: Value) -> str:
     """Format a proposal, such as ``Ship 7 and Status 8``; three or more commands are shown as a count."""
     commands = cast(tuple[Value, ...], proposal) if isinstance(proposal, (tuple, list)) else ()
     if commands and all(isinstance(command, Message) for command in commands):
@@ -277,10 +201,10 @@ def format_proposal(proposal: Value) -> str:
     return show(proposal)
 
 
-def format_envelope(envelope: Envelope, names: Sequence[str]) -> str:
+def _format_envelope(envelope: Envelope, names: Sequence[str]) -> str:
     """Format a message and its route, as in ``A → B Ack(term=2)``. A lone word needs no name: ``A → B Voted red``."""
     message = envelope.message
-    text, values = str(message), {field.name: getattr(message, field.name) for field in fields(cast(Any, message))}
+    text, values = str(message), {name: getattr(message, name) for name in cast(Any, message)._fields}
     is_word = len(values) == 1 and isinstance(next(iter(values.values())), (str, Enum))
     if values and not is_word and type(message).__str__ is Message.__str__:
         parts = (f"{name}={show_field(name, value, names)}" for name, value in values.items())
@@ -292,15 +216,15 @@ def describe(event: Event, names: Sequence[str]) -> str:
     """Format an event, such as ``A → B Voted red``."""
     match event:
         case Propose(node, value):
-            return f"{names[node]} proposes {format_proposal(value)}"
+            return f"{names[node]} proposes {_format_proposal(value)}"
         case Deliver(Envelope(node, _, StartSignal())):
             return f"{names[node]} starts"
         case Deliver(envelope):
-            return format_envelope(envelope, names)
+            return _format_envelope(envelope, names)
         case Drop(envelope):
-            return f"{format_envelope(envelope, names)} is lost"
+            return f"{_format_envelope(envelope, names)} is lost"
         case Duplicate(envelope):
-            return f"{format_envelope(envelope, names)} is duplicated"
+            return f"{_format_envelope(envelope, names)} is duplicated"
         case Timeout(node, name):
             return f"{names[node]} times out ({show(name)})"
         case Crash(node):

@@ -1,170 +1,247 @@
-"""Network models: which messages are in flight, and which can be delivered next.
-
-The messages in flight are a frozenset of *copies*. A copy is a tuple (sender, receiver, message, position), where
-position is its index in a queue. Only position 0 can be delivered; the rest of the queue then moves up.
-
-The exactly-once models differ only in how they group messages into queues. A reliable network queues identical
-messages, so distinct messages can arrive in any order. A FIFO network queues all messages from one sender to one
-receiver.
-"""
+"""The network: how it delivers messages, which links it has, and how a simulation delays and blocks them."""
 
 from __future__ import annotations
 
-from collections import Counter
-from collections.abc import Hashable, Iterable
-from typing import ClassVar
+from collections.abc import Callable, Collection, Iterable, Sequence
+from dataclasses import dataclass
+from itertools import permutations
+from math import inf, log
+from random import Random
+from typing import Any, NamedTuple
 
 from consensus_lab.model.errors import ProtocolError
-from consensus_lab.model.message import Message
-from consensus_lab.model.values import canonical_key
 
-Copy = tuple[int, int, Message, int]
-InFlight = frozenset[Copy]
+Pairs = frozenset[tuple[int, int]]  # (sender, receiver)
+Delay = Callable[[Random], float]  # draws the delay of a message, in units of virtual time
+
+LINKS_HINT = "pass groups of connected nodes, e.g. [{0, 1}, {1, 2}], or (sender, receiver) pairs, e.g. {(0, 1)}"
 
 
+@dataclass(frozen=True)
 class Network:
-    """The network of FLP, which delivers every message exactly once, after any delay and in any order.
-
-    Other models are subclasses.
+    """A model of message delivery. By default, as in FLP, every message arrives exactly once, in any order.
 
     Attributes
     ----------
     name : str
         The name used in ``System(network=...)`` and in JSON.
-    retains_messages : bool
-        Whether a delivered message stays in flight and can be delivered again. If so, every position is 0.
     faulty : bool
-        Whether messages can be lost and duplicated.
+        Whether a message can arrive any number of times, or never. Delivering it then leaves it in flight. Such links
+        are *fair-loss*: only a message that is sent infinitely often must be delivered.
     ordered : bool
         Whether messages from one node to another arrive in the order sent.
     """
 
-    name: ClassVar[str] = "reliable"
-    retains_messages: ClassVar[bool] = False
-    faulty: ClassVar[bool] = False
-    ordered: ClassVar[bool] = False
-
-    def __repr__(self) -> str:
-        return f"<network: {self.name}>"
+    name: str
+    faulty: bool = False
+    ordered: bool = False
 
     def __str__(self) -> str:
         return self.name
 
-    def __eq__(self, other: object) -> bool:
-        return type(self) is type(other)
 
-    def __hash__(self) -> int:
-        return hash(type(self))
-
-    def queue_key(self, copy: Copy) -> Hashable:
-        """Return a key that identifies the queue of the in-flight message `copy`."""
-        return copy[:3]
-
-    def sort_key(self, copy: Copy) -> tuple[object, ...]:
-        """Return a sort key for the in-flight message `copy` that is stable across processes."""
-        sender, receiver, message, position = copy
-        return sender, receiver, canonical_key(message), position
-
-    def explain_undeliverable(self, in_flight: InFlight, copy: Copy) -> str | None:
-        """Return the reason the message `copy` cannot be delivered next, or None if it can."""
-        return None if copy in in_flight else "that message is not in flight; pick one from configuration.in_flight"
-
-    def queue_length(self, in_flight: InFlight, copy: Copy) -> int:
-        """Return the length of the queue that holds the message `copy`."""
-        position = 0
-        while (*copy[:3], position) in in_flight:
-            position += 1
-        return position
-
-    def send(self, in_flight: InFlight, sender: int, sent: Iterable[tuple[int, Message]]) -> InFlight:
-        """Return `in_flight` with the (receiver, message) pairs from `sender` appended in order."""
-        lengths: dict[Hashable, int] = {}
-        new: list[Copy] = []
-        for receiver, message in sent:
-            copy = sender, receiver, message, 0
-            key = self.queue_key(copy)
-            position = lengths[key] if key in lengths else self.queue_length(in_flight, copy)
-            new.append((sender, receiver, message, position))
-            lengths[key] = position + 1
-        return in_flight.union(new)
-
-    def deliver(self, in_flight: InFlight, copy: Copy) -> InFlight:
-        """Return `in_flight` after delivering the message `copy`, which must be at position 0."""
-        last = self.queue_length(in_flight, copy) - 1  # the copies are identical, so this moves the rest up
-        return in_flight - {(*copy[:3], last)}
-
-    def drop(self, in_flight: InFlight, copy: Copy) -> InFlight:
-        """Return `in_flight` after dropping the message `copy`."""
-        return self.deliver(in_flight, copy)
+NETWORKS = {
+    "reliable": Network("reliable"),
+    "lossy": Network("lossy", faulty=True),
+    "fifo": Network("fifo", ordered=True),
+}
 
 
-class Lossy(Network):
-    """A network that can deliver a sent message at any later time, any number of times, or never.
+class Links:
+    """The directed links between `n` nodes. A message that is sent over a missing link is never in flight.
 
-    Delivery does not remove a message, so duplicating one has no effect. Liveness checks assume fair-loss links:
-    only a message that is sent infinitely often must be delivered.
+    Attributes
+    ----------
+    pairs : frozenset of (int, int), or None
+        The (sender, receiver) pairs, or None for a full mesh.
+
+    Examples
+    --------
+    >>> sorted(Links(3, [{0, 1}, {1, 2}]).pairs)
+    [(0, 1), (1, 0), (1, 2), (2, 1)]
+    >>> print(Links(3, [{0, 1}, {1, 2}]).describe("ABC"))
+    no link A–C
     """
 
-    name: ClassVar[str] = "lossy"
-    retains_messages: ClassVar[bool] = True
-    faulty: ClassVar[bool] = True
+    def __init__(self, n: int, links: Any = None) -> None:
+        if isinstance(links, Links):
+            links = links.pairs
+        pairs = None if links is None else parse_links(n, links)
+        self._n, self.pairs = n, None if pairs is None or len(pairs) == n * (n - 1) else pairs
 
-    def send(self, in_flight: InFlight, sender: int, sent: Iterable[tuple[int, Message]]) -> InFlight:
-        return in_flight.union((sender, receiver, message, 0) for receiver, message in sent)
+    def __eq__(self, other: object) -> bool:
+        return isinstance(other, Links) and self._n == other._n and self.pairs == other.pairs
 
-    def deliver(self, in_flight: InFlight, copy: Copy) -> InFlight:
-        return in_flight
+    def __hash__(self) -> int:
+        return hash(self.pairs)
 
-    def drop(self, in_flight: InFlight, copy: Copy) -> InFlight:
-        return in_flight - {copy}
-
-
-class Fifo(Network):
-    """A network that delivers every message exactly once, in order for each sender and receiver."""
-
-    name: ClassVar[str] = "fifo"
-    ordered: ClassVar[bool] = True
-
-    def queue_key(self, copy: Copy) -> Hashable:
-        return copy[:2]
-
-    def sort_key(self, copy: Copy) -> tuple[object, ...]:
-        sender, receiver, message, position = copy
-        return sender, receiver, position, canonical_key(message)
-
-    def explain_undeliverable(self, in_flight: InFlight, copy: Copy) -> str | None:
-        positions = sorted(position for *other, position in in_flight if tuple(other) == copy[:3])
-        if positions and positions[0]:
-            first = next(other[2] for other in in_flight if other[:2] == copy[:2] and not other[3])
-            return f"channels are FIFO, so the earlier message {first!r} must be delivered first"
-        return super().explain_undeliverable(in_flight, copy)
-
-    def send(self, in_flight: InFlight, sender: int, sent: Iterable[tuple[int, Message]]) -> InFlight:
-        lengths = Counter(receiver for source, receiver, _, _ in in_flight if source == sender)
-        new: list[Copy] = []
-        for receiver, message in sent:
-            new.append((sender, receiver, message, lengths[receiver]))
-            lengths[receiver] += 1
-        return in_flight.union(new)
-
-    def deliver(self, in_flight: InFlight, copy: Copy) -> InFlight:
-        channel = [other for other in in_flight if other[:2] == copy[:2]]
-        moved = [
-            (sender, receiver, message, position - 1) for sender, receiver, message, position in channel if position
-        ]
-        return in_flight.difference(channel).union(moved)
+    def describe(self, names: Sequence[str]) -> str:
+        """List either the existing or the missing links, whichever are fewer; a full mesh needs no description."""
+        if self.pairs is None:
+            return ""
+        if self._n * (self._n - 1) <= 2 * len(self.pairs):
+            missing = parse_links(self._n, [set(range(self._n))]) - self.pairs
+            return f"no link {_format_links(missing, names)}"
+        return f"links {_format_links(self.pairs, names)} only" if self.pairs else "no links"
 
 
-NETWORKS = {network.name: network() for network in (Network, Lossy, Fifo)}
-NETWORK_NAMES = tuple(NETWORKS)
+def parse_links(n: int, links: Any) -> Pairs:
+    """Expand groups and pairs into a set of (sender, receiver) pairs."""
+    try:
+        items = list(links)
+    except TypeError:
+        raise ProtocolError(f"links must be iterable, got {links!r:.80}; {LINKS_HINT}") from None
+    pairs: set[tuple[int, int]] = set()
+    for item in items:
+        cls = item.__class__
+        is_group = issubclass(cls, (set, frozenset))
+        if not (is_group or issubclass(cls, tuple) and len(item) == 2 and item[0] != item[1]):
+            raise ProtocolError(f"links must contain sets or pairs of distinct nodes, got {item!r:.80}; {LINKS_HINT}")
+        for node in item:
+            if type(node) is not int or not 0 <= node < n:
+                raise ProtocolError(f"links: {item!r:.80}: there is no node {node!r}; node IDs are 0 to {n - 1}")
+        pairs |= {(i, j) for i in item for j in item if i != j} if is_group else {item}
+    return frozenset(pairs)
 
 
-def get_network(network: str | Network) -> Network:
-    """Look up a network model by name; raise ProtocolError if it is unknown."""
-    if isinstance(network, Network):
-        return network
-    model = NETWORKS.get(network) if isinstance(network, str) else None  # pyright: ignore[reportUnnecessaryIsInstance]
-    if model is None:
-        names = " or ".join(f'"{name}"' for name in NETWORK_NAMES)
-        raise ProtocolError(f"network must be {names}, got {network!r}")
-    return model
+def _format_links(pairs: Iterable[tuple[int, int]], names: Sequence[str]) -> str:
+    """Format links as ``A–B, B→C``, where a dash is a two-way link."""
+    links = set(pairs)
+    two_way = {(i, j) for i, j in links if (j, i) in links}
+    edges = sorted((i, j) for i, j in links if (i, j) not in two_way or i < j)
+    return ", ".join(f"{names[i]}{'–' if (i, j) in two_way else '→'}{names[j]}" for i, j in edges)
+
+
+# -- Links that fail for a while --
+
+
+class Outage(NamedTuple):
+    """The (sender, receiver) links that are down from time `start` until time `end`, which may be infinite."""
+
+    start: float
+    end: float
+    pairs: Pairs
+
+
+@dataclass(frozen=True)
+class Partition:
+    """A network partition, during which nodes can communicate only if they share a group.
+
+    A reliable network delays blocked messages until the partition ends; a lossy one drops them. Messages already in
+    flight at `start` still arrive.
+
+    Attributes
+    ----------
+    start, end : float
+        The interval, in units of virtual time.
+    groups : sequence of set of int
+        Groups of node IDs, which may overlap. A node in no group is isolated.
+
+    Examples
+    --------
+    >>> Partition(3.0, 9.0, [{0, 1}, {1, 2}]).is_blocking(5.0, 0, 2)
+    True
+    """
+
+    start: float
+    end: float
+    groups: Sequence[Collection[int]]
+
+    def is_blocking(self, time: float, sender: int, receiver: int) -> bool:
+        """Return whether this fault blocks a message sent from `sender` to `receiver` at `time`."""
+        return self.start <= time < self.end and not any(sender in group and receiver in group for group in self.groups)
+
+
+@dataclass(frozen=True)
+class Cut:
+    """A one-way link failure.
+
+    Blocked messages are handled as for a `Partition`. The opposite direction still works unless it is also listed.
+
+    Attributes
+    ----------
+    start, end : float
+        The interval, in units of virtual time.
+    pairs : collection of (int, int)
+        The failed (sender, receiver) links.
+
+    Examples
+    --------
+    >>> [Cut(3.0, 9.0, [(0, 1)]).is_blocking(5.0, *pair) for pair in ((0, 1), (1, 0))]
+    [True, False]
+    """
+
+    start: float
+    end: float
+    pairs: Collection[tuple[int, int]]
+
+    def is_blocking(self, time: float, sender: int, receiver: int) -> bool:
+        """Return whether this fault blocks a message sent from `sender` to `receiver` at `time`."""
+        return self.start <= time < self.end and (sender, receiver) in self.pairs
+
+
+def to_outage(fault: Partition | Cut, n: int) -> Outage:
+    """List the links among `n` nodes that a fault blocks."""
+    pairs = frozenset(pair for pair in permutations(range(n), 2) if fault.is_blocking(fault.start, *pair))
+    return Outage(max(fault.start, 0), max(fault.end, 0), pairs)
+
+
+# -- Delays --
+
+
+def constant(t: float) -> Delay:
+    """Return a fixed message delay.
+
+    Parameters
+    ----------
+    t : float
+        The delay, in units of virtual time.
+
+    Returns
+    -------
+    callable
+        A sampler to pass as ``simulate(delay=...)``.
+    """
+    _require_delay((t,), lambda: 0 <= t < inf, "constant() requires a finite delay t >= 0")
+    return lambda rng: t
+
+
+def uniform(low: float, high: float) -> Delay:
+    """Return a uniformly distributed message delay.
+
+    Parameters
+    ----------
+    low, high : float
+        The minimum and maximum delay, in units of virtual time.
+
+    Returns
+    -------
+    callable
+        A sampler to pass as ``simulate(delay=...)``.
+    """
+    _require_delay((low, high), lambda: 0 <= low <= high < inf, "uniform() requires finite delays 0 <= low <= high")
+    return lambda rng: low + (high - low) * rng.random()
+
+
+def exponential(mean: float) -> Delay:
+    """Return an exponentially distributed message delay.
+
+    Samples are rounded to 1e-9 so that results do not depend on the platform's logarithm.
+
+    Parameters
+    ----------
+    mean : float
+        The mean delay, in units of virtual time.
+
+    Returns
+    -------
+    callable
+        A sampler to pass as ``simulate(delay=...)``.
+    """
+    _require_delay((mean,), lambda: 0 < mean < inf, "exponential() requires a finite mean delay > 0")
+    return lambda rng: round(-mean * log(1.0 - rng.random()), 9)
+
+
+def _require_delay(numbers: tuple[object, ...], is_in_range: Callable[[], bool], requirement: str) -> None:
+    if not all(isinstance(number, (int, float)) for number in numbers) or not is_in_range():
+        raise ProtocolError(f"{requirement}, got {', '.join(map(repr, numbers))}")

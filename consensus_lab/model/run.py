@@ -5,34 +5,43 @@ from __future__ import annotations
 from collections.abc import Callable, Iterable
 from functools import cached_property
 from itertools import accumulate
-from typing import Any, NamedTuple
+from typing import Any, Literal, NamedTuple
 
-from consensus_lab.model.configuration import Configuration, Trace
-from consensus_lab.model.errors import REPLAY_HINT, DisabledEventError, ProtocolError, hide_library_frames
-from consensus_lab.model.events import (
-    Deliver,
-    Drop,
-    Duplicate,
-    Envelope,
-    Event,
-    MessageRecord,
-    Timeout,
-    get_choices,
-    to_handler_call,
+from consensus_lab.io import serialization
+from consensus_lab.io.json_values import Json, Protocols
+from consensus_lab.io.transcript import Transcript
+from consensus_lab.model.configuration import Configuration
+from consensus_lab.model.errors import (
+    REPLAY_HINT,
+    DisabledEventError,
+    ProtocolError,
+    as_tuple,
+    hide_library_frames,
+    is_int,
+    require,
 )
-from consensus_lab.model.faults import Outage
-from consensus_lab.model.local_state import Reaction
+from consensus_lab.model.events import Crash, Deliver, Drop, Duplicate, Event, Timeout, without_choices
+from consensus_lab.model.messages import Envelope
+from consensus_lab.model.network import Outage
+from consensus_lab.model.notebook import RichDisplayMixin, ignore_breakpoints
+from consensus_lab.model.ordering import Value
 from consensus_lab.model.properties import CONSENSUS, Property, Violation, add_assertion, require_properties
-from consensus_lab.model.serialization.run import DecodedRun, decode_run, dump_run, encode_run, load_run
-from consensus_lab.model.serialization.values import Json, Protocols
-from consensus_lab.model.support import validation
-from consensus_lab.model.support.display import RichDisplayMixin
-from consensus_lab.model.support.output import ignore_breakpoints
-from consensus_lab.model.support.transcript import Transcript
+from consensus_lab.model.runner import describe_difference, pick_indices
+from consensus_lab.model.states import Reaction
 from consensus_lab.model.system import System
-from consensus_lab.model.values import Value
+
+Trace = list[tuple[Reaction | None, Configuration]]  # the reaction and the configuration at each step, from step 0
 
 DEFAULT_TIME_STEP = 0.5  # virtual time between events that have no timestamps
+
+
+class MessageRecord(NamedTuple):
+    """A message's lifetime: the steps at which it was sent and delivered or dropped. `end` is None while in flight."""
+
+    envelope: Envelope
+    sent: int
+    end: int | None
+    outcome: Literal["deliver", "drop"] | None
 
 
 class TimerRecord(NamedTuple):
@@ -78,12 +87,12 @@ class Run(RichDisplayMixin):
         properties: tuple[Property, ...] = CONSENSUS,
         outages: tuple[Outage, ...] = (),
     ) -> None:
-        validation.require_type(system, System, "pass the system as the first argument")
-        self.system, self.events = system.origin, validation.as_tuple(events, "events must be a list of events")
+        require(isinstance(system, System), "expected System", system, "pass the system as the first argument")  # pyright: ignore[reportUnnecessaryIsInstance]
+        self.system, self.events = system, as_tuple(events, "events must be a list of events")
         self.seed, self.properties, self.outages = seed, properties, outages
         if times is None:
             times = accumulate([DEFAULT_TIME_STEP] * len(self.events))
-        self.times = validation.as_tuple(times, "times must be a list with one time per event")
+        self.times = as_tuple(times, "times must be a list with one time per event")
         if len(self.times) != len(self.events):
             raise ProtocolError(f"times must have one entry per event ({len(self.events)}), got {len(self.times)}")
 
@@ -109,6 +118,9 @@ class Run(RichDisplayMixin):
     def __hash__(self) -> int:
         return hash((self.events, self.times))
 
+    def __getstate__(self) -> dict[str, Any]:
+        return {name: getattr(self, name) for name in ("system", "events", "times", "seed", "properties", "outages")}
+
     def __repr__(self) -> str:
         seed = "" if self.seed is None else f", seed {self.seed}"
         return f"<run: {self.system}{seed}, {len(self)} events>"
@@ -123,7 +135,7 @@ class Run(RichDisplayMixin):
 
     @cached_property
     def trace(self) -> Trace:
-        """The (handler result, configuration) pair at each step; the handler result at step 0 is None."""
+        """The reaction and the configuration at each step. The reaction at step 0 is None."""
         trace: Trace = [(None, self.system.initial())]
         try:
             for event in self.events:
@@ -133,10 +145,10 @@ class Run(RichDisplayMixin):
         return trace
 
     def reaction(self, step: int) -> Reaction:
-        """Return the handler result for event number `step`, counting from 1."""
-        reaction = self.trace[step][0]
+        """Return the node's reaction to event number `step`, counting from 1."""
+        reaction = self.trace[step][0] if 1 <= step <= len(self) else None
         if reaction is None:
-            raise ProtocolError("step must be at least 1, got 0; events are numbered from 1")
+            raise ProtocolError(f"step must be from 1 to {len(self)}, got {step}; events are numbered from 1")
         return reaction
 
     def repeat_step(self, step: int, invoke: Callable[..., object]) -> bool:
@@ -154,19 +166,17 @@ class Run(RichDisplayMixin):
         bool
             Whether the handlers did the same as in this run. It is False if they, or `invoke`, raised anything new.
         """
-        event: Event = self.events[step - 1]
-        expected = self.reaction(step)
-        local = self.configurations[step - 1].local_states[event.node]
-        choices = iter(get_choices(event))
+        before, expected = self.configurations[step - 1], self.reaction(step)
+        event, pick = without_choices(expected.event), pick_indices(index for _, index in expected.picks)
         try:
             with ignore_breakpoints():
-                runner = self.system.runner.copy_with_invoke(invoke)
-                actual = runner.run_uncached(event.node, local, to_handler_call(event), lambda _: next(choices))
+                actual = before.space.runner.call(before.local_states[event.node], event, pick, invoke=invoke)
         except ProtocolError:
             return False
-        if (new := actual.local.failure) and (old := expected.local.failure):  # pytest rewords a failed assertion
+        new, old = actual.local.snapshot.failure, expected.local.snapshot.failure
+        if new and old:  # pytest rewords a failed assertion
             return new.description == old.description or new.line == old.line
-        return actual[:3] == expected[:3]
+        return describe_difference(expected, actual, self.system.network.ordered) is None
 
     @property
     def last(self) -> Configuration:
@@ -192,32 +202,31 @@ class Run(RichDisplayMixin):
     @hide_library_frames
     def then(self, *events: Event) -> Run:
         """Return this run extended by `events`; raise ProtocolError if one is not enabled."""
-        run = self
+        trace = [*self.trace]
         for event in events:
-            reaction_and_next = self.system.react(run.last, event)
-            time = run.times[-1] + DEFAULT_TIME_STEP if run.times else DEFAULT_TIME_STEP
-            longer = Run(
-                self.system, (*run.events, event), (*run.times, time), properties=self.properties, outages=self.outages
-            )
-            longer.trace = [*run.trace, reaction_and_next]
-            run = longer
-        return run
+            trace.append(self.system.react(trace[-1][1], event))
+        return self.derive(trace, seed=None) if events else self
 
     def rewind(self, k: int) -> Run:
         """Return the run consisting of the first `k` events."""
-        if not (validation.is_int(k) and 0 <= k <= len(self)):
-            raise ProtocolError(f"rewind() requires an integer from 0 to {len(self)}, got {k!r:.50}")
-        shorter = Run(
-            self.system,
-            self.events[:k],
-            self.times[:k],
-            seed=self.seed,
-            properties=self.properties,
-            outages=self.outages,
-        )
-        if "trace" in self.__dict__:
-            shorter.trace = self.trace[: k + 1]
-        return shorter
+        require(is_int(k) and 0 <= k <= len(self), f"rewind() requires an integer from 0 to {len(self)}", k)
+        if "trace" in vars(self):  # the cached property has been computed, so reuse it
+            return self.derive(self.trace[: k + 1])
+        return Run(self.system, self.events[:k], self.times[:k], **self._options)
+
+    def derive(self, trace: Trace, **options: Any) -> Run:
+        """Return a run whose `trace` is a prefix or an extension of this one's, without calling any handler."""
+        events = [reaction.event for reaction, _ in trace[1:] if reaction]
+        times = [*self.times[: len(events)]]
+        while len(times) < len(events):
+            times.append((times[-1] if times else 0) + DEFAULT_TIME_STEP)
+        run = Run(self.system, events, times, **self._options | options)
+        run.trace = trace
+        return run
+
+    @property
+    def _options(self) -> dict[str, Any]:
+        return {"seed": self.seed, "properties": self.properties, "outages": self.outages}
 
     def skip(self, k: int) -> Run:
         """Return the run without its first `k` events. The result can be drawn, but not replayed or saved."""
@@ -264,20 +273,24 @@ class Run(RichDisplayMixin):
 
     def output(self, step: int) -> str:
         """Return what handlers printed during event number `step`. Step 0 covers every node's ``start``."""
-        reactions = [self.reaction(step)] if step else map(self.system.runner.start, self.system.nodes)
+        reactions = [self.reaction(step)] if step else self.list_starts()
         return "".join(reaction.output for reaction in reactions)
+
+    def list_starts(self) -> list[Reaction]:
+        """Return the result of each node's ``start``."""
+        return [self.trace[0][1].space.runner.start(node) for node in self.system.nodes]
 
     def effects(self, step: int) -> list[str]:
         """Describe each change that event number `step` made to its node, such as ``members[B] = SUSPECT``."""
         return self._transcript.list_effects(step)
 
     def to_json(self) -> str:
-        """Serialize the run; `consensus_lab.model.serialization.run` documents the format."""
-        return dump_run(self)
+        """Serialize the run; `consensus_lab.io.serialization` documents the format."""
+        return serialization.dump_run(self)
 
     def to_object(self) -> dict[str, Any]:
         """Return the data that `to_json` writes, as dicts and lists."""
-        return encode_run(self)
+        return serialization.encode_run(self)
 
     @classmethod
     def from_json(cls, text: str, protocol: Protocols | None = None) -> Run:
@@ -286,15 +299,15 @@ class Run(RichDisplayMixin):
         Class names are looked up first in `protocol`, a Node class or a sequence of them, and then among all defined
         protocols. Loading never imports a module or executes code from the text.
         """
-        return cls._from_parts(load_run(text, protocol))
+        return cls._from_parts(serialization.load_run(text, protocol))
 
     @classmethod
     def from_object(cls, data: Json, protocol: Protocols | None = None) -> Run:
         """Load a run from parsed JSON `data`, looking up classes in `protocol` as `from_json` does."""
-        return cls._from_parts(decode_run(data, protocol))
+        return cls._from_parts(serialization.decode_run(data, protocol))
 
     @staticmethod
-    def _from_parts(parts: DecodedRun) -> Run:
+    def _from_parts(parts: serialization.DecodedRun) -> Run:
         system, events, times, seed, trace, outages = parts
         run = Run(system, events, times, seed=seed, outages=outages)
         if trace:
@@ -312,7 +325,8 @@ def _track_messages(run: Run) -> tuple[MessageRecord, ...]:
     history: dict[Envelope, tuple[int, list[int]]] = {}  # step of the first send, indexes of open records
 
     def open_record(envelope: Envelope, step: int) -> None:
-        history.setdefault(envelope, (step, []))[1].append(len(records))
+        _, open_indexes = history.setdefault(envelope, (step, []))
+        open_indexes.append(len(records))
         records.append(MessageRecord(envelope, step, None, None))
 
     for envelope in run.configurations[0].in_flight:
@@ -327,41 +341,37 @@ def _track_messages(run: Run) -> tuple[MessageRecord, ...]:
                 sent, open_indexes = history[envelope]
                 if not open_indexes:
                     open_record(envelope, sent)
-                ends_all = outcome == "drop" and run.system.network.retains_messages
+                ends_all = outcome == "drop" and run.system.network.faulty  # a lossy network drops every copy at once
                 ended = open_indexes[:] if ends_all else open_indexes[:1]
                 del open_indexes[: len(ended)]
                 for index in ended:
                     records[index] = MessageRecord(envelope, records[index].sent, step, outcome)
-        for to, message in run.reaction(step).sent:
-            open_record(Envelope(event.node, to, message), step)
+        for envelope in run.reaction(step).envelopes:
+            open_record(envelope, step)
     return tuple(records)
 
 
 def _track_timers(run: Run) -> tuple[TimerRecord, ...]:
     """Return a record for each time a timer was set, in order."""
     records: list[TimerRecord] = []
-    armed: dict[tuple[int, str], int] = {}
+    armed: dict[Event, int] = {}  # the index of the open record of each timeout
 
-    def disarm(node: int, names: Iterable[str], step: int) -> None:
-        for name in names:
-            if (node, name) in armed:
-                index = armed.pop((node, name))
-                records[index] = records[index]._replace(ended_at=step)
+    def disarm(timeout: Event, step: int) -> None:
+        if (index := armed.pop(timeout, None)) is not None:
+            records[index] = records[index]._replace(ended_at=step)
 
-    def arm(node: int, updates: Iterable[tuple[str, float | None]], step: int, time: float) -> None:
-        for name, after in updates:
-            disarm(node, [name], step)
-            if after is not None:
-                armed[node, name] = len(records)
-                records.append(TimerRecord(node, name, step, time + after, None))
-
-    for node in run.system.nodes:
-        arm(node, run.system.runner.start(node).timer_updates, 0, 0.0)
-    for step, (event, time) in enumerate(zip(run.events, run.times), 1):
-        node = event.node
-        cleared = {name for owner, name in armed if owner == node} - {*run.configurations[step].timers(node)}
-        disarm(node, cleared, step)
+    starts = [(0, 0.0, reaction) for reaction in run.list_starts()]
+    steps = [(step, time, run.reaction(step)) for step, time in enumerate(run.times, 1)]
+    for step, time, reaction in starts + steps:
+        event = reaction.event
         if isinstance(event, Timeout):
-            disarm(node, [event.name], step)
-        arm(node, run.reaction(step).timer_updates, step, time)
+            disarm(without_choices(event), step)
+        if isinstance(event, Crash) or reaction.local.snapshot.failure:
+            for timeout in [timeout for timeout in armed if timeout.node == event.node]:
+                disarm(timeout, step)
+        for name, delay in reaction.timer_updates:
+            disarm(timeout := Timeout(event.node, name), step)
+            if delay is not None:
+                armed[timeout] = len(records)
+                records.append(TimerRecord(event.node, name, step, time + delay, None))
     return tuple(records)

@@ -7,27 +7,29 @@ from itertools import permutations
 from math import inf
 from typing import Self
 
+from consensus_lab.model.configuration import Configuration
 from consensus_lab.model.errors import DisabledEventError, hide_library_frames
 from consensus_lab.model.events import (
     Crash,
     Deliver,
     Drop,
-    Envelope,
+    Duplicate,
     Event,
     Propose,
     Restart,
     Timeout,
     describe,
     get_choices,
-    to_handler_call,
-    with_choices,
     without_choices,
 )
-from consensus_lab.model.faults import Outage
-from consensus_lab.model.message import Message
+from consensus_lab.model.messages import Envelope, Message
+from consensus_lab.model.network import Outage
+from consensus_lab.model.ordering import Value
 from consensus_lab.model.run import DEFAULT_TIME_STEP, Run
+from consensus_lab.model.runner import pick_first, pick_values
+from consensus_lab.model.states import Reaction
 from consensus_lab.model.system import System
-from consensus_lab.model.values import Value, strict_equal
+from consensus_lab.model.values import freeze
 
 MAX_DELIVERIES = 1_000  # per call of `settle`, because nodes may answer each other forever
 
@@ -39,8 +41,9 @@ class Script:
 
     Parameters
     ----------
-    start : System or Run
-        The system to run, or a run to continue. Its limits on faults and timeouts apply.
+    start : System, Run or Configuration
+        The system to run, or what to continue from. Its limits on faults and timeouts apply. A run that starts from a
+        configuration can't be replayed or saved.
     strict : bool
         If True, a step that isn't possible raises `ProtocolError`. If False, it is skipped, so that one script can be
         tried on protocols that behave differently.
@@ -57,6 +60,8 @@ class Script:
         Every message sent so far, in order.
     sent_at : list of int
         The step at which each was sent.
+    undelivered : list of Envelope
+        The messages that have been neither delivered nor dropped, in the order sent.
 
     Examples
     --------
@@ -69,51 +74,41 @@ class Script:
     {0: 'red', 1: 'red', 2: 'red'}
     """
 
-    def __init__(self, start: System | Run, *, strict: bool = True) -> None:
-        self._run = run = start if isinstance(start, Run) else Run(start)
+    def __init__(self, start: System | Run | Configuration, *, strict: bool = True) -> None:
+        run = start if isinstance(start, Run) else Run(start.system if isinstance(start, Configuration) else start)
+        if isinstance(start, Configuration):
+            run.trace = [(None, start)]
+        self._run, self._trace = run, [*run.trace]
         self.system, self.strict, self.last, self.events = run.system, strict, run.last, [*run.events]
-        self._trace = [*run.trace]
         self.sent = [record.envelope for record in run.message_records]
         self.sent_at = [record.sent for record in run.message_records]
+        self.undelivered = [record.envelope for record in run.message_records if record.end is None]
 
     @property
     def run(self) -> Run:
         """The run so far."""
-        run = self._run
-        if count := len(self.events) - len(run):
-            times = [*run.times, *(max(run.times, default=0) + DEFAULT_TIME_STEP * (i + 1) for i in range(count))]
-            self._run = Run(run.system, self.events, times, properties=run.properties, outages=run.outages)
-            self._run.trace = [*self._trace]
+        if len(self._run) < len(self.events):
+            self._run = self._run.derive([*self._trace], seed=None)
         return self._run
-
-    @property
-    def undelivered(self) -> list[Envelope]:
-        """The messages that have been neither delivered nor dropped, in the order sent."""
-        return [record.envelope for record in self.run.message_records if record.end is None]
 
     @hide_library_frames
     def apply(self, *events: Event) -> list[Envelope]:
         """Apply `events` in turn and return the messages that they send.
 
-        A handler that calls `choose` gets the first option, unless the event has ``choices``.
+        A handler that calls `choose` gets the first option, unless the event has ``choices``. So does one that can't
+        make those choices, if the script isn't strict.
         """
-        system, count = self.system, len(self.sent)
-        for event in map(system.validate_event, events):
-            if reason := system.explain_disabled(self.last, event):
+        count = len(self.sent)
+        for event in events:
+            if reason := self.system.explain_disabled(self.last, event):
                 self._reject(event, reason)
                 continue
-            outcomes = system.runner(event.node, self.last.local_states[event.node], to_handler_call(event))
-            if wanted := get_choices(event):
-                matches = [outcome for outcome in outcomes if strict_equal(outcome[0], wanted)]
-                if not matches:
-                    self._reject(event, f"the handler cannot choose {wanted!r}")
-                outcomes = matches or outcomes
-            choices, reaction = outcomes[0]
-            self.events.append(with_choices(without_choices(event), choices))
-            self.last = system.apply(self.last, event, reaction)
-            self._trace.append((reaction, self.last))
-            self.sent += [Envelope(event.node, to, message) for to, message in reaction.sent]
-            self.sent_at += [len(self.events)] * len(reaction.sent)
+            wanted, bare = get_choices(event), without_choices(event)
+            reaction, after = self.system.sample(self.last, bare, pick_values(map(freeze, wanted)))
+            if wanted and reaction.event != event:
+                self._reject(event, f"the handler cannot choose {wanted!r}")
+                reaction, after = self.system.sample(self.last, bare, pick_first)
+            self._record(reaction, after)
         return self.sent[count:]
 
     def propose(self, node: int, value: Value) -> Self:
@@ -153,8 +148,10 @@ class Script:
         receiver. By default, it is the latest.
         """
         for receiver in [to] if isinstance(to, int) else to:
-            sent = self.apply(*self._pick(self.sent, node, receiver, kind, position, {}))
-            self.apply(*[Deliver(reply) for reply in sent if reply.receiver == node][:1])
+            request = self._pick(self.sent, node, receiver, kind, position, {})
+            replies = [envelope for envelope in self.apply(*request) if envelope.receiver == node]
+            if replies:
+                self.apply(Deliver(replies[0]))
         return self
 
     def drop(self, *kinds: type[Message]) -> Self:
@@ -166,13 +163,14 @@ class Script:
         run, links = self.run, permutations(self.system.nodes, 2)
         blocked = frozenset((a, b) for a, b in links if not any(a in group and b in group for group in groups))
         outage = Outage(max(run.times, default=0) + DEFAULT_TIME_STEP, inf, blocked)
-        self._run = Run(run.system, run.events, run.times, properties=run.properties, outages=(*run.outages, outage))
+        self._run = run.derive(run.trace, seed=None, outages=(*run.outages, outage))
         return self
 
     def settle(self) -> Self:
-        """Deliver messages in the order sent until none is left, and drop those that can't reach their receiver.
+        """Deliver messages in the order sent until no more can reach their receiver.
 
-        Unless the network is lossy, those stay in flight instead.
+        A message across a `partition` or to a crashed node is dropped on a lossy network, and otherwise stays in
+        flight.
         """
         blocked = {pair for outage in self._run.outages if outage.end == inf for pair in outage.pairs}
         for _ in range(MAX_DELIVERIES):
@@ -185,12 +183,30 @@ class Script:
         self._reject("settle()", f"the nodes are still sending after {MAX_DELIVERIES:,} deliveries; use deliver()")
         return self
 
+    def _record(self, reaction: Reaction, after: Configuration) -> None:
+        self.last = after
+        self._trace.append((reaction, after))
+        self.events.append(reaction.event)
+        self.sent += reaction.envelopes
+        self.sent_at += [len(self.events)] * len(reaction.envelopes)
+        undelivered = [*self.undelivered]  # a caller may be looping over the old list
+        match reaction.event:
+            case Drop(envelope) if self.system.network.faulty:  # it loses every copy
+                undelivered = [other for other in undelivered if other != envelope]
+            case Deliver(envelope) | Drop(envelope) if envelope in undelivered:
+                undelivered.remove(envelope)
+            case Duplicate(envelope):
+                undelivered.append(envelope)
+            case _:
+                pass
+        self.undelivered = [*undelivered, *reaction.envelopes]
+
     def _then(self, *events: Event) -> Self:
         self.apply(*events)
         return self
 
     def _drop(self, envelopes: list[Envelope]) -> Self:
-        are_merged = self.system.network.retains_messages  # so that one drop removes all identical messages
+        are_merged = self.system.network.faulty  # so that one drop removes all identical messages
         return self._then(*map(Drop, dict.fromkeys(envelopes) if are_merged else envelopes))
 
     def _pick(
@@ -206,14 +222,17 @@ class Script:
         found = [e for e in envelopes if e.sender == sender and e.receiver == receiver and isinstance(e.message, kind)]
         for name, value in fields.items():
             found = [e for e in found if getattr(e.message, name) == value]
-        if self.strict and not found[position:]:
+        if -len(found) <= position < len(found):
+            return [Deliver(found[position])]
+        if self.strict:
             a, b = (self.system.names[self.system.validate_node_id(i)] for i in (sender, receiver))
             others = [repr(e.message) for e in self.undelivered if (e.sender, e.receiver) == (sender, receiver)]
             advice = f"that link has {', '.join(others) or 'none'}"
             self._reject(f"{a} → {b} {kind.__name__}", f"no matching message is in flight; {advice}")
-        return [*map(Deliver, found[position:][:1])]
+        return []
 
     def _reject(self, step: Event | str, reason: str) -> None:
+        """Raise DisabledEventError if the script is strict. Otherwise, return so that the caller can continue."""
         if self.strict:
             text = step if isinstance(step, str) else describe(step, self.system.names)
             raise DisabledEventError(f"{self.system}: step {len(self.events) + 1}, {text}, is not possible: {reason}")

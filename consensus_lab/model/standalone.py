@@ -3,10 +3,13 @@
 import random
 from collections.abc import Mapping
 
-from consensus_lab.model.events import Deliver, Propose, Timeout, to_handler_call
-from consensus_lab.model.local_state import LocalState, Reaction
+from consensus_lab.model.events import Crash, Deliver, Event, Propose, Restart, Timeout
+from consensus_lab.model.handlers import Handlers
+from consensus_lab.model.messages import Envelope, StartSignal
+from consensus_lab.model.ordering import Value
+from consensus_lab.model.states import LocalState, Reaction
 from consensus_lab.model.system import System
-from consensus_lab.model.values import Value
+from consensus_lab.model.values import freeze, thaw
 
 
 class StandaloneNode:
@@ -30,34 +33,37 @@ class StandaloneNode:
     """
 
     def __init__(self, system: System, node: int) -> None:
-        self._system, self._node = system, system.validate_node_id(node)
-        self._local = system.runner.default_state(node)
+        self._handlers, self._node = Handlers(system), system.validate_node_id(node)
+        self._local = self._handlers.get_blank(node)
 
     @property
     def fields(self) -> dict[str, Value]:
-        """The node's fields by name. They are read-only."""
-        return dict(zip(self._system.classes[self._node].state_defaults, self._local.fields))
+        """A copy of each of the node's fields, by name."""
+        return self._local.copy_fields()
 
     @property
     def decisions(self) -> tuple[Value, ...]:
         """Every value that the node has decided, in order."""
-        return self._local.decisions
+        return tuple(map(thaw, self._local.snapshot.decisions))
 
     def start(self) -> Reaction:
-        """Start the node. If its `start` makes choices, it sends itself a `StartSignal`, which you must deliver."""
-        return self._keep(self._system.runner.start(self._node))
+        """Start the node."""
+        return self.handle(Deliver(Envelope(self._node, self._node, StartSignal())))
 
     def restart(self, fields: Mapping[str, Value], decisions: tuple[Value, ...]) -> Reaction:
-        """Restart the node with its saved `fields` and `decisions`. Any other field gets its default."""
-        defaults = self._system.default_fields(self._node)
-        self._local = LocalState.create(tuple(map(fields.get, defaults, defaults.values())), decisions, ())
-        return self._keep(self._system.runner.run_uncached(self._node, self._local, ("restart",), random.choice))
+        """Restart the node with its saved `fields` and `decisions`. Its other fields are as a crash leaves them."""
+        self.start()  # only to find out which fields it has, so the effects are dropped
+        crashed = self._call(Crash(self._node)).local.snapshot
+        values = [freeze(fields[name]) if name in fields else old for name, old in zip(crashed.names, crashed.values)]
+        saved = crashed._replace(values=tuple(values), decisions=tuple(map(freeze, decisions)))
+        self._local = LocalState(self._node, saved)
+        return self._call(Restart(self._node))
 
     def handle(self, event: Propose | Deliver | Timeout) -> Reaction:
-        """Handle `event`, whose values must be frozen. Raise ProtocolError if the handler fails."""
-        call = to_handler_call(event)
-        return self._keep(self._system.runner.run_uncached(self._node, self._local, call, random.choice))
+        """Handle `event`, and return what the node did. Raise ProtocolError if the handler fails."""
+        return self._call(event)
 
-    def _keep(self, reaction: Reaction) -> Reaction:
+    def _call(self, event: Event) -> Reaction:
+        reaction = self._handlers.call(self._local, event, lambda options: random.randrange(len(options)))
         self._local = reaction.local
         return reaction

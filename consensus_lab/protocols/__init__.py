@@ -4,6 +4,7 @@ This package exports the protocol classes, state machines and quorum systems. Me
 exported by each family: `voting`, `paxos`, `replication` and `raft`.
 """
 
+from consensus_lab.io import register_protocols
 from consensus_lab.model import Node
 from consensus_lab.protocols.paxos.synod import Synod
 from consensus_lab.protocols.paxos.synod_learners import BroadcastSynod
@@ -37,7 +38,6 @@ from consensus_lab.protocols.voting.coordinator import Coordinator
 from consensus_lab.protocols.voting.majority import MajorityVote
 from consensus_lab.protocols.voting.rotating import RotatingCoordinator
 from consensus_lab.protocols.voting.tie_break import TieBreakVote
-from consensus_lab.user_code import register_protocols
 
 __all__ = [
     "Add", "BackoffSynod", "BroadcastSynod", "Cancel", "Client", "CompareAndSet", "CoordinatedMachine", "Coordinator",

@@ -22,7 +22,7 @@ from pathlib import Path
 from typing import Any, Self
 
 from consensus_lab.io import decode_value, encode_arguments, encode_value, find_named_classes, split_arguments
-from consensus_lab.model import Node, ProtocolError, System, Value, freeze
+from consensus_lab.model import Node, ProtocolError, System, Value
 from consensus_lab.runtime.registry import ClassRegistry, get_import_path
 from consensus_lab.runtime.write_once import WriteOnceProvider
 
@@ -292,7 +292,7 @@ class Cluster(WriteOnceProvider):
     def _propose(self, node: int, value: Value) -> int | None:
         process = self._get_process(node)
         self.system.validate_proposal(node, value)
-        for cls in find_named_classes(freeze(value)):
+        for cls in find_named_classes(value):
             if not self._registry.is_registered(cls):
                 self._share_class(cls)
         return process.request("propose", encode_value(value))

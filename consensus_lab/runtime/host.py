@@ -22,14 +22,12 @@ from consensus_lab.io import bind_arguments, decode_value, encode_value
 from consensus_lab.model import (
     Deliver,
     Envelope,
-    Message,
     Propose,
     ProtocolError,
     Reaction,
     StandaloneNode,
     System,
     Timeout,
-    Value,
 )
 from consensus_lab.runtime.registry import ClassRegistry, import_class
 from consensus_lab.runtime.storage import Storage
@@ -57,7 +55,7 @@ class Host:
         self._node, self._node_id, self._class = StandaloneNode(system, node_id), node_id, system.classes[node_id]
         self._registry, self._storage, self._tick = registry, storage, tick
         self._loop, self._send, self._report = loop, send, report
-        self._timers: dict[Value, asyncio.TimerHandle] = {}
+        self._timers: dict[Timeout, asyncio.TimerHandle] = {}
         self._effects: list[Callable[[], object]] = []  # what to do after the next save
         self._is_flush_scheduled = self._is_decision_reported = False
         self._answers_reported = 0
@@ -69,7 +67,8 @@ class Host:
 
     def receive(self, sender: int, line: bytes) -> None:
         """Handle a message from an authenticated peer."""
-        self._deliver(sender, decode_value(json.loads(line), self._registry))
+        message = decode_value(json.loads(line), self._registry)
+        self._apply(self._node.handle(Deliver(Envelope(sender, self._node_id, message))))
 
     def answer(self, request_id: int, action: str, argument: Any) -> None:
         """Carry out a request from the parent, and reply after the next save."""
@@ -89,26 +88,21 @@ class Host:
         self._effects.append(partial(self._report, "reply", request_id, result, error))
         self._schedule_flush()
 
-    def _deliver(self, sender: int, message: Message) -> None:
-        self._apply(self._node.handle(Deliver(Envelope(sender, self._node_id, message))))
-
     def _apply(self, reaction: Reaction) -> None:
         print(reaction.output, end="", file=sys.stderr)
         for name, after in reaction.timer_updates:
-            if name in self._timers:
-                self._timers.pop(name).cancel()
+            timeout = Timeout(self._node_id, name)
+            if timeout in self._timers:
+                self._timers.pop(timeout).cancel()
             if after is not None:
-                self._timers[name] = self._loop.call_later(after * self._tick, self._expire, name)
+                self._timers[timeout] = self._loop.call_later(after * self._tick, self._expire, timeout)
         for to, message in reaction.sent:
-            if to == self._node_id:  # the StartSignal of a `start` handler that makes choices
-                self._deliver(to, message)
-            else:
-                self._effects.append(partial(self._send, to, json.dumps(encode_value(message)).encode() + b"\n"))
+            self._effects.append(partial(self._send, to, json.dumps(encode_value(message)).encode() + b"\n"))
         self._schedule_flush()
 
-    def _expire(self, name: Value) -> None:
-        del self._timers[name]
-        self._apply(self._node.handle(Timeout(self._node_id, name)))
+    def _expire(self, timeout: Timeout) -> None:
+        del self._timers[timeout]
+        self._apply(self._node.handle(timeout))
 
     def _schedule_flush(self) -> None:
         if not self._is_flush_scheduled:

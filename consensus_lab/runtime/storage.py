@@ -11,7 +11,7 @@ from operator import is_
 from pathlib import Path
 
 from consensus_lab.io import MessageClasses, decode_value, encode_value
-from consensus_lab.model import ProtocolError, Value, freeze, get_type, strict_equal
+from consensus_lab.model import ProtocolError, Value, strict_equal
 
 SCHEMA = """
 CREATE TABLE marker (owner TEXT, saves INTEGER);
@@ -33,7 +33,7 @@ class Storage:
     Attributes
     ----------
     fields : dict
-        The saved values by name, frozen.
+        The saved values by name.
     saves : int
         The number of saves since the database was created.
     """
@@ -67,7 +67,7 @@ class Storage:
         If the write fails, for example on a full disk, nothing changes and `ProtocolError` is raised.
         """
         saved = self.fields
-        changed = {name: new for name, new in fields.items() if name not in saved or not strict_equal(new, saved[name])}
+        changed = {name: new for name, new in fields.items() if name not in saved or not _is_same(new, saved[name])}
         if not changed:
             return False
         try:
@@ -99,19 +99,23 @@ class Storage:
         rows: dict[str, list[Value]] = {}
         for name, text in self._db.execute("SELECT field, value FROM durable ORDER BY field, position"):
             rows.setdefault(name, []).append(decode_value(json.loads(text), classes))
-        return {
-            name: freeze(tuple(items) if head == () else items) if items else head
-            for name, (head, *items) in rows.items()
-        }
+        return {name: type(head)(items) if items else head for name, (head, *items) in rows.items()}
 
 
 def _split(value: Value) -> tuple[Value, Sequence[Value]]:
     """Return the value for a field's `HEAD` row, and the items for its other rows."""
     if type(value) is tuple:
         return (), value
-    if get_type(value) is list:
+    if type(value) is list:
         return [], value
     return value, ()
+
+
+def _is_same(new: Value, old: Value) -> bool:
+    """Like `strict_equal`, but fast for a long log, most of whose entries are the same objects."""
+    (new_head, new_items), (old_head, old_items) = _split(new), _split(old)
+    has_same_items = len(new_items) == len(old_items) == _count_common_prefix(old_items, new_items)
+    return has_same_items and strict_equal(new_head, old_head)
 
 
 def _count_common_prefix(old: Sequence[Value], new: Sequence[Value]) -> int:

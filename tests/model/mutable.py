@@ -56,6 +56,9 @@ class Courier(Node):
     def start(self):
         self.counts = Counter()
 
+    def restart(self):
+        self.counts = Counter()
+
     def propose(self, value):
         items = [value]
         self.send(self.peer, Parcel(items))
@@ -71,6 +74,8 @@ class Courier(Node):
 
 
 class CoinCourier(Courier):
+    coin: int | None = None
+
     def start(self):
         super().start()
         self.coin = self.choose([0, 1])

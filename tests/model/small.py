@@ -1,14 +1,15 @@
-"""Small test protocols, and a reference state-space search that shares no code with `explore`."""
+"""Small test protocols, and a naive search whose every step is checked against `tests.model.reference`."""
 
 import os
-from collections import deque
 
 import pytest
 from hypothesis import strategies as st
 
 from consensus_lab import Deliver, Message, Node, Propose, System, Timeout, model
 from consensus_lab.protocols import Coordinator, MajorityVote, TieBreakVote
+from tests.model.reference import Reference, TooManyStates, describe
 from tests.model.shared_memory import CheckThenAct, LockThenAct, Memory
+from tests.model.states import FAULTS
 
 NETWORK_NAMES = tuple(model.NETWORKS)
 FULL_SUITE = "EXAMPLES" in os.environ  # set by the weekly CI run
@@ -181,23 +182,30 @@ BOOK = tuple(make_book_systems())
 # -- every schedule, naively ----------------------------------------------------------------------------------
 
 
-class TooManyStates(Exception):
-    """Raised when the reference search exceeds its state limit."""
-
-
 def explore_naively(system, max_states=4_000):
-    """Map every reachable configuration to its depth, using plain breadth-first search."""
-    depth = {system.initial(): 0}
-    queue = deque(depth)
-    while queue:
-        current = queue.popleft()
-        for _, successor in system.successors(current):
-            if successor not in depth:
-                if len(depth) == max_states:
+    """Map every reachable configuration to its depth, using plain breadth-first search.
+
+    Tests go on to analyze these configurations with `System.successors`, which `explore` shares. So this also asserts
+    that the reference model has the same configurations, depths and steps.
+    """
+    depths, steps = {system.initial(): 0}, set()
+    queue = list(depths)
+    for current in queue:
+        for event, successor in system.successors(current):
+            steps.add((current, isinstance(event, FAULTS), successor))
+            if successor not in depths:
+                if len(depths) == max_states:
                     raise TooManyStates
-                depth[successor] = depth[current] + 1
+                depths[successor] = depths[current] + 1
                 queue.append(successor)
-    return depth
+    reference, actual = Reference(system, ordered=False), {c: describe(c) for c in depths}
+    states, edges = reference.explore(max_states)
+    expected = {state: reference.describe(state) for state in states}
+    assert {actual[c]: depths[c] for c in reversed(depths)} == {expected[s]: states[s] for s in reversed(states)}
+    assert {(actual[c], is_fault, actual[after]) for c, is_fault, after in steps} == {
+        (expected[state], is_fault, expected[after]) for state in states for is_fault, after in edges[state]
+    }
+    return depths
 
 
 def is_stuck(c):

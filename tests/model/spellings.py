@@ -5,6 +5,7 @@ from random import Random
 from zlib import crc32
 
 from consensus_lab import Message, Node, Simulation, System, explore
+from consensus_lab.model import strict_equal
 from tests.model.mutable import Box
 
 WORDS = ("ant", "bee", "cat")
@@ -71,5 +72,5 @@ if __name__ == "__main__":
         assert edges == list_edges(immutable), seed
         simulation = Simulation(mutable, seed)
         simulation.run()
-        assert simulation.state(0).items() <= simulation.to_run().last.state(0).items(), seed
+        assert strict_equal(simulation.state(0), simulation.to_run().last.fields(0)), seed
         print(len(edges), crc32(repr(edges).encode()))

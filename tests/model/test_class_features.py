@@ -109,12 +109,13 @@ class Token:
     number: int
 
 
-def test_helper_objects_in_configurations_pass_isinstance():
+def test_helper_objects_in_configurations_are_ordinary_copies():
     system = System(Counting, 2, {0: Token(1)})
     c = simulate(system).configurations[1]
-    for frozen in c.in_flight[0].message.payload, c.decisions[0], *c.proposed:
-        assert isinstance(frozen, Token) and frozen < Token(2)
-        assert pickle.loads(pickle.dumps(frozen)) in {frozen}
+    for value in c.in_flight[0].message.payload, c.decisions[0], *c.proposed:
+        assert type(value) is Token and value < Token(2)
+        value.number = 7
+    assert c == pickle.loads(pickle.dumps(c)) and c.in_flight[0].message.payload == c.decisions[0] == Token(1)
 
 
 def test_attribute_of_named_tuple_is_rejected():
@@ -124,14 +125,18 @@ def test_attribute_of_named_tuple_is_rejected():
         System(Counting, 2, {0: value})
 
 
-def create_outbox(self):
-    self._outbox = []
-
-
-@pytest.mark.parametrize("namespace", [{"__init__": create_outbox}, {"_snapshot": lambda self: None}])
-def test_private_name_of_node_is_rejected(namespace):
+@pytest.mark.parametrize(
+    "namespace",
+    [
+        {"__init__": lambda self: setattr(self, "_effects", [])},
+        {"_effects": None},
+        {"majority": 1},
+        {"start": lambda self: setattr(self, "send", 1)},
+    ],
+)
+def test_attribute_of_node_cannot_be_replaced(namespace):
     with pytest.raises(ProtocolError, match="shadows an attribute of Node"):
-        type("Clashing", (Counting,), namespace)
+        System(type("Clashing", (Counting,), namespace), 2).initial()
 
 
 def test_cached_property_is_rejected():

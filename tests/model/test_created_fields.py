@@ -6,7 +6,8 @@ import sys
 
 import pytest
 
-from consensus_lab import Crash, Node, ProtocolError, Run, System, explore, simulate
+from consensus_lab import Agreement, Crash, Node, ProtocolError, Restart, Run, System, always, explore, fuzz, simulate
+from consensus_lab.viz.scene.scene import build_scene
 
 
 class Base(Node):
@@ -30,21 +31,45 @@ class Creates(Base):
         self.followers = set(self.nodes)
 
 
-def test_fields_come_from_every_node_in_the_order_assigned():
-    system = System(Creates, 2, crashes=1)
-    assert list(system.initial().state(0).items()) == [
-        ("log", [0]),
-        ("count", 0),
-        ("followers", None),
-        ("decided", None),
-    ]
-    assert Run(system, [Crash(1)]).last.state(1) == {"log": [1], "count": 0, "followers": {0, 1}, "decided": None}
+def test_fields_are_the_attributes_in_the_order_assigned():
+    system = System(Creates, 2)
+    assert list(system.initial().fields(0).items()) == [("log", [0]), ("count", 0)]
+    assert system.initial().fields(1) == {"log": [1], "count": 0, "followers": {0, 1}}
+    assert system.default_fields(0) == {"log": [0], "count": None, "followers": None}
 
 
-def test_larger_system_can_add_a_field():
-    protocol = type("Fresh", (Creates,), {})
-    assert "followers" not in System(protocol, 1).initial().state(0)
-    assert System(protocol, 2).initial()[1].followers == {0, 1}
+def test_crash_removes_what_only_start_created():
+    run = Run(System(Creates, 2, crashes=1), [Crash(1)])
+    assert run.last.fields(1) == {"log": [1]} and run.effects(1) == ["del count", "del followers"]
+    with pytest.raises(ProtocolError, match=r"the crash removed B.count, because only start creates it; declare it"):
+        run.check([always(lambda c: c[1].count == 0)])
+    assert build_scene(run)
+
+
+@pytest.mark.parametrize("restart", [lambda self: None, lambda self: setattr(self, "count", self.count + 1)])
+@pytest.mark.parametrize(
+    "check",
+    [
+        explore,
+        lambda system: fuzz(system, properties=[Agreement()], schedules=5_000, seconds=600),
+        lambda system: simulate(system, faults=[(1, Crash(0)), (2, Restart(0))]),
+    ],
+)
+def test_restart_must_create_a_removed_field_without_reading_it(restart, check):
+    system = System([type("Forgets", (Creates,), {"restart": restart}), Base], crashes=1, restarts=1)
+    with pytest.raises(ProtocolError, match=r"in restart\(\): the crash removed self.count.*assign it in __init__"):
+        check(system)
+
+
+def test_restart_can_create_the_fields_again_in_any_order():
+    class Recovers(Creates):
+        def restart(self):
+            if self.id == 1:
+                self.lead()
+            self.count = 0
+
+    system = System(Recovers, 2, crashes=None, restarts=None)
+    assert Run(system, [Crash(1), Restart(1)]).last == system.initial() and len(explore(system, reduce=False)) == 4
 
 
 def test_either_branch_of_a_choice_can_create_a_field():
@@ -55,7 +80,8 @@ def test_either_branch_of_a_choice_can_create_a_field():
             else:
                 self.tails = 1
 
-    assert {(c[0].heads, c[0].tails) for c in explore(System(Flips, 1))} == {(1, None), (None, 1)}
+    assert {tuple(c.fields(0)) for c in explore(System(Flips, 1))} == {("heads",), ("tails",)}
+    assert all(build_scene(simulate(System(Flips, 2), seed)) for seed in range(4))
 
 
 def test_source_code_is_not_needed():
@@ -75,7 +101,7 @@ def test_unpickled_system_has_its_fields():
 )
 def test_name_that_is_never_assigned_is_rejected(members, error):
     with pytest.raises(ProtocolError, match=error):
-        System(type("Faulty", (Creates,), members), 2)
+        System(type("Faulty", (Creates,), members), 2).initial()
 
 
 def test_error_in_start_is_reported_once_by_the_run(capsys):

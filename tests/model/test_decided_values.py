@@ -76,10 +76,10 @@ def test_property_sees_the_type_that_the_handler_stored(value, read):
     assert explore(system, properties=properties).results and not simulate(system).check(properties)
 
 
-@pytest.mark.parametrize("other, status", [([1], "holds"), ([2], "violated")])
-def test_property_can_hash_mutable_decisions(other, status):
+def test_property_cannot_hash_mutable_decisions_any_more_than_python_can():
     agreement = always(lambda c: len(set(c.decisions.values())) < 2)
-    assert explore(System(Decider, 2, {0: [1], 1: other}), properties=[agreement]).results.status == status
+    with pytest.raises(ProtocolError, match="unhashable type: 'list'"):
+        explore(System(Decider, 2, {0: [1], 1: [2]}), properties=[agreement])
 
 
 @pytest.mark.parametrize("cls", [Command, FrozenCommand])

@@ -175,6 +175,8 @@ def test_values_that_look_alike_stay_apart(values, place):
 
 
 class Soloist(Node):
+    coin: int | None = None
+
     def start(self):
         self.coin = self.choose([0, 1])  # the signal that starts a node doesn't reach `receive`
 

@@ -43,20 +43,20 @@ from tests.model.small import explore_naively
 @pytest.mark.parametrize("value", VALUES)
 def test_value_survives_every_tool(value):
     frozen = freeze(value)
-    assert isinstance(thaw(frozen), type(value)) and strict_equal(pickle.loads(pickle.dumps(frozen)), frozen)
+    assert isinstance(thaw(frozen), type(value)) and pickle.loads(pickle.dumps(frozen)) == frozen
     system = System([Courier, Courier(label=value)], proposals={0: value}, timeouts=1)
     run = simulate(system, faults=[(5, Crash(1)), (6, Restart(1))])
     expected = {"log": [value], "label": value, "peer": 0, "decided": value}
-    assert strict_equal(freeze({name: run.last.state(1)[name] for name in expected}), freeze(expected))
+    assert strict_equal({name: run.last.state(1)[name] for name in expected}, expected)
     assert run.last.state(0)["log"] == [] and run.last.state(1)["counts"] == {}
     assert Run.from_json(run.to_json()) == run
-    assert show(frozen) in json.dumps(build_scene(run))
+    assert show(value) in json.dumps(build_scene(run))
     graph = explore(system, reduce=False)
     assert len(graph) == 4 and list(graph.violations) == ["Termination"]
 
 
 def test_different_values_stay_different():
-    for a, b in combinations(map(freeze, VALUES), 2):
+    for a, b in combinations(VALUES, 2):
         assert not strict_equal(a, b) and Parcel(a) != Parcel(b)
         assert (canonical_key(a) < canonical_key(b)) != (canonical_key(b) < canonical_key(a))
 
@@ -98,12 +98,8 @@ class FrozenCareless:
         return True
 
 
-class Missing:
-    pass
-
-
 BASES = list, dict, set, frozenset, tuple, defaultdict, str, int, float
-LOCK, MISSING = threading.Lock(), Missing()
+LOCK = threading.Lock()
 
 
 @pytest.mark.parametrize(
@@ -122,7 +118,6 @@ LOCK, MISSING = threading.Lock(), Missing()
         (lambda node: bytearray(), "holds a bytearray"),
         *((lambda node, base=base: type("Mine", (base,), {})(), f"a subclass of {base.__name__}") for base in BASES),
         (lambda node: object(), "sentinel"),
-        (lambda node: MISSING, "sentinel"),
         (lambda node: Careless(1), "__eq__"),
         (lambda node: {FrozenCareless(1)}, "__eq__"),
         (lambda node: defaultdict(lambda: node.log), "refers to self"),

@@ -8,7 +8,6 @@ from hypothesis import given, settings
 from hypothesis import strategies as st
 
 from consensus_lab import Crash, Message, Node, ProtocolError, Run, System, simulate
-from consensus_lab.model import freeze
 from consensus_lab.protocols import MajorityVote, Raft
 from tests.model.damage import damage
 from tests.model.small import examples
@@ -42,7 +41,7 @@ values = st.recursive(
 def test_round_trip_of_values(value):
     run = simulate(System(MajorityVote, 2, {0: value}), seed=1)
     loaded = Run.from_json(run.to_json())
-    assert loaded == run and type(loaded.system.proposals[0]) is type(freeze(value))
+    assert loaded == run and type(loaded.system.proposals[0]).__name__ == type(value).__name__
 
 
 def test_message_value_round_trips():

@@ -118,7 +118,7 @@ def test_cut_is_one_way():
 
 @pytest.mark.parametrize("cut", [Cut(9.0, 3.0, [(0, 1)]), Cut(3.0, 9.0, [(0, 1, 2)]), Cut(3.0, 9.0, 7)])
 def test_malformed_cut_is_rejected(cut):
-    with pytest.raises(ProtocolError, match=r"write Cut\(3.0, 9.0, \[\(0, 1\)\]\)"):
+    with pytest.raises(ProtocolError, match=r"or Cut\(3.0, 9.0, \[\(0, 1\)\]\)"):
         simulate(System(Greeter, 3), faults=[cut])
 
 

@@ -52,8 +52,8 @@ class Clock:
 def list_effects(old, new, name="x"):
     """Return the effects of a step in which node A replaces the value of a field."""
     members = {"__annotations__": {name: object}, name: old, "receive": lambda self, sender, message: None}
-    cls = type("Changer", (Node,), members | {"propose": lambda self, value: setattr(self, name, new)})
-    return "; ".join(Run(System(cls, 3, {0: "go"})).then(Propose(0, "go")).effects(1))
+    cls = type("Changer", (Node,), members | {"propose": lambda self, value: setattr(self, name, value[0])})
+    return "; ".join(Run(System(cls, 3)).then(Propose(0, [new])).effects(1))
 
 
 @pytest.mark.parametrize(
@@ -120,7 +120,7 @@ class Member(Node):
     store: dict = {}
     heard: set = set()
 
-    def start(self):
+    def __init__(self):
         self.members = dict.fromkeys(self.nodes, Status.ALIVE)
 
     def propose(self, value):

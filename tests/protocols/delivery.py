@@ -1,7 +1,8 @@
 """Deliver any message to a node in any state, whether or not a run could lead there."""
 
+from copy import deepcopy
+
 from consensus_lab import Deliver, Envelope, Node, Script, System
-from consensus_lab.model import thaw
 
 
 def with_fields(protocol, fields):
@@ -11,7 +12,7 @@ def with_fields(protocol, fields):
         def start(self):
             super().start()
             for name, value in fields.items():
-                setattr(self, name, thaw(value))
+                setattr(self, name, deepcopy(value))
 
     return Preset
 

@@ -131,8 +131,8 @@ def test_variant_diverges_only_on_its_trigger(variant):
         run = simulate(system, seed, delay=exponential(5.0), duplication=0.2, max_events=100)
         for before, event in zip(run.configurations, run.events):
             if isinstance(event, Deliver):
-                expected, actual = system.react(before, event), buggy_system.react(before, event)
-                if actual != expected:
+                (one, expected), (other, actual) = system.react(before, event), buggy_system.react(before, event)
+                if (one.sent, one.timer_updates, expected) != (other.sent, other.timer_updates, actual):
                     message = event.envelope.message
                     assert isinstance(message, message_type) and is_triggered(before[event.node], message)
                     divergences += 1

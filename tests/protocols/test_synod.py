@@ -23,6 +23,7 @@ from consensus_lab import (
     explore,
     simulate,
 )
+from consensus_lab.model import freeze
 from consensus_lab.protocols import BackoffSynod, BroadcastSynod, Coordinator, EagerSynod, LeaderSynod, Synod
 from consensus_lab.protocols.paxos.properties import OneValuePerBallot, P2c, ValueSafeAtBallot, with_history
 from consensus_lab.protocols.paxos.synod import Accept, Accepted, Decided, Prepare, Promise, within
@@ -90,7 +91,8 @@ def test_history_variable_preserves_behavior():
     names = [*plain.system.initial().fields(0)]
 
     def project(c):
-        return tuple((*map(c.fields(i).get, names), c.decided_values(i), c.timers(i), c[i].up) for i in range(3))
+        nodes = [(*map(c.fields(i).get, names), c.decided_values(i), c.timers(i), c[i].up) for i in range(3)]
+        return freeze(nodes, sort=True)
 
     assert set(map(project, recorded)) == set(map(project, plain))
 

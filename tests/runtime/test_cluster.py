@@ -7,7 +7,7 @@ from types import ModuleType
 import pytest
 
 from consensus_lab import Propose, ProtocolError, Run
-from consensus_lab.model import freeze, strict_equal
+from consensus_lab.model import strict_equal
 from consensus_lab.protocols import Coordinator, Synod
 from consensus_lab.protocols.paxos.synod import NO_BALLOT
 from consensus_lab.runtime import Cluster
@@ -43,11 +43,11 @@ def test_cluster_survives_value_that_nodes_cannot_import(monkeypatch):
 def test_mutable_values_cross_processes_and_survive_a_restart():
     with Cluster([CoinCourier, Courier(label=["second"])]) as cluster:
         cluster.propose(0, VALUES)
-        assert strict_equal(wait_for_value(cluster, 1), freeze(VALUES))
+        assert strict_equal(wait_for_value(cluster, 1), VALUES)
         cluster.kill(1)
         cluster.restart(1)
         state = cluster.state(1)
-    assert strict_equal(state["log"], freeze([VALUES])) and state["label"] == ["second"]
+    assert strict_equal(state["log"], [VALUES]) and state["label"] == ["second"]
 
 
 def test_nodes_agree_on_competing_proposals():

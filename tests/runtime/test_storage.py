@@ -8,7 +8,7 @@ from contextlib import closing, suppress
 import pytest
 
 from consensus_lab import ProtocolError
-from consensus_lab.model import freeze, strict_equal
+from consensus_lab.model import strict_equal
 from consensus_lab.protocols import Synod
 from consensus_lab.protocols.paxos.synod import Prepare
 from consensus_lab.runtime import Cluster
@@ -156,7 +156,7 @@ def test_full_disk_changes_nothing(tmp_path):
 ], ids=["containers", "others"])  # fmt: skip
 def test_storage_round_trips_values(tmp_path, values):
     registry = ClassRegistry([Synod])
-    for saves, value in enumerate(map(freeze, values)):
+    for saves, value in enumerate(values):
         with closing(Storage(tmp_path / "x.sqlite", "me", saves, registry)) as storage:
             storage.save({"field": value, "other": 1})
         with closing(Storage(tmp_path / "x.sqlite", "me", saves + 1, registry)) as storage:

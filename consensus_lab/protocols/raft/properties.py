@@ -7,8 +7,7 @@ Lamport, "The existence of refinement mappings" (1991), https://doi.org/10.1016/
 no preparation: it is replayed with history variables automatically.
 """
 
-from collections.abc import Mapping
-from functools import cache, lru_cache
+from functools import cache
 from itertools import combinations
 from typing import Any
 
@@ -19,8 +18,8 @@ from consensus_lab.model import (
     Property,
     ProtocolError,
     Run,
+    System,
     Violation,
-    canonical_key,
     check_property,
 )
 from consensus_lab.text import show
@@ -131,16 +130,19 @@ def is_raft(cls: type[Node]) -> bool:
     return all(hasattr(cls, name) for name in ("become_leader", "learn", "entries_after", "snapshot_index"))
 
 
-def has_raft_fields(cls: type[Node]) -> bool:
-    """Return whether a node class has the fields that `with_history` reads."""
-    return all(name in cls.state_defaults for name in FIELDS)
+def has_raft_fields(system: System, node: int) -> bool:
+    """Return whether a node has the fields that `with_history` reads."""
+    return system.default_fields(node).keys() >= set(FIELDS)
 
 
 def replay_with_history(run: Run) -> Run:
     """Replay a run with history variables, caching the result on the run."""
     if "recorded" not in run.__dict__:
         system = run.system
-        classes = [with_history(c) if has_raft_fields(c) and not has_history(c) else c for c in system.classes]
+        classes = [
+            with_history(cls) if has_raft_fields(system, node) and not has_history(cls) else cls
+            for node, cls in enumerate(system.classes)
+        ]
         replay_system = system.replace(protocol=classes)
         run.__dict__["recorded"] = run if classes == list(system.classes) else Run(replay_system, run.events, run.times)
     return run.__dict__["recorded"]
@@ -167,9 +169,11 @@ class RaftProperty(Property):
 class ElectionSafety(RaftProperty):
     """At most one leader can be elected in a given term (section 5.2)."""
 
+    _fields_read = ("history_elections",)
+
     def check(self, configuration: Configuration) -> CheckResult:
         leaders = {}
-        for node, term, _, _ in _list_elections(configuration):
+        for node, term, _, _ in _list_records(configuration, "history_elections"):
             first = leaders.setdefault(term, node)
             if first != node:
                 a, b = (configuration.system.names[i] for i in (first, node))
@@ -180,9 +184,11 @@ class ElectionSafety(RaftProperty):
 class LeaderAppendOnly(RaftProperty):
     """A leader never overwrites or deletes entries in its log; it only appends new entries (section 5.3)."""
 
+    _fields_read = ("history_rewrote",)
+
     def check(self, configuration: Configuration) -> CheckResult:
-        for node, state in _list_server_states(configuration):
-            if state["history_rewrote"]:
+        for node in _list_servers(configuration):
+            if configuration.field(node, "history_rewrote"):
                 return (node,), f"{configuration.system.names[node]} has rewritten its log as the leader"
         return None
 
@@ -190,9 +196,10 @@ class LeaderAppendOnly(RaftProperty):
 class LogMatching(RaftProperty):
     """Two logs with an entry of the same index and term are identical up to it (section 5.3)."""
 
+    _fields_read = ("log", "base")
+
     def check(self, configuration: Configuration) -> CheckResult:
-        classes = configuration.system.classes
-        logs = [(i, _get_log_by_index(classes[i], state)) for i, state in _list_server_states(configuration)]
+        logs = [(node, _get_log_by_index(configuration, node)) for node in _list_servers(configuration)]
         for (a, log), (b, other) in combinations(logs, 2):
             shared = [index for index in sorted(log) if index in other]
             last_match = max((index for index in shared if log[index][0] == other[index][0]), default=0)
@@ -210,13 +217,11 @@ class LogMatching(RaftProperty):
 class LeaderCompleteness(RaftProperty):
     """An entry committed in a term is in the logs of the leaders of all later terms (section 5.4)."""
 
+    _fields_read = ("history_committed", "history_elections")
+
     def check(self, configuration: Configuration) -> CheckResult:
-        commits = [
-            (node, *record)
-            for node, state in _list_server_states(configuration)
-            for record in _sort_records(state["history_committed"])
-        ]
-        for leader, leader_term, snapshot_index, items in _list_elections(configuration):
+        commits = _list_records(configuration, "history_committed")
+        for leader, leader_term, snapshot_index, items in _list_records(configuration, "history_elections"):
             log = dict(items)
             for node, term, index, item in commits:
                 if term < leader_term and index > snapshot_index and log.get(index) != item:
@@ -229,44 +234,35 @@ class LeaderCompleteness(RaftProperty):
 class StateMachineSafety(RaftProperty):
     """No two servers ever apply different entries at the same index (section 5.4.3)."""
 
+    _fields_read = ("history_executed",)
+
     def check(self, configuration: Configuration) -> CheckResult:
         applied = {}
-        for node, state in _list_server_states(configuration):
-            for index, item in _sort_records(state["history_executed"]):
-                first, other = applied.setdefault(index, (node, item))
-                if other != item:
-                    a, b = (configuration.system.names[i] for i in (first, node))
-                    x, y = _format_item(other), _format_item(item)
-                    if x == y and other and item:
-                        x, y = f"{x} from term {other[0]}", f"{y} from term {item[0]}"
-                    return (first, node), f"at index {index}, {a} applied {x} and {b} {y}"
+        for node, index, item in _list_records(configuration, "history_executed"):
+            first, other = applied.setdefault(index, (node, item))
+            if other != item:
+                a, b = (configuration.system.names[i] for i in (first, node))
+                x, y = _format_item(other), _format_item(item)
+                if x == y and other and item:
+                    x, y = f"{x} from term {other[0]}", f"{y} from term {item[0]}"
+                return (first, node), f"at index {index}, {a} applied {x} and {b} {y}"
         return None
 
 
 FIGURE_3 = (ElectionSafety(), LeaderAppendOnly(), LogMatching(), LeaderCompleteness(), StateMachineSafety())
 
 
-def _list_server_states(configuration: Configuration) -> list[tuple[int, Mapping[str, Any]]]:
-    """Return (node, state) for every server with history variables."""
+def _list_servers(configuration: Configuration) -> list[int]:
+    """Return the nodes that have history variables."""
     nodes = [i for i, cls in enumerate(configuration.system.classes) if has_history(cls)]
     if not nodes:
         raise ProtocolError(f"{configuration.system} has no history variables; use with_history(Raft) as the protocol")
-    return [(i, configuration.state(i)) for i in nodes]
+    return nodes
 
 
-def _list_elections(configuration: Configuration) -> list[tuple]:
-    """Return (node, term, snapshot index, log items) for every election won."""
-    return [
-        (node, *record)
-        for node, state in _list_server_states(configuration)
-        for record in _sort_records(state["history_elections"])
-    ]
-
-
-@lru_cache(maxsize=10_000)
-def _sort_records(records: frozenset[tuple]) -> list[tuple]:
-    """Sort history records in an order that does not depend on the hash seed."""
-    return sorted(records, key=canonical_key)
+def _list_records(configuration: Configuration, name: str) -> list[tuple]:
+    """Return the records in a history variable of every server, in sorted order and each preceded by its node."""
+    return [(node, *record) for node in _list_servers(configuration) for record in configuration.field(node, name)]
 
 
 def _format_item(item: tuple[int, object] | None) -> str:
@@ -277,6 +273,11 @@ def _format_item(item: tuple[int, object] | None) -> str:
     return "a no-op" if entry is None else show(getattr(entry, "command", entry))
 
 
-def _get_log_by_index(cls: type[Node], state: Mapping[str, Any]) -> dict[int, tuple[int, object]]:
-    """Return a server's log as ``{index: (term, entry)}``."""
-    return dict(enumerate(state["log"], state["base"] + 1 if "base" in state and is_raft(cls) else 1))
+def _get_log_by_index(configuration: Configuration, node: int) -> dict[int, tuple[int, object]]:
+    """Return a server's log as ``{index: (term, entry)}``. It is empty if a crash has removed it."""
+    cls = configuration.system.classes[node]
+    base = configuration.field(node, "base") if "base" in cls.state_defaults and is_raft(cls) else 0
+    try:
+        return dict(enumerate(configuration.field(node, "log"), base + 1))
+    except KeyError:
+        return {}

@@ -9,7 +9,7 @@ The rules go by the shape of the fields, so they also work for a reader's protoc
 from collections.abc import Collection, Iterable
 from typing import NamedTuple
 
-from consensus_lab.model import Configuration, Node, Value
+from consensus_lab.model import Configuration, Value
 from consensus_lab.text import show
 from consensus_lab.viz.scene.value_labels import ValueLabels
 
@@ -23,9 +23,14 @@ class NodeState(NamedTuple):
     decisions: tuple[Value, ...]
 
     @classmethod
-    def read(cls, configuration: Configuration, node: int) -> "NodeState":
-        """Return the state of `node` in a configuration."""
-        return cls(configuration.fields(node), configuration.decided_values(node))
+    def read(cls, configuration: Configuration, node: int, names: Iterable[str]) -> "NodeState":
+        """Return the state of `node` in a configuration. Any field in `names` that it lacks there is None."""
+        return cls(dict.fromkeys(names) | configuration.fields(node), configuration.decided_values(node))
+
+    def update(self, before: Configuration, after: Configuration, node: int) -> "NodeState":
+        """Return the state in `after`, given that this is the one in `before`. Unchanged values are shared."""
+        changes = {name: after.field(node, name) for name in after.list_changed_fields(before, node)}
+        return NodeState(self.fields | changes, after.decided_values(node))
 
 
 class Held(NamedTuple):
@@ -45,13 +50,13 @@ class Appearance(NamedTuple):
 
 
 class AppearanceRules:
-    """The rules for one class in a system of `n` nodes, given the `states` that its nodes pass through in a run."""
+    """The rules for one class in a system of `n` nodes, given its `defaults` and the `states` that its nodes are in."""
 
-    def __init__(self, cls: type[Node], states: Collection[NodeState], labels: ValueLabels, n: int) -> None:
-        self._labels, self._nodes, self._names = labels, range(n), list(cls.state_defaults)
+    def __init__(self, defaults: dict[str, Value], states: Collection[NodeState], labels: ValueLabels, n: int) -> None:
+        self._labels, self._nodes, self._names = labels, range(n), list(defaults)
         candidates = [name for name in self._names if name in VOTE_FIELDS] or self._names
         # A field that starts out equal to a proposal, such as a counter at 0, only does so by coincidence.
-        self._value_fields = [name for name in candidates if labels.get(cls.state_defaults[name]) is None]
+        self._value_fields = [name for name in candidates if labels.get(defaults[name]) is None]
         tallies = (name for name in self._names if self._is_tally(state.fields[name] for state in states))
         self._tally_field = next(tallies, None)
 
@@ -78,11 +83,9 @@ class AppearanceRules:
 
     def _is_tally(self, history: Iterable[Value]) -> bool:
         """Return whether the values that a field takes in a run hold some votes, and nothing else."""
-        values = set(history)
-        if not all(issubclass(type(value), (frozenset, dict)) for value in values):
-            return False
-        pairs = frozenset().union(*map(_as_pairs, values))
-        return bool(pairs) and all(map(self._is_vote, pairs))
+        values = {id(value): value for value in history}.values()
+        are_collections = all(isinstance(value, (set, frozenset, dict)) for value in values)
+        return are_collections and any(values) and all(self._is_vote(pair) for v in values for pair in _as_pairs(v))
 
     def _is_vote(self, pair: Value) -> bool:
         is_pair = isinstance(pair, tuple) and len(pair) == 2
@@ -90,5 +93,5 @@ class AppearanceRules:
 
 
 def _as_pairs(value: Value) -> Value:
-    """Return the items of a dict as a set of pairs, and any other value unchanged."""
-    return frozenset(value.items()) if isinstance(value, dict) else value
+    """Return the items of a dict as pairs, and any other value unchanged."""
+    return value.items() if isinstance(value, dict) else value

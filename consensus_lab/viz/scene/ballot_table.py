@@ -16,7 +16,7 @@ from collections import defaultdict
 from collections.abc import Iterator
 from typing import NamedTuple
 
-from consensus_lab.model import Deliver, Value, sort_canonically
+from consensus_lab.model import Deliver, Value, freeze, sort_canonically, thaw
 from consensus_lab.protocols.quorums import has_quorum
 from consensus_lab.viz._types import JsonObject
 from consensus_lab.viz.scene.logs import has_log
@@ -54,11 +54,11 @@ class BallotTable:
         self.acceptors = [
             i
             for i, cls in enumerate(classes)
-            if cls.state_defaults.keys() & {"promised", "accepted"} and not has_log(cls)
+            if view_model.defaults[cls].keys() & {"promised", "accepted"} and not has_log(view_model.defaults[cls])
         ]
         self._first_steps = self._find_first_steps()
-        self.ballots = sort_canonically(self._first_steps)
-        self._rows = {ballot: row for row, ballot in enumerate(self.ballots)}
+        self.ballots = sort_canonically(map(thaw, self._first_steps))
+        self._rows = {freeze(ballot): row for row, ballot in enumerate(self.ballots)}
         # What has happened so far, as `_iter_cells` goes through the run:
         self._promises = dict.fromkeys(self.acceptors, NO_PROMISE)  # acceptor -> row
         self._votes: dict[int, dict[int, set[Value]]] = defaultdict(dict)  # row -> acceptor -> the values it accepted
@@ -79,14 +79,14 @@ class BallotTable:
     def _iter_cells(self) -> Iterator[Cell]:
         """Go through the run once, and yield what the cells show at each step of an acceptor."""
         for row, ballot in enumerate(self.ballots):
-            yield Cell(self._first_steps[ballot], row, 0, [self._print("ballot", ballot)])
+            yield Cell(self._first_steps[freeze(ballot)], row, 0, [self._print("ballot", ballot)])
         for step, node, fields in self._view_model.iter_fields(self.acceptors):
             column = self.acceptors.index(node) + 1
-            old_promise, promise = self._promises[node], self._rows.get(fields.get("promised"), NO_PROMISE)
+            old_promise, promise = self._promises[node], self._rows.get(freeze(fields.get("promised")), NO_PROMISE)
             self._promises[node] = promise
             vote = fields.get("accepted")
-            if type(vote) is tuple and len(vote) == 2 and vote[0] in self._rows:
-                row, value = self._rows[vote[0]], vote[1]
+            if type(vote) is tuple and len(vote) == 2 and freeze(vote[0]) in self._rows:
+                row, value = self._rows[freeze(vote[0])], vote[1]
                 self._record_vote(step, row, node, value)
                 yield Cell(step, row, column, [{"word": "accepted"}, self._print("value", value)])
             if promise > old_promise and node not in self._votes[promise]:
@@ -95,22 +95,22 @@ class BallotTable:
             yield from self._iter_outcomes(step)
 
     def _find_first_steps(self) -> dict[Value, int]:
-        """Return the step at which each ballot first appears, in a field or message field called `ballot`."""
+        """Return the step at which each frozen ballot first appears, in a field or message field called `ballot`."""
         records = self._view_model.run.message_records if self.acceptors else ()
         uses = [(record.sent, getattr(record.envelope.message, "ballot", None)) for record in records]
         uses += [(step, fields.get("ballot")) for step, _, fields in self._view_model.iter_fields(self.acceptors)]
         first_steps: dict[Value, int] = {}
         for step, ballot in uses:
             if ballot and self._view_model.print_field("ballot", ballot) != NONE:  # not a placeholder for "none yet"
-                first_steps[ballot] = min(step, first_steps.get(ballot, step))
+                first_steps[freeze(ballot)] = min(step, first_steps.get(freeze(ballot), step))
         return first_steps
 
     def _record_vote(self, step: int, row: int, node: int, value: Value) -> None:
-        if value in self._votes[row].setdefault(node, set()):
+        if (key := freeze(value, sort=True)) in self._votes[row].setdefault(node, set()):
             return
-        self._votes[row][node].add(value)
-        if self._is_quorum(voters := {voter for voter, values in self._votes[row].items() if value in values}):
-            chip = self._chosen[row][value] = self._print("value", value)
+        self._votes[row][node].add(key)
+        if self._is_quorum(voters := {voter for voter, values in self._votes[row].items() if key in values}):
+            chip = self._chosen[row][key] = self._print("value", value)
             self.choices.append((step, voters, to_text([self._print("ballot", self.ballots[row])]), to_text([chip])))
 
     def _iter_refusal(self, step: int, node: int, promise: int) -> Iterator[Cell]:
@@ -118,7 +118,7 @@ class BallotTable:
         events = self._view_model.run.events
         if step == 0 or not isinstance(event := events[step - 1], Deliver):
             return
-        ballot, word = getattr(event.envelope.message, "ballot", None), self._view_model.find_stop(step)
+        ballot, word = freeze(getattr(event.envelope.message, "ballot", None)), self._view_model.find_stop(step)
         if not word or ballot not in self._rows:
             return
         row, first_step = self._rows[ballot], self._first_steps[ballot]
@@ -132,7 +132,7 @@ class BallotTable:
         for row, ballot in enumerate(self.ballots):
             if self._chosen[row]:
                 yield Cell(step, row, column, [*self._chosen[row].values(), {"word": "chosen"}])
-            elif self._first_steps[ballot] <= step:
+            elif self._first_steps[freeze(ballot)] <= step:
                 willing = {node for node, promise in self._promises.items() if promise <= row}
                 can_be_chosen = self._is_quorum(willing | self._votes[row].keys())
                 yield Cell(step, row, column, [] if can_be_chosen else [{"word": "outbid"}])

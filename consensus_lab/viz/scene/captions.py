@@ -1,10 +1,22 @@
 """Generate a caption for each step of a run: what arrived, which fields changed, and what was decided and sent."""
 
-from collections.abc import Iterable, Iterator
+from collections.abc import Iterable, Iterator, Sized
 from itertools import groupby
 from typing import NamedTuple
 
-from consensus_lab.model import Crash, Deliver, Drop, Duplicate, Event, Propose, Restart, Timeout, omit_delivered
+from consensus_lab.model import (
+    Crash,
+    Deliver,
+    Drop,
+    Duplicate,
+    Event,
+    Propose,
+    Restart,
+    Timeout,
+    freeze,
+    omit_delivered,
+    strict_equal,
+)
 from consensus_lab.text import capitalize, humanize_class_name, show
 from consensus_lab.viz._types import JsonObject
 from consensus_lab.viz.scene.printer import NONE, Chips, list_parts, to_text
@@ -109,7 +121,7 @@ class Narrator:
         if self.view_model.get_decisions(step, node) != self.view_model.get_decisions(step - 1, node):
             yield f"decides {self._print_decision(step, node)}"
         armed = self.run.configurations[step - 1].timers(node)
-        for timer, delay in dict(reaction.timer_updates).items():
+        for timer, delay in {freeze(update[0]): update for update in reaction.timer_updates}.values():
             if not reaction.sent and (delay and timer not in armed or not changes):
                 yield f"{'sets' if delay else 'stops'} its timer “{show(timer)}”"
         receivers_by_text = {}
@@ -123,16 +135,23 @@ class Narrator:
         """Describe the fields that changed, or only those on the node's card if any of them did."""
         view_model = self.view_model
         # A restarting node begins from its durable state, not from its state before the crash.
-        before, after = (c.fields(node) for c in self.run.configurations[step - 1 : step + 1])
-        changes = {}
-        for (name, old), new in zip(before.items(), after.values()):
-            if old is new or (chips := view_model.print_field(name, new)) == view_model.print_field(name, old):
+        before, after = self.run.configurations[step - 1 : step + 1]
+        was_up, changes = view_model.is_up(step - 1, node), {}
+        for name in after.list_changed_fields(before, node):
+            old = (view_model.get_fields(step - 1, node) if was_up else before.fields(node)).get(name)
+            new = view_model.get_fields(step, node).get(name)
+            if (chips := view_model.print_field(name, new)) == view_model.print_field(name, old):
                 continue
             kept = [chip for chip in view_model.print_field(name, old) if not isinstance(chip, dict)]
             added: Chips = [chip for chip in chips if chip not in kept and not isinstance(chip, dict)]
             is_collection = isinstance(new, (list, set, frozenset, dict)) or old == ()
             has_same_keys = isinstance(old, dict) and isinstance(new, dict) and old.keys() == new.keys()
-            if is_collection and hasattr(old, "__len__") and len(new) - len(old) == len(added) > 0:
+            if (
+                is_collection
+                and isinstance(old, Sized)
+                and isinstance(new, Sized)
+                and len(new) - len(old) == len(added) > 0
+            ):
                 changes[name] = f"adds {to_text(added, ', ')} to {name}"
             elif has_same_keys and len(chips) > 2 and len(added) == 1:
                 key, *parts = list_parts(added)
@@ -158,7 +177,7 @@ class Narrator:
         """Describe which state survives a restart and which is lost."""
         before, system = self.view_model.get_fields(step - 1, node), self.view_model.system
         defaults = system.default_fields(node)
-        fields = [name for name, value in before.items() if value != defaults[name]]
+        fields = [name for name, value in before.items() if not strict_equal(value, defaults.get(name))]
         retained = [name for name in fields if name in system.classes[node].durable]
         lost = [name for name in fields if name not in retained]
         retained += ["its decision"] if self.view_model.get_decisions(step - 1, node) else []

@@ -118,7 +118,8 @@ class GraphMap:
         return (*planned, *sorted(texts.difference(planned)))
 
     def _describe_node(self, configuration: Configuration, node: int) -> str:
-        state, is_down = NodeState.read(configuration, node), node in configuration.crashed
+        names = self._view_model.defaults[self.system.classes[node]]
+        state, is_down = NodeState.read(configuration, node, names), node in configuration.crashed
         decided = ["decided " + ", then ".join(map(show, state.decisions))] if state.decisions else []
         if decided or is_down:
             return ", then ".join([*decided, *["crashed"] * is_down])

@@ -15,7 +15,7 @@ that a server knows to be committed. Its `log` has one of two shapes:
 from collections.abc import Iterable, Iterator
 from typing import NamedTuple
 
-from consensus_lab.model import Node, Value
+from consensus_lab.model import Value
 from consensus_lab.viz._types import JsonObject
 from consensus_lab.viz.scene.printer import list_parts, to_text
 from consensus_lab.viz.scene.view_model import RunViewModel
@@ -44,15 +44,14 @@ class Change(NamedTuple):
 SNAPSHOT = Entry("", "snapshot", True)
 
 
-def has_log(cls: type[Node]) -> bool:
-    """Return whether a node class has the fields of a replicated log's server."""
-    fields = cls.state_defaults
+def has_log(fields: dict[str, Value]) -> bool:
+    """Return whether a node with these default fields is a server of a replicated log."""
     return issubclass(type(fields.get("log")), (tuple, list, dict)) and any(name in fields for name in COMMIT_FIELDS)
 
 
 def list_servers(view_model: RunViewModel) -> list[int]:
     """Return the nodes that have a log."""
-    return [i for i, cls in enumerate(view_model.system.classes) if has_log(cls)]
+    return [i for i, cls in enumerate(view_model.system.classes) if has_log(view_model.defaults[cls])]
 
 
 def encode_logs(view_model: RunViewModel, changes: Iterable[Change]) -> JsonObject | None:

@@ -14,6 +14,7 @@ The last two show what the protocol relied on, so in a buggy protocol they can b
 from collections import defaultdict
 from collections.abc import Collection, Iterable, Iterator
 
+from consensus_lab.model import freeze
 from consensus_lab.viz._types import JsonObject
 from consensus_lab.viz.scene.ballot_table import BallotTable
 from consensus_lab.viz.scene.logs import SNAPSHOT, Change, Entry, list_servers
@@ -48,9 +49,9 @@ def _iter_elections(view_model: RunViewModel) -> Iterator[JsonObject]:
     voters: dict[tuple[object, object], set[int]] = defaultdict(set)  # by term and candidate
     for step, node, fields in view_model.iter_fields(list_servers(view_model)):
         term = fields.get("current_term")
-        voters[term, fields.get("voted_for")].add(node)
+        voters[freeze(term), freeze(fields.get("voted_for"))].add(node)
         if term and step and view_model.get_role(step, node) == "leader" != view_model.get_role(step - 1, node):
-            nodes = voters[term, node]
+            nodes = voters[freeze(term), node]
             if isinstance(counted := view_model.get_fields(step - 1, node).get("votes"), (set, frozenset)):
                 envelope = getattr(view_model.run.events[step - 1], "envelope", None)
                 nodes = {i for i in view_model.system.nodes if i in counted or envelope and i == envelope.sender}

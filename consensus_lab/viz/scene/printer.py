@@ -5,11 +5,11 @@ The defaults are structural, so they work for any protocol. A class can override
 
 import re
 from collections import OrderedDict, deque
-from collections.abc import Mapping, Sequence
+from collections.abc import Callable, Sequence
 from contextlib import suppress
 from enum import Enum
 
-from consensus_lab.model import Message, Run, Value, get_attributes, get_type, sort_canonically, thaw
+from consensus_lab.model import Message, Run, Value, get_attributes, sort_canonically
 from consensus_lab.text import MANY_NODES, ONE_NODE, find_node_fields, show
 
 Chip = str | list[str] | dict[str, str]  # a box, a box with several parts, or {"word": unboxed text}
@@ -36,12 +36,12 @@ class Printer:
         The run, which shows which values are ballots and which fields hold node IDs.
     names : sequence of str
         The name of each node.
-    labels : mapping
-        The text of each proposed or decided value, by (type, value). Such a value is never split into chips.
+    get_label : callable
+        Returns the text of a proposed or decided value, which is never split into chips, or else None.
     """
 
-    def __init__(self, run: Run, names: Sequence[str], labels: Mapping[tuple[type, Value], str]) -> None:
-        self._names, self._labels = names, labels
+    def __init__(self, run: Run, names: Sequence[str], get_label: Callable[[Value], str | None]) -> None:
+        self._names, self._get_label = names, get_label
         classes = dict.fromkeys(run.system.classes)
         self._servers = [i for i, cls in enumerate(run.system.classes) if not cls.client]
         self._hooks = [hook for cls in classes if callable(hook := getattr(cls, "format_field", None))]
@@ -126,9 +126,8 @@ class Printer:
             return [str(value) or '""']
         if cls is tuple and len(value) == 2 and type(value[0]) is type(value[1]) is int and value in self._ballots:
             return self._ballots[value]
-        if self._labels:
-            with suppress(TypeError, KeyError):
-                return [self._labels[cls, value]]
+        if label := self._get_label(value):
+            return [label]
         if issubclass(cls, Enum):
             return [value.name]
         if issubclass(cls, Message):
@@ -137,7 +136,6 @@ class Printer:
             return ["…"]
         if issubclass(cls, COLLECTIONS):
             return self._print_collection(value, has_nodes, depth + 1)
-        value = thaw(value)
         if type(value).__str__ is object.__str__ and not callable(value) and (attributes := get_attributes(value)):
             return [
                 to_box(self._print(item, name in self._node_fields, depth + 1)) for name, item in attributes.items()
@@ -148,7 +146,7 @@ class Printer:
         """Print one chip per item. If `has_nodes`, the items, or the first part of each pair, are node IDs."""
         is_dict = issubclass(type(value), dict)
         if is_dict:
-            is_ordered = issubclass(get_type(value), OrderedDict)  # else equal dicts look alike
+            is_ordered = isinstance(value, OrderedDict)  # else equal dicts look alike
             items = [(key, value[key]) for key in (value if is_ordered else sort_canonically(value))]
         else:
             items = sort_canonically(value) if issubclass(type(value), (set, frozenset)) else list(value)

@@ -22,6 +22,7 @@ from consensus_lab.model import (
     Timeout,
     TimerRecord,
     add_assertion,
+    strict_equal,
 )
 from consensus_lab.protocols.raft.properties import FIGURE_3, is_raft
 from consensus_lab.text import show
@@ -116,14 +117,16 @@ def build_scene(
         "names": list(view_model.names),
         "values": [[text, slot] for text, slot in colors.items()],
         "nodes": [views.build(0, i) for i in system.nodes],
-        "durable": [[name for name in cls.durable if name in cls.state_defaults] for cls in system.classes],
+        "durable": [[name for name in cls.durable if name in view_model.defaults[cls]] for cls in system.classes],
         "shown": _select_card_fields(view_model, steps),
         "steps": steps,
         "messages": _collect(_encode_messages(view_model), max_size),
         "properties": verdicts,
         "valency": _list_valency_changes(view_model) if valencies and _has_decider(system) else None,
         "budgets": {
-            kind: system.budgets.get(name) for kind, name in BUDGET_BY_EVENT.items() if system.budgets.get(name) != 0
+            kind: getattr(system.budgets, name)
+            for kind, name in BUDGET_BY_EVENT.items()
+            if getattr(system.budgets, name) != 0
         },
         "run": run.to_object() | ({"manual_steps": sorted(manual_steps)} if manual_steps else {}),
     }
@@ -183,7 +186,7 @@ class _NodeViewBuilder:
     def build(self, step: int, node: int) -> JsonObject:
         view_model, cls = self.view_model, self.view_model.system.classes[node]
         decided, held, tally = view_model.get_appearance(step, node)
-        if is_server := has_log(cls):
+        if is_server := has_log(view_model.defaults[cls]):
             decided, held = [], None  # its decision is just the first entry of its log
         fields = {
             name: view_model.print_field(name, value) for name, value in view_model.get_fields(step, node).items()
@@ -289,7 +292,7 @@ def _encode_messages(view_model: RunViewModel) -> Iterator[list[Any]]:
     run, sends = view_model.run, set()
     for record in run.message_records:
         is_copied = record.sent > 0 and isinstance(run.events[record.sent - 1], Duplicate)
-        is_redelivered = run.system.network.retains_messages and (record.envelope, record.sent) in sends
+        is_redelivered = run.system.network.faulty and (record.envelope, record.sent) in sends
         yield _encode_message(view_model, record, is_copied or is_redelivered)
         sends.add((record.envelope, record.sent))
 
@@ -319,11 +322,13 @@ def _select_card_fields(view_model: RunViewModel, steps: list[JsonObject]) -> li
     }
     shown = []
     for i, cls in enumerate(classes):
-        changing = [name for name in cls.state_defaults if (cls, name) in changed and name != "role"]
+        changing = [name for name in view_model.defaults[cls] if (cls, name) in changed and name != "role"]
         if not cls.decides:
             peers = [view_model.get_fields(0, j) for j, other in enumerate(classes) if other is cls]
-            constants = (name for name in cls.state_defaults if (cls, name) not in changed)
-            changing += [name for name in constants if any(peer[name] != peers[0][name] for peer in peers)]
+            constants = (name for name in view_model.defaults[cls] if (cls, name) not in changed)
+            changing += [
+                name for name in constants if any(not strict_equal(peer[name], peers[0][name]) for peer in peers)
+            ]
         shown.append(changing[:MAX_CARD_FIELDS] if (chosen := view_model.get_card_fields(i)) is None else chosen)
     return shown
 

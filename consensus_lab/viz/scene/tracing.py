@@ -176,7 +176,7 @@ class _StepTracer:
         self.guards: dict[int, list[Record]] = {}  # those in effect at its first DECISION, first MESSAGE and RESULT
 
     def invoke(self, handler: Any, *arguments: Any) -> Any:
-        self.node, self.fields = handler.__self__, handler.__self__.state_defaults
+        self.node, self.fields = handler.__self__, vars(handler.__self__)
         try:
             return self.follow(handler, True)(*arguments)
         finally:
@@ -330,7 +330,7 @@ class RunTracer:
                 if len(kinds) == 1 and kinds[0] in WORDS:
                     return f" {WORDS[kinds[0]][test.is_true]} ".join(texts)
                 if len(set(texts)) == 1 and test.is_true == (kinds[-1] in (ast.NotEq, ast.Lt, ast.Gt)):
-                    texts = [reprlib.repr(thaw(value)) for value in test.operands]  # to tell 1 from "1"
+                    texts = [reprlib.repr(value) for value in test.operands]  # to tell 1 from "1"
                 rest = (f"{SYMBOLS.get(kind) or WORDS[kind][True]} {text}" for kind, text in zip(kinds, texts[1:]))
                 text = " ".join((texts[0], *rest))
                 return text if test.is_true else f"not ({text})" if outcome else f"{text} is false"
@@ -441,6 +441,6 @@ def _take_snapshot(value: Any) -> Value:
     if issubclass(type(value), COLLECTIONS) and len(value) > MAX_COPIED_ITEMS:
         return f"{len(value)} items"
     try:
-        return freeze(value)
+        return thaw(freeze(value))
     except Exception:  # a generator, for example
         return UNPRINTABLE

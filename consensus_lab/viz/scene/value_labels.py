@@ -1,9 +1,9 @@
 """Give a label and a color to each value that a run proposes or decides, so that it looks the same everywhere."""
 
 import re
-from collections.abc import Collection, Iterator, Sequence
+from collections.abc import Collection, Hashable, Iterator, Sequence
 
-from consensus_lab.model import Message, Propose, Run, Value
+from consensus_lab.model import Message, Propose, ProtocolError, Run, Value, freeze
 from consensus_lab.text import show
 
 COLOR_SLOTS = {"red": 0, "blue": 1, "amber": 2, "violet": 3}  # positions in the palette
@@ -22,35 +22,42 @@ class ValueLabels:
     slots : dict of str to int
         The palette position of each label. If the nodes have terms, color shows the term instead, as in "T2", unless
         the values are colors themselves.
-    indivisible : dict
-        The labels by (type, value), for `Printer`. It would otherwise split a proposal such as ``(1, 2)`` into a box
-        per item. Commands are left out, since they read better field by field.
     """
 
     def __init__(self, run: Run) -> None:
-        self._labels: dict[tuple[bool, Value], str] = {}
-        for value in _iter_values(run):
-            self._labels.setdefault(_make_key(value), show(value))
-        pairs = [(value, text) for (_, value), text in self._labels.items()]
+        self._labels: dict[Hashable, str] = {}
+        pairs = [(value, self._labels.setdefault(_make_key(value), show(value))) for value in _iter_values(run)]
+        self._kinds = {_get_kind(value) for value, _ in pairs}
         commands = [text for value, text in pairs if _is_command(value)]
         self.texts = list(dict.fromkeys(self._labels.values()))
         self.slots = assign_color_slots(self.texts, commands)
         if (terms := _list_terms(run)) and not self.slots.keys() & COLOR_SLOTS.keys():
             self.slots = dict.fromkeys(self.texts, FALLBACK_SLOT)
             self.slots |= {f"T{term}": TERM_SLOTS[(term - 1) % len(TERM_SLOTS)] for term in terms}
-        self.indivisible = {(type(value), value): text for value, text in pairs if text not in commands}
+        self._commands = set(commands)
 
     def get(self, value: Value) -> str | None:
         """Return the label of a proposed or decided value, or None for any other value."""
         try:
-            return self._labels.get(_make_key(value))
-        except TypeError:  # unhashable
+            return self._labels.get(_make_key(value)) if _get_kind(value) in self._kinds else None
+        except ProtocolError:  # a variable can hold anything, such as a function
             return None
 
+    def get_indivisible(self, value: Value) -> str | None:
+        """Like `get`, but None for a command, which reads better field by field. A label is never split into chips."""
+        text = self.get(value)
+        return None if text in self._commands else text
 
-def _make_key(value: Value) -> tuple[bool, Value]:
-    """Return a key that tells True from 1. Other equal values share a label, such as a set and a frozenset."""
-    return isinstance(value, bool), value
+
+def _get_kind(value: Value) -> type:
+    """Return the type of a value, counting all sets as one type, and all dicts."""
+    return set if isinstance(value, (set, frozenset)) else dict if isinstance(value, dict) else type(value)
+
+
+def _make_key(value: Value) -> Hashable:
+    """Return a key that tells True from 1, but not a set from a frozenset."""
+    kind = _get_kind(value)
+    return freeze(kind(value) if kind in (set, dict) else value, sort=True)
 
 
 def _iter_values(run: Run) -> Iterator[Value]:
@@ -63,9 +70,9 @@ def _iter_values(run: Run) -> Iterator[Value]:
 
 def _list_terms(run: Run) -> list[int]:
     """Return the terms up to the highest one that a server with a log reaches."""
-    servers = [i for i, cls in enumerate(run.system.classes) if {"current_term", "log"} <= cls.state_defaults.keys()]
+    servers = [i for i in run.system.nodes if {"current_term", "log"} <= run.configurations[0].fields(i).keys()]
     steps = [(0, i) for i in servers] + [(k, e.node) for k, e in enumerate(run.events, 1) if e.node in servers]
-    terms = (run.configurations[step].fields(node)["current_term"] for step, node in steps)
+    terms = (run.configurations[step].fields(node).get("current_term") for step, node in steps)
     last = max((term for term in terms if type(term) is int), default=0)
     return list(range(max(1, last - MAX_TERMS), last + 1))
 

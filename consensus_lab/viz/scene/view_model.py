@@ -28,8 +28,10 @@ class RunViewModel:
     def __init__(self, run: Run) -> None:
         self.run, self.system = run, run.system
         self.names = tuple(isolate_bidi(name) for name in run.system.names)
+        examples = {cls: node for node, cls in reversed([*enumerate(run.system.classes)])}
+        self.defaults = {cls: run.system.default_fields(node) for cls, node in examples.items()}  # by class and name
         self.labels = ValueLabels(run)
-        self.printer = Printer(run, self.names, self.labels.indivisible)
+        self.printer = Printer(run, self.names, self.labels.get_indivisible)
         self._crashed = [configuration.crashed for configuration in run.configurations]
         self._live_states = self._track_live_states()
         self._rules = {cls: self._create_rules(cls) for cls in set(run.system.classes)}
@@ -40,7 +42,7 @@ class RunViewModel:
         return self.printer.to_chips(value, name)
 
     def print_field(self, name: str, value: Value) -> Chips:
-        """Print a field of a node or message. The value must be frozen, because the result is cached."""
+        """Print a field of a node or message. The value must not change, because the result is cached."""
         return self._memoize(f"field {name}", value, lambda value: self.to_chips(value, name))
 
     def print_content(self, message: Message) -> Chips:
@@ -86,9 +88,9 @@ class RunViewModel:
     def get_card_fields(self, node: int) -> list[str] | None:
         """Return the fields that the class of `node` chooses for its card, or None if it makes no choice."""
         cls = self.system.classes[node]
-        is_field = "card_fields" in cls.state_defaults  # an annotation has made it state rather than a setting
+        is_field = "card_fields" in self.defaults[cls]  # an annotation has made it state rather than a setting
         names = None if is_field else getattr(cls, "card_fields", None)
-        return [name for name in names if name in cls.state_defaults] if isinstance(names, (tuple, list)) else None
+        return [name for name in names if name in self.defaults[cls]] if isinstance(names, (tuple, list)) else None
 
     def find_stop(self, step: int) -> str | None:
         """Return "ignored" if `step` delivers a message to no effect, or "rejected" if it is answered with a refusal.
@@ -170,12 +172,16 @@ class RunViewModel:
 
     def _track_live_states(self) -> list[tuple[NodeState, ...]]:
         """Return each node's most recent live state, for every step."""
-        configurations = self.run.configurations
-        rows = [tuple(NodeState.read(configurations[0], i) for i in self.system.nodes)]
+        configurations, names = self.run.configurations, [self.defaults[cls] for cls in self.system.classes]
+        rows = [tuple(NodeState.read(configurations[0], i, names[i]) for i in self.system.nodes)]
         for step, event in enumerate(self.run.events, 1):
             i, row = event.node, rows[-1]
             if self.is_up(step, i) and self.has_changed(step):
-                row = (*row[:i], NodeState.read(configurations[step], i), *row[i + 1 :])
+                before, after = configurations[step - 1 : step + 1]
+                state = (
+                    row[i].update(before, after, i) if self.is_up(step - 1, i) else NodeState.read(after, i, names[i])
+                )
+                row = (*row[:i], state, *row[i + 1 :])
             rows.append(row)
         return rows
 
@@ -185,7 +191,7 @@ class RunViewModel:
         for event, row in zip(self.run.events, self._live_states[1:]):
             if self.system.classes[event.node] is cls:
                 states.append(row[event.node])
-        return AppearanceRules(cls, states, self.labels, self.system.n)
+        return AppearanceRules(self.defaults[cls], states, self.labels, self.system.n)
 
 
 def format_label(run: Run, value: Value) -> str:

@@ -251,7 +251,7 @@ def _list_fields(fields: Sequence[str] | Mapping[str, Sequence[str]] | None, sys
     """Return the names of the fields to show for each node, or None for its defaults."""
     by_name = fields if isinstance(fields, Mapping) else dict.fromkeys(systems[0].names, fields)
     rows = [[row] if isinstance(row, str) else row for row in _list_by_node("fields", by_name, systems[0], None)]
-    known = dict.fromkeys(name for system in systems for cls in system.classes for name in cls.state_defaults)
+    known = dict.fromkeys(name for system in systems for i in system.nodes for name in system.default_fields(i))
     for name in (name for row in rows for name in row or ()):
         if name not in known:
             raise ProtocolError(f"fields must be among {', '.join(known)}, got {name!r}")

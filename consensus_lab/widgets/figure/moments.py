@@ -135,10 +135,10 @@ def _get_default_focus(run: Run, since: int, k: int) -> dict[str, Any]:
 def _list_targets(run: Run, since: int, k: int) -> dict[str, dict[str, list[Any]]]:
     """Return everything that can be in focus at step `k`, by name."""
     targets: dict[str, dict[str, list[Any]]] = {}
-    for node, (name, cls) in enumerate(zip(run.system.names, run.system.classes)):
-        targets[name] = {"nodes": [node]}
-        entries = [f"log[{i + 1}]" for i in range(MAX_ENTRIES) if has_log(cls)]
-        for field in (*cls.state_defaults, *entries):
+    for node, name in enumerate(run.system.names):
+        targets[name], defaults = {"nodes": [node]}, run.system.default_fields(node)
+        entries = [f"log[{i + 1}]" for i in range(MAX_ENTRIES) if has_log(defaults)]
+        for field in (*defaults, *entries):
             targets[f"{name}.{field}"] = {"nodes": [node], "fields": [[node, field]]}
     for i, record in enumerate(run.message_records):
         if record.sent <= k and (record.end is None or record.end >= min(since + 1, k)):

@@ -146,4 +146,4 @@ def apply_with_random_choices(run: Run, event: Event) -> Run:
 
 def compute_end_time(system: System, now: float = 0.0) -> float | None:
     """Return when to stop a simulation that starts at `now`; only Raft needs a limit."""
-    return now + RAFT_DURATION if any(map(has_raft_fields, system.classes)) else None
+    return now + RAFT_DURATION if any(has_raft_fields(system, node) for node in system.nodes) else None

@@ -10,9 +10,9 @@ import traitlets
 
 import consensus_lab.widgets.stage.handlers  # noqa: F401  registers the widget's requests
 from consensus_lab.checker import Report
+from consensus_lab.io import collect_source
 from consensus_lab.model import Property, Run
 from consensus_lab.text import format_count
-from consensus_lab.user_code import collect_source
 from consensus_lab.viz.figures.picture import Picture
 from consensus_lab.viz.figures.spacetime import draw_scene
 from consensus_lab.viz.scene.scene import build_scene

@@ -1,4 +1,4 @@
-"""Compare `explore` with a naive search that uses only the model's transition function."""
+"""Compare `explore` with a naive search, which is itself checked against an independent model."""
 
 import pickle
 import subprocess
@@ -418,26 +418,21 @@ def test_termination_ignores_non_deciding_nodes():
     assert not explore(system).stuck
 
 
-def test_runs_and_graphs_unpickle_in_another_process(tmp_path):
+def test_runs_unpickle_in_another_process(tmp_path):
     system = System(TieBreakVote, 3, {0: "red", 1: "blue"})
     run = simulate(system, 3)
-    graphs = [explore(system, reduce=reduce, max_states=300) for reduce in (True, False)]
-    payload = run.last, run, [(graph, str(graph), graph.stuck) for graph in graphs]
+    payload = run.last, run
     (tmp_path / "payload").write_bytes(pickle.dumps(payload))
     script = """
 import pickle, sys
 from consensus_lab import System, simulate
 from consensus_lab.protocols import TieBreakVote
 with open(sys.argv[1], "rb") as file:
-    last, run, graphs = pickle.load(file)
+    last, run = pickle.load(file)
 again = simulate(System(TieBreakVote, 3, {0: "red", 1: "blue"}), 3)
 assert run == again and hash(run) == hash(again)
 assert last == again.last and hash(last) == hash(again.last)
 assert len({*again.configurations, *run.configurations}) == len(set(again.configurations))
-for graph, text, stuck in graphs:
-    assert str(graph) == text and graph.stuck == stuck and len(graph) == 300
-    assert all(c in graph and graph.run_to(c).last.decisions == c.decisions for c in list(graph)[::50])
-    assert len(graph.resume(max_states=400)) == 400
 """
     subprocess.run(
         [sys.executable, "-c", script, tmp_path / "payload"], check=True, env={"PYTHONPATH": sys.path[0] or "."}

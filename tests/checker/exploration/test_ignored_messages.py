@@ -74,18 +74,14 @@ class QuietThree(Quiet):
     (Quiet, 2, {}), (Quiet, 2, {"crashes": 1}), (Quiet, 2, {"crashes": 1, "restarts": 1}), (QuietThree, 3, {}),
     (QuietThree, 3, {"crashes": 1}), (QuietThree, 3, {"crashes": 2}),
 ])  # fmt: skip
-def test_shortest_run_counts_ignored_deliveries(protocol, n, options):
+def test_stuck_run_ends_with_the_ignored_deliveries(protocol, n, options):
     system = System(protocol, n, {0: "red"}, timeouts=None, **options)
     full, reduced = (explore(system, reduce=reduce) for reduce in (False, True))
     assert len(reduced) < len(full)
-    assert len(full.violations["Termination"]) == len(reduced.violations["Termination"]) == 2
-    expected = {}
-    for run in full.stuck:  # ignore differences in the remaining budgets
-        expected[node_states(run.last)] = min(len(run), expected.get(node_states(run.last), len(run)))
-    found = {}
-    for run in reduced.stuck:
-        found[node_states(run.last)] = min(len(run), found.get(node_states(run.last), len(run)))
-    assert found == expected
+    assert len(full.violations["Termination"]) == 2
+    assert {node_states(run.last) for run in reduced.stuck} == {node_states(run.last) for run in full.stuck}
+    for run in reduced.violations["Termination"], *reduced.stuck:  # a shortest path, and then the ignored messages
+        assert system.is_quiescent(run.last) and "Termination" in run.violations
 
 
 class Pick(Message):

@@ -149,7 +149,9 @@ def assert_same_answers(graph, full):
     assert graph.complete and len(graph) <= len(full)
     assert {r.name: r.status for r in graph.results} == {r.name: r.status for r in full.results}
     assert get_lengths(graph) == get_lengths(full)
-    assert [len(run) for run in graph.stuck] == [len(run) for run in full.stuck]
+    stuck, shortest = ({node_states(run.last): len(run) for run in g.stuck[::-1]} for g in (graph, full))
+    assert len(graph.stuck) == len(full.stuck) and stuck.keys() == shortest.keys()
+    assert all(stuck[key] >= shortest[key] for key in stuck)  # it may send more messages that are ignored
     assert set(map(node_states, graph)) == set(map(node_states, full))
     for c in list(full)[:: len(full) // 10 + 1]:
         assert get_valency(graph, c) == get_valency(full, c)

@@ -8,7 +8,7 @@ from hypothesis import assume, given, settings
 from hypothesis import strategies as st
 
 from consensus_lab import Message, Node, System, Termination, Timeout, explore
-from tests.model.small import examples
+from tests.model.small import examples, explore_naively
 from tests.model.states import FAULTS
 
 
@@ -78,6 +78,6 @@ def naive_status(system, configurations):
 def test_termination_matches_naive_analysis(system):
     full = explore(system, reduce=False, max_states=500)
     assume(full.complete)
-    reduced, expected = explore(system).results, naive_status(system, full)
+    reduced, expected = explore(system).results, naive_status(system, explore_naively(system))
     assert full.results["Termination"].status == reduced["Termination"].status == expected
     assert full.results.notes == reduced.notes

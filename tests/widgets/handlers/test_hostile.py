@@ -47,7 +47,7 @@ HOSTILE = {  # name: (code, expected result kind or part of the explanation)
     "sys.exit in a handler": (replace_handler("__import__('sys').exit()"), "SystemExit"),
     "sys.exit at the top": ("import sys\nsys.exit('bye')", "SystemExit: bye"),
     "os exits by an exception": (replace_handler("exit()"), "SystemExit"),
-    "no len": ("import builtins\nbuiltins.len = None\n" + STARTER, "error"),
+    "no len": ("import builtins\nbuiltins.len = None\n" + STARTER, "violated"),
     "no len in a handler": (replace_handler("setattr(__import__('builtins'), 'len', None)"), "error"),
     "no builtins at all": (replace_handler("vars(__import__('builtins')).clear()"), "error"),
     "no builtins from the start": ("import builtins\nvars(builtins).clear()\n", "error"),

@@ -12,9 +12,9 @@ from consensus_book.grading.grader import Grader
 from consensus_book.grading.outcome import Check, Outcome, Requirement
 from consensus_book.grading.search import CaseSearch, sort_counterexamples
 from consensus_lab import Agreement, Node, Property, ProtocolError, Run, Sometimes, System, Validity
+from consensus_lab.io import is_protocol
 from consensus_lab.model import CONSENSUS, Links
 from consensus_lab.text import format_count, join_words, show
-from consensus_lab.user_code import is_protocol
 
 SYSTEM_OPTIONS = ("network", "links", "crashes", "restarts", "timeouts", "losses", "names")
 SAFETY = (Agreement(), Validity())

@@ -22,8 +22,8 @@ from consensus_lab import (
     System,
     Termination,
 )
+from consensus_lab.io import is_protocol
 from consensus_lab.text import stable_repr
-from consensus_lab.user_code import is_protocol
 
 TERMINATION = (Termination(),)
 
@@ -136,7 +136,9 @@ class Listing:
     def _describe_cards(self, system: System) -> dict[str, list[Any]]:
         fields, roles = self.fields, self.roles
         return {
-            "fields": [[*fields] if fields and {*fields} <= {*cls.state_defaults} else None for cls in system.classes],
+            "fields": [
+                [*fields] if fields and {*fields} <= {*system.default_fields(i)} else None for i in system.nodes
+            ],
             "roles": [roles[i] if i < len(roles) else "" for i in system.nodes],
         }
 

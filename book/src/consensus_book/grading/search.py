@@ -11,7 +11,7 @@ from consensus_book.grading.loop_guard import InfiniteLoopError
 from consensus_book.grading.outcome import NO_PROGRESS, Outcome
 from consensus_lab import Assertion, ProtocolError, Report, Result, Run, StateGraph, System, explore, fuzz, simulate
 from consensus_lab.checker import Deadline
-from consensus_lab.model import LeadsTo, describe_fair_cycle
+from consensus_lab.model import LeadsTo
 from consensus_lab.text import capitalize, format_count
 
 if TYPE_CHECKING:
@@ -149,7 +149,8 @@ class CaseSearch:
                 f" Fuzzing found this counterexample with {size}. A shorter one may exist, because the exhaustive "
                 f"search only covered schedules of up to {self.graph.explored_depth} events."
             )
-        is_shortest = self._options.get("after") is None and not describe_fair_cycle(run)
+        is_liveness = any(self.results[prop.name].run is run for prop in self.graph.properties if prop.eventual)
+        is_shortest = self._options.get("after") is None and not is_liveness
         return f" The shortest counterexample in this system has {size}." if is_shortest else ""
 
 

@@ -10,7 +10,7 @@ from typing import Any
 from consensus_book.grading.interpreter_state import InterpreterSnapshot
 from consensus_book.grading.loop_guard import GUARD_GLOBALS, InfiniteLoopError, add_loop_guards
 from consensus_lab import HandlerError, Node
-from consensus_lab.user_code import (
+from consensus_lab.io import (
     LINE_END,
     Failure,
     describe_mistake,

@@ -16,7 +16,7 @@ import consensus_book.grading.editor.handlers
 import consensus_book.protocols
 from consensus_book.chapters import deeper, paxos, replication, voting
 from consensus_lab import Node
-from consensus_lab.user_code import is_protocol, load_source, register_protocols
+from consensus_lab.io import is_protocol, load_source, register_protocols
 from consensus_lab.widgets.handlers import Context, dispatch, handle_json
 
 

@@ -95,7 +95,7 @@ def _drop_narration(runs: Any, title: str, options: dict[str, Any]) -> tuple[Any
     """Return a figure's arguments without the book's words, and without the nodes and fields that no longer exist."""
     systems = [run.system for run in _list_runs(runs) if isinstance(run, Run)]
     names = systems[0].names if systems else ()
-    known = {name for system in systems for cls in system.classes for name in cls.state_defaults}
+    known = {name for system in systems for node in system.nodes for name in system.default_fields(node)}
 
     def filter_fields(fields: Any) -> Any:
         if isinstance(fields, Mapping):

@@ -286,7 +286,7 @@ class RaftAdversary(Adversary):
                 outcome.runs = {title: Run(system, events, properties=())}
         else:
             outcome = super().explain(protocol)
-        fields = [name for name in CARD if name in protocol.state_defaults]
+        fields = [name for name in CARD if name in self.system.default_fields(0)]
         return replace(outcome, cards={"fields": [fields] * self.system.n, "roles": [""] * self.system.n})
 
 

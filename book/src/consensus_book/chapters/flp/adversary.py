@@ -27,9 +27,6 @@ class Outlook(BoundedValency):
 
     def __init__(self, start: Configuration, max_states: int = MAX_STATES) -> None:
         super().__init__(start, max_states, EVENT_BUDGET)
-        self.explore_from(start)
-        self._witnessed[start] = frozenset(self.graph.values())  # even an incomplete search finds some decisions
-        self._can_decide = self.graph.find_possible_deciders() if self.exact else []
         self._terminating = set()  # configurations from which a sampled schedule let every live node decide
 
     def record_sample(self, path: Sequence[Configuration]) -> None:
@@ -44,7 +41,7 @@ class Outlook(BoundedValency):
         for absent, starter in permutations(self.system.nodes, 2):
             for held in (set(config.in_flight), set()):
                 self.record_sample(self._retry_without(config, absent, starter, held))
-                if target in self._get_known_values(config):
+                if self.has_witness(config, target):
                     return True
         return False
 
@@ -77,8 +74,7 @@ class Outlook(BoundedValency):
         if self.system.proposals and not config.proposed and not can_propose:
             return False
         if self.exact:
-            can_decide = self._can_decide[self.graph.index_of(config)]
-            return any(not can_decide >> i & 1 for i in Termination().undecided(config))
+            return not all(self.can_decide(config, node) for node in Termination().undecided(config))
         self.values(config)
         if config in self._terminating:
             return False

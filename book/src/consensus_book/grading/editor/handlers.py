@@ -23,8 +23,8 @@ from consensus_book.grading.submission import (
     to_submission_error,
 )
 from consensus_lab import Agreement, Property, ProtocolError, Run
+from consensus_lab.io import CapturedOutput, is_protocol, register_source
 from consensus_lab.model import require_properties
-from consensus_lab.user_code import CapturedOutput, is_protocol, register_source
 from consensus_lab.widgets.handlers import Context, JsonObject, build_entry, build_scene, dispatch, explain_run, handler
 
 PLAYGROUND = "playground"  # exercise ID for checking any protocol in a system that the reader configures

@@ -9,9 +9,9 @@ from consensus_book.chapters.flp.adversary_game.handlers import RULES, build_hin
 from consensus_book.games.positions import MAX_EVENTS, build_demo, build_position
 from consensus_book.protocols import BenOr
 from consensus_lab import Node, ProtocolError, Run, System
+from consensus_lab.io import collect_source
 from consensus_lab.model import without_choices
 from consensus_lab.protocols import Coordinator, MajorityVote, TieBreakVote
-from consensus_lab.user_code import collect_source
 from consensus_lab.viz import Picture, draw_run
 from consensus_lab.widgets import BaseWidget
 from consensus_lab.widgets.handlers import apply_with_random_choices

@@ -1,0 +1,231 @@
+"""Find fair cycles, which are counterexamples to liveness.
+
+Repeating a cycle forever gives an infinite run. Each message to a live node, armed timer and planned proposal is an
+*obligation*. A cycle is weakly fair if every obligation either happens in it or is disabled somewhere in it. It is
+enough to test each strongly connected component as a whole: an obligation that is always enabled and never happens in a
+component is also unmet in every cycle within it.
+
+Faults are never obligations, and a cycle has none, because liveness is only promised once they stop. Resetting a timer
+counts as its happening, since a heartbeat may rightly put off an election forever. A timer that can't fire only because
+the system's ``timeouts`` limit is used up remains an obligation, since a real one would fire.
+
+A lossy network has fair-loss links: a message is an obligation only in a cycle that sends it. If a component starves
+such a message, a fair cycle may still remain among the edges that don't send it. See Emerson and Lei, "Modalities for
+Model Checking" (1987), https://doi.org/10.1016/0167-6423(87)90036-0.
+
+For example, A resends Ping at each timeout, and B has yet to receive one. The cycle "A times out" *starves* Ping, and
+also sends it, so it is unfair. If A had sent Ping once and now only counts time, the same cycle would be fair.
+"""
+
+from collections import defaultdict
+from collections.abc import Callable, Container, Hashable, Iterable, Iterator, Mapping
+from typing import TypeVar
+
+from consensus_lab.checker.search import Deadline, Search, Step, iter_shortest_paths
+from consensus_lab.model.events import Deliver, Event, Timeout, without_choices
+from consensus_lab.model.fairness import get_fulfilled
+from consensus_lab.model.transitions import Move, StateSpace, Vector
+
+Vertex = TypeVar("Vertex", bound=Hashable)
+Graph = dict[Vector, list[Step]]  # part of a search: some configurations, and the steps between them
+
+
+class Fairness:
+    """The obligations of the configurations in a `search`, and the cycles that meet them.
+
+    Two options excuse some obligations, so that a caller can ask whether a run is held up only by the search's limits.
+
+    Parameters
+    ----------
+    search : Search
+        The search. Ask only about configurations that it has expanded.
+    deadline : Deadline
+        When to give up with OutOfTime.
+    excuses_timers : bool
+        Whether to excuse an armed timer that can't fire because the timeout budget is spent.
+    excused_targets : container of state vector
+        An event that leads to one of these configurations is excused.
+    """
+
+    def __init__(
+        self, search: Search, deadline: Deadline, excuses_timers: bool = False, excused_targets: Container[Vector] = ()
+    ) -> None:
+        self._search, self._deadline, self._excused_targets = search, deadline, excused_targets
+        self._excuses_timers = excuses_timers or search.space.system.budgets.timeouts is None
+
+    def can_stop(self, vector: Vector) -> bool:
+        """Return whether a fair run can end in a configuration, because all that is left may be lost."""
+        return not self._search.is_cut(vector) and all(map(self._is_losable, self._list_obligations(vector)))
+
+    def find_cycle(self, graph: Graph, ranks: Mapping[Vector, int]) -> tuple[Vector, list[Event]] | None:
+        """Return the start and the events of a fair cycle in `graph`, or None if there is none.
+
+        The cycle stays among the configurations in `ranks`, and starts at one with as low a rank as possible. Ranking
+        them by distance gives a short counterexample.
+        """
+        stack = self._split({vector: steps for vector, steps in graph.items() if vector in ranks}, ranks)
+        while stack:
+            component = stack.pop()
+            starved = self._find_starved(component)
+            if not all(map(self._is_losable, starved)):  # every cycle in it is unfair
+                continue
+            quiet = {  # the component without the steps that send a starved message
+                vector: [(move, after) for move, after in steps if starved.isdisjoint(_list_sent(move))]
+                for vector, steps in component.items()
+            }
+            if quiet == component:  # it starves nothing that it sends, so it is fair
+                start = min(component, key=ranks.__getitem__)
+                return start, self._build_cycle(component, start)
+            stack += self._split(quiet, ranks)  # a cycle that doesn't send those may still be fair
+        return None
+
+    def _split(self, graph: Graph, ranks: Mapping[Vector, int]) -> list[Graph]:
+        """Return each strongly connected component that has a cycle, with the lowest rank last."""
+        components = iter_components(graph, lambda v: [to for _, to in graph[v] if to in graph], self._deadline)
+        parts = [
+            {vector: [step for step in graph[vector] if step[1] in members] for vector in members}
+            for members in map(dict.fromkeys, components)
+        ]
+        cyclic = [part for part in parts if any(part.values())]
+        return sorted(cyclic, key=lambda part: min(map(ranks.__getitem__, part)), reverse=True)
+
+    def _find_starved(self, component: Graph) -> set[Event]:
+        """Return the obligations that are enabled throughout a component and never fulfilled in it."""
+        starved = self._list_obligations(next(iter(component)))
+        for vector, steps in component.items():
+            if not starved:
+                break
+            self._deadline.check()
+            starved &= self._list_obligations(vector)
+            starved.difference_update(*(get_fulfilled(move.reaction) for move, _ in steps))
+        return starved
+
+    def _build_cycle(self, component: Graph, start: Vector) -> list[Event]:
+        """Return the events of a fair cycle through `start`. The component as a whole must be fair.
+
+        Only what is enabled at `start` can stay enabled all the way around. So the cycle walks to the nearest step that
+        fulfills or disables one of those obligations, until none is left, and then walks back. Such a step exists, or
+        else the component would starve that obligation.
+        """
+        vector, events = start, list[Event]()
+        unmet, sent = self._list_obligations(start), set[Event]()
+        while True:
+            # A losable message is owed only once the cycle has sent it.
+            if owed := {event for event in unmet if event in sent or not self._is_losable(event)}:
+                path = _find_path(component, vector, lambda step, owed=owed: self._list_unmet(owed, step) != owed)
+            elif vector != start or not events:
+                path = _find_path(component, vector, lambda step: step[1] == start)
+            else:
+                return events
+            for move, vector in path:
+                unmet = self._list_unmet(unmet, (move, vector))
+                sent |= _list_sent(move)
+                events.append(move.event)
+
+    def _list_unmet(self, obligations: set[Event], step: Step) -> set[Event]:
+        """Return the obligations that a step neither fulfills nor disables."""
+        move, after = step
+        return (obligations & self._list_obligations(after)) - get_fulfilled(move.reaction)
+
+    def _list_obligations(self, vector: Vector) -> set[Event]:
+        steps = self._search.list_steps(vector, faults=False)
+        events = {without_choices(move.event) for move, after in steps if after not in self._excused_targets}
+        return events if self._excuses_timers else events.union(*(site.local.timeouts for site in vector[:-1]))
+
+    def _is_losable(self, event: Event) -> bool:
+        """Return whether an obligation is a message that the network may lose. One that a node sends itself is not."""
+        is_lossy = self._search.space.network.faulty
+        return is_lossy and isinstance(event, Deliver) and event.envelope.sender != event.node
+
+
+def _list_sent(move: Move) -> set[Event]:
+    return {packet.delivery for packet in move.sent}
+
+
+def _find_path(graph: Graph, start: Vector, is_goal: Callable[[Step], bool]) -> list[Step]:
+    """Return a shortest path from `start` whose last step satisfies `is_goal`. There must be one."""
+    paths = iter_shortest_paths(start, lambda vector: [(step, step[1]) for step in graph[vector]])
+    return next([*path, step] for end, path in paths for step in graph[end] if is_goal(step))
+
+
+def find_cyclic_part(search: Search, vectors: Mapping[Vector, object], deadline: Deadline) -> Graph:
+    """Return those of `vectors` that lie on a fault-free cycle among them, with their fault-free steps."""
+
+    def list_targets(vector: Vector) -> list[Vector]:
+        return [after for _, after in search.list_steps(vector, faults=False) if after in vectors]
+
+    graph: Graph = {}
+    for component in iter_components(vectors, list_targets, deadline):
+        if len(component) > 1 or component[0] in list_targets(component[0]):
+            graph |= {vector: search.list_steps(vector, faults=False) for vector in component}
+    return graph
+
+
+def may_have_cycle(space: StateSpace, deadline: Deadline) -> bool:
+    """Return False if the moves made so far can't form a fault-free cycle, which is much cheaper than searching.
+
+    In a cycle, each node returns to its own state, and each message that is consumed is sent again. Discarding the
+    steps that fail either test often leaves none.
+    """
+    repeatable = (Deliver, Timeout) if space.system.budgets.timeouts is None else Deliver
+    # Map each reaction to the node's state before it and the message that it consumes. A lossy network consumes none.
+    steps = {
+        move.reaction: (site.local, None if space.network.faulty else getattr(move.event, "envelope", None))
+        for site in set(space.sites.values())
+        for moves in site.moves.values()
+        for move in moves
+        if isinstance(move.event, repeatable)
+    }
+    while steps:
+        targets = defaultdict(list)
+        for reaction, (before, _) in steps.items():
+            targets[before].append(reaction.local)
+        components = iter_components(list(targets), targets.__getitem__, deadline)
+        component_of = {local: number for number, members in enumerate(components) for local in members}
+        available = {None, *(envelope for reaction in steps for envelope in reaction.envelopes)}
+        kept = {
+            reaction: (before, consumed)
+            for reaction, (before, consumed) in steps.items()
+            if component_of[before] == component_of[reaction.local] and consumed in available
+        }
+        if len(kept) == len(steps):
+            return True
+        steps = kept
+    return False
+
+
+def iter_components(
+    vertices: Iterable[Vertex], list_targets: Callable[[Vertex], list[Vertex]], deadline: Deadline
+) -> Iterator[list[Vertex]]:
+    """Yield the strongly connected components of a graph (Tarjan 1972, https://doi.org/10.1137/0201010)."""
+    index: dict[Vertex, int] = {}  # the order in which vertices are first visited
+    low: dict[Vertex, int] = {}  # for a vertex on the stack, the lowest index that it is known to lead to
+    stack: list[Vertex] = []
+
+    def visit(vertex: Vertex) -> tuple[Vertex, Iterator[Vertex]]:
+        deadline.check()
+        index[vertex] = low[vertex] = len(index)
+        stack.append(vertex)
+        return vertex, iter(list_targets(vertex))
+
+    for root in vertices:
+        path = [] if root in index else [visit(root)]
+        while path:
+            vertex, targets = path[-1]
+            for target in targets:
+                if target not in index:
+                    path.append(visit(target))
+                    break
+                if target in low:
+                    low[vertex] = min(low[vertex], index[target])
+            else:
+                path.pop()
+                if low[vertex] < index[vertex]:
+                    parent = path[-1][0]
+                    low[parent] = min(low[parent], low[vertex])
+                    continue
+                component: list[Vertex] = []
+                while vertex in low:  # pop the stack down to and including `vertex`
+                    del low[stack[-1]]
+                    component.append(stack.pop())
+                yield component

@@ -1,1 +1,0 @@
-"""Randomized schedule search: `fuzz` runs biased schedulers, and shrinks what they find."""

@@ -1,0 +1,153 @@
+"""Compute the valency at each step of a run, for the figures that show when a decision became inevitable.
+
+An exact search is tried first. Where that would be too large, the valency is known only if a lower bound (the values
+that some schedule was seen to decide) meets an upper bound (the values that no argument rules out).
+"""
+
+from collections import deque
+from collections.abc import Callable, Iterable, Sequence
+from contextlib import suppress
+from functools import cache
+
+from consensus_lab.checker.reduction import CrashStopSpace, probe
+from consensus_lab.checker.search import Search
+from consensus_lab.checker.valency import BoundedValency, Values, get_all_decided, get_decided, get_proposals
+from consensus_lab.model.configuration import Configuration
+from consensus_lab.model.errors import ProtocolError
+from consensus_lab.model.events import Deliver, Event
+from consensus_lab.model.ordering import Value, sort_canonically
+from consensus_lab.model.parameters import Budgets
+from consensus_lab.model.run import Run
+from consensus_lab.model.runner import Runner
+from consensus_lab.model.states import LocalState
+from consensus_lab.model.transitions import StateSpace
+from consensus_lab.model.values import Snapshot, freeze, thaw, thaw_set
+
+# The effort that `compute_valencies` spends on one run.
+RUN_STATES = 200  # configurations searched exhaustively
+RUN_REACTIONS = 1_100  # handler calls for the upper bound
+RUN_EVENTS = 1_000  # events in sampled schedules
+LONG_RUN_EVENTS = 240  # these budgets shrink to a tenth as a run approaches this length
+TIMEOUTS_ONLY = Budgets(crashes=0, restarts=0, timeouts=None)
+
+
+def compute_valencies(run: Run) -> tuple[frozenset[Value] | None, ...]:
+    """Compute the values that can still be decided at each point in a run.
+
+    Any message order and any number of timeouts are allowed, but no further crashes. Valency only shrinks along a run,
+    so the run is processed backward. Once too many configurations are reachable to visit them all, probing each node by
+    itself gives an upper bound, and the decisions seen later in the run or in sampled schedules give a lower bound.
+
+    Parameters
+    ----------
+    run : Run
+        The run to analyze.
+
+    Returns
+    -------
+    tuple of (frozenset or None)
+        One entry for each of the ``len(run) + 1`` configurations, or None where the bounds differ. Values already
+        decided are included. A value that no node proposes is found only if an explored schedule decides it.
+    """
+    scale = max(0.1, 1 - len(run) / LONG_RUN_EVENTS)
+    system = run.system.replace(**TIMEOUTS_ONLY._asdict(), atomic_broadcast=True)
+    # The library's protocols don't depend on the order of dicts, so theirs can be sorted without the costly check.
+    is_built_in = all(cls.__module__.startswith("consensus_lab.protocols.") for cls in system.classes)
+    runner = Runner(system, sorts_dicts=is_built_in)
+    runner.checks_order = False
+    space = CrashStopSpace(system, runner)
+
+    @cache  # most of a long run is never needed
+    def get_config(step: int) -> Configuration:
+        *sites, environment = space.adopt(run.configurations[step].vector)
+        return Configuration(system, (*sites, space.get_environment(TIMEOUTS_ONLY, environment.proposals, frozenset())))
+
+    lower, upper = _compute_bounds(get_config, len(run), scale)
+    gaps = [(high or frozenset()) - low for low, high in zip(lower, upper)]
+    sampler = BoundedValency(get_config(len(run)), 0, int(RUN_EVENTS * scale))
+    for value in sort_canonically(map(thaw, frozenset().union(*gaps))):
+        uncertain = [step for step, gap in enumerate(gaps) if freeze(value) in gap]
+        for step in uncertain[: _count_witnessed(sampler, value, get_config, uncertain)]:
+            lower[step] |= {freeze(value)}
+    return tuple(thaw_set(low) if high is not None and low >= high else None for low, high in zip(lower, upper))
+
+
+def _compute_bounds(
+    get_config: Callable[[int], Configuration], last: int, scale: float
+) -> tuple[list[Values], list[Values | None]]:
+    """Return lower and upper bounds on the valency of each configuration of a run. An unknown upper bound is None."""
+    end = get_config(last)
+    search, bound = Search(end.space, end.vector), _UpperBound(end.space, int(RUN_REACTIONS * scale))
+    proposed, seen, is_exact = get_proposals(end), get_decided(end.vector), True
+    lower, upper = list[Values](), list[Values | None]()
+    for step in range(last, -1, -1):
+        has_seen_all_proposals = bool(proposed) and proposed <= seen
+        if is_exact and not has_seen_all_proposals:
+            search.add_root(get_config(step).vector)
+            with suppress(ProtocolError):  # a handler raises, which leaves the search unfinished
+                search.expand(int(RUN_STATES * scale))
+            seen, is_exact = seen | get_all_decided(search), search.is_finished
+        lower.append(seen)
+        if has_seen_all_proposals:
+            upper.append(proposed)
+        elif is_exact:
+            upper.append(seen)
+        elif bound.budget > 0 and (possible := bound.widen(get_config(step))) is not None:
+            upper.append(possible)
+        else:
+            upper.append(proposed or None)  # assume Validity
+    return lower[::-1], upper[::-1]
+
+
+def _count_witnessed(
+    valency: BoundedValency, value: Value, get_config: Callable[[int], Configuration], steps: Sequence[int]
+) -> int:
+    """Return the length of the prefix of `steps` from which sampling shows that `value` can be decided."""
+    low, high, middle = 0, len(steps), 0  # binary search, starting at the front
+    with suppress(ProtocolError):  # a handler raises
+        while low < high:
+            if valency.find_witness(get_config(steps[middle]), value):
+                low = middle + 1
+            else:
+                high = middle
+            middle = (low + high) // 2
+    return low
+
+
+class _UpperBound:
+    """The values that nodes could decide if their inputs could arrive in any order, any number of times.
+
+    That includes unreachable states, so handlers are only probed. The bound is widened from the end of a run to its
+    start, so each configuration reuses the work for later ones.
+    """
+
+    def __init__(self, space: StateSpace, budget: int) -> None:
+        self._runner, self.budget, self._values = space.runner, budget, set[Snapshot]()
+        self._states: list[dict[LocalState, None]] = [{} for _ in space.system.nodes]
+        self._inputs: list[dict[Event, None]] = [{} for _ in space.system.nodes]
+        self._worklist = deque[tuple[LocalState, Event]]()
+
+    def widen(self, config: Configuration) -> Values | None:
+        """Extend the bound to cover `config` and return it, or return None once the budget is exhausted."""
+        self._add_inputs([*config.pending_events, *map(Deliver, config.in_flight)])
+        for local in config.local_states:
+            self._add_state(local)
+        while self._worklist and self.budget > 0:
+            reactions = probe(self._runner, *self._worklist.popleft())
+            self.budget = 0 if reactions is None else self.budget - 1
+            for reaction in reactions or ():
+                self._add_state(reaction.local)
+                self._add_inputs(map(Deliver, reaction.envelopes))
+        return frozenset(self._values) if self.budget > 0 else None
+
+    def _add_state(self, local: LocalState) -> None:
+        if local.up and local not in self._states[local.node]:
+            self._states[local.node][local] = None
+            self._values.update(local.snapshot.decisions)
+            self._worklist += [(local, event) for event in (*self._inputs[local.node], *local.timeouts)]
+
+    def _add_inputs(self, events: Iterable[Event]) -> None:
+        for event in events:
+            if event not in self._inputs[event.node]:
+                self._inputs[event.node][event] = None
+                self._worklist += [(local, event) for local in self._states[event.node]]

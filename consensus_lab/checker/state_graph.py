@@ -1,0 +1,333 @@
+"""The result of an exhaustive search: counterexamples, stuck runs, valencies and shortest runs."""
+
+from __future__ import annotations
+
+import sys
+from collections.abc import Iterator
+from functools import cached_property
+from math import inf
+from typing import TYPE_CHECKING, Any
+
+from consensus_lab.checker.decision_steps import TwoWayStep, find_two_way_steps
+from consensus_lab.checker.exploration import Exploration, Progress, validate_limits
+from consensus_lab.checker.reduction import find_vector
+from consensus_lab.checker.results import Report, ReportDisplayMixin, build_interrupt
+from consensus_lab.checker.search import Step
+from consensus_lab.checker.valency import UNKNOWN, find_valencies
+from consensus_lab.model.configuration import Configuration
+from consensus_lab.model.errors import ProtocolError, hide_library_frames, require
+from consensus_lab.model.events import Event, describe
+from consensus_lab.model.ordering import Value
+from consensus_lab.model.properties import Property
+from consensus_lab.model.run import Run
+from consensus_lab.model.transitions import StateSpace, Vector, advance, list_moves
+from consensus_lab.model.values import Snapshot, freeze, thaw_set
+
+if TYPE_CHECKING:
+    import networkx
+
+
+class StateGraph(ReportDisplayMixin):
+    """The configurations that `explore` visited and the events between them.
+
+    ``len(graph)`` counts the configurations, and iteration yields them in breadth-first order. In a reduced graph,
+    they omit messages that can no longer have an effect. The query methods still accept any reachable configuration.
+
+    Like its `results`, a graph is truthy only if every property holds, so a test can be ``assert explore(system)``.
+
+    Parameters
+    ----------
+    exploration : Exploration
+        Internal. Use `explore` to create a graph.
+
+    Attributes
+    ----------
+    system : System
+        The system that was explored.
+    properties : tuple of Property
+        The properties that were checked.
+    results : Report
+        Whether each property holds, is violated or is inconclusive.
+    complete : bool
+        Whether every reachable configuration within the bound was checked. See `results` for what that proves.
+    interrupted : bool
+        Whether Ctrl-C stopped the search.
+    """
+
+    def __init__(self, exploration: Exploration) -> None:
+        analysis = exploration.analysis
+        self._exploration, self._analysis, self._search = exploration, analysis, analysis.search
+        self.system, self.properties = analysis.system, analysis.properties
+        self.results: Report = exploration.report
+        self.complete, self.interrupted = analysis.is_complete, analysis.stop_reason == "interrupted"
+
+    def __len__(self) -> int:
+        return len(self._search)
+
+    def __bool__(self) -> bool:
+        return bool(self.results)
+
+    def __iter__(self) -> Iterator[Configuration]:
+        return (Configuration(self.system, vector) for vector in self._search.queue)
+
+    def __contains__(self, configuration: object) -> bool:
+        if not isinstance(configuration, Configuration):
+            return False
+        return find_vector(self._search.space, configuration.vector) in self._search.parents
+
+    def __repr__(self) -> str:
+        size = f"{len(self):,} configurations{'' if self.complete else ', incomplete'}"
+        return f"<state graph: {size}. {self.results.headline}>"  # what pytest shows for a failed assert
+
+    def __str__(self) -> str:
+        return str(self.results)
+
+    @hide_library_frames
+    def resume(
+        self, *, seconds: float | None = None, max_states: int | None = None, progress: bool | Progress = False
+    ) -> StateGraph:
+        """Continue the search from where it stopped, extending this graph in place.
+
+        Parameters
+        ----------
+        seconds : float, optional
+            Time limit for this call.
+        max_states : int, optional
+            Maximum total number of configurations. Unlimited by default.
+        progress : bool or callable
+            See `explore`.
+
+        Returns
+        -------
+        StateGraph
+            This graph.
+
+        Raises
+        ------
+        ProtocolError
+            If an argument is invalid, or the code has been edited since the search began.
+        KeyboardInterrupt
+            After Ctrl-C. This graph keeps what was found, and can be resumed again.
+
+        Examples
+        --------
+        >>> from consensus_lab import System, explore
+        >>> from consensus_lab.protocols import MajorityVote
+        >>> graph = explore(System(MajorityVote, 3, {0: "red", 1: "blue"}), max_states=100)
+        >>> len(graph), len(graph.resume()), graph.complete
+        (100, 633, True)
+        """
+        self._exploration.run(validate_limits(seconds, max_states, inf), seconds, parse_progress(progress))
+        self.__dict__ = vars(StateGraph(self._exploration))  # which also discards the cached properties
+        if self.interrupted:
+            raise build_interrupt(self)
+        return self
+
+    @cached_property
+    def stuck(self) -> tuple[Run, ...]:
+        """Runs that stop while Termination, or another eventual property, is still waiting, shortest first.
+
+        There is one run for each distinct stuck state of the nodes. It takes a shortest path there, and then delivers
+        the messages that have no effect, or loses the rest if the network is lossy. Unless the graph is `complete`,
+        some may be missing.
+        """
+        with self._exploration.unedited_code():
+            return tuple(self._analysis.list_stuck_runs())
+
+    @cached_property
+    def violations(self) -> dict[str, Run]:
+        """A counterexample for each violated property, by name; for a safety property, a shortest one.
+
+        For a `sometimes` property that never happens, the counterexample is the empty run. A property that is missing
+        here may still be inconclusive; see `results`.
+        """
+        start, by_name = self._analysis.start, {prop.name: prop for prop in self.properties}
+        return {
+            result.name: result.run or start.derive(start.trace, properties=(by_name[result.name],))
+            for result in self.results
+            if result.status == "violated"
+        }
+
+    @cached_property
+    def witnesses(self) -> dict[str, Run]:
+        """A shortest run that satisfies each `sometimes` property, keyed by property name."""
+        return {result.name: result.run for result in self.results if result and result.run}
+
+    @property
+    def explored_depth(self) -> int | None:
+        """The number of events up to which all schedules were checked, or None if the search is complete."""
+        return None if self.complete else self._analysis.explored_depth
+
+    def valency(self, configuration: Configuration) -> frozenset[Value]:
+        """Return the values that can still be decided from a configuration.
+
+        A configuration is bivalent if there are two and univalent if there is one (Fischer, Lynch and Paterson, 1985,
+        section 3).
+
+        Parameters
+        ----------
+        configuration : Configuration
+            A reachable configuration.
+
+        Returns
+        -------
+        frozenset
+            Every value that is decided in some schedule from `configuration`. If one can't be hashed, this is a tuple.
+
+        Raises
+        ------
+        ProtocolError
+            If the configuration was not visited, or the search stopped before the answer was certain.
+        """
+        possible = self._valencies[self._require_vector(configuration)]
+        proposed = set(map(freeze, self.system.proposals.values()))
+        # UNKNOWN marks a path into unexplored configurations. Assuming Validity, they add nothing to a valency that
+        # already has every proposed value.
+        if UNKNOWN in possible and not (proposed and proposed <= possible):
+            raise ProtocolError(f"valency unknown: {self._explain_missing()}")
+        return thaw_set(possible - {UNKNOWN})
+
+    def two_way_steps(self) -> tuple[TwoWayStep, ...]:
+        """Find the steps at which the order of two events at one node determines the decision.
+
+        Returns
+        -------
+        tuple of TwoWayStep
+            At most one per configuration and node, in breadth-first order.
+        """
+        covered = self._search.queue[: self._analysis.covered]
+        with self._exploration.unedited_code():
+            return find_two_way_steps(self._search, covered, self._valencies, self.system, self.run_to)
+
+    def find_blocked_run(self, prop: Property) -> Run | None:
+        """Find a run that stalls only because it has used up its timeouts.
+
+        Parameters
+        ----------
+        prop : Property
+            One of the graph's `properties`, such as Termination.
+
+        Returns
+        -------
+        Run or None
+            A run at whose end `prop` is still waiting and only a timer could help, or None if there is none.
+        """
+        with self._exploration.unedited_code():
+            return self._analysis.find_blocked_run(prop)
+
+    def run_to(self, configuration: Configuration) -> Run:
+        """Return a shortest run to a configuration.
+
+        Parameters
+        ----------
+        configuration : Configuration
+            A configuration in the graph.
+
+        Returns
+        -------
+        Run
+            A run that ends in `configuration`, apart from messages that can no longer have an effect.
+        """
+        with self._exploration.unedited_code():
+            return self._analysis.run_to(self._require_vector(configuration))
+
+    def spanning_tree(self) -> Iterator[tuple[int | None, Event | None, Configuration, dict[int, Event] | None]]:
+        """Iterate over the breadth-first spanning tree, in which every path is a valid run.
+
+        Yields
+        ------
+        parent : int or None
+            The index of the parent configuration; None for the root.
+        event : Event or None
+            The event that leads here from the parent.
+        configuration : Configuration
+            The configuration that this event reaches.
+        successors : dict of int to Event, or None
+            The first event that leads to each successor; None if the configuration was not expanded. If a limit stopped
+            the search partway through it, only the successors that were found are listed.
+        """
+        search = self._search
+        indices = {vector: index for index, vector in enumerate(search.queue)}
+        edges: list[dict[int, Event]] = []
+        for index, vector in enumerate(search.queue):
+            parent_vector = search.parents[vector]
+            parent = None if parent_vector is None else indices[parent_vector]
+            edges.append({})
+            for move, after in self._list_known_steps(index):
+                edges[index].setdefault(indices[after], move.event)
+            is_expanded = edges[index] or index < self._analysis.covered and not search.is_cut(vector)
+            event = None if parent is None else edges[parent][index]
+            yield parent, event, Configuration(self.system, vector), edges[index] if is_expanded else None
+
+    def to_networkx(self, text: bool = False) -> networkx.MultiDiGraph:
+        """Convert to a networkx graph with nodes numbered in breadth-first order and one edge per event.
+
+        Parameters
+        ----------
+        text : bool
+            Keep only string and boolean attributes, as file formats such as GraphML require.
+
+        Returns
+        -------
+        networkx.MultiDiGraph
+            Nodes have the attributes `configuration` and `label`. Edges have `event`, `label` and `exact`, which is
+            False if the event's result matches the target only up to discarded messages.
+        """
+        import networkx
+
+        graph, indices = networkx.MultiDiGraph(), {vector: index for index, vector in enumerate(self._search.queue)}
+        for index, config in enumerate(self):
+            graph.add_node(index, label=str(config), **({} if text else {"configuration": config}))
+        whole = StateSpace(self.system, self._search.space.runner)  # the same handlers, without discarding
+        for index, vector in enumerate(self._search.queue[: self._analysis.covered]):
+            source = whole.adopt(vector)
+            results = {move.event: advance(source, move) for move in list_moves(source)}
+            for move, after in self._list_known_steps(index):
+                label, exact = describe(move.event, self.system.names), results[move.event] == whole.adopt(after)
+                graph.add_edge(
+                    index, indices[after], label=label, exact=exact, **({} if text else {"event": move.event})
+                )
+        return graph
+
+    def _list_known_steps(self, index: int) -> list[Step]:
+        """Return the steps from a configuration to others in the graph.
+
+        A limit may have stopped the search partway through a configuration. If that one has children, it is the parent
+        of the last in the queue.
+        """
+        search = self._search
+        has_children = index < search.expanded or search.parents[search.queue[-1]] is search.queue[index]
+        steps = search.list_steps(search.queue[index]) if has_children else []
+        return [(move, after) for move, after in steps if after in search.parents]
+
+    @cached_property
+    def _valencies(self) -> dict[Vector, frozenset[Snapshot]]:
+        return find_valencies(self._search, self._analysis.covered)
+
+    def _explain_missing(self) -> str:
+        """Explain why the graph may lack a reachable configuration, and what to do about it."""
+        if self.complete:
+            return "the search was bounded; loosen the bound"
+        advice = "raise max_states" if self._analysis.stop_reason is None else "call resume() to continue"
+        return f"search stopped at {len(self):,} configurations; {advice}"
+
+    def _require_vector(self, configuration: Any) -> Vector:
+        fix = "use graph.system.initial() or run.last"
+        require(isinstance(configuration, Configuration), "expected Configuration", configuration, fix)
+        vector = find_vector(self._search.space, configuration.vector)
+        if vector not in self._search.parents:
+            is_unreachable = self.complete and not self._analysis.has_cut
+            reason = "no schedule leads to it" if is_unreachable else self._explain_missing()
+            raise ProtocolError(f"{configuration!r} is not in the graph: {reason}")
+        return vector
+
+
+def parse_progress(progress: bool | Progress) -> Progress | None:
+    """Validate the `progress` argument of a search, and return the function to call, if any."""
+    is_valid = isinstance(progress, bool) or callable(progress)
+    require(is_valid, "progress must be a bool or a function of (found, remaining)", progress)
+    return _print_progress if progress is True else progress or None
+
+
+def _print_progress(found: int, remaining: int) -> None:
+    print(f"{found:,} configurations, {remaining:,} to go", file=sys.stderr)

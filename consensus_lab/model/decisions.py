@@ -1,0 +1,76 @@
+"""Compare decided values, for Agreement and Validity.
+
+Two decisions are the same if Python's ``==`` says so, with two changes. Plain objects are compared by their attributes,
+since each node has its own copy. And types must match, so 1 is not True, although any two sets can be the same, as can
+any two dicts that ignore order.
+"""
+
+# This module inspects arbitrary values, whose types are unknown.
+# pyright: reportUnknownArgumentType=false, reportUnknownMemberType=false, reportUnknownVariableType=false
+
+from collections import Counter, OrderedDict, deque
+from collections.abc import Hashable, Sequence
+from dataclasses import fields, is_dataclass
+from enum import Enum
+from types import SimpleNamespace
+
+from consensus_lab.model.ordering import Value, get_attributes
+from consensus_lab.model.text import show
+from consensus_lab.model.values import PLAIN_TYPES, Record
+
+
+def is_same_decision(a: Value, b: Value) -> bool:
+    """Return whether two values count as the same decision.
+
+    >>> is_same_decision({1, 2}, frozenset({1, 2})), is_same_decision(1, True)
+    (True, False)
+    """
+    if type(a) in PLAIN_TYPES:
+        return type(a) is type(b) and a == b
+    return _to_key(a) == _to_key(b)
+
+
+def show_decision(value: Value, others: Sequence[Value]) -> str:
+    """Format a value, with its type if it could be mistaken for one of the `others`.
+
+    >>> show_decision(1, ["1"]), show_decision((1, 2.0), [(1, 2)]), show_decision(1, [2])
+    ('1 (int)', '(1, 2.0) (tuple[float | int])', '1')
+    """
+    is_ambiguous = any(other == value or show(other) == show(value) for other in others)
+    return f"{show(value)} ({_describe_type(value)})" if is_ambiguous else show(value)
+
+
+def _split(value: Value) -> tuple[type, Sequence[Value] | None]:
+    """Return the type that a value counts as, and the parts that matter to its equality, or None if it has no parts."""
+    cls = type(value)
+    if isinstance(value, dict):
+        items = [item for item in value.items() if not (isinstance(value, Counter) and item[1] == 0)]
+        return OrderedDict if cls is OrderedDict else dict, items
+    if isinstance(value, (set, frozenset)):
+        return set, [*value]
+    if isinstance(value, (tuple, list, deque)):
+        return cls, [*value]
+    if isinstance(value, Record):
+        return cls, value._values()  # pyright: ignore[reportPrivateUsage]
+    if is_dataclass(cls) and cls.__eq__ is not object.__eq__:
+        return cls, [getattr(value, field.name, None) for field in fields(cls) if field.compare]
+    if (cls.__eq__ is object.__eq__ or isinstance(value, SimpleNamespace)) and not isinstance(value, (Enum, type)):
+        return cls, sorted(get_attributes(value).items())
+    return cls, None
+
+
+def _to_key(value: Value) -> Hashable:
+    cls, parts = _split(value)
+    if parts is None:
+        return cls, value
+    return cls, (frozenset if cls in (set, dict) else tuple)(map(_to_key, parts))
+
+
+def _describe_type(value: Value) -> str:
+    """Return a type annotation for a value, such as ``dict[str, list[int]]``."""
+    cls, parts = _split(value)
+    if not parts:
+        return cls.__name__
+    columns = zip(*parts) if isinstance(value, dict) else [parts]  # a dict has keys and values
+    arguments = ", ".join(" | ".join(sorted({*map(_describe_type, column)})) for column in columns)
+    return f"{cls.__name__}[{arguments}]"

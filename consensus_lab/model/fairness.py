@@ -1,0 +1,71 @@
+"""Weak fairness in a single run. A run that ends in a fair cycle stands for an infinite run that repeats it.
+
+Weak fairness means that an event that stays enabled eventually happens: a message to a live node arrives, an armed
+timer fires, and faults stop. See Lamport, "The temporal logic of actions" (1994),
+https://doi.org/10.1145/177492.177726. On a lossy network, losses need not stop: only a message that is sent infinitely
+often must be delivered.
+"""
+
+from typing import Any
+
+from consensus_lab.model.configuration import Configuration
+from consensus_lab.model.events import FAULTS, Event, Timeout, without_choices
+from consensus_lab.model.states import Reaction
+
+RunLike = Any  # a Run, which checks its properties and so can't be imported by them
+
+
+def describe_fair_cycle(run: RunLike, first: int = 0) -> str | None:
+    """Describe the fair cycle that ends `run` and starts at step `first` or later, or return None if there is none."""
+    faults = [step for step, event in enumerate(run.events, 1) if isinstance(event, FAULTS)]
+    first = max([first, *faults])  # a fair cycle contains no faults
+    # If the longest cycle starves an event, so does every shorter one.
+    start = next((step for step in range(first, len(run)) if is_repeat(run.configurations[step], run.last)), None)
+    if start is None or not _is_fair(run, start):
+        return None
+    count = len(run) - start
+    return f"the last {f'{count} steps' if count > 1 else 'step'} can repeat forever"
+
+
+def is_repeat(earlier: Configuration, later: Configuration) -> bool:
+    """Return whether two configurations are equal, apart from messages to crashed nodes."""
+    if not earlier.has_same_state(later):
+        return False
+    if down := later.crashed:
+        earlier, later = (c.with_messages(e for e in c.in_flight if e.receiver not in down) for c in (earlier, later))
+    return earlier == later
+
+
+def omit_delivered(run: RunLike) -> Configuration:
+    """Return the last configuration without the messages that a lossy network has delivered and need not repeat."""
+    if not run.system.network.faulty:
+        return run.last
+    undelivered = [record.envelope for record in run.message_records if record.end is None]
+    return run.last.with_messages(undelivered)
+
+
+def get_fulfilled(reaction: Reaction) -> set[Event]:
+    """Return the obligations that a step meets: its own event, and each timer that it resets.
+
+    Resetting a timer counts as its firing, since a heartbeat may rightly put off an election forever.
+    """
+    node = reaction.event.node
+    timeouts = (Timeout(node, name) for name, delay in reaction.timer_updates if delay is not None)
+    return {without_choices(reaction.event), *timeouts}
+
+
+def _is_fair(run: RunLike, start: int) -> bool:
+    """Return whether every event that stays enabled from step `start` on also happens."""
+    # Start with what is owed at the end. A lossy network keeps delivered messages in flight, but doesn't owe them.
+    starved = _get_obligations(omit_delivered(run))
+    for step in range(start + 1, len(run) + 1):
+        starved &= _get_obligations(run.configurations[step])  # it has to stay enabled
+        starved -= get_fulfilled(run.reaction(step))
+        if not starved:
+            return True
+    return False
+
+
+def _get_obligations(config: Configuration) -> set[Event]:
+    """Return the enabled events other than faults, counting armed timers regardless of the timeout budget."""
+    return {*config.list_non_faults(), *(event for local in config.local_states for event in local.timeouts)}

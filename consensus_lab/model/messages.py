@@ -1,0 +1,174 @@
+"""Messages, the immutable records that nodes send to each other, and the envelopes that carry them."""
+
+from __future__ import annotations
+
+from copy import deepcopy
+from dataclasses import FrozenInstanceError, dataclass, field, fields
+from functools import cached_property, partial
+from typing import TYPE_CHECKING, Any, NoReturn, dataclass_transform
+
+from consensus_lab.model.errors import ProtocolError
+from consensus_lab.model.notebook import record_definition
+from consensus_lab.model.ordering import Value, canonical_key
+from consensus_lab.model.text import show, stable_repr
+from consensus_lab.model.values import Record, Snapshot, freeze
+
+ENVELOPE_HINT = "an Envelope has a sender, a receiver and a message, so test envelope.message instead"
+
+
+@dataclass(frozen=True, eq=False)
+class Envelope:
+    """A message with its sender and receiver.
+
+    Testing an envelope as if it were a message is an error, since the test could never succeed.
+
+    Attributes
+    ----------
+    sender, receiver : int
+        Node IDs.
+    message : Message
+        The payload.
+    """
+
+    sender: int
+    receiver: int
+    message: Message
+
+    @cached_property
+    def frozen_parts(self) -> tuple[int, int, Snapshot]:
+        """The sender, the receiver and a snapshot of the message, by which envelopes are compared."""
+        return self.sender, self.receiver, freeze(self.message, "the message")
+
+    @property
+    def frozen_message(self) -> Snapshot:
+        """The snapshot of the message."""
+        return self.frozen_parts[2]
+
+    @cached_property
+    def sort_key(self) -> tuple[Any, ...]:
+        """A key that orders envelopes the same way in every process."""
+        return self.sender, self.receiver, canonical_key(self.message)
+
+    def __eq__(self, other: object) -> bool:
+        return self.frozen_parts == other.frozen_parts if isinstance(other, Envelope) else NotImplemented
+
+    def __hash__(self) -> int:
+        return hash(self.frozen_parts)
+
+    if not TYPE_CHECKING:
+
+        def __getattr__(self, name: str) -> NoReturn:
+            if name in getattr(vars(self).get("message"), "_fields", ()):
+                raise ProtocolError(f"{name} is a field of the message, not of its envelope; {ENVELOPE_HINT}")
+            raise AttributeError(f"'Envelope' object has no attribute {name!r}", name=name, obj=self)
+
+
+@dataclass_transform(frozen_default=True)
+class MessageMeta(type):
+    """Metaclass that makes each message class a dataclass with slots.
+
+    `Message` enforces immutability itself, because compiling ``frozen=True`` per class would dominate import time.
+    """
+
+    def __new__(mcs, name: str, bases: tuple[type, ...], namespace: dict[str, Any], **options: Any) -> Any:
+        class_cell = namespace.get("__classcell__")  # used by zero-argument super()
+        cls: Any = super().__new__(mcs, name, bases, namespace, **options)
+        # dataclass(slots=True) recreates the class, which calls this method again with __slots__ set.
+        if "__slots__" not in namespace:
+            for key in cls.__annotations__.keys() & namespace.keys():
+                if type(namespace[key]).__hash__ is None and "ClassVar" not in str(cls.__annotations__[key]):
+                    setattr(cls, key, field(default_factory=partial(deepcopy, namespace[key])))
+            cls = dataclass(slots=True, repr=False, eq=False)(cls)
+            if class_cell is not None:
+                class_cell.cell_contents = cls
+            cls._fields = tuple(item.name for item in fields(cls))
+            # Equality identifies configurations, so it must cover every field, whatever the class defines.
+            cls.__eq__, cls.__hash__ = _are_equal, _compute_hash
+            record_definition(cls)
+        return cls
+
+    def __setattr__(cls, name: str, value: object) -> None:
+        if name not in ("__setattr__", "__delattr__"):  # which @dataclass(frozen=True) would replace, to no purpose
+            super().__setattr__(name, value)
+
+    def __instancecheck__(cls, value: object) -> bool:
+        if type(value) is Envelope and cls is not Message:
+            raise ProtocolError(f"an envelope is never an instance of {cls.__name__}; {ENVELOPE_HINT}")
+        return issubclass(type(value), cls)
+
+
+def _are_equal(message: Any, other: Any) -> bool:
+    if type(message) is not type(other):
+        if type(other) is Envelope:
+            raise ProtocolError(f"an envelope is never equal to {message!r}; {ENVELOPE_HINT}")
+        return NotImplemented
+    own, theirs = message._values(), other._values()
+    are_plain = hasattr(message, "_hash") and hasattr(other, "_hash")
+    return own == theirs and (are_plain or freeze(own, sort=True) == freeze(theirs, sort=True))
+
+
+def _compute_hash(message: Any) -> int:
+    try:
+        return message._hash
+    except AttributeError:
+        return hash(freeze(message, type(message).__name__, sort=True))
+
+
+class Message(Record, metaclass=MessageMeta):
+    """An immutable record with named fields.
+
+    Subclass it and annotate the fields. Each subclass is a dataclass, so ``match`` can destructure it by position or by
+    name. Two messages are equal only if their classes, field values and field types are equal.
+
+    Attributes
+    ----------
+    caption : str
+        An optional template that captions quote, such as ``"I voted {value}"``.
+    label : str
+        An optional template for what figures print after the message's name, such as ``"round {round} {value}"``; the
+        default is every field. A message inside a field prints as its label alone. Neither attribute is a template if
+        it is annotated, which makes it an ordinary field.
+
+    Examples
+    --------
+    >>> class Voted(Message):
+    ...     value: str
+    >>> Voted("red"), str(Voted("red")), Voted("red") == Voted("red")
+    (Voted('red'), 'Voted red', True)
+
+    A message with several fields prints their names.
+
+    >>> class State(Message):
+    ...     pred: int
+    ...     succs: list
+    >>> print(State(1, [3, 0]))
+    State(pred=1, succs=[3, 0])
+    """
+
+    __slots__ = ()
+
+    def __setattr__(self, name: str, value: Value) -> None:
+        if name not in self._fields or hasattr(self, name):  # each field is set once, by __init__
+            raise FrozenInstanceError(f"cannot assign to field {name!r}")
+        object.__setattr__(self, name, value)
+
+    def __getstate__(self) -> object:
+        return None, dict(zip(self._fields, self._values()))  # without the cached hash, which varies between processes
+
+    def __delattr__(self, name: str) -> None:
+        raise FrozenInstanceError(f"cannot delete field {name!r}")
+
+    def __repr__(self) -> str:
+        return f"{type(self).__name__}({', '.join(map(stable_repr, self._values()))})"
+
+    def __str__(self) -> str:
+        if len(self._fields) < 2:
+            return " ".join([type(self).__name__, *map(show, self._values())])
+        return f"{type(self).__name__}({', '.join(f'{name}={show(getattr(self, name))}' for name in self._fields)})"
+
+
+class StartSignal(Message):
+    """The message that makes a node run a `start` handler that calls `choose`, so that an event records the choices.
+
+    It goes from the node to itself and is never lost. If another event reaches the node first, `start` runs then.
+    """

@@ -1,0 +1,338 @@
+"""Properties: the requirements that every run of a protocol must meet, and the three that define consensus.
+
+A property is checked one configuration at a time. A safety property can be violated at any step. An eventual property
+is violated only if a run ends, or can continue forever, without satisfying it. `consensus_lab.model.conditions` has
+one-line constructors for your own, such as `always` and `leads_to`.
+"""
+
+from __future__ import annotations
+
+from collections.abc import Callable, Iterable, Sequence
+from copy import copy
+from dataclasses import dataclass
+from types import FunctionType
+from typing import Any, cast
+
+from consensus_lab.model.configuration import Configuration
+from consensus_lab.model.decisions import is_same_decision, show_decision
+from consensus_lab.model.errors import INTERRUPTS, ProtocolError, as_tuple, require
+from consensus_lab.model.fairness import RunLike, describe_fair_cycle, omit_delivered
+from consensus_lab.model.notebook import ignore_breakpoints
+from consensus_lab.model.ordering import OrderMatters, Trial, Value, require_any_order
+from consensus_lab.model.parameters import Parameters
+from consensus_lab.model.purity import PropertyGuard
+from consensus_lab.model.source import has_statement
+from consensus_lab.model.text import join_words
+from consensus_lab.model.values import copy_value, thaw
+
+CheckResult = tuple[tuple[int, ...], str] | None  # the nodes responsible and a reason, or None if the property holds
+
+CHECK_HINT = 'return None if the property holds, or else the nodes and a reason, e.g. (0, 1), "both are inside"'
+MAX_GUARDS = 100
+
+_guards: dict[int, PropertyGuard] = {}  # by the id() of the property, which its guard keeps alive
+
+
+@dataclass(frozen=True)
+class Violation:
+    """Where and why a run violates a property.
+
+    Attributes
+    ----------
+    step : int
+        The number of events up to the violation; 0 is the initial configuration.
+    nodes : tuple of int
+        The nodes responsible.
+    reason : str
+        A human-readable explanation.
+    """
+
+    step: int
+    nodes: tuple[int, ...]
+    reason: str
+
+
+class _ClassName:
+    """A descriptor that returns the class name. Unlike with `property`, instances can override it."""
+
+    def __get__(self, prop: object, cls: type) -> str:
+        return cls.__name__
+
+
+class Property:
+    """A requirement on every run of a protocol.
+
+    To define one, subclass this and implement `check`. Its result must depend only on the configuration, and it must
+    not change anything, including its own attributes.
+
+    Attributes
+    ----------
+    name : str
+        The name shown in results. Defaults to the class name.
+    eventual : bool
+        Whether only a finished run can violate the property.
+    sometimes : bool
+        Whether this is a reachability property; see `Sometimes`.
+    needs_history : bool
+        Whether the property depends on the order of past operations, like `Linearizable`. It then defines
+        `violation` instead of `check`, and `explore` refuses it.
+    vacuous_reason : str
+        Why a check is inconclusive if no configuration satisfies `is_exercised`.
+
+    Examples
+    --------
+    >>> class OneInside(Property):
+    ...     def check(self, configuration):
+    ...         inside = tuple(i for i in configuration.system.nodes if configuration.state(i)["inside"])
+    ...         return (inside, "more than one is inside") if len(inside) > 1 else None
+    >>> OneInside().name
+    'OneInside'
+    """
+
+    eventual: bool = False
+    sometimes: bool = False
+    needs_history: bool = False
+    vacuous_reason: str = "its premise never occurs"
+    name: str = cast("str", _ClassName())
+
+    # The library's properties name the only fields that they read, apart from decisions, proposals, failures and
+    # crashes. A search then calls them far less often. A subclass may read more, so it doesn't inherit this.
+    _fields_read: tuple[str, ...] | None = None
+
+    def check(self, configuration: Configuration) -> CheckResult:
+        """Return None if the property holds in `configuration`, or else (nodes, reason)."""
+        raise NotImplementedError
+
+    def is_exercised(self, configuration: Configuration) -> bool:
+        """Return whether the property's premise occurs in `configuration`. If it never does, nothing was checked."""
+        return True
+
+    def violation(self, run: RunLike) -> Violation | None:
+        """Return the first violation in a `Run`, or None."""
+        configurations: tuple[Configuration, ...] = run.configurations
+        # An eventual property is checked only at the end of the run, and a safety property at every step.
+        steps = [(len(run), omit_delivered(run))] if self.eventual else enumerate(configurations)
+        for step, configuration in steps:
+            if result := check_property(self, configuration):
+                return Violation(step, *result)
+        return None
+
+    def is_satisfied(self, configuration: Configuration) -> bool:
+        """Return whether an eventual property holds regardless of what follows `configuration`."""
+        return False
+
+    def is_waiting(self, configuration: Configuration) -> bool:
+        """Return whether an eventual property may still need something to happen after `configuration`."""
+        return not self.is_satisfied(configuration)
+
+
+def list_decisions(configuration: Configuration) -> list[tuple[int, Value]]:
+    """Return (node, value) for every decision in node order, including conflicting decisions of one node."""
+    return [(local.node, thaw(value)) for local in configuration.local_states for value in local.snapshot.decisions]
+
+
+class _DecisionProperty(Property):
+    """A safety property that holds vacuously until a node decides."""
+
+    vacuous_reason = "no node ever decides"
+
+    def is_exercised(self, configuration: Configuration) -> bool:
+        return bool(list_decisions(configuration))
+
+
+class Agreement(_DecisionProperty):
+    """All decisions are the same, and no node changes its decision."""
+
+    _fields_read = ()
+
+    def check(self, configuration: Configuration) -> CheckResult:
+        decisions = list_decisions(configuration)
+        for i, value in decisions:
+            first, agreed = decisions[0]
+            if not is_same_decision(value, agreed):
+                names = configuration.system.names
+                connector = "then" if i == first else f"{names[i]} decided"
+                one, other = show_decision(agreed, [value]), show_decision(value, [agreed])
+                return (first, i), f"{names[first]} decided {one}, {connector} {other}"
+        return None
+
+
+class Validity(_DecisionProperty):
+    """Every decided value was proposed earlier. Proposing a tuple also counts as proposing each of its items.
+
+    Parameters
+    ----------
+    also : iterable
+        Values that may be decided without being proposed, such as "abort" in atomic commit.
+    """
+
+    _fields_read = ()
+
+    def __init__(self, also: Iterable[Value] = ()) -> None:
+        require(not isinstance(also, str), "also must be a list of values", also, f"write also=[{also!r}]")
+        self.also = copy_value(tuple(also))
+
+    def check(self, configuration: Configuration) -> CheckResult:
+        proposed = [*configuration.proposed, *self.also]
+        proposed += [item for batch in proposed if issubclass(type(batch), tuple) for item in batch]
+        for i, value in list_decisions(configuration):
+            if not any(is_same_decision(value, proposal) for proposal in proposed):
+                text = show_decision(value, proposed)
+                return (i,), f"{configuration.system.names[i]} decided {text}, which nobody has proposed"
+        return None
+
+
+class Termination(Property):
+    """Once a value is proposed, every node that stays up decides.
+
+    A run violates this if a live node is undecided when it ends quiescent (only faults are enabled) or in a fair cycle.
+    In a system with no planned proposals, nodes must decide without one. A lossy network has to deliver a message only
+    if it is sent again and again.
+    """
+
+    _fields_read = ()
+    eventual = True
+    vacuous_reason = "no node is required to decide"
+
+    def undecided(self, configuration: Configuration) -> tuple[int, ...]:
+        """Return the live nodes that have yet to decide in `configuration`."""
+        waiting = [local.node for local in configuration.local_states if local.up and not local.snapshot.decisions]
+        return tuple([node for node in waiting if configuration.system.classes[node].decides])
+
+    def is_exercised(self, configuration: Configuration) -> bool:
+        return any(cls.decides for cls in configuration.system.classes)
+
+    def is_waiting(self, configuration: Configuration) -> bool:
+        return bool(self.undecided(configuration) and (configuration.proposed or not configuration.system.proposals))
+
+    def check(self, configuration: Configuration) -> CheckResult:
+        if self.is_waiting(configuration) and configuration.system.is_quiescent(configuration):
+            return self._describe_undecided(configuration, "no more progress is possible")
+        return None
+
+    def violation(self, run: RunLike) -> Violation | None:
+        if self.is_waiting(run.last) and (cycle := describe_fair_cycle(run)):
+            return Violation(len(run), *self._describe_undecided(run.last, cycle))
+        return super().violation(run)
+
+    def _describe_undecided(self, configuration: Configuration, cause: str) -> tuple[tuple[int, ...], str]:
+        waiting = self.undecided(configuration)
+        names = join_words(configuration.system.names[i] for i in waiting)
+        return waiting, f"{cause}, and {names} {'has' if len(waiting) == 1 else 'have'} not decided"
+
+    def is_satisfied(self, configuration: Configuration) -> bool:
+        return bool(list_decisions(configuration)) and not self.undecided(configuration)
+
+
+CONSENSUS = (Agreement(), Validity(), Termination())
+
+
+class Assertion(Property):
+    """No handler fails an ``assert`` or raises any other exception.
+
+    `explore`, `verdict` and `fuzz` always report a violation. List this property to also get a result when it holds.
+    """
+
+    _fields_read = ()
+
+    def check(self, configuration: Configuration) -> CheckResult:
+        for local in configuration.local_states:
+            if failure := local.snapshot.failure:
+                return (local.node,), f"{configuration.system.names[local.node]} {failure}"
+        return None
+
+
+def add_assertion(system: Parameters, properties: Iterable[Property]) -> tuple[Property, ...]:
+    """Prepend `Assertion` to the properties if it is needed.
+
+    It is needed if the system halts on errors, or if there are no properties and a handler uses ``assert``.
+    """
+    properties = tuple(properties)
+    is_needed = system.halt_on_error or (not properties and _uses_assert(system.classes))
+    if is_needed and not any(isinstance(prop, Assertion) for prop in properties):
+        return Assertion(), *properties
+    return properties
+
+
+def _uses_assert(classes: Iterable[type]) -> bool:
+    """Return whether the source of a method of one of the classes contains an ``assert`` statement."""
+    members = {id(member): member for cls in classes for base in cls.__mro__ for member in vars(base).values()}
+    return any(type(member) is FunctionType and has_statement(member.__code__, "assert") for member in members.values())
+
+
+# -- Calling a property --
+
+
+def require_properties(properties: Any) -> tuple[Property, ...]:
+    """Validate the `properties` argument and return a tuple of uniquely named properties."""
+    cls = properties if issubclass(type(properties), type) else properties.__class__
+    fix = f"use properties=({cls.__name__}(),)"
+    require(not issubclass(cls, Property), "properties must be a sequence", properties, fix)
+    items = as_tuple(properties, "properties must be a sequence such as (Agreement(), Validity())")
+    for prop in items:
+        if isinstance(prop, type) and issubclass(prop, Property):
+            raise ProtocolError(f"properties: {prop.__name__} is a class; pass an instance, {prop.__name__}()")
+    for prop in items:
+        require(isinstance(prop, Property), "properties must be Property instances", prop)
+        has_name = isinstance(prop.name, str) and prop.name
+        require(has_name, f"{type(prop).__name__}.name must be a non-empty string", prop.name)
+    names = [prop.name for prop in items]
+    for name in names:
+        if names.count(name) > 1:
+            raise ProtocolError(f"properties must have unique names, got {name} more than once; pass name=...")
+    _guards.clear()  # a new check begins, and the names that a property uses may have been redefined
+    return items
+
+
+def check_property(prop: Property, configuration: Configuration) -> CheckResult:
+    """Call `prop.check`; raise ProtocolError if it fails or returns a malformed result."""
+    result = evaluate(prop, prop.check, configuration)
+    match result:
+        case None:
+            return None
+        case ((*nodes,), str(reason)) if reason and all(
+            type(i) is int and 0 <= i < configuration.system.n for i in nodes
+        ):
+            return tuple(nodes), reason
+        case _:
+            raise ProtocolError(f"{prop.name}: check(configuration) returned {result!r:.80}; {CHECK_HINT}")
+
+
+def evaluate(prop: Property, function: Callable[..., Any], *configurations: Configuration) -> Any:
+    """Call one of a property's functions, and make sure that its result depends only on the `configurations`."""
+
+    def differs(trial: Trial) -> bool:
+        with ignore_breakpoints():
+            return bool(_call(prop, function, configurations, trial)) != bool(result)
+
+    result = _call(prop, function, configurations, first := Trial())
+    if first.sizes:  # it iterated over a dict that a search has sorted, so try the other orders
+        require_any_order(prop.name, first, differs)
+    return result
+
+
+def _call(prop: Property, function: Callable[..., Any], configurations: Sequence[Configuration], trial: Trial) -> Any:
+    try:
+        guard = _get_guard(prop)
+        if not guard.shared.functions:  # the library's own properties are pure, and ignore the order of dicts
+            return function(*configurations)
+        guard.reject_copies(tuple([local.snapshot.values for local in configurations[-1].local_states]))
+        with trial, guard:
+            return function(*map(copy, configurations))  # so that it has nodes of its own, which it may change
+    except (OrderMatters, *INTERRUPTS):
+        raise
+    except NotImplementedError:
+        advice = f"{CHECK_HINT}. For a property of whole runs, set needs_history = True and use fuzz"
+        raise ProtocolError(f"{prop.name} must define check(self, configuration); {advice}") from None
+    except Exception as error:
+        detail = str(error) if isinstance(error, ProtocolError) else f"it raised {type(error).__name__}: {error}"
+        detail = next(filter(None, (c.explain_missing_field(error) for c in configurations)), detail)
+        raise ProtocolError(f"{prop.name}: {detail}, while checking {configurations[-1].describe()}") from error
+
+
+def _get_guard(prop: Property) -> PropertyGuard:
+    if (guard := _guards.get(id(prop))) is None:
+        if len(_guards) >= MAX_GUARDS:
+            _guards.clear()
+        guard = _guards[id(prop)] = PropertyGuard(prop)
+    return guard

@@ -1,0 +1,176 @@
+"""Check that a handler or property is a pure function: it changes nothing outside its node, and is deterministic.
+
+A global, a closure or a class attribute is shared by all nodes and by all branches of a search, so writing to one
+makes the answer meaningless. A `Guard` compares them before and after each call; `shared_state` finds them. If the code
+can reach `random`, `time` or `hash`, the guard also watches for calls to those.
+
+This catches accidents; it isn't a sandbox. Anything else that varies is left to the `Runner`, which repeats a sample of
+calls.
+"""
+
+# pyright: reportUnknownArgumentType=false, reportUnknownMemberType=false, reportUnknownVariableType=false
+
+import os
+import random
+import sys
+import time
+from collections.abc import Iterable, Iterator
+from contextlib import suppress
+from io import IOBase
+from types import FrameType, FunctionType, ModuleType
+from typing import Any
+
+from consensus_lab.model.errors import ProtocolError
+from consensus_lab.model.messages import ENVELOPE_HINT, Envelope
+from consensus_lab.model.shared_state import SharedState
+from consensus_lab.model.source import has_statement, list_names
+from consensus_lab.model.values import Frozen, Snapshot, freeze
+
+SHARED = "which all nodes and schedules share; keep it in a field instead (name: type = default)"
+RANDOM = "which the checker can't control; use self.choose(options)"
+CLOCK = "but the model has no clock; use self.set_timer(name, after) or a counter"
+HASH = "which varies between processes; use zlib.crc32(text.encode())"
+STATELESS = (
+    "but a property must depend only on its argument, because configurations are checked in no particular order; to "
+    "remember the past, record it in a field of the node"
+)
+IMPURE_MODULES = ("random", "secrets", "uuid", "time", "datetime")
+DATETIME_CLOCKS = ("datetime.now", "datetime.utcnow", "datetime.today", "date.today")
+GLOBAL_GENERATOR: Any = random.randrange.__self__  # pyright: ignore  # the one behind the functions of `random`
+
+
+class Guard:
+    """A context for calling the code of some `roots`, such as protocols, that raises ProtocolError if it isn't pure.
+
+    Changes are undone, so that repeating the call raises the same error.
+
+    Attributes
+    ----------
+    shared : SharedState
+        What the code can reach.
+    """
+
+    def __init__(self, roots: Iterable[Any]) -> None:
+        self._roots = tuple({id(root): root for root in roots}.values())
+        self._scan()
+
+    def __enter__(self) -> None:
+        if self.shared.has_changed():  # something else has changed it, such as another notebook cell
+            self._scan()
+        if self._watches_calls and sys.getprofile() is None:  # a running profiler takes precedence
+            sys.setprofile(self._check_call)
+
+    def __exit__(self, error_type: object, *_: object) -> None:
+        if self._watches_calls and sys.getprofile() == self._check_call:
+            sys.setprofile(None)
+        if self.shared.has_changed():
+            changed = self.shared.undo()
+            if changed and error_type is None:
+                raise self._make_error(f"changes {changed[0]}", SHARED)
+
+    def reject_copies(self, snapshot: Snapshot) -> None:
+        """Raise ProtocolError if a snapshot holds a copy of a constant that compares by identity.
+
+        After ``self.role = LEADER``, the field holds a copy, so ``self.role == LEADER`` would be silently false.
+        """
+        if self._constants and isinstance(snapshot, (tuple, frozenset)):
+            if isinstance(snapshot, Frozen) and (name := self._constants.get(snapshot)):
+                raise ProtocolError(
+                    f"{name} compares by identity, so the copy of it in a field or message would never equal it; make "
+                    f"{snapshot.cls.__name__} an Enum or a @dataclass, or use None or a string as a sentinel"
+                )
+            for part in snapshot:
+                self.reject_copies(part)
+
+    def _scan(self) -> None:
+        self.shared = shared = SharedState(self._roots)
+        self._constants = self._find_sentinels()
+        # A generator that a handler creates with a fixed seed is deterministic, but a shared one is not.
+        objects = [value for _, value in shared.objects]
+        self._generators = [GLOBAL_GENERATOR, *(value for value in objects if issubclass(type(value), random.Random))]
+        # Watching calls is slow, so it is done only if there may be something to find.
+        self._watches_calls = any(map(_may_be_impure, objects)) or any(map(_may_import_impure, shared.functions))
+
+    def _find_sentinels(self) -> dict[Snapshot, str]:
+        """Return the names of the user's constants that compare by identity, by the snapshot that a copy would have."""
+        names: dict[Snapshot, str] = {}
+        for name, value in self.shared.constants:
+            cls = type(value)
+            if cls.__eq__ is not object.__eq__ or self.shared.is_library(cls.__module__):
+                continue
+            if value not in self._roots:
+                with suppress(ProtocolError):  # it can't be copied at all
+                    for snapshot in freeze(value), freeze(value, sort=True):  # a search may sort its dicts
+                        if snapshot.cls is not object:  # which is how a value that is never copied is marked
+                            names[snapshot] = name
+        return names
+
+    def _check_call(self, frame: FrameType, event: str, function: Any) -> None:
+        """Reject a call of a built-in function that isn't deterministic. This is a callback for `sys.setprofile`."""
+        if event != "c_call":
+            return
+        owner = function.__self__  # the module of a function, or the object or class of a method
+        is_shared_generator = issubclass(type(owner), random.Random) and owner in self._generators
+        if is_shared_generator or function is os.urandom:  # which `secrets` and `uuid` call
+            raise self._make_error("uses random numbers", RANDOM)
+        is_clock = owner is time or (isinstance(owner, type) and function.__qualname__ in DATETIME_CLOCKS)
+        if not (is_clock or function is hash) or self.shared.is_library(frame.f_globals.get("__name__")):
+            return  # a library may have its reasons, as when logging reads the clock
+        if is_clock:
+            raise self._make_error(f"calls {function.__qualname__}()", CLOCK)
+        if frame.f_code.co_name != "__hash__":
+            raise self._make_error("calls hash()", HASH)
+
+    def _make_error(self, problem: str, advice: str) -> ProtocolError:
+        """Return an error about "it". The caller of the guarded code adds which handler or property that is."""
+        return ProtocolError(f"it {problem}, {advice}")
+
+
+class PropertyGuard(Guard):
+    """A `Guard` for a property. A search skips the calls whose result it knows, so a property must remember nothing."""
+
+    def __init__(self, prop: object) -> None:
+        super().__init__([prop, type(prop), *filter(callable, vars(prop).values())])
+        for name, value in self.shared.objects:
+            if issubclass(type(value), Iterator) and not isinstance(value, IOBase):
+                raise ProtocolError(f"it uses {name}, an iterator, which the first check would use up; make it a list")
+        # `type(envelope) is Vote` is never true. To notice that mistake, `type` is shadowed while the property runs.
+        names = {name for function in self.shared.functions for name in list_names(function.__code__)}
+        is_suspect = "type" in names and "in_flight" in names and "Envelope" not in names
+        self._namespaces = [function.__globals__ for function in self.shared.functions] if is_suspect else []
+
+    def __enter__(self) -> None:
+        super().__enter__()
+        for namespace in self._namespaces:
+            namespace.setdefault("type", _get_type)
+
+    def __exit__(self, error_type: object, *_: object) -> None:
+        for namespace in self._namespaces:
+            if namespace.get("type") is _get_type:
+                del namespace["type"]
+        super().__exit__(error_type)
+
+    def _make_error(self, problem: str, advice: str) -> ProtocolError:
+        return super()._make_error(problem, advice if advice is HASH else STATELESS)
+
+
+def _get_type(value: object) -> type:
+    if isinstance(value, Envelope):
+        raise ProtocolError(f"it tests the type of an envelope; {ENVELOPE_HINT}")
+    return type(value)
+
+
+def _may_be_impure(value: object) -> bool:
+    """Return whether a value is `hash`, one of `IMPURE_MODULES`, or a class or function from one."""
+    if type(value) is ModuleType:  # the scan also leads here from a built-in function, as in `from time import time`
+        return value.__name__ in IMPURE_MODULES
+    return value is hash or issubclass(type(value), (type, FunctionType)) and value.__module__ in IMPURE_MODULES
+
+
+def _may_import_impure(function: FunctionType) -> bool:
+    """Return whether a function may import one of `IMPURE_MODULES`. The name could also be that of a field."""
+    code = function.__code__
+    if set(IMPURE_MODULES).isdisjoint(list_names(code)):
+        return False
+    found = {has_statement(code, "import"), has_statement(code, "from")}
+    return True in found or None in found  # None means that there is no source to look at

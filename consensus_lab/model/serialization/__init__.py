@@ -1,1 +1,0 @@
-"""Conversion of runs to and from JSON."""

@@ -1,0 +1,275 @@
+"""Find the mutable objects that some code can reach from outside its node, so that `purity` can watch them.
+
+The scan starts at a class, follows its methods, looks up the names that they use, and so on. It stops at libraries. The
+names come from ``co_names``, which doesn't tell a global from an attribute, so at worst it watches too much.
+
+=========  ===========================  ==========================================
+Object     Watched                      Followed
+=========  ===========================  ==========================================
+class      its attributes               bases, methods, attributes, field defaults
+function   its globals and closure      their values, and default arguments
+container  its items, if it is mutable  its items
+instance   its attributes               its class and attributes
+=========  ===========================  ==========================================
+"""
+
+# This module inspects arbitrary objects, whose types are unknown.
+# pyright: reportUnknownArgumentType=false, reportUnknownMemberType=false, reportUnknownVariableType=false
+
+import sys
+from collections import deque
+from collections.abc import Callable, Collection, Generator, Iterable, Mapping
+from contextlib import contextmanager, suppress
+from enum import Enum
+from functools import cached_property, partial
+from operator import call
+from types import BuiltinFunctionType, CellType, FunctionType, MethodType, ModuleType, SimpleNamespace
+from typing import Any
+
+from consensus_lab.model.node import Node, split_arguments
+from consensus_lab.model.ordering import get_attributes
+from consensus_lab.model.source import list_names, unwrap
+from consensus_lab.model.values import Record
+
+References = Iterable[tuple[str, Any]]  # objects, each with what an error message should call it
+ATOMIC_TYPES = frozenset({int, str, bool, type(None)})
+MISSING = object()
+
+
+class ContainerWatch:
+    """A list, dict, set or deque, with a copy of its `original` items."""
+
+    def __init__(self, name: str, container: Any) -> None:
+        self.name = name
+        self.read = lambda: container  # a function, to match `VariablesWatch.read`
+        self.original = container.copy()
+
+    def put(self, items: Any) -> list[str]:
+        """Replace the container's items, and return its name if that changed it."""
+        if (container := self.read()) == items:
+            return []
+        container.clear()
+        (container.update if hasattr(container, "update") else container.extend)(items)
+        return [self.name]
+
+
+class VariablesWatch:
+    """Some globals, attributes or closure variables, with a copy of their `original` values.
+
+    `read` returns them by name. ``write(name, value)`` assigns one, or deletes it if the value is MISSING.
+    """
+
+    def __init__(self, prefix: str, read: Callable[[], Any], write: Callable[[str, Any], None]) -> None:
+        self.prefix, self.read, self.write, self.original = prefix, read, write, read().copy()
+
+    def put(self, values: Mapping[str, Any]) -> list[str]:
+        """Replace the variables, and return the names of those that changed."""
+        current, changed = self.read(), []
+        for name in sorted({*current, *values}):
+            old, new = current.get(name, MISSING), values.get(name, MISSING)
+            if new is not old and new != old and not _is_internal(name):
+                self.write(name, new)
+                changed.append(self.prefix + name)
+        return changed
+
+
+class SharedState:
+    """Everything that the code of some `roots`, such as protocols, can reach.
+
+    Attributes
+    ----------
+    watches : list of ContainerWatch or VariablesWatch
+        The parts of it that can change.
+    objects : list of (str, object)
+        Every object that was reached, with its name.
+    constants : list of (str, object)
+        Those of them that aren't just the default of a field.
+    classes : list of type
+        The classes among them.
+    functions : list of function
+        The functions among them, other than those of libraries.
+    """
+
+    def __init__(self, roots: Collection[Any]) -> None:
+        bases = (base for root in roots for base in getattr(root, "__mro__", [root]))
+        self._own_packages = {_get_package(getattr(base, "__module__", None)) for base in bases}
+        self.watches: list[ContainerWatch | VariablesWatch] = []
+        self.functions: list[FunctionType] = []
+        self._globals: dict[int, tuple[dict[str, Any], set[str]]] = {}  # by id: a namespace, and the names used in it
+        self._defaults: list[tuple[str, Any]] = []
+        self._seen: dict[int, tuple[str, Any]] = {}
+        # The first scan sets aside field defaults and constructor arguments in `_defaults`. The second adds them, and
+        # returns the objects of both scans.
+        self.constants = self._scan((getattr(root, "__name__", "self"), root) for root in roots)
+        self.objects = self._scan(self._defaults)
+        self.classes: list[type] = [value for _, value in self.objects if issubclass(type(value), type)]
+        for namespace, names in self._globals.values():
+            read = partial(_read_globals, namespace, names)
+            self.watches.append(VariablesWatch("", read, partial(_write_global, namespace)))
+        self._readers = [watch.read for watch in self.watches]
+        self._originals = [watch.original for watch in self.watches]
+
+    def has_changed(self) -> bool:
+        """Return whether anything differs from when it was scanned."""
+        return list(map(call, self._readers)) != self._originals  # one comparison, since this runs for every call
+
+    def undo(self) -> list[str]:
+        """Put back whatever has changed since the scan, and return the names."""
+        return [name for watch in self.watches for name in watch.put(watch.original)]
+
+    @contextmanager
+    def as_scanned(self) -> Generator[list[str]]:
+        """Put back whatever has changed since the scan, but only within this context, which gives the names."""
+        edits = [(watch, watch.read().copy()) for watch in self.watches if watch.read() != watch.original]
+        try:
+            yield [name for watch, _ in edits for name in watch.put(watch.original)]
+        finally:
+            for watch, edited in edits:
+                watch.put(edited)
+
+    def is_library(self, module: str | None) -> bool:
+        """Return whether a module belongs to Python, this package or an installed package, and so is trusted.
+
+        An installed package that defines one of the roots is not, so that installing it changes no result.
+        """
+        package = _get_package(module)
+        if package == _get_package(__name__) or package in sys.stdlib_module_names:
+            return True
+        file = getattr(sys.modules.get(package), "__file__", None) or ""
+        is_installed = "site-packages" in file or "dist-packages" in file
+        return is_installed and package != "__main__" and package not in self._own_packages
+
+    def _scan(self, roots: References) -> list[tuple[str, Any]]:
+        """Visit whatever `roots` lead to, breadth first, and return everything that has been visited so far."""
+        queue = deque(roots)
+        while queue:
+            name, value = queue.popleft()
+            if type(value) not in ATOMIC_TYPES and id(value) not in self._seen:
+                self._seen[id(value)] = name, value
+                queue += self._visit(name, value)
+        return list(self._seen.values())
+
+    def _visit(self, name: str, value: Any) -> References:
+        """Watch a value if it is mutable, and return the objects that it refers to."""
+        cls = type(value)
+        if issubclass(cls, type):
+            return self._visit_class(value)
+        if cls is FunctionType and not self.is_library(value.__globals__.get("__name__")):
+            return self._visit_function(value)
+        if cls in (MethodType, BuiltinFunctionType):  # such as ``append = LOG.append``
+            return [(name, value.__self__), (name, getattr(value, "__func__", None))]
+        if cls is partial:
+            return [(name, part) for part in (value.func, *value.args, *value.keywords.values())]
+        if function := unwrap(value):  # the function inside @property, @staticmethod or a library's decorator
+            return [(name, function)]
+        if issubclass(cls, (dict, list, set, deque, tuple, frozenset)):
+            if not issubclass(cls, (tuple, frozenset)):
+                self.watches.append(ContainerWatch(name, value))
+            items = [*dict.keys(value), *dict.values(value)] if issubclass(cls, dict) else value
+            return [(name, item) for item in (cls, *items)]
+        return self._visit_object(f"{cls.__name__}.{value.name}" if issubclass(cls, Enum) else name, value)
+
+    def _visit_object(self, name: str, value: object) -> References:
+        yield name, (cls := type(value))
+        if cls.__module__ == "consensus_lab.model.conditions":  # such as always(f), which holds user code
+            yield from get_attributes(value).items()
+        if isinstance(value, Record):  # a message, whose fields can't be reassigned
+            yield name, value._values()  # pyright: ignore[reportPrivateUsage]
+        elif cls is SimpleNamespace or not self.is_library(cls.__module__):
+            is_plain = hasattr(value, "__dict__") and not any(_is_cached(cls, key) for key in dir(cls))
+            self._watch_attributes(name, value, vars if is_plain else _read_attributes)  # `vars` is much faster
+            yield from ((f"{name}.{key}", item) for key, item in get_attributes(value).items())
+
+    def _visit_class(self, cls: Any) -> References:
+        yield from ((base.__name__, base) for base in cls.__bases__)
+        is_node, is_library = issubclass(cls, Node) and cls is not Node, self.is_library(cls.__module__)
+        if is_node:
+            self._defaults.append((cls.__name__, split_arguments(cls)[1]))
+        if is_node or not is_library:
+            self._watch_attributes(cls.__name__, cls, vars)
+        for key, member in vars(cls).items():
+            if is_node and key in cls.state_defaults and not is_library:
+                self._defaults.append((f"{cls.__name__}.{key}", member))
+            elif not is_library and (type(member) is FunctionType or not _is_bookkeeping(key)):
+                yield f"{cls.__name__}.{key}", member
+        if not is_library:
+            for key, field in vars(cls).get("__dataclass_fields__", {}).items():
+                yield f"{cls.__name__}.{key}", field.default_factory
+
+    def _visit_function(self, function: FunctionType) -> References:
+        code = function.__code__
+        if code.co_qualname.startswith("__create_fn__") or code.co_name == "__annotate__":
+            return  # written by @dataclass or by Python 3.14
+        self.functions.append(function)
+        if "." not in code.co_qualname:  # methods are many, and nobody sets attributes on them
+            self._watch_attributes(code.co_name, function, vars)
+        yield from self._visit_globals(function.__builtins__, function.__globals__, list_names(code))
+        if cells := dict(zip(code.co_freevars, function.__closure__ or ())):
+            self.watches.append(VariablesWatch("", partial(_read_cells, cells), partial(_write_cell, cells)))
+            yield from _read_cells(cells).items()
+        yield f"a default argument of {code.co_name}", (function.__defaults__, function.__kwdefaults__)
+        yield code.co_name, unwrap(function)  # if this is a decorator's wrapper, the function that it wraps
+
+    def _visit_globals(self, builtins: dict[str, Any], namespace: dict[str, Any], names: list[str]) -> References:
+        """Look up `names` in a module's namespace, and in those of the user's own modules that they refer to."""
+        modules = [value for name in names if type(value := namespace.get(name)) is ModuleType]
+        for each in namespace, *(vars(module) for module in modules if not self.is_library(module.__name__)):
+            self._globals.setdefault(id(each), (each, set()))[1].update(names)
+            yield from ((name, each.get(name, builtins.get(name))) for name in names)
+
+    def _watch_attributes(self, name: str, owner: object, read: Callable[[Any], Any]) -> None:
+        self.watches.append(VariablesWatch(f"{name}.", partial(read, owner), partial(_write_attribute, owner)))
+
+
+def _get_package(module: str | None) -> str:
+    return (module or "").partition(".")[0]
+
+
+def _is_internal(name: str) -> bool:
+    """Return whether an attribute belongs to Python, like ``__slotnames__`` or an enum's ``_value_``."""
+    return name.startswith("_") and name.endswith("_")
+
+
+def _is_bookkeeping(name: str) -> bool:
+    """Return whether a class attribute is set by Python or by `Node`."""
+    return _is_internal(name) or name in Node.__annotations__
+
+
+def _read_globals(namespace: dict[str, Any], names: set[str]) -> dict[str, Any]:
+    return {name: namespace[name] for name in namespace.keys() & names}
+
+
+def _write_global(namespace: dict[str, Any], name: str, value: object) -> None:
+    if value is MISSING:
+        del namespace[name]
+    else:
+        namespace[name] = value
+
+
+def _read_cells(cells: dict[str, CellType]) -> dict[str, Any]:
+    values: dict[str, Any] = {}
+    for name, cell in cells.items():
+        with suppress(ValueError):  # not assigned yet
+            values[name] = cell.cell_contents
+    return values
+
+
+def _write_cell(cells: dict[str, CellType], name: str, value: object) -> None:
+    cells[name].cell_contents = None if value is MISSING else value
+
+
+def _is_cached(cls: type, name: str) -> bool:
+    return type(getattr(cls, name, None)) is cached_property
+
+
+def _read_attributes(owner: object) -> dict[str, Any]:
+    """Return the attributes of an instance, other than those that `functools.cached_property` adds."""
+    items = get_attributes(owner).items()
+    return {name: value for name, value in items if not _is_cached(type(owner), name)}
+
+
+def _write_attribute(owner: object, name: str, value: object) -> None:
+    if value is MISSING:
+        delattr(owner, name)
+    else:
+        setattr(owner, name, value)

@@ -1,0 +1,78 @@
+"""Inspect users' functions: the names that they use, and their source."""
+
+import ast
+import inspect
+import linecache
+import re
+from collections.abc import Callable, Iterator
+from functools import lru_cache
+from types import CodeType, FunctionType
+from typing import Any
+
+
+def walk_code(code: CodeType) -> Iterator[CodeType]:
+    """Yield a code object and all code objects nested in it."""
+    yield code
+    for constant in code.co_consts:
+        if isinstance(constant, CodeType):
+            yield from walk_code(constant)
+
+
+def list_names(code: CodeType) -> list[str]:
+    """Return the global and attribute names that a code object or its nested code uses."""
+    return list(dict.fromkeys(name for nested in walk_code(code) for name in nested.co_names))
+
+
+def unwrap(member: Any) -> FunctionType | None:
+    """Return the function behind a method, property or decorator, or None."""
+    member = member.fget if isinstance(member, property) else member
+    while callable(member) and hasattr(member, "__wrapped__") or issubclass(member.__class__, classmethod):
+        member = getattr(member, "__wrapped__")  # noqa: B009
+    return member if isinstance(member, FunctionType) else None
+
+
+@lru_cache(maxsize=256)
+def has_statement(code: CodeType, keyword: str) -> bool | None:
+    """Return whether a function has a statement such as ``assert``, or None if its source isn't available."""
+    try:
+        return bool(re.search(rf"(^|[:;])\s*{keyword}\b", inspect.getsource(code), re.MULTILINE))
+    except (OSError, SyntaxError):
+        return None
+
+
+def describe_function(function: Callable[..., Any]) -> str:
+    """Return a function's name with spaces for underscores, or the source of a lambda's body.
+
+    Examples
+    --------
+    >>> describe_function(lambda c: len(c.decisions) > 1)
+    'len(c.decisions) > 1'
+    """
+    name = getattr(function, "__name__", type(function).__name__)
+    if name != "<lambda>":
+        return name.strip("_").replace("_", " ")
+    return _find_lambda_body(function.__code__, function.__globals__) or "the condition"
+
+
+def _find_lambda_body(code: CodeType, namespace: dict[str, Any]) -> str | None:
+    """Return the body of the smallest lambda that spans the code's instructions, as one line."""
+    source = "".join(linecache.getlines(code.co_filename, namespace))
+    try:
+        tree = ast.parse(source)
+    except SyntaxError:
+        return None
+    positions = [(line, column) for line, _, column, _ in code.co_positions() if line and column]
+    candidates = [
+        ast.get_source_segment(source, node.body) or "" for node in ast.walk(tree)
+        if isinstance(node, ast.Lambda) and node.lineno == code.co_firstlineno
+        and all(_get_start(node) <= position <= _get_end(node) for position in positions)
+    ]  # fmt: skip
+    return " ".join(min(candidates, key=len, default="").split())
+
+
+def _get_start(node: ast.expr) -> tuple[int, int]:
+    return node.lineno, node.col_offset
+
+
+def _get_end(node: ast.expr) -> tuple[int, int]:
+    return node.end_lineno or node.lineno, node.end_col_offset or node.col_offset

@@ -1,0 +1,136 @@
+"""The state of one node, and its reaction to one event."""
+
+from __future__ import annotations
+
+from dataclasses import dataclass
+from functools import cached_property
+from typing import NamedTuple
+
+from consensus_lab.model.errors import Failure
+from consensus_lab.model.events import Event, Timeout
+from consensus_lab.model.messages import Envelope, Message
+from consensus_lab.model.node import Options
+from consensus_lab.model.ordering import Value
+from consensus_lab.model.values import Frozen, Snapshot, freeze, thaw
+
+ERASED = Frozen(object, None, "erased")  # stands for a field that a crash has removed
+
+
+class NodeSnapshot(NamedTuple):
+    """Everything that a node remembers, frozen.
+
+    Attributes
+    ----------
+    names, values : tuple
+        The names of its fields, and their values.
+    decisions : tuple
+        Every value that it has decided, in order.
+    timers : tuple
+        The names of its armed timers, sorted.
+    up : bool
+        False while it is crashed.
+    started : bool
+        False while it waits for its `StartSignal`. The fields then show the first option of each choice.
+    failure : Failure or None
+        The exception that has halted it.
+    """
+
+    names: tuple[str, ...]
+    values: tuple[Snapshot, ...]
+    decisions: tuple[Snapshot, ...] = ()
+    timers: tuple[Snapshot, ...] = ()
+    up: bool = True
+    started: bool = True
+    failure: Failure | None = None
+
+    def freeze_again(self, sort: bool) -> NodeSnapshot:
+        """Return this snapshot as it would be if its fields had been frozen with the option `sort`."""
+        values = [
+            freeze(thaw(value), sort=sort) if type(value) is Frozen and value != ERASED else value
+            for value in self.values
+        ]
+        return self._replace(values=tuple(values))
+
+
+class LocalState:
+    """A state of one node, with what has been learned about it.
+
+    A `Runner` keeps one of these per snapshot, so they are compared and hashed by identity, which is fast.
+
+    Attributes
+    ----------
+    reactions : dict
+        For each event tried so far, its reaction for every sequence of choices.
+    outcomes : dict
+        For an event and the indices of the options chosen so far, either the next options or the reaction.
+    """
+
+    def __init__(self, node: int, snapshot: NodeSnapshot) -> None:
+        self.node, self.snapshot, self.up = node, snapshot, snapshot.up
+        self.reactions: dict[Event, tuple[Reaction, ...]] = {}
+        self.outcomes: dict[tuple[Event, tuple[int, ...]], Options | Reaction] = {}
+
+    @cached_property
+    def fields(self) -> dict[str, Snapshot]:
+        """The snapshot of each field by name."""
+        return {name: value for name, value in zip(self.snapshot.names, self.snapshot.values) if value != ERASED}
+
+    @cached_property
+    def timeouts(self) -> list[Timeout]:
+        """The event that fires each armed timer."""
+        return [Timeout(self.node, thaw(name)) for name in self.snapshot.timers]
+
+    @cached_property
+    def unordered(self) -> NodeSnapshot:
+        """The snapshot without the order of its dicts, which Python's ``==`` ignores too."""
+        return self.snapshot.freeze_again(sort=True)
+
+    def is_same(self, other: LocalState) -> bool:
+        """Return whether two states, which may belong to different runners, are equal apart from the order of dicts."""
+        if self is other:
+            return True
+        own, theirs = self.snapshot, other.snapshot
+        if own.names != theirs.names or own[2:] != theirs[2:]:  # everything except `values`
+            return False
+        differing = [(a, b) for a, b in zip(own.values, theirs.values) if a != b]
+        if not differing:
+            return True
+        # Only a `Frozen` can hold a dict, so any other difference is real and the slow sort can be skipped.
+        return all(type(a) is type(b) is Frozen for a, b in differing) and self.unordered == other.unordered
+
+    def copy_fields(self) -> dict[str, Value]:
+        """Return a new copy of each field by name."""
+        return {name: thaw(value) if type(value) is Frozen else value for name, value in self.fields.items()}
+
+
+@dataclass(slots=True, eq=False, repr=False)
+class Reaction:
+    """What a node does when it handles one event. Read its next state from the next configuration.
+
+    Attributes
+    ----------
+    event : Event
+        The event, with the choices that its handler made.
+    envelopes : tuple of Envelope
+        The messages that it sent to other nodes, in order.
+    timer_updates : tuple of (object, float or None)
+        The name and delay of each timer that it set. A delay of None clears the timer.
+    output : str
+        What it printed.
+    is_ignored : bool
+        Whether it changed nothing, sent nothing and set no timer.
+    """
+
+    event: Event
+    local: LocalState
+    envelopes: tuple[Envelope, ...] = ()
+    timer_updates: tuple[tuple[Value, float | None], ...] = ()
+    output: str = ""
+    is_ignored: bool = False
+    picks: tuple[tuple[Options, int], ...] = ()  # see `Effects`
+    handlers: tuple[str, ...] = ()  # the names of those that ran
+
+    @property
+    def sent(self) -> tuple[tuple[int, Message], ...]:
+        """The receiver and the message of each envelope."""
+        return tuple([(envelope.receiver, envelope.message) for envelope in self.envelopes])

@@ -1,1 +1,0 @@
-"""Helpers for the model: argument validation, text, and notebook support. None of them defines a rule."""
