@@ -40,7 +40,6 @@ parts:
       - file: book/reference/paxos_summary
       - file: book/reference/raft_summary
       - file: book/glossary
-      - file: book/model
       - file: book/reference/api
         sections:
           - file: book/reference/api/model
@@ -49,6 +48,7 @@ parts:
           - file: book/reference/api/runtime
           - file: book/reference/api/widgets
           - file: book/reference/api/extending
+          - file: book/reference/api/system_model
           - file: book/reference/api/rules
           - file: book/reference/api/environments
       - file: book/references

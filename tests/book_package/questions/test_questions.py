@@ -33,13 +33,6 @@ def test_misconception_has_replayable_refutation(name):
     assert list(Run.from_json(run.to_json()).events) == list(run.events)
 
 
-@pytest.mark.parametrize(
-    "belief, decisions", [(voting.loss_is_a_lie, {2: "red"}), (voting.broken_link, {1: "blue", 2: "blue"})]
-)
-def test_network_faults_leave_nodes_waiting_but_in_agreement(belief, decisions):
-    assert belief.run.decisions == decisions and all(record.end for record in belief.run.message_records)
-
-
 def test_run_of_an_old_entry_ends_as_it_is_overwritten():
     *_, before, after = replication.copies_are_enough.run.configurations
     assert [server.term_at(2) for server in (before[0], before[1], before[2], after[1])] == [2, 2, 2, 3]

@@ -14,6 +14,5 @@ CHAPTERS = {  # page name -> questions, in page order
     "paxos": paxos.QUESTIONS,
     "replication": replication.QUESTIONS,
     "building_on_the_log": replication.BUILDING_ON_THE_LOG,
-    "model": voting.MODEL,
 }
 QUESTIONS = {question.name: question for questions in CHAPTERS.values() for question in questions}

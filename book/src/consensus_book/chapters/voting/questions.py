@@ -3,7 +3,7 @@
 from consensus_book.chapters.voting import hold_vote
 from consensus_book.questions.question import RED_AND_BLUE, Choice, Misconception, Question
 from consensus_lab import Run, Script, System
-from consensus_lab.protocols import MajorityVote, TieBreakVote
+from consensus_lab.protocols import TieBreakVote
 from consensus_lab.protocols.voting import Voted, VoteFor
 
 A, B, C, D = range(4)
@@ -25,24 +25,6 @@ def _build_tie_break() -> Run:
     return script.fire(A, "tie").deliver(B, C, Voted).deliver(B, C, VoteFor).run
 
 
-def _build_lost_vote() -> Run:
-    """Build a run in which C casts the deciding vote, and the others never hear of it."""
-    script = _start(System(MajorityVote, 3, RED_AND_BLUE, network="lossy"))
-    return script.deliver_all((B, A), (A, B), (A, C), (B, C)).drop().run
-
-
-def _build_broken_link() -> Run:
-    """Build a run in which A can't hear the deciding vote."""
-    return _start(System(MajorityVote, 3, RED_AND_BLUE, links=[{A, B}, {B, C}])).settle().run
-
-
-loss_is_a_lie = Misconception(
-    "loss-is-a-lie", "Lost messages can make a majority vote disagree.", _build_lost_vote, [
-        ("C decides", "C casts the second vote for red, and decides.", ["C", "C -> A Voted", "C -> B Voted"]),
-        ("end", "C’s vote never reaches A or B, so they keep waiting. Losing a vote can hide a majority, but it can’t "
-         "create a second one.", [*"ABC", "C -> A Voted", "C -> B Voted"]),
-    ], show=["Agreement"],
-)  # fmt: skip
 splits_are_rare = Misconception(
     "splits-are-rare", "A split vote takes very bad luck.", lambda: hold_vote(4, A_AND_D_PROPOSE, {B: A, C: D}), [
         *B_VOTES_RED,
@@ -93,12 +75,6 @@ wait_longer = Misconception(
          "gives red a majority.", ["A: waited 1 hour", "C", "B -> C VoteFor"]),
     ], view="ring", show=["Agreement"],
 )  # fmt: skip
-broken_link = Misconception(
-    "broken-link", "Nodes that can’t reach each other end up with different answers.", _build_broken_link, [
-        ("C vote = blue", "A and C can’t reach each other. C only hears B’s request, so it votes blue."),
-        ("end", "B and C decide blue. A can’t hear C’s vote, so it keeps waiting, but it never decides red.", [*"ABC"]),
-    ], view="ring", show=["Agreement"],
-)  # fmt: skip
 
 QUESTIONS = (
     Question(
@@ -140,19 +116,3 @@ QUESTIONS = (
         "other one.",
     ),
 )  # fmt: skip
-
-MODEL = (
-    Question(
-        "hang-or-lie",
-        "Three nodes are holding a majority vote. Which of these faults, on its own, can make two of them decide "
-        "different values?",
-        (
-            Choice("A node crashes and never comes back.", wrong=enough_are_left),
-            Choice("A node crashes and then restarts."),
-            Choice("The link between two nodes fails.", wrong=broken_link),
-            Choice("The network loses a vote.", wrong=loss_is_a_lie),
-        ),
-        "The vote is only kept in memory, so a node that restarts can vote again. That lets it be part of a majority "
-        "for each color.",
-    ),
-)
