@@ -5,7 +5,7 @@ from hypothesis import assume, given, settings
 from hypothesis import strategies as st
 
 from consensus_lab import Agreement, Crash, Node, System, Validity, verdict
-from tests.model.small import NETWORK_NAMES, RULES, TooManyStates, examples, explore_naively, make_automaton
+from tests.model.small import NETWORK_NAMES, RULES, TooManyStates, examples, explore_naively, is_stuck, make_automaton
 
 ASSIGNMENTS = [
     *({i: value} for i in (0, 1) for value in ("red", "blue")),
@@ -71,7 +71,8 @@ def test_verdict_matches_naive_search(rules, network, crashes):
         lengths = [length for search in searches if (length := search.shortest(prop)) is not None]
         assert (prop.name in report.counterexamples) == bool(lengths)
         assert not lengths or len(report[prop.name].run) == min(lengths)
-    if any(search.can_block() for search in searches):
+    # A lossy network need never deliver a message that is sent only once, so a run can also simply stop.
+    if any(search.can_block() or any(map(is_stuck, search.depths)) for search in searches):
         assert report["Termination"].status == "violated"
     elif not any(search.has_undecided_cycle() for search in searches):
         assert report["Termination"].status != "violated"
