@@ -71,7 +71,7 @@ def measure_rendering(browser, url):
 
     yield "step in 1,000 events / step in 100 events (target: < 3)", time_steps(1000, 500) / time_steps(100, 5)
     system = System([Raft] * 5 + [Client], proposals={5: tuple(Put("x", i) for i in range(40))}, timeouts=None)
-    show(build_scene(simulate(system, seed=1, until=140), valencies=False))
+    show(build_scene(simulate(system, seed=1, until=140)))
     raft = time_frame("widget.handle.goTo(100); widget.handle.play()")
     show(gossip_scene(9, 300, 1500))
     gossip = time_frame("widget.handle.goTo(1); widget.handle.play()")

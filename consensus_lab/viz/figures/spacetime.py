@@ -51,7 +51,7 @@ def draw_run(run: Run, title: str = "") -> Picture:
     Picture
         The diagram, with alt text that summarizes the run.
     """
-    return draw_scene(build_scene(run, title, valencies=False, code=False))
+    return draw_scene(build_scene(run, title, code=False))
 
 
 def draw_scene(

@@ -14,6 +14,12 @@ import type { Address } from "../ui/mount.tsx";
 import type { Tasks } from "../ui/tasks.ts";
 import type { Target } from "../views/view.ts";
 
+/** What the scene of a fork needs besides the defaults. See requests.md. */
+export interface SceneOptions {
+  properties?: string[];
+  valencies?: boolean;
+}
+
 export class Explorer {
   readonly sessions: Session[];
   readonly tasks: Tasks;
@@ -42,19 +48,19 @@ export class Explorer {
     return target?.msg === undefined || run === this.run.value ? target : null;
   });
   readonly #steps: number[];
-  readonly #properties?: string[];
+  readonly #sceneOptions: SceneOptions;
 
-  /** `start.steps` has the step at which to open each session. Forks also check `properties`. */
+  /** `start.steps` has the step at which to open each session. */
   constructor(
     sessions: Session[],
     start: { index: number; steps: number[] },
     tasks: Tasks,
-    properties?: string[],
+    sceneOptions: SceneOptions = {},
   ) {
     this.sessions = sessions;
     this.tasks = tasks;
     this.#steps = start.steps;
-    this.#properties = properties;
+    this.#sceneOptions = sceneOptions;
     this.index.value = start.index;
     this.player.seek(start.steps[start.index]);
   }
@@ -140,7 +146,7 @@ export class Explorer {
     if (this.player.playing.value) this.player.pause();
     this.tasks.run(key, purpose, (ask) =>
       change(this.session.value, this.target.value, async (message) => {
-        const reply = await ask<{ scene: Scene }>({ ...message, properties: this.#properties });
+        const reply = await ask<{ scene: Scene }>({ ...message, ...this.#sceneOptions });
         return reply.scene;
       }),
     );

@@ -6,7 +6,7 @@ from typing import Any
 
 from consensus_book.chapters.flp.adversary import play_adversary
 from consensus_book.chapters.flp.adversary_game.handlers import RULES, build_hint, build_opening
-from consensus_book.games.positions import MAX_EVENTS, build_demo, build_position
+from consensus_book.games.positions import MAX_EVENTS, build_demo, build_start
 from consensus_book.protocols import BenOr
 from consensus_lab import Node, ProtocolError, Run, System
 from consensus_lab.io import collect_source
@@ -23,7 +23,6 @@ PROPOSALS = {0: "red", 1: "blue"}
 GOAL = "How long can you keep both colors possible?"
 MORAL = "Every message arrives and every timer fires, but always just too late to settle anything."
 DEMO_ROUNDS = 4
-RECORDED_MOVES = 2
 CARD_FIELDS = 2
 Opponent = type[Node] | System
 Opponents = Opponent | list[Opponent] | tuple[Opponent, ...] | Mapping[str, Opponent]
@@ -107,7 +106,7 @@ def _build_level(name: str, demo: Run) -> dict[str, Any]:
         "goal": GOAL,
         "fields": [_select_fields(cls) for cls in demo.system.classes],
         "request": {"type": "adversary"},
-        "start": build_position(opening, RULES, RECORDED_MOVES) | {"hint": build_hint(opening)},
+        "start": build_start(opening, RULES) | {"hint": build_hint(opening)},
         "demo": build_demo(demo, RULES, len(opening), MORAL),
     }
 

@@ -2,14 +2,13 @@
 
 from consensus_book.chapters.paxos.duel.handlers import create_rules
 from consensus_book.chapters.paxos.proposer_duel import build_duel, simulate_duel
-from consensus_book.games.positions import build_demo, build_position
+from consensus_book.games.positions import build_demo, build_start
 from consensus_lab import Propose, Run, System
 from consensus_lab.protocols import BackoffSynod, EagerSynod, LeaderSynod, Synod
 from consensus_lab.viz import Picture, draw_run
 from consensus_lab.widgets import BaseWidget
 
 PICTURE_BALLOTS = 4
-RECORDED_MOVES = 2
 MODES = {  # name -> (protocol, has a clock, goal, why the demo never ends, demo run factory)
     "No clock": (
         Synod, False,
@@ -64,7 +63,7 @@ class Duel(BaseWidget):
                     "goal": goal,
                     "fields": [["promised", "accepted"]] * run.system.n,
                     "request": {"type": "duel", "clock": has_clock},
-                    "start": build_position(run, rules, RECORDED_MOVES),
+                    "start": build_start(run, rules),
                     "demo": build_demo(make_demo(), rules, 1, moral),
                 }
             )

@@ -283,7 +283,7 @@ def _build_compact_scene(run: Run, first: int, is_own: bool) -> JsonObject:
     That of a reader's own servers has their code and all their fields.
     """
     votes, rest = Votes(run), _skip_steps(run, first)
-    scene = build_scene(rest, properties=(Assertion(),) if is_own else FIGURE_3, valencies=False, code=is_own)
+    scene = build_scene(rest, properties=(Assertion(),) if is_own else FIGURE_3, code=is_own)
     views = [(first, node, view) for node, view in enumerate(scene["nodes"])]
     for k, step in enumerate(scene["steps"], first + 1):
         views += [(k, step["node"], view) for view in step.get("set", {}).values()]
