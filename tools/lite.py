@@ -23,6 +23,7 @@ from pathlib import Path
 from tools.bootstrap import VENV, run_pip
 from tools.cache import ROOT, compute_digest, run_if_changed
 from tools.pyodide_wheel import write_wheel
+from tools.repository import link_to_repository
 
 BOOK, REQUIREMENTS = ROOT / "book", ROOT / "requirements-lite.txt"
 PYODIDE, PROGRAM, WHEELS = ROOT / "node_modules" / "pyodide", VENV / "lite" / "program", VENV / "lite" / "wheels"
@@ -103,12 +104,14 @@ def configure(source, packages):
     """Write the pages and settings that JupyterLite is built from."""
     edition = compute_edition()
     for path in list_pages(BOOK):
-        copy, text = source / "files" / "book" / path, (BOOK / path).read_text(encoding="utf-8")
+        page = BOOK / path
+        copy = source / "files" / "book" / path
         copy.parent.mkdir(parents=True, exist_ok=True)
         if path.suffix == ".ipynb":
-            copy.with_stem(f"{path.stem}-{edition}").write_text(convert_notebook(text, edition), encoding="utf-8")
+            copy.with_stem(f"{path.stem}-{edition}").write_text(convert_notebook(page, edition), encoding="utf-8")
         else:
-            copy.write_text(link_to_edition(text, edition), encoding="utf-8")
+            text = page.read_text(encoding="utf-8")
+            copy.write_text(convert_links(text, page, edition), encoding="utf-8")
     options = {"lockFileURL": "./packages/pyodide-lock.json", "packages": packages}
     settings = {"pyodideUrl": "./../_static/pyodide/pyodide.mjs", "loadPyodideOptions": options}
     write_json(
@@ -127,18 +130,19 @@ def configure(source, packages):
     )
 
 
-def convert_notebook(text, edition):
+def convert_notebook(page, edition):
     """Return a notebook that links to its own edition. It has no outputs, so it doesn't look as if it had run."""
-    notebook = json.loads(text)
+    notebook = json.loads(page.read_bytes())
     for cell in notebook["cells"]:
         if cell["cell_type"] == "code":
             cell |= {"execution_count": None, "outputs": []}
         else:
-            cell["source"] = link_to_edition("".join(cell["source"]), edition)
+            cell["source"] = convert_links("".join(cell["source"]), page, edition)
     return json.dumps(notebook)
 
 
-def link_to_edition(markdown, edition):
+def convert_links(markdown, page, edition):
+    markdown = link_to_repository(markdown, page)
     return NOTEBOOK_LINK.sub(rf"\1-{edition}.ipynb", markdown)
 
 

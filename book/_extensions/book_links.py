@@ -6,7 +6,7 @@ Pages are also read in JupyterLab and on GitHub, so they use Markdown that needs
 - ``[text](glossary.md#split-vote)`` refers to the term under that heading of the glossary.
 - ``[text](paxos.ipynb#Why-Paxos-is-safe)`` spells the heading as JupyterLab does.
 - ``[text](paxos.ipynb#edit=oldest-vote)`` opens a listing's editor at the suggested edit with that name.
-- A link to the repository in ``_config.yml`` follows the fork that builds the book; see ``book_repository.py``.
+- ``[text](../docs/teaching.md)`` leads out of ``book/``, to the repository; see ``tools/repository.py``.
 
 This extension rewrites them to MyST as Sphinx reads each page.
 """
@@ -17,12 +17,12 @@ from functools import cache
 from pathlib import Path
 
 import pybtex.plugin
-import yaml
 from pybtex.database import parse_file
 from sphinx.errors import ExtensionError
 
+from tools.repository import link_to_repository
+
 BOOK = Path(__file__).resolve().parent.parent
-REPOSITORY = yaml.safe_load((BOOK.parent / "_config.yml").read_text(encoding="utf-8"))["repository"]
 
 CITATION = r"\[[^][]+, (?:\d{4}|n\.d\.)\]\((https?://[^)]+)\)"
 PARENTHETICAL_CITATION = re.compile(rf"\[{CITATION}(?:; {CITATION})*\]")
@@ -47,7 +47,7 @@ def read_terms():
 
 
 def convert_links(text, keys, terms):
-    """Return `text` with its citations, glossary links and repository links in MyST syntax."""
+    """Return `text` with its citations and its links within the book in MyST syntax."""
 
     def cite(role, urls):
         if unknown := [url for url in urls if url not in keys]:
@@ -59,7 +59,6 @@ def convert_links(text, keys, terms):
     text = GLOSSARY_LINK.sub(lambda m: f"{{term}}`{m[1]} <{terms[m[2]]}>`" if m[2] in terms else m[0], text)
     text = EDIT_LINK.sub(r'<a href="\2.html\3">\1</a>', text)
     text = FRAGMENT.sub(lambda match: match[1] + re.sub(r"[^\w-]", "", match[2].lower()), text)
-    text = text.replace(f"]({REPOSITORY['url']}/tree/{REPOSITORY['branch']}/", "](repo:")
     return text.replace(BIBLIOGRAPHY_LINK, "```{bibliography}\n```")
 
 
@@ -72,14 +71,19 @@ def convert_glossary(text):
 
 def convert_page(app, docname, source):
     keys, terms = app.config.book_links
-    if Path(app.env.doc2path(docname)).suffix == ".ipynb":
+    path = Path(app.env.doc2path(docname))
+
+    def convert(markdown):
+        return convert_links(link_to_repository(markdown, path), keys, terms)
+
+    if path.suffix == ".ipynb":
         notebook = json.loads(source[0])
         for cell in notebook["cells"]:
             if cell["cell_type"] == "markdown":
-                cell["source"] = convert_links("".join(cell["source"]), keys, terms)
+                cell["source"] = convert("".join(cell["source"]))
         source[0] = json.dumps(notebook)
     else:
-        text = convert_links(source[0], keys, terms)
+        text = convert(source[0])
         source[0] = convert_glossary(text) if docname == "book/glossary" else text
 
 
