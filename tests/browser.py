@@ -49,13 +49,6 @@ Page.wait_for_function = _avoid_eval(Page.wait_for_function)
 Frame.wait_for_function = _avoid_eval(Frame.wait_for_function)
 
 
-@pytest.hookimpl(tryfirst=True)
-def pytest_collection_modifyitems(items):
-    for item in items:
-        if {"book", "chromium"} & set(getattr(item, "fixturenames", ())):
-            item.add_marker(pytest.mark.e2e)
-
-
 @pytest.fixture(scope="session")
 def book():
     """Return the directory of the built book."""

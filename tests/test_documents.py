@@ -16,7 +16,7 @@ def test_mentioned_paths_exist(document):
     assert [path for path in paths if not any((base / path).exists() for base in BASE_DIRS)] == []
 
 
-@pytest.mark.parametrize("document", DOCUMENTS, ids=lambda path: path.name)
+@pytest.mark.parametrize("document", [ROOT / "README.md", *DOCUMENTS], ids=lambda path: path.name)
 def test_relative_links_resolve(document):
     links = re.findall(r"\]\(([^)#:]+)\)", document.read_text(encoding="utf-8"))
     assert [path for path in links if not (document.parent / path).exists()] == []

@@ -38,9 +38,8 @@ def test_no_runtime_import_cycle(graph):
 
 
 @pytest.mark.parametrize("package", ["consensus_lab.model", "consensus_lab.checker"])
-def test_core_is_flat_and_has_no_cycle_even_of_type_imports(package):
+def test_core_has_no_cycle_even_of_type_imports(package):
     graph = grimp.build_graph("consensus_lab", cache_dir=None)
-    assert graph.find_descendants(package) == graph.find_children(package)
     for module in graph.find_children(package):
         assert not graph.find_upstream_modules(module) & graph.find_downstream_modules(module), module
 

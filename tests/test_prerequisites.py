@@ -1,4 +1,4 @@
-"""Finding, installing and doing without a browser."""
+"""Finding, installing and doing without a browser or the development tools."""
 
 import subprocess
 import sys
@@ -8,6 +8,7 @@ import pytest
 
 from tests import prerequisites
 from tools import install_browser
+from tools.cache import ROOT
 
 NEEDS_BROWSER = """
 from tests.prerequisites import NO_BROWSER, skip_or_fail
@@ -74,3 +75,20 @@ def test_stops_installing_once_there_is_a_browser(playwright, tmp_path, monkeypa
     install_browser.install_browser(playwright)
     assert install_browser.find_chromium(playwright)
     assert not (tmp_path / "unnecessary").exists()
+
+
+def collect_without_development_tools(*arguments):
+    script = "import sys, pytest; sys.modules.update(playwright=None); sys.exit(pytest.main())"
+    command = [sys.executable, "-c", script, "--collect-only", *arguments]
+    return subprocess.run(command, cwd=ROOT, capture_output=True, text=True)
+
+
+def test_bare_pytest_says_in_one_line_what_to_install():
+    result = collect_without_development_tools()
+    [line] = (result.stdout + result.stderr).splitlines()
+    assert result.returncode and "pip install -r requirements-dev.txt" in line
+
+
+def test_nbval_needs_no_development_tools():
+    result = collect_without_development_tools("--nbval", "book/")
+    assert result.returncode == 0 and "paxos.ipynb" in result.stdout

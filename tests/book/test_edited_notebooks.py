@@ -70,7 +70,7 @@ def test_every_figure_is_stored_with_its_narration(page):
             assert "assert " not in cell.source
 
 
-@pytest.mark.sample("intro", "voting")
+@pytest.mark.slow
 @pytest.mark.parametrize("page", FIGURE_PAGES)
 def test_figures_keep_their_captions_when_they_are_run_again(page):
     cells, namespace = list_code_cells(page), {"__name__": "__main__"}
@@ -81,6 +81,7 @@ def test_figures_keep_their_captions_when_they_are_run_again(page):
     assert [cell.id for cell in figures if run_figure_cell(cell, namespace).payload["about"]] == []
 
 
+@pytest.mark.ci
 @pytest.mark.parametrize(
     ("page", "title", "old", "new"),
     [
@@ -164,7 +165,7 @@ def draw_figures(name, code):
     return figures
 
 
-@pytest.mark.sample("Coordinator", "Paxos: no messages", "FencedStorage")
+@pytest.mark.ci
 @pytest.mark.parametrize(("name", "edit"), EDITS, ids=[f"{name}: {edit.question}" for name, edit in EDITS])
 def test_figures_follow_an_edited_listing_without_their_captions(name, edit):
     code = edit.apply(read_code(LISTINGS[name]))

@@ -28,7 +28,7 @@ for page, payloads in json.loads(PAGES).items():
 """
 
 
-@pytest.mark.sample("book")
+@pytest.mark.ci
 @pytest.mark.parametrize("folder", sorted({path.parent for path in FIGURE_NOTEBOOKS}), ids=lambda folder: folder.name)
 def test_figures_replay_in_pyodide(folder):
     notebooks = {path.stem: nbformat.read(path, as_version=4) for path in FIGURE_NOTEBOOKS if path.parent == folder}

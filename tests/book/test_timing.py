@@ -48,7 +48,6 @@ def finishes(protocol, n, seed):
     return False
 
 
-@pytest.mark.sample("3")
 @pytest.mark.parametrize("n", [3, 4, 5])
 def test_eventually_strong_detector_is_enough_only_with_nacks(with_nack, n):
     assert all(finishes(with_nack, n, seed) for seed in range(examples(40)))

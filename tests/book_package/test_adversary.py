@@ -70,7 +70,7 @@ def test_no_hint_after_decision():
     assert suggest_move(Run(system).then(Propose(2, "red"))) is None
 
 
-@pytest.mark.sample("Coordinator", "MajorityVote")
+@pytest.mark.ci
 @pytest.mark.parametrize("protocol", [Coordinator, MajorityVote, TieBreakVote])
 def test_outlook_matches_exhaustive_search(protocol):
     system = System(protocol, 3, PROPOSALS, crashes=1, timeouts=None)

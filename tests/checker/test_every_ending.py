@@ -147,18 +147,13 @@ def assert_prints(found, status, text):
     assert text in found.results.transcript() and str(found) and repr(found)
 
 
-def every_kind(test):
-    """Run a test for each kind of value. `make test` keeps the objects, which have the most code of their own."""
-    return pytest.mark.sample("dataclass", "length", "objects")(pytest.mark.parametrize("kind", VALUES)(test))
-
-
 @pytest.fixture
 def clock(monkeypatch):
     """Install a fake clock that advances one second per reading."""
     set_clock(monkeypatch)
 
 
-@every_kind
+@pytest.mark.parametrize("kind", VALUES)
 def test_explore(kind, clock):
     def search(prop=HOLDS, timeouts=None, on_tick=lambda ticks: None, **options):
         system = System(build_clock(VALUES[kind], on_tick), 2, timeouts=timeouts)
@@ -180,7 +175,7 @@ def test_explore(kind, clock):
     assert_prints(interrupted.resume(), "holds", "configurations explored")
 
 
-@every_kind
+@pytest.mark.parametrize("kind", VALUES)
 def test_verdict(kind, clock):
     def search(prop=HOLDS, on_tick=lambda ticks: None, **options):
         options = {"crashes": 0, "timeouts": 4, "schedules": 2} | options
@@ -196,7 +191,7 @@ def test_verdict(kind, clock):
     assert_prints(catch_interrupt(search, on_tick=interrupt_once()), "inconclusive", "search interrupted")
 
 
-@every_kind
+@pytest.mark.parametrize("kind", VALUES)
 def test_fuzz(kind, clock):
     def search(prop=HOLDS, on_tick=lambda ticks: None, seconds=10**6):
         system = System(build_clock(VALUES[kind], on_tick), 2, timeouts=4)

@@ -45,8 +45,10 @@ def open_chapter(site, new_page):
     return open_chapter
 
 
-@pytest.mark.sample("390")
-@pytest.mark.parametrize(("width", "height"), [(1280, 800), (390, 844), (844, 320)])
+@pytest.mark.parametrize(
+    ("width", "height"),
+    [(390, 844), pytest.param(1280, 800, marks=pytest.mark.slow), pytest.param(844, 320, marks=pytest.mark.slow)],
+)
 def test_plays_in_view_pauses_out_of_view_and_never_loops(open_chapter, width, height):
     figure = open_figure(open_chapter("consensus", width=width, height=height), "Ask the coordinator")
     for _ in range(2):

@@ -84,8 +84,7 @@ def open_full_window(task):
     return dialog
 
 
-@pytest.mark.sample("1280")
-@pytest.mark.parametrize("width", [1280, 1440])
+@pytest.mark.parametrize("width", [1280, pytest.param(1440, marks=pytest.mark.slow)])
 def test_full_window_has_room_and_keeps_the_code_and_the_place(challenges, axe, width):
     challenges.set_viewport_size({"width": width, "height": 800})
     task = open_task(challenges, "write_raft")

@@ -63,7 +63,6 @@ def test_counterexamples_play_without_python(derive, widget):
     assert "no violation" in page.locator(".cl-verdict").inner_text()
 
 
-@pytest.mark.sample("390")
 @pytest.mark.parametrize("width", [892, 390])
 def test_code_stays_in_view_and_follows_the_counterexample(derive, width):
     page = derive(width=width)
@@ -173,7 +172,6 @@ def test_destroy_restores_fallback(derive):
     assert page.locator("#here").inner_text() == "Static fallback"
 
 
-@pytest.mark.sample("320")
 @pytest.mark.parametrize("options", [{}, {"width": 320, "color_scheme": "dark"}], ids=str)
 def test_accessible_and_fits_viewport(derive, axe, options):
     page = derive(**options)

@@ -33,7 +33,6 @@ def drag(slider, fraction):
     slider.drag_to(slider, target_position={"x": 1 + fraction * (size["width"] - 2), "y": size["height"] / 2})
 
 
-@pytest.mark.sample("consensus")
 @pytest.mark.parametrize("name", ["consensus", "voting", "flp", "paxos", "replication"])
 def test_every_slider_plays_another_run(name, open_experiments):
     (experiment,) = open_experiments(name, ".cl-trial")
@@ -63,8 +62,9 @@ def test_animation_shows_the_run_of_its_setting(open_experiments):
     expect(experiment.get_by_role("button", name="Simulate from here")).to_have_count(0)  # That needs Python.
 
 
-@pytest.mark.sample("consensus")
-@pytest.mark.parametrize("name", PAGES, ids=str)
+@pytest.mark.parametrize(
+    "name", [PAGES[0], *(pytest.param(name, marks=pytest.mark.slow) for name in PAGES[1:])], ids=str
+)
 def test_every_slider_changes_the_plot(name, open_experiments):
     plots = []
     for experiment in open_experiments(name):

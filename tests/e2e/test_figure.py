@@ -10,7 +10,7 @@ from consensus_lab.protocols import Raft
 from consensus_lab.widgets import Figure, Stage
 from tests.browser import load_page
 from tests.e2e.figures import MEASURE_OVERLAP, MOMENTS, SPLIT, VOTE, assert_fits, build_figures, every_screen
-from tests.e2e.sharing import expect_step, go_to, open_tab, press
+from tests.e2e.sharing import expect_step, go_to, list_branches, open_tab, press
 
 FAILING_PYTHON = "async () => { throw Object.assign(new Error('No Python.'), { again: true }); }"
 
@@ -79,6 +79,19 @@ def test_moving_pills_stay_off_cards_and_inside_the_picture(show):
     assert not [frame for frame in frames if frame["isClipped"] or frame["overlap"] > 0.25]
 
 
+def test_forks_of_a_figure_that_shows_outcomes_show_them_too(show):
+    page = show(build_figures()["ring"], reduced_motion="reduce")
+    page.locator("[data-node='1']").click()
+    press(page, "Crash")
+    caption(page).get_by_text("B crashes").wait_for()
+    expect(page.locator(".cl-valency:visible")).to_contain_text("Can still end in")
+    press(page, "Explore")
+    open_tab(page, "What if")
+    press(page, "New seed")
+    expect(list_branches(page)).to_have_count(3)
+    expect(page.locator(".cl-outcomes")).to_be_visible()
+
+
 def test_arrows_pass_behind_labels(show):
     page = show(build_figures()["two diagrams"])
     expect(page.locator(".focused ~ .note").first).to_be_attached()
@@ -107,7 +120,6 @@ def test_arrows_move_between_moments_and_play_reaches_the_end(show):
     caption(page).get_by_text(MOMENTS[1][1]).wait_for()
 
 
-@pytest.mark.sample(every=5)
 @pytest.mark.parametrize("name", ["ring", "spacetime", "ballots", "logs", "two rings"])
 def test_fork_replaces_the_narration_until_reset(show, name):
     page = show(build_figures()[name], reduced_motion="reduce")
@@ -187,7 +199,6 @@ def test_run_without_narration_uses_step_captions(show):
     expect(caption(page)).to_contain_text("D proposes blue")
 
 
-@pytest.mark.sample("ring")
 @pytest.mark.parametrize("name", ["ring", "logs"])
 def test_explore_fills_the_window_and_escape_returns(show, axe, name):
     figure = build_figures()[name]
@@ -271,7 +282,6 @@ def test_stage_description_is_dropped_on_a_branch(show):
     expect(page.locator(".cl-about")).to_have_text("Only C crashes.")
 
 
-@pytest.mark.sample("1280")
 @every_screen
 def test_first_screen_moves_and_crashes_without_python(site, new_page, width, height, limit):
     page = new_page(width=width, height=height)

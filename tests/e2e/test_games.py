@@ -19,18 +19,21 @@ from tests.e2e.games import (
     get_node,
     slow_click,
 )
+from tests.widgets.precompute import precomputing
 
 HARMLESS = ["Voted red, A to B", "Voted blue, B to A", "Voted red, A to C", "Voted blue, B to C"]
 
 
 @pytest.fixture(scope="module")
 def adversary():
-    return AdversaryGame({"Vote": MajorityVote, "Coordinator": Coordinator, "Rotating": RotatingCoordinator})
+    with precomputing():
+        return AdversaryGame({"Vote": MajorityVote, "Coordinator": Coordinator, "Rotating": RotatingCoordinator})
 
 
 @pytest.fixture(scope="module")
 def duel():
-    return Duel()
+    with precomputing():
+        return Duel()
 
 
 @pytest.fixture
@@ -173,7 +176,6 @@ def test_escapes_markup_in_names(play):
     assert page.locator("#here img, #here p b").count() == 0
 
 
-@pytest.mark.sample("320")
 @pytest.mark.parametrize("options", [{}, {"width": 320, "color_scheme": "dark"}], ids=str)
 def test_accessible_and_fits_viewport(play, adversary, axe, options):
     page = play(adversary, **options)
@@ -201,7 +203,7 @@ MEASURE = """() => {
 }"""
 
 
-@pytest.mark.sample("No clock-390")
+@pytest.mark.slow
 @pytest.mark.parametrize("width", [390, 790])
 @pytest.mark.parametrize("level", ["Vote", "Rotating", "No clock", "Instant retry", "Backoff", "Leader"])
 def test_nothing_moves_or_overlaps_during_play(play, adversary, duel, level, width):

@@ -18,7 +18,7 @@ def count_changed_pixels(first, second):
     return sum(ImageChops.difference(first, second).convert("L").histogram()[32:])
 
 
-@pytest.mark.sample("intro")
+@pytest.mark.slow
 @every_screen
 @pytest.mark.parametrize("name", list_pages("Figure"))
 def test_key_moments(site, new_page, name, width, height, limit):

@@ -21,6 +21,7 @@ from tests.e2e.editor import (
 )
 from tests.e2e.sharing import explore, simulate_branch
 
+CHAPTERS = list(dict.fromkeys(listing.chapter for listing in LISTINGS.values()))
 PAXOS = read_code(LISTINGS["Paxos"])
 OLDEST_VOTE = PAXOS.replace("max(reported)", "min(reported)")
 
@@ -201,8 +202,9 @@ def test_figure_leads_to_the_same_editor(chapter):
     expect(editor.locator(".cm-content")).to_have_text("# mine")
 
 
-@pytest.mark.sample("consensus")
-@pytest.mark.parametrize("chapter_name", dict.fromkeys(listing.chapter for listing in LISTINGS.values()))
+@pytest.mark.parametrize(
+    "chapter_name", [CHAPTERS[0], *(pytest.param(name, marks=pytest.mark.slow) for name in CHAPTERS[1:])]
+)
 def test_suggestions_play_on_a_phone_without_python(chapter_name, site, new_page):
     page, requests = new_page(width=390, height=844, has_touch=True, reduced_motion="reduce"), []
     page.on("request", lambda request: requests.append(request.url))

@@ -9,7 +9,6 @@ import pytest
 
 from tests.browser import load_page, page_factory, resize, scroll_to_widget
 from tests.e2e.pages import WIDGET_PAGES, list_documents
-from tests.model.small import FULL_SUITE
 
 PAGES = [f"{document}.html" for document in list_documents()]
 
@@ -54,9 +53,13 @@ def test_page_loads_within_its_size_limit(name, site, tab):
 
 
 # The desktop layout is the same on every page, and the widgets' own tests cover light mode.
-@pytest.mark.sample("intro.html-390", "voting", "api/model")
 @pytest.mark.parametrize(
-    ("name", "width", "scheme"), [(PAGES[0], 1280, "light"), *((name, 390, "dark") for name in PAGES)]
+    ("name", "width", "scheme"),
+    [
+        (PAGES[0], 1280, "light"),
+        (PAGES[0], 390, "dark"),
+        *(pytest.param(name, 390, "dark", marks=pytest.mark.slow) for name in PAGES[1:]),
+    ],
 )
 def test_page_is_responsive_and_accessible(name, width, scheme, site, tab, axe):
     page = tab(width=width, color_scheme=scheme, reduced_motion="reduce")
@@ -85,20 +88,23 @@ def expand_details(page):
 
 
 # The widgets' own tests cover HTTP. Browsers restrict file URLs more, so check every page that way.
-@pytest.mark.sample("http", "flp.html", "paxos.html", "raft_playground")
-@pytest.mark.parametrize(("origin", "name"), [("http", WIDGET_PAGES[0]), *(("file", name) for name in WIDGET_PAGES)])
+@pytest.mark.parametrize(
+    ("origin", "name"),
+    [
+        ("http", "book/paxos.html"),
+        ("file", WIDGET_PAGES[0]),
+        *(pytest.param("file", name, marks=pytest.mark.slow) for name in WIDGET_PAGES[1:]),
+    ],
+)
 def test_every_widget_starts(name, origin, site, book, tab):
     page = tab()
     page.goto(f"{site}/{name}" if origin == "http" else (book / name).as_uri())
     expand_details(page)
-    widgets = page.locator("[data-widget]")
-    kinds = widgets.evaluate_all("all => all.map(({ dataset }) => dataset.widget)")
-    assert kinds
-    for index, kind in enumerate(kinds):
-        if kind in kinds[:index] and not FULL_SUITE:  # The weekly run checks duplicates too.
-            continue
-        scroll_to_widget(widgets.nth(index))
-        widgets.nth(index).locator("button:visible, input:visible").first.wait_for()
+    widgets = page.locator("[data-widget]").all()
+    assert widgets
+    for widget in widgets:
+        scroll_to_widget(widget)
+        widget.locator("button:visible, input:visible").first.wait_for()
 
 
 # Return [details text, alt text, whether the image is visible, transcript] for each widget.
@@ -114,7 +120,6 @@ READ_FALLBACKS = """() => Promise.all([...document.querySelectorAll("[data-widge
 }))"""
 
 
-@pytest.mark.sample(every=5)
 @every_page_with_widgets
 def test_fallbacks_render_without_javascript(name, site, tab):
     page = tab(java_script_enabled=False)

@@ -39,8 +39,7 @@ def wait_for_branch(stage, number, steps):
     expect_step(stage, steps)
 
 
-@pytest.mark.sample("True")
-@pytest.mark.parametrize("use_snapshot", [True, False])
+@pytest.mark.parametrize("use_snapshot", [True, pytest.param(False, marks=pytest.mark.slow)])
 def test_pyodide_replies_match_cpython(page, site, book, use_snapshot):
     connect_pyodide(page, site, book, use_snapshot)
     run = first_run(book)

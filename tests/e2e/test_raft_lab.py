@@ -157,8 +157,7 @@ def test_mission_lost_entry(open_lab):
     assert "Leader completeness is violated" in page.locator(".cl-violation").inner_text()
 
 
-@pytest.mark.sample("2")
-@pytest.mark.parametrize("seed", range(3))
+@pytest.mark.parametrize("seed", [0, pytest.param(1, marks=pytest.mark.slow), pytest.param(2, marks=pytest.mark.slow)])
 def test_display_matches_run_after_random_actions(open_lab, seed):
     page, rng = open_lab(), random.Random(seed)
     skip(page, 15)
@@ -274,7 +273,6 @@ def test_every_server_can_be_crashed_with_a_mouse(new_page, site, width, height)
         page.locator(f'.node[data-node="{node}"][data-state="crashed"]').wait_for()
 
 
-@pytest.mark.sample("3")
 @pytest.mark.parametrize("servers", [3, 5])
 def test_search_keeps_cluster_size(open_lab, servers):
     page = open_lab()

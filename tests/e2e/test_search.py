@@ -64,7 +64,6 @@ def search(page, site, query):
     return results.first.locator("a").get_attribute("href"), results.first.locator(".context").inner_text()
 
 
-@pytest.mark.sample("violate flp", "figure 8", "nextIndex", "W+R>N")
 @pytest.mark.parametrize("query", SEARCHES)
 def test_query_finds_its_section_first(query, site, new_page):
     ending, words = SEARCHES[query]

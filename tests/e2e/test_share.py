@@ -177,7 +177,6 @@ def test_list_is_accessible(stage, axe, width, scheme):
 # -- undo -------------------------------------------------------------------------------------------------------
 
 
-@pytest.mark.sample("button")
 @pytest.mark.parametrize("trigger", ["button", "Control+z"])
 def test_undo_reverts_changes_in_order(stage, trigger):
     page = stage()

@@ -53,7 +53,7 @@ def fail_to_load(path, respond, site, new_page):
     return page, act(page)
 
 
-@pytest.mark.sample("widget", "listing", "wheel")
+@pytest.mark.slow
 @every_path
 def test_file_of_an_earlier_deployment_asks_for_a_reload(path, site, new_page):
     _, widget = fail_to_load(path, lambda route: route.fulfill(status=404), site, new_page)
@@ -61,7 +61,6 @@ def test_file_of_an_earlier_deployment_asks_for_a_reload(path, site, new_page):
     expect(widget.get_by_text("Check your connection").or_(widget.get_by_text("Try again"))).to_have_count(0)
 
 
-@pytest.mark.sample("widget", "editor")
 @every_path
 def test_network_failure_can_be_retried(path, site, new_page):
     page, widget = fail_to_load(path, lambda route: route.abort(), site, new_page)

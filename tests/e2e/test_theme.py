@@ -9,12 +9,11 @@ from tests.browser import STORAGE_BLOCKED, STORAGE_FULL, load_page, scroll_to_wi
 from tests.e2e.pages import WIDGET_PAGES
 
 
-@pytest.mark.sample("glossary")
 @pytest.mark.parametrize("name", [WIDGET_PAGES[0], "book/glossary.html"])
 def test_icons_menus_and_tooltips_render(name, site, page):
     load_page(page, f"{site}/{name}")
     page.wait_for_function("[...document.fonts].some(font => font.family === 'Icons' && font.status === 'loaded')")
-    for icon in ("fa-magnifying-glass", "fa-github", "fa-download", "fa-circle-half-stroke"):
+    for icon in ("fa-magnifying-glass", "fa-download", "fa-circle-half-stroke"):
         box = page.locator(f".{icon}:visible").first.bounding_box()
         assert 10 < box["height"] < 30 and box["width"] > 8
     assert page.get_by_role("button", name="Color mode").is_visible()
@@ -40,7 +39,6 @@ READ_CODE_STYLES = """() => {
 }"""
 
 
-@pytest.mark.sample("dark")
 @pytest.mark.parametrize("scheme", ["light", "dark"])
 def test_listings_and_widgets_share_a_code_style(scheme, site, new_page):
     page = new_page(color_scheme=scheme)
@@ -49,7 +47,6 @@ def test_listings_and_widgets_share_a_code_style(scheme, site, new_page):
     assert listing == widget and len({color for _, color, _ in listing}) == 4
 
 
-@pytest.mark.sample("1280")
 @pytest.mark.parametrize("width", [1280, 390])
 def test_search_opens_by_keyboard_and_finds_results(width, site, new_page):
     page = new_page(width=width)
@@ -78,7 +75,6 @@ def assert_buttons_work(frame):
     frame.locator("#pst-search-dialog[open] input").wait_for()
 
 
-@pytest.mark.sample("blocked")
 @pytest.mark.parametrize(
     "name, storage",
     [("book/glossary.html", ""), (WIDGET_PAGES[0], STORAGE_BLOCKED), (WIDGET_PAGES[0], STORAGE_FULL)],

@@ -53,7 +53,6 @@ def test_game(screen, create):
     assert_fits(screen(create()))
 
 
-@pytest.mark.sample("phone")
 def test_exercise_counterexample(screen):
     page = screen(Exercise("hand_over"))
     page.get_by_role("button", name="Check").click()
@@ -61,7 +60,6 @@ def test_exercise_counterexample(screen):
     assert_fits(page, ".cl-scene")
 
 
-@pytest.mark.sample("phone")
 def test_refutation(screen):
     widget = Predict("how-many-splits")
     page = screen(widget)

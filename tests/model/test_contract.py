@@ -46,6 +46,7 @@ def test_search_is_complete(graph):
     assert len(graph) > 1000
 
 
+@pytest.mark.ci
 def test_stuck_runs_are_sorted_by_length(graph):
     assert graph.stuck
     lengths = [len(run) for run in graph.stuck]

@@ -54,7 +54,7 @@ def test_many_nodes_need_little_memory(get_peak_megabytes):
     assert len(run.last.crashed) == 1_000
 
 
-@pytest.mark.sample(every=6)
+@pytest.mark.slow
 @pytest.mark.parametrize("network", ["reliable", "lossy", "fifo"])
 @pytest.mark.parametrize("protocol", [Shouter, EarlyShouter])
 def test_short_run_with_a_million_messages_is_refused(protocol, network, get_peak_megabytes):

@@ -163,7 +163,6 @@ def test_schedules_of_disjoint_nodes_commute(system, data):
     assert after_first == after_second
 
 
-@pytest.mark.sample(every=4)
 @pytest.mark.parametrize("network", NETWORK_NAMES)
 @pytest.mark.parametrize("name", BOOK)
 def test_events_at_different_nodes_commute(name, network):

@@ -60,7 +60,7 @@ def test_page_has_no_myst(path):
 @every_page
 def test_links_work_in_jupyterlab(path):
     for target, fragment in find_local_links(path):
-        assert target.is_file() and target.is_relative_to(BOOK)
+        assert target.is_file() and target.is_relative_to(BOOK.parent)
         # JupyterLab has no suggested edits, so such a link only opens the notebook. A browser test follows it.
         if fragment and not fragment.startswith("edit="):
             assert fragment in [title.replace(" ", "-") for title in re.findall(r"(?m)^#+ (.+)", read_markdown(target))]

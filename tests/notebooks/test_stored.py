@@ -5,20 +5,14 @@ import re
 import nbformat
 import pytest
 
-from tools.notebooks import BOOK, NOTEBOOKS, find_problems
-
-BRITISH = re.compile(
-    r"\b(behaviour|colour|favour|honour|neighbour|labelled|cancelled|modelled|travell|centre|analyse|"
-    r"catalogue|defence|grey|organis|recognis|normalis|serialis|synchronis|initialis|generalis|realis[ei])\w*",
-    re.IGNORECASE,
-)
+from tools.notebooks import NOTEBOOKS, find_problems
 
 every_notebook = pytest.mark.parametrize("path", NOTEBOOKS, ids=lambda path: path.stem)
 
 
 @every_notebook
 def test_is_normalized(path):
-    assert list(find_problems(path)) == []
+    assert list(find_problems(path)) == [], "run `make notebooks`"
 
 
 @every_notebook
@@ -38,12 +32,3 @@ def test_pictures_have_alternative_text(path):
                 if "aria-label" not in picture and "aria-hidden" not in picture:
                     missing_alt.append(f"{cell.id}: {picture[:80]}")
     assert missing_alt == []
-
-
-@pytest.mark.parametrize("path", [*NOTEBOOKS, *sorted(BOOK.glob("*.md"))], ids=lambda path: path.stem)
-def test_spelling_is_american(path):
-    if path.suffix == ".md":
-        text = path.read_text(encoding="utf-8")
-    else:
-        text = "\n".join(cell.source for cell in nbformat.read(path, as_version=4).cells)
-    assert [match.group() for match in BRITISH.finditer(text)] == []

@@ -121,6 +121,7 @@ def test_number_of_lines_replaced_in_receive(variant, count):
     assert len([line for line in lines if line.startswith("-" + " " * 12)]) == count
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize("variant", TRIGGERS)
 def test_variant_diverges_only_on_its_trigger(variant):
     message_type, is_triggered = TRIGGERS[variant]

@@ -22,7 +22,6 @@ from consensus_lab.protocols.raft.properties import FIGURE_3, with_history
 from consensus_lab.protocols.raft.raft import within
 from consensus_lab.protocols.state_machines import Entry, Put
 from consensus_lab.runtime.write_once import SimulatedCluster
-from tests.model.small import weekly
 from tests.runtime.examples import Order, OrderState
 
 ALL = (Agreement(), Validity(), *FIGURE_3)
@@ -40,12 +39,13 @@ def search(*candidates, protocol=Raft, proposals=None, properties=(), **budgets)
 # -- every schedule -------------------------------------------------------------------------------------------
 
 
+@pytest.mark.ci
 @pytest.mark.parametrize(
     "candidates, budgets",
     [
         ([A | B | C], {"timeouts": None, "crashes": 1, "restarts": 1}),
         ([A, B], {"timeouts": 2}),
-        *weekly(([A | B, A | B], {"timeouts": 2})),
+        pytest.param([A | B, A | B], {"timeouts": 2}, marks=pytest.mark.slow),
     ],
 )
 def test_safety_holds_in_every_schedule(candidates, budgets):
@@ -53,6 +53,7 @@ def test_safety_holds_in_every_schedule(candidates, budgets):
     assert graph.complete and not graph.violations
 
 
+@pytest.mark.ci
 def test_search_is_not_vacuous():
     goals = [
         Sometimes(
@@ -96,7 +97,7 @@ def test_all_nodes_decide(n):
 FIVE = System(with_history(Raft), 5, {i: f"x{i}" for i in range(5)}, network="lossy")
 
 
-@pytest.mark.sample(every=4)
+@pytest.mark.ci
 @pytest.mark.parametrize("seed", range(20))
 def test_safety_holds_under_crashes_and_loss(seed):
     faults = [

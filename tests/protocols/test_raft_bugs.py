@@ -26,7 +26,7 @@ BOTH = {"proposals": {0: "x", 1: "y"}}
 RESTART = {"crashes": 1, "restarts": 1}
 
 
-@pytest.mark.sample(every=3)
+@pytest.mark.ci
 @pytest.mark.parametrize(
     "protocol, candidates, faults, expected, max_states",
     [

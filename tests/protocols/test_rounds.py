@@ -10,7 +10,7 @@ from tests.protocols.variants import AlwaysRed, FirstHeard
 ROUNDS = (BenOr, RotatingCoordinator)
 
 
-@pytest.mark.sample("proposals0")
+@pytest.mark.slow
 @pytest.mark.parametrize("protocol", ROUNDS)
 @pytest.mark.parametrize("n, proposals", [
     (3, {0: "red", 1: "blue"}), (3, {0: "red", 1: "blue", 2: "red"}), (4, {0: "red", 2: "blue"}), (3, {1: "red"}),

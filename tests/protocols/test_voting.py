@@ -19,7 +19,6 @@ from consensus_lab.protocols import Coordinator, MajorityVote, TieBreakVote
 from consensus_lab.protocols.voting.coordinator import bully
 from consensus_lab.protocols.voting.majority import Voted, VoteFor
 from tests.model.shared_memory import CheckThenAct, LockThenAct, Memory
-from tests.model.small import weekly
 
 TWO = {0: "red", 1: "blue"}
 THREE = {0: "red", 1: "blue", 2: "green"}
@@ -80,7 +79,7 @@ def test_coordinator_restart_violates_agreement():
 
 
 @pytest.mark.parametrize("network", NETWORKS)
-@pytest.mark.parametrize("n, proposals", [(2, TWO), (3, TWO), *weekly((3, THREE))])
+@pytest.mark.parametrize("n, proposals", [(2, TWO), (3, TWO), pytest.param(3, THREE, marks=pytest.mark.slow)])
 def test_majority_vote_is_safe(network, n, proposals):
     graph = explore(System(MajorityVote, n, proposals, network=network))
     assert graph.complete and violated_properties(graph) <= {"Termination"}

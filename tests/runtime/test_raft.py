@@ -70,7 +70,7 @@ def restart_all_servers(cluster):
         cluster.restart(node)
 
 
-@pytest.mark.sample("Raft-saved")
+@pytest.mark.ci
 @pytest.mark.parametrize("protocol, expected", [(Raft, "saved"), (ForgetsItsLog, None)])
 def test_write_survives_total_outage_only_with_durable_log(protocol, expected):
     writer, reader = 3, 4

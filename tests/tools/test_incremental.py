@@ -17,7 +17,7 @@ def test_only_the_pages_that_depend_on_an_edit_are_read_again(edited, expected, 
     for name, text in (PAGES | {"config": "", "package/node.py": ""}).items():
         (tmp_path / name).write_text(text)
     monkeypatch.setattr(book_incremental, "SETTINGS", [tmp_path / "config"])
-    monkeypatch.setitem(book_incremental.cache, "PACKAGES", [tmp_path / "package"])
+    monkeypatch.setattr(book_incremental, "PACKAGES", [tmp_path / "package"])
     env = SimpleNamespace(found_docs=set(PAGES), doc2path=tmp_path.joinpath)
 
     def list_changed_pages():

@@ -3,13 +3,12 @@
 import base64
 import json
 import re
-import subprocess
-import sys
 import zlib
 
 import nbformat
 import pytest
 
+from tests.subprocesses import run_nbval
 from tools.notebooks import BOOK, decompress_payloads
 
 
@@ -26,12 +25,6 @@ def test_payloads_are_compared_by_their_contents_at_any_depth():
     assert decompress_payloads(render("red", 9)) != decompress_payloads(render("blue", 9))
 
 
-def run_nbval(notebook, folder):
-    nbformat.write(notebook, folder / "intro.ipynb")
-    command = [sys.executable, "-m", "pytest", "--nbval", "-p", "conftest", folder / "intro.ipynb"]
-    return subprocess.run(command, cwd=BOOK.parent, capture_output=True, text=True)
-
-
 @pytest.mark.slow
 def test_nbval_accepts_other_bytes_but_not_a_figure_that_has_lost_its_narration(tmp_path):
     notebook = nbformat.read(BOOK / "intro.ipynb", as_version=4)
@@ -40,8 +33,11 @@ def test_nbval_accepts_other_bytes_but_not_a_figure_that_has_lost_its_narration(
     packed = re.search('zlib">([^<]+)', data["text/html"])[1]
     other = base64.b64encode(zlib.compress(zlib.decompress(base64.b64decode(packed)), 1)).decode()
     data["text/html"] = data["text/html"].replace(packed, other)
-    assert other != packed and run_nbval(notebook, tmp_path).returncode == 0
+    path = tmp_path / "intro.ipynb"
+    nbformat.write(notebook, path)
+    assert other != packed and run_nbval(path).returncode == 0
 
     cell.source = cell.source.replace("{C: D})", "{C: A})", 1)
-    result = run_nbval(notebook, tmp_path)
+    nbformat.write(notebook, path)
+    result = run_nbval(path)
     assert "1 failed" in result.stdout and "Cell outputs differ" in result.stdout

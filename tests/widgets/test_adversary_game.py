@@ -22,6 +22,7 @@ from consensus_lab.viz.scene.scene import build_scene
 from consensus_lab.widgets.dispatch import handle_request
 from consensus_lab.widgets.stage import handlers as random_choice
 from tests.viz.scene.scenes import list_offered
+from tests.widgets.precompute import precomputing
 
 PROTOCOLS = (Coordinator, MajorityVote, TieBreakVote, BenOr)
 
@@ -56,7 +57,6 @@ def play_events(run, *indices):
     return run
 
 
-@pytest.mark.sample("Coordinator", "MajorityVote")
 @pytest.mark.parametrize("cls", PROTOCOLS)
 def test_moves_cover_exactly_the_enabled_events(cls):
     run = build_opening(make_system(cls))
@@ -140,10 +140,10 @@ def test_following_hints_scores_fair_rounds():
     assert not position["status"]["ending"] and int(position["status"]["score"][1].split()[0]) >= 2
 
 
-@pytest.mark.sample("Coordinator")
 @pytest.mark.parametrize("cls", PROTOCOLS)
 def test_recorded_opening_matches_live_replies_and_demo_ends(cls):
-    [level] = json.loads(json.dumps(AdversaryGame(cls).payload["levels"]))
+    with precomputing():
+        [level] = json.loads(json.dumps(AdversaryGame(cls).payload["levels"]))
     start = level["start"]
     for move, recorded in zip(start["status"]["moves"], start["next"], strict=True):
         request = level["request"] | {"run": start["scene"]["run"], "at": start["status"]["at"], "event": move}
@@ -210,3 +210,9 @@ INVALID_OPPONENTS = [([], "must not be empty"), ([Node], "receive"), (7, "Node s
 def test_rejects_invalid_opponents(opponents, message):
     with pytest.raises(ProtocolError, match=message):
         AdversaryGame(opponents)
+
+
+def test_game_with_a_live_kernel_records_no_moves():
+    [level] = AdversaryGame(Coordinator).payload["levels"]
+    assert level["start"]["status"]["moves"]
+    assert "next" not in level["start"]

@@ -30,6 +30,7 @@ def payload(widget):
     return widget.payload
 
 
+@pytest.mark.ci
 def test_payload_lists_all_drafts_and_fixes(payload):
     assert payload["steps"] == [draft.protocol.__name__ for draft in DRAFTS]
     assert {draft["name"] for draft in payload["drafts"]} == set(DRAFTS_BY_NAME) == set(unpack(payload["packed"]))

@@ -11,13 +11,15 @@ from consensus_book.widgets import Duel
 from consensus_lab import Deliver
 from consensus_lab.protocols.paxos import Accept
 from consensus_lab.widgets.dispatch import handle_request
+from tests.widgets.precompute import precomputing
 
 RETRY = {"kind": "timeout", "node": 0, "name": "retry"}
 
 
 @pytest.fixture(scope="module")
 def levels():
-    return {level["name"]: level for level in json.loads(json.dumps(Duel().payload["levels"]))}
+    with precomputing():
+        return {level["name"]: level for level in json.loads(json.dumps(Duel().payload["levels"]))}
 
 
 def play_move(level, position, move, **changes):

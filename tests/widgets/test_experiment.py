@@ -9,7 +9,7 @@ import pytest
 from consensus_lab import System, simulate
 from consensus_lab.protocols import MajorityVote
 from consensus_lab.widgets import Experiment, Figure
-from consensus_lab.widgets.experiment.experiment import PRECOMPUTE_VARIABLE
+from consensus_lab.widgets.precompute import PRECOMPUTE_VARIABLE
 
 
 def survivors(nodes, crashes=1):

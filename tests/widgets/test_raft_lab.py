@@ -45,7 +45,7 @@ def test_static_output(lab):
     assert "A times out (election)" in lab.transcript and "<svg" in lab.picture.svg
 
 
-@pytest.mark.sample(every=3)
+@pytest.mark.ci
 @pytest.mark.parametrize("rule", RULES)
 def test_every_rule_runs_and_has_a_counterexample(rule):
     scene = build_excerpt(make_spec(rule=rule), 0, 15)["scene"]
@@ -81,7 +81,6 @@ def test_forced_timeout_fires_at_once():
     assert isinstance(run.events[-1], Timeout) and run.last[C].role == "candidate"
 
 
-@pytest.mark.sample(every=3)
 @pytest.mark.parametrize("seed", range(10))
 def test_random_actions_preserve_the_past_and_respect_cuts(seed):
     rng, actions, is_down = random.Random(seed), [], [False] * 5

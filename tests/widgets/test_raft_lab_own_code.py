@@ -41,6 +41,7 @@ def find_line(code, text):
     return next(number for number, line in enumerate(code.splitlines(), 1) if text in line)
 
 
+@pytest.mark.ci
 @pytest.mark.parametrize("style", CORRECT)
 def test_correct_server_survives_its_leader(style):
     leader = find_leader(play(CORRECT[style]))
@@ -51,6 +52,7 @@ def test_correct_server_survives_its_leader(style):
     assert not {note["mission"] for note in excerpt["notes"]} & {"lost", "two-leaders", "overwritten"}
 
 
+@pytest.mark.ci
 @pytest.mark.parametrize("style", CORRECT)
 def test_votes_and_timers_are_shown_whatever_the_fields_are_called(style):
     excerpt = play(CORRECT[style], *((6 + node / 100, "timeout", node) for node in range(5)), time=6)

@@ -50,6 +50,7 @@ def get_final_labels(scene):
     return labels
 
 
+@pytest.mark.ci
 def test_vertices_match_graph_valency_and_depth(graph):
     graph_map = GraphMap(graph)
     assert (
@@ -62,7 +63,7 @@ def test_vertices_match_graph_valency_and_depth(graph):
         assert vertex.depth == len(graph.run_to(configuration))
 
 
-@pytest.mark.sample("vote", "alike")
+@pytest.mark.ci
 def test_paths_replay_to_their_configurations(graph):
     graph_map = GraphMap(graph)
     for number, configuration in enumerate(graph):

@@ -36,12 +36,13 @@ def assert_same_as_in_editor(name, code):
     return outcome
 
 
-@pytest.mark.sample("tie_break", "paxos_acceptor")
+@pytest.mark.slow
 @pytest.mark.parametrize("name", CATALOG)
 def test_starter_has_the_same_result(name):
     assert not assert_same_as_in_editor(name, CATALOG[name].starter)
 
 
+@pytest.mark.ci
 def test_pass_and_error_have_the_same_result():
     starter = CATALOG["off_by_one"].starter
     assert assert_same_as_in_editor("off_by_one", starter.replace("votes >= len", "votes > len"))
@@ -49,6 +50,7 @@ def test_pass_and_error_have_the_same_result():
     assert outcome.kind == "error" and "decied" in starter.replace("decide(", "decied(").splitlines()[outcome.line - 1]
 
 
+@pytest.mark.ci
 def test_incomplete_search_can_go_further(monkeypatch):
     monkeypatch.setattr(search, "MAX_STATES", 10)
     code = CATALOG["off_by_one"].starter.replace("votes >= len", "votes > len")

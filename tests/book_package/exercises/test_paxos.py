@@ -219,10 +219,17 @@ def edit(name, *edits):
     return f"{CATALOG[name].starter}\n\n{code}"
 
 
-@pytest.mark.sample(every=5)
-@pytest.mark.parametrize(
-    ("name", "mistake"), [(name, mistake) for mistake, (names, *_) in (UNSAFE | STALLING).items() for name in names]
-)
+def list_mistakes():
+    """Pair each mistake with each exercise that it can be made in. CI grades the acceptor's."""
+    cases = []
+    for mistake, (names, *_) in (UNSAFE | STALLING).items():
+        for name in names:
+            tier = pytest.mark.ci if name == "paxos_acceptor" else pytest.mark.slow
+            cases.append(pytest.param(name, mistake, marks=tier))
+    return cases
+
+
+@pytest.mark.parametrize(("name", "mistake"), list_mistakes())
 def test_mistake_fails_with_a_short_run_and_its_rule(name, mistake):
     _, rule, *edits = (UNSAFE | STALLING)[mistake]
     outcome = grade(name, edit(name, *edits))
@@ -231,7 +238,7 @@ def test_mistake_fails_with_a_short_run_and_its_rule(name, mistake):
     assert all(len(run) <= 35 for run in outcome.runs.values())
 
 
-@pytest.mark.sample("IntegerBallots")
+@pytest.mark.ci
 @pytest.mark.parametrize(
     "protocol", [Paxos, paxos_styles.IntegerBallots, paxos_styles.EveryoneLearns, paxos_styles.RoleObjects]
 )
@@ -240,7 +247,7 @@ def test_correct_paxos_passes_in_any_style(protocol):
     assert outcome.passed, outcome
 
 
-@pytest.mark.sample(every=4)
+@pytest.mark.ci
 @pytest.mark.parametrize(
     ("style", "old", "new", "rule"),
     [
@@ -295,7 +302,6 @@ def test_wrong_quorums_fail(quorums, kind, hint):
     assert outcome.kind == kind and hint in outcome.hint, outcome
 
 
-@pytest.mark.sample("stale Accepted")
 @pytest.mark.parametrize("mistake", ["stale Accepted", "reuses a ballot after a restart", "can't outbid a higher node"])
 def test_failure_is_encoded_for_the_page(mistake):
     _, rule, *edits = (UNSAFE | STALLING)[mistake]

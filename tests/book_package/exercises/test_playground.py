@@ -111,6 +111,7 @@ def test_raft_template_has_the_librarys_rules(method):
     assert re.sub(r' *""".*"""\n', "", inspect.getsource(getattr(Raft, method))) in read_template("raft")
 
 
+@pytest.mark.ci
 @pytest.mark.parametrize(
     ("name", "old", "new", "headline"),
     [

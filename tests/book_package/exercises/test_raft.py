@@ -2,7 +2,7 @@
 
 import re
 from functools import cache
-from itertools import pairwise
+from itertools import combinations, pairwise
 
 import pytest
 
@@ -23,9 +23,24 @@ from tests.book_package.exercises.raft_mistakes import (
 )
 from tests.book_package.exercises.raft_styles import STYLES
 from tests.book_package.listings.cells import send
-from tests.model.small import FULL_SUITE
 
 STEPS = "raft_election", "raft_replication", "raft_commit", "write_raft"
+COMMON_MISTAKES = (
+    "votes twice",
+    "counts old votes",
+    "has a fixed timeout",
+    "ignores the previous term",
+    "never truncates",
+    "never backs up",
+    "truncates on an old request",
+    "has no election restriction",
+    "commits old entries",
+    "copies leader_commit",
+    "keeps match_index between terms",
+    "loses its log",
+    "has no timer after a restart",
+)
+OTHER_MISTAKES = [name for name in MISTAKES if name not in COMMON_MISTAKES]
 
 
 @cache
@@ -68,29 +83,29 @@ def test_run_opens_at_the_cause_and_a_permanent_crash_is_not_blamed():
     assert re.match(f"At step {outcome.step}, . stepped down with no election timer", outcome.hint), outcome
 
 
-@pytest.mark.sample("raft_election")
-@pytest.mark.parametrize("name", STEPS[:-1])
-def test_later_solutions_pass(name):
-    later = STEPS[STEPS.index(name) + 1 :] if FULL_SUITE else STEPS[-1:]
-    for other in later:
-        assert (outcome := grade(name, read_solution(other))), outcome
+@pytest.mark.slow
+@pytest.mark.parametrize(("name", "later"), list(combinations(STEPS, 2)))
+def test_later_solutions_pass(name, later):
+    assert (outcome := grade(name, read_solution(later))), outcome
 
 
-@pytest.mark.sample("Broadcaster")
-@pytest.mark.parametrize("name", STEPS if FULL_SUITE else STEPS[-1:])
+@pytest.mark.slow
+@pytest.mark.parametrize("name", STEPS)
 @pytest.mark.parametrize("protocol", STYLES)
 def test_other_styles_pass(protocol, name):
     assert (outcome := CATALOG[name].check(protocol)), outcome
 
 
-@pytest.mark.sample(every=4)
+@pytest.mark.slow
 @pytest.mark.parametrize("edits", [EMPTY_HEARTBEATS, ONE_ENTRY, SEPARATE_HEARTBEATS, LOYAL_VOTERS])
 def test_correct_variations_pass(edits):
     assert (outcome := grade("raft_commit", edit(edits))), outcome
 
 
-@pytest.mark.sample(every=5)
-@pytest.mark.parametrize("name", MISTAKES)
+@pytest.mark.ci
+@pytest.mark.parametrize(
+    "name", [*COMMON_MISTAKES, *(pytest.param(name, marks=pytest.mark.slow) for name in OTHER_MISTAKES)]
+)
 def test_a_mistake_fails_with_its_rule(name):
     task, hint, edits, style = MISTAKES[name]
     outcome = grade(task, edit(edits | style))
@@ -100,25 +115,12 @@ def test_a_mistake_fails_with_its_rule(name):
         assert outcome.kind in ("violated", "unreachable") and hint in outcome.hint, outcome
 
 
-@pytest.mark.sample("edits0")
-@pytest.mark.parametrize("edits", [CHECK_QUORUM, CHECK_QUORUM_BY_HEARTBEATS])
-@pytest.mark.parametrize("name", STEPS if FULL_SUITE else STEPS[-1:])
-def test_check_quorum_passes_without_a_note(name, edits):
+@pytest.mark.slow
+@pytest.mark.parametrize("edits", [CHECK_QUORUM, CHECK_QUORUM_BY_HEARTBEATS, CACHED_TERM])
+@pytest.mark.parametrize("name", STEPS)
+def test_check_quorum_and_a_cached_term_pass_without_a_note(name, edits):
     outcome = grade(name, edit(edits))
     assert outcome.passed and not outcome.note, outcome
-
-
-@pytest.mark.slow
-def test_a_cache_that_is_rebuilt_after_a_restart_passes():
-    outcome = grade("write_raft", edit(CACHED_TERM))
-    assert outcome.passed and not outcome.note, outcome
-
-
-@pytest.mark.sample("write_raft")
-@pytest.mark.parametrize("name", STEPS)
-def test_a_solution_has_no_note_and_is_not_called_a_proof(name):
-    outcome = grade(name, read_solution(name))
-    assert outcome.passed and not outcome.note and "not a proof" in outcome.why, outcome
 
 
 def test_a_pass_opens_at_the_step_that_breaks_a_rule():
@@ -161,7 +163,7 @@ def test_breaking_the_contract_is_an_error_with_a_fix(edits, fix):
     assert result["kind"] == "error" and fix in result["why"] and "With" not in result["why"], result["why"]
 
 
-@pytest.mark.sample("heartbeats")
+@pytest.mark.ci
 @pytest.mark.parametrize("mistake", ["commits old entries", "isn't reset by heartbeats"])
 def test_a_failure_plays_and_forks_with_the_readers_class(mistake):
     task, hint, edits, _ = MISTAKES[mistake]

@@ -7,7 +7,7 @@ from tests.book_package.exercises.raft_matrix import HARMLESS, STYLES, is_caught
 from tests.book_package.exercises.raft_mistakes import MISTAKES
 
 
-@pytest.mark.sample("backs up with no floor")
+@pytest.mark.slow
 @pytest.mark.parametrize("name", MISTAKES)
 def test_a_mistake_fails_in_every_style_in_which_it_does_harm(name):
     styles, attacks = [style for style in STYLES if not is_harmless(name, style)], []
@@ -15,7 +15,7 @@ def test_a_mistake_fails_in_every_style_in_which_it_does_harm(name):
     assert [style for style, server in servers.items() if not is_caught(server, attacks)] == []
 
 
-@pytest.mark.sample(every=29)
+@pytest.mark.slow
 @pytest.mark.parametrize("style", STYLES, ids=str)
 def test_every_style_passes_without_a_note(style):
     outcome = CATALOG["write_raft"].check(load(None, style))

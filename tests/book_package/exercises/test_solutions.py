@@ -27,7 +27,9 @@ def test_starter_fails(name):
 @pytest.mark.parametrize("name", CATALOG)
 def test_book_solution_passes(name):
     outcome = grade(name, f"{CATALOG[name].starter}\n\n{read_solution(name)}")
-    assert outcome.passed, outcome
+    assert outcome.passed and not outcome.note, outcome
+    if "raft" in name:
+        assert "not a proof" in outcome.why
 
 
 @pytest.mark.parametrize("name", CATALOG)

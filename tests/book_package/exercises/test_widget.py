@@ -125,6 +125,7 @@ def test_unresolved_tie_violates_termination():
     assert outcome.headline == "Termination is violated"
 
 
+@pytest.mark.ci
 def test_unbounded_state_space_is_reported(monkeypatch):
     monkeypatch.setattr(search, "MAX_STATES", 1_000)
     result = check_code(

@@ -105,6 +105,7 @@ def grade_variant(name, old, new):
     return grade(name, f"{CATALOG[name].starter}\n\n{solution.replace(old, new)}")
 
 
+@pytest.mark.ci
 @pytest.mark.parametrize(("name", "bug"), [(name, bug) for name, bugs in WRONG_ANSWERS.items() for bug in bugs])
 def test_wrong_answer_fails_with_relevant_hint(name, bug):
     old, new, hint = WRONG_ANSWERS[name][bug]
@@ -112,7 +113,6 @@ def test_wrong_answer_fails_with_relevant_hint(name, bug):
     assert outcome.kind in ("violated", "unreachable") and outcome.runs and hint in outcome.hint, outcome
 
 
-@pytest.mark.sample(every=5)
 @pytest.mark.parametrize(("name", "old", "new"), [
     ("hand_over", "self.value is None", "self.decided is None"),
     ("withdraw", "if self.offered:", "if self.offered or self.decided is not None:"),

@@ -12,7 +12,8 @@ from consensus_book.chapters.voting import listings as voting
 from consensus_book.exercises import read_template
 from consensus_book.grading import search
 from consensus_book.grading.editor.handlers import load_namespace
-from consensus_lab import ProtocolError, explore
+from consensus_lab import ProtocolError, Run, explore
+from consensus_lab.checker import compute_valencies
 from tests.book_package.listings.cells import check_listing, edit_listing, read_listing, read_suggested_results, send
 from tests.book_package.listings.edits import AGREEMENT, ANSWERS, EDITS, PASSED, TERMINATION, VALIDITY
 from tools.cells import run_cell
@@ -63,7 +64,7 @@ def test_suggestions_have_the_intended_outcome(name):
         assert_answer(result, *answer)
 
 
-@pytest.mark.sample(every=5)
+@pytest.mark.ci
 @pytest.mark.parametrize("edit", EDITS, ids=lambda edit: f"{edit[0]}: {edit[2][:40]}")
 def test_an_edit_gets_the_same_answer_as_from_explore(edit):
     result, code = check_listing(*edit), edit_listing(*edit)
@@ -79,7 +80,7 @@ def test_an_edit_gets_the_same_answer_as_from_explore(edit):
         assert explore_plainly(edit[0], code, unmet[0]) == expected.replace("unreachable", "violated")
 
 
-@pytest.mark.sample(every=5)
+@pytest.mark.ci
 @pytest.mark.parametrize("edit", EDITS, ids=lambda edit: f"{edit[0]}: {edit[2][:40]}")
 def test_a_failed_row_names_only_what_failed(edit):
     result = check_listing(*edit)
@@ -187,7 +188,9 @@ def test_a_fork_runs_the_edited_class_and_not_its_namesake():
 def test_without_an_edit_to_blame_a_run_opens_where_it_went_wrong():
     stalled = check_listing("MajorityVote")
     scene, step = get_scene(stalled), stalled["stage"]["open"]["step"]
-    assert scene["valency"][-1] == [step, []] and step < len(scene["steps"])
+    protocol = load_namespace(read_listing("MajorityVote"), "MajorityVote")["MajorityVote"]
+    valencies = compute_valencies(Run.from_object(scene["run"], [protocol]))
+    assert valencies.index(frozenset()) == step < len(scene["steps"])
 
     request = {"type": "check", "exercise": "playground", "code": read_template("first_heard")}
     (entry,) = send(request)["check"]["stage"]["entries"]

@@ -8,7 +8,7 @@ from tests.book_package.listings.cells import check_listing, edit_listing, read_
 every_listing = pytest.mark.parametrize("name", LISTINGS)
 
 
-@pytest.mark.sample("Coordinator", "TieBreakVote", "CountsCopies", "Fenced")
+@pytest.mark.ci
 @every_listing
 def test_the_printed_code_fails_exactly_the_requirements_that_name_a_failure(name):
     result, failures = check_listing(name), [requirement.failure for requirement in LISTINGS[name].requirements]
@@ -18,7 +18,6 @@ def test_the_printed_code_fails_exactly_the_requirements_that_name_a_failure(nam
     assert all(failure in result["comparison"] for failure in failures)
 
 
-@pytest.mark.sample("Coordinator", "TieBreakVote", "CountsCopies", "Fenced")
 @every_listing
 def test_the_run_shows_the_code_and_can_be_forked(name):
     stage = check_listing(name)["stage"]

@@ -35,7 +35,7 @@ def test_each_suggestion_has_its_outcome(name, i):
     assert len(get_scene(result)["steps"]) <= 40
 
 
-@pytest.mark.sample(every=7)
+@pytest.mark.ci
 @pytest.mark.parametrize("edit", EDITS, ids=[f"{name}: {new}" for name, _, new in EDITS])
 def test_a_mistake_is_caught(edit):
     result = check_listing(*edit)

@@ -8,6 +8,7 @@ from book_listings import RECORDED, build_payload, check_suggestions, read_resul
 from consensus_book.catalog import LISTINGS
 
 
+@pytest.mark.ci
 @pytest.mark.parametrize("name", LISTINGS)
 def test_recorded_results_are_current(name):
     recorded, current = read_results(LISTINGS[name]), check_suggestions(LISTINGS[name])

@@ -286,6 +286,7 @@ def check_against_oracle(seed):
     return [status, graph.results["Step"].status]
 
 
+@pytest.mark.ci
 def test_bounded_search_matches_naive_analysis():
     outcomes = list(filter(None, map(check_against_oracle, range(examples(40)))))
     assert [set(statuses) for statuses in zip(*outcomes)] == [

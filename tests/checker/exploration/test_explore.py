@@ -40,7 +40,6 @@ from tests.model.small import (
     is_stuck,
     make_book_systems,
     systems,
-    weekly,
 )
 from tests.model.states import decisions, node_states, without_messages
 
@@ -116,6 +115,7 @@ def test_crash_loses_messages_without_loss_budget(network, losses):
     assert_matches_naive(system, depths, graph, explore(system))
 
 
+@pytest.mark.ci
 @given(systems() | gossip_systems())
 @settings(max_examples=examples(70))
 def test_unreduced_search_matches_naive_search(system):
@@ -143,7 +143,7 @@ def test_reduced_search_matches_naive_search(system):
         assert graph.valency(c) == values
 
 
-@pytest.mark.sample(every=4)
+@pytest.mark.ci
 @pytest.mark.parametrize("name, network", [
     (name, network) for name in BOOK for network in NETWORK_NAMES
     if (name, network) != ("LockThenAct", "lossy")  # its queue is unbounded
@@ -277,7 +277,7 @@ def test_majority_vote_state_count():
 
 
 @pytest.mark.parametrize("tries_0, tries_1, network", [
-    (1, 1, "lossy"), (1, 1, "reliable"), *weekly((2, 1, "lossy"))
+    (1, 1, "lossy"), (1, 1, "reliable"), pytest.param(2, 1, "lossy", marks=pytest.mark.slow)
 ])  # fmt: skip
 def test_paxos_matches_reference_counts(tries_0, tries_1, network):
     graph = explore(paxos_system(tries_0, tries_1, network), reduce=False, properties=[Agreement()])
@@ -285,7 +285,8 @@ def test_paxos_matches_reference_counts(tries_0, tries_1, network):
     assert not graph.violations
 
 
-@pytest.mark.parametrize("network", ["lossy", *weekly("reliable")])
+@pytest.mark.ci
+@pytest.mark.parametrize("network", ["lossy", pytest.param("reliable", marks=pytest.mark.slow)])
 def test_reduction_preserves_paxos_states_and_valency(network):
     system = paxos_system(1, 1, network)
     full = explore(system, reduce=False, properties=[Agreement()])
@@ -295,7 +296,8 @@ def test_reduction_preserves_paxos_states_and_valency(network):
     assert set(map(node_states, reduced)) == set(map(node_states, full))
 
 
-@pytest.mark.parametrize("network", ["lossy", *weekly("reliable")])
+@pytest.mark.ci
+@pytest.mark.parametrize("network", ["lossy", pytest.param("reliable", marks=pytest.mark.slow)])
 def test_paxos_with_retries_is_safe(network):
     wins = [Sometimes(f"{value} wins", lambda c, value=value: value in c.decisions.values()) for value in (1, 2)]
     graph = explore(paxos_system(2, 2, network), properties=[Agreement(), *wins])
@@ -330,6 +332,7 @@ class Ticking(Node):
         self.fired = f"{self.fired} {name} at {self.steps}"
 
 
+@pytest.mark.ci
 def test_over_budget_events_do_not_count_toward_limit():
     system = System(Ticking, 2, timeouts=1)
     depths = explore_naively(system, 10_000)
@@ -360,6 +363,7 @@ def test_infinite_state_space_stops_at_limit():
         graph.valency(graph.system.initial())
 
 
+@pytest.mark.ci
 def test_custom_property_can_read_messages():
     class NeverThreeVotes(Property):
         def check(self, configuration):
@@ -379,6 +383,7 @@ def test_custom_property_can_read_messages():
     assert len(explore(system, properties=[NothingInFlight()]).resume()) == 2_377
 
 
+@pytest.mark.ci
 @pytest.mark.parametrize("reduce", [True, False])
 def test_sometimes_has_shortest_witness(reduce):
     blue = Sometimes("blue wins", lambda c: "blue" in c.decisions.values())
@@ -454,6 +459,7 @@ def test_progress_accepts_callback():
     assert all(0 <= remaining < found <= len(graph) for found, remaining in reports)
 
 
+@pytest.mark.ci
 @pytest.mark.parametrize("call", [1, 7, 30])
 def test_interrupt_in_handler_returns_partial_graph(call):
     class Impatient(MajorityVote):

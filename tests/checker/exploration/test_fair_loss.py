@@ -60,6 +60,7 @@ def check_against_oracle(seed):
     return expected
 
 
+@pytest.mark.ci
 def test_liveness_matches_naive_analysis():
     statuses = {status for seed in range(examples(50)) for status in check_against_oracle(seed)}
     assert statuses == {"holds", "violated", "inconclusive"}

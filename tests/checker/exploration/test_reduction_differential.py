@@ -216,7 +216,7 @@ def has_ignored_message_that_matters_later(graph):
     )
 
 
-@pytest.mark.sample("20")
+@pytest.mark.ci
 @pytest.mark.parametrize("first", range(0, examples(40), BATCH_SIZE))
 def test_reduction_changes_no_answer(first):
     graphs = [graph for graph in map(compare_searches, range(first, first + BATCH_SIZE)) if graph is not None]

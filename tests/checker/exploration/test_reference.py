@@ -136,8 +136,11 @@ def compare(seed):
     return {name for name, length in shortest.items() if length} | ({"Termination"} if can_stick else set())
 
 
-@pytest.mark.sample(every=100)
-@pytest.mark.parametrize("first", range(0, examples(200), BATCH_SIZE))
+@pytest.mark.ci
+@pytest.mark.parametrize(
+    "first",
+    [0, *(pytest.param(first, marks=pytest.mark.slow) for first in range(BATCH_SIZE, examples(200), BATCH_SIZE))],
+)
 def test_search_matches_reference(first):
     violated = set().union(*map(compare, range(first, first + BATCH_SIZE)))
     assert first or violated == {"Agreement", "B first", "Termination"}, "each answer must be exercised"

@@ -4,6 +4,7 @@ Lossy networks are covered by test_fair_loss.py.
 """
 
 import networkx
+import pytest
 from hypothesis import assume, given, settings
 from hypothesis import strategies as st
 
@@ -73,6 +74,7 @@ def naive_status(system, configurations):
     return status
 
 
+@pytest.mark.ci
 @given(token_games())
 @settings(max_examples=examples(150))
 def test_termination_matches_naive_analysis(system):

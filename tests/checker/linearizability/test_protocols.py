@@ -14,7 +14,6 @@ from consensus_lab.checker import Linearizable, extract_history
 from consensus_lab.protocols import CoordinatedMachine, MultiPaxos, Raft, ReplicatedLog
 from consensus_lab.protocols.replication.clients import Client
 from consensus_lab.protocols.state_machines import Add, Counter, Entry, ExactlyOnce, Get, KeyValue, Put
-from tests.model.small import FULL_SUITE
 
 
 class MapRegister(Register):
@@ -52,7 +51,7 @@ def with_counter(protocol):
 
 
 @pytest.mark.parametrize("protocol", MACHINES, ids=lambda protocol: protocol.__name__)
-@pytest.mark.parametrize("seed", range(4 if FULL_SUITE else 1))
+@pytest.mark.parametrize("seed", [0, *(pytest.param(seed, marks=pytest.mark.slow) for seed in range(1, 4))])
 def test_replicated_map_is_linearizable_under_faults(protocol, seed):
     run = simulate_with_faults(protocol, get_or_put, seed)
     assert not run.check([Linearizable(KeyValue())])

@@ -23,6 +23,7 @@ from tests.checker.linearizability.abd import AbdClient, QuorumClient, build_sys
 PROPERTIES = [Linearizable(RegisterMachine())]
 
 
+@pytest.mark.ci
 def test_fuzz_finds_missing_write_back():
     options = {"properties": PROPERTIES, "schedules": 1_000, "seconds": 600}
     run = fuzz(build_system(QuorumClient), **options).run

@@ -56,6 +56,7 @@ class NaiveSearch:
         return reaching
 
 
+@pytest.mark.ci
 @given(RULES, st.sampled_from(NETWORK_NAMES), st.integers(0, 1))
 @settings(max_examples=examples(40))
 def test_verdict_matches_naive_search(rules, network, crashes):

@@ -59,14 +59,14 @@ def assert_first_violation(report, name, crashes):
         assert sum(isinstance(event, Crash) for event in run.events) <= crashes
 
 
-@pytest.mark.sample(every=2)
+@pytest.mark.ci
 @pytest.mark.parametrize("name", BOOK)
 def test_verdicts_of_book_protocols(name):
     protocol, n, options, violated = BOOK[name]
     assert_first_violation(verdict(protocol, n, **options), violated, options.get("crashes", 1))
 
 
-@pytest.mark.sample(every=3)
+@pytest.mark.ci
 @pytest.mark.parametrize("protocol", INVENTED, ids=lambda protocol: protocol.__name__)
 def test_verdicts_of_flawed_protocols(protocol):
     assert_first_violation(verdict(protocol, **QUICK), protocol.violates, 1)
@@ -119,6 +119,7 @@ def test_sampled_assignments_prove_nothing():
     assert verdict(Coordinator, 2, values=range(8), crashes=0)
 
 
+@pytest.mark.ci
 @pytest.mark.parametrize("protocol, n", [(MajorityVote, 3), (RotatingCoordinator, 3), (BenOr, 3), (MajorityVote, 7)])
 def test_incomplete_search_is_inconclusive(protocol, n):
     report = verdict(protocol, n, crashes=0, max_states=100, schedules=1)

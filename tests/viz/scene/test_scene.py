@@ -24,7 +24,6 @@ def test_scene_is_valid_for_arbitrary_runs(run):
     assert Run.from_json(json.dumps(data["run"]), Coin) == run
 
 
-@pytest.mark.sample(every=3)
 @pytest.mark.parametrize("system", list(systems()), ids=str)
 def test_scene_is_valid_for_simulations(system):
     for seed in range(2):
@@ -150,7 +149,7 @@ def test_custom_property_appears_in_scene():
 
 
 def test_valency_changes_are_listed():
-    data = build_scene(simulate(System(MajorityVote, 2, {0: "red", 1: "blue"}), seed=1))
+    data = build_scene(simulate(System(MajorityVote, 2, {0: "red", 1: "blue"}), seed=1), valencies=True)
     assert data["valency"] == [[0, ["red", "blue"]], [1, ["red"]], [2, []]]
 
 
@@ -197,7 +196,7 @@ def test_message_fields_named_like_templates_are_plain_data():
 def test_only_the_second_delivery_of_a_message_is_marked_as_a_duplicate():
     run = Run(System(MajorityVote, 3, {0: "red"}, network="lossy")).then(Propose(0, "red"))
     delivery = Deliver(next(iter(run.last.in_flight)))
-    scene = build_scene(run.then(delivery, delivery), valencies=False)
+    scene = build_scene(run.then(delivery, delivery))
     contents = [scene["messages"][step["msg"]][8] for step in scene["steps"][1:]]
     assert contents == [["red"], ["red", {"word": "(duplicate)"}]]
 

@@ -11,15 +11,14 @@ from consensus_lab import Crash, Run, System, simulate
 from consensus_lab.protocols import MajorityVote, TieBreakVote
 from consensus_lab.viz.scene.scene import build_scene
 from consensus_lab.widgets.dispatch import HANDLERS, handle_request
-from tests.model.small import FULL_SUITE, examples
+from tests.model.small import examples
 from tests.viz.scene.scenes import check_scene
-from tests.widgets.schedules import Coin, runs, systems
+from tests.widgets.schedules import Coin, runs
 
 SYSTEM = System(TieBreakVote, 4, {0: "red", 3: "blue"}, network="lossy", crashes=1, restarts=1, timeouts=None)
 RUN = simulate(SYSTEM, seed=1)
 SCENE = build_scene(RUN)
 DATA = json.loads(json.dumps(SCENE["run"]))
-QUICK = [system for system in systems() if system.n <= 3 and not system.network.faulty]  # fast valency analysis
 
 
 def extend(at, event, run=DATA):
@@ -41,6 +40,7 @@ def test_extend_keeps_prefix_and_marks_manual_step():
     assert continued["steps"][7].get("by") is None and continued["seed"] == 3
 
 
+@pytest.mark.ci
 @pytest.mark.parametrize("kind", ["deliver", "drop", "duplicate"])
 def test_extend_accepts_any_message_in_flight(kind):
     for number, record in enumerate(RUN.message_records):
@@ -124,10 +124,11 @@ def test_extend_handles_arbitrary_events(event, data):
     assert set(extend(data.draw(ANYTHING), event)) <= {"scene", "error"}
 
 
+@pytest.mark.ci
 @settings(max_examples=examples(12), deadline=None)
 @given(runs(longest=12), st.data())
 def test_continue_works_from_any_step(run, data):
-    request = {"type": "continue", "run": build_scene(run, valencies=False)["run"], "seed": 1}
+    request = {"type": "continue", "run": build_scene(run)["run"], "seed": 1}
     reply = handle_request(request | {"at": data.draw(st.integers(0, len(run)))}, Coin)
     check_scene(reply["scene"])
 
@@ -143,7 +144,7 @@ def test_caller_class_takes_precedence():
 
 def generate_requests(run):
     """Yield several kinds of request, at the middle and at the end of a run."""
-    data, middle = build_scene(run, valencies=False)["run"], len(run) // 2
+    data, middle = build_scene(run)["run"], len(run) // 2
     for at in (middle, len(run)):
         waiting = (
             i for i, record in enumerate(run.message_records) if record.sent <= at < (record.end or len(run) + 1)
@@ -156,8 +157,9 @@ def generate_requests(run):
     yield {"type": "seed", "run": data, "seed": 1}
 
 
+@pytest.mark.slow
 @settings(max_examples=examples(4), deadline=None)
-@given(runs(among=None if FULL_SUITE else QUICK), st.randoms(use_true_random=False))
+@given(runs(), st.randoms(use_true_random=False))
 def test_reply_is_independent_of_earlier_requests(run, rng):
     crash_free = Run(run.system.replace(crashes=0, restarts=0))
     requests, cold = [*generate_requests(run), *generate_requests(crash_free)], []

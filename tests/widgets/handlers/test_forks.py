@@ -27,7 +27,7 @@ def send(kind, run, **fields):
     return Run.from_object(handle_request(build_request(kind, run, **fields))["scene"]["run"])
 
 
-@pytest.mark.sample(every=6)
+@pytest.mark.slow
 @pytest.mark.parametrize("end", [20, inf])
 @pytest.mark.parametrize("network", ["reliable", "fifo", "lossy"])
 def test_no_message_crosses_the_partition(network, end):

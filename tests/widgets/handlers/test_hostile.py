@@ -135,7 +135,7 @@ def assert_unaffected():
     return assert_unaffected
 
 
-@pytest.mark.sample(every=3)
+@pytest.mark.ci
 @pytest.mark.parametrize("name", HOSTILE)
 def test_hostile_code_is_contained(name, assert_unaffected):
     code, expected = HOSTILE[name]

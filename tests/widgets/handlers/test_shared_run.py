@@ -36,6 +36,7 @@ def patch_run(changes, part="system"):
     return DATA | {part: DATA[part] | changes}
 
 
+@pytest.mark.ci
 @settings(max_examples=12, deadline=None)
 @given(runs(longest=10))
 def test_open_run_round_trips(run):
@@ -83,6 +84,7 @@ UNUSUAL_VALUES = st.sampled_from(
 )  # fmt: skip
 
 
+@pytest.mark.ci
 @settings(max_examples=examples(200), deadline=None)
 @given(st.data())
 def test_open_run_handles_corrupted_runs(data):
