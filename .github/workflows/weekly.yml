@@ -13,29 +13,31 @@ jobs:
     runs-on: ubuntu-latest
     timeout-minutes: 300
     steps:
-      - uses: actions/checkout@11d5960a326750d5838078e36cf38b85af677262  # v4.4.0
+      - uses: actions/checkout@3d3c42e5aac5ba805825da76410c181273ba90b1  # v7.0.1
         with:
           persist-credentials: false
-      - uses: actions/setup-python@a26af69be951a213d495a4c3e4e4022e16d87065  # v5.6.0
+      - uses: actions/setup-python@5fda3b95a4ea91299a34e894583c3862153e4b97  # v7.0.0
         with:
           python-version: "3.13"
       - run: make setup
-      - run: .venv/bin/pytest -n 4 --timeout=0 -k "agree_on_random or agree_on_book or reduced_search_matches or preserves_stuck_states or against_naive_search" tests/checker/exploration tests/checker/verdict/test_against_naive_search.py
+      - run: .venv/bin/pytest -n 4 --timeout=0 -m '' tests/checker/exploration/test_reference.py tests/checker/exploration/test_reduction_differential.py tests/checker/exploration/test_explore.py tests/checker/verdict/test_against_naive_search.py
         env:
           EXAMPLES: "20000"
-      - run: make test-all  # Setting EXAMPLES also enables the exhaustive tests.
+      - run: make test-all
         env:
           EXAMPLES: "500"
           PYTEST_ADDOPTS: --timeout=0
+      - run: .venv/bin/pytest -n 4 --timeout=0 -m weekly
+      - run: .venv/bin/pytest -n 4 --timeout=0 -m weekly tests/e2e
 
   raft-on-processes:
     runs-on: ubuntu-latest
     timeout-minutes: 60
     steps:
-      - uses: actions/checkout@11d5960a326750d5838078e36cf38b85af677262  # v4.4.0
+      - uses: actions/checkout@3d3c42e5aac5ba805825da76410c181273ba90b1  # v7.0.1
         with:
           persist-credentials: false
-      - uses: actions/setup-python@a26af69be951a213d495a4c3e4e4022e16d87065  # v5.6.0
+      - uses: actions/setup-python@5fda3b95a4ea91299a34e894583c3862153e4b97  # v7.0.0
         with:
           python-version: "3.13"
       - run: make soak
