@@ -57,7 +57,7 @@ VOCABULARY = {  # query -> words from its definition
 def search(page, site, query):
     """Return the link and the excerpt of the first result."""
     page.goto(f"{site}/search.html?q={quote(query)}")
-    page.get_by_text("Search finished").wait_for()
+    page.locator(".search-summary", has_text="Search finished").wait_for()
     results = page.locator("#search-results li")
     # Leaving earlier would abort the requests for excerpts. Results for the API's names have a description instead.
     expect(results.filter(has_not=page.locator("> .context, > span"))).to_have_count(0)
