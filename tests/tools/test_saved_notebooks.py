@@ -21,7 +21,7 @@ def run_and_save(folder, code):
     """Write a notebook with the outputs of an ordinary kernel, and return its path."""
     cells = [nbformat.v4.new_markdown_cell("# Title"), nbformat.v4.new_code_cell(code)]
     notebook = nbformat.v4.new_notebook(cells=cells, metadata=METADATA)
-    NotebookClient(notebook, allow_errors=True, record_timing=False, store_widget_state=False).execute()
+    NotebookClient(notebook, allow_errors=True, record_timing=False, store_widget_state=False).execute(cwd=folder)
     nbformat.write(notebook, folder / "index.ipynb")
     return folder / "index.ipynb"
 
