@@ -191,7 +191,10 @@ class Configuration:
 
     @property
     def in_flight(self) -> tuple[Envelope, ...]:
-        """The messages that can still be delivered, including duplicates, in a stable order."""
+        """The messages that can still be delivered, including duplicates, in a stable order.
+
+        A lossy network can deliver a message again, so there it stays in flight after it has arrived.
+        """
         envelopes = sorted((e for site in self.sites for e in site.list_envelopes()), key=attrgetter("sender"))
         return tuple([Envelope(e.sender, e.receiver, thaw(e.frozen_message)) for e in envelopes])
 
@@ -270,7 +273,13 @@ class Configuration:
             return None
         node: NodeView = error.obj
         name, label = error.name, self.system.names[node.id]
-        if name in self._get_local(node.id).snapshot.names:
+        snapshot = self._get_local(node.id).snapshot
+        if name in snapshot.names and not snapshot.started:
+            return (
+                f"{label} has no field {name} until it has started and made its choices; declare it with the value "
+                f"that it has until then: {name}: ... = None"
+            )
+        if name in snapshot.names:
             return explain_erased(f"{label}.{name}", name)
         for local, cls in zip(self.local_states, self.system.classes):
             if cls is not type(node) and (name in local.snapshot.names or hasattr(cls, name)):

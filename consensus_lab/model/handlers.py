@@ -18,13 +18,13 @@ from consensus_lab.model.errors import INTERRUPTS, Failure, HandlerError, Protoc
 from consensus_lab.model.events import Crash, Deliver, Drop, Duplicate, Event, Propose, Timeout, is_start_signal
 from consensus_lab.model.messages import Envelope
 from consensus_lab.model.node import Effects, Node, Pick, read_defaults
-from consensus_lab.model.notebook import CapturedOutput, ignore_breakpoints
+from consensus_lab.model.notebook import CapturedOutput, ignore_breakpoints, require_one_version
 from consensus_lab.model.ordering import Trial, Value
 from consensus_lab.model.parameters import Parameters
 from consensus_lab.model.purity import Guard
 from consensus_lab.model.states import ERASED, LocalState, NodeSnapshot, Reaction
 from consensus_lab.model.text import show, stable_repr
-from consensus_lab.model.values import PLAIN_TYPES, Freezer, Snapshot, thaw
+from consensus_lab.model.values import PLAIN_TYPES, Freezer, Snapshot, freeze, iter_classes, thaw
 
 Invoke = Callable[..., object]  # calls a handler with its arguments; tools replace it to watch or limit the call
 
@@ -52,11 +52,12 @@ class Handlers:
         self.system, self.sorts_dicts = system, sorts_dicts
         self._halts_on_bugs = halts_on_bugs or system.halt_on_error
         self._blanks: dict[int, LocalState] = {}
+        self.guard = Guard(system.classes)  # the context in which handlers are called; it checks that they are pure
+        self.require_same_classes(freeze(system.proposals))
 
-    @cached_property
-    def guard(self) -> Guard:
-        """The context in which handlers are called, which checks that they are pure."""
-        return Guard(self.system.classes)
+    def require_same_classes(self, snapshot: Snapshot) -> None:
+        """Raise ProtocolError if the code and the values in `snapshot` use different versions of a class."""
+        require_one_version(dict.fromkeys([*self.guard.shared.classes, *iter_classes(snapshot)]))
 
     def get_blank(self, node_id: int) -> LocalState:
         """Return the state of a node after ``__init__`` and before `start`."""

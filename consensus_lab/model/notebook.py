@@ -2,14 +2,15 @@
 
 import sys
 from _thread import allocate_lock, get_ident
-from collections.abc import Callable, Generator
+from collections.abc import Callable, Generator, Iterable
 from contextlib import contextmanager
 from traceback import walk_stack
 from types import FunctionType
 from typing import Any
-from weakref import WeakKeyDictionary
+from weakref import WeakKeyDictionary, WeakSet
 
-from consensus_lab.model.source import list_names
+from consensus_lab.model.errors import ProtocolError
+from consensus_lab.model.source import list_globals
 
 # -- Display --
 # The widgets install a renderer, so that the model doesn't depend on them.
@@ -108,12 +109,14 @@ def ignore_breakpoints() -> Generator[None]:
 # -- Redefined classes --
 # Running a cell again creates new classes, but runs of the old ones still exist. An old handler looks up `Voted` in the
 # notebook's globals, so it would find the new class and match none of its own messages. To prevent that, a replaced
-# Node class gets private globals, with the classes that it saw when a system last used it.
+# Node class gets private globals, with the classes that it saw when a system last used it. Such a class
+# doesn't understand the new messages, so using it together with code that sends them is an error.
 
 _MODULE_ATTRIBUTES = ("__builtins__", "__file__", "__name__", "__package__", "__loader__", "__spec__")
 
 # For each Node class in use, the previous versions of the classes redefined since its last use.
 _previous_classes: WeakKeyDictionary[type, dict[str, type]] = WeakKeyDictionary()
+_replaced_classes: WeakSet[type] = WeakSet()  # those that have private globals
 
 
 def record_use(cls: type) -> None:
@@ -131,11 +134,38 @@ def record_definition(cls: type) -> None:
     replaced = namespace.get(cls.__name__)
     if not isinstance(replaced, type):
         return
-    for value in list(namespace.values()):
-        if isinstance(value, type) and value.__module__ == cls.__module__ and value in _previous_classes:
-            _previous_classes[value].setdefault(cls.__name__, replaced)
-    if replaced in _previous_classes and replaced.__module__ == cls.__module__:
-        _freeze_globals(replaced, namespace, _previous_classes.pop(replaced))
+    in_use = [used for used in _previous_classes if used.__module__ == cls.__module__ and _is_current(used)]
+    for used in in_use:
+        _previous_classes[used].setdefault(cls.__name__, replaced)
+        if used.__name__ == cls.__name__ and used not in cls.__mro__:
+            _freeze_globals(used, namespace, _previous_classes.pop(used))
+            _replaced_classes.add(used)
+
+
+def require_one_version(classes: Iterable[type]) -> None:
+    """Raise ProtocolError if the `classes` that some code reaches are from before and after a cell was run again."""
+    classes = sorted(classes, key=lambda cls: len(cls.__mro__))  # a base's cell has to run before its subclass's
+    for cls in filter(_is_current, classes):
+        for base in cls.__mro__[1:]:
+            if base in _replaced_classes:
+                raise ProtocolError(
+                    f"{cls.__name__} must extend the current {base.__name__}, but that has been defined again since; "
+                    f"rerun the cell that defines {cls.__name__}, and the cells below it"
+                )
+    by_name: dict[tuple[str, str], type] = {}
+    for cls in classes:
+        other = by_name.setdefault((cls.__module__, cls.__qualname__), cls)
+        if other not in cls.__mro__ and _is_current(cls) != _is_current(other):
+            raise ProtocolError(
+                f"a system, its runs and its properties must use one version of {cls.__name__}, but it has been "
+                f"defined again; rerun the cells below the one that defines {cls.__name__}"
+            )
+
+
+def _is_current(cls: type) -> bool:
+    """Return whether the name of a class still refers to it, or to an extension such as ``class Paxos(Paxos)``."""
+    named = getattr(sys.modules.get(cls.__module__), cls.__qualname__, None)
+    return isinstance(named, type) and cls in named.__mro__
 
 
 def _freeze_globals(cls: type, namespace: dict[str, Any], previous: dict[str, type]) -> None:
@@ -147,7 +177,7 @@ def _freeze_globals(cls: type, namespace: dict[str, Any], previous: dict[str, ty
     def rebind(value: object) -> object:
         if not isinstance(value, FunctionType) or value.__globals__ is not namespace:
             return value
-        pending.update(list_names(value.__code__))
+        pending.update(list_globals(value.__code__))
         clone = FunctionType(value.__code__, frozen, value.__name__, value.__defaults__, value.__closure__)
         clone.__kwdefaults__, clone.__qualname__ = value.__kwdefaults__, value.__qualname__
         clone.__dict__.update(value.__dict__)

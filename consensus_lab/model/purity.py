@@ -52,10 +52,12 @@ class Guard:
 
     def __init__(self, roots: Iterable[Any]) -> None:
         self._roots = tuple({id(root): root for root in roots}.values())
+        self._has_rescanned = False
         self._scan()
 
     def __enter__(self) -> None:
         if self.shared.has_changed():  # something else has changed it, such as another notebook cell
+            self._has_rescanned = True
             self._scan()
         if self._watches_calls and sys.getprofile() is None:  # a running profiler takes precedence
             sys.setprofile(self._check_call)
@@ -67,6 +69,10 @@ class Guard:
             changed = self.shared.undo()
             if changed and error_type is None:
                 raise self._make_error(f"changes {changed[0]}", SHARED)
+
+    def is_edited(self) -> bool:
+        """Return whether the code, or anything that it reads, has changed since this guard was created."""
+        return self._has_rescanned or self.shared.has_changed()
 
     def reject_copies(self, snapshot: Snapshot) -> None:
         """Raise ProtocolError if a snapshot holds a copy of a constant that compares by identity.

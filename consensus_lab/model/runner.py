@@ -20,12 +20,13 @@ from consensus_lab.model.node import Options, Pick
 from consensus_lab.model.notebook import ignore_breakpoints
 from consensus_lab.model.ordering import Trial, canonical_key, require_any_order
 from consensus_lab.model.parameters import Parameters
-from consensus_lab.model.states import LocalState, NodeSnapshot, Reaction
+from consensus_lab.model.states import ERASED, LocalState, NodeSnapshot, Reaction
 from consensus_lab.model.text import show
 from consensus_lab.model.values import Snapshot, freeze, thaw
 
 INITIAL_REPEATS = 100  # this many calls are always repeated
 REPEAT_INTERVAL = 16  # after that, one call in this many is
+MAX_START_OUTCOMES = 1_000  # compared to find the fields that no choice affects
 DETERMINISM_HINT = (
     "a handler must depend only on its fields and arguments: use self.choose(...) for randomness and "
     "self.set_timer(...) for time"
@@ -95,8 +96,7 @@ class Runner(Handlers):
             signal = Deliver(Envelope(node, node, StartSignal()))
             reaction = self.sample(self.get_blank(node), signal, pick_first)
             if reaction.picks:
-                names, values, *_ = reaction.local.snapshot
-                waiting = self.intern(LocalState(node, NodeSnapshot(names, values, started=False)))
+                waiting = self.intern(LocalState(node, self._create_waiting_snapshot(reaction.local, signal)))
                 reaction = Reaction(signal, waiting, (signal.envelope,))
             self._starts[node] = reaction
         return self._starts[node]
@@ -137,6 +137,27 @@ class Runner(Handlers):
             path += (index,)
         local.outcomes[event, path] = reaction
         return reaction
+
+    def _create_waiting_snapshot(self, started: LocalState, signal: Deliver) -> NodeSnapshot:
+        """Return the state of a node that has yet to start, given one of the states that it can start in.
+
+        Its fields have their defaults. A field that `start` creates has none, so it has the value that every choice
+        gives it, or else it is absent.
+        """
+        blank = self.get_blank(started.node)
+        certain = {name: value for name, value in started.fields.items() if name not in blank.fields}
+        for count, reaction in enumerate(self._iter_reactions(blank, signal)):
+            if count == MAX_START_OUTCOMES:
+                certain = {}
+            if not reaction.local.snapshot.failure:
+                fields = reaction.local.fields
+                certain = {name: value for name, value in certain.items() if fields.get(name, ERASED) == value}
+            if not certain:
+                break
+        known = blank.fields | certain
+        names = started.snapshot.names
+        snapshot = NodeSnapshot(names, tuple([known.get(name, ERASED) for name in names]), started=False)
+        return snapshot.freeze_again(sort=True) if self.sorts_dicts else snapshot
 
     def _iter_reactions(self, local: LocalState, event: Event) -> Iterator[Reaction]:
         """Try every sequence of choices, depth first and in the order of the options."""

@@ -28,7 +28,7 @@ from consensus_lab.model.ordering import Value
 from consensus_lab.model.run import DEFAULT_TIME_STEP, Run
 from consensus_lab.model.runner import pick_first, pick_values
 from consensus_lab.model.states import Reaction
-from consensus_lab.model.system import System
+from consensus_lab.model.system import NOT_STARTED, System
 from consensus_lab.model.values import freeze
 
 MAX_DELIVERIES = 1_000  # per call of `settle`, because nodes may answer each other forever
@@ -228,6 +228,8 @@ class Script:
             a, b = (self.system.names[self.system.validate_node_id(i)] for i in (sender, receiver))
             others = [repr(e.message) for e in self.undelivered if (e.sender, e.receiver) == (sender, receiver)]
             advice = f"that link has {', '.join(others) or 'none'}"
+            if not self.last.local_states[sender].snapshot.started:
+                advice = f"{a} {NOT_STARTED}"
             self._reject(f"{a} → {b} {kind.__name__}", f"no matching message is in flight; {advice}")
         return []
 

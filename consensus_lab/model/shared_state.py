@@ -1,7 +1,6 @@
 """Find the mutable objects that some code can reach from outside its node, so that `purity` can watch them.
 
-The scan starts at a class, follows its methods, looks up the names that they use, and so on. It stops at libraries. The
-names come from ``co_names``, which doesn't tell a global from an attribute, so at worst it watches too much.
+The scan starts at a class, follows its methods, looks up the globals that they use, and so on. It stops at libraries.
 
 =========  ===========================  ==========================================
 Object     Watched                      Followed
@@ -28,7 +27,7 @@ from typing import Any
 
 from consensus_lab.model.node import Node, split_arguments
 from consensus_lab.model.ordering import get_attributes
-from consensus_lab.model.source import list_names, unwrap
+from consensus_lab.model.source import list_globals, list_names, unwrap
 from consensus_lab.model.values import Record
 
 References = Iterable[tuple[str, Any]]  # objects, each with what an error message should call it
@@ -46,7 +45,8 @@ class ContainerWatch:
 
     def put(self, items: Any) -> list[str]:
         """Replace the container's items, and return its name if that changed it."""
-        if (container := self.read()) == items:
+        container = self.read()
+        if not _differs(container, items):
             return []
         container.clear()
         (container.update if hasattr(container, "update") else container.extend)(items)
@@ -67,7 +67,7 @@ class VariablesWatch:
         current, changed = self.read(), []
         for name in sorted({*current, *values}):
             old, new = current.get(name, MISSING), values.get(name, MISSING)
-            if new is not old and new != old and not _is_internal(name):
+            if new is not old and _differs(new, old) and not _is_internal(name):
                 self.write(name, new)
                 changed.append(self.prefix + name)
         return changed
@@ -111,7 +111,7 @@ class SharedState:
 
     def has_changed(self) -> bool:
         """Return whether anything differs from when it was scanned."""
-        return list(map(call, self._readers)) != self._originals  # one comparison, since this runs for every call
+        return _differs(list(map(call, self._readers)), self._originals)  # one comparison, as this runs for every call
 
     def undo(self) -> list[str]:
         """Put back whatever has changed since the scan, and return the names."""
@@ -120,7 +120,7 @@ class SharedState:
     @contextmanager
     def as_scanned(self) -> Generator[list[str]]:
         """Put back whatever has changed since the scan, but only within this context, which gives the names."""
-        edits = [(watch, watch.read().copy()) for watch in self.watches if watch.read() != watch.original]
+        edits = [(watch, watch.read().copy()) for watch in self.watches if _differs(watch.read(), watch.original)]
         try:
             yield [name for watch, _ in edits for name in watch.put(watch.original)]
         finally:
@@ -203,22 +203,38 @@ class SharedState:
         self.functions.append(function)
         if "." not in code.co_qualname:  # methods are many, and nobody sets attributes on them
             self._watch_attributes(code.co_name, function, vars)
-        yield from self._visit_globals(function.__builtins__, function.__globals__, list_names(code))
+        yield from self._visit_globals(function)
         if cells := dict(zip(code.co_freevars, function.__closure__ or ())):
             self.watches.append(VariablesWatch("", partial(_read_cells, cells), partial(_write_cell, cells)))
             yield from _read_cells(cells).items()
         yield f"a default argument of {code.co_name}", (function.__defaults__, function.__kwdefaults__)
         yield code.co_name, unwrap(function)  # if this is a decorator's wrapper, the function that it wraps
 
-    def _visit_globals(self, builtins: dict[str, Any], namespace: dict[str, Any], names: list[str]) -> References:
-        """Look up `names` in a module's namespace, and in those of the user's own modules that they refer to."""
-        modules = [value for name in names if type(value := namespace.get(name)) is ModuleType]
-        for each in namespace, *(vars(module) for module in modules if not self.is_library(module.__name__)):
-            self._globals.setdefault(id(each), (each, set()))[1].update(names)
-            yield from ((name, each.get(name, builtins.get(name))) for name in names)
+    def _visit_globals(self, function: FunctionType) -> References:
+        """Look up a function's globals. In one of the user's own modules, look up every attribute that it names."""
+        names = list_globals(function.__code__)
+        self._watch_globals(function.__globals__, names)
+        for name in names:
+            value = function.__globals__.get(name, function.__builtins__.get(name))
+            yield name, value
+            if type(value) is ModuleType and not self.is_library(value.__name__):
+                attributes = list_names(function.__code__)
+                self._watch_globals(vars(value), attributes)
+                yield from ((attribute, vars(value).get(attribute)) for attribute in attributes)
+
+    def _watch_globals(self, namespace: dict[str, Any], names: Iterable[str]) -> None:
+        _, watched = self._globals.setdefault(id(namespace), (namespace, set()))
+        watched.update(names)
 
     def _watch_attributes(self, name: str, owner: object, read: Callable[[Any], Any]) -> None:
         self.watches.append(VariablesWatch(f"{name}.", partial(read, owner), partial(_write_attribute, owner)))
+
+
+def _differs(first: object, second: object) -> bool:
+    try:
+        return bool(first != second)
+    except ValueError:  # a NumPy array has been replaced, and comparing arrays gives no single answer
+        return True
 
 
 def _get_package(module: str | None) -> str:

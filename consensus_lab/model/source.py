@@ -1,6 +1,7 @@
 """Inspect users' functions: the names that they use, and their source."""
 
 import ast
+import dis
 import inspect
 import linecache
 import re
@@ -8,6 +9,8 @@ from collections.abc import Callable, Iterator
 from functools import lru_cache
 from types import CodeType, FunctionType
 from typing import Any
+
+GLOBAL_OPERATIONS = ("LOAD_GLOBAL", "STORE_GLOBAL", "DELETE_GLOBAL", "LOAD_NAME")  # the last is for class bodies
 
 
 def walk_code(code: CodeType) -> Iterator[CodeType]:
@@ -21,6 +24,19 @@ def walk_code(code: CodeType) -> Iterator[CodeType]:
 def list_names(code: CodeType) -> list[str]:
     """Return the global and attribute names that a code object or its nested code uses."""
     return list(dict.fromkeys(name for nested in walk_code(code) for name in nested.co_names))
+
+
+@lru_cache(maxsize=1024)
+def list_globals(code: CodeType) -> tuple[str, ...]:
+    """Return the names that a code object or its nested code uses as globals or builtins.
+
+    Examples
+    --------
+    >>> list_globals((lambda node: len(node.votes) >= QUORUM).__code__)
+    ('len', 'QUORUM')
+    """
+    instructions = (each for nested in walk_code(code) for each in dis.get_instructions(nested))
+    return tuple(dict.fromkeys(each.argval for each in instructions if each.opname in GLOBAL_OPERATIONS))
 
 
 def unwrap(member: Any) -> FunctionType | None:

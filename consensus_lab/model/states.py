@@ -13,7 +13,7 @@ from consensus_lab.model.node import Options
 from consensus_lab.model.ordering import Value
 from consensus_lab.model.values import Frozen, Snapshot, freeze, thaw
 
-ERASED = Frozen(object, None, "erased")  # stands for a field that a crash has removed
+ERASED = Frozen(object, None, "erased")  # stands for a field that a crash has removed, or that `start` has yet to set
 
 
 class NodeSnapshot(NamedTuple):
@@ -30,7 +30,7 @@ class NodeSnapshot(NamedTuple):
     up : bool
         False while it is crashed.
     started : bool
-        False while it waits for its `StartSignal`. The fields then show the first option of each choice.
+        False while it waits for its `StartSignal`. No field then shows the result of a choice.
     failure : Failure or None
         The exception that has halted it.
     """

@@ -39,6 +39,10 @@ from consensus_lab.model.transitions import BUDGET_BY_EVENT, StateSpace, Vector,
 from consensus_lab.model.values import freeze
 
 MAX_MEMOIZED = 20_000  # sites and handler results; beyond this, a system starts afresh
+NOT_STARTED = (
+    "has not started, because its start handler calls choose; deliver its StartSignal first, as "
+    " Script.deliver(node, node) does"
+)
 EVENT_ORDER: list[type] = [Propose, Deliver, Timeout, Crash, Restart, Drop]
 
 
@@ -62,6 +66,7 @@ class System(Parameters, RichDisplayMixin):  # numpydoc ignore=PR02
     crashes, restarts, timeouts : int or None
         The maximum number of such events per run, or None for no limit. Simulations ignore these limits. All
         default to 0, but checking a protocol that sets timers is inconclusive until you choose `timeouts` yourself.
+        So is a check that allows restarts but no crashes.
     losses : int
         How many messages a reliable or FIFO network may drop per run. FIFO channels drop only their oldest message.
     atomic_broadcast : bool
@@ -202,7 +207,7 @@ class System(Parameters, RichDisplayMixin):  # numpydoc ignore=PR02
 
     def sample(self, config: Configuration, event: Event, pick: Pick) -> tuple[Reaction, Configuration]:
         """Like `react`, for an event without choices that is known to be enabled. `pick` makes the choices."""
-        return self._take(self._get_space().adopt(config.vector), event, pick)
+        return self._take(self._adopt(config), event, pick)
 
     def require_enabled(self, config: Configuration, event: Event, within_budget: bool = True) -> None:
         """Raise DisabledEventError if `event` can't happen in `config`."""
@@ -224,6 +229,8 @@ class System(Parameters, RichDisplayMixin):  # numpydoc ignore=PR02
                 self.validate_proposal(node, value, [made.value for made in config.environment.proposals])
             case Deliver(envelope) | Drop(envelope) | Duplicate(envelope):
                 return _explain_undeliverable(config, envelope)
+            case Timeout(node) if not local.snapshot.started:
+                return f"node {node} {NOT_STARTED}"
             case Timeout(node) if without_choices(event) not in local.timeouts:
                 return f"no such timer is armed; armed: {', '.join(map(show, config.timers(node))) or 'none'}"
             case Restart(node) if local.up:
@@ -262,9 +269,14 @@ class System(Parameters, RichDisplayMixin):  # numpydoc ignore=PR02
         """Return the state vector of `config` in the current space. Start a new space if the code has been edited."""
         is_valid = isinstance(config, Configuration)
         require(is_valid, "expected Configuration", config, "pass system.initial() or run.last")
-        if not self._is_memoizing and self._get_space().runner.guard.shared.has_changed():
+        if not self._is_memoizing and self._get_space().runner.guard.is_edited():
             self._forget()
-        return self._get_space().adopt(config.vector)
+        space = self._get_space()
+        if config.space is not space:
+            fields = [local.snapshot.values for local in config.local_states]
+            messages = [packet.envelope.frozen_message for site in config.sites for packet in site.inbox]
+            space.runner.require_same_classes((*fields, *messages))
+        return space.adopt(config.vector)
 
     def _get_space(self) -> StateSpace:
         space = self._space

@@ -24,7 +24,7 @@ from __future__ import annotations
 
 import sys
 from collections import Counter, OrderedDict, defaultdict, deque
-from collections.abc import Collection, Hashable, Iterable, Sequence
+from collections.abc import Collection, Hashable, Iterable, Iterator, Sequence
 from enum import Enum
 from functools import lru_cache
 from operator import is_
@@ -119,6 +119,17 @@ def freeze(value: Value, where: str = "a value", *, sort: bool = False) -> Snaps
         If the value contains itself, or holds something that can't be copied, such as a file.
     """
     return value if type(value) in PLAIN_TYPES else Freezer(where, sort).freeze(value)
+
+
+def iter_classes(snapshot: Snapshot) -> Iterator[type]:
+    """Yield the class of each object in a snapshot, however deeply it is nested."""
+    if type(snapshot) in PLAIN_TYPES:
+        return
+    yield snapshot.cls if type(snapshot) is Frozen else snapshot.__class__
+    parts: Any = snapshot._values() if isinstance(snapshot, Record) else snapshot  # pyright: ignore[reportPrivateUsage]
+    if issubclass(parts.__class__, (tuple, frozenset)):
+        for part in parts:
+            yield from iter_classes(part)
 
 
 def thaw(snapshot: Snapshot) -> Value:

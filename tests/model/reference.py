@@ -158,9 +158,13 @@ class Reference:
     def create_initial(self):
         state = State((), frozenset(), frozenset(self.system.proposals), tuple(self.system.budgets))
         for node, blank in enumerate(self.blanks):
-            (local, sent, _, script), *_ = self.react(node, blank, ("receive", Box(node), SIGNAL))
+            outcomes = self.react(node, blank, ("receive", Box(node), SIGNAL))
+            local, sent, _, script = outcomes[0]
             if script:
-                local, sent = Local(local.fields, started=False), [(node, SIGNAL)]
+                first, *others = [after.fields.value for after, *_ in outcomes]
+                certain = dict(item for item in first.items() if all(item in other.items() for other in others))
+                fields = dict(sorted((certain | blank.fields.value).items()))
+                local, sent = Local(Box(fields, self.ordered), started=False), [(node, SIGNAL)]
             state = self._send(state._replace(nodes=(*state.nodes, local)), node, sent)
         return state
 

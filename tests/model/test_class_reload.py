@@ -1,13 +1,14 @@
-"""Existing systems and runs stay valid when a notebook cell redefines their classes."""
+"""Running a notebook cell again, with or without an edit, never silently gives a wrong answer."""
 
 import gc
 import sys
 import weakref
 from types import ModuleType
 
+import numpy as np
 import pytest
 
-from consensus_lab import Run, System, explore, simulate
+from consensus_lab import ProtocolError, Run, Script, System, explore, fuzz, simulate, verdict
 
 CELL = """
 from consensus_lab import Message, Node
@@ -106,3 +107,98 @@ def test_old_message_class_survives_collection_during_rerun(cell):
     system, old_message = System(module.Vote, 3, PROPOSALS), weakref.ref(module.VoteFor)
     cell(CELL.replace("class Vote(", "import gc; gc.collect()\nclass Vote("))
     assert type(simulate(system).message_records[0].envelope.message) is old_message()
+
+
+SUBCLASS = """
+class Stubborn(Vote):
+    def propose(self, value):
+        self.send(self.id, VoteFor(value))
+"""
+CHECKS = [explore, simulate, fuzz, Script, lambda system: verdict(**system.arguments)]
+
+
+@pytest.mark.parametrize("check", CHECKS)
+def test_subclass_of_a_replaced_class_says_which_cell_to_rerun(cell, check):
+    module = cell(CELL + SUBCLASS)
+    old = System(module.Stubborn, 2, PROPOSALS)
+    expected = str(explore(old))
+    simulate(old)
+    cell()
+    for system in old, System(module.Stubborn, 2, PROPOSALS):
+        with pytest.raises(ProtocolError, match="rerun the cell that defines Stubborn"):
+            check(system)
+    assert str(explore(System(cell(SUBCLASS).Stubborn, 2, PROPOSALS))) == expected
+
+
+def test_old_system_survives_rerunning_a_class_and_its_subclass(cell):
+    system = System(cell(CELL + SUBCLASS).Stubborn, 2, PROPOSALS)
+    expected = str(explore(system))
+    cell(CELL + SUBCLASS)
+    assert str(explore(system)) == expected
+
+
+def test_old_system_is_not_mixed_with_new_messages(cell):
+    module = cell(CELL + SUBCLASS.replace("(Vote)", "(Node)") + "    def receive(self, sender, message): pass")
+    alone = System(module.Vote, 2, PROPOSALS)
+    together = System([module.Vote, module.Stubborn], proposals=PROPOSALS)
+    cell()
+    cell("from consensus_lab import never")
+    cell("silent = never(lambda c: any(isinstance(e.message, VoteFor) for e in c.in_flight))")
+    with pytest.raises(ProtocolError, match="one version of VoteFor"):
+        explore(alone, properties=[module.silent])
+    with pytest.raises(ProtocolError, match="one version of VoteFor"):
+        simulate(together)
+
+
+WITH_CONSTANT = CELL.replace("value_of(message))", "int(WINNERS[0]))") + "WINNERS = [1, 1]"
+
+
+def test_class_that_is_extended_under_its_own_name_sees_an_edit(cell):
+    simulate(System(cell(WITH_CONSTANT).Vote, 1, {0: "red"}))
+    module = cell("class Vote(Vote): pass\nWINNERS = [2]")
+    assert simulate(System(module.Vote, 1, {0: "red"})).decisions == {0: 2}
+
+
+@pytest.mark.parametrize("network", ["reliable", "lossy"])
+@pytest.mark.parametrize("container", [list, np.array])
+@pytest.mark.parametrize(
+    "resume",
+    [
+        lambda run: run.rewind(1).then(*run.events[1:]),
+        lambda run: simulate(run.system, after=run.rewind(1)),
+        lambda run: Script(run.rewind(1)).settle().run,
+    ],
+)
+def test_resumed_run_sees_an_edited_constant(cell, resume, container, network):
+    module = cell(WITH_CONSTANT)
+    run = simulate(System(module.Vote, 2, {0: "red"}, network=network))
+    for winner in 2, 3:
+        module.WINNERS = container([winner, winner])
+        run.system.is_quiescent(run.last)  # On a lossy network, this calls a handler first.
+        assert resume(run).decisions == {0: 1, 1: winner}
+
+
+def test_variable_with_the_name_of_a_field_makes_no_difference(cell):
+    module = cell(CELL + "    def __init__(self): self.clock = Clock()\nclass Clock: pass\nclock = Clock()")
+    graph = explore(System(module.Vote, 3, {0: "red"}), max_states=2)
+    module.vote = np.arange(3)
+    module.value = 3
+    assert graph.resume(max_states=100).results
+
+
+@pytest.mark.parametrize("check", CHECKS)
+def test_default_from_a_replaced_enum_is_refused(cell, check):
+    enum = "from enum import Enum\nclass Role(Enum):\n    IDLE = 1"
+    module = cell(enum + CELL.replace("None = None", "Role = Role.IDLE").replace("is None:", "== Role.IDLE:"))
+    assert simulate(System(module.Vote, 2, PROPOSALS)).decisions
+    cell(enum)
+    with pytest.raises(ProtocolError, match="rerun the cells below the one that defines Role"):
+        check(System(module.Vote, 2, PROPOSALS))
+
+
+@pytest.mark.parametrize("resume", [lambda run: simulate(run.system, after=run), lambda run: Script(run).settle()])
+def test_run_with_a_replaced_message_in_flight_is_not_resumed(cell, resume):
+    run = simulate(System(cell().Vote, 2, {0: "red"})).rewind(1)
+    cell(CELL.partition("class Vote(Node)")[0])
+    with pytest.raises(ProtocolError, match="one version of VoteFor"):
+        resume(run)

@@ -80,7 +80,7 @@ def test_either_branch_of_a_choice_can_create_a_field():
             else:
                 self.tails = 1
 
-    assert {tuple(c.fields(0)) for c in explore(System(Flips, 1))} == {("heads",), ("tails",)}
+    assert {tuple(c.fields(0)) for c in explore(System(Flips, 1))} == {(), ("heads",), ("tails",)}
     assert all(build_scene(simulate(System(Flips, 2), seed)) for seed in range(4))
 
 
