@@ -97,6 +97,8 @@ TABLE = {
     "disagreement": Row(SELFISH, "Agreement", "violated"),
     "deadlock": Row(SILENT, "Termination", "violated"),
     "crash": Row(DICTATOR, "Termination", "violated", {"crashes": 1}),
+    "restart_without_crash": Row(DICTATOR, "Agreement", "inconclusive", {"restarts": 1}),
+    "violated_without_crash": Row(SELFISH, "Agreement", "violated", {"restarts": 1}),
     "livelock": Row(POLITE, "Termination", "violated"),
     "livelock_with_dead_messages": Row(ECHO, "Termination", "violated", {"network": "lossy"}),
     "sent_once": Row(DICTATOR, "Termination", "violated", {"network": "lossy"}),

@@ -19,6 +19,7 @@ from consensus_lab.checker.report import build_report
 from consensus_lab.checker.results import Report
 from consensus_lab.checker.search import Deadline, OutOfTime
 from consensus_lab.model.errors import HandlerError, ProtocolError, require
+from consensus_lab.model.notebook import require_one_version
 from consensus_lab.model.ordering import OrderMatters
 from consensus_lab.model.properties import Assertion, Property, check_property
 from consensus_lab.model.run import Run
@@ -71,6 +72,7 @@ class Exploration:
         if failure := check_property(constraint, self._start.last):
             raise ProtocolError(f"the search must start within its bound ({constraint}); {failure[1]}")
         self._code = SharedState([*start.system.classes, *properties, constraint.bound])
+        require_one_version(self._code.classes)
         self._deadline = Deadline()
         # The guesses.
         self._sorts_dicts, self._discards = True, reduce and can_discard_messages(start.system)

@@ -13,6 +13,7 @@ from typing import TYPE_CHECKING
 from consensus_lab.checker.exploration import GRACE_FACTOR, collect_less_garbage
 from consensus_lab.checker.liveness import stall
 from consensus_lab.checker.monitor import Predicate, create_test
+from consensus_lab.checker.report import describe_missing_crash
 from consensus_lab.checker.results import Report, ReportDisplayMixin, Result, build_interrupt
 from consensus_lab.checker.schedulers import MAX_EVENTS, LeaderScheduler, RandomScheduler
 from consensus_lab.checker.search import Deadline
@@ -115,6 +116,8 @@ class FuzzResult(ReportDisplayMixin):
         return Report(tuple(results.values()), self.system, coverage, notes)
 
     def _explain_inconclusive(self, prop: Property) -> str:
+        if obstacle := describe_missing_crash(Run(self.system)):
+            return obstacle
         if not self.limits:
             return "no violation found"
         proof = "" if prop.needs_history else ", or use explore for a proof"

@@ -25,6 +25,11 @@ from consensus_lab.model.system import System
 from consensus_lab.model.text import format_count
 from consensus_lab.model.transitions import Vector
 
+LOSSY_MESSAGES = (
+    "reading the messages in flight requires a reliable or FIFO network, got a lossy one, on which a search keeps "
+    'every message in flight forever; use network="reliable" with losses=1, or test the fields of the nodes'
+)
+
 
 class ReadsMessages(BaseException):  # not an Exception, so that the property can't catch it by accident
     """Raised when a property reads the messages in flight. A search that discards any must start over and keep them."""
@@ -122,6 +127,8 @@ class Predicate:
             try:
                 result = self._results[key] = bool(self._function(*map(self._present, vectors)))
             except ReadsMessages:
+                if self._system.network.faulty and not self._at_endings:  # an ending has lost its messages
+                    raise ProtocolError(f"{self.prop.name}: {LOSSY_MESSAGES}") from None
                 if isinstance(vectors[0][0].space, ReducedSpace):
                     raise
                 self.reads_messages = True

@@ -10,8 +10,10 @@ from consensus_lab.checker.monitor import get_view
 from consensus_lab.checker.reduction import probe
 from consensus_lab.checker.results import Report, Result
 from consensus_lab.checker.search import OutOfTime
+from consensus_lab.model.events import Crash
 from consensus_lab.model.node import HANDLERS, Node
 from consensus_lab.model.properties import Property
+from consensus_lab.model.run import Run
 from consensus_lab.model.runner import Runner
 from consensus_lab.model.states import LocalState
 from consensus_lab.model.system import System
@@ -34,7 +36,8 @@ def build_report(analysis: Analysis) -> Report:
     """Build a report with one result for each property, and set ``analysis.is_complete``."""
     analysis.is_complete = analysis.is_covered
     results = [_build_result(analysis, prop) for prop in analysis.properties]
-    if obstacle := _explain_tight_bound(analysis):
+    obstacle = _explain_tight_bound(analysis) or describe_missing_crash(analysis.start)
+    if obstacle and analysis.is_covered:
         results = [r if r.run else Result(r.name, "inconclusive", analysis.system, obstacle) for r in results]
     is_whole = analysis.is_complete and not len(analysis.start)
     notes = describe_unused_handlers(analysis.system, list_called_handlers(analysis.space)) if is_whole else ()
@@ -81,6 +84,18 @@ def _describe_coverage(analysis: Analysis) -> str:
     else:
         coverage = f"stopped after {size}"
     return f"{coverage}, starting after step {len(analysis.start)}" if len(analysis.start) else coverage
+
+
+def describe_missing_crash(start: Run) -> str:
+    """Say which allowed fault can't happen in any run that extends `start` because no node crashes, or return ""."""
+    system = start.system
+    if system.budgets.crashes != 0 or any(isinstance(event, Crash) for event in start.events):
+        return ""
+    if system.budgets.restarts != 0:
+        return "no node can restart, because none can crash (crashes=0); raise crashes"
+    if not system.atomic_broadcast:
+        return "no broadcast can be cut short, because no node can crash (crashes=0); raise crashes"
+    return ""
 
 
 def _explain_tight_bound(analysis: Analysis) -> str:

@@ -59,7 +59,10 @@ class Result:
         if violation is None:
             reason = f"a counterexample failed to replay; a property must depend only on its argument. {REPLAY_HINT}"
             return cls(prop.name, "inconclusive", run.system, reason)
-        return cls(prop.name, "violated", run.system, violation.reason, replay)
+        reason = violation.reason
+        if not run.events and not all(local.snapshot.started for local in run.last.local_states):
+            reason += " before every node has started (if start calls choose, it is a step of its own)"
+        return cls(prop.name, "violated", run.system, reason, replay)
 
     @classmethod
     def from_obstacle(cls, prop: Property, system: System, obstacle: str = "") -> Result:

@@ -255,6 +255,8 @@ def check_against_oracle(seed):
     rng = random.Random(seed)
     system = make_system(seed, rng.choice(["reliable", "fifo", "lossy"]))
     bound, step = rng.choice(BOUNDS), rng.choice(STEPS)
+    if system.network.faulty and "in_flight" in bound.__code__.co_names + step.__code__.co_names:
+        system = system.replace(network="reliable")  # A lossy one refuses those.
     depths, queue, bad_steps = {system.initial(): 0}, [system.initial()], []
     for c in filter(bound, queue):
         for _, after in system.successors(c):
