@@ -8,6 +8,7 @@ from playwright.sync_api import expect
 from consensus_lab import Crash, Partition, Restart, Run, System, explore, never, simulate
 from consensus_lab.protocols import Raft
 from consensus_lab.widgets import Figure, Stage
+from consensus_lab.widgets.handlers import build_scene
 from tests.browser import load_page
 from tests.e2e.figures import MEASURE_OVERLAP, MOMENTS, SPLIT, VOTE, assert_fits, build_figures, every_screen
 from tests.e2e.sharing import expect_step, go_to, list_branches, open_tab, press
@@ -332,3 +333,11 @@ def test_first_screen_shows_its_ending_with_reduced_motion(site, new_page):
     page = new_page(reduced_motion="reduce")
     page.goto(f"{site}/book/intro.html")
     assert page.locator(".cl-toggle").inner_text() == "Replay" and "Two against two" in caption(page).inner_text()
+
+
+def test_figure_that_opens_between_two_moments_has_the_caption_of_its_step(show):
+    figure = Figure(SPLIT, moments=[("A proposes", "A asks."), ("end", "It ends.")])
+    page = show(figure, payload=figure.payload | {"open": {"step": 5}})
+    expect(caption(page)).to_have_text(build_scene(SPLIT)["steps"][4]["caption"])
+    press(page, "Next moment")
+    expect(caption(page)).to_have_text("It ends.")

@@ -35,6 +35,8 @@ interface Props {
   label: string;
   backLabel: string;
   class?: string;
+  /** Shown beside the Back button. */
+  barContent?: ComponentChildren;
   /** Called when the dialog should no longer be rendered. */
   onClose(): void;
   children: ComponentChildren;
@@ -70,6 +72,7 @@ export function Dialog(props: Props) {
     >
       <div class="cl-dialog-bar">
         <Button icon="back" text={props.backLabel} class="cl-close" onClick={leave} />
+        {props.barContent}
       </div>
       {isOpen && props.children}
     </dialog>

@@ -67,10 +67,12 @@ export class Tasks {
     if (!this.#request)
       throw new Error(`Python isn't available here to ${purpose}. Open the chapter in a notebook.`);
     signal.throwIfAborted();
-    const progress = (text: string) => {
-      if (!signal.aborted) this.status.value = { text: `${text} to ${purpose}`, isBusy: true };
+    const ownText = label ?? `Asking Python to ${purpose}`;
+    const progress = (delay: string | null) => {
+      const text = delay ? `${delay} to ${purpose}` : ownText;
+      if (!signal.aborted) this.status.value = { text, isBusy: true };
     };
-    this.status.value = { text: label ?? `Asking Python to ${purpose}`, isBusy: true };
+    progress(null);
     const reply = await Promise.race([
       this.#request(message, { signal, progress }),
       new Promise((_, reject) => (signal.onabort = reject)),

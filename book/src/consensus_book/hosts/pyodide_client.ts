@@ -23,7 +23,7 @@ interface PendingRequest {
   message: WorkerRequest;
   resolve(reply: unknown): void;
   reject(reason: Error | Promise<Error>): void;
-  progress?(text: string): void;
+  progress?(text: string | null): void;
 }
 
 const createRetryableError = (message: string) =>
@@ -116,6 +116,7 @@ export class PyodideClient {
       for (const { progress } of this.#pending.values()) progress?.(reply.progress);
     } else if ("ready" in reply) {
       this.#isReady = true;
+      for (const { progress } of this.#pending.values()) progress?.(null);
       this.#timeOldestRequest();
     } else if ("crashed" in reply) {
       console.info(reply.crashed);
