@@ -1,7 +1,7 @@
 """Readers' drafts are stored under these names, so removing or changing one would orphan their code."""
 
 from consensus_book.catalog import CATALOG, LISTINGS
-from consensus_book.grading.playground import TEMPLATES
+from consensus_book.grading.playground import RETIRED_TEMPLATES, TEMPLATES
 
 PUBLISHED_EXERCISES = """
     hand_over single_coordinator off_by_one tie_break change_a_vote split_vote one_sided_round paxos_acceptor
@@ -27,7 +27,7 @@ PUBLISHED_SUGGESTIONS = {
 
 
 def test_published_names_still_exist():
-    assert set(PUBLISHED_EXERCISES) <= set(CATALOG) and set(PUBLISHED_TEMPLATES) <= set(TEMPLATES)
+    assert set(PUBLISHED_EXERCISES) <= set(CATALOG) and set(PUBLISHED_TEMPLATES) <= {*TEMPLATES, *RETIRED_TEMPLATES}
     assert TEMPLATES[0] == PUBLISHED_TEMPLATES[0]  # The first template's draft has no name.
     for listing, names in PUBLISHED_SUGGESTIONS.items():
         assert set(names) <= {suggestion.name for suggestion in LISTINGS[listing].suggestions}

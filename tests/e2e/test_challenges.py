@@ -7,11 +7,13 @@ from playwright.sync_api import expect
 
 from consensus_book.exercises import CATALOG
 from tests.book_package.exercises.answers import read_solution
+from tests.book_package.exercises.raft_matrix import edit
+from tests.book_package.exercises.raft_mistakes import MISTAKES
 from tests.browser import scroll_to_widget
-from tests.e2e.editor import check, enter_code
+from tests.e2e.editor import check, download_code, enter_code
 
 RAFT_STEPS = "raft_election", "raft_replication", "raft_commit", "write_raft"
-POSITIONS = {"write_paxos": 6} | {name: i for i, name in enumerate(RAFT_STEPS, 8)}
+POSITIONS = {"off_by_one": 0, "split_vote": 1, "write_paxos": 6} | {name: i for i, name in enumerate(RAFT_STEPS, 8)}
 
 
 @pytest.fixture
@@ -57,7 +59,7 @@ def test_solution_passes_and_progress_is_shown(challenges, name):
     task.get_by_role("button", name="Check").click()
     expect(task.locator(".cl-result h4")).to_have_text("Passed")
     expect(task.locator(".cl-lines .holds")).to_have_count(count)
-    assert f"Check {count} of {count}" in challenges.evaluate("notes")
+    assert all(f"Check {i + 1} of {count}" in challenges.evaluate("notes") for i in range(count))
     task.locator(".card-frame").first.wait_for()
     expect(task.locator(".cl-cards").get_by_text("StartSignal")).to_have_count(0)
 
@@ -122,15 +124,20 @@ def test_pass_offers_the_playground_and_a_script(challenges):
     task = open_task(challenges, "write_raft")
     enter_code(task, read_solution("write_raft"))
     check(task)
-    task.get_by_text("Run it on real processes").click()
-    expect(task.locator(".cl-reward pre")).to_contain_text("Cluster(MyRaft, n=3)")
-    for _ in range(2):
+    for is_reloaded in False, True:
+        if is_reloaded:
+            challenges.reload()
+            task = open_task(challenges, "write_raft")
+        task.get_by_text("Run it on real processes").click()
+        expect(task.locator(".cl-reward pre")).to_contain_text("Cluster(MyRaft, n=3)")
+        expect(task.get_by_role("button", name="Next challenge")).to_have_count(0)
         task.get_by_role("button", name="Run it in the playground").click()
         lab = task.locator(".cl-playground")
         lab.get_by_text("Running your Raft").wait_for()
         lab.get_by_role("button", name="Next step").click()
         expect(lab.locator(".cl-line.key")).to_contain_text("election")
         task.get_by_role("button", name="Back to your code").click()
+        expect(lab).to_have_count(0)
 
 
 @pytest.mark.slow
@@ -152,3 +159,57 @@ def test_playground_runs_the_saved_draft_and_stops_at_its_error(challenges, site
     lab.get_by_role("button", name="More…").click()
     lab.get_by_role("button", name="Run the book’s Raft").click()
     expect(lab.get_by_label("Rule turned off")).to_be_visible()
+
+
+def test_pass_is_remembered_with_its_code_and_leads_to_the_next_challenge(challenges):
+    task = open_task(challenges, "off_by_one")
+    check(task)
+    expect(task.locator(".cl-passed")).to_have_count(0)
+    enter_code(task, read_solution("off_by_one"))
+    check(task)
+    expect(task.locator(".cl-passed")).to_be_visible()
+    challenges.reload()
+    task = open_task(challenges, "off_by_one")
+    expect(challenges.locator(".cl-passed")).to_have_count(1)
+    following = challenges.locator("[data-widget=exercise]").nth(POSITIONS["split_vote"])
+    for is_full_window in False, True, True:
+        workspace = open_full_window(task) if is_full_window else task
+        workspace.get_by_role("button", name="Next challenge").click()
+        expect(following).to_be_focused()
+        expect(following.locator(".cl-title")).to_be_in_viewport()
+        expect(task.locator(".cl-title")).not_to_be_in_viewport()
+    task.locator(".cm-content").press("x")
+    expect(task.locator(".cl-passed, .cl-reward")).to_have_count(0)
+    task.locator(".cm-content").press("Control+z")
+    expect(task.locator(".cl-passed")).to_be_visible()
+
+
+def test_full_window_has_the_rules_and_a_search(challenges, axe):
+    dialog = open_full_window(open_task(challenges, "raft_commit"))
+    with challenges.expect_popup() as popup:
+        dialog.get_by_role("link", name="Raft on one page").click()
+    expect(popup.value).to_have_title(re.compile("Raft on one page"))
+    popup.value.close()
+    enter_code(dialog, "one = one")
+    for old, new in ("one", "two"), ("two", "six"):
+        dialog.locator(".cm-content").press("Control+f")
+        challenges.keyboard.type(old)
+        expect(dialog.locator(".cm-searchMatch")).to_have_count(2)
+        assert axe(challenges) == []
+        dialog.get_by_role("textbox", name="Replace").fill(new)
+        dialog.get_by_role("button", name="replace all").click()
+        challenges.keyboard.press("Escape")
+        expect(dialog.locator(".cm-search")).to_have_count(0)
+    assert download_code(challenges.locator("[data-widget=exercise]:has(dialog[open])")) == "six = six"
+
+
+@pytest.mark.slow
+def test_long_replay_has_every_step(challenges):
+    task = open_task(challenges, "raft_election")
+    enter_code(task, edit(MISTAKES["isn't reset by heartbeats"].edits))
+    check(task)
+    expect(task.locator(".cl-narration > [aria-live]")).to_contain_text("AppendEntries")
+    step, length = map(int, task.locator(".cl-position").inner_text().split(" of "))
+    task.get_by_role("button", name="Previous").click()
+    expect(task.locator(".cl-position")).to_have_text(f"{step - 1} of {length}")
+    assert length > 60

@@ -76,6 +76,7 @@ ANY_REJECTION = {"elif self.match_index[follower] < reply.index < self.next_inde
 ADVANCE = "self.next_index[follower] = self.match_index[follower] + 1"
 FOLLOW_COMMIT = "self.commit_index = max(self.commit_index, min(request.leader_commit, index))"
 HEARD = f"        {RESET}\n        index = request"
+ANSWERS = "answers a reply with another request"
 STORE = "        for term, command in"
 DECREMENT = {**ANY_REJECTION, BACK_UP: "self.next_index[follower] = max(1, self.next_index[follower] - 1)"}
 PIPELINED = {
@@ -94,6 +95,21 @@ def declare(field):
 
 def before_rejecting(*lines):
     return {REJECT: "\n            ".join([*lines, REJECT])}
+
+
+def when_refused(statement):
+    header = "def on_vote(self, voter, reply):"
+    return {header: f'{header}\n        if self.role == "candidate" and not reply.vote_granted: {statement}'}
+
+
+def resend_if(condition):
+    """Send another request after an acknowledgment, if a condition held when it arrived."""
+    return {
+        "        if reply.success:": f"        resends = {condition}\n        if reply.success:",
+        "self.advance_commit_index()": "self.advance_commit_index()\n"
+        "            if resends:\n"
+        "                self.replicate(follower)",
+    }
 
 
 def cache_last(name, value, *, on_restart="pass"):
@@ -706,6 +722,30 @@ MISTAKES = {
             "def replicate(self, follower)": "def replicate(self, follower, size=100)",
             "self.log[prev:]": "self.log[prev : prev + size]",
         },
+    ),
+    **{
+        f"trims {count} or more entries on a late heartbeat": Mistake(
+            REPLICATION,
+            "only at a conflict",
+            {
+                STORE: f"        if not request.entries and 0 < index <= len(self.log) - {count}:\n"
+                f"            del self.log[index:]\n{STORE}"
+            },
+        )
+        for count in (2, 5)
+    },
+    "asks again when it is refused": Mistake(
+        ELECTION,
+        ANSWERS,
+        when_refused("self.send(voter, RequestVote(self.current_term, len(self.log), self.term_at(len(self.log))))"),
+    ),
+    "campaigns again when it is refused": Mistake(ELECTION, ANSWERS, when_refused("self.start_election()")),
+    "answers every acknowledgment": Mistake(ELECTION, ANSWERS, resend_if("True")),
+    "answers an acknowledgment of nothing new": Mistake(
+        REPLICATION, ANSWERS, resend_if("0 < reply.index == self.match_index[follower]")
+    ),
+    "answers while another follower lags": Mistake(
+        REPLICATION, ANSWERS, resend_if("min(self.match_index.values()) < len(self.log)")
     ),
     "trusts the index of any rejection": Mistake(
         REPLICATION,

@@ -87,7 +87,7 @@ def test_searches_after_one_that_ran_out_are_brief_until_it_is_finished():
 
     grader = Grader([Slow(n=2), Slow(n=3)], Coordinator, {})
     assert grader.grade(30).can_resume
-    assert len(list(grader.check_each(30))) == 1  # Each reply has to arrive before the page stops waiting.
+    assert len(list(grader.check_each(30))) == 2  # Each reply has to arrive before the page stops waiting.
     assert grader.grade(30).passed
     assert calls == [(2, 30), (3, 1), (2, 30), (3, 30), (3, 30)]
 
@@ -133,7 +133,9 @@ def test_stalled_script_fails():
 def test_two_editors_can_take_turns(monkeypatch):
     monkeypatch.setitem(CATALOG, "mixed", MIXED)
     requests = [{"type": "check", "exercise": "mixed", "code": code, "stepwise": True} for code in (CODE, IMPATIENT_E)]
-    assert [handle_request(request) for request in requests] == [{"progress": "Check 2 of 2: One script"}] * 2
+    assert all(handle_request(request)["progress"].startswith("Check 1 of 2: ") for request in requests)
+    replies = [handle_request(request | {"resume": True}) for request in requests]
+    assert replies == [{"progress": "Check 2 of 2: One script"}] * 2
     replies = [handle_request(request | {"resume": True}) for request in requests]
     assert [reply["check"]["kind"] for reply in replies] == ["passed", "violated"]
 

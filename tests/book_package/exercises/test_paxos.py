@@ -313,3 +313,9 @@ def test_failure_is_encoded_for_the_page(mistake):
 def test_helper_named_start_is_explained():
     outcome = grade("write_paxos", edit("write_paxos", ("start_ballot", "start")))
     assert "named start is called when the node boots" in outcome.hint and not outcome.passed
+
+
+def test_answering_every_decision_fails():
+    answer = "self.decide(value)\n                if sender != self.id: self.send(sender, Decided(value))"
+    outcome = grade("write_paxos", edit("write_paxos", (r"self.decide\(value\)", answer)))
+    assert outcome.headline == "The messages never stop" and "A Decided needs none" in outcome.hint

@@ -1,20 +1,18 @@
 """The playground: templates, infinite state spaces, and proposals other than those that the reader chose."""
 
-import inspect
 import re
 
 import pytest
 
 from consensus_book.grading.playground import (
+    TEMPLATE_SETTINGS,
+    TEMPLATES,
     case_from_settings,
     create_grader,
     read_template,
 )
-from consensus_book.grading.submission import find_last_protocol, load_submission
 from consensus_book.printed import read_printed
-from consensus_book.widgets import YourProtocol
 from consensus_lab import Message, Node
-from consensus_lab.protocols import Raft
 from tests.book_package.exercises.answers import check_code
 
 
@@ -106,28 +104,35 @@ def test_paxos_template_is_the_listing():
     assert read_template("paxos").endswith(f"Promise\n\n\n{read_printed('Paxos')}")
 
 
-@pytest.mark.parametrize("method", ["on_request_vote", "is_up_to_date", "on_append_entries", "store"])
-def test_raft_template_has_the_librarys_rules(method):
-    assert re.sub(r' *""".*"""\n', "", inspect.getsource(getattr(Raft, method))) in read_template("raft")
-
-
-@pytest.mark.ci
-@pytest.mark.parametrize(
-    ("name", "old", "new", "headline"),
-    [
-        ("paxos", "", "", "All properties hold"),
-        ("paxos", "max(reported)", "min(reported)", "Agreement is violated"),
-        ("raft", "", "", "All properties hold"),
-        ("raft", ">= self.majority", "> len(self.nodes)", "Agreement, Validity and Termination are inconclusive"),
+# For each correct template, the edits that remove one of its rules, and the property that is then violated.
+RULES = {
+    "coordinator": [(" if self.value is None", "", "Agreement")],
+    "two_phase_commit": [(" if self.asked is None", "", "Agreement"), ("== len(self.nodes)", ">= 2", "Unanimity")],
+    "majority": [(" if self.vote is None", "", "Agreement"), (">= self.majority", ">= 1", "Agreement")],
+    "echo": [(" if self.echoed is None", "", "Agreement"), ("== self.majority", "== 1", "Agreement")],
+    "paxos": [
+        ("max(reported)", "min(reported)", "Agreement"),
+        ("ballot >= self.promised", "True", "Agreement"),
+        ("self.majority", "1", "Agreement"),
     ],
-)
-def test_template_is_searched_completely_with_its_settings(name, old, new, headline):
-    (template,) = [entry for entry in YourProtocol().payload["templates"] if entry["name"] == name]
-    protocol = find_last_protocol(load_submission(template["code"].replace(old, new)))
-    grader = create_grader(protocol, case_from_settings(template["system"]))
-    next(grader.check_each(), None)  # stops before the other proposals
-    outcome = grader.conclude()
-    assert "configurations explored" in outcome.why and outcome.headline == headline
+}
+
+
+def check_template(name, code):
+    return check_code(code, "playground", system=TEMPLATE_SETTINGS.get(name, {}))
+
+
+@pytest.mark.slow
+@pytest.mark.parametrize("name", TEMPLATES)
+def test_only_the_correct_templates_pass(name):
+    assert (check_template(name, read_template(name))["kind"] == "passed") == (name in RULES)
+
+
+@pytest.mark.slow
+@pytest.mark.parametrize(("name", "old", "new", "violated"), [(name, *edit) for name in RULES for edit in RULES[name]])
+def test_template_fails_without_a_rule(name, old, new, violated):
+    result = check_template(name, read_template(name).replace(old, new))
+    assert result["kind"] == "violated" and violated in result["headline"]
 
 
 @pytest.mark.slow

@@ -9,6 +9,7 @@ import pytest
 from consensus_book.exercises import CATALOG
 from consensus_book.grading import search
 from consensus_book.grading.submission import find_last_protocol, load_submission
+from consensus_lab import Deliver
 from tests.book_package.exercises.answers import grade, read_solution
 from tests.book_package.exercises.raft_matrix import edit
 from tests.book_package.exercises.raft_mistakes import (
@@ -33,6 +34,8 @@ COMMON_MISTAKES = (
     "never truncates",
     "never backs up",
     "truncates on an old request",
+    "trims 2 or more entries on a late heartbeat",
+    "answers while another follower lags",
     "has no election restriction",
     "commits old entries",
     "copies leader_commit",
@@ -58,7 +61,7 @@ def test_each_step_follows_the_last_and_shares_its_starter():
 
 
 @pytest.mark.parametrize(
-    ("steps", "hint"), list(zip(pairwise(STEPS), ["appends each command", "didn't commit it", "restarted with no"]))
+    ("steps", "hint"), list(zip(pairwise(STEPS), ["appends each command", "didn't commit it", "lost its term"]))
 )
 def test_a_solution_fails_the_next_step(steps, hint):
     outcome = grade(steps[1], read_solution(steps[0]))
@@ -70,6 +73,30 @@ def test_truncating_fails_even_if_the_leader_repairs_it():
     resend_all = {"prev = self.next_index[follower] - 1": "prev = 0", "copies >= self.majority": "False"}
     outcome = grade("raft_replication", edit(truncate | resend_all))
     assert "loses an entry that it had acknowledged" in outcome.why and "only at a conflict" in outcome.hint
+    assert (outcome.kind, outcome.headline) == ("violated", "Durability is violated")
+
+
+@pytest.mark.parametrize("name", STEPS)
+def test_an_idle_exchange_has_to_end(name):
+    outcome = grade(name, edit(MISTAKES["answers every acknowledgment"].edits))
+    (run,) = outcome.runs.values()
+    assert outcome.has_failed and outcome.headline == "The messages never stop"
+    assert {type(event) for event in run.events[outcome.step :]} == {Deliver}
+
+
+@pytest.mark.ci
+@pytest.mark.parametrize("name", ["raft_commit", "write_raft"])
+def test_figure_8_is_shown_with_one_entry(name):
+    (run,) = grade(name, edit(MISTAKES["commits old entries"].edits)).runs.values()
+    assert len(run) <= 30 and max(len(node.log) for node in run.last) == 1
+
+
+@pytest.mark.parametrize("name", STEPS)
+def test_the_run_for_a_pass_has_one_leader_and_no_crash(name):
+    protocol = find_last_protocol(load_submission(read_solution(name)))
+    run = next(iter(CATALOG[name].cases[0].play(protocol))).run
+    assert [node.current_term for node in run.last] == [1, 1, 1]
+    assert not any(configuration.crashed for configuration in run.configurations)
 
 
 def test_backing_up_past_the_start_of_the_log_fails():
@@ -112,7 +139,7 @@ def test_a_mistake_fails_with_its_rule(name):
     if hint.endswith("Error"):
         assert outcome.kind == "error" and hint in outcome.why, outcome
     else:
-        assert outcome.kind in ("violated", "unreachable") and hint in outcome.hint, outcome
+        assert outcome.has_failed and hint in outcome.hint, outcome
 
 
 @pytest.mark.slow
@@ -121,6 +148,15 @@ def test_a_mistake_fails_with_its_rule(name):
 def test_check_quorum_and_a_cached_term_pass_without_a_note(name, edits):
     outcome = grade(name, edit(edits))
     assert outcome.passed and not outcome.note, outcome
+
+
+@pytest.mark.ci
+def test_fields_may_be_created_in_a_start_that_chooses():
+    start = "def start(self):\n        self.log = []\n        self.luck = self.choose([1, 2])"
+    assert (
+        check_in_page("raft_election", edit({"    log: list = []\n": "", "def start(self):": start}))["kind"]
+        == "passed"
+    )
 
 
 def test_a_pass_opens_at_the_step_that_breaks_a_rule():
@@ -164,11 +200,18 @@ def test_breaking_the_contract_is_an_error_with_a_fix(edits, fix):
 
 
 @pytest.mark.ci
-@pytest.mark.parametrize("mistake", ["commits old entries", "isn't reset by heartbeats"])
-def test_a_failure_plays_and_forks_with_the_readers_class(mistake):
+@pytest.mark.parametrize(
+    ("mistake", "violated"),
+    [
+        ("commits old entries", ["LeaderCompleteness"]),
+        ("trims 2 or more entries on a late heartbeat", ["Durability"]),
+        ("isn't reset by heartbeats", []),
+    ],
+)
+def test_a_failure_plays_and_forks_with_the_readers_class(mistake, violated):
     task, hint, edits, _ = MISTAKES[mistake]
     result = check_in_page(task, edit(edits))
-    scene, violated = get_scene(result), ["LeaderCompleteness"] * (result["kind"] == "violated")
+    scene = get_scene(result)
     assert scene["protocol"] == "MyRaft"
     assert all(
         names[:3] == ["current_term", "log", "commit_index"] for names in result["stage"]["entries"][0]["fields"]

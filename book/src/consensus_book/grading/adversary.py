@@ -11,7 +11,7 @@ from functools import partial
 from typing import Any, Self
 
 from consensus_book.grading.handler_errors import explain_handler_error
-from consensus_book.grading.outcome import NO_PROGRESS, Check, Outcome
+from consensus_book.grading.outcome import ENDLESS, NO_PROGRESS, Check, Outcome
 from consensus_lab import Assertion, Deliver, Envelope, Node, Property, Propose, Report, Result, Run, Script, System
 from consensus_lab.checker import delta_debug
 from consensus_lab.model import Event, without_choices
@@ -19,6 +19,8 @@ from consensus_lab.text import capitalize
 
 NAMES = "ABCDE"
 MAX_DELIVERIES = 200  # the submitted nodes may never stop sending
+MAX_HOPS = 200  # in one exchange; repairing a Raft log one entry at a time takes 4 for each entry
+SHOWN_DELIVERIES = 16  # of an exchange that doesn't end
 FAULTS: dict[str, Any] = {"network": "lossy", "crashes": None, "restarts": None, "timeouts": None}
 
 
@@ -31,13 +33,18 @@ class Adversary(Script):
     ----------
     properties : tuple of Property
         The safety properties to check after each event.
+    requires_silence : bool
+        Whether it is a failure if the nodes answer each other forever in `settle`.
     violated : Property or None
         The property that the schedule violates.
     stall : (int, str) or None
         Set by a script that expected progress: the step from which it did, and a sentence on what didn't happen.
+    stall_headline : str
+        The headline for that sentence.
     """
 
     properties: tuple[Property, ...] = ()
+    requires_silence = False
     propose: Callable[..., Any]  # a subclass may choose the value or the node itself
     crash: Callable[..., Any]
     restart: Callable[..., Any]
@@ -46,6 +53,8 @@ class Adversary(Script):
         super().__init__(start, strict=False)
         self.violated: Property | None = None
         self.stall: tuple[int, str] | None = None
+        self.stall_headline = NO_PROGRESS
+        self._endless: Self | None = None  # the first schedule found in which the nodes never stop sending
 
     def apply(self, *events: Event) -> list[Envelope]:
         """Apply those events that are enabled, with the first option of every choice, and return what they send."""
@@ -60,23 +69,67 @@ class Adversary(Script):
         return sent
 
     def play(self, script: str) -> Self:
-        """Make the calls in a script. A capital letter is a node, a number is an integer, and other words are text."""
+        """Make the calls in a script. A capital letter is a node, a number is an integer, and other words are text.
+
+        Return this adversary, unless it violates nothing and has found an exchange that doesn't end.
+        """
         for name, *words in filter(None, map(str.split, script.split(";"))):
             getattr(self, name)(*map(_parse_word, words))
+        if self._endless and not self.violated:
+            return self._endless
         return self
 
     def settle(self, queue: list[Envelope], nodes: Collection[int]) -> None:  # pyright: ignore[reportIncompatibleMethodOverride]
         """Deliver only `queue` and what it causes, only to `nodes`, and no duplicates. The rest stays in flight."""
+        start = len(self.events)
+        first = [*queue]
         delivered = set()
+        held = []
         for envelope in queue:
-            if envelope.receiver in nodes and envelope not in delivered and len(delivered) < MAX_DELIVERIES:
+            if envelope.receiver not in nodes:
+                continue
+            if envelope in delivered or len(delivered) == MAX_DELIVERIES:
+                held.append(envelope)
+            else:
                 delivered.add(envelope)
                 queue += self.apply(Deliver(envelope))
+        if held and self.requires_silence and not self._endless and self._is_endless(held, nodes):
+            self._endless = self._show_exchange(start, first, nodes)
+
+    def _is_endless(self, envelopes: list[Envelope], nodes: Collection[int]) -> bool:
+        """Return whether delivering some messages among `nodes`, then the answers, and so on, would go on forever."""
+        trial = Script(self.last, strict=False)
+        for _ in range(MAX_HOPS):
+            sent = trial.apply(*map(Deliver, dict.fromkeys(envelopes)))
+            envelopes = [envelope for envelope in sent if envelope.receiver in nodes]
+            if not envelopes:
+                return False
+            if len(trial.events) > MAX_HOPS * len(nodes) ** 2:  # The messages multiply.
+                break
+        return True
+
+    def _show_exchange(self, start: int, queue: list[Envelope], nodes: Collection[int]) -> Self:
+        """Return this schedule up to step `start`, followed by the beginning of the endless exchange of `queue`."""
+        other = type(self)(self.system)
+        other.apply(*self.events[:start])
+        for envelope in queue:
+            if envelope.receiver in nodes and len(other.events) < start + SHOWN_DELIVERIES:
+                queue += other.apply(Deliver(envelope))
+        why = (
+            f"No timer fires and nothing is proposed after step {start}, and yet the nodes are still answering each "
+            "other hundreds of messages later. The run shows how this begins."
+        )
+        other.stall = start, why
+        other.stall_headline = ENDLESS
+        return other
 
     def _replay(self, prop: Property, events: list[Event]) -> list[Event] | None:
         """Return the events up to the first violation, or None unless it is of `prop`, which also fails at the end."""
         unchecked = Script(self.system, strict=False)
         unchecked.apply(*events)
+        if prop.needs_history:
+            violation = prop.violation(unchecked.run)
+            return unchecked.events[: violation.step] if violation else None
         if not prop.check(unchecked.last):  # much faster than checking every step
             return None
         other = type(self)(self.system)
@@ -100,7 +153,8 @@ class Adversary(Script):
             outcome = Outcome("violated", headline, why, report, self.properties, {headline: run}, step=violation.step)
             return explain_handler_error(outcome)
         if self.stall:
-            return replace(outcome, kind="unreachable", headline=NO_PROGRESS, why=self.stall[1], step=self.stall[0])
+            step, why = self.stall
+            return replace(outcome, kind="unreachable", headline=self.stall_headline, why=why, step=step)
         return outcome
 
 

@@ -198,6 +198,8 @@ class Exercise:
     how_to_run : str, optional
         Only for a Raft server: how to run it on real processes, in the same format as `task`. A pass shows this, and
         offers to run the server in the playground.
+    reference : (str, str), optional
+        A Markdown page that the full window links to: its title, and its path from the notebook without ".md".
     """
 
     name: str
@@ -212,6 +214,7 @@ class Exercise:
     follows: str = ""
     evidence: str = ""
     how_to_run: str = ""
+    reference: tuple[str, str] | None = None
 
     def __post_init__(self) -> None:
         if not self.cases:

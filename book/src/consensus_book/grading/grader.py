@@ -41,17 +41,16 @@ class Grader:
         return self.conclude()
 
     def check_each(self, seconds: float | None = None, fuzz_only: bool = False) -> Iterator[str]:
-        """Do the work of `grade`, pausing between two checks to say what comes next."""
-        has_failed, is_first = False, True
+        """Do the work of `grade`, pausing before each check to say what it is."""
+        has_failed = False
         for i, requirement in enumerate(self._requirements):
             failure = getattr(requirement, "failure", "")
             if has_failed and not failure:  # The known failures are still checked, to see what became of them.
                 continue
             if i not in self._outcomes or i in self._unfinished:
-                if not is_first:
-                    yield f"Check {i + 1} of {len(self._requirements)}: {requirement.about}"
+                yield f"Check {i + 1} of {len(self._requirements)}: {requirement.about}"
                 check = self._unfinished.pop(i, None) or requirement.start(self._protocol, self._namespace)
-                outcome, is_first = check(seconds, fuzz_only), False
+                outcome = check(seconds, fuzz_only)
                 has_raised = Assertion.name in outcome.results.counterexamples  # which is never the known failure
                 self._outcomes[i] = replace(outcome, failure="" if has_raised else failure)
                 if outcome.can_resume:

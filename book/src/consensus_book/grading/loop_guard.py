@@ -7,7 +7,8 @@ from typing import Any, NoReturn
 
 MAX_ITERATIONS = 100_000  # per execution of a loop, including those of the loops that run inside it
 
-_clock = count(1)  # advances with each iteration of any guarded loop
+# Each iteration of any guarded loop advances this clock. It is a function because a property must not use an iterator.
+_tick = count(1).__next__
 
 
 class InfiniteLoopError(BaseException):  # not an Exception, so that the code cannot catch it by accident
@@ -16,7 +17,7 @@ class InfiniteLoopError(BaseException):  # not an Exception, so that the code ca
 
 def _count_iterations() -> Iterator[int]:
     """Return true values until the clock has advanced by the limit, and then raise InfiniteLoopError."""
-    return chain(takewhile((next(_clock) + MAX_ITERATIONS).__ge__, _clock), iter(_stop_loop, None))
+    return chain(takewhile((_tick() + MAX_ITERATIONS).__ge__, iter(_tick, None)), iter(_stop_loop, None))
 
 
 def _stop_loop() -> NoReturn:

@@ -9,7 +9,9 @@ from consensus_lab import Node, Property, Report, Run
 from consensus_lab.checker import Status
 
 SYMBOLS = {"holds": "✓", "violated": "✗", "inconclusive": "?"}
-NO_PROGRESS = "Not enough progress"  # the headline of an "unreachable" outcome
+# Headlines of an "unreachable" outcome.
+NO_PROGRESS = "Not enough progress"
+ENDLESS = "The messages never stop"
 
 
 @dataclass

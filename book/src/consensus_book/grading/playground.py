@@ -50,9 +50,10 @@ SETTINGS = (
 )
 TEMPLATES = (
     "empty", "first_heard", "constant", "unanimous", "coordinator", "two_phase_commit", "majority", "tie_break",
-    "gossip_min", "ring", "echo", "paxos", "raft",
+    "gossip_min", "ring", "echo", "paxos",
 )  # fmt: skip
-TEMPLATE_SETTINGS = {"paxos": {"timeouts": 1}, "raft": {"timeouts": 1}}  # where the defaults don't suit a template
+RETIRED_TEMPLATES = ("raft",)  # readers may still have drafts of these
+TEMPLATE_SETTINGS = {"paxos": {"timeouts": 1}}  # where the defaults don't suit a template
 
 
 def read_template(name: str) -> str:

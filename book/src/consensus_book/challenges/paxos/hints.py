@@ -9,7 +9,7 @@ A node's messages to itself don't appear in a run. It is assumed to answer them 
 from collections.abc import Iterator
 from typing import Any, NamedTuple
 
-from consensus_book.grading.outcome import Outcome
+from consensus_book.grading.outcome import ENDLESS, Outcome
 from consensus_lab import Deliver, Propose, Restart, Run, Timeout
 from consensus_lab.model import canonical_key
 from consensus_lab.protocols.paxos import Accept, Accepted, Decided, Prepare, Promise
@@ -94,6 +94,10 @@ def diagnose(outcome: Outcome) -> str:
             return f"{name} sent Prepare before it had a client. A method named start is called when the node boots."
     if outcome.kind == "error":
         return ""
+    if outcome.headline == ENDLESS:
+        return (
+            "Which message gets an answer every time it arrives? A Decided needs none, and a retry waits for a timer."
+        )
     return next(_explain_violation(history) if outcome.kind == "violated" else _explain_stall(history), "")
 
 

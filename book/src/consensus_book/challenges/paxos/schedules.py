@@ -165,6 +165,7 @@ class PaxosAdversary(Adversary):
     """An adversary whose calls are the phases of a ballot. Each proposal has a new value."""
 
     properties = SAFETY
+    requires_silence = True
 
     def __init__(self, system: System) -> None:
         super().__init__(system)
@@ -258,10 +259,12 @@ class PaxosAdversary(Adversary):
             if not (self.stall or any(isinstance(envelope.message, kind) for envelope in self.sent)):
                 why = f"A value is decided, but no node sends the {kind.__name__} that the starter code imports."
                 self.stall = len(self.events), f"{why} The checker needs those messages to follow a ballot."
+                self.stall_headline = "A message is missing"
         step = next((k for k, e in zip(self.sent_at, self.sent) if isinstance(e.message, Accept)), 0)
         if not self.stall and step and isinstance(self.events[step - 1], Timeout):
             why = "The first Accept waits for a timer. That can be safe, but the checker can't follow such a ballot."
             self.stall = step, f"{why} Send Accept as soon as a majority has promised."
+            self.stall_headline = "Accept is sent too late"
 
 
 def require(about: str, *groups: Iterable[Scenario]) -> Schedules:

@@ -59,6 +59,8 @@ HINTS = {
     "Validity": "Where did this value come from? A ballot proposes a reported vote or its client's value.",
 }
 
+REFERENCE = "Paxos on one page", "reference/paxos_summary"
+
 paxos_acceptor = Exercise(
     "paxos_acceptor",
     "What is a promise?",
@@ -73,6 +75,7 @@ paxos_acceptor = Exercise(
     (*SCRIPTED, *SEARCHES, RANDOM),
     hints=HINTS,
     diagnose=diagnose,
+    reference=REFERENCE,
 )
 
 paxos_proposer = Exercise(
@@ -87,6 +90,7 @@ paxos_proposer = Exercise(
     (*SCRIPTED, *SEARCHES, RANDOM),
     hints=HINTS,
     diagnose=diagnose,
+    reference=REFERENCE,
 )
 
 write_paxos = Exercise(
@@ -107,13 +111,15 @@ write_paxos = Exercise(
     "- No two nodes decide differently, and they only decide a value that a client proposed.\n"
     "- If one node proposes and no message is lost, every running node decides, as long as a majority is running.\n"
     "- A node with a client keeps trying. Once a majority is running and messages get through, it decides, even if "
-    "another proposer overtook it and crashed, or the others decided without it.\n\n"
+    "another proposer overtook it and crashed, or the others decided without it.\n"
+    "- Nodes don't answer each other forever: until the next timer fires, the messages die down.\n\n"
     "Start new ballots only in `propose`, `timeout` or `restart`, and don't count things that can repeat forever, or "
     "the searches won't finish. You don't need backoff: to test progress, the checker lets one ballot run at a time.",
     "MyPaxos",
     (*SCRIPTED, *SMALL_SEARCHES, RANDOM),
     hints=HINTS,
     diagnose=diagnose,
+    reference=REFERENCE,
 )
 
 flexible_quorums = Exercise(

@@ -8,7 +8,7 @@ from collections.abc import Iterator
 from types import SimpleNamespace
 from typing import Any
 
-from consensus_book.grading.outcome import Outcome
+from consensus_book.grading.outcome import ENDLESS, Outcome
 from consensus_lab import Crash, Deliver, Propose, Restart, Run, Timeout
 from consensus_lab.model import StartSignal
 from consensus_lab.protocols.raft import AppendEntries, AppendEntriesReply, RequestVote, RequestVoteReply
@@ -19,6 +19,10 @@ SAFETY, PROGRESS, MINOR, WASTE = range(4)
 COMMIT_PROPERTIES = {"LeaderCompleteness", "StateMachineSafety"}
 RESET = "Only three things reset it: starting an election, granting a vote, and hearing from the current leader."
 STALE = "A server ignores replies from earlier terms."
+ENDLESS_HINT = (
+    "Which handler answers a reply with another request? A server does that only if it has something new to send, "
+    "such as earlier entries after a rejection. Otherwise it waits for its timer."
+)
 
 Finding = tuple[int, str]  # the kind of rule, and what follows "At step 7, C "
 
@@ -27,8 +31,11 @@ def diagnose(outcome: Outcome, commits: bool) -> str:
     """Name the first rule that the outcome's run breaks, or return "". `commits` says if the task has commitment."""
     run, violated = next(iter(outcome.runs.values())), outcome.results.counterexamples.keys()
     if "Assertion" in violated:
-        return ""
+        return _explain_bad_index(run, commits) if outcome.why.startswith("IndexError") else ""
     monitor = Monitor(run, commits, checks_commit_rules=bool(violated & COMMIT_PROPERTIES))
+    if outcome.headline == ENDLESS:  # only a rule that the exchange itself breaks can explain it
+        start = outcome.step or 0
+        return next((text for step, kind, text in monitor.scan() if step > start and kind != MINOR), ENDLESS_HINT)
     ranks = (SAFETY, MINOR, WASTE, PROGRESS) if violated else (SAFETY, PROGRESS, MINOR, WASTE)
     if findings := [(ranks.index(kind), step, text) for step, kind, text in monitor.scan()]:
         return min(findings, key=lambda finding: finding[:2])[2]
@@ -39,6 +46,14 @@ def diagnose(outcome: Outcome, commits: bool) -> str:
             "vote. Each election timeout is chosen at random."
         )
     return ""
+
+
+def _explain_bad_index(run: Run, commits: bool) -> str:
+    """Name the stale reply that may have put an index out of range in the last step of a run, or return ""."""
+    if not any(isinstance(record.envelope.message, AppendEntriesReply) for record in run.message_records):
+        return ""
+    findings = Monitor(run.rewind(len(run) - 1), commits, checks_commit_rules=False).scan()
+    return next((text for _, _, text in findings if STALE in text), "")
 
 
 def find_broken_rule(run: Run, commits: bool) -> tuple[int, int, str] | None:
@@ -120,6 +135,8 @@ class Monitor:
                 pass
             case _:
                 return
+        if self.term > before.current_term and after.role == "candidate":
+            self.votes[self.node, self.term] = self.node, self.step
         if self.term < before.current_term:
             yield SAFETY, f"went back from term {before.current_term} to {self.term}. A term never decreases."
         if after.role == "leader":
@@ -152,8 +169,6 @@ class Monitor:
                 rule = "A leader sends AppendEntries to every follower at each heartbeat, even with no new entries."
                 yield PROGRESS, f"sent no heartbeat to {skipped}. {rule}"
         elif before.role == "leader":
-            if after.role == "candidate":
-                self.votes[self.node, self.term] = self.node, self.step
             has_quorum = len({self.node, *self.heard[self.node]}) >= self.majority
             is_accident = after.role == "candidate" and "heartbeat" in self.timers
             if is_accident or (after.role != "leader" and has_quorum):
@@ -162,10 +177,8 @@ class Monitor:
         elif self.term <= before.current_term or after.role == "follower":
             rule = "On each election timeout, a follower or candidate increments its term and becomes a candidate."
             yield SAFETY if self.sent else PROGRESS, f"timed out but didn't become a candidate in a new term. {rule}"
-        else:
-            self.votes[self.node, self.term] = self.node, self.step
-            if skipped := self._list_skipped(RequestVote):
-                yield PROGRESS, f"didn't ask {skipped} for a vote. A candidate sends RequestVote to every other server."
+        elif skipped := self._list_skipped(RequestVote):
+            yield PROGRESS, f"didn't ask {skipped} for a vote. A candidate sends RequestVote to every other server."
 
     def _list_skipped(self, kind: type) -> str:
         reached = {self.node, *(to for to, message in self.sent if isinstance(message, kind))}

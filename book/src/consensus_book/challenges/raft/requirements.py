@@ -1,13 +1,14 @@
 """What each step of writing Raft requires."""
 
 import random
-from collections import defaultdict
+import re
 from collections.abc import Callable, Iterable, Mapping
 from dataclasses import dataclass, replace
 from functools import partial
 from typing import Any
 
 from consensus_book.challenges.raft.contract import DECLARATIONS, Draw, draw_first, with_contract
+from consensus_book.challenges.raft.durability import Durability
 from consensus_book.challenges.raft.hints import find_broken_rule
 from consensus_book.challenges.raft.schedules import (
     FIGURE_8,
@@ -19,7 +20,7 @@ from consensus_book.challenges.raft.schedules import (
     play_each,
 )
 from consensus_book.challenges.raft.simulated import TimedAdversary, draw_any, draw_in_favor_of_a, draw_in_reverse
-from consensus_book.grading.adversary import FAULTS, NAMES, Schedules
+from consensus_book.grading.adversary import FAULTS, Schedules
 from consensus_book.grading.exercise import Case
 from consensus_book.grading.outcome import Check, Outcome
 from consensus_book.grading.search import CaseSearch
@@ -28,15 +29,19 @@ from consensus_lab.protocols.raft import FIGURE_3, AppendEntries, AppendEntriesR
 from consensus_lab.text import capitalize, format_count, join_words
 
 GOALS = {"elect": "a lasting leader", "replicate": "matching logs", "commit": "a committed command"}
+DURABILITY = Durability()
 
+_UNOPPOSED = "elect A B C"
 ELECTIONS = (
-    "elect A B C",
+    _UNOPPOSED,
     *SCRIPTS["a split election"],
     "campaign A; campaign B; campaign C",
     "campaign A; campaign B; ask A C; ask B C C",
     "campaign A; campaign B; ask A B; ask B A",
     "campaign A; campaign B; ask A C; sync A B; repeat B C; repeat C B",
     "campaign A; campaign B; campaign C; ask A B; ask B C; ask C A",
+    "crash C; campaign A; campaign B; flush",  # nobody can win until the next timeout
+    "crash E; campaign A; campaign B; ask A C; ask B D; flush",
     "elect A B; crash A",
     "elect A B C; sync A B C; elect B C; sync A C; elect C A; crash B",
     "elect A C; elect B C; campaign C; send A C; send B C; crash C",  # only deposed leaders are left
@@ -65,7 +70,11 @@ _REELECTED = "elect A B; propose A; sync A B; sync A B; elect B A; elect A B"
 _DIVERGED = "elect A B C; propose A; fill A 3; copy A B C; elect C B; propose C; fill C 5; elect A B; propose A"
 REPLICATION = (
     ORDINARY,
+    # Heartbeats arrive after one, two or many later entries, both before and after B learns that those are committed.
     "elect A B; propose A; copy A B; beat A; propose A; copy A B; repeat A B",
+    "elect A B; propose A; copy A B; beat A; propose A; propose A; copy A B; repeat A B",
+    "elect A B; propose A; copy A B; beat A; fill A 3; beat A; copy A B; beat A; fill A 9; beat A; copy A B; "
+    "repeat A B; sync A B; repeat A B",
     "elect A B; propose A; copy A B; send A B; resend A B 1; propose A",
     # B's rejection of a request from term 1 reaches A in term 3.
     f"{_REELECTED}; resend A B 0; send A B",
@@ -218,36 +227,35 @@ class Opportunist(RaftAdversary):
 
     properties = ()  # `play` checks them afterward, which is faster
     has_restarts = False
+    requires_silence = True
 
     def play(self, script: str) -> RaftAdversary:
         """Make the calls in a script, and return the schedule up to its first violation or one that leaves it."""
-        super().play(script)
+        played = super().play(script)
         if self.violated or any(prop.check(self.last) for prop in FIGURE_3):  # all but Log Matching stay violated
             return self._branch(len(self.events))
         self.properties = FIGURE_3
-        run, acknowledged = self.run, defaultdict[tuple[int, int], int](int)  # by server and term
+        run = self.run
+        loss = DURABILITY.violation(run)
         states, committed = [run.configurations[0].state(i) for i in self.system.nodes], ()
         for step, event in enumerate(run.events, 1):
             configuration, before = run.configurations[step], states[event.node]
             after = states[event.node] = configuration.state(event.node)
-            key, has_changed = (event.node, after["current_term"]), after["log"] != before["log"]
+            has_changed = after["log"] != before["log"]
             if has_changed and LogMatching().check(configuration):
                 return self._branch(step)
-            if has_changed and isinstance(event, Deliver):
-                if after["log"][: acknowledged[key]] != before["log"][: acknowledged[key]]:
-                    other = self._branch(step)
-                    other.stall = step, f"{NAMES[event.node]} loses an entry that it had acknowledged."
-                    return other
+            if loss and loss.step == step:
+                other = self._branch(step)
+                other.properties = (*FIGURE_3, DURABILITY)
+                other.violated = DURABILITY
+                return other
             earlier, committed = committed, max((tuple(s["log"][: s["commit_index"]]) for s in states), key=len)
             is_append = isinstance(event, Deliver) and isinstance(event.envelope.message, AppendEntries)
             may_have_cached = is_append and any(before.get(name) != after[name] for name in after.keys() - DECLARATIONS)
             if has_changed or may_have_cached or len(committed) > len(earlier):
                 if other := self._tempt_usurpers(run.rewind(step), states, committed):
                     return other
-            for _, reply in run.reaction(step).sent:
-                if isinstance(reply, AppendEntriesReply) and reply.success:
-                    acknowledged[key] = max(acknowledged[key], min(reply.index, len(after["log"])))
-        return self
+        return played
 
     def _tempt_usurpers(self, before: Run, states: list[dict[str, Any]], committed: tuple) -> RaftAdversary | None:
         """Let each server that lacks a committed entry campaign, and return a schedule in which that does harm."""
@@ -368,10 +376,18 @@ def _review(goal: str) -> Callable[[Run], tuple[int, int, str] | None]:
     return partial(find_broken_rule, commits=goal == "commit")
 
 
+def _measure(script: str) -> int:
+    """Estimate how hard a script's run is to follow: count its calls, and the entries that `fill` adds."""
+    return script.count(";") + sum(int(length) for length in re.findall(r"fill \w (\d+)", script))
+
+
 def _script(topics: str, goal: str, scripts: Iterable[str], play: Callable[..., Any] = _play) -> Schedules:
-    scripts = [f"{script}; recover {goal}" for script in scripts]
+    """Require some scripts to pass. The first run is shown for a pass, and the simplest that fails for a failure."""
+    first = _UNOPPOSED if goal == "elect" else ORDINARY
+    others = sorted((script for script in scripts if script != first), key=_measure)
+    scripts = [f"{script}; recover {goal}" for script in (first, *others)]
     about = f"Safety, and then {GOALS[goal]}, in {len(scripts)} scripted schedules on 3 and 5 servers: {topics}"
-    return Schedules(about, partial(play, scripts), FIGURE_3, _review(goal))
+    return Schedules(about, partial(play, scripts), (*FIGURE_3, DURABILITY), _review(goal))
 
 
 def _sample(count: int, calls: Iterable[str], goal: str) -> Schedules:
@@ -379,7 +395,7 @@ def _sample(count: int, calls: Iterable[str], goal: str) -> Schedules:
     scripts = [script for names in ("ABC", "ABCDE") for script in generate_scripts(count // 2, names, calls, rng)]
     scripts[::4] = [f"{script}; recover {goal}" for script in scripts[::4]]
     about = f"Safety in {count} random schedules on 3 and 5 servers, and {GOALS[goal]} at the end of a quarter of them"
-    return Schedules(about, partial(_play, scripts), FIGURE_3, _review(goal))
+    return Schedules(about, partial(_play, scripts), (*FIGURE_3, DURABILITY), _review(goal))
 
 
 def _time(about: str, goal: str, scripts: Mapping[Draw, Iterable[str]]) -> Schedules:

@@ -221,6 +221,10 @@ class RaftAdversary(Adversary):
         """Send heartbeats, and deliver everything that follows among these servers."""
         self.settle(self.beat(node), (node, *followers))
 
+    def flush(self) -> None:
+        """Deliver every message that hasn't arrived yet, and everything that follows."""
+        self.settle([*self.undelivered], self.system.nodes)
+
     def recover(self, goal: str = "commit", proposes: bool = True) -> None:
         """Stop interfering, and stall unless the servers that are up can reach a goal; see `find_problem`."""
         if self.stall:

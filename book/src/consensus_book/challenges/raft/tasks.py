@@ -8,12 +8,14 @@ from consensus_book.challenges.raft.hints import diagnose
 from consensus_book.grading.exercise import Exercise
 
 STARTER = files("consensus_book.challenges.raft").joinpath("starters/raft.py").read_text(encoding="utf-8")
+REFERENCE = "Raft on one page", "reference/raft_summary"
 HINTS = {
     "ElectionSafety": "A server votes at most once per term, and a candidate needs votes from a majority.",
     "LeaderAppendOnly": "A leader only appends to its log.",
     "LogMatching": "A follower accepts entries only if it has the previous entry, with the same index and term.",
     "LeaderCompleteness": "The election restriction and the commit rule keep committed entries in every leader's log.",
     "StateMachineSafety": "A server's commit index covers only entries that the leader has committed.",
+    "Durability": "A follower truncates its log only at a conflict, because a request may be an old one.",
     "unreachable": "Follow the run from the step shown. Which server is waiting, and for which message or timer?",
 }
 EVIDENCE = (
@@ -50,7 +52,8 @@ raft_election = Exercise(
     "Over four steps, you'll write a Raft server. Keep “Raft on one page” open: it has every rule you need.\n\n"
     "First, elect a leader. A term must never have two. While a majority of the servers is up, one must win and stay "
     "the leader, and another must take over if it crashes. There may be 3 or 5 servers, and the network can drop, "
-    "duplicate and reorder messages. Logs stay empty for now, and a crashed server stays down.\n\n"
+    "duplicate and reorder messages. Logs stay empty for now, and a crashed server stays down. Servers must not "
+    "answer each other forever: until the next timer fires, the messages have to die down.\n\n"
     'The checker reads four fields: `role`, `current_term`, `log` and `commit_index`. `role` is `"follower"`, '
     '`"candidate"` or `"leader"`. Declare any other fields and methods that you like. Send only these messages, each '
     "with your current term:\n\n"
@@ -73,6 +76,7 @@ raft_election = Exercise(
     HINTS,
     diagnose=partial(diagnose, commits=False),
     evidence=EVIDENCE,
+    reference=REFERENCE,
 )
 
 raft_replication = Exercise(
@@ -98,6 +102,7 @@ raft_replication = Exercise(
     HINTS,
     diagnose=partial(diagnose, commits=False),
     evidence=EVIDENCE,
+    reference=REFERENCE,
     follows="raft_election",
 )
 
@@ -118,6 +123,7 @@ raft_commit = Exercise(
     HINTS,
     diagnose=partial(diagnose, commits=True),
     evidence=EVIDENCE,
+    reference=REFERENCE,
     follows="raft_replication",
 )
 
@@ -139,6 +145,7 @@ write_raft = Exercise(
     HINTS,
     diagnose=partial(diagnose, commits=True),
     evidence=EVIDENCE,
+    reference=REFERENCE,
     follows="raft_commit",
     how_to_run=HOW_TO_RUN,
 )

@@ -96,7 +96,7 @@ def _search(candidates: tuple[set[int], ...], proposals: dict[int, str], protoco
 def _find_stall(protocol: type[Node]) -> Outcome | None:
     for adversary in _play_each(protocol, RECOVERIES):
         if adversary.stall:
-            return replace(adversary.explain(protocol), headline=NO_PROGRESS)
+            return adversary.explain(protocol)
     # Scripts ignore the clock, and give commands only to leaders.
     run = simulate(System(protocol, 3, {1: "x"}), seed=0, until=60, max_events=200)
     terms = [max(node.current_term for node in c) for c in run.configurations]

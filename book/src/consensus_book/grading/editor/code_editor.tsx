@@ -2,7 +2,7 @@
 
 import { useEffect, useLayoutEffect, useMemo, useRef, useState } from "preact/hooks";
 import { clamp, classes, createId } from "#widgets/shared/values.ts";
-import type { ElementRef } from "#widgets/ui/hooks.ts";
+import { type ElementRef, SUPPRESS_SHORTCUTS } from "#widgets/ui/hooks.ts";
 import { Notice } from "#widgets/ui/notice.tsx";
 import { useServices } from "#widgets/ui/services.ts";
 import { type Tasks, useTasks } from "#widgets/ui/tasks.ts";
@@ -43,7 +43,7 @@ export function CodeEditor({ model }: ModelProps) {
       </div>
       {loading.status.value && <Notice tasks={loading} />}
       <p class="cl-hint" id={hintId}>
-        Press Ctrl+Enter to check. Press Escape, then Tab, to leave the editor.
+        Ctrl+Enter checks. Ctrl+F finds. Escape, then Tab, leaves the editor.
       </p>
     </>
   );
@@ -117,7 +117,11 @@ function RichEditor({ model, hintId, createEditor }: ModelProps & CodeMirror & {
 
   // Here Escape lets Tab leave the editor, so it must not close a dialog.
   return (
-    <div ref={parent} onKeyDown={(event) => event.key === "Escape" && event.preventDefault()} />
+    <div
+      ref={parent}
+      {...SUPPRESS_SHORTCUTS}
+      onKeyDown={(event) => event.key === "Escape" && event.preventDefault()}
+    />
   );
 }
 

@@ -18,6 +18,7 @@ import {
   syntaxHighlighting,
 } from "@codemirror/language";
 import { type Change, diff, presentableDiff } from "@codemirror/merge";
+import { search, searchKeymap } from "@codemirror/search";
 import { EditorState, type Range, StateEffect, StateField, Transaction } from "@codemirror/state";
 import {
   Decoration,
@@ -127,6 +128,8 @@ const BASE_EXTENSIONS = [
   highlightSpecialChars({ addSpecialChars: /[^\S\t\n ]/ }),
   EditorView.clipboardInputFilter.of(normalizeSpaces), // for pasted and dropped text
   history(),
+  search({ top: true }),
+  EditorState.allowMultipleSelections.of(true), // for selecting every match
   drawSelection(),
   indentOnInput(),
   bracketMatching(),
@@ -138,7 +141,7 @@ const BASE_EXTENSIONS = [
   syntaxHighlighting(colors),
   errorMarks.field,
   traceMarks.field,
-  keymap.of([...defaultKeymap, ...historyKeymap, indentWithTab]),
+  keymap.of([...searchKeymap, ...defaultKeymap, ...historyKeymap, indentWithTab]),
 ];
 
 /** The text, selection and undo history of each editor that has been closed, by key. */

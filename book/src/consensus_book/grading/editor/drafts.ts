@@ -22,12 +22,15 @@ interface Saved {
   property: string;
   /** Other versions. The last one is restored first. */
   backups: string[];
+  /** The code that last passed the exercise. */
+  passed: string | null;
 }
 
-const sanitize = ({ text, property, backups }: Record<string, unknown>): Saved => ({
+const sanitize = ({ text, property, backups, passed }: Record<string, unknown>): Saved => ({
   text: typeof text === "string" ? text : null,
   property: typeof property === "string" ? property : "",
   backups: Array.isArray(backups) ? backups.filter((code) => typeof code === "string") : [],
+  passed: typeof passed === "string" ? passed : null,
 });
 
 const openStore = (key: string) => createStore("localStorage", key, sanitize);
@@ -101,6 +104,16 @@ function moveDraft(from: string, to: string) {
   if (isSame(target.read(), draft)) source.write(empty);
 }
 
+/** Turn the draft of a template that is no longer offered into backups of the first template. */
+export function rescueDraft(name: string, retired: string) {
+  const source = openStore(`exercise ${name} ${retired}`);
+  const draft = source.read();
+  if (draft.text === null && !draft.backups.length) return;
+  const target = openSlot(name, { name: "" });
+  target.save(backUp(target.current.peek(), draft));
+  if (target.isSaved.peek()) source.write(sanitize({}));
+}
+
 const syncDrafts = () => slots.forEach((slot) => slot.sync());
 
 /** Keep the drafts up to date with other tabs and widgets. */
@@ -145,6 +158,12 @@ export function openDraft(name: string, template: Template, follows: string[] = 
     text,
     property: computed(() => current.value.property),
     isSaved,
+    hasPassed: computed(() => current.value.passed === text.value),
+    /** Remember the verdict on some code, which the reader may have edited since. */
+    recordCheck(code: string, hasPassed: boolean) {
+      if (hasPassed) save({ passed: code });
+      else if (code === current.value.passed) save({ passed: null });
+    },
     canReset: computed(() => text.value !== starter.value),
     canRestore: computed(() => listOthers().length > 0),
     /**

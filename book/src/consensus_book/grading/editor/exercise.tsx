@@ -8,6 +8,7 @@ import { useMemo, useRef, useState } from "preact/hooks";
 import { Button } from "#widgets/ui/controls.tsx";
 import { Dialog } from "#widgets/ui/dialog.tsx";
 import { NO_SCROLL, useAfterRender, useSize } from "#widgets/ui/hooks.ts";
+import { Icon } from "#widgets/ui/icons.tsx";
 import { useServices } from "#widgets/ui/services.ts";
 import { Tabs } from "#widgets/ui/tabs.tsx";
 import { useTasks } from "#widgets/ui/tasks.ts";
@@ -15,6 +16,7 @@ import { CodeEditor } from "./code_editor.tsx";
 import { useDraftSync } from "./drafts.ts";
 import { SystemForm, TemplateForm } from "./form.tsx";
 import { createModel, type ModelProps } from "./model.ts";
+import { PassActions, showNextExercise } from "./pass.tsx";
 import type { ExercisePayload } from "./payload.ts";
 import { Disclosure, Prose } from "./prose.tsx";
 import { Result } from "./result.tsx";
@@ -28,7 +30,7 @@ export function Exercise({ payload, start }: { payload: ExercisePayload; start?:
   useDraftSync();
   return (
     <section class="cl-task" aria-label={title}>
-      {templates.length > 1 ? <TemplateForm model={model} /> : <Task {...payload} />}
+      {templates.length > 1 ? <TemplateForm model={model} /> : <Task model={model} />}
       {budgets && <SystemForm model={model} />}
       {templates.length > 1 ? <Workspace model={model} /> : <ExpandableWorkspace model={model} />}
       {isNotebook && payload.class_name && <CellAdvice {...payload} />}
@@ -45,16 +47,22 @@ export function Exercise({ payload, start }: { payload: ExercisePayload; start?:
 
 const renderItems = (items: string[] = []) => items.map((text) => <li>{text}</li>);
 
-const Task = ({ title, task, bounds }: ExercisePayload) => (
+const Task = ({ model: { payload, draft } }: ModelProps) => (
   <>
     <header class="cl-head">
-      <h3 class="cl-title">{title}</h3>
+      <h3 class="cl-title">{payload.title}</h3>
+      {draft.value.hasPassed.value && (
+        <span class="cl-passed">
+          <Icon name="check" />
+          Passed
+        </span>
+      )}
     </header>
     <div class="cl-prose">
-      <Prose text={task} />
+      <Prose text={payload.task} />
       <details class="cl-bounds">
         <summary>What is checked</summary>
-        <ul>{renderItems(bounds)}</ul>
+        <ul>{renderItems(payload.bounds)}</ul>
       </details>
     </div>
   </>
@@ -73,20 +81,42 @@ const CellAdvice = ({ name, class_name }: ExercisePayload) => (
   </div>
 );
 
+/** It opens in another tab. A notebook's files have addresses only if the notebook itself has one. */
+function ReferenceLink({ reference }: ExercisePayload) {
+  const { isNotebook } = useServices();
+  if (!reference || (isNotebook && !location.pathname.endsWith(".ipynb"))) return null;
+  const [title, path] = reference;
+  return (
+    <a class="cl-reference" href={`./${path}.${isNotebook ? "md" : "html"}`} target="_blank">
+      {title}
+    </a>
+  );
+}
+
 /** A workspace that can move to a dialog that fills the window. The page keeps its place meanwhile. */
 function ExpandableWorkspace({ model }: ModelProps) {
   const place = useRef<HTMLDivElement>(null);
   const button = useRef<HTMLButtonElement>(null);
   const afterRender = useAfterRender();
   const [height, setHeight] = useState<number | null>(null); // of its place, while it is away
+  const isMovingOn = useRef(false);
+  const showNext = () => showNextExercise(place.current!);
+
   function close() {
     setHeight(null);
-    afterRender(() => button.current?.focus(NO_SCROLL));
+    // Leaving the dialog's history entry restores the scroll position, so wait for that.
+    if (isMovingOn.current) afterRender(() => requestAnimationFrame(showNext));
+    else afterRender(() => button.current?.focus(NO_SCROLL));
+    isMovingOn.current = false;
+  }
+  function closeAndShowNext() {
+    isMovingOn.current = true;
+    place.current!.querySelector("dialog")!.close();
   }
   return (
     <div ref={place} style={{ minHeight: height }}>
       {height === null ? (
-        <Workspace model={model}>
+        <Workspace model={model} onNext={showNext}>
           <Button
             icon="full"
             text="Full window"
@@ -99,9 +129,10 @@ function ExpandableWorkspace({ model }: ModelProps) {
           class="cl-workspace"
           label={model.payload.title}
           backLabel="Back to the text"
+          barContent={<ReferenceLink {...model.payload} />}
           onClose={close}
         >
-          <Workspace model={model} hasTask />
+          <Workspace model={model} onNext={closeAndShowNext} hasTask />
         </Dialog>
       )}
     </div>
@@ -111,23 +142,40 @@ function ExpandableWorkspace({ model }: ModelProps) {
 interface WorkspaceProps extends ModelProps {
   /** Whether the task shares the result's side, in a tab. */
   hasTask?: boolean;
+  /** Go on to the next exercise. */
+  onNext?(): void;
   /** More buttons for the toolbar. */
   children?: ComponentChildren;
 }
 
 /** The code and its result, side by side if there is room. */
-function Workspace({ model, hasTask, children }: WorkspaceProps) {
+function Workspace({ model, hasTask, onNext, children }: WorkspaceProps) {
   const { scope, bounds } = model.payload;
   const checked = model.checked.value;
   const { ref: element, width } = useSize();
   const isWide = width > 0 && getComputedStyle(element.current!).display === "grid";
-  const result = checked && width > 0 && (
-    <Result key={checked} model={model} checked={checked} isBesideCode={isWide} />
+  const actions = model.draft.value.hasPassed.value && (
+    <PassActions model={model} onNext={onNext} />
   );
+  let result: ComponentChildren = null;
+  if (actions && model.isStale.value) {
+    result = (
+      <div class="cl-earlier-pass">
+        <p>This code has passed. Press Check to see its result again.</p>
+        {actions}
+      </div>
+    );
+  } else if (checked && width > 0) {
+    result = (
+      <Result key={checked} model={model} checked={checked} isBesideCode={isWide}>
+        {actions}
+      </Result>
+    );
+  }
   const panels = {
     Task: (
       <div class="cl-brief" tabindex={0}>
-        <Task {...model.payload} />
+        <Task model={model} />
       </div>
     ),
     Result: result,

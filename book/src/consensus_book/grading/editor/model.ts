@@ -7,7 +7,7 @@ import { createStore } from "#widgets/shared/store.ts";
 import type { Handle } from "#widgets/ui/mount.tsx";
 import type { Request } from "#widgets/ui/services.ts";
 import type { Ask, Tasks } from "#widgets/ui/tasks.ts";
-import { openDraft } from "./drafts.ts";
+import { openDraft, rescueDraft } from "./drafts.ts";
 import type { CheckResult, ExercisePayload, Template } from "./payload.ts";
 import { listTracedLines } from "./trace.tsx";
 
@@ -38,7 +38,7 @@ export function createReplayState(checked: ReadonlySignal<Checked | null>) {
   };
 }
 
-/** Python replies after each requirement, so that it can report its progress. */
+/** Python replies before each requirement, so that it can report its progress. */
 async function askStepwise(ask: Ask, request: Request, label: string): Promise<CheckResult> {
   const reply = await ask<{ check: CheckResult; progress?: string }>(request, `${label}…`);
   if (!reply.progress) return reply.check;
@@ -48,7 +48,9 @@ async function askStepwise(ask: Ask, request: Request, label: string): Promise<C
 /** It opens at the template named `start`, or else at the one that the reader chose last. */
 export function createModel(payload: ExercisePayload, tasks: Tasks, start?: string) {
   const { name, templates, follows, original, budgets } = payload;
+  for (const retired of payload.retired_templates ?? []) rescueDraft(name, retired);
   const lastChoice = createStore("localStorage", `template ${name}`, (stored) => stored);
+  const isExercise = !!payload.class_name; // Elsewhere, a pass completes no task.
   const template = signal(templates[0]);
   const draft = computed(() => openDraft(name, template.value, follows));
   const system = signal(
@@ -104,7 +106,9 @@ export function createModel(payload: ExercisePayload, tasks: Tasks, start?: stri
       const key = JSON.stringify(request);
       tasks.run(key, "check your code", async (ask) => {
         try {
-          checked.value = { ...(await askStepwise(ask, request, MODES[mode])), code: request.code };
+          const result = await askStepwise(ask, request, MODES[mode]);
+          checked.value = { ...result, code: request.code };
+          if (isExercise) draft.value.recordCheck(request.code, result.kind === "passed");
         } catch (error) {
           if (tasks.isPending(key)) checked.value = null; // It failed, rather than being canceled.
           throw error;

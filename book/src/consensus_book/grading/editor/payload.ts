@@ -9,6 +9,10 @@ export interface ExercisePayload {
   task: string;
   /** The starter code comes first. */
   templates: Template[];
+  /** The names of templates that earlier editions had. */
+  retired_templates?: string[];
+  /** The title of a page to keep open, and its path without a suffix. */
+  reference?: [string, string];
   /** For a listing, its printed code. */
   original?: string;
   /** What is checked, in a few words and in full. */

@@ -8,8 +8,6 @@ import { type SendRequest, ServicesContext, useServices } from "#widgets/ui/serv
 import type { Checked, ResultProps } from "./model.ts";
 import { findOwnRows } from "./trace.tsx";
 
-const MAX_STOPS = 60; // Longer runs stop only at their key moments.
-
 /** Return a scene in which each step that ran an edited line is about that line. */
 function emphasizeEdits(scene: Scene, own: Set<number>, original: string): Scene {
   const printed = new Set(original.split("\n").map((line) => line.trim()));
@@ -28,12 +26,11 @@ function createPayload({ model, checked, isBesideCode }: ReplayProps, index: num
   const own = findOwnRows(first.code ?? [], code);
   const scene = emphasizeEdits(first, own, original ?? code);
   const isAllInEditor = scene.steps.every(({ lines = [] }) => lines.every(([row]) => own.has(row)));
-  const moments = scene.steps.length <= MAX_STOPS ? stopAtEveryStep(scene) : undefined;
   return createFigurePayload(entry.id, scene, {
     entries: [{ ...entry, seeds: [[scene, ...branches]] }],
     fields,
     roles: runs.roles,
-    moments,
+    moments: stopAtEveryStep(scene),
     code: !(isBesideCode && isAllInEditor),
     open: { step: step || (checked.kind === "passed" ? 1 : scene.steps.length) },
   });

@@ -1,13 +1,13 @@
 /* The result of a check: the verdict, what the code printed, a run, and each requirement's status. */
 
+import type { ComponentChildren } from "preact";
 import { useEffect, useRef } from "preact/hooks";
 import { Button } from "#widgets/ui/controls.tsx";
 import { findFocused } from "#widgets/ui/hooks.ts";
 import { Icon } from "#widgets/ui/icons.tsx";
-import { PlaygroundOffer } from "../../chapters/replication/raft_lab/offer.tsx";
 import type { ResultProps } from "./model.ts";
 import type { CheckResult, Status } from "./payload.ts";
-import { Disclosure, Prose } from "./prose.tsx";
+import { Disclosure } from "./prose.tsx";
 import { Replay, type ReplayProps, StepButton } from "./replay.tsx";
 
 const ICONS = { holds: "check", violated: "cross", inconclusive: "question", noted: "bulb" };
@@ -18,10 +18,10 @@ function getStatus({ kind, note }: CheckResult): Status | "noted" {
   return kind === "inconclusive" ? kind : "violated";
 }
 
-export function Result(props: ReplayProps) {
+/** `children` go under the headline. */
+export function Result(props: ReplayProps & { children?: ComponentChildren }) {
   const { model, checked } = props;
   const { headline, note, comparison, why, output, hint, stage, lines = [] } = checked;
-  const { name, how_to_run } = model.payload;
   const status = getStatus(checked);
   const isStale = model.isStale.value;
   const isPlayground = !!model.payload.budgets; // It shows no title.
@@ -57,18 +57,7 @@ export function Result(props: ReplayProps) {
         </h4>
         {note && <p>{linkSteps(note)}</p>}
       </header>
-      {how_to_run && name && checked.kind === "passed" && !isStale && (
-        <div class="cl-reward">
-          <div class="cl-result-actions">
-            <PlaygroundOffer exercise={name} code={checked.code} />
-          </div>
-          <Disclosure label="Run it on real processes">
-            <div class="cl-prose">
-              <Prose text={how_to_run} />
-            </div>
-          </Disclosure>
-        </div>
-      )}
+      {props.children}
       {comparison && <p class="cl-comparison">{comparison}</p>}
       <p class="cl-why">{linkSteps(why)}</p>
       {output && (

@@ -7,7 +7,14 @@ from consensus_book.grading.editor.code_picture import draw_code
 from consensus_book.grading.editor.handlers import PLAYGROUND
 from consensus_book.grading.editor.user_property import EXAMPLE
 from consensus_book.grading.exercise import Exercise as ExerciseDefinition
-from consensus_book.grading.playground import SETTINGS, TEMPLATE_SETTINGS, TEMPLATES, describe_template, read_template
+from consensus_book.grading.playground import (
+    RETIRED_TEMPLATES,
+    SETTINGS,
+    TEMPLATE_SETTINGS,
+    TEMPLATES,
+    describe_template,
+    read_template,
+)
 from consensus_lab.viz import Picture
 from consensus_lab.widgets import BaseWidget
 from consensus_lab.widgets.handlers import JsonObject
@@ -77,6 +84,8 @@ class Exercise(CodeWidget):
         extra["class_name"] = exercise.class_name
         if exercise.how_to_run:
             extra["how_to_run"] = exercise.how_to_run
+        if exercise.reference:
+            extra["reference"] = list(exercise.reference)
         if exercise.follows:
             extra["follows"] = _list_earlier_steps(exercise)
             extra["scope"] = f"Starts from your code for “{CATALOG[exercise.follows].title}”. Reset goes back to it."
@@ -97,7 +106,7 @@ class YourProtocol(CodeWidget):
     def __init__(self) -> None:
         templates = [_encode_template(name) for name in TEMPLATES]
         task = "Write a protocol or start from a template, then press Check."
-        extra = {"budgets": SETTINGS, "example": EXAMPLE}
+        extra = {"budgets": SETTINGS, "example": EXAMPLE, "retired_templates": RETIRED_TEMPLATES}
         super().__init__(PLAYGROUND, "Your own protocol", task, templates, **extra)
 
 

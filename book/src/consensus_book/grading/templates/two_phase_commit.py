@@ -1,6 +1,6 @@
 """Two-phase commit: commit a value only if nobody objects. Between phases, everyone depends on node A."""
 
-from consensus_lab import Message, Node
+from consensus_lab import Message, Node, always
 
 
 class Prepare(Message):
@@ -28,6 +28,9 @@ class TwoPhaseCommit(Node):
 
     asked: str | None = None
     agreed: set[int] = set()
+    prepared: bool = False
+
+    durable = ("prepared",)
 
     def propose(self, value):
         self.send(0, Want(value))
@@ -38,6 +41,7 @@ class TwoPhaseCommit(Node):
                 self.asked = value
                 self.broadcast(Prepare(value))
             case Prepare(value):
+                self.prepared = True
                 self.send(sender, Yes(value))
             case Yes(value):
                 self.agreed.add(sender)
@@ -45,3 +49,10 @@ class TwoPhaseCommit(Node):
                     self.broadcast(Commit(value))
             case Commit(value):
                 self.decide(value)
+
+
+def commits_only_if_all_said_yes(c):
+    return not c.decisions or all(node.prepared for node in c)
+
+
+properties = [always(commits_only_if_all_said_yes, name="Unanimity")]
