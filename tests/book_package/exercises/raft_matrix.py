@@ -116,7 +116,7 @@ HARMLESS = {
         NO_OP_AT_ONCE + "its last entry has the request's term.": sends_no_op_at_once
     },
     "takes an acknowledgment for the next index": {
-        "The leader sends one entry again, and there is room for the next.": lambda s: s.batch != 1 or s.pipelined
+        "The leader sends one entry again, and there is room for the next.": lambda s: s.batch != 1 and not s.pipelined
     },
     "starts match_index at its last entry": {OLD_MATCH: lambda s: s.backtracking == "decrement" and not s.no_op},
     "takes match_index from where it retries": {OLD_MATCH: lambda s: s.backtracking == "decrement"},
