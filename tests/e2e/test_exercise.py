@@ -41,7 +41,7 @@ def exercise(chapter):
 
 
 def test_buggy_protocol_fails_and_fixed_one_passes(exercise):
-    for _ in range(2):
+    for notice in "Your code has changed since this check.", "This code has passed.":
         enter_code(exercise, FIRST_EXERCISE.starter)
         check(exercise)
         assert get_headline(exercise) == "Agreement is violated"
@@ -51,7 +51,7 @@ def test_buggy_protocol_fails_and_fixed_one_passes(exercise):
         simulate_branch(stage)  # creates a branch using the code that was checked
         exercise.get_by_role("button", name="Back to the text").click()
         enter_code(exercise, FIXED)
-        expect(exercise.locator(".cl-stale")).to_be_visible()
+        expect(exercise.get_by_text(notice)).to_be_visible()
         check(exercise)
         assert get_headline(exercise) == "Passed"
         assert exercise.locator(".cl-lines .holds").count() == len(FIRST_EXERCISE.cases)
