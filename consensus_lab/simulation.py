@@ -103,6 +103,8 @@ def simulate(
     simulation.run(until, max_events)
     run = simulation.to_run()
     run.is_simulated = True
+    if len(run) < max_events:
+        run.until = until
     return run
 
 

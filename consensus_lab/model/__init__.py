@@ -29,7 +29,7 @@ from consensus_lab.model.conditions import (
     sometimes,
 )
 from consensus_lab.model.configuration import Configuration
-from consensus_lab.model.errors import HandlerError, ProtocolError
+from consensus_lab.model.errors import HandlerError, ProtocolError, hide_library_frames
 from consensus_lab.model.events import (
     Crash,
     Deliver,
@@ -73,6 +73,7 @@ __all__ = [
     "MessageRecord", "NETWORKS", "Node", "Property", "Propose", "ProtocolError", "Reaction", "RecordingNode", "Restart",
     "Run", "Script", "Sometimes", "StandaloneNode", "StartSignal", "System", "Termination", "Timeout", "TimerRecord",
     "Validity", "Value", "Violation", "add_assertion", "always", "at_most_one", "canonical_key", "check_property",
-    "describe_fair_cycle", "every_step", "freeze", "get_attributes", "is_repeat", "leads_to", "never",
-    "omit_delivered", "require_properties", "sometimes", "sort_canonically", "strict_equal", "thaw", "without_choices",
+    "describe_fair_cycle", "every_step", "freeze", "get_attributes", "hide_library_frames", "is_repeat", "leads_to",
+    "never", "omit_delivered", "require_properties", "sometimes", "sort_canonically", "strict_equal", "thaw",
+    "without_choices",
 ]  # fmt: skip

@@ -76,6 +76,7 @@ class Run(RichDisplayMixin):
     """
 
     is_simulated = False  # set by `simulate`, so that ``assert simulate(...)`` can't pass
+    until: float | None = None  # set by `simulate` to its time limit, unless it reached `max_events` first
 
     def __init__(
         self,

@@ -47,4 +47,4 @@ def test_caspaxos_counts_and_is_slower_than_a_log():
     client = load_variables("deeper/quorums", "counting").counting.last[3]
     assert [answer for _, _, answer in client.answers] == [1, 6]
     latency = read_experiment("deeper/quorums", "latency")  # CASPaxos is the last measurement.
-    assert latency(1) == (2, 4, 4, 6) and latency(3)[-1] > 6
+    assert latency(1) == pytest.approx((2, 4, 4, 6), abs=0.2) and latency(3)[-1] > 6

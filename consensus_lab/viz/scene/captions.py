@@ -1,4 +1,8 @@
-"""Generate a caption for each step of a run: what arrived, which fields changed, and what was decided and sent."""
+"""Generate two captions for each step of a run.
+
+The *story* is for figures, whose cards already show the state. It says who heard what, and what it did. The full
+caption is for Explore and the editor. It says what arrived, which fields changed, and what was decided and sent.
+"""
 
 from collections.abc import Iterable, Iterator, Sized
 from itertools import groupby
@@ -10,6 +14,7 @@ from consensus_lab.model import (
     Drop,
     Duplicate,
     Event,
+    Message,
     Propose,
     Restart,
     Timeout,
@@ -20,10 +25,12 @@ from consensus_lab.model import (
 from consensus_lab.text import capitalize, humanize_class_name, show
 from consensus_lab.viz._types import JsonObject
 from consensus_lab.viz.scene.printer import NONE, Chips, list_parts, to_text
-from consensus_lab.viz.scene.text import abbreviate, end_sentence, get_field_verbs, join_phrases
+from consensus_lab.viz.scene.text import abbreviate, count_words, end_sentence, get_field_verbs, join_phrases
 from consensus_lab.viz.scene.view_model import RunViewModel
 
 MAX_CHANGES = 3  # a caption names at most this many fields
+MAX_STORY_ACTIONS = 2
+MAX_PHRASE_WORDS = 4  # for a message or a change in a story
 
 
 class Caption(NamedTuple):
@@ -80,6 +87,65 @@ class Narrator:
             *self._describe_properties(step, event.node),
         ]
         return Caption(label, *self._summarize(step, event), " ".join(sentences))
+
+    def tell_story(self, step: int) -> str | None:
+        """Return the story of `step`, or None for a fault or an error, whose full caption serves as one."""
+        event = self.run.events[step - 1]
+        if isinstance(event, (Drop, Duplicate, Crash)) or self.run.configurations[step].failure(event.node):
+            return None
+        opening = self._tell_event(step, event)
+        actions = list(self._tell_actions(step, event))[:MAX_STORY_ACTIONS]
+        if not actions and (change := self._tell_change(step, event)):
+            actions = [change]
+        return end_sentence(capitalize(join_phrases([opening, *actions])))
+
+    def _tell_event(self, step: int, event: Event) -> str:
+        name = self.names[event.node]
+        match event:
+            case Timeout():
+                return f"{name} times out"
+            case Deliver(envelope) if envelope.sender != envelope.receiver:
+                return f"{name} hears {self._name_message(envelope.message)} from {self.names[envelope.sender]}"
+        return self._describe_event(step, event)
+
+    def _name_message(self, message: Message) -> str:
+        for text in self.view_model.quote_message(message), self.view_model.format_message(message):
+            if 0 < count_words(text) <= MAX_PHRASE_WORDS:
+                return text
+        return type(message).__name__
+
+    def _tell_actions(self, step: int, event: Event) -> Iterator[str]:
+        """Yield a verb phrase for each thing that the node does, most important first."""
+        view_model = self.view_model
+        if stop := view_model.find_stop(step):
+            yield "ignores it" if stop == "ignored" else "rejects it"
+            return
+        role = view_model.get_role(step, event.node)
+        if role and role != view_model.get_role(step - 1, event.node):
+            yield f"becomes {role}"
+        effect, _ = self._summarize(step, event)
+        if effect:
+            yield effect
+        receivers_by_kind: dict[str, set[int]] = {}
+        for receiver, message in self.run.reaction(step).sent:
+            receivers_by_kind.setdefault(type(message).__name__, set()).add(receiver)
+        for kind, receivers in receivers_by_kind.items():
+            if isinstance(event, Deliver) and receivers == {event.envelope.sender}:
+                yield f"replies with {kind}"
+            elif len(receivers) == len(self.names) - 1 > 1:
+                yield f"sends {kind} to everyone"
+            else:
+                yield f"sends {kind} to {join_phrases(self.names[i] for i in sorted(receivers))}"
+
+    def _tell_change(self, step: int, event: Event) -> str | None:
+        """Return a verb phrase for a step that only changes the node's state, if a few words can say how."""
+        before, after = (self.view_model.get_tally(k, event.node) or [] for k in (step - 1, step))
+        if after.count(None) < before.count(None):
+            return "counts the vote"
+        for change in self._describe_changes(step, event.node):
+            if count_words(change) <= MAX_PHRASE_WORDS:
+                return change
+        return None
 
     def _summarize(self, step: int, event: Event) -> tuple[str, str]:
         """Return the step's effect and its marker."""

@@ -7,24 +7,43 @@ that matter most are kept, and the steps between them play without a pause.
 from collections.abc import Iterator, Sequence
 from typing import Any
 
-from consensus_lab.text import capitalize
+from consensus_lab.text import capitalize, humanize_class_name
 from consensus_lab.viz._types import JsonObject
-from consensus_lab.viz.scene.text import join_phrases
+from consensus_lab.viz.scene.text import count_words, join_phrases
 
 MAX_SHORT_RUN = 8  # steps; such a run pauses at every one
 MAX_MOMENTS = 5  # besides the start
-MAX_SUMMARY_SENTENCES = 2
-ESSENTIAL, MAJOR, MINOR = range(3)
+MAX_WORDS = 17  # A caption mentions earlier steps only within this length.
+ESSENTIAL, MAJOR, NOTABLE, MINOR, TRIVIAL = range(5)
 
 
-def choose_key_moments(scene: JsonObject) -> list[list[Any]] | None:
-    """Return [step, summary of the steps since the previous moment] for each moment, or None for a short run."""
+def choose_key_moments(scene: JsonObject) -> list[list[Any]]:
+    """Return [step, caption] for each moment."""
+    chosen = list(range(len(scene["steps"]) + 1))
+    if len(scene["steps"]) > MAX_SHORT_RUN:
+        ranked = dict.fromkeys(k for _, k in sorted(_iter_candidates(scene)))
+        chosen = [0, *sorted([*ranked][:MAX_MOMENTS])]
+    return [[k, narrate_moment(scene, since, k)] for since, k in zip([0, *chosen], chosen)]
+
+
+def narrate_moment(scene: JsonObject, since: int, k: int) -> str:
+    """Return the automatic caption of a moment at step `k`, which follows one at step `since`."""
+    if k == 0:
+        return "The run starts here."
     steps = scene["steps"]
-    if len(steps) <= MAX_SHORT_RUN:
-        return None
-    ranked = dict.fromkeys(k for _, k in sorted(_iter_candidates(scene)))
-    chosen = [0, *sorted([*ranked][:MAX_MOMENTS])]
-    return [[k, _summarize(scene, steps[since : max(k - 1, 0)])] for since, k in zip([0, *chosen], chosen)]
+    story = steps[k - 1].get("story", steps[k - 1]["caption"])
+    if k == len(steps):
+        return f"{story} {scene['ending']}" if k == since + 1 else scene["ending"]
+    for verdict in scene["properties"]:
+        if verdict["violated"] == k:
+            return f"{story} {humanize_class_name(verdict['name'])} is violated."
+    if k > since + 1 and all(step["kind"] == "propose" for step in steps[since:k]):
+        return " ".join(_summarize(scene, steps[since:k]))
+    for sentence in reversed(_summarize(scene, steps[since : k - 1])):
+        if count_words(sentence) + count_words(story) > MAX_WORDS:
+            break
+        story = f"{sentence} {story}"
+    return story
 
 
 def _iter_candidates(scene: JsonObject) -> Iterator[tuple[int, int]]:
@@ -47,26 +66,33 @@ def _iter_candidates(scene: JsonObject) -> Iterator[tuple[int, int]]:
         kind = (step["mark"], step.get("effect")) if is_major else (step["kind"], label, step.get("effect"), *changed)
         if kind not in seen:
             seen.add(kind)
-            yield (MAJOR if is_major else MINOR if changed else MINOR + 1), k
+            yield _rank(step, is_major, changed), k
 
 
-def _summarize(scene: JsonObject, steps: Sequence[JsonObject]) -> str:
-    """Say who does what in some steps, keeping only the end if that is long. Failing that, count the messages."""
+def _rank(step: JsonObject, is_major: bool, changed: Sequence[str]) -> int:
+    if is_major:
+        return MAJOR
+    if step.get("effect") not in (None, "ignored"):
+        return NOTABLE
+    return MINOR if changed else TRIVIAL
+
+
+def _summarize(scene: JsonObject, steps: Sequence[JsonObject]) -> list[str]:
+    """Return sentences that say who proposes, votes, decides, crashes or restarts in some steps."""
     groups: dict[tuple[str, str], dict[str, None]] = {}
     for step in steps:
-        if action := _describe_action(scene, step):
+        if action := _describe_action(step):
             groups.setdefault(action, {})[scene["names"][step["node"]]] = None
     sentences = []
-    for (verb, value), nodes in [*groups.items()][-MAX_SUMMARY_SENTENCES:]:
+    for (verb, value), nodes in groups.items():
         plural = verb.removesuffix("es" if verb == "crashes" else "s")
         sentences.append(
             capitalize(f"{join_phrases(nodes)} {plural if len(nodes) > 1 else verb} {value}".strip()) + "."
         )
-    count = sum(step["kind"] == "deliver" for step in steps)
-    return " ".join(sentences) or (f"{count} other messages arrive first." if count > 1 else "")
+    return sentences
 
 
-def _describe_action(scene: JsonObject, step: JsonObject) -> tuple[str, str] | None:
+def _describe_action(step: JsonObject) -> tuple[str, str] | None:
     """Return a verb and its object for what a step does, if a few words can say that."""
     if step["kind"] == "propose":
         return "proposes", step.get("printed", step["value"])
@@ -74,8 +100,4 @@ def _describe_action(scene: JsonObject, step: JsonObject) -> tuple[str, str] | N
         return "crashes" if step["kind"] == "crash" else "restarts", ""
     if step.get("mark") in ("vote", "decide") and "effect" in step:
         return step["effect"].partition(" ")[::2]
-    for view in step.get("set", {}).values():
-        for name, chips in view["fields"]:
-            if name in scene["shown"][step["node"]] and len(chips) == 1 and isinstance(chips[0], str):
-                return "sets", f"{name} to {chips[0]}"
     return None

@@ -31,6 +31,11 @@ def join_phrases(phrases: Iterable[str]) -> str:
     return join_words(phrases, serial_comma=True)
 
 
+def count_words(text: str) -> int:
+    """Return the number of words in `text`."""
+    return len(text.split())
+
+
 def abbreviate(text: str) -> str:
     """Replace a long value label with "it"; the color swatch next to it identifies the value."""
     return text if len(text) <= 10 else "it"

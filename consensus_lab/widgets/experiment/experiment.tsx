@@ -17,8 +17,7 @@ interface ExperimentPayload {
 }
 
 export function Experiment({ payload: { sliders, frames } }: WidgetProps<ExperimentPayload>) {
-  const [chosen, setChosen] = useState<number[] | null>(null);
-  const setting = chosen ?? sliders.map(({ index }) => index);
+  const [setting, setSetting] = useState(sliders.map(({ index }) => index));
   const index = sliders.reduce((index, { options }, i) => index * options.length + setting[i], 0);
   const frame = frames[index];
   return (
@@ -32,23 +31,19 @@ export function Experiment({ payload: { sliders, frames } }: WidgetProps<Experim
               max={options.length - 1}
               value={setting[i]}
               aria-valuetext={options[setting[i]]}
-              onInput={(event) => setChosen(setting.with(i, event.currentTarget.valueAsNumber))}
+              onInput={(event) => setSetting(setting.with(i, event.currentTarget.valueAsNumber))}
             />
             <b aria-hidden>{options[setting[i]]}</b>
           </label>
         ))}
       </div>
-      {"figure" in frame ? (
-        <Animation key={index} payload={frame.figure} isRequested={!!chosen} />
-      ) : (
-        <Plot {...frame} />
-      )}
+      {"figure" in frame ? <Animation payload={frame.figure} /> : <Plot {...frame} />}
     </div>
   );
 }
 
 /** Its run can't be changed, because the page's Python lacks the classes that the function defined. */
-function Animation(props: { payload: FigurePayload; isRequested: boolean }) {
+function Animation(props: { payload: FigurePayload }) {
   const services = useServices();
   const withoutPython = useMemo(() => ({ ...services, request: null }), [services]);
   return (

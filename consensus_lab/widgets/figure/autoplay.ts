@@ -1,5 +1,6 @@
 /*
- * Plays a queued figure once it is mostly in view, and queues it again if it is scrolled away.
+ * Plays a queued figure once its caption and most of the rest are in view, and queues it again if it
+ * is scrolled away.
  *
  * Only one figure plays at a time. They take turns through the DOM, because each bundle has its own
  * copy of this module.
@@ -12,6 +13,8 @@ import type { ElementRef } from "../ui/hooks.ts";
 /** Shares of the figure, or of the window if that is smaller. */
 const START_SHARE = 0.65;
 const PAUSE_SHARE = 0.3;
+/** The share of the caption. It allows for rounding. */
+const CAPTION_SHARE = 0.99;
 const THRESHOLDS = Array.from({ length: 21 }, (_, i) => i / 20);
 const CHANGE_EVENT = "consensus-lab-playback";
 
@@ -28,6 +31,7 @@ export function useAutoplay(ref: ElementRef, player: Player) {
   useLayoutEffect(() => {
     const element = ref.current!;
     let share: number | undefined;
+    let isCaptionInView = false;
     let isAutomatic = false; // whether it is playing without having been asked to
 
     function update(event?: Event) {
@@ -35,7 +39,7 @@ export function useAutoplay(ref: ElementRef, player: Player) {
       const other = (event as CustomEvent<Element> | undefined)?.detail;
       const hasOtherStarted = other !== element && other?.hasAttribute("data-playing");
       if (hasOtherStarted || (isAutomatic && isHeld)) return player.suspend();
-      if (!player.isQueued || isHeld || (share ?? 0) < START_SHARE) return;
+      if (!player.isQueued || isHeld || !isCaptionInView || (share ?? 0) < START_SHARE) return;
       if (document.querySelector(".cl-fig[data-playing]")) return;
       player.play({ restFirst: true });
       isAutomatic = true;
@@ -50,6 +54,13 @@ export function useAutoplay(ref: ElementRef, player: Player) {
       },
       { threshold: THRESHOLDS },
     );
+    const captionObserver = new IntersectionObserver(
+      (entries) => {
+        isCaptionInView = entries.at(-1)!.intersectionRatio >= CAPTION_SHARE;
+        update();
+      },
+      { threshold: CAPTION_SHARE },
+    );
     function report(isPlaying: boolean) {
       isAutomatic = false;
       element.toggleAttribute("data-playing", isPlaying);
@@ -57,10 +68,12 @@ export function useAutoplay(ref: ElementRef, player: Player) {
     }
 
     observer.observe(element);
+    captionObserver.observe(element.querySelector(".cl-narration")!);
     document.addEventListener(CHANGE_EVENT, update);
     const unsubscribe = player.playing.subscribe(report);
     return () => {
       observer.disconnect();
+      captionObserver.disconnect();
       document.removeEventListener(CHANGE_EVENT, update);
       unsubscribe();
       report(false);

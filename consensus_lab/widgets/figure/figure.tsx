@@ -24,6 +24,7 @@ import type { FigurePayload } from "./payload.ts";
 
 const NARROW_WIDTH = 560; // pixels, as in figure.css; two runs are stacked below this
 const MAX_HEIGHT = { wide: 556, narrow: 680, stacked: 790 };
+const EXPERIMENT_HEIGHT = 80; // left for the sliders and the outcome
 
 interface Props extends WidgetProps<FigurePayload> {
   /** Handles clicks on nodes and messages, in place of the inspector. */
@@ -35,8 +36,7 @@ interface Props extends WidgetProps<FigurePayload> {
 }
 
 export function Figure(props: Props) {
-  const { payload, address, handle, onStep, onSelect, selected } = props;
-  const isRequested = props.isRequested ?? payload.isRequested;
+  const { payload, address, handle, onStep, onSelect, selected, isRequested } = props;
   const { canAutoplay } = useServices();
   const { ref, width } = useSize<HTMLElement>();
   const footer = useSize();
@@ -56,7 +56,8 @@ export function Figure(props: Props) {
   const isNarrow = width + 2 < NARROW_WIDTH; // The border is a pixel wide.
   const rows = isNarrow ? panes.length : 1;
   const height = payload.height ?? MAX_HEIGHT[rows > 1 ? "stacked" : isNarrow ? "narrow" : "wide"];
-  const paneHeight = Math.floor((height - footer.height) / rows);
+  const reserved = footer.height + (payload.outcome ? EXPERIMENT_HEIGHT : 0);
+  const paneHeight = Math.floor((height - reserved) / rows);
   const explorer = model.explorer.value;
 
   return (
@@ -70,6 +71,7 @@ export function Figure(props: Props) {
         onKeyDown={(event) => handlePlayerKey(event, player, { f: () => model.explore() })}
         {...SUPPRESS_SHORTCUTS}
       >
+        {payload.outcome && <Outcome model={model} />}
         {payload.about && <p class="cl-fig-about">{payload.about}</p>}
         <div class="cl-panes">
           {panes.map((_, side) => (
@@ -111,6 +113,15 @@ const createHandle = (model: FigureModel) => ({
   openLink: (query: URLSearchParams) => (model.explorer.value ?? model.explore()).openLink(query),
 });
 
+function Outcome({ model }: { model: FigureModel }) {
+  const { run } = model.active.value.session;
+  return (
+    <p class="cl-fig-outcome" role="status">
+      {model.isForked.value ? run.value.ending : model.payload.outcome}
+    </p>
+  );
+}
+
 function Narration({ model }: { model: FigureModel }) {
   return (
     <Caption
@@ -135,7 +146,7 @@ function Controls({ model, isEditable }: { model: FigureModel; isEditable: boole
   }
   return (
     <div ref={ref}>
-      <Transport player={model.player} unit="moment">
+      <Transport player={model.player} unit="moment" opensAtEnd={!!model.payload.outcome}>
         {model.isForked.value && <Button icon="undo" label={reset} onClick={() => model.reset()} />}
         {/* There is room for only one of these two. */}
         {hasObserver && <ObserverButton model={model} />}

@@ -6,6 +6,7 @@ from typing import Any, NamedTuple
 
 from consensus_lab.model import Configuration, Deliver, Drop, Duplicate, Property, Propose, ProtocolError, Run
 from consensus_lab.text import describe
+from consensus_lab.viz.scene.key_moments import narrate_moment
 from consensus_lab.viz.scene.logs import MAX_ENTRIES, has_log
 
 Condition = str | int | Callable[[Configuration], object] | None
@@ -104,19 +105,31 @@ def _keep_awaited_messages(run: Run, moments: list[dict[str, Any]]) -> None:
 
 def list_default_moments(scenes: Sequence[dict[str, Any]]) -> list[list[dict[str, Any]]]:
     """Return the scenes' own key moments, for playing them side by side. One that has fewer waits at its end."""
-    sides = [scene.get("moments") or [[k, ""] for k in range(len(scene["steps"]) + 1)] for scene in scenes]
     located: list[list[dict[str, Any]]] = [[] for _ in scenes]
-    for i in range(max(map(len, sides))):
-        captions = [
-            (f"{scene['title']}: " if len(scenes) > 1 else "") + f"{summary} {scene['steps'][k - 1]['caption']}".strip()
-            for scene, side in zip(scenes, sides)
-            for k, summary in side[i : i + 1]
-            if k
-        ]
-        text = " ".join(captions) or ("Both runs start here." if len(scenes) > 1 else "The run starts here.")
-        for moments, side in zip(located, sides):
-            moments.append({"k": side[min(i, len(side) - 1)][0], "text": text})
+    for i in range(max(len(scene["moments"]) for scene in scenes)):
+        current = [scene["moments"][min(i, len(scene["moments"]) - 1)] for scene in scenes]
+        text = join_captions(scenes, [caption for _, caption in current])
+        if i == 0 and len(scenes) > 1:
+            text = "Both runs start here."
+        for moments, (k, _) in zip(located, current):
+            moments.append({"k": k, "text": text})
     return located
+
+
+def fill_captions(located: Sequence[Sequence[dict[str, Any]]], scenes: Sequence[dict[str, Any]]) -> None:
+    """Give an automatic caption to each moment that has none."""
+    for moments, scene in zip(located, scenes):
+        since = 0
+        for moment in moments:
+            moment["text"] = moment["text"] or narrate_moment(scene, since, moment["k"])
+            since = moment["k"]
+
+
+def join_captions(scenes: Sequence[dict[str, Any]], captions: Sequence[str]) -> str:
+    """Join a caption for each run. If there are several, each follows the title of its run."""
+    if len(scenes) == 1:
+        return captions[0]
+    return " ".join(f"{scene['title']}: {caption}" for scene, caption in zip(scenes, captions))
 
 
 def _list_focus(moment: Moment) -> Sequence[str]:

@@ -1,7 +1,7 @@
 /* A figure's data, and defaults for the figures that other widgets embed. */
 
 import type { StagePayload } from "../player/session.ts";
-import { listSteps } from "../player/stops.ts";
+import { listCaptions } from "../player/stops.ts";
 import type { KeyMoment, Scene } from "../scene/types.ts";
 import type { Display } from "../views/view.ts";
 
@@ -10,8 +10,8 @@ const MAX_STOPS = 16; // Longer runs stop only at their key moments.
 export interface FigurePayload extends StagePayload, Display {
   /** A line of text above the picture. */
   about?: string;
-  /** Whether a slider in a notebook has just asked for this run, which then plays at once. */
-  isRequested?: boolean;
+  /** In an experiment, the sentence that says how the run ends. */
+  outcome?: string;
   /** The narration, by entry and branch. Without it, the scene's own key moments are shown. */
   moments?: KeyMoment[][][];
   /** Whether to show the lines of code that ran. */
@@ -32,8 +32,10 @@ export interface FigurePayload extends StagePayload, Display {
   height?: number;
 }
 
-/** Return moments that make a figure stop at every step. */
-export const stopAtEveryStep = ({ steps }: Scene): KeyMoment[][][] => [[listSteps(steps.length)]];
+/** Return moments that make a figure stop at every step, with its full caption. */
+export const stopAtEveryStep = (scene: Scene): KeyMoment[][][] => [
+  [listCaptions(scene).map((text, k) => ({ k, text }))],
+];
 
 /** Return the names of the properties that a run violates, for `show`. */
 export const listViolated = ({ properties }: Scene) =>

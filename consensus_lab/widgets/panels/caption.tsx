@@ -1,8 +1,7 @@
 /* The sentence under a picture. */
 
 import { useMemo } from "preact/hooks";
-import type { Run } from "../scene/run.ts";
-import { clip, joinWords, splitCamelCase } from "../shared/text.ts";
+import { clip } from "../shared/text.ts";
 
 interface Props {
   text: string;
@@ -23,14 +22,4 @@ export function Caption({ text, texts, isPlaying }: Props) {
       ))}
     </div>
   );
-}
-
-/** Say how a run turned out. */
-export function describeEnding({ states, names, violations, N }: Run) {
-  const statuses = new Set(states[N].map(({ status }) => status));
-  const groups = [...statuses].map(
-    (status) => `${joinWords(names.filter((_, i) => states[N][i].status === status))} ${status}`,
-  );
-  const failures = violations.map(({ name }) => ` ${splitCamelCase(name)} is violated.`);
-  return `Outcome: ${groups.join("; ")}.${failures.join("")}`;
 }

@@ -15,15 +15,17 @@ interface Props {
   player: Player;
   /** What a stop is. Moments get a dot each. */
   unit?: keyof typeof SKIP_LABELS;
+  /** Whether the reader sees the end first, so that starting over isn't a replay. */
+  opensAtEnd?: boolean;
   children?: ComponentChildren;
 }
 
-export function Transport({ player, unit = "step", children }: Props) {
+export function Transport({ player, unit = "step", opensAtEnd, children }: Props) {
   const [back, forward] = SKIP_LABELS[unit];
   return (
     <div class="cl-transport">
       <SkipButton player={player} direction={-1} label={back} />
-      <PlayButton player={player} />
+      <PlayButton player={player} opensAtEnd={opensAtEnd} />
       <SkipButton player={player} direction={1} label={forward} />
       <Track player={player} unit={unit} />
       {unit === "step" && <Counter player={player} />}
@@ -34,7 +36,10 @@ export function Transport({ player, unit = "step", children }: Props) {
 
 function SkipButton(props: { player: Player; direction: number; label: string }) {
   const { player, direction, label } = props;
-  const isAtLimit = player.position.value === (direction < 0 ? 0 : player.timeline.value.end);
+  const isAtLimit =
+    direction < 0
+      ? player.upcoming.value === 0
+      : player.position.value === player.timeline.value.end;
   const icon = direction < 0 ? "back" : "fwd";
   return (
     <Button
@@ -46,8 +51,10 @@ function SkipButton(props: { player: Player; direction: number; label: string })
   );
 }
 
-export function PlayButton({ player }: { player: Player }) {
-  const label = player.playing.value ? "Pause" : player.hasEnded.value ? "Replay" : "Play";
+export function PlayButton({ player, opensAtEnd }: Props) {
+  let label = "Play";
+  if (player.playing.value) label = "Pause";
+  else if (player.hasEnded.value && !opensAtEnd) label = "Replay";
   const icon = label === "Replay" ? "reset" : label.toLowerCase();
   return (
     <Button

@@ -16,8 +16,8 @@ export interface Timeline {
   end: number;
   /** Return the seconds from a stop to the next. */
   getDuration(stop: number): number;
-  /** Return the seconds to stay at a stop. */
-  getRest?(stop: number): number;
+  /** Return the seconds to stay at a stop. `isUnread` says that its caption has only just appeared. */
+  getRest?(stop: number, isUnread: boolean): number;
   /** Return the seconds to wait, after that, with the next stop's caption in view. */
   getLead?(stop: number): number;
   /** Where to go on from the end, instead of pausing. */
@@ -43,6 +43,7 @@ export class Player {
     const { end, isGrowing } = this.timeline.value;
     return this.position.value === end && !isGrowing;
   });
+  /** Whether the next stop's caption is up, ahead of its motion. A pause leaves it there to be read. */
   readonly #isLeading = signal(false);
   /** The stop that the position is at, or is about to move toward. Its caption is shown. */
   readonly upcoming = computed(() =>
@@ -66,7 +67,7 @@ export class Player {
     batch(() => {
       this.pause();
       if (isReplay) this.seek(loopStart ?? 0);
-      this.#rest = (restFirst || isReplay) && this.position.value % 1 === 0 ? this.#getRest() : 0;
+      this.#rest = restFirst || isReplay ? this.#getFirstRest() : 0;
       this.playing.value = true;
     });
     this.#requestFrame();
@@ -74,7 +75,7 @@ export class Player {
   pause() {
     this.isQueued = false;
     batch(() => {
-      this.playing.value = this.#isLeading.value = false;
+      this.playing.value = false;
       this.#glide.value = null;
     });
   }
@@ -93,6 +94,7 @@ export class Player {
     batch(() => {
       this.pause();
       this.laps.value = 0;
+      this.#isLeading.value = false;
       this.#position.value = this.#clamp(position);
     });
   }
@@ -108,6 +110,7 @@ export class Player {
   }
   /** Glide to the next stop (1) or the previous one (-1). */
   skip(direction: number) {
+    if (direction < 0 && this.#isLeading.value) return this.seek(this.position.value);
     const from = (direction > 0 ? Math.floor : Math.ceil)(this.target.value);
     const { end, getDuration } = this.timeline.value;
     // The way to the next stop is worth watching, so it plays at its usual speed.
@@ -172,7 +175,8 @@ export class Player {
       seconds -= needed;
       if (seconds < 0) return;
       // With reduced motion, the time is spent at the stops instead of between them.
-      this.#rest = getRest ? this.#getRest() : needed ? 0 : getDuration(stop);
+      if (getRest) this.#rest = getRest(Math.floor(next), !isMotionAllowed());
+      else this.#rest = needed ? 0 : getDuration(stop);
       if (next === end && !isGrowing && loopStart === undefined) this.pause();
     }
   }
@@ -180,11 +184,15 @@ export class Player {
     const start = this.timeline.value.loopStart;
     if (start === undefined || start >= this.position.value) return this.pause();
     this.#position.value = start;
-    this.#rest = this.#getRest();
+    this.#rest = this.#getFirstRest();
     this.laps.value++;
   }
-  #getRest() {
-    return this.timeline.value.getRest?.(Math.floor(this.position.value)) ?? 0;
+  /** Return the seconds to wait for a reader who has only just seen the caption. */
+  #getFirstRest() {
+    const { getRest, getLead } = this.timeline.value;
+    const position = this.position.value;
+    if (position % 1 || this.#isLeading.value) return getLead?.(Math.floor(position)) ?? 0;
+    return getRest?.(position, true) ?? 0;
   }
   #clamp(position: number) {
     return clamp(position, 0, this.timeline.value.end);

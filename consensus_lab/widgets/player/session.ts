@@ -2,9 +2,11 @@
 
 import { batch, computed, signal } from "@preact/signals";
 import { indexScene } from "../scene/run.ts";
+import { buildLinearTimeline } from "../scene/timeline.ts";
 import type { Move, Scene } from "../scene/types.ts";
 import { createStore } from "../shared/store.ts";
 import type { Request } from "../ui/services.ts";
+import { type Display, isDiagram } from "../views/view.ts";
 import { findBranch, matchesMove } from "./branches.ts";
 
 export interface Entry {
@@ -31,16 +33,23 @@ export class Session {
   readonly location = signal<Location>({ seed: 0, branch: 0 });
   readonly branches = computed(() => this.seeds.value[this.location.value.seed]);
   readonly #scene = computed(() => this.branches.value[this.location.value.branch]);
-  readonly run = computed(() => indexScene(this.#scene.value));
+  readonly run = computed(() => {
+    const scene = this.#scene.value;
+    // A script's times are arbitrary, and phases are drawn equally wide.
+    const isLinear = this.#hasTimeAxis && scene.seed !== null && !scene.phases;
+    return isLinear ? indexScene(scene, buildLinearTimeline(scene.steps)) : indexScene(scene);
+  });
   readonly isOriginal = computed(() => !this.location.value.seed && !this.location.value.branch);
   /** Where the reader was before each fork, latest last. */
   readonly #undoStack = signal<{ branch: number; k: number }[]>([]);
   readonly canUndo = computed(() => this.#undoStack.value.length > 0);
   readonly #store?: ReturnType<typeof openStore>;
+  readonly #hasTimeAxis: boolean;
 
   /** With a `storageKey`, the reader's runs survive a reload of the tab. */
-  constructor(entry: Entry, storageKey?: string) {
+  constructor(entry: Entry, storageKey?: string, hasTimeAxis = false) {
     this.entry = entry;
+    this.#hasTimeAxis = hasTimeAxis;
     if (storageKey) this.#store = openStore(storageKey, entry.seeds);
     this.seeds.value = this.#store?.read() ?? entry.seeds;
   }
@@ -141,9 +150,10 @@ function openStore(key: string, recorded: Scene[][]) {
 }
 
 /** Create a session for each entry, with the one that the payload names at its opening run. */
-export function createSessions({ entries, open = {} }: StagePayload, storageKey?: string) {
+export function createSessions(payload: StagePayload & Display, storageKey?: string) {
+  const { entries, open = {} } = payload;
   const sessions = entries.map(
-    (entry) => new Session(entry, storageKey && `${storageKey} ${entry.id}`),
+    (entry) => new Session(entry, storageKey && `${storageKey} ${entry.id}`, isDiagram(payload)),
   );
   sessions[open.entry ?? 0].open({ seed: open.seed ?? 0, branch: open.branch ?? 0 });
   return sessions;

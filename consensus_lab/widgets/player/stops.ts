@@ -6,51 +6,60 @@
 import type { Run } from "../scene/run.ts";
 import type { Timing } from "../scene/timing.ts";
 import type { KeyMoment, Stop } from "../scene/types.ts";
-import { isMotionAllowed } from "../shared/values.ts";
 import type { Timeline } from "./player.ts";
 
 // In seconds.
-const LEAD = 0.9; // from a caption to the motion that it describes
-const MIN_REST = 0.8;
-const GLANCE = 1.2; // at the picture, besides reading the caption
+const GLANCE = 1; // at the picture, once it has stopped moving
+const MIN_READING = 1;
 const MAX_STEP_DELAY = 0.3; // from a step to its picture, for its messages to set out
-const CHARACTERS_PER_SECOND = 28; // reading speed
 
-/** Return a caption for each step from 0. */
-export const listCaptions = ({ steps }: Run) => [
-  "The run starts here.",
+const WORDS_PER_SECOND = 4; // reading speed
+const OPENING = "The run starts here.";
+
+/** Return the full caption of each step from 0. */
+export const listCaptions = ({ steps }: Pick<Run, "steps">) => [
+  OPENING,
   ...steps.map(({ caption }) => caption),
 ];
+
+/** Return the short caption of each step from 0. The last one also says how the run ended. */
+export function listStories({ steps, ending, N }: Run) {
+  const stories = [OPENING, ...steps.map(({ story, caption }) => story ?? caption)];
+  if (N && ending) stories[N] += ` ${ending}`;
+  return stories;
+}
 
 /** Return a moment for each step from `first` to `last`. */
 export const listSteps = (last: number, first = 0): KeyMoment[] =>
   Array.from({ length: last - first + 1 }, (_, i) => ({ k: first + i }));
 
 /** Return the moments of a run that has no narration. The step at which it forks is a leg of its own. */
-export function chooseMoments(run: Run, captions = listCaptions(run)): KeyMoment[] {
-  const summaries = new Map(run.moments ?? listSteps(run.N).map(({ k }) => [k, ""]));
+export function chooseMoments(run: Run): KeyMoment[] {
+  const stories = listStories(run);
+  const captions = new Map(run.moments ?? stories.entries());
   if (run.fork) {
     const { step } = run.fork;
-    const next = [...summaries.keys()].find((k) => k > step) ?? step;
-    for (const k of [step, Math.min(step + 1, run.N), next]) summaries.set(k, "");
+    // The next moment's caption may mention steps that now have their own.
+    const next = [...captions.keys()].find((k) => step < k && k < run.N) ?? step;
+    for (const k of [step, Math.min(step + 1, run.N), next]) captions.set(k, stories[k]);
   }
-  return [...summaries]
-    .sort(([a], [b]) => a - b)
-    .map(([k, summary]) => ({ k, text: `${summary} ${captions[k]}`.trim() }));
+  return [...captions].sort(([a], [b]) => a - b).map(([k, text]) => ({ k, text }));
 }
 
-/** Return the seconds to rest at a stop. Some of its caption has been read on the way there. */
-function getRest({ text = "", seconds }: Stop) {
-  const read = seconds && isMotionAllowed() ? LEAD + seconds / 2 : 0;
-  return Math.max(GLANCE + text.length / CHARACTERS_PER_SECOND - read, MIN_REST);
+function getReadingTime(text = "") {
+  return Math.max(text.split(" ").length / WORDS_PER_SECOND, MIN_READING);
 }
+
+/** Return the seconds to rest at a stop. Its caption has usually been read before the way there. */
+const getRest = ({ text }: Stop, isUnread: boolean) =>
+  isUnread ? GLANCE + getReadingTime(text) : GLANCE;
 
 /** Return a timeline through the key moments of runs that play together. The first has the text. */
 export const everyMoment = (runs: Stop[][]): Timeline => ({
   end: runs[0].length - 1,
   getDuration: (i) => Math.max(...runs.map((stops) => stops[i + 1].seconds)),
-  getRest: (i) => getRest(runs[0][i]),
-  getLead: () => LEAD,
+  getRest: (i, isUnread) => getRest(runs[0][i], isUnread),
+  getLead: (i) => getReadingTime(runs[0][i + 1].text),
 });
 
 /** Return a stop for each step. Those at key moments are the timing's own. */
@@ -67,8 +76,11 @@ export function listStepStops({ U, stops }: Timing): Stop[] {
 export const everyStep = ({ annotation }: Run, stops: Stop[]): Timeline => ({
   end: stops.length - 1,
   getDuration: (k) => stops[k + 1].u - stops[k].u,
-  getRest: (k) => (stops[k].text ? getRest(stops[k]) : 0),
-  getLead: (k) => (stops[k].text ? LEAD : 0),
+  getRest: (k, isUnread) => (stops[k].text ? getRest(stops[k], isUnread) : 0),
+  getLead(k) {
+    if (!stops[k].text) return 0;
+    return getReadingTime(stops.slice(k + 1).find(({ text }) => text)?.text);
+  },
   loopStart: annotation?.cycle?.[0],
 });
 

@@ -9,6 +9,7 @@ export const MAX_GAP = 3;
 export const LEAD = 0.3;
 export const TAIL = 0.6;
 
+const INSTANT = 1e-4; // keeps simultaneous steps in order on a linear axis
 const BLOCK_SIZE = 32; // steps
 
 /** The simulated time `T` and the display time `U` of each step. Index 0 is the start of the run. */
@@ -31,6 +32,13 @@ export function buildTimeline(steps: { t: number }[]): StepTimes {
     T.push(t);
   }
   return { T, U };
+}
+
+/** Return display times that equal the simulated ones, so that durations can be compared by eye. */
+export function buildLinearTimeline(steps: { t: number }[]): StepTimes {
+  const U = [-LEAD];
+  for (const { t } of steps) U.push(Math.max(t, U.at(-1)! + INSTANT));
+  return { T: [0, ...steps.map(({ t }) => t)], U };
 }
 
 /** Return the index of the last element <= x in a sorted list, or 0 if there is none. */

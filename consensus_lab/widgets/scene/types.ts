@@ -48,6 +48,8 @@ interface StepOf<Kind extends string, MessageId extends number | undefined = und
   effect?: string;
   mark: string;
   caption: string;
+  /** A shorter caption, for figures. */
+  story?: string;
   stopped?: "ignored" | "rejected";
   /** The new state of each node that changed, with only the fields that changed. */
   set?: Record<number, NodeState>;
@@ -169,8 +171,9 @@ export interface Scene {
   /** `words` are the protocol's terms for a position in the log and for a permanent entry. */
   logs?: { servers: number[]; words: [string, string]; changes: LogChange[] };
   majorities?: Majority[];
-  /** The key moments of a longer run, each with a summary of the steps that lead up to it. */
-  moments?: [step: number, summary: string][];
+  /** How the run ended, and its key moments. A live run has neither. */
+  ending?: string;
+  moments?: [step: number, caption: string][];
   run: RunJson;
 }
 

@@ -17,7 +17,7 @@ import { NO_SCROLL, SUPPRESS_SHORTCUTS, useSize } from "../ui/hooks.ts";
 import type { Address } from "../ui/mount.tsx";
 import { Notice } from "../ui/notice.tsx";
 import { Tabs } from "../ui/tabs.tsx";
-import type { Display } from "../views/view.ts";
+import { type Display, isDiagram } from "../views/view.ts";
 import type { Explorer } from "./explorer.ts";
 import { Header, Properties } from "./header.tsx";
 import { WhatIf } from "./what_if.tsx";
@@ -62,7 +62,7 @@ export function Explore({ explorer, display = {}, address }: Props) {
           explorer={explorer}
           display={{
             ...display,
-            view: run.logs || display.view === "spacetime" ? null : display.view,
+            view: run.logs || isDiagram(display) ? null : display.view,
           }}
           isFitted={isWide}
         />
@@ -95,7 +95,7 @@ export function Explore({ explorer, display = {}, address }: Props) {
 
 /** The caption of the next step or, during playback, of the next key moment. */
 function Narration({ explorer }: Props) {
-  const { playing, upcoming } = explorer.player;
+  const { playing, position, upcoming } = explorer.player;
   const [run, { stops }] = [explorer.run.value, explorer.timing.value];
   const captions = useMemo(() => {
     const captions = listCaptions(run);
@@ -103,7 +103,7 @@ function Narration({ explorer }: Props) {
     return [...captions, ...stops.map(({ text }) => text!)];
   }, [run]);
   const moment = playing.value ? stops.find(({ k }) => k >= upcoming.value) : undefined;
-  const text = moment?.text ?? captions[upcoming.value];
+  const text = moment?.text ?? captions[Math.ceil(position.value)];
   return <Caption text={text} texts={captions} isPlaying={playing.value} />;
 }
 
@@ -132,12 +132,12 @@ function Canvas({ explorer, display, isFitted }: Props & { isFitted: boolean }) 
   const { ref, width, height } = useSize();
   const { player, selected, hovered } = explorer;
   const run = explorer.run.value;
-  const isDiagram = display?.view === "spacetime"; // Its axis is the run's own time.
+  const hasTimeAxis = display?.view === "spacetime"; // Its axis is the run's own time.
   const diagramTimes = useMemo(() => run.U.map((u) => ({ u })), [run]);
   const room = Math.min(width / NATURAL_SIZE.width, height / NATURAL_SIZE.height);
   const frame = {
-    u: getTime(isDiagram ? diagramTimes : explorer.steps.value, player.position.value),
-    stops: isDiagram ? undefined : explorer.around.value,
+    u: getTime(hasTimeAxis ? diagramTimes : explorer.steps.value, player.position.value),
+    stops: hasTimeAxis ? undefined : explorer.around.value,
     selected: selected.value,
     hovered: hovered.value,
     isPlaying: player.playing.value,

@@ -13,7 +13,7 @@ export type Target = { node: number; msg?: undefined } | { msg: number; node?: u
 
 /** The author's choices for a picture. `fields` and `roles` are by node. */
 export interface Display {
-  view?: "cards" | "ring" | "logs" | "spacetime" | null;
+  view?: "cards" | "ring" | "logs" | "spacetime" | "ballots" | null;
   fields?: (string[] | null)[];
   roles?: string[];
   /** The names of the properties whose violation is outlined in preference to others. */
@@ -23,6 +23,9 @@ export interface Display {
   /** Whether to give every deliverable message a pill, and never resize a card. For games. */
   isFixed?: boolean;
 }
+
+/** Return whether a picture has a time axis. */
+export const isDiagram = ({ view }: Display) => view === "spacetime" || view === "ballots";
 
 /** What every part of a view is built from. */
 export interface Context extends Display {

@@ -20,7 +20,7 @@ function chooseBoard({ logs, n, nodes }: Run) {
 export function createView(context: Context): View {
   const name = context.view ?? chooseBoard(context.run);
   const view =
-    name === "spacetime"
+    name === "spacetime" || name === "ballots"
       ? new SpacetimeView(context)
       : new NetworkView(context, BOARDS[name](context));
   view.el.classList.toggle("detailed", !!context.isDetailed);

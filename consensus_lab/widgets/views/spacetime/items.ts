@@ -7,6 +7,7 @@ import { MARK_SHAPES, nodeGlyph } from "../glyphs.ts";
 import { attrs, circle, g, path, s, translate } from "../svg.ts";
 import type { Context } from "../view.ts";
 import { drawArrow, drawShaft, getArrival } from "./arrows.ts";
+import { listBallots } from "./ballots.ts";
 import type { Layout } from "./layout.ts";
 import { lifelineSpans, timerSpans } from "./spans.ts";
 
@@ -24,6 +25,7 @@ export interface Item extends Span {
 
 export function listItems(context: Context, layout: Layout): Item[] {
   const { run, isDetailed } = context;
+  if (context.view === "ballots") return listBallotItems(context, layout);
   const lines = run.names.flatMap((_, node) => [
     ...listLifelines(run, layout, node),
     ...(isDetailed ? listTimers(run, layout, node) : []), // otherwise the timeouts are labeled
@@ -50,6 +52,21 @@ export function listItems(context: Context, layout: Layout): Item[] {
     ...(isDetailed ? [] : listMajorities(run, layout)),
   ];
   return [...bands, ...lines, ...arrows, ...marks, ...annotations];
+}
+
+/** List the parts of a timeline of ballots, which leaves out the messages and the votes. */
+function listBallotItems(context: Context, layout: Layout) {
+  const { run } = context;
+  const items = listMajorities(run, layout).slice(0, 1);
+  for (const node of run.names.keys()) {
+    const d = `M0 ${layout.toY(node)}H${layout.toX(run.uEnd)}`;
+    items.push({ a: 0, b: run.N, layer: "lifelines", draw: () => path("guide", d) });
+    items.push(...listBallots(context, layout, node));
+  }
+  for (let k = 1; k <= run.N; k++)
+    if (["decide", "crash", "restart"].includes(run.steps[k - 1].mark))
+      items.push({ a: k, b: k, step: k, layer: "marks", draw: () => drawMark(run, layout, k) });
+  return items;
 }
 
 const listLifelines = (run: Run, { toX, toY }: Layout, node: number) =>

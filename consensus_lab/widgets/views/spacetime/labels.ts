@@ -79,6 +79,17 @@ export function drawLabels(sheet: Sheet) {
   return [...arrows, ...placed];
 }
 
+/** Label the step at which a value is first chosen, under the last lifeline. */
+export function drawChoice(sheet: Sheet) {
+  const { run, layout, k, left, right } = sheet;
+  const majority = run.majorities?.[0];
+  if (!majority || majority.step > k) return [];
+  const { el, width } = labelMajority(sheet, majority);
+  const x = clamp(layout.toX(run.U[majority.step]), left + width / 2, right - width / 2);
+  const y = layout.toY(run.n - 1) + EVENT_OFFSET + 2;
+  return [g(attrs({ class: "note", transform: translate(x, y) }), el)];
+}
+
 function sampleArrow({ run, layout }: Sheet, m: Message) {
   const { x0, y0, x1, y1 } = traceArrow(run, layout, m);
   return FRACTIONS.map((f) => ({ x: x0 + (x1 - x0) * f, y: y0 + (y1 - y0) * f }));

@@ -1,6 +1,7 @@
 /* Decides the size of the space-time diagram, and maps times and nodes to its coordinates. */
 
 import type { Run } from "../../scene/run.ts";
+import { TAIL } from "../../scene/timeline.ts";
 import { clamp, round } from "../../shared/values.ts";
 import { LINE_HEIGHT, wrapChips } from "../chips.ts";
 import { NARROW_WIDTH, type Context } from "../view.ts";
@@ -10,7 +11,7 @@ import { listFields } from "./margins.ts";
 const WINDOW_STEPS = { min: 32, max: 80 };
 const PIXELS_PER_STEP = 10; // in a detailed diagram
 const MAX_SQUEEZE = 1.375; // a run that is only this much longer than the window is shown whole
-const ROW_HEIGHT = { min: 20, max: 156, maxDetailed: 104 };
+const ROW_HEIGHT = { min: 20, max: 156, maxDetailed: 104, maxBallots: 52 };
 
 export type Layout = ReturnType<typeof layOutDiagram>;
 
@@ -34,19 +35,22 @@ export function layOutDiagram(context: Context) {
   const left = edge + Math.ceil(Math.max(...widths)) + (isNarrow ? 12 : 18);
   const right = width - edge;
 
-  const top = run.phases || run.annotation?.cycle ? 80 : 40; // the first lifeline
+  const hasBallots = context.view === "ballots";
+  const top = hasBallots || run.phases || run.annotation?.cycle ? 80 : 40; // the first lifeline
   const drop = (isDetailed ? 20 : 42) + 16 * (run.annotation?.marks?.length ?? 0); // to the axis
   const lastRows = Math.max(...new Set(margins[run.n - 1].map(({ length }) => length)));
   const bottom = Math.max(drop + 26, 16 + LINE_HEIGHT * lastRows);
+  let maxRowHeight = isDetailed ? ROW_HEIGHT.maxDetailed : ROW_HEIGHT.max;
+  if (hasBallots) maxRowHeight = ROW_HEIGHT.maxBallots;
   const rowHeight = clamp(
     Math.floor((maxHeight - top - bottom) / (run.n - 1)),
     ROW_HEIGHT.min,
-    isDetailed ? ROW_HEIGHT.maxDetailed : ROW_HEIGHT.max,
+    maxRowHeight,
   );
 
   const { min, max } = WINDOW_STEPS;
   const windowSteps = isDetailed ? clamp(Math.round(width / PIXELS_PER_STEP), min, max) : max;
-  const isWindowed = run.N > MAX_SQUEEZE * windowSteps;
+  const isWindowed = !hasBallots && run.N > MAX_SQUEEZE * windowSteps;
   const span = isWindowed ? medianSpan(run, windowSteps) : run.uEnd - run.uStart;
   const pixelsPerUnit = (right - left) / span;
   // Each phase is stretched or squeezed to their mean length, so that a quick one stays legible.
@@ -88,5 +92,6 @@ export function layOutDiagram(context: Context) {
 /** Return the median display time covered by a number of consecutive steps. */
 function medianSpan({ U, uStart, uEnd }: Run, steps: number) {
   const spans = U.slice(0, -steps).map((u, k) => U[k + steps] - u);
-  return Math.min(spans.sort((a, b) => a - b)[spans.length >> 1], uEnd - uStart);
+  const median = spans.sort((a, b) => a - b)[spans.length >> 1];
+  return clamp(median, TAIL, uEnd - uStart); // On a linear axis, they may all be simultaneous.
 }

@@ -6,8 +6,9 @@ import { createId } from "../../shared/values.ts";
 import { createCache } from "../cache.ts";
 import { attrs, g, move, path, s, setChildren, translate } from "../svg.ts";
 import type { Context, Frame, View } from "../view.ts";
+import { drawKey } from "./ballots.ts";
 import { listItems, type Item } from "./items.ts";
-import { drawLabels } from "./labels.ts";
+import { drawChoice, drawLabels } from "./labels.ts";
 import { layOutDiagram, type Layout } from "./layout.ts";
 import { drawFields, drawTicks } from "./margins.ts";
 
@@ -55,6 +56,7 @@ export class SpacetimeView implements View {
       path("axis", `M${left} ${axis}H${right}m-6 -3.5l6 3.5l-6 3.5`),
       s("text.axis-name", attrs({ x: right, y: axis + 17 }), "time"),
       clip(layout, labels),
+      context.view === "ballots" && drawKey(layout),
     );
   }
 
@@ -103,10 +105,10 @@ export class SpacetimeView implements View {
     const x = layout.toX(layout.getWindowStart(stops.find((stop) => stop.k === k)?.u ?? run.U[k]));
     const [left, right] = [x + 2 - layout.bleed, x + layout.right - layout.left + 6];
     const sheet = { ...this.#context, layout, k, focus, left, right };
-    setChildren(this.#layers.labels, [
-      ...drawTicks(sheet),
-      ...(isDetailed ? [] : drawLabels(sheet)),
-    ]);
+    const labels = drawTicks(sheet);
+    if (sheet.view === "ballots") labels.push(...drawChoice(sheet));
+    else if (!isDetailed) labels.push(...drawLabels(sheet));
+    setChildren(this.#layers.labels, labels);
     setChildren(
       this.#fields,
       run.names.flatMap((_, node) => drawFields(sheet, node)),

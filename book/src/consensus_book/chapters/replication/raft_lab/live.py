@@ -301,7 +301,7 @@ def _build_compact_scene(run: Run, first: int, is_own: bool) -> JsonObject:
                 view |= {"state": "voted", "value": chosen[-1], "status": status}
     messages = [(record.envelope, row) for record, row in zip(rest.message_records, scene["messages"])]
     candidates = [None if (i := get_candidate(envelope)) is None else names[i] for envelope, _ in messages]
-    omitted = ("caption",) if is_own else ("caption", "text")
+    omitted = ("caption", "story") if is_own else ("caption", "story", "text")
     return scene | {
         "run": None,
         "moments": None,

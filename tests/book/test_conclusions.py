@@ -1,0 +1,111 @@
+"""The book's conclusions hold with other seeds and other message delays than the ones on the page."""
+
+import pytest
+
+from consensus_book.chapters.deeper import measure_costs
+from consensus_book.chapters.paxos import ForgetsVote
+from consensus_lab import Agreement, System, exponential, fuzz, simulate, uniform
+from tests.book.variables import evaluate, load_variables, read_experiment
+
+
+def small_jitter(mean):
+    return uniform(0.9 * mean, 1.1 * mean)
+
+
+def large_jitter(mean):
+    return uniform(0.5 * mean, 1.5 * mean)
+
+
+def load_experiment(page, name, first_seed, **overrides):
+    """Return a notebook's function, changed to simulate with seeds from `first_seed` and with the given options."""
+
+    def simulate_with_overrides(system, seed=0, **options):
+        return simulate(system, first_seed + seed, **options | overrides)
+
+    def measure_with_overrides(*args, seed=0, **options):
+        return measure_costs(*args, seed=first_seed + seed, **options | overrides)
+
+    function = evaluate(page, name)
+    function.__globals__.update(simulate=simulate_with_overrides, measure_costs=measure_with_overrides)
+    return function
+
+
+@pytest.mark.parametrize(("first_seed", "distribution"), [(1000, exponential), (2000, large_jitter)])
+def test_longer_timeout_makes_tie_break_disagree_less_often(first_seed, distribution):
+    try_timeout = load_experiment("voting", "try_timeout", first_seed, delay=distribution(1))
+    assert try_timeout(timeout=0.5)["Runs that disagree"] >= 10
+    assert try_timeout(timeout=8)["Runs that disagree"] <= 1
+
+
+def test_slower_network_cancels_out_longer_timeout():
+    try_timeout = load_experiment("voting", "try_timeout", first_seed=3000)
+    assert try_timeout(timeout=8, mean_delay=8) == try_timeout(timeout=1, mean_delay=1)
+
+
+@pytest.mark.parametrize(
+    ("first_seed", "distribution", "short_timeout"), [(1000, exponential, 1), (2000, large_jitter, 2.25)]
+)
+def test_rotating_coordinator_is_fastest_with_moderate_timeout(first_seed, distribution, short_timeout):
+    try_timeout = load_experiment("flp", "try_timeout", first_seed, delay=distribution(1))
+    short, moderate, long = (try_timeout(timeout) for timeout in (short_timeout, 4, 16))
+    assert moderate["Median time"] < short["Median time"]
+    assert moderate["Median time"] < long["Median time"]
+    assert all(result["Runs that disagree"] == 0 for result in (short, moderate, long))
+
+
+@pytest.mark.parametrize(
+    ("first_seed", "distribution"), [(1000, small_jitter), (2000, large_jitter), (3000, exponential)]
+)
+def test_loss_narrows_range_of_good_election_timeouts(first_seed, distribution):
+    tune = load_experiment("replication", "tune", first_seed, delay=distribution(1))
+    assert tune(timeout=2)["Kept (%)"] <= 10
+    assert min(tune(timeout=8).values()) >= 90
+    assert tune(timeout=32)["Replaced (%)"] == 0
+    assert tune(timeout=8, loss_percent=20)["Kept (%)"] < tune(timeout=8)["Kept (%)"]
+    assert tune(timeout=16, loss_percent=20)["Replaced (%)"] < tune(timeout=16)["Replaced (%)"]
+
+
+@pytest.mark.parametrize(("distribution", "mean"), [(small_jitter, 2), (large_jitter, 4), (large_jitter, 16)])
+def test_only_doubling_timeout_decides_on_slow_network(distribution, mean):
+    for seed in range(1000, 1003):
+        times = load_experiment("deeper/around_flp", "finish_time", seed, delay=distribution(mean))()
+        assert times["Fixed timeout of 5"] is None
+        assert times["Doubling timeout"] is not None
+
+
+@pytest.mark.parametrize("distribution", [large_jitter, exponential])
+def test_lucky_round_finishes_within_fixed_timeout(distribution):
+    for seed in range(1000, 1003):
+        times = load_experiment("deeper/around_flp", "finish_time", seed, delay=distribution(2))()
+        assert times["Fixed timeout of 5"] is not None
+
+
+@pytest.mark.slow
+@pytest.mark.parametrize(("first_seed", "distribution"), [(1000, exponential), (2000, large_jitter)])
+def test_ben_or_takes_more_rounds_with_more_nodes(first_seed, distribution):
+    count_rounds = load_experiment("deeper/around_flp", "count_rounds", first_seed, delay=distribution(1))
+    small, large = count_rounds(nodes=3), count_rounds(nodes=7)
+    assert small["Average rounds"] + small["Margin"] < large["Average rounds"] - large["Margin"]
+
+
+@pytest.mark.parametrize("clients", [1, 2, 3])
+@pytest.mark.parametrize(("seed", "distribution"), [(1000, small_jitter), (2000, large_jitter)])
+def test_published_latencies_are_typical(seed, distribution, clients):
+    published = read_experiment("deeper/quorums", "latency")
+    latency = load_experiment("deeper/quorums", "latency", seed, delay=distribution(1))
+    assert tuple(latency(clients).values()) == pytest.approx(published(clients), rel=0.2)
+
+
+@pytest.mark.slow
+def test_fuzzer_finds_missing_write_back_with_other_seeds():
+    page = load_variables("how_to/check_linearizability", "build_system, QuorumClient, options")
+    for seed in range(1, 5):
+        assert fuzz(page.build_system(page.QuorumClient), seed=seed, **page.options).run is not None
+
+
+@pytest.mark.slow
+def test_fuzzer_finds_forgotten_vote_with_other_seeds():
+    system = System(ForgetsVote, 3, {0: "red", 1: "blue"}, network="lossy", crashes=2, restarts=2, timeouts=None)
+    for seed in range(1, 4):
+        result = fuzz(system, seed=seed, properties=[Agreement()], schedules=5_000, seconds=600)
+        assert result.run is not None
