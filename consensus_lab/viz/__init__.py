@@ -7,9 +7,5 @@ from consensus_lab.viz.figures.glyphs import draw_text, draw_violation_symbol, r
 from consensus_lab.viz.figures.picture import Picture
 from consensus_lab.viz.figures.spacetime import draw_run
 from consensus_lab.viz.figures.style import FONT, SLOTS, color, style
-from consensus_lab.viz.scene.view_model import format_label
 
-__all__ = [
-    "FONT", "Picture", "SLOTS", "color", "draw_run", "draw_text", "draw_violation_symbol", "format_label", "render_svg",
-    "style",
-]  # fmt: skip
+__all__ = ["FONT", "Picture", "SLOTS", "color", "draw_run", "draw_text", "draw_violation_symbol", "render_svg", "style"]

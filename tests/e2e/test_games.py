@@ -1,13 +1,14 @@
-"""Browser tests for the adversary game and the duel."""
+"""Browser tests for the adversary game."""
 
 import random
 
 import pytest
 from playwright.sync_api import expect
 
-from consensus_book.widgets import AdversaryGame, Duel
+from consensus_book.widgets import AdversaryGame
 from consensus_lab import System
 from consensus_lab.protocols import Coordinator, MajorityVote, RotatingCoordinator
+from tests.browser import load_page, scroll_to_widget
 from tests.e2e.games import (
     NEXT_FRAME,
     SLOW_PYTHON,
@@ -28,12 +29,6 @@ HARMLESS = ["Voted red, A to B", "Voted blue, B to A", "Voted red, A to C", "Vot
 def adversary():
     with precomputing():
         return AdversaryGame({"Vote": MajorityVote, "Coordinator": Coordinator, "Rotating": RotatingCoordinator})
-
-
-@pytest.fixture(scope="module")
-def duel():
-    with precomputing():
-        return Duel()
 
 
 @pytest.fixture
@@ -134,38 +129,32 @@ def test_keyboard(play, adversary):
     expect_ending(page, "stuck")
 
 
-def test_outbidding_scores_and_chosen_value_ends_duel(play, duel):
-    page = play(duel)
-    deliver(page, "Prepare 1A, A to C", "C to A")
-    expect_score(page, "0 ballots outbid")
-    deliver(page, "Prepare 1B, B to C")
-    expect_score(page, "1 ballot outbid")
-    deliver(page, "C to B", "Accept 1B blue, B to C")
-    expect_ending(page, "blue is chosen")
-
-
-def test_each_click_lets_time_pass(play, duel):
-    page = play(duel, "Backoff", request=SLOW_PYTHON)
-    with busy_python(page):
-        get_button(page, "Let time pass").click(click_count=4)
-    page.wait_for_function("requests.length === 2")
-    assert page.evaluate("requests.map(request => request.at)") == [4, 5]
-
-
-def test_demo_plays_without_python(play, duel):
-    page = play(duel, "Leader", request="null")
+def test_demo_plays_without_python(play, adversary):
+    page = play(adversary, "Coordinator", request="null")
     get_button(page, "Show me").click()
-    expect_ending(page, "red is chosen")
+    expect_ending(page, "The protocol depends on C")
 
 
-def test_reader_takes_over_from_the_demo(play, duel):
-    page = play(duel)
+def test_reader_takes_over_from_the_demo(play, adversary):
+    page = play(adversary, "Rotating")
     get_button(page, "Show me").click()
-    expect_score(page, "1 ballot outbid")
+    expect(page.locator(".cl-score > :first-child")).not_to_have_text("0 moves")
     get_button(page, "Stop").click()
-    get_node(page, "A").click()
-    expect(page.locator(".cl-story")).to_contain_text("A’s timer “retry” goes off")
+    get_node(page, "B").click()
+    get_button(page, "crash B").click()
+    expect(page.locator(".cl-story")).to_contain_text("B crashes")
     assert page.evaluate("requests[0].at < requests[0].run.events.length")
+
+
+@pytest.mark.slow
+def test_game_works_with_pyodide(site, new_page):
+    page = new_page(reduced_motion="reduce")
+    load_page(page, f"{site}/book/flp.html")
+    game = page.locator("[data-widget=adversary_game]")
+    scroll_to_widget(game)
+    game.get_by_label("Level").select_option(label="Majority vote")
+    deliver(game, *HARMLESS[:2], "VoteFor blue, B to C")  # the last move isn't recorded
+    expect_ending(game, "blue wins")
 
 
 def test_escapes_markup_in_names(play):
@@ -205,9 +194,9 @@ MEASURE = """() => {
 
 @pytest.mark.slow
 @pytest.mark.parametrize("width", [390, 790])
-@pytest.mark.parametrize("level", ["Vote", "Rotating", "No clock", "Instant retry", "Backoff", "Leader"])
-def test_nothing_moves_or_overlaps_during_play(play, adversary, duel, level, width):
-    page, rng = play(adversary if level in ("Vote", "Rotating") else duel, level, width=width), random.Random(0)
+@pytest.mark.parametrize("level", ["Vote", "Rotating"])
+def test_nothing_moves_or_overlaps_during_play(play, adversary, level, width):
+    page, rng = play(adversary, level, width=width), random.Random(0)
     expected = page.evaluate(MEASURE) | {"overlaps": 0, "isClipped": False}
     pills = expected.pop("pills")
     for _ in range(25):

@@ -5,23 +5,15 @@ import re
 import pytest
 
 from consensus_book.exercises import CATALOG
-from tests.browser import page_factory, scroll_to_widget
+from tests.browser import scroll_to_widget
 from tests.e2e.editor import check, enter_code, get_headline
-from tests.e2e.games import deliver
 from tests.e2e.sharing import explore
 
 
-@pytest.fixture(scope="module")
-def page(chromium, site):
-    """Open the chapter once for the whole module, so that Pyodide starts only once."""
-    with page_factory(chromium) as new_page:
-        page = new_page(reduced_motion="reduce")
-        page.goto(f"{site}/book/paxos.html")
-        yield page
-
-
 @pytest.mark.slow
-def test_wrong_answer_shows_counterexample(page):
+def test_wrong_answer_shows_counterexample(site, new_page):
+    page = new_page(reduced_motion="reduce")
+    page.goto(f"{site}/book/paxos.html")
     exercise = page.locator("[data-widget=exercise]").last
     scroll_to_widget(exercise)
     exercise.get_by_role("heading", name=CATALOG["withdraw"].title).wait_for()
@@ -32,7 +24,6 @@ def test_wrong_answer_shows_counterexample(page):
     stage = explore(exercise)
     stage.get_by_label("Timeline").press("End")
     stage.locator(".cl-chip.violated", has_text="Withdrawal").wait_for()
-    exercise.get_by_role("button", name="Back to the text").click()  # the next test shares this page
 
 
 @pytest.mark.slow
@@ -45,12 +36,3 @@ def test_derive_works_with_pyodide(site, new_page):
     derive.get_by_text("Code and search details").click()
     derive.get_by_role("button", name="Rerun the search").click()
     derive.get_by_text(re.compile(r"\d configurations in .* the same as recorded")).wait_for()
-
-
-@pytest.mark.slow
-def test_duel_works_with_pyodide(page):
-    duel = page.locator(".cl-duel")
-    duel.scroll_into_view_if_needed()
-    duel.get_by_label("Level").select_option(label="Backoff")
-    deliver(duel, "Prepare 1B, B to C", "C to B", "Accept 1B blue, B to C")  # the last move isn't recorded
-    duel.locator(".cl-ending", has_text="Nobody knows it yet").wait_for()

@@ -4,7 +4,7 @@ from functools import partial
 
 import pytest
 
-from consensus_book.widgets import AdversaryGame, Derive, Duel, Exercise, Predict
+from consensus_book.widgets import AdversaryGame, Derive, Exercise, Predict
 from consensus_lab import System, explore
 from consensus_lab.protocols import Coordinator, MajorityVote
 from consensus_lab.widgets import GraphView
@@ -48,9 +48,8 @@ def test_state_graph(screen):
 
 
 @pytest.mark.slow
-@pytest.mark.parametrize("create", [partial(AdversaryGame, Coordinator), Duel], ids=["adversary", "duel"])
-def test_game(screen, create):
-    assert_fits(screen(create()))
+def test_game(screen):
+    assert_fits(screen(AdversaryGame(Coordinator)))
 
 
 def test_exercise_counterexample(screen):

@@ -7,7 +7,7 @@ from types import SimpleNamespace
 import pytest
 
 from consensus_book.chapters.flp.adversary_game.adversary_game import play_round
-from consensus_book.chapters.flp.adversary_game.handlers import RULES, build_opening, judge
+from consensus_book.chapters.flp.adversary_game.handlers import build_opening, judge
 from consensus_book.games import positions
 from consensus_book.games.positions import build_position
 from consensus_book.hosts.handlers import handle_request_json
@@ -60,7 +60,7 @@ def play_events(run, *indices):
 @pytest.mark.parametrize("cls", PROTOCOLS)
 def test_moves_cover_exactly_the_enabled_events(cls):
     run = build_opening(make_system(cls))
-    moves = build_position(run, RULES)["status"]["moves"]
+    moves = build_position(run, judge)["status"]["moves"]
     reported = [(e["kind"], e.get("msg", e.get("node")), e.get("value", e.get("name", ""))) for e in moves]
     assert sorted(reported) == sorted(map(tuple, list_offered(run, len(run), tabulate_enabled_events(run))))
 
@@ -126,12 +126,12 @@ def test_unfair_play_scores_no_round_and_gets_a_reminder(monkeypatch):
     run = run.then(Timeout(1, "retry"))
     assert judge(run).score == ["6 moves", "0 fair rounds"] and judge(run).remark.startswith("Waiting for 6 moves: A")
     monkeypatch.setattr(positions, "MAX_EVENTS", len(run))
-    status = build_position(run, RULES)["status"]
+    status = build_position(run, judge)["status"]
     assert status["ending"]["title"] == "Still undecided" and status["moves"] == []
 
 
 def test_following_hints_scores_fair_rounds():
-    position = build_position(build_opening(make_system(RotatingCoordinator)), RULES)
+    position = build_position(build_opening(make_system(RotatingCoordinator)), judge)
     for _ in range(12):
         place = {"run": position["scene"]["run"], "at": position["status"]["at"]}
         hint = handle_request({"type": "hint", **place})["hint"]
@@ -185,6 +185,26 @@ def test_rejects_invalid_step(at):
     assert list(send_request("hint", Run(make_system(Coordinator)), at=at)) == ["error"]
 
 
+@pytest.mark.parametrize(
+    ("change", "error"),
+    [
+        ({"at": 99}, "got 99"),
+        ({"event": {"kind": "bribe"}}, "no such event: 'bri"),
+        ({"event": {"kind": "timeout", "node": 2, "name": "retry"}}, "retry"),
+        ({"run": []}, "run"),
+    ],
+)
+def test_rejects_invalid_move(change, error):
+    run = build_scene(Run(make_system(Coordinator)))["run"]
+    reply = handle_request({"type": "adversary", "run": run, "at": 0, "event": {"kind": "crash", "node": 2}} | change)
+    assert error in reply["error"] and "\n" not in reply["error"]
+
+
+def test_move_branches_from_an_earlier_step():
+    reply = send_request("adversary", build_opening(make_system(Coordinator)), at=1, event={"kind": "crash", "node": 2})
+    assert [step["kind"] for step in reply["scene"]["steps"]] == ["propose", "crash"]
+
+
 @pytest.mark.slow
 def test_default_payload_and_static_output():
     widget = AdversaryGame()
@@ -197,10 +217,10 @@ def test_default_payload_and_static_output():
 
 
 def test_accepts_systems_and_custom_names():
-    duel = System(MajorityVote, 2, {0: "red", 1: "blue"})
-    assert repr(AdversaryGame({"Two <b>voters</b>": duel})) == "AdversaryGame('Two <b>voters</b>')"
-    assert repr(AdversaryGame([duel])) == "AdversaryGame('Majority Vote')"
-    assert "<b>" not in AdversaryGame({"Two <b>voters</b>": duel})._repr_mimebundle_()[0]["text/html"]
+    system = System(MajorityVote, 2, {0: "red", 1: "blue"})
+    assert repr(AdversaryGame({"Two <b>voters</b>": system})) == "AdversaryGame('Two <b>voters</b>')"
+    assert repr(AdversaryGame([system])) == "AdversaryGame('Majority Vote')"
+    assert "<b>" not in AdversaryGame({"Two <b>voters</b>": system})._repr_mimebundle_()[0]["text/html"]
 
 
 INVALID_OPPONENTS = [([], "must not be empty"), ([Node], "receive"), (7, "Node subclass")]

@@ -19,7 +19,6 @@ export const mount = createMount({
   quiz: Quiz,
   derive: Derive,
   adversary_game: Game,
-  duel: Game,
   raft_lab: RaftLab,
   majorities: Majorities,
   linearization_points: LinearizationPoints,

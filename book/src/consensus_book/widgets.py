@@ -5,7 +5,6 @@ from pathlib import Path
 import consensus_book.hosts.handlers  # noqa: F401  registers the requests that the widgets send
 from consensus_book.chapters.flp.adversary_game.adversary_game import AdversaryGame
 from consensus_book.chapters.paxos.derive.derive import Derive
-from consensus_book.chapters.paxos.duel.duel import Duel
 from consensus_book.chapters.replication.linearization_points.linearization_points import LinearizationPoints
 from consensus_book.chapters.replication.raft_lab.raft_lab import RaftLab
 from consensus_book.chapters.voting.majorities.majorities import Majorities
@@ -19,7 +18,6 @@ __all__ = [
     "AdversaryGame",
     "ChapterFigure",
     "Derive",
-    "Duel",
     "Exercise",
     "LinearizationPoints",
     "Majorities",

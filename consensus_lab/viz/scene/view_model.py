@@ -192,8 +192,3 @@ class RunViewModel:
             if self.system.classes[event.node] is cls:
                 states.append(row[event.node])
         return AppearanceRules(self.defaults[cls], states, self.labels, self.system.n)
-
-
-def format_label(run: Run, value: Value) -> str:
-    """Format a value as a figure of `run` labels it, such as "2B" for a ballot."""
-    return to_text(RunViewModel(run).to_chips(value))

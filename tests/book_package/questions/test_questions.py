@@ -4,7 +4,6 @@ import pytest
 
 from consensus_book.chapters.flp import questions as flp
 from consensus_book.chapters.paxos import questions as paxos
-from consensus_book.chapters.paxos.proposer_duel import compute_standings
 from consensus_book.chapters.replication import questions as replication
 from consensus_book.chapters.voting import questions as voting
 from consensus_book.questions.catalog import CHAPTERS, QUESTIONS
@@ -78,14 +77,20 @@ def test_when_is_it_settled_answer():
     assert not flp.build_vote().configurations[settled].decisions
 
 
+def find_chosen_values(run):
+    """Return the values that a majority has accepted in one ballot at the end of a Paxos run."""
+    votes = [node.accepted for node in run.last if node.accepted]
+    return {value for ballot, value in votes if votes.count((ballot, value)) > run.system.n // 2}
+
+
 def test_which_message_answer():
     run = paxos.build_pending_accepts()
     choosing = []
     for number, record in enumerate(run.message_records):
         if record.envelope in run.last.in_flight:
-            standing = compute_standings(run.then(Deliver(record.envelope)))[-1]
-            choosing += [number] * (standing.chosen == "blue")
-    assert not compute_standings(run)[-1].chosen and tuple(choosing) == QUESTIONS["which-message"].correct
+            chosen = find_chosen_values(run.then(Deliver(record.envelope)))
+            choosing += [number] * (chosen == {"blue"})
+    assert not find_chosen_values(run) and tuple(choosing) == QUESTIONS["which-message"].correct
 
 
 def test_how_many_splits_answer():

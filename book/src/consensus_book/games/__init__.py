@@ -1,1 +1,1 @@
-"""What the adversary game and the duel share."""
+"""The adversary game's board and positions, and the frame of the puzzles."""

@@ -1,4 +1,4 @@
-/* The adversary game and the duel: the reader plays the network, and Python judges each move. */
+/* The adversary game: the reader plays the network, and Python judges each move. */
 
 import { useMemo, useRef } from "preact/hooks";
 import { useAnimation } from "#widgets/player/player.ts";
@@ -23,7 +23,6 @@ export function Game({ payload }: WidgetProps<{ title: string; levels: Level[] }
   const [level, run, position] = [game.level.value, game.run.value, game.position.value];
   const { at, outlook, score, moves, remark, ending } = position.status;
   const [hint, isDemo] = [game.hint.value, game.player.playing.value];
-  const wait = level.start.status.moves.find(({ kind }) => kind === "wait");
   const caption = position === level.start ? level.goal : run.steps[at - 1]?.caption;
 
   function handleKey({ key, ctrlKey, metaKey }: KeyboardEvent) {
@@ -81,17 +80,12 @@ export function Game({ payload }: WidgetProps<{ title: string; levels: Level[] }
             onClick={() => game.undo()}
           />
           <Button icon="reset" label="Start over" onClick={() => game.restart()} />
-          {level.start.hint && (
-            <Button
-              text="Hint"
-              aria-disabled={!!ending}
-              isBusy={tasks.isPending("hint")}
-              onClick={() => ending || game.showHint()}
-            />
-          )}
-          {wait && (
-            <Button text="Let time pass" aria-disabled={!!ending} onClick={() => game.move(wait)} />
-          )}
+          <Button
+            text="Hint"
+            aria-disabled={!!ending}
+            isBusy={tasks.isPending("hint")}
+            onClick={() => ending || game.showHint()}
+          />
           <button class="cl-stack" onClick={() => (isDemo ? game.stop() : game.playDemo())}>
             <span>{isDemo ? "Stop" : "Show me"}</span>
             <span>Show me</span>

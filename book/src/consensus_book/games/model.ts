@@ -58,7 +58,6 @@ export class GameModel {
       this.path[0],
   );
   readonly hint = signal<Position["hint"]>(null);
-  #seed = 0;
 
   constructor(tasks: Tasks, level: Level) {
     this.tasks = tasks;
@@ -73,7 +72,6 @@ export class GameModel {
   }
 
   restart(level = this.level.value) {
-    this.#seed++;
     batch(() => {
       this.level.value = level;
       this.#load([level.start]);
@@ -90,15 +88,14 @@ export class GameModel {
   }
 
   move(move: Move) {
-    const [key, isWait] = [getMoveKey(move), move.kind === "wait"];
-    const purpose = isWait ? "let time pass" : describeMove(this.run.value, move);
+    const key = getMoveKey(move);
     this.stop();
-    this.tasks[isWait ? "enqueue" : "run"](key, purpose, async (ask) => {
+    this.tasks.run(key, describeMove(this.run.value, move), async (ask) => {
       const from = this.position.value;
       const index = from.status.moves.findIndex((other) => getMoveKey(other) === key);
       if (index < 0) return; // An earlier click has ruled it out.
-      const request = { ...this.level.value.request, ...locate(from), seed: this.#seed };
-      const to = from.next?.[index] ?? (await ask<Position>({ ...request, event: move }));
+      const request = { ...this.level.value.request, ...locate(from), event: move };
+      const to = from.next?.[index] ?? (await ask<Position>(request));
       batch(() => {
         this.player.seek(Math.min(this.player.position.value, from.status.at));
         this.#path.value = [...this.path.slice(0, this.path.indexOf(from) + 1), to];

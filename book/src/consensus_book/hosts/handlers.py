@@ -9,7 +9,6 @@ from functools import cache
 
 import consensus_book.chapters.flp.adversary_game.handlers
 import consensus_book.chapters.paxos.derive.handlers
-import consensus_book.chapters.paxos.duel.handlers
 import consensus_book.chapters.replication.raft_lab.live
 import consensus_book.chapters.replication.raft_lab.variants
 import consensus_book.grading.editor.handlers

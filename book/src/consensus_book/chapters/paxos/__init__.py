@@ -1,4 +1,4 @@
-"""The Paxos chapter's drafts, buggy variants and games."""
+"""The Paxos chapter's drafts, buggy variants and scripted runs."""
 
 from consensus_book.chapters.paxos.bugs import (
     AcceptAlways,
@@ -27,11 +27,11 @@ from consensus_book.chapters.paxos.drafts import (
     PromiseAndAdopt,
     PromiseOnly,
 )
-from consensus_book.chapters.paxos.proposer_duel import build_duel, compute_standings, simulate_duel
+from consensus_book.chapters.paxos.proposer_duel import build_duel
 
 __all__ = [
     "AcceptAlways", "AdoptAny", "AdoptEarliest", "AdoptMostCommon", "AskAnyone", "AskEverybody", "AskFirst", "DETOURS",
     "DRAFTS", "ForgetsPromise", "ForgetsVote", "GiveUp", "HalfIsEnough", "HalvesSynod", "LastVote", "ManyBallots",
     "OneBallot", "Paxos", "PromiseAgain", "PromiseAndAdopt", "PromiseOnly", "SharedBallots", "TwoThenOneSynod",
-    "VoteAsBefore", "build_duel", "compute_standings", "simulate_duel",
+    "VoteAsBefore", "build_duel",
 ]  # fmt: skip

@@ -5,7 +5,7 @@ from collections.abc import Mapping
 from typing import Any
 
 from consensus_book.chapters.flp.adversary import play_adversary
-from consensus_book.chapters.flp.adversary_game.handlers import RULES, build_hint, build_opening
+from consensus_book.chapters.flp.adversary_game.handlers import build_hint, build_opening, judge
 from consensus_book.games.positions import MAX_EVENTS, build_demo, build_start
 from consensus_book.protocols import BenOr
 from consensus_lab import Node, ProtocolError, Run, System
@@ -106,8 +106,8 @@ def _build_level(name: str, demo: Run) -> dict[str, Any]:
         "goal": GOAL,
         "fields": [_select_fields(cls) for cls in demo.system.classes],
         "request": {"type": "adversary"},
-        "start": build_start(opening, RULES) | {"hint": build_hint(opening)},
-        "demo": build_demo(demo, RULES, len(opening), MORAL),
+        "start": build_start(opening, judge) | {"hint": build_hint(opening)},
+        "demo": build_demo(demo, judge, len(opening), MORAL),
     }
 
 

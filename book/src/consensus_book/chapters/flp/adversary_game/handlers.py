@@ -5,7 +5,7 @@ and fair rounds. A round ends once every event that was pending at its start has
 """
 
 from consensus_book.chapters.flp.adversary import Outlook, find_round_boundaries, pending_events, suggest_move
-from consensus_book.games.positions import Ending, Rules, Status, build_position
+from consensus_book.games.positions import Ending, Status, build_position
 from consensus_lab import Crash, Deliver, Propose, Run, System
 from consensus_lab.model import Value, without_choices
 from consensus_lab.text import describe, format_count, join_words, show
@@ -26,7 +26,7 @@ LONG_WAIT = 6  # the number of events after which the player is reminded of the 
 def handle_adversary(request: JsonObject, context: Context) -> JsonObject:
     """Apply one event chosen by the player."""
     prefix = read_prefix(request, context)
-    return build_position(RULES.play(prefix, read_event(request.get("event"), prefix)), RULES)
+    return build_position(apply_with_random_choices(prefix, read_event(request.get("event"), prefix)), judge)
 
 
 @handler("hint")
@@ -95,6 +95,3 @@ def _find_ending(run: Run, outlook: Outlook, values: list[Value]) -> Ending | No
     live = join_words([names[i] for i in run.system.nodes if i not in config.crashed])
     reason = f"The protocol depends on {names[last.node]}." if isinstance(last, Crash) else f"{cause} was a dead end."
     return Ending("Game over: stuck", f"{reason} Now {live} can never decide, so no value can win.")
-
-
-RULES = Rules(judge, apply_with_random_choices)

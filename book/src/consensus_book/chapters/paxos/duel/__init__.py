@@ -1,1 +1,0 @@
-"""The dueling proposers game."""
