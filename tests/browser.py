@@ -179,20 +179,9 @@ def load_page(page, url):
         && [...document.scripts].every(({ src }) => !src || performance.getEntriesByName(src).length)""")
 
 
-# Observers are notified in the order in which they were created, so the page's have run when a new one does.
-SCROLL_TO_WIDGET = """async (widget) => {
-    const cell = widget.closest(".cell") ?? widget;
-    cell.scrollIntoView();
-    await new Promise((resolve) => new IntersectionObserver(resolve).observe(document.body));
-    widget.dispatchEvent(new Event("beforematch", { bubbles: true }));
-    await null;  // Preact unfolds it in a microtask.
-    cell.scrollIntoView();
-}"""
-
-
 def scroll_to_widget(widget):
-    """Scroll a widget into view, which mounts it. A question that was just in view may still fold it away."""
-    widget.evaluate(SCROLL_TO_WIDGET)
+    """Scroll a widget into view, which mounts it."""
+    widget.evaluate("element => (element.closest('.cell') ?? element).scrollIntoView()")
 
 
 def resize(page, width):

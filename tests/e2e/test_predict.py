@@ -4,7 +4,7 @@ import pytest
 from playwright.sync_api import expect
 
 from consensus_book.widgets import Predict
-from tests.browser import load_page
+from tests.browser import load_page, scroll_to_widget
 from tests.e2e.harness import open_widget
 
 PHONE = {"width": 320, "color_scheme": "dark"}
@@ -72,12 +72,12 @@ def test_wrong_answer_is_labeled(ask):
 
 
 # In the book a heading starts a section. In a notebook it can be in the middle of a cell.
-ANSWER, HEADING = '<p id="answer"><a href="#">Neither.</a></p>', '<h2 id="next">Next</h2><p id="later">Later</p>'
+ANSWER, HEADING = '<p id="answer">Neither.</p>', '<h2 id="next">Next</h2><p id="later">Later</p>'
 FOLLOWING = {"cell": f"{ANSWER}<section>{HEADING}</section>", "jp-Cell": f"<div><div>{ANSWER}{HEADING}</div></div>"}
 
 
 @pytest.mark.parametrize("cell", FOLLOWING, ids=["book", "notebook"])
-def test_text_up_to_the_next_heading_is_folded(ask, cell):
+def test_autoplay_is_held_up_to_the_next_heading(ask, cell):
     page = ask("any-rule")
     page.evaluate(
         """([name, following]) => {
@@ -88,50 +88,34 @@ def test_text_up_to_the_next_heading_is_folded(ask, cell):
         }""",
         [cell, FOLLOWING[cell]],
     )
-    answer = page.locator("#answer")
-    skip, hide = (page.get_by_role("button", name=name).click for name in ("Answer or skip", "Hide what follows"))
-    skip()
-    hide()
-    for reveal, undo in [
-        (skip, hide),
-        (lambda: page.evaluate("location.hash = 'answer'"), hide),
-        (page.locator("[data-choice='2']").click, page.get_by_role("button", name="Ask me again").click),
-        (lambda: page.emulate_media(media="print"), lambda: page.emulate_media(media="null")),
-    ]:
-        expect(answer).to_be_hidden()
-        assert page.locator("#next").is_visible() and page.locator("#later").is_visible()
-        reveal()
-        try:
-            expect(answer.locator("a")).to_be_visible()
-        finally:
-            undo()
+    held = page.locator("[data-holds-autoplay]")
+    for _ in range(2):
+        page.locator("[data-choice='2']").click()
+        expect(held).to_have_count(0)
+        page.get_by_role("button", name="Ask me again").click()
+        expect(held).to_have_text(["Neither."])
 
 
-@pytest.fixture
-def voting(site, new_page):
-    """Return a function that opens the voting chapter, and returns the page and a question in it."""
-
-    def open_chapter(suffix=""):
-        page = new_page(reduced_motion="reduce")
-        load_page(page, f"{site}/book/voting.html{suffix}")
-        return page, page.locator("#is-there-a-better-tie-break-rule > .cell:has(.cl-predict)")
-
-    return open_chapter
+def test_text_after_an_unanswered_question_is_visible(site, page):
+    load_page(page, f"{site}/book/voting.html")
+    question = page.locator("#is-there-a-better-tie-break-rule > .cell:has(.cl-predict)")
+    scroll_to_widget(question)
+    expect(question.locator(".cl-question")).to_be_in_viewport()
+    expect(question.locator("~ p").first).to_be_visible()
 
 
-def test_search_hits_show_through_a_fold(voting):
-    page, question = voting("?highlight=the#is-there-a-better-tie-break-rule")
-    question.get_by_role("button", name="Answer or skip").wait_for()
-    expect(question.locator("~ p[hidden] .highlighted").first).to_be_visible()
-    page.get_by_role("link", name="Hide Search Matches").dispatch_event("click")
-    expect(question.locator("~ p").first).to_be_hidden()
-
-
-def test_text_above_a_linked_heading_stays_in_place(voting):
-    page, question = voting("#experiment-a-longer-timeout")
+@pytest.mark.parametrize("fragment", ["what-has-to-be-on-disk", "livelock-and-backoff"], ids=["above", "below"])
+def test_figure_waits_for_play_after_a_link_to_a_heading(site, page, fragment):
+    load_page(page, f"{site}/book/paxos.html#{fragment}")
+    expect(page.locator(f"#{fragment}")).to_be_in_viewport()
+    question = page.locator("#what-has-to-be-on-disk > .cell:has(.cl-predict)")
+    figure = question.locator("~ .cell [data-widget=figure]").first
+    scroll_to_widget(figure)
     question.locator(".cl-question").wait_for()
-    expect(page.get_by_role("heading", name="Experiment: a longer timeout")).to_be_in_viewport()
-    assert question.locator("~ p").first.is_visible()
+    expect(figure.locator(".cl-fig")).to_be_in_viewport(ratio=0.9)
+    page.evaluate("() => new Promise(resolve => new IntersectionObserver(resolve).observe(document.body))")
+    figure.get_by_role("button", name="Play", exact=True).click()
+    expect(figure.get_by_role("button", name="Pause")).to_be_visible()
 
 
 def test_answer_persists_until_reset(ask):

@@ -38,7 +38,6 @@ export function createLinks(
     if (!id) return;
     const element = (await findWidgets(id))[(Number(query.get("nth")) || 1) - 1];
     if (!element) return;
-    element.dispatchEvent(new Event("beforematch", { bubbles: true })); // It may be folded away.
     const widget = await mount(element);
     element.scrollIntoView({ block: "start" });
     widget?.handle?.openLink(query);

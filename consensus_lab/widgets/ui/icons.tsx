@@ -9,7 +9,6 @@ const ICONS: Record<string, (string | [d: string, stroke: number | "f"])[]> = {
   back: ["M11 4.5 6.5 9l4.5 4.5"],
   fwd: ["M7 4.5 11.5 9 7 13.5"],
   right: ["M6.5 4 11.5 9l-5 5"],
-  down: ["M4 6.5 9 11.5l5-5"],
   play: [["M6 3.6v10.8L14.4 9z", "f"]],
   pause: [["M6.3 4.4v9.2M11.7 4.4v9.2", 3]],
   seed: ["M14.5 7.2A5.8 5.8 0 1 0 14.8 10M14.8 3.4v3.9h-3.9"],

@@ -5,9 +5,9 @@ import { NO_SCROLL, useAfterRender } from "#widgets/ui/hooks.ts";
 import { Icon } from "#widgets/ui/icons.tsx";
 import type { WidgetProps } from "#widgets/ui/mount.tsx";
 import { openAnswerStore } from "./answers.ts";
+import { useAutoplayHold } from "./autoplay.ts";
 import { Choices, getFeedback } from "./choices.tsx";
 import { Feedback, grade } from "./feedback.tsx";
-import { useFold } from "./fold.ts";
 import type { PredictPayload } from "./payload.ts";
 import { SelectionField } from "./selection.tsx";
 
@@ -21,7 +21,7 @@ export function Predict({ payload }: WidgetProps<PredictPayload>) {
   const [guess, setGuess] = useState<number | null>(() => store.read()[name]?.answer ?? null);
   const [expanded, setExpanded] = useState(guess);
   const isAnswered = guess !== null;
-  const [isFolded, setFolded] = useFold(box, !isAnswered);
+  useAutoplayHold(box, isAnswered);
 
   function save(answer: number | null) {
     const answers = store.read(); // Other questions write to the store too.
@@ -58,12 +58,6 @@ export function Predict({ payload }: WidgetProps<PredictPayload>) {
         <div class="cl-field">
           <Choices {...{ choices, guess, expanded, onChoose }} isGraded={isAnswered} />
         </div>
-      )}
-      {!isAnswered && (
-        <button class="cl-skip" aria-expanded={!isFolded} onClick={() => setFolded(!isFolded)}>
-          <Icon name={isFolded ? "right" : "down"} />
-          {isFolded ? "Answer or skip to read on" : "Hide what follows"}
-        </button>
       )}
       <div ref={result} class="cl-result" tabIndex={-1} hidden={!isAnswered}>
         {isAnswered && <Feedback {...{ payload, guess, expanded }} onReset={reset} />}
