@@ -4,8 +4,10 @@ import pytest
 
 from consensus_book.chapters.deeper import measure_costs
 from consensus_book.chapters.paxos import ForgetsVote
-from consensus_lab import Agreement, System, exponential, fuzz, simulate, uniform
+from consensus_lab import Agreement, Deliver, System, exponential, fuzz, simulate, uniform
 from tests.book.variables import evaluate, load_variables, read_experiment
+
+pytestmark = pytest.mark.slow
 
 
 def small_jitter(mean):
@@ -17,7 +19,10 @@ def large_jitter(mean):
 
 
 def load_experiment(page, name, first_seed, **overrides):
-    """Return a notebook's function, changed to simulate with seeds from `first_seed` and with the given options."""
+    """Return a notebook's function, changed to simulate with seeds from `first_seed` and with the given options.
+
+    A function that makes a figure returns its run instead.
+    """
 
     def simulate_with_overrides(system, seed=0, **options):
         return simulate(system, first_seed + seed, **options | overrides)
@@ -27,6 +32,7 @@ def load_experiment(page, name, first_seed, **overrides):
 
     function = evaluate(page, name)
     function.__globals__.update(simulate=simulate_with_overrides, measure_costs=measure_with_overrides)
+    function.__globals__["Figure"] = lambda run, **options: run
     return function
 
 
@@ -80,7 +86,6 @@ def test_lucky_round_finishes_within_fixed_timeout(distribution):
         assert times["Fixed timeout of 5"] is not None
 
 
-@pytest.mark.slow
 @pytest.mark.parametrize(("first_seed", "distribution"), [(1000, exponential), (2000, large_jitter)])
 def test_ben_or_takes_more_rounds_with_more_nodes(first_seed, distribution):
     count_rounds = load_experiment("deeper/around_flp", "count_rounds", first_seed, delay=distribution(1))
@@ -96,16 +101,52 @@ def test_published_latencies_are_typical(seed, distribution, clients):
     assert tuple(latency(clients).values()) == pytest.approx(published(clients), rel=0.2)
 
 
-@pytest.mark.slow
 def test_fuzzer_finds_missing_write_back_with_other_seeds():
     page = load_variables("how_to/check_linearizability", "build_system, QuorumClient, options")
     for seed in range(1, 5):
         assert fuzz(page.build_system(page.QuorumClient), seed=seed, **page.options).run is not None
 
 
-@pytest.mark.slow
 def test_fuzzer_finds_forgotten_vote_with_other_seeds():
     system = System(ForgetsVote, 3, {0: "red", 1: "blue"}, network="lossy", crashes=2, restarts=2, timeouts=None)
     for seed in range(1, 4):
         result = fuzz(system, seed=seed, properties=[Agreement()], schedules=5_000, seconds=600)
         assert result.run is not None
+
+
+@pytest.mark.parametrize("seed", range(1000, 1010))
+def test_coordinator_matters_only_until_the_first_request_arrives(seed):
+    crash_one = load_experiment("consensus", "crash_one", seed, delay=exponential(1))
+    for node in "ABC":
+        run = crash_one(node, crash_time=0.5)
+        has_arrived = any(isinstance(event, Deliver) for event in run.events)
+        assert ("Termination" in run.violations) == (node == "C" and not has_arrived)
+
+
+@pytest.mark.parametrize("distribution", [large_jitter, exponential])
+def test_five_nodes_need_a_crash_to_split(distribution):
+    hold_vote = load_experiment("voting", "hold_vote", 1000, delay=distribution(1))
+
+    def count_splits(nodes, crashes):
+        return sum(not hold_vote(nodes, crashes, seed).decisions for seed in range(30))
+
+    assert 0 < count_splits(4, 0) < count_splits(4, 1) == 30
+    assert 0 == count_splits(5, 0) < count_splits(5, 1) < 30
+
+
+@pytest.mark.parametrize("seed", range(1000, 1005))
+def test_round_needs_three_message_delays(seed):
+    rotate = load_experiment("flp", "rotate", seed, delay=small_jitter(1))
+    assert not rotate(timeout=2.5).decisions
+    assert rotate(timeout=3.5).decisions
+
+
+@pytest.mark.parametrize(
+    ("first_seed", "distribution"), [(1000, large_jitter), (2000, large_jitter), (3000, exponential)]
+)
+def test_more_proposers_need_more_backoff(first_seed, distribution):
+    backoff = load_experiment("paxos", "backoff", first_seed, delay=distribution(1))
+    decided = "Decided by time 12 (%)"
+    assert backoff(0.1, proposers=2)[decided] > 50
+    assert backoff(0.1, proposers=5)[decided] < 25
+    assert backoff(8, proposers=5)[decided] > 85

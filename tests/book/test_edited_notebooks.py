@@ -121,7 +121,7 @@ def test_readers_caption_always_shows():
     captions = list_captions(draw("voting", "A split vote", caption))
     assert captions[0].startswith("There are four nodes") and captions[-1].endswith("Look at that.")
     figure = draw("voting", "A split vote", caption, ("n=4", "n=5"))
-    assert list_captions(figure) == ["", "Everyone hears every vote. Look at that."]
+    assert list_captions(figure) == ["The run starts here.", "Everyone hears every vote. Look at that."]
     assert figure.payload["about"] == RUN_CHANGED
 
 
@@ -177,3 +177,15 @@ def test_figures_follow_an_edited_listing_without_their_captions(name, edit):
     assert figures or name in ("Voter", "TakesOver")  # No figure runs these directly.
     for figure in figures:
         assert_has_only_automatic_captions(figure)
+
+
+def test_search_of_broken_paxos_shows_its_counterexample():
+    namespace = {"__name__": "__main__"}
+    imports, *cells = list_code_cells("paxos")
+    listing = next(cell for cell in cells if cell.source.startswith("class Paxos("))
+    search = next(cell for cell in cells if "explore(" in cell.source)
+    run_cell(imports.source, imports.id, namespace)
+    run_cell(listing.source.replace("max(reported)", "min(reported)"), listing.id, namespace)
+    run_cell(search.source.replace("\nexplore(", "\noutput = explore("), search.id, namespace)
+    data, _ = namespace["output"]._repr_mimebundle_()
+    assert 'data-widget="stage"' in data["text/html"]

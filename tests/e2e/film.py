@@ -125,7 +125,8 @@ def _overlap(a, b):
 def _check_captions(frames):
     _, *later = [(text, list(group)) for text, group in groupby(frames, lambda frame: frame["caption"])]
     for text, shown in later:
-        if len({frame["position"] for frame in shown[: int(0.6 * FPS)]}) > 1:
+        reading = len(text.split()) / MAX_WORDS_PER_SECOND
+        if len({frame["position"] for frame in shown[: int(max(reading, 0.6) * FPS)]}) > 1:
             yield f"the motion starts before there is time to read {text!r}"
-        if shown[-1] is not frames[-1] and len(text.split()) * FPS / len(shown) > MAX_WORDS_PER_SECOND:
+        if shown[-1] is not frames[-1] and len(shown) < reading * FPS:
             yield f"there is no time to read {text!r}"

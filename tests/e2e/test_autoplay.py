@@ -49,10 +49,10 @@ def open_chapter(site, new_page):
     ("width", "height"),
     [(390, 844), pytest.param(1280, 800, marks=pytest.mark.slow), pytest.param(844, 320, marks=pytest.mark.slow)],
 )
-def test_plays_in_view_pauses_out_of_view_and_never_loops(open_chapter, width, height):
+def test_plays_with_its_caption_in_view_pauses_out_of_view_and_never_loops(open_chapter, width, height):
     figure = open_figure(open_chapter("consensus", width=width, height=height), "Ask the coordinator")
     for _ in range(2):
-        assert [reveal(figure, share) for share in (-0.5, 0.4, 0.95, 0.5, 0.1)] == "Play Play Pause Pause Play".split()
+        assert [reveal(figure, share) for share in (-0.5, 0.75, 0.95, 0.5, 0.1)] == "Play Play Pause Pause Play".split()
     reveal(figure, 0.95)
     expect(figure.get_by_role("button", name="Replay")).to_be_attached()
     assert [reveal(figure, share) for share in (-0.5, 0.95)] == ["Replay", "Replay"]
@@ -77,7 +77,7 @@ def test_waits_for_the_answer_to_a_question(open_chapter):
     page = open_chapter("consensus", height=1400)
     question = page.locator("[data-widget=predict]").first
     scroll_to_widget(question)
-    question.get_by_role("button", name="Answer or skip to read on").click()
+    question.locator(".cl-question").wait_for()
     figure = open_figure(page, "A is faster")
     assert reveal(figure, 1) == "Play"
     question.locator(".cl-choice").last.click()

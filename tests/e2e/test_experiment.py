@@ -1,10 +1,13 @@
 """The built book's sliders work without Python."""
 
+from itertools import pairwise, product
+
 import pytest
 from playwright.sync_api import expect
 
 from tests.book.variables import evaluate
 from tests.browser import load_page, scroll_to_widget
+from tests.e2e.legibility import VIEWPORT_HEIGHT, find_defects, visit_moments
 from tools.notebooks import BOOK, NOTEBOOKS
 
 PAGES = [path.relative_to(BOOK).with_suffix("") for path in NOTEBOOKS if '"Experiment(' in path.read_text("utf-8")]
@@ -34,7 +37,7 @@ def drag(slider, fraction):
 
 
 @pytest.mark.parametrize("name", ["consensus", "voting", "flp", "paxos", "replication"])
-def test_every_slider_plays_another_run(name, open_experiments):
+def test_every_slider_shows_another_ending_and_waits_for_play(name, open_experiments):
     (experiment,) = open_experiments(name, ".cl-trial")
     figure, requests = experiment.locator(".cl-fig"), []
     experiment.page.on("request", lambda request: requests.append(request.url))
@@ -42,21 +45,22 @@ def test_every_slider_plays_another_run(name, open_experiments):
     for slider in experiment.locator(".cl-sliders input").all():
         slider.press("End")
         for key in "Home", "End":
-            figure.evaluate("figure => figure.dataset.old = ''")
+            figure.locator(".cl-picture > svg").evaluate("picture => picture.dataset.old = ''")
             slider.press(key)
-            expect(experiment.locator(".cl-fig[data-playing]:not([data-old])")).to_be_visible()
-            figure.get_by_label("Timeline").press("End")
-            expect(figure.get_by_role("button", name="Replay")).to_be_visible()
+            expect(figure.locator(".cl-picture > svg:not([data-old])")).to_be_visible()
+            expect(figure.locator(".cl-fig-outcome")).to_be_in_viewport()
+            expect(figure.get_by_role("button", name="Next moment")).to_be_disabled()
+            figure.get_by_role("button", name="Play", exact=True).click()
+            expect(figure.get_by_role("button", name="Next moment")).to_be_enabled()
     assert [url for url in requests if "python" in url or "pyodide" in url] == []
 
 
 def test_animation_shows_the_run_of_its_setting(open_experiments):
     (experiment,) = open_experiments("voting", ".cl-trial")
     experiment.get_by_role("slider", name="Crashes").press("End")
-    for key, status in ("End", "violated"), ("Home", "holds"), ("End", "violated"):
+    for key, status in ("Home", "Two against two"), ("ArrowRight", "decided blue"), ("End", "Two against two"):
         experiment.get_by_role("slider", name="Seed").press(key)
-        experiment.get_by_label("Timeline").press("End")
-        expect(experiment.locator(".cl-pane-head")).to_contain_text(status, use_inner_text=True)
+        expect(experiment.locator(".cl-fig-outcome")).to_contain_text(status, use_inner_text=True)
     experiment.get_by_role("button", name="Explore").click()
     experiment.get_by_role("tab", name="What if").click()
     expect(experiment.get_by_role("button", name="Simulate from here")).to_have_count(0)  # That needs Python.
@@ -84,3 +88,38 @@ def test_measurements_match_the_function(open_experiments):
     crashes, minutes = evaluate("consensus", "downtime(nodes=4, percent_down=25)").values()
     expect(experiment.locator("dd")).to_have_text([str(crashes), f"{minutes:,.0f}"])
     assert "marked at Nodes 4" in experiment.get_by_role("img").get_attribute("alt")
+
+
+def test_time_axis_is_linear(open_experiments):
+    (experiment,) = open_experiments("flp", ".cl-trial")
+    for key in "Home", "End":
+        experiment.get_by_role("slider", name="Timeout").press(key)
+        ticks = experiment.locator(".tick").evaluate_all("ticks => ticks.map(tick => +tick.getAttribute('x'))")
+        gaps = [right - left for left, right in pairwise(ticks)]
+        assert len(gaps) > 1
+        assert max(gaps) - min(gaps) < 1
+
+
+def test_timeline_has_a_bar_for_each_ballot(open_experiments):
+    (experiment,) = open_experiments("paxos", ".cl-trial")
+    experiment.get_by_role("slider", name="Proposers").press("Home")
+    expect(experiment.locator(".ballot")).to_have_count(3)  # 1A is outbid, 1B wins, and 2A comes too late.
+    expect(experiment.locator(".ballot .gave-up")).to_have_count(1)
+    expect(experiment.locator(".note")).to_have_text("blue is chosen: 3 of 5 in 1B")
+
+
+@pytest.mark.slow
+@pytest.mark.parametrize("width", [1280, 390])
+@pytest.mark.parametrize("name", ["consensus", "voting", "flp", "paxos", "replication"])
+def test_every_setting_is_legible(name, width, open_experiments):
+    (experiment,) = open_experiments(name, ".cl-trial")
+    experiment.page.set_viewport_size({"width": width, "height": VIEWPORT_HEIGHT})
+    figure = experiment.locator(".cl-fig")
+    sliders = experiment.locator(".cl-sliders input").all()
+    defects = []
+    for setting in product(*(range(int(slider.get_attribute("max")) + 1) for slider in sliders)):
+        for slider, index in zip(sliders, setting, strict=True):
+            slider.fill(str(index))
+        for caption in visit_moments(figure):
+            defects += [f"{setting}, {caption:.30}: {defect}" for defect in find_defects(figure)]
+    assert not defects, "\n".join(defects)

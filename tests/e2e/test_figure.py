@@ -132,7 +132,7 @@ def test_fork_replaces_the_narration_until_reset(show, name):
     assert_fits(page.locator(".cl-fig"), 560)
     assert caption(page).inner_text() not in (MOMENTS[-1][1], "It ends.")
     page.keyboard.press("End")
-    expect(caption(page)).to_contain_text(re.compile(r"Outcome: .*B crashed"))
+    expect(caption(page)).to_contain_text(re.compile("decide|committed|lead"))
     press(page, "Back to the original run")
     assert caption(page).inner_text() == original
 
@@ -301,14 +301,29 @@ def test_first_screen_moves_and_crashes_without_python(site, new_page, width, he
     assert not page.workers
 
 
-def test_first_screen_reaches_its_ending_in_about_ten_simulated_seconds(site, new_page):
+def test_first_screen_reaches_its_ending_in_about_fifteen_simulated_seconds(site, new_page):
     page = new_page()
     page.clock.install(time=0)
     page.clock.pause_at(1)
     page.goto(f"{site}/book/intro.html")
     page.get_by_role("button", name="Pause").wait_for()
-    page.clock.run_for(10_500)
+    page.clock.run_for(16_500)
     expect(page.get_by_role("button", name="Replay")).to_be_visible()
+
+
+@pytest.mark.parametrize(("width", "height"), [(1366, 630), (360, 640)])
+def test_first_screen_plays_in_a_short_window(site, new_page, width, height):
+    page = new_page(width=width, height=height)
+    page.goto(f"{site}/book/intro.html")
+    expect(page.locator(".cl-fig[data-playing]")).to_be_visible()
+
+
+def test_first_screen_rewinds_to_the_race_for_c(site, new_page):
+    page = new_page(reduced_motion="reduce")
+    page.goto(f"{site}/book/intro.html")
+    page.locator(".node[data-node='2'] .hit").click(force=True)
+    expect(page.locator(".node[data-node='2']")).to_have_attribute("data-state", "undecided")
+    expect(page.locator(".msg.focus")).to_have_count(2)
 
 
 def test_first_screen_downloads_python_only_after_a_click(site, new_page):

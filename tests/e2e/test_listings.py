@@ -237,7 +237,7 @@ def test_first_screen_links_to_a_suggested_edit_and_keeps_the_draft(site, new_pa
     load_page(page, f"{site}/book/paxos.html")
     enter_code(open_editor(page, "Paxos"), f"{PAXOS}\n# mine")
     load_page(page, f"{site}/book/intro.html")
-    page.get_by_role("link", name="Break Paxos").click()
+    page.get_by_role("link", name="break Paxos").click()
     editor = page.locator(".cl-listing-dialog")
     assert get_headline(editor) == "Agreement is violated" and download_code(editor) == OLDEST_VOTE
     close_editor(editor)

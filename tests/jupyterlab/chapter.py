@@ -13,6 +13,10 @@ DISABLE_AUTOSAVE = """async () => {
     const command = "docmanager:toggle-autosave";
     if (jupyterapp.commands.isToggled(command)) await jupyterapp.commands.execute(command);
 }"""
+RECORD_HEIGHTS = """element => {
+    window.heights = [];
+    new ResizeObserver(() => heights.push(element.offsetHeight)).observe(element);
+}"""
 
 
 def open_chapter(page, url):
@@ -61,6 +65,8 @@ def move_every_slider(page):
     experiment.scroll_into_view_if_needed()
     handles = experiment.locator(".noUi-handle").all()
     assert len(handles) > 1
+    expect(experiment.locator(".cl-picture > svg")).to_be_visible()
+    experiment.evaluate(RECORD_HEIGHTS)
     for handle in handles:
         for key, limit in ("Home", "aria-valuemin"), ("End", "aria-valuemax"):
             if handle.get_attribute("aria-valuenow") != handle.get_attribute(limit):
@@ -68,6 +74,10 @@ def move_every_slider(page):
                 handle.press(key)
                 expect(experiment.locator(".cl-fig:not([data-old]) .cl-view")).to_be_visible()
                 expect(experiment.locator(".cl-fig")).to_have_count(1)
+                expect(experiment.locator(".cl-fig-outcome")).to_be_visible()
+                expect(experiment.get_by_role("button", name="Next moment")).to_be_disabled()
+    heights = page.evaluate("heights")
+    assert min(heights) > 0.8 * max(heights), "the output collapsed"
 
 
 def restart_kernel(page):

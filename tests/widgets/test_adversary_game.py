@@ -146,7 +146,7 @@ def test_recorded_opening_matches_live_replies_and_demo_ends(cls):
         [level] = json.loads(json.dumps(AdversaryGame(cls).payload["levels"]))
     start = level["start"]
     for move, recorded in zip(start["status"]["moves"], start["next"], strict=True):
-        request = level["request"] | {"run": start["scene"]["run"], "at": start["status"]["at"], "event": move}
+        request = {"type": "adversary", "run": start["scene"]["run"], "at": start["status"]["at"], "event": move}
         assert len(recorded.pop("next", [])) == len(recorded["status"]["moves"])
         assert json.loads(json.dumps(handle_request(request))) == recorded
     *earlier, last = level["demo"]["statuses"]

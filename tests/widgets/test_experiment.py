@@ -76,15 +76,48 @@ def vote(nodes=2):
     return Figure(simulate(System(MajorityVote, nodes, {0: "red"})))
 
 
-def test_moving_a_slider_plays_a_new_figure_and_closes_the_old():
-    experiment = Experiment(vote, nodes=[0, 2, 3])
-    first = experiment.children[-1]
-    assert first.run.system.n == 2 and "isRequested" not in first.payload
+def test_moving_a_slider_shows_the_new_ending_in_the_same_widget():
+    figures = []
+
+    def record(nodes=2):
+        figures.append(vote(nodes))
+        return figures[-1]
+
+    experiment = Experiment(record, nodes=[0, 2, 3])
+    screen = experiment.children[-1]
     experiment.sliders["nodes"].value = 0
-    assert experiment.children[-1].value.startswith("ProtocolError") and first.comm is None
+    assert experiment.children[-1].value.startswith("ProtocolError")
     for nodes in 3, 2:
         experiment.sliders["nodes"].value = nodes
-        assert experiment.children[-1].run.system.n == nodes and experiment.children[-1].payload["isRequested"]
+        assert experiment.children[-1] is screen
+        assert screen.payload["open"]["step"] == len(vote(nodes).run)
+        assert screen.payload["outcome"].startswith("Every node decided red by time")
+        assert figures[-2].comm is None
+
+
+def test_outcome_covers_both_runs_of_a_narrated_figure():
+    def compare(nodes):
+        run = vote(nodes).run
+        return Figure({"Early": run.rewind(1), "Late": run}, moments=[(0, "Before."), ("end", "After.")])
+
+    outcome = Experiment(compare, nodes=[3]).children[-1].payload["outcome"]
+    assert outcome.startswith("Early: Nobody has decided by time 0. Late: Every node decided red")
+
+
+@pytest.mark.parametrize(
+    ("default", "values", "expected"),
+    [(7, [4, 5], [4, 5, 7]), (0.75, range(2), [0, 0.75, 1]), (None, [1], [None, 1]), (5, [5, 4], [5, 4])],
+)
+def test_default_is_added_to_the_values(default, values, expected):
+    slider = Experiment(lambda x=default: {"X": x}, x=values).sliders["x"]
+    assert [value for _, value in slider.options] == expected
+    assert slider.value == default
+
+
+def test_traceback_of_a_mistake_omits_the_widgets_methods():
+    with pytest.raises(ZeroDivisionError) as error:
+        Experiment(survivors, nodes=[0])
+    assert "experiment.py" not in [entry.path.name for entry in error.traceback]
 
 
 def test_book_output_has_every_run_and_one_picture(monkeypatch):
@@ -102,9 +135,7 @@ def test_result_must_be_measurements_or_a_figure_without_a_plot():
         Experiment(vote, plot, nodes=[2])
 
 
-@pytest.mark.parametrize(
-    ("values", "message"), [({}, "one slider"), ({"nodes": []}, "one value"), ({"crashes": [2]}, "its default, 1")]
-)
+@pytest.mark.parametrize(("values", "message"), [({}, "one slider"), ({"nodes": []}, "one value")])
 def test_invalid_sliders_are_rejected(values, message):
     with pytest.raises(ValueError, match=message):
         Experiment(survivors, **values)

@@ -30,7 +30,8 @@ from consensus_lab.viz.scene.view_model import RunViewModel
 
 MAX_CHANGES = 3  # a caption names at most this many fields
 MAX_STORY_ACTIONS = 2
-MAX_PHRASE_WORDS = 4  # for a message or a change in a story
+MAX_PHRASE_WORDS = 4  # for a quotation or a change in a story
+MAX_LABEL_WORDS = 3  # for a message with its fields, such as "Accept 1B blue"
 
 
 class Caption(NamedTuple):
@@ -97,7 +98,7 @@ class Narrator:
         actions = list(self._tell_actions(step, event))[:MAX_STORY_ACTIONS]
         if not actions and (change := self._tell_change(step, event)):
             actions = [change]
-        return end_sentence(capitalize(join_phrases([opening, *actions])))
+        return end_sentence(capitalize(join_phrases([opening, *_share_verbs(actions)])))
 
     def _tell_event(self, step: int, event: Event) -> str:
         name = self.names[event.node]
@@ -109,10 +110,11 @@ class Narrator:
         return self._describe_event(step, event)
 
     def _name_message(self, message: Message) -> str:
-        for text in self.view_model.quote_message(message), self.view_model.format_message(message):
-            if 0 < count_words(text) <= MAX_PHRASE_WORDS:
-                return text
-        return type(message).__name__
+        quotation = self.view_model.quote_message(message)
+        if 0 < count_words(quotation) <= MAX_PHRASE_WORDS:
+            return quotation
+        label = self.view_model.format_message(message)
+        return label if count_words(label) <= MAX_LABEL_WORDS else type(message).__name__
 
     def _tell_actions(self, step: int, event: Event) -> Iterator[str]:
         """Yield a verb phrase for each thing that the node does, most important first."""
@@ -130,7 +132,7 @@ class Narrator:
         for receiver, message in self.run.reaction(step).sent:
             receivers_by_kind.setdefault(type(message).__name__, set()).add(receiver)
         for kind, receivers in receivers_by_kind.items():
-            if isinstance(event, Deliver) and receivers == {event.envelope.sender}:
+            if isinstance(event, Deliver) and receivers == {event.envelope.sender} and len(receivers_by_kind) == 1:
                 yield f"replies with {kind}"
             elif len(receivers) == len(self.names) - 1 > 1:
                 yield f"sends {kind} to everyone"
@@ -139,11 +141,16 @@ class Narrator:
 
     def _tell_change(self, step: int, event: Event) -> str | None:
         """Return a verb phrase for a step that only changes the node's state, if a few words can say how."""
+        if not isinstance(event, (Deliver, Timeout)):
+            return None  # A proposal or a restart is news enough.
         before, after = (self.view_model.get_tally(k, event.node) or [] for k in (step - 1, step))
         if after.count(None) < before.count(None):
             return "counts the vote"
+        for timer, delay in self.run.reaction(step).timer_updates:
+            if delay is not None:
+                return f"starts its {show(timer)} timer"
         for change in self._describe_changes(step, event.node):
-            if count_words(change) <= MAX_PHRASE_WORDS:
+            if count_words(change) <= MAX_PHRASE_WORDS and not change.startswith("clears"):
                 return change
         return None
 

@@ -107,22 +107,23 @@ def list_default_moments(scenes: Sequence[dict[str, Any]]) -> list[list[dict[str
     """Return the scenes' own key moments, for playing them side by side. One that has fewer waits at its end."""
     located: list[list[dict[str, Any]]] = [[] for _ in scenes]
     for i in range(max(len(scene["moments"]) for scene in scenes)):
-        current = [scene["moments"][min(i, len(scene["moments"]) - 1)] for scene in scenes]
-        text = join_captions(scenes, [caption for _, caption in current])
-        if i == 0 and len(scenes) > 1:
-            text = "Both runs start here."
-        for moments, (k, _) in zip(located, current):
+        text = "Both runs start here." if i == 0 and len(scenes) > 1 else ""
+        for moments, scene in zip(located, scenes):
+            k, _ = scene["moments"][min(i, len(scene["moments"]) - 1)]
             moments.append({"k": k, "text": text})
     return located
 
 
 def fill_captions(located: Sequence[Sequence[dict[str, Any]]], scenes: Sequence[dict[str, Any]]) -> None:
     """Give an automatic caption to each moment that has none."""
-    for moments, scene in zip(located, scenes):
-        since = 0
-        for moment in moments:
-            moment["text"] = moment["text"] or narrate_moment(scene, since, moment["k"])
-            since = moment["k"]
+    previous = [0] * len(scenes)
+    for sides in zip(*located):
+        steps = [moment["k"] for moment in sides]
+        if not sides[0]["text"]:
+            captions = [narrate_moment(scene, since, k) for scene, since, k in zip(scenes, previous, steps)]
+            for moment in sides:
+                moment["text"] = join_captions(scenes, captions)
+        previous = steps
 
 
 def join_captions(scenes: Sequence[dict[str, Any]], captions: Sequence[str]) -> str:

@@ -58,7 +58,23 @@ test("the next stop is announced before the motion toward it", () => {
   const watch = (seconds) => [trace(player, seconds)[0], player.upcoming.value];
   assert.deepEqual([1.5, 1, 1, 2, 1].map(watch), [[0, 0], [0, 1], [0.5, 1], [1, 1], [1, 2]]); // prettier-ignore
   player.pause();
-  assert.equal(player.upcoming.value, 1);
+  assert.equal(player.upcoming.value, 2, "a pause keeps the caption that is being read");
+  player.skip(-1);
+  assert.deepEqual([player.position.value, player.upcoming.value], [1, 1]);
+});
+
+test("Next moves at once, without the time to read", () => {
+  const player = createPlayer({ getLead: () => 4 });
+  player.play();
+  assert.deepEqual(trace(player, 1), [0]);
+  player.skip(1);
+  assert.deepEqual(trace(player, 0.5), [0.5]);
+});
+
+test("only a caption that had no lead is read during the rest", () => {
+  const player = createPlayer({ getRest: (_, isUnread) => (isUnread ? 3 : 1) });
+  player.play({ restFirst: true });
+  assert.deepEqual(trace(player, 3, 1, 1, 0.5), [0, 1, 1, 1.5]);
 });
 
 test("a suspended player stays queued until the reader takes over", () => {

@@ -5,7 +5,6 @@ import { describeMove, getMoveKey } from "#widgets/player/branches.ts";
 import { Player } from "#widgets/player/player.ts";
 import { indexScene } from "#widgets/scene/run.ts";
 import type { Chips, Move, Scene } from "#widgets/scene/types.ts";
-import type { Request } from "#widgets/ui/services.ts";
 import type { Tasks } from "#widgets/ui/tasks.ts";
 
 const SECONDS_PER_MOVE = 0.9;
@@ -32,8 +31,6 @@ export interface Level {
   name: string;
   goal: string;
   fields: string[][];
-  /** What to send with each move. */
-  request: Request;
   start: Position;
   demo: { scene: Scene; statuses: Status[] };
 }
@@ -94,7 +91,7 @@ export class GameModel {
       const from = this.position.value;
       const index = from.status.moves.findIndex((other) => getMoveKey(other) === key);
       if (index < 0) return; // An earlier click has ruled it out.
-      const request = { ...this.level.value.request, ...locate(from), event: move };
+      const request = { type: "adversary", ...locate(from), event: move };
       const to = from.next?.[index] ?? (await ask<Position>(request));
       batch(() => {
         this.player.seek(Math.min(this.player.position.value, from.status.at));

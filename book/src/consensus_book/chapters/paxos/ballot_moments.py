@@ -6,6 +6,8 @@ from consensus_lab import Propose, Run
 from consensus_lab.text import join_words
 from consensus_lab.widgets import Moment
 
+__all__ = ["narrate_ballots"]
+
 
 def narrate_ballots(run: Run) -> list[Moment]:
     """Return the key moments of a contest between Paxos proposers.

@@ -105,7 +105,6 @@ def _build_level(name: str, demo: Run) -> dict[str, Any]:
         "name": name,
         "goal": GOAL,
         "fields": [_select_fields(cls) for cls in demo.system.classes],
-        "request": {"type": "adversary"},
         "start": build_start(opening, judge) | {"hint": build_hint(opening)},
         "demo": build_demo(demo, judge, len(opening), MORAL),
     }

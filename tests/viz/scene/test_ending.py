@@ -1,0 +1,78 @@
+"""The sentence that says how a run ended."""
+
+import pytest
+
+from consensus_book.chapters.voting import hold_vote
+from consensus_lab import Crash, Run, System, constant, simulate
+from consensus_lab.protocols import Coordinator, MajorityVote, Raft, Synod, TieBreakVote
+from consensus_lab.viz.scene.scene import build_scene
+
+A, B, C, D, E = range(5)
+
+
+def describe(run):
+    return build_scene(run, code=False)["ending"]
+
+
+@pytest.mark.parametrize(
+    ("n", "first_heard", "ending"),
+    [
+        (4, {B: A, C: D}, "Two against two: nobody can decide."),
+        (5, {B: A, E: D}, "Two against two: nobody can decide."),
+        (4, {B: A}, "Two against one is no majority of four: nobody can decide."),
+        (5, {B: A, E: A}, "A, B, D, and E decided red."),
+        (4, {B: D, C: D}, "Every node decided blue."),
+    ],
+)
+def test_vote(n, first_heard, ending):
+    assert describe(hold_vote(n, {A: "red", D: "blue"}, first_heard)) == ending
+
+
+@pytest.mark.parametrize(
+    ("options", "ending"),
+    [
+        ({"until": 2.5}, "Nobody has decided by time 2.5."),
+        ({"until": 50, "max_events": 2}, "Nobody has decided by time 1."),
+        ({"until": 3.5}, "Nobody has decided by time 3.5: red is chosen, but no node knows it."),
+        ({"faults": [(3.5, Crash(A))]}, "Nobody can decide: red is chosen, but no node knows it."),
+        ({"until": 4.5}, "A decided red, but B and C haven’t by time 4.5."),
+        ({"until": 50}, "Every node decided red by time 5."),
+    ],
+)
+def test_ballot(options, ending):
+    assert describe(simulate(System(Synod, 3, {A: "red"}), delay=constant(1), **options)) == ending
+
+
+def test_crashed_coordinator():
+    run = simulate(System(Coordinator, 3, {A: "red"}), faults=[(0, Crash(C))])
+    assert describe(run) == "With C down, nobody can decide."
+
+
+def test_tie_is_not_final_while_a_timer_can_break_it():
+    system = System(TieBreakVote, 3, {A: "red", B: "blue"})
+    run = simulate(system, delay=constant(1), faults=[(0, Crash(C))], until=2)
+    assert describe(run) == "Nobody has decided by time 2."
+
+
+def test_empty_run():
+    assert describe(Run(System(MajorityVote, 3, {A: "red"}))) == "Nobody has decided yet."
+
+
+def test_violation_comes_first():
+    class Stubborn(MajorityVote):
+        def propose(self, value):
+            self.decide(value)
+
+    assert describe(simulate(System(Stubborn, 3, {A: "red", B: "blue"}))).startswith("Agreement is violated: A ")
+
+
+@pytest.mark.parametrize(
+    ("options", "ending"),
+    [
+        ({"until": 5}, "Nobody has won an election by time 5."),
+        ({"until": 12.5}, "A leads term 1."),
+        ({"until": 13, "faults": [(12.5, Crash(A))]}, "The run ends without a leader."),
+    ],
+)
+def test_election(options, ending):
+    assert describe(simulate(System(Raft, 3), delay=constant(1), **options)) == ending
