@@ -1,5 +1,6 @@
 """Captions for a timeline of ballots, since automatic ones are about messages, which it doesn't draw."""
 
+from bisect import bisect
 from collections.abc import Iterator
 
 from consensus_lab import Propose, Run
@@ -7,6 +8,8 @@ from consensus_lab.text import join_words
 from consensus_lab.widgets import Moment
 
 __all__ = ["narrate_ballots"]
+
+LAG = 0.3  # virtual time from an event to its moment, in which a new bar grows long enough to see
 
 
 def narrate_ballots(run: Run) -> list[Moment]:
@@ -30,7 +33,8 @@ def narrate_ballots(run: Run) -> list[Moment]:
     for step, name, action in _iter_actions(run):
         if opening < step < len(run) and action not in told:
             told.add(action)
-            moments.append(Moment(step, f"{name} {action}.", focus=None))
+            shown = min(bisect(run.times, run.times[step - 1] + LAG), len(run) - 1)
+            moments.append(Moment(shown, f"{name} {action}.", focus=None))
     return [*moments, Moment("end", "", focus=None)]
 
 

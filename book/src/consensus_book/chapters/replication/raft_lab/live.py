@@ -304,6 +304,7 @@ def _build_compact_scene(run: Run, first: int, is_own: bool) -> JsonObject:
     omitted = ("caption", "story") if is_own else ("caption", "story", "text")
     return scene | {
         "run": None,
+        "ending": None,
         "moments": None,
         "values": [*scene["values"], *([name, slot] for slot, name in enumerate(names))],
         "steps": [{key: step[key] for key in step if key not in omitted} for step in scene["steps"]],
