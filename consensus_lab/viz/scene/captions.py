@@ -121,10 +121,11 @@ class Narrator:
         view_model = self.view_model
         if stop := view_model.find_stop(step):
             yield "ignores it" if stop == "ignored" else "rejects it"
-            return
         role = view_model.get_role(step, event.node)
         if role and role != view_model.get_role(step - 1, event.node):
             yield f"becomes {role}"
+        if stop:
+            return
         effect, _ = self._summarize(step, event)
         if effect:
             yield effect

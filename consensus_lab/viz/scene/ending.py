@@ -1,6 +1,7 @@
 """Say in one sentence how a run ended, such as "Two against two: nobody can decide".
 
 A run that was cut off says what had happened by then. Only a run in which nothing more can happen says "can't".
+A run doesn't record the faults that were scheduled for after its end, so those don't count.
 """
 
 from collections import Counter
@@ -64,7 +65,8 @@ class _Ending:
             return f"{decided}, but {self._name(waiting)} {verb} {self._describe_cutoff()}"
         if self.run.seed is None:
             return decided
-        return f"{decided} by time {ceil(self._find_last_decision_time() * 10) / 10:g}"
+        tenths = round(self._find_last_decision_time() * 10, 6)
+        return f"{decided} by time {ceil(tenths) / 10:g}"
 
     def describe_indecision(self, ballots: BallotTable) -> str:
         is_stuck = Termination().is_waiting(self.run.last) and self._is_quiescent()
@@ -80,18 +82,19 @@ class _Ending:
             return outcome
         if split := self._describe_split():
             return f"{split}: {outcome}"
-        if self.run.last.crashed:
-            return f"with {self._name(sorted(self.run.last.crashed))} down, {outcome}"
+        down = sorted(self.run.last.crashed)
+        if down:
+            return f"{self._name(down)} crashed, and {outcome}"
         return f"nothing more can happen, so {outcome}"
 
     def describe_logs(self, changes: Sequence[Change]) -> str:
         committed = {change.position for change in changes if change.entry and change.entry.is_committed}
-        progress = "nothing is committed"
+        leadership = self._describe_leadership()
+        if leadership and committed:
+            return f"{leadership}, and entry {max(committed)} is committed"
         if committed:
-            progress = f"entry {max(committed)} is committed"
-        if leadership := self._describe_leadership():
-            return f"{leadership}, and {progress}" if committed else leadership
-        return f"when the run ends, {progress}"
+            return f"the run ends with {format_count(len(committed), 'slot')} of the log decided"
+        return leadership or f"no server has learned of a decision {self._describe_cutoff()}"
 
     def describe_fields(self) -> str:
         """For a protocol that doesn't decide, name a field that has changed to the same value at every live node."""
@@ -109,9 +112,11 @@ class _Ending:
     def _describe_split(self) -> str:
         """Return the count of a vote that no value has won, or "" if there was no such vote."""
         n = self.run.system.n
-        votes = Counter(self.view_model.get_vote(self.step, node) for node in range(n))
+        # A vote still counts after its node has restarted and forgotten it.
+        cast = {(node, self.view_model.get_vote(step, node)) for step, node, _ in self.view_model.iter_fields(range(n))}
+        votes = Counter(value for _, value in cast)
         counts = [count for value, count in votes.most_common() if value is not None]
-        if len(counts) < 2 or counts[0] > n // 2:
+        if sum(counts) <= n // 2 or counts[0] > n // 2:
             return ""
         score = " against ".join(map(_spell, counts))
         return score if counts[0] == counts[1] else f"{score} is no majority of {_spell(n)}"
@@ -134,6 +139,8 @@ class _Ending:
         if not leaders:
             return "the run ends without a leader"
         leader = max(leaders, key=lambda node: terms[node])
+        if any(terms[node] > terms[leader] for node in live):
+            return f"{self.view_model.names[leader]} still thinks it leads term {terms[leader]}"
         outcome = f"{self.view_model.names[leader]} leads term {terms[leader]}"
         earlier = [term for term in won if term < terms[leader]]
         failed = terms[leader] - max(earlier, default=0) - 1

@@ -33,7 +33,8 @@ def narrate_moment(scene: JsonObject, since: int, k: int) -> str:
     steps = scene["steps"]
     story = steps[k - 1].get("story", steps[k - 1]["caption"])
     if k == len(steps):
-        return f"{story} {scene['ending']}" if k == since + 1 else scene["ending"]
+        has_failed = steps[-1].get("effect") == "fails"  # Then the ending gives the error.
+        return f"{story} {scene['ending']}" if k == since + 1 and not has_failed else scene["ending"]
     for verdict in scene["properties"]:
         if verdict["violated"] == k:
             return f"{story} {humanize_class_name(verdict['name'])} is violated."

@@ -3,7 +3,7 @@
 import pytest
 
 from consensus_book.chapters.voting import hold_vote
-from consensus_lab import Crash, Run, System, constant, simulate
+from consensus_lab import Crash, Partition, Restart, Run, System, constant, simulate
 from consensus_lab.protocols import Coordinator, MajorityVote, Raft, Synod, TieBreakVote
 from consensus_lab.viz.scene.scene import build_scene
 
@@ -45,7 +45,7 @@ def test_ballot(options, ending):
 
 def test_crashed_coordinator():
     run = simulate(System(Coordinator, 3, {A: "red"}), faults=[(0, Crash(C))])
-    assert describe(run) == "With C down, nobody can decide."
+    assert describe(run) == "C crashed, and nobody can decide."
 
 
 def test_tie_is_not_final_while_a_timer_can_break_it():
@@ -72,7 +72,19 @@ def test_violation_comes_first():
         ({"until": 5}, "Nobody has won an election by time 5."),
         ({"until": 12.5}, "A leads term 1."),
         ({"until": 13, "faults": [(12.5, Crash(A))]}, "The run ends without a leader."),
+        ({"until": 60, "faults": [Partition(15, 99, [{A}, {B}, {C}])]}, "A still thinks it leads term 1."),
     ],
 )
 def test_election(options, ending):
     assert describe(simulate(System(Raft, 3), delay=constant(1), **options)) == ending
+
+
+def test_forgotten_vote_still_counts():
+    system = System(MajorityVote, 4, {A: "red", D: "blue"})
+    run = simulate(system, seed=1, faults=[(5, Crash(C)), (6, Restart(C))])
+    assert describe(run) == "Two against two: nobody can decide."
+
+
+def test_vote_of_a_minority_is_no_tie():
+    run = simulate(System(MajorityVote, 5, {A: "red", B: "blue"}), faults=[(0, Crash(i)) for i in (C, D, E)])
+    assert describe(run) == "C, D, and E crashed, and nobody can decide."

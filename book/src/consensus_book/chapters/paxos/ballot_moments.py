@@ -3,12 +3,13 @@
 from bisect import bisect
 from collections.abc import Iterator
 
-from consensus_lab import Propose, Run
+from consensus_lab import Crash, Propose, Restart, Run
 from consensus_lab.text import join_words
 from consensus_lab.widgets import Moment
 
 __all__ = ["narrate_ballots"]
 
+FAULTS: dict[type, str] = {Crash: "crashes", Restart: "restarts"}
 LAG = 0.3  # virtual time from an event to its moment, in which a new bar grows long enough to see
 
 
@@ -23,18 +24,26 @@ def narrate_ballots(run: Run) -> list[Moment]:
     Returns
     -------
     list of Moment
-        The opening, the first time that a proposer gives up, retries, reaches phase 2 and decides, and the end.
+        The opening, the first time that a proposer gives up, retries, reaches phase 2 and decides, each crash or
+        restart until then, and the end.
     """
     opening = next((k for k, event in enumerate(run.events) if not isinstance(event, Propose)), len(run))
-    proposers = [run.system.names[event.node] for event in run.events[:opening]]
+    proposers = [name for name, node in zip(run.system.names, run.configurations[opening]) if node.ballot]
     verb = "each start" if len(proposers) > 1 else "starts"
-    moments = [Moment(opening, f"{join_words(proposers or ['Nobody'])} {verb} a ballot.", focus=None)]
+    caption = f"{join_words(proposers)} {verb} a ballot." if proposers else ""
+    moments = [Moment(opening, caption, focus=None)]
+    actions = list(_iter_actions(run))
     told = set()
-    for step, name, action in _iter_actions(run):
-        if opening < step < len(run) and action not in told:
+    for i, (step, name, action) in enumerate(actions):
+        if action in told or not opening < step < len(run):
+            continue
+        if action not in FAULTS.values():
             told.add(action)
-            shown = min(bisect(run.times, run.times[step - 1] + LAG), len(run) - 1)
-            moments.append(Moment(shown, f"{name} {action}.", focus=None))
+        # Stop before this node moves on, and before the next thing to tell.
+        later = [k for k, other, news in actions[i + 1 :] if other == name or news not in told]
+        limit = min(later, default=len(run)) - 1
+        shown = min(bisect(run.times, run.times[step - 1] + LAG), limit)
+        moments.append(Moment(shown, f"{name} {action}.", focus=None))
     return [*moments, Moment("end", "", focus=None)]
 
 
@@ -44,8 +53,8 @@ def _iter_actions(run: Run) -> Iterator[tuple[int, str, str]]:
         name = run.system.names[event.node]
         before = run.configurations[step - 1][event.node]
         after = run.configurations[step][event.node]
-        if event.node in run.configurations[step].crashed:
-            yield step, name, "crashes"
+        if type(event) in FAULTS:
+            yield step, name, FAULTS[type(event)]
         elif after.decided is not None:
             yield step, name, f"gets through both phases, and decides {after.decided}"
             return

@@ -2,7 +2,7 @@
 
 from collections.abc import Iterator
 
-from consensus_lab import Run, Timeout
+from consensus_lab import Crash, Run, Timeout
 from consensus_lab.text import format_count, join_words
 from consensus_lab.widgets import Moment
 
@@ -10,7 +10,15 @@ from consensus_lab.widgets import Moment
 def narrate_elections(run: Run) -> list[Moment]:
     """Return the moments of a run of `Raft`: who runs in each term and how that ends, up to the first leader."""
     captions = [(0, "There's no leader yet, and the election timers are running."), *_iter_captions(run)]
+    last_step, _ = captions[-1]
+    if any(isinstance(event, Crash) for event in run.events[last_step:]) or _has_new_term(run, last_step):
+        captions.append((len(run), ""))  # The automatic caption says how the run ended.
     return [Moment(step, caption, focus=None) for step, caption in captions]
+
+
+def _has_new_term(run: Run, step: int) -> bool:
+    term = max(server.current_term for server in run.configurations[step])
+    return any(server.current_term > term for server in run.last)
 
 
 def _iter_captions(run: Run) -> Iterator[tuple[int, str]]:
