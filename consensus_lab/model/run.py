@@ -77,6 +77,7 @@ class Run(RichDisplayMixin):
 
     is_simulated = False  # set by `simulate`, so that ``assert simulate(...)`` can't pass
     until: float | None = None  # set by `simulate` to its time limit, unless it reached `max_events` first
+    _skipped: tuple[Configuration, ...] = ()  # those that `skip` has left out
 
     def __init__(
         self,
@@ -233,6 +234,7 @@ class Run(RichDisplayMixin):
         """Return the run without its first `k` events. The result can be drawn, but not replayed or saved."""
         rest = Run(self.system, self.events[k:], self.times[k:], seed=self.seed)
         rest.trace = self.trace[k:]
+        rest._skipped = (*self._skipped, *self.configurations[:k])
         rest.message_records = tuple(
             record._replace(sent=max(0, record.sent - k), end=record.end and record.end - k)
             for record in self.message_records
@@ -244,6 +246,12 @@ class Run(RichDisplayMixin):
             if timer.ended_at is None or timer.ended_at > k
         )
         return rest
+
+    def find_live_start(self, node: int) -> Configuration:
+        """Return the first configuration or, if `skip` has left out a crash of `node`, the one before that crash."""
+        first = self.configurations[0]
+        latest_first = (first, *reversed(self._skipped))
+        return next((configuration for configuration in latest_first if node not in configuration.crashed), first)
 
     @cached_property
     def message_records(self) -> tuple[MessageRecord, ...]:

@@ -159,11 +159,19 @@ class Script:
         return self._drop([e for e in self.undelivered if isinstance(e.message, kinds or Message)])
 
     def partition(self, *groups: Collection[int]) -> Self:
-        """Split the network into `groups` of nodes for the rest of the run. `settle` drops messages between them."""
+        """Split the network into `groups` of nodes until `heal`. `settle` drops messages between them."""
         run, links = self.run, permutations(self.system.nodes, 2)
         blocked = frozenset((a, b) for a, b in links if not any(a in group and b in group for group in groups))
         outage = Outage(max(run.times, default=0) + DEFAULT_TIME_STEP, inf, blocked)
         self._run = run.derive(run.trace, seed=None, outages=(*run.outages, outage))
+        return self
+
+    def heal(self) -> Self:
+        """End every partition."""
+        run = self.run
+        now = max(run.times, default=0) + DEFAULT_TIME_STEP
+        outages = tuple(outage._replace(end=min(outage.end, now)) for outage in run.outages if outage.start < now)
+        self._run = run.derive(run.trace, seed=None, outages=outages)
         return self
 
     def settle(self) -> Self:

@@ -85,6 +85,14 @@ def test_a_partition_is_part_of_the_run():
     assert ping(1).partition({A, B}, {B, C}).settle().run.outages == ((1.0, inf, {(A, C), (C, A)}),)
 
 
+def test_messages_cross_a_partition_once_it_has_healed():
+    script = ping(1).partition({A, B}, {C}).settle()
+    assert script.last[C].heard == ()
+    assert script.heal().settle().last[C].heard == (1,)
+    (outage,) = script.run.outages
+    assert outage.start < outage.end <= script.run.times[-1]
+
+
 def test_settle_reports_nodes_that_never_stop():
     class Rally(Echo):
         def receive(self, sender, message):

@@ -173,7 +173,7 @@ class RunViewModel:
     def _track_live_states(self) -> list[tuple[NodeState, ...]]:
         """Return each node's most recent live state, for every step."""
         configurations, names = self.run.configurations, [self.defaults[cls] for cls in self.system.classes]
-        rows = [tuple(NodeState.read(configurations[0], i, names[i]) for i in self.system.nodes)]
+        rows = [tuple(NodeState.read(self.run.find_live_start(i), i, names[i]) for i in self.system.nodes)]
         for step, event in enumerate(self.run.events, 1):
             i, row = event.node, rows[-1]
             if self.is_up(step, i) and self.has_changed(step):

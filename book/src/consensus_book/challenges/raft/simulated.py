@@ -2,7 +2,7 @@
 
 from dataclasses import replace
 from math import inf
-from typing import Any
+from typing import Any, Self
 
 from consensus_book.challenges.raft.schedules import COMMANDS, RaftAdversary
 from consensus_book.grading.outcome import Outcome
@@ -144,10 +144,11 @@ class TimedAdversary(RaftAdversary):
         self._cut([(a, b) for a in self.system.nodes for b in self.isolated if a not in self.isolated])
         self.deaf_leaders = {*self.isolated}
 
-    def heal(self) -> None:
+    def heal(self) -> Self:
         """End the partition."""
         self.isolated = set()
         self._cut([])
+        return self
 
     def tempt(self) -> None:
         """Give a command to each isolated server, which can't commit it."""
