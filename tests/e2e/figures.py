@@ -29,6 +29,7 @@ def build_figures():
         "spacetime": Figure(late, view="spacetime", **options),
         "ballots": Figure(paxos, history=True, **options),
         "logs": Figure(raft, **options),
+        "cluster": Figure(raft, view="cluster", **options),
         "two rings": Figure(pair, view="ring", show=["Agreement"], **options | {"still": -1}),
         "two logs": Figure({"Left": small_raft, "Right": small_raft}, **options),
         "seven nodes": Figure(seven, show=["Agreement"], **options),

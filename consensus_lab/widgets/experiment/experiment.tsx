@@ -3,6 +3,7 @@
 import { useMemo, useState } from "preact/hooks";
 import { Figure } from "../figure/figure.tsx";
 import type { FigurePayload } from "../figure/payload.ts";
+import type { CodeRow, Scene } from "../scene/types.ts";
 import type { WidgetProps } from "../ui/mount.tsx";
 import { ServicesContext, useServices } from "../ui/services.ts";
 
@@ -14,9 +15,15 @@ interface ExperimentPayload {
   sliders: { label: string; options: string[]; index: number }[];
   /** One per setting. The last slider varies fastest. */
   frames: (Measurements | { figure: FigurePayload })[];
+  /** The code that the frames' scenes share. */
+  listings: CodeRow[][];
 }
+/** A scene that has an index into `listings` in place of its `code`. */
+type StoredScene = Scene & { listing?: number };
 
-export function Experiment({ payload: { sliders, frames } }: WidgetProps<ExperimentPayload>) {
+export function Experiment({
+  payload: { sliders, frames, listings },
+}: WidgetProps<ExperimentPayload>) {
   const [setting, setSetting] = useState(sliders.map(({ index }) => index));
   const index = sliders.reduce((index, { options }, i) => index * options.length + setting[i], 0);
   const frame = frames[index];
@@ -37,20 +44,35 @@ export function Experiment({ payload: { sliders, frames } }: WidgetProps<Experim
           </label>
         ))}
       </div>
-      {"figure" in frame ? <Animation payload={frame.figure} /> : <Plot {...frame} />}
+      {"figure" in frame ? (
+        <Animation figure={frame.figure} listings={listings} />
+      ) : (
+        <Plot {...frame} />
+      )}
     </div>
   );
 }
 
 /** Its run can't be changed, because the page's Python lacks the classes that the function defined. */
-function Animation(props: { payload: FigurePayload }) {
+function Animation({ figure, listings }: { figure: FigurePayload; listings: CodeRow[][] }) {
+  const payload = useMemo(() => restoreCode(figure, listings), [figure]);
   const services = useServices();
   const withoutPython = useMemo(() => ({ ...services, request: null }), [services]);
   return (
     <ServicesContext.Provider value={withoutPython}>
-      <Figure {...props} />
+      <Figure payload={payload} />
     </ServicesContext.Provider>
   );
+}
+
+function restoreCode(figure: FigurePayload, listings: CodeRow[][]): FigurePayload {
+  const restore = ({ listing, ...scene }: StoredScene) =>
+    listing === undefined ? scene : { ...scene, code: listings[listing] };
+  const entries = figure.entries.map((entry) => ({
+    ...entry,
+    seeds: entry.seeds.map((branches) => branches.map(restore)),
+  }));
+  return { ...figure, entries };
 }
 
 const Plot = ({ measurements, plot }: Measurements) => (

@@ -34,7 +34,7 @@ function getPayload(element: HTMLElement) {
 const waitForEvent = (name: string) =>
   new Promise<Event>((resolve) => document.addEventListener(name, resolve, { once: true }));
 
-function createServices({ scripts = {}, python }: Site): Services {
+function createServices({ scripts = {}, python }: Site) {
   const base = (document.currentScript as HTMLScriptElement).src;
   const resolve = (url: string) => new URL(url, base).href;
   const load = createLoader((name) => resolve(scripts[name]));
@@ -51,7 +51,18 @@ function createServices({ scripts = {}, python }: Site): Services {
     const name = listings?.split(" ").find((name) => classes.includes(name));
     return name ? async () => (await load("book")).openEditor(name, services) : undefined;
   }
-  const services = { request: python ? request : null, load, findEditor, canAutoplay: true };
+  let isPreloaded = false;
+  function preload() {
+    if (!isPreloaded) warmUp(services);
+    isPreloaded = true;
+  }
+  const services = {
+    request: python ? request : null,
+    load,
+    preload,
+    findEditor,
+    canAutoplay: true,
+  };
   return services;
 }
 
@@ -142,7 +153,7 @@ export async function start(site: Site = {}) {
   const links = createLinks(getPayload);
   const mount = createMounter(services, loadBundle, links.getAddress);
 
-  onFirstUse(() => warmUp(services));
+  onFirstUse(services.preload);
 
   const parsed = waitForEvent("DOMContentLoaded");
   const { target } = await Promise.race([waitForEvent("first-widget"), parsed]);

@@ -26,7 +26,7 @@ const isDuring = (time: number, periods: Period[] = []) =>
   periods.some(([start, end]) => start <= time && time < end);
 
 /** Return the links that a partition blocks at a simulated time. */
-const findBlockedLinks = (run: RunJson | undefined, time: number) =>
+export const findBlockedLinks = (run: RunJson | undefined, time: number) =>
   [...indexOutages(run)].flatMap(([link, periods]) =>
     isDuring(time, periods) ? [link.split(",").map(Number)] : [],
   );
@@ -50,3 +50,9 @@ export const findCuts = ({ run, T }: Run, k: number) => [
 /** Return whether a partition blocks a message's link after k steps. */
 export const isBlocked = ({ run, T }: Run, m: Message, k: number) =>
   isDuring(T[k], indexOutages(run).get(`${m.from},${m.to}`));
+
+/** If a message is lost on a link that is down, return a step at which it is down. */
+export function findCutStep(run: Run, m: Message) {
+  if (m.fate !== "drop") return;
+  return [m.sent, m.end!].find((k) => isBlocked(run, m, k));
+}

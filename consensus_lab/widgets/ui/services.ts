@@ -22,6 +22,8 @@ export interface Services {
   /** Null if Python is unavailable. */
   request: SendRequest | null;
   load(name: string): Promise<any>;
+  /** Start Python before the first request, if that takes long and the reader isn't saving data. */
+  preload?(): void;
   /** Whether figures may start by themselves. In a notebook, they don't. */
   canAutoplay?: boolean;
   isNotebook?: boolean;

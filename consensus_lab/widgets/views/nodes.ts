@@ -1,10 +1,10 @@
 /* The parts of a node that the cards and the ring share. */
 
-import type { Chips, Focus, NodeState } from "../scene/types.ts";
+import type { Chips, Focus, Message, NodeState } from "../scene/types.ts";
 import { attrs, updateAttributes } from "./svg.ts";
 import type { Frame } from "./view.ts";
 
-export const getField = ({ fields }: NodeState, name: string): Chips =>
+export const getField = ({ fields }: NodeState | Message, name: string): Chips =>
   fields.find((field) => field[0] === name)?.[1] ?? [];
 
 /** Return the words that a key moment attaches to a node. */

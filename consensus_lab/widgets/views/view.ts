@@ -13,7 +13,7 @@ export type Target = { node: number; msg?: undefined } | { msg: number; node?: u
 
 /** The author's choices for a picture. `fields` and `roles` are by node. */
 export interface Display {
-  view?: "cards" | "ring" | "logs" | "spacetime" | "ballots" | null;
+  view?: "cards" | "ring" | "logs" | "cluster" | "spacetime" | "ballots" | null;
   fields?: (string[] | null)[];
   roles?: string[];
   /** The names of the properties whose violation is outlined in preference to others. */

@@ -2,6 +2,7 @@
 
 import type { Run } from "../scene/run.ts";
 import { createCards } from "./cards/cards.ts";
+import { createCluster } from "./cluster/cluster.ts";
 import { createLogs } from "./logs/logs.ts";
 import { NetworkView } from "./network/network.ts";
 import { createRing } from "./ring/ring.ts";
@@ -9,7 +10,7 @@ import { SpacetimeView } from "./spacetime/spacetime.ts";
 import type { Context, View } from "./view.ts";
 
 const MAX_CARDS = 5;
-const BOARDS = { cards: createCards, ring: createRing, logs: createLogs };
+const BOARDS = { cards: createCards, ring: createRing, logs: createLogs, cluster: createCluster };
 
 function chooseBoard({ logs, n, nodes }: Run) {
   if (logs) return "logs";

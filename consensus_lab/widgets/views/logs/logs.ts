@@ -65,7 +65,7 @@ export function createLogs(context: Context): Board {
   const height = bottom + LABEL_HEIGHT + 8 + dock;
   return {
     name: "cl-logs",
-    el: g(!isCramped && drawKey(context, edge), cards.map(({ el }) => el), entries), // prettier-ignore
+    el: g(!isCramped && drawKey(context, edge, run.hasCrashes), cards.map(({ el }) => el), entries), // prettier-ignore
     width,
     height,
     scale: 1,
@@ -109,8 +109,8 @@ function fitColumns({ run: { logs }, ruler }: Context, space: number) {
   return { columns, pitch, isDocked, isTight: pitch < Math.max(widest + 6, 30) };
 }
 
-/** Say what solid and pale entries mean and, if a server crashes, whether its log is on disk. */
-function drawKey({ run: { logs, durable, hasCrashes }, ruler }: Context, x: number) {
+/** Say what solid and pale entries mean and, with `showsDisk`, whether the logs are on disk. */
+export function drawKey({ run: { logs, durable }, ruler }: Context, x: number, showsDisk = false) {
   const { servers, words } = logs!;
   const swatch = (style: string) =>
     g(
@@ -121,7 +121,7 @@ function drawKey({ run: { logs, durable, hasCrashes }, ruler }: Context, x: numb
     [swatch("swatch committed"), words[1]],
     [swatch("swatch"), "not known yet"],
   ];
-  if (hasCrashes && durable[servers[0]].includes("log"))
+  if (showsDisk && durable[servers[0]].includes("log"))
     items.push([drawDisk(), "logs are on disk"]);
   return items.map(([sign, text]) => {
     const transform = translate(x + 8, 14);

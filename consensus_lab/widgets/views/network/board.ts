@@ -1,12 +1,14 @@
 /* A board arranges and draws the nodes. The network view adds the messages and the outlines. */
 
-import type { Focus } from "../../scene/types.ts";
+import type { Focus, Message } from "../../scene/types.ts";
 import type { Box, Size } from "../boxes.ts";
 import type { Curve, Point } from "../curves.ts";
 import type { Frame } from "../view.ts";
 
 /** Returns the curve from one node's edge to another's. */
 export type Router = (from: number, to: number) => Curve;
+
+export type PillText = Pick<Message, "label" | "content">;
 
 export interface Board extends Size {
   /** The class of the picture. */
@@ -28,7 +30,11 @@ export interface Board extends Size {
   /** How much larger than usual those labels are. */
   labelZoom?: number;
   getRoute: Router;
+  /** Return a line that separates a group of nodes from the rest, if it suits the board better than a box. */
+  getBorder?(group: number[]): Curve | undefined;
   maxPillWidth: number;
+  /** Return a shorter text for a pill, if the board has no room for whole messages. */
+  abbreviate?(m: Message): PillText;
   /** A broadcast to more nodes than this has one pill. */
   maxCopies: number;
   /** Present if the nodes are the rows of a table. */

@@ -1,22 +1,24 @@
 /* Draws the links that are down. */
 
-import { coveredArea, enclose, square, type Box } from "../boxes.ts";
-import { curveToPath, pointAt } from "../curves.ts";
+import { findCuts, findCutStep } from "../../scene/network.ts";
+import type { Run } from "../../scene/run.ts";
+import type { Message } from "../../scene/types.ts";
+import { coveredArea, square } from "../boxes.ts";
+import { curveToPath, pointAt, sliceCurve } from "../curves.ts";
 import { crossPath } from "../glyphs.ts";
 import { attrs, path, s, translate } from "../svg.ts";
 import type { Board } from "./board.ts";
+import { findCrossing, findFence, type Fence } from "./fences.ts";
 
 const MAX_CROSSES = 3;
+const CROSS_PLACE = 0.5; // of a route
 
 /** Fence off a partition, or cross out each link that is down. If most are, draw those that are up. */
-export function drawCuts(links: number[][], { boxes, getRoute, table, obstacles }: Board) {
+export function drawCuts(links: number[][], board: Board) {
+  const fence = findFence(links, board);
+  if (fence) return drawFence(fence, board);
+  const { boxes, getRoute, table } = board;
   const cut = new Set(links.map(String));
-  const fence = findFence(cut, boxes, table ? 5 : 9);
-  if (fence) {
-    const label = { x: fence.x, y: fence.y + fence.height / 2, width: 64, height: 16 };
-    if (table || coveredArea(label, obstacles)) return { elements: [drawFence(fence)], boxes: [] };
-    return { elements: [drawFence(fence, "partition")], boxes: [label] };
-  }
   const severed = links.filter(([from, to]) => from < to || !cut.has(`${to},${from}`));
   const pairs = boxes.flatMap((_, i) => boxes.slice(0, i).map((_, j) => [j, i]));
   const live = pairs.filter(([a, b]) => !cut.has(`${a},${b}`) && !cut.has(`${b},${a}`));
@@ -26,7 +28,7 @@ export function drawCuts(links: number[][], { boxes, getRoute, table, obstacles 
     );
     return { elements: wires, boxes: [] };
   }
-  const crosses = severed.map(([from, to]) => square(pointAt(getRoute(from, to), 0.5), 14));
+  const crosses = severed.map(([from, to]) => square(pointAt(getRoute(from, to), CROSS_PLACE), 14));
   const elements = severed.map(([from, to], i) =>
     s(
       "g.severed",
@@ -38,26 +40,31 @@ export function drawCuts(links: number[][], { boxes, getRoute, table, obstacles 
   return { elements, boxes: table ? [] : crosses };
 }
 
-/** Return the smallest box that is crossed by exactly the links that are cut, if there is one. */
-function findFence(cut: Set<string>, boxes: Box[], padding: number): Box | undefined {
-  const nodes = [...boxes.keys()];
-  const getBoxes = (group: number[]) => group.map((i) => boxes[i]);
-  const fences = nodes.flatMap((first) => {
-    const inside = nodes.filter((i) => !cut.has(`${first},${i}`));
-    const outside = nodes.filter((i) => !inside.includes(i));
-    const fence = enclose(getBoxes(inside), padding);
-    const isExact =
-      cut.size === 2 * inside.length * outside.length &&
-      outside.every((j) => inside.every((i) => cut.has(`${i},${j}`) && cut.has(`${j},${i}`)));
-    return outside.length && isExact && !coveredArea(fence, getBoxes(outside)) ? [fence] : [];
-  });
-  return fences.sort((a, b) => a.width * a.height - b.width * b.height)[0];
+function drawFence(fence: Fence, { obstacles }: Board) {
+  const labels = fence.labelSpots.map(({ x, y }) => ({ x, y, width: 64, height: 16 }));
+  const label = labels.find((box) => !coveredArea(box, obstacles));
+  if (!label) return { elements: [s("g.fence", fence.draw())], boxes: [] };
+  const text = s(
+    "text",
+    attrs({ x: label.x, y: label.y + 7, "text-anchor": "middle" }),
+    "partition",
+  );
+  return { elements: [s("g.fence", fence.draw(), text)], boxes: [label] };
 }
 
-const drawFence = ({ x, y, width, height }: Box, label?: string) =>
-  s(
-    "g.fence",
-    attrs({ transform: translate(x - width / 2, y - height / 2) }),
-    s("rect", attrs({ width, height, rx: 14 })),
-    label && s("text", attrs({ x: width / 2, y: height + 7, "text-anchor": "middle" }), label),
-  );
+/** Return a function that gives the route of a message. That of a lost one ends where its link is cut. */
+export function createRouteFinder(run: Run, board: Board) {
+  const fences = new Map<string, Fence | undefined>(); // by the links that are down
+
+  return function findRoute(m: Message) {
+    const route = board.getRoute(m.from, m.to);
+    const step = findCutStep(run, m);
+    if (step === undefined) return route;
+    const links = findCuts(run, step);
+    const key = String(links);
+    if (!fences.has(key)) fences.set(key, findFence(links, board));
+    const fence = fences.get(key);
+    const crossing = fence && findCrossing(route, fence);
+    return sliceCurve(route, 0, crossing ?? CROSS_PLACE);
+  };
+}

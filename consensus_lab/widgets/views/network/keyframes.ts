@@ -1,6 +1,6 @@
 /* Decides which messages a stop shows, and where. Each is a dot, with a pill if there is room. */
 
-import { isBlocked } from "../../scene/network.ts";
+import { findCutStep, isBlocked } from "../../scene/network.ts";
 import { formatMessage, getOutcome, isInFlight, isStopped, type Run } from "../../scene/run.ts";
 import type { Focus, Message, Stop } from "../../scene/types.ts";
 import { clamp } from "../../shared/values.ts";
@@ -134,11 +134,10 @@ export function buildKeyframe(context: Context, scenery: Scenery, stop: Stop): K
     const [pill, isInFocus, outcome] = [pills.get(m), focused.includes(m), getOutcome(run, m, k)];
     const home = pill?.f ?? (isInFocus ? getIdeal(m) : findWaitingPlace(m));
     const reached = getProgress(m);
-    const f = !outcome
-      ? (reached ?? clamp(home, 0.1, 0.8))
-      : outcome === "lost"
-        ? Math.max(Math.min(home + 0.25, 0.9), reached ?? 0)
-        : 1;
+    const isLostAtRandom = outcome === "lost" && findCutStep(run, m) === undefined;
+    let f = 1;
+    if (!outcome) f = reached ?? clamp(home, 0.1, 0.8);
+    else if (isLostAtRandom) f = Math.max(Math.min(home + 0.25, 0.9), reached ?? 0);
     keyframe.set(m, { f, pill, note, isInFocus });
   }
   return keyframe;

@@ -51,12 +51,11 @@ function getPill(leg: Leg, m: Message, trip: Trip, u: number) {
 
 export type MessageShape = ReturnType<typeof createMessage>;
 
-export function createMessage(context: Context, board: Board, m: Message) {
+export function createMessage(context: Context, board: Board, m: Message, curve: Curve) {
   const { run } = context;
   const link = `${run.names[m.from]} to ${run.names[m.to]}`;
   const content = context.isFixed ? [...m.content, { word: `→ ${run.names[m.to]}` }] : m.content;
-  const pill = drawPill(context, { ...m, content }, board.maxPillWidth);
-  const curve = board.getRoute(m.from, m.to);
+  const pill = drawPill(context, board.abbreviate?.(m) ?? { ...m, content }, board.maxPillWidth);
   const note = s("text.pill-note", attrs({ y: pill.height / 2 + 13 }));
   const label = s("g.as-pill", pill.el, note);
   const route = createRoute(curve, m);

@@ -12,6 +12,7 @@ import { attrs, g, s, setChildren } from "../svg.ts";
 import type { Context, Frame, View } from "../view.ts";
 import type { Board } from "./board.ts";
 import { createTimers, drawRipples } from "./cues.ts";
+import { createRouteFinder } from "./cuts.ts";
 import { createMessage, getOpacity, type MessageShape } from "./message.ts";
 import { drawScenery, Planner } from "./planner.ts";
 
@@ -22,6 +23,7 @@ export class NetworkView implements View {
   readonly #context: Context;
   readonly #board: Board;
   readonly #planner: Planner;
+  readonly #findRoute: ReturnType<typeof createRouteFinder>;
   readonly #timers: ReturnType<typeof createTimers>;
   readonly #layers = { hulls: g(), cuts: g(), routes: g(), ripples: g(), labels: g() };
   readonly #messages = s("g.msgs");
@@ -38,6 +40,7 @@ export class NetworkView implements View {
     this.#context = context;
     this.#board = board;
     this.#planner = new Planner(context, board, this.#getShape);
+    this.#findRoute = createRouteFinder(context.run, board);
     this.#timers = createTimers(context, board);
     this.el = s(
       `svg.cl-network.${board.name}`,
@@ -79,7 +82,8 @@ export class NetworkView implements View {
   }
 
   readonly #getShape = (m: Message) => {
-    if (!this.#shapes.has(m)) this.#shapes.set(m, createMessage(this.#context, this.#board, m));
+    if (!this.#shapes.has(m))
+      this.#shapes.set(m, createMessage(this.#context, this.#board, m, this.#findRoute(m)));
     return this.#shapes.get(m)!;
   };
 }

@@ -1,5 +1,6 @@
 /* How far a message has come at each time. It only ever moves forward. */
 
+import { findCutStep } from "../../scene/network.ts";
 import type { Run } from "../../scene/run.ts";
 import { SETTLE, type Timing } from "../../scene/timing.ts";
 import type { Message, Stop } from "../../scene/types.ts";
@@ -7,7 +8,7 @@ import { ramp } from "../../shared/values.ts";
 import { mix } from "../curves.ts";
 import { findWaitingPlace, type Keyframe } from "./keyframes.ts";
 
-/** A lost message covers `speed` routes per second, and at most `limit` of its route. */
+/** A message that is lost at random covers `speed` routes per second, and at most `limit` of its route. */
 const LOST = { speed: 0.75, limit: 0.85 };
 
 /** The way from stop `a` to stop `b`, with the messages that each shows. */
@@ -40,7 +41,8 @@ export function planTrip(run: Run, { U }: Timing, leg: Leg, m: Message, lastSeen
   const f0 = lastSeen ?? (isStranded ? findWaitingPlace(m) : 0);
   const start = Math.max(U[m.sent], a.u);
   const end = isWaiting ? start + SETTLE : U[m.end!];
-  const reach = m.fate === "drop" ? Math.min(f0 + (end - start) * LOST.speed, LOST.limit) : 1;
+  const isLostAtRandom = m.fate === "drop" && findCutStep(run, m) === undefined;
+  const reach = isLostAtRandom ? Math.min(f0 + (end - start) * LOST.speed, LOST.limit) : 1;
   const f1 = to.get(m)?.f ?? (isWaiting ? f0 || findWaitingPlace(m) : reach);
   return { start, end, f0: Math.min(f0, f1), f1, isWaiting };
 }

@@ -4,7 +4,7 @@ import { chipsText } from "../../scene/chips.ts";
 import type { Focus, NodeState } from "../../scene/types.ts";
 import { clamp, classes } from "../../shared/values.ts";
 import { square, type Box } from "../boxes.ts";
-import type { Curve, Point } from "../curves.ts";
+import { mix, type Curve, type Point } from "../curves.ts";
 import type { Board } from "../network/board.ts";
 import { measureLabelRow } from "../network/outlines.ts";
 import { getField, getTag, nodeButton, updateNodeButton } from "../nodes.ts";
@@ -12,17 +12,27 @@ import { attrs, circle, g, s, translate, updateAttributes } from "../svg.ts";
 import type { Context, Frame } from "../view.ts";
 import { layOutTally } from "./tally.ts";
 
-const WIDE_WIDTH = 520; // pixels; narrower rings have their labels above and below
+export const WIDE_WIDTH = 520; // pixels; narrower rings have their labels above and below
 const WIDE_ZOOM = 1.3; // of the tally and the outcome, which are the point
-const MAX_HEIGHT = 330;
+const HEIGHTS = { min: 200, max: 330 };
 const LABEL_WIDTH = { min: 86, narrow: 100, wide: 150 };
 const LINE_HEIGHT = 17;
 const BEND = 20; // of a route, in pixels
+const BORDER_REACH = 1.4; // from the center, relative to the gap that a border passes through
 const MAX_NODES = { withStatus: 9, withFields: 12 }; // as in figure.py
 const MAX_DEFAULT_FIELDS = 2;
 const IDLE = ["undecided", "running"]; // statuses that say nothing
 
-export function createRing(context: Context): Board {
+/** Returns the label, such as "T2", whose color a node has for as long as it has no value. */
+type Tint = (state: NodeState) => string | null;
+
+interface Options {
+  getTint?: Tint;
+  /** The least and the most height that the nodes and their words take, in pixels. */
+  heights?: { min: number; max: number };
+}
+
+export function createRing(context: Context, { getTint, heights = HEIGHTS }: Options = {}): Board {
   const { run, width, maxHeight } = context;
   const { n } = run;
   const isWide = width >= WIDE_WIDTH;
@@ -36,9 +46,9 @@ export function createRing(context: Context): Board {
   const pitch = 2 * r + size.height + 14;
   const least =
     isWide || n < 6 || !fields.flat().length
-      ? 200
+      ? heights.min
       : 2 * pitch * (0.85 + 1 / Math.sin((2 * Math.PI) / n));
-  const height = Math.ceil(clamp(maxHeight, least + footer, MAX_HEIGHT + footer));
+  const height = Math.ceil(clamp(maxHeight, least + footer, heights.max + footer));
 
   // Three or four nodes have a side at the top, and others a corner.
   const angles = run.names.map((_, i) => ((2 * i - Number(n <= 4)) * Math.PI) / n);
@@ -56,7 +66,7 @@ export function createRing(context: Context): Board {
     if (sides[i]) return { ...size, x: x + sides[i] * (r + 16 + size.width / 2), y };
     return { ...size, x, y: y + (units[i].y < 0.01 ? -1 : 1) * (r + 9 + size.height / 2) };
   });
-  const nodes = boxes.map((box, i) => createNode(context, i, box, labels[i], fields[i]));
+  const nodes = boxes.map((box, i) => createNode(context, i, box, labels[i], fields[i], getTint));
   const tallyBox = {
     x: width / 2,
     y: height - labelRow - (zoom * tally.height) / 2 - 6,
@@ -67,6 +77,7 @@ export function createRing(context: Context): Board {
     "g.tally",
     attrs({ transform: `${translate(tallyBox.x, tallyBox.y)}scale(${zoom})` }),
   );
+  const center = { x: width / 2, y: ys.reduce((sum, y) => sum + y) / n };
   const grown = boxes.map((box) => square(box, box.width + 4));
 
   return {
@@ -81,10 +92,11 @@ export function createRing(context: Context): Board {
     obstacles: [...grown, ...labels, tallyBox],
     labelZoom: zoom,
     labelY: height - labelRow / 2 - 7,
-    center: { x: width / 2, y: ys.reduce((sum, y) => sum + y) / n + 10 },
+    center: { ...center, y: center.y + 10 },
     maxCopies: isWide ? 2 : 1,
     maxPillWidth: Math.min(240, width - 16),
     getRoute: (from, to) => planRoute(boxes[from], boxes[to], r),
+    getBorder: (group) => planBorder(group, boxes, center),
     showStep(k, focus) {
       tallyLayer.replaceChildren(tally.draw(k));
       for (const node of nodes) node.showStep(k, focus);
@@ -99,7 +111,7 @@ function describeField(state: NodeState, name: string) {
 }
 
 /** Choose the fields to write beside each node, and return them with the room that its words need. */
-function layOutLabels({ run, ruler, fields: chosen }: Context, isWide: boolean) {
+function layOutLabels({ run, ruler, timing, fields: chosen }: Context, isWide: boolean) {
   const states = run.names.map((_, i) => [...new Set(run.states.map((nodes) => nodes[i]))]);
   // A node's color already says what it has voted for or decided.
   const hasColor = states.flat().some(({ value }) => value !== null);
@@ -114,7 +126,9 @@ function layOutLabels({ run, ruler, fields: chosen }: Context, isWide: boolean) 
   const widest = widths.reduce((a, b) => Math.max(a, b), LABEL_WIDTH.min);
   const count = Math.max(...fields.map(({ length }) => length));
   const hasStatus = states.flat().some(({ status }) => !IDLE.includes(status));
-  const lines = run.n > MAX_NODES.withStatus ? count : Math.max(count + Number(hasStatus), 2);
+  const hasTags = timing.stops.some(({ focus }) => focus?.tags?.length);
+  const needed = count + Number(hasStatus) + Number(hasTags);
+  const lines = run.n > MAX_NODES.withStatus ? count : Math.max(needed, 2);
   const width = Math.min(widest, LABEL_WIDTH[isWide ? "wide" : "narrow"]);
   return { fields, size: { width, height: lines * LINE_HEIGHT } };
 }
@@ -139,7 +153,27 @@ function planRoute(a: Point, b: Point, r: number): Curve {
   return [...leave(a, r + 5), x, y, ...leave(b, r + 7)];
 }
 
-function createNode(context: Context, node: number, box: Box, label: Box, fields: string[]) {
+/** Return a curve that enters the ring on one side of a group of neighbors, and leaves on the other. */
+function planBorder(group: number[], boxes: Box[], center: Point): Curve | undefined {
+  const ends = boxes.flatMap((box, node) => {
+    const next = (node + 1) % boxes.length;
+    if (group.includes(node) === group.includes(next)) return [];
+    const gap = { x: mix(box.x, boxes[next].x, 0.5), y: mix(box.y, boxes[next].y, 0.5) };
+    return [{ x: mix(center.x, gap.x, BORDER_REACH), y: mix(center.y, gap.y, BORDER_REACH) }];
+  });
+  if (ends.length !== 2 || boxes.length < 3) return;
+  const [start, end] = ends;
+  return [start.x, start.y, center.x, center.y, end.x, end.y];
+}
+
+function createNode(
+  context: Context,
+  node: number,
+  box: Box,
+  label: Box,
+  fields: string[],
+  getTint?: Tint,
+) {
   const [{ run, ruler, roles }, { x, y, width }] = [context, box];
   const r = width / 2;
   const size = ruler.width(run.names[node], 18, 650) < 1.5 * r ? 18 : 12;
@@ -161,8 +195,9 @@ function createNode(context: Context, node: number, box: Box, label: Box, fields
     const steps = isInFocus ? run.steps.slice(focus.since, k) : [];
     const hasTimedOut = steps.some((step) => step.node === node && step.kind === "timeout");
     const values = fields.map((name) => describeField(state, name));
+    const tag = getTag(focus, node);
     const lines = [
-      getTag(focus, node) ?? (hasTimedOut && "timed out"),
+      tag ?? (hasTimedOut && "timed out"),
       IDLE.includes(state.status) ? roles?.[node] : state.status,
       ...values,
     ].filter(Boolean);
@@ -175,16 +210,22 @@ function createNode(context: Context, node: number, box: Box, label: Box, fields
     words.replaceChildren(
       ...lines.map((line, row) =>
         s(
-          "text",
+          line === tag ? "text.tag" : "text",
           attrs({ ...place, y: first + 16 * row }),
           ruler.truncate(`${line}`, label.width + 4, 13),
         ),
       ),
     );
+    const tint = getTint?.(state);
     updateAttributes(el, {
-      class: classes("node", isInFocus && "focus", state.status === "leader" && "leader"),
+      class: classes(
+        "node",
+        isInFocus && "focus",
+        state.status === "leader" && "leader",
+        tint && "tinted",
+      ),
       "data-state": state.state,
-      "data-slot": run.slot(state.value),
+      "data-slot": run.slot(state.value ?? tint),
       "aria-label": [`${run.names[node]}: ${state.status}`, ...values].join(". "),
     });
   }

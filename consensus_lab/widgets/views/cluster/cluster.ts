@@ -1,0 +1,89 @@
+/* The board for a cluster: the servers on a ring, beside their logs or, on a phone, above them. */
+
+import { chipsText, isWord } from "../../scene/chips.ts";
+import type { Message, NodeState } from "../../scene/types.ts";
+import { clamp } from "../../shared/values.ts";
+import { drawKey } from "../logs/logs.ts";
+import { createLogPanel, NAME_WIDTH } from "../logs/panel.ts";
+import type { Board, PillText } from "../network/board.ts";
+import { getField } from "../nodes.ts";
+import { createRing, WIDE_WIDTH } from "../ring/ring.ts";
+import { attrs, g, translate } from "../svg.ts";
+import type { Context } from "../view.ts";
+
+// In pixels.
+const MARGIN = 12;
+const RING_HEIGHTS = { min: 350, max: 390 };
+const KEY_HEIGHT = 32;
+const PITCH = { min: 60, max: 92 }; // of a column
+const ROW_PITCH = { beside: 50, below: 37 };
+const MIN_COLUMNS = 2;
+const MAX_COLUMNS = 8;
+
+export function createCluster(context: Context): Board {
+  const { run, width, maxHeight } = context;
+  const longest = run.logs!.changes.reduce((most, [, , index]) => Math.max(most, index), 0);
+  const maxColumns = clamp(longest, MIN_COLUMNS, MAX_COLUMNS);
+  const roomBeside = width - WIDE_WIDTH - MARGIN;
+  const isBeside = roomBeside >= NAME_WIDTH + maxColumns * PITCH.min;
+  const room = isBeside ? roomBeside : width - 2 * MARGIN;
+  const panelWidth = Math.min(room, NAME_WIDTH + maxColumns * PITCH.max);
+  const rowPitch = isBeside ? ROW_PITCH.beside : ROW_PITCH.below;
+  const panel = createLogPanel(context, { width: panelWidth, rowPitch, maxColumns });
+  const panelHeight = panel.height + KEY_HEIGHT;
+
+  const ring = createRing(
+    {
+      ...context,
+      width: isBeside ? width - panelWidth - MARGIN : width,
+      maxHeight: isBeside ? maxHeight : maxHeight - panelHeight,
+      fields: run.names.map((_, node) => context.fields?.[node] ?? ["current_term"]),
+    },
+    { getTint: getTermLabel, heights: RING_HEIGHTS },
+  );
+  const height = isBeside ? Math.max(ring.height, panelHeight) : ring.height + panelHeight;
+  const left = isBeside ? ring.width : (width - panelWidth) / 2;
+  const top = isBeside ? (height - panelHeight) / 2 : ring.height;
+  const panelBox = {
+    x: left + panelWidth / 2,
+    y: top + panelHeight / 2,
+    width: panelWidth,
+    height: panelHeight,
+  };
+  const entries = g();
+  const key = g(attrs({ transform: translate(0, panel.height) }), drawKey(context, 4));
+
+  return {
+    ...ring,
+    name: "cl-ring.cl-logs",
+    el: g(ring.el, g(attrs({ transform: translate(left, top) }), entries, key)),
+    width,
+    height,
+    obstacles: [...ring.obstacles, panelBox],
+    fields: ring.fields.map((names) => [...names, "log"]),
+    abbreviate,
+    showStep(k, focus) {
+      ring.showStep(k, focus);
+      entries.replaceChildren(panel.draw(k, focus.fields));
+    },
+  };
+}
+
+/** Reduce a message to the entries that it carries, or else to its answer, or else to its name. */
+function abbreviate(m: Message): PillText {
+  const term = m.value ? [m.value] : [];
+  const entries = getField(m, "entries");
+  if (entries.every(isWord) && entries.length) return { label: "heartbeat", content: term };
+  if (entries.length) return { label: "", content: entries };
+  const [vote] = getField(m, "vote_granted");
+  if (vote) return { label: vote === "True" ? "vote" : "no vote", content: term };
+  const [success] = getField(m, "success");
+  if (success) return { label: success === "True" ? "yes" : "no", content: term };
+  return { label: m.label, content: term };
+}
+
+/** A server has the color of its term, like the entries of that term. */
+function getTermLabel(state: NodeState) {
+  const term = Number(chipsText(getField(state, "current_term")));
+  return term ? `T${term}` : null;
+}
