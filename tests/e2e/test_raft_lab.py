@@ -16,6 +16,24 @@ from tests.e2e.film import FPS, follow_messages, record
 from tests.e2e.games import SLOW_PYTHON, busy_python, slow_click
 
 A, B, C, D, E = range(5)
+# The messages whose dot is on the other side of the fence from their sender.
+LIST_FENCE_JUMPERS = """() => {
+    const fence = document.querySelector(".fence :is(path, rect)");
+    if (!fence) return [];
+    const locate = element => {
+        const { e, f } = element.transform.baseVal.consolidate().matrix;
+        return new DOMPoint(e, f);
+    };
+    const line = Array.from({ length: 101 }, (_, i) => fence.getPointAtLength((i / 100) * fence.getTotalLength()));
+    const turn = (a, b, c) => Math.sign((b.x - a.x) * (c.y - a.y) - (b.y - a.y) * (c.x - a.x));
+    const crosses = (a, b, c, d) => turn(a, b, c) !== turn(a, b, d) && turn(c, d, a) !== turn(c, d, b);
+    return [...document.querySelectorAll(".msg")].filter(message => {
+        const sender = "ABCDE".indexOf(message.ariaLabel.at(-6));
+        const [start, dot] = [locate(document.querySelector(`.node[data-node="${sender}"]`)), locate(message)];
+        const isAtFence = line.some(({ x, y }) => Math.hypot(x - dot.x, y - dot.y) < 4);
+        return !isAtFence && line.slice(1).some((point, i) => crosses(start, dot, line[i], point));
+    }).map(message => message.ariaLabel);
+}"""
 
 
 @pytest.fixture(scope="module")
@@ -273,20 +291,43 @@ def test_every_server_can_be_crashed_with_a_mouse(new_page, site, width, height)
         page.locator(f'.node[data-node="{node}"][data-state="crashed"]').wait_for()
 
 
-@pytest.mark.parametrize("servers", [3, 5])
-def test_search_keeps_cluster_size(open_lab, servers):
+def test_known_failure_plays_for_each_choice_of_rule(open_lab):
     page = open_lab()
-    press(page, "More…")
-    choose(page, "Servers", f"{servers} servers")
-    choose(page, "Rule turned off", "Win a majority of votes")
-    press(page, "More…")
-    press(page, "Search for a bug")
-    page.get_by_label("Timeline").press("End")
-    page.locator(".cl-chip.violated:visible").first.wait_for()
-    assert page.locator("dialog .node").count() == servers
-    press(page, "Back to the playground")
-    page.locator("dialog").wait_for(state="detached")
-    assert page.locator(".node").count() == servers
+    for rule in "Win a majority of votes", "Save the log to disk":
+        choose(page, "Rule turned off", rule)
+        press(page, "More…")
+        press(page, "Show a known failure")
+        page.get_by_label("Timeline").press("End")
+        page.locator(".cl-chip.violated:visible").first.wait_for()
+        press(page, "Back to the playground")
+        page.locator("dialog").wait_for(state="detached")
+        assert page.locator(".node").count() == 5
+
+
+@pytest.mark.parametrize("isolated", [[A], [C], [A, B], [C, D], [B, E]])
+def test_no_message_passes_through_a_fence(open_lab, isolated):
+    page = open_lab()
+    skip(page, 20)
+    for node in isolated:
+        act(page, node, "Cut off")
+    has_fence = bool(page.locator(".fence").count())
+    assert has_fence == (isolated != [B, E])  # A's messages would cross one around those two.
+    count = 0
+    for _ in range(30):
+        skip(page, 0.7)
+        count += page.locator(".msg").count()
+        assert page.evaluate(LIST_FENCE_JUMPERS) == []
+    assert count > 20
+
+
+@pytest.mark.parametrize("save_data", [False, True])
+def test_python_loads_before_the_first_click_unless_data_is_saved(new_page, site, save_data):
+    page = new_page(save_data=save_data)
+    load_page(page, f"{site}/book/raft_playground.html")
+    page.get_by_text("A is elected leader of term 1.").wait_for()
+    if not save_data and not page.workers:
+        page.wait_for_event("worker")
+    assert len(page.workers) == (0 if save_data else 1)
 
 
 def test_drops_a_message(open_lab):

@@ -20,6 +20,7 @@ from consensus_book.widgets import RaftLab
 from consensus_lab import Deliver, Drop, Timeout
 from consensus_lab.viz.scene.scene import build_scene
 from consensus_lab.widgets.dispatch import handle_request
+from tests.book.variables import read_cells
 from tests.widgets.raft_specs import make_spec
 
 A, B, C, D, E = range(5)
@@ -49,7 +50,7 @@ def test_static_output(lab):
 @pytest.mark.parametrize("rule", RULES)
 def test_every_rule_runs_and_has_a_counterexample(rule):
     scene = build_excerpt(make_spec(rule=rule), 0, 15)["scene"]
-    assert scene["protocol"].startswith(VARIANTS[rule][0].__name__) and len(scene["names"]) == 5
+    assert scene["protocol"].startswith(VARIANTS[rule].protocol.__name__) and len(scene["names"]) == 5
     ((example,),) = handle_request({"type": "raft_example", "rule": rule})["stage"]["entries"][0]["seeds"]
     assert any(prop["violated"] for prop in example["properties"])
     assert example["budgets"] == {"crash": None, "restart": None, "timeout": None}
@@ -133,6 +134,22 @@ def test_late_excerpt_is_short_and_labels_old_terms():
     entries = [entry for _, _, *entry in scene["logs"]["changes"]]
     assert len(scene["steps"]) < 250 and entries == [[1, "T1", "x=1", True]] * 5
     assert ["T1", 1] in scene["values"] and {view["status"] for view in scene["nodes"]} == {"leader", "follower"}
+
+
+@pytest.mark.parametrize("rule", [CORRECT, "Save the log to disk"])
+def test_crashed_server_looks_the_same_in_every_excerpt(rule):
+    spec = make_spec((17, "command"), (30, "crash", A), rule=rule)
+    for start in 30, 70, 200:
+        changes = build_excerpt(spec, start, start + 10)["scene"]["logs"]["changes"]
+        entries = [entry for _, node, *entry in changes if node == A]
+        assert entries[-1] == [1, "T1", "x=1", True]
+
+
+def test_switches_are_grouped_under_the_rules_that_the_book_names():
+    prose = " ".join(cell.source for cell in read_cells("raft_rules") if cell.cell_type == "markdown")
+    groups = {VARIANTS[rule].group for rule in RULES}
+    assert len(groups) == 6
+    assert all(f"**{group.lower()}**" in prose for group in groups)
 
 
 def test_continued_run_is_bounded():

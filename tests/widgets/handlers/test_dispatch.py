@@ -196,7 +196,7 @@ def test_every_handler_rejects_missing_fields(kind):
         {"type": "with", "code": [], "request": {}},
         {"type": "with", "code": "", "exercise": [], "request": {}},
         {"type": "raft_live", "rule": []},
-        {"type": "raft_fuzz"},
+        {"type": "raft_example"},
     ],
 )
 def test_malformed_fields_do_not_crash_handler(request_):

@@ -2,6 +2,7 @@
 
 import { useState } from "preact/hooks";
 import { findGlyph, Picture, toTarget } from "#widgets/panels/picture.tsx";
+import { findBlockedLinks } from "#widgets/scene/network.ts";
 import type { Message } from "#widgets/scene/types.ts";
 import { useSize } from "#widgets/ui/hooks.ts";
 import { Notice } from "#widgets/ui/notice.tsx";
@@ -84,7 +85,7 @@ function Ring({
       fields: [],
       since: run.stepAt(live.time.value - NEWS_TIME),
     },
-    cuts: live.network.value.cut,
+    cuts: findBlockedLinks(run.run, live.time.value),
   };
   return (
     <Picture

@@ -4,7 +4,7 @@ import { useRef, useState } from "preact/hooks";
 import { PlayButton, SpeedSelect } from "#widgets/panels/transport.tsx";
 import { Button, Select } from "#widgets/ui/controls.tsx";
 import { Popup } from "#widgets/ui/popup.tsx";
-import type { LiveRun, Spec } from "./live.ts";
+import type { Excerpt, LiveRun, Spec } from "./live.ts";
 
 export function Playback({ live }: { live: LiveRun }) {
   return (
@@ -33,6 +33,30 @@ const TimeSlider = ({ live }: { live: LiveRun }) => (
   />
 );
 
+interface RuleSelectProps {
+  rules: Excerpt["rules"];
+  value: string;
+  onChange(rule: string): void;
+}
+
+function RuleSelect({ rules, value, onChange }: RuleSelectProps) {
+  function renderGroup(label: string) {
+    const members = rules.filter(({ group }) => group === label);
+    const options = members.map(({ name }) => <option value={name}>{name}</option>);
+    return label ? <optgroup label={label}>{options}</optgroup> : options;
+  }
+  const groups = new Set(rules.map(({ group }) => group));
+  return (
+    <select
+      aria-label="Rule turned off"
+      value={value}
+      onChange={({ currentTarget }) => onChange(currentTarget.value)}
+    >
+      {[...groups].map(renderGroup)}
+    </select>
+  );
+}
+
 /** `draft` is the reader's latest Raft, if they have one. */
 export function Settings({ live, draft }: { live: LiveRun; draft: Spec["own"] }) {
   const { rules, sizes } = live.excerpt.value;
@@ -47,10 +71,10 @@ export function Settings({ live, draft }: { live: LiveRun; draft: Spec["own"] })
     setChosen({ ...spec, ...changes });
     live.restart(changes);
   }
-  const search = (type: string, purpose: string) => () => {
+  function showFailure() {
     setOpen(false);
-    live.search(type, purpose);
-  };
+    live.showFailure();
+  }
 
   return (
     <div class="cl-bar">
@@ -65,12 +89,7 @@ export function Settings({ live, draft }: { live: LiveRun; draft: Spec["own"] })
       ) : (
         <label>
           Rule turned off
-          <Select
-            label="Rule turned off"
-            choices={rules}
-            value={spec.rule}
-            onChange={(rule) => restart({ rule })}
-          />
+          <RuleSelect rules={rules} value={spec.rule} onChange={(rule) => restart({ rule })} />
         </label>
       )}
       <Button text="More…" ref={moreButton} onClick={() => setOpen(true)} />
@@ -91,7 +110,7 @@ export function Settings({ live, draft }: { live: LiveRun; draft: Spec["own"] })
           {spec.own ? (
             <Button
               text="Run the book’s Raft"
-              onClick={() => restart({ own: undefined, rule: rules[0], randomized: true })}
+              onClick={() => restart({ own: undefined, rule: rules[0].name, randomized: true })}
             />
           ) : (
             <>
@@ -102,14 +121,7 @@ export function Settings({ live, draft }: { live: LiveRun; draft: Spec["own"] })
                 value={spec.randomized}
                 onChange={(randomized) => restart({ randomized })}
               />
-              <Button
-                text="Search for a bug"
-                onClick={search("raft_fuzz", "try random schedules")}
-              />
-              <Button
-                text="Show a known failure"
-                onClick={search("raft_example", "show a known failure")}
-              />
+              <Button text="Show a known failure" onClick={showFailure} />
               {draft && <Button text="Run your Raft" onClick={() => restart({ own: draft })} />}
             </>
           )}

@@ -131,27 +131,30 @@ def build_excerpt(spec: JsonObject, start: float, end: float, own: type[Node] | 
     if own:  # Show the reader's class, without the fields and methods that the checks add to it.
         system = run.system.replace(protocol=own, n=run.system.n)
         run = Run(system, run.events, run.times, seed=run.seed, outages=run.outages)
+    outages = _list_outages(networks, run.system.n)
     return {
         "spec": {name: spec.get(name) for name in ("rule", "servers", "randomized", "seed", "actions")},
         "start": start,
         "end": end,
         "stop": stop,
-        "scene": _build_compact_scene(run, first, is_own=bool(own)),
+        "scene": _build_compact_scene(run, first, is_own=bool(own)) | {"run": {"outages": outages}},
         "timeout": max(Raft.timeouts),
-        "networks": [
-            {
-                "time": s.time,
-                "isolated": sorted(s.isolated),
-                "blocked": sorted(s.blocked),
-                "cut": sorted(s.cut_links(run.system.n)),
-            }
-            for s in networks
-        ],
+        "networks": [{"time": s.time, "isolated": sorted(s.isolated), "blocked": sorted(s.blocked)} for s in networks],
         "notes": notes,
         "sizes": CLUSTER_SIZES,
-        "rules": list(VARIANTS),
+        "rules": [{"name": name, "group": variant.group} for name, variant in VARIANTS.items()],
         "missions": [mission for mission in MISSIONS if not (own and mission["id"] == "lost")],  # It turns off a rule.
     }
+
+
+def _list_outages(networks: list[NetworkState], n: int) -> list[list[object]]:
+    """Return [start, end or None, links] for each period in which some links are cut, as in a serialized run."""
+    ends = [*(network.time for network in networks[1:]), None]
+    outages = []
+    for network, end in zip(networks, ends):
+        if links := network.cut_links(n):
+            outages.append([network.time, end, sorted(links)])
+    return outages
 
 
 def _stop_at_failure(run: Run, loop: ProtocolError | None) -> tuple[Run, JsonObject | None]:
@@ -303,7 +306,6 @@ def _build_compact_scene(run: Run, first: int, is_own: bool) -> JsonObject:
     candidates = [None if (i := get_candidate(envelope)) is None else names[i] for envelope, _ in messages]
     omitted = ("caption", "story") if is_own else ("caption", "story", "text")
     return scene | {
-        "run": None,
         "ending": None,
         "moments": None,
         "values": [*scene["values"], *([name, slot] for slot, name in enumerate(names))],

@@ -6,7 +6,7 @@
  */
 
 import { batch, computed, type Signal, signal, useSignal, useSignalEffect } from "@preact/signals";
-import { useLayoutEffect, useMemo } from "preact/hooks";
+import { useEffect, useLayoutEffect, useMemo } from "preact/hooks";
 import { type FigurePayload, listViolated } from "#widgets/figure/payload.ts";
 import { Player, useAnimation } from "#widgets/player/player.ts";
 import { indexScene } from "#widgets/scene/run.ts";
@@ -14,6 +14,7 @@ import type { Timing } from "#widgets/scene/timing.ts";
 import type { Scene } from "#widgets/scene/types.ts";
 import { getErrorMessage, isMotionAllowed } from "#widgets/shared/values.ts";
 import type { ElementRef } from "#widgets/ui/hooks.ts";
+import { useServices } from "#widgets/ui/services.ts";
 import { type Ask, type Tasks, useTasks } from "#widgets/ui/tasks.ts";
 
 const START_TIME = 5; // skips half of the wait for the first timeout
@@ -46,10 +47,11 @@ export interface Excerpt {
   scene: Scene;
   /** The longest election timeout. */
   timeout: number;
-  networks: { time: number; isolated: number[]; blocked: number[][]; cut: number[][] }[];
+  networks: { time: number; isolated: number[]; blocked: number[][] }[];
   notes: { time: number; text: string; mission: string | null }[];
   sizes: number[];
-  rules: string[];
+  /** The switches, each with the name of the rule that it is part of. The first turns nothing off. */
+  rules: { name: string; group: string }[];
   missions: Mission[];
 }
 export interface Mission {
@@ -132,11 +134,12 @@ export class LiveRun {
       else await this.#load(ask, time);
     });
   }
-  /** Ask for a counterexample with a request of the given type. */
-  search(type: string, purpose: string) {
+  /** Play the scripted counterexample for the rule that is turned off. */
+  showFailure() {
     this.player.pause();
-    this.tasks.run(type, purpose, async (ask) => {
-      const { stage } = await ask<{ stage: FigurePayload }>({ type, ...this.excerpt.value.spec });
+    this.tasks.run("failure", "show a known failure", async (ask) => {
+      const { rule } = this.excerpt.value.spec;
+      const { stage } = await ask<{ stage: FigurePayload }>({ type: "raft_example", rule });
       const show = listViolated(stage.entries[0].seeds[0][0]);
       this.counterexample.value = { ...stage, show };
     });
@@ -172,6 +175,8 @@ export function useLiveRun(ref: ElementRef, opening: Excerpt) {
   useLayoutEffect(() => void (isMotionAllowed() && live.player.play()), []);
   useSignalEffect(() => void (live.latest.value = Math.max(live.latest.peek(), live.time.value)));
   usePrefetch(live);
+  const { preload } = useServices();
+  useEffect(() => preload?.(), []); // Every click needs Python.
   return live;
 }
 

@@ -5,15 +5,12 @@ import { getRuler } from "#widgets/panels/picture.tsx";
 import { chipsText } from "#widgets/scene/chips.ts";
 import type { NodeState } from "#widgets/scene/types.ts";
 import { useSize } from "#widgets/ui/hooks.ts";
-import { createTable } from "#widgets/views/logs/table.ts";
+import { createLogPanel } from "#widgets/views/logs/panel.ts";
 import { getField } from "#widgets/views/nodes.ts";
 import { attrs, s } from "#widgets/views/svg.ts";
 import type { LiveRun } from "./live.ts";
 
-// In pixels.
-const GRID = { left: 26, top: 22, height: 34 };
-const ROW_PITCH = 37;
-const MIN_PITCH = 54;
+const ROW_PITCH = 37; // pixels
 
 const read = (state: NodeState, name: string) => chipsText(getField(state, name));
 
@@ -52,16 +49,13 @@ export function Logs({ live }: { live: LiveRun }) {
   const [run, k] = [live.run.value, live.k.value];
   useLayoutEffect(() => {
     if (!width) return;
-    const columns = Math.floor((width - GRID.left) / MIN_PITCH);
-    const getRowY = (node: number) => GRID.top + node * ROW_PITCH + GRID.height / 2;
-    const grid = { ...GRID, columns, pitch: (width - GRID.left) / columns, getRowY };
-    const height = GRID.top + run.n * ROW_PITCH;
+    const ruler = getRuler(ref.current!);
+    const { height, draw } = createLogPanel({ run, ruler }, { width, rowPitch: ROW_PITCH });
     ref.current!.replaceChildren(
       s(
         "svg.cl-network.cl-logs",
         attrs({ viewBox: `0 0 ${width} ${height}`, height, role: "group", "aria-label": "Logs" }),
-        run.names.map((name, i) => s("text.owner", attrs({ x: 6, y: getRowY(i) + 5 }), name)),
-        createTable({ run, ruler: getRuler(ref.current!) }, grid).draw(k),
+        draw(k),
       ),
     );
   }, [run, k, width]);

@@ -25,7 +25,7 @@ class RaftLab(BaseWidget):
     Examples
     --------
     >>> RaftLab()
-    RaftLab(Raft, and 11 ways to break it)
+    RaftLab(Raft, and 10 ways to break it)
     """
 
     kind, heading = "raft_lab", "Transcript"

@@ -1,65 +1,77 @@
 """The rules that the Raft playground can turn off, and counterexamples that show why each is needed."""
 
+from typing import NamedTuple
+
 from consensus_book.challenges.raft.contract import with_contract
 from consensus_book.challenges.raft.simulated import draw_any
 from consensus_book.chapters.replication import raft_bugs as bugs
 from consensus_book.chapters.replication.raft_scenarios import SCENARIOS
 from consensus_book.grading.adversary import FAULTS
-from consensus_book.protocols.raft_extensions import AddServer, RemoveServer
-from consensus_lab import Node, ProtocolError, Run, System, fuzz
+from consensus_lab import Node, ProtocolError, System
 from consensus_lab.protocols import Raft
-from consensus_lab.protocols.raft import FIGURE_3, with_fixed_timeout, with_history
+from consensus_lab.protocols.raft import with_fixed_timeout
 from consensus_lab.widgets.handlers import Context, JsonObject, build_entry, build_scene, handler, read_int
 
+
+class Variant(NamedTuple):
+    """Raft with one switch turned off."""
+
+    group: str  # the rule that the switch is part of, as "Why Raft needs each rule" names it
+    protocol: type[Raft]
+    failure: str  # a description of its scripted counterexample
+
+
 CLUSTER_SIZES = (3, 5)
-PROPOSALS = {0: "red", 1: "blue"}
-FUZZ_SECONDS = 20
-# For each rule: the protocol without it, and a description of its scripted counterexample.
+# By the label of the switch.
 VARIANTS = {
-    "None (correct Raft)": (Raft, ""),
-    "Win a majority of votes": (
-        bugs.ElectsByHalf,
-        "Half the votes, rounded down, are enough to win. Two candidates elect themselves in the same term.",
-    ),
-    "Vote once per term": (
-        bugs.VotesAgain,
-        "C has given A its vote in term 1, and then gives it to B as well.",
-    ),
-    "Check the candidate's log": (
-        bugs.VotesBlindly,
-        "C votes for B without checking its log. B is missing the entry that A has committed.",
-    ),
-    "Check the previous entry": (
-        bugs.AppendsBlindly,
-        "A follower assumes that its entry at an index matches the leader's. A and B apply different entries.",
-    ),
-    "Truncate only on a conflict": (
-        bugs.AlwaysTruncates,
-        "A follower truncates its log even when there is no conflict, so a delayed heartbeat erases a committed entry.",
-    ),
-    "Ignore former leaders": (
+    "None (correct Raft)": Variant("", Raft, ""),
+    "Ignore former leaders": Variant(
+        "Term check",
         bugs.AcceptsStaleTerms,
         "C appends entries that A sent in term 1, although B now leads term 2. A committed entry is overwritten.",
     ),
-    "Don't commit by counting old entries": (
+    "Vote once per term": Variant(
+        "One vote per term",
+        bugs.VotesAgain,
+        "C has given A its vote in term 1, and then gives it to B as well.",
+    ),
+    "Win a majority of votes": Variant(
+        "One vote per term",
+        bugs.ElectsByHalf,
+        "Half the votes, rounded down, are enough to win. Two candidates elect themselves in the same term.",
+    ),
+    "Check the candidate's log": Variant(
+        "Election restriction",
+        bugs.VotesBlindly,
+        "C votes for B without checking its log. B is missing the entry that A has committed.",
+    ),
+    "Check the previous entry": Variant(
+        "Consistency check",
+        bugs.AppendsBlindly,
+        "A follower assumes that its entry at an index matches the leader's. A and B apply different entries.",
+    ),
+    "Truncate only on a conflict": Variant(
+        "Consistency check",
+        bugs.AlwaysTruncates,
+        "A follower truncates its log even when there is no conflict, so a delayed heartbeat erases a committed entry.",
+    ),
+    "Don't commit by counting old entries": Variant(
+        "Commit rule",
         bugs.CommitsOldTerms,
-        "S1 commits an entry of term 2 in term 4, since a majority has it. S5 is elected anyway, and overwrites "
-        "it. The rule of section 5.4.2 counts replicas of the leader's own term only.",
+        "S1 commits an entry of term 2 in term 4, since a majority has it. S5 is elected anyway, and overwrites it.",
     ),
-    "Commit before changing members": (
-        bugs.ChangesEarly,
-        "S1 adds S5, and S2 removes S1, neither knowing of the other: their majorities don't overlap. A leader has "
-        "to commit an entry of its own term before it changes the members.",
-    ),
-    "Save the vote to disk": (
+    "Save the vote to disk": Variant(
+        "Persistence",
         bugs.ForgetsItsVote,
         "The vote is not on disk. C votes for A, crashes, restarts, and votes for B in the same term.",
     ),
-    "Save the term to disk": (
+    "Save the term to disk": Variant(
+        "Persistence",
         bugs.ForgetsItsTerm,
         "The term is not on disk. C votes for A in term 1, restarts in term 0, and votes for B in term 1.",
     ),
-    "Save the log to disk": (
+    "Save the log to disk": Variant(
+        "Persistence",
         bugs.ForgetsItsLog,
         "The log is not on disk. C helps to commit an entry, restarts without it, and votes for B.",
     ),
@@ -73,45 +85,26 @@ def read_system(request: JsonObject, own: type[Node] | None = None) -> System:
         raise ProtocolError(f"'servers' must be {' or '.join(map(str, CLUSTER_SIZES))}, got {servers!r}")
     if own:
         return System(with_contract(own, draw_any), servers, halt_on_error=True, **FAULTS)
-    protocol, _ = _read_variant(request)
-    changes_membership = protocol is bugs.ChangesEarly and servers > bugs.ChangesEarly.initial
-    proposals = {0: AddServer(servers - 1), 1: RemoveServer(0)} if changes_membership else {}
-    protocol = protocol if request.get("randomized") else with_fixed_timeout(protocol)
-    return System(protocol, servers, proposals, **FAULTS)
+    protocol = _read_variant(request).protocol
+    if not request.get("randomized"):
+        protocol = with_fixed_timeout(protocol)
+    return System(protocol, servers, **FAULTS)
 
 
 @handler("raft_example")
 def handle_example(request: JsonObject, _context: Context) -> JsonObject:
     """Return the scripted counterexample for the rule that is turned off."""
-    protocol, description = _read_variant(request)
-    if protocol is Raft:
+    variant = _read_variant(request)
+    if variant.protocol is Raft:
         raise ProtocolError("Turn off a rule first. Correct Raft has no known failure.")
-    return _build_stage(SCENARIOS[protocol](protocol), "A known failure", description)
+    run = SCENARIOS[variant.protocol](variant.protocol)
+    title = "A known failure"
+    entry = build_entry("raft", title, [build_scene(run, title)], variant.failure)
+    return {"stage": {"version": 1, "entries": [entry]}}
 
 
-@handler("raft_fuzz")
-def handle_fuzz(request: JsonObject, _context: Context) -> JsonObject:
-    """Fuzz the requested cluster for a violation of a Raft safety property (Figure 3 of the paper).
-
-    The fuzzer ignores timeout lengths. It has a crash budget, but its result is replayed without one so the user can
-    continue freely.
-    """
-    system = read_system(request | {"randomized": True})
-    system = system.replace(proposals=system.proposals or PROPOSALS)
-    bounded = system.replace(protocol=with_history(system.classes[0]), n=system.n, crashes=2, restarts=2)
-    result = fuzz(bounded, seconds=FUZZ_SECONDS, seed=read_int(request, "seed"), properties=FIGURE_3)
-    if result.run is None:
-        raise ProtocolError(f"No violation found in {result.schedules:,} schedules (search incomplete).")
-    description = "Found by fuzzing, then shrunk to the events needed to violate a property."
-    return _build_stage(Run(system, result.run.events), "A counterexample", description)
-
-
-def _read_variant(request: JsonObject) -> tuple[type[Raft], str]:
+def _read_variant(request: JsonObject) -> Variant:
     rule = request.get("rule")
     if not isinstance(rule, str) or rule not in VARIANTS:
         raise ProtocolError(f"no such rule: {rule!r:.80}; use one from the playground's menu")
     return VARIANTS[rule]
-
-
-def _build_stage(run: Run, title: str, description: str) -> JsonObject:
-    return {"stage": {"version": 1, "entries": [build_entry("raft", title, [build_scene(run, title)], description)]}}
