@@ -71,6 +71,21 @@ def test_loss_narrows_range_of_good_election_timeouts(first_seed, distribution):
     assert tune(timeout=16, loss_percent=20)["Replaced (%)"] < tune(timeout=16)["Replaced (%)"]
 
 
+@pytest.mark.parametrize(
+    ("first_seed", "distribution"), [(1000, small_jitter), (2000, large_jitter), (3000, exponential)]
+)
+def test_only_a_wide_spread_makes_split_votes_rare(first_seed, distribution):
+    simulate_election = load_experiment("replication", "simulate_election", 0, delay=distribution(1))
+    has_leader = simulate_election.__globals__["has_leader"]
+
+    def count_failures(spread):
+        runs = [simulate_election(spread, first_seed + seed) for seed in range(200)]
+        return sum(not has_leader(run, term=1) for run in runs)
+
+    assert count_failures(1.5) > 100
+    assert 0 < count_failures(10) < 20
+
+
 @pytest.mark.parametrize(("distribution", "mean"), [(small_jitter, 2), (large_jitter, 4), (large_jitter, 16)])
 def test_only_doubling_timeout_decides_on_slow_network(distribution, mean):
     for seed in range(1000, 1003):

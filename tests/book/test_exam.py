@@ -112,8 +112,7 @@ def list_terms(script):
     return [[term for term, _ in server.log] for server in script.last]
 
 
-@pytest.mark.parametrize(("candidate", "voters"), [(B, {B, C, D, E}), (C, {B, C, D, E}), (D, {D}), (E, {D, E})])
-def test_7_only_servers_with_the_committed_entry_win(candidate, voters):
+def build_problem_7():
     script = RaftScript(Raft, "ABCDE")
     script.elect(E, A, B)
     script.settle().propose(E, "a").settle().propose(E, "b").settle().fire(E, "heartbeat").settle()
@@ -124,7 +123,27 @@ def test_7_only_servers_with_the_committed_entry_win(candidate, voters):
     script.propose(A, "g").drop()
     assert list_terms(script) == [[1, 1, 2, 2], [1, 1, 2], [1, 1, 2], [1, 1], [1, 1, 1, 1, 1]]
     assert script.last[A].commit_index == 3
+    return script
+
+
+@pytest.mark.parametrize(("candidate", "voters"), [(B, {B, C, D, E}), (C, {B, C, D, E}), (D, {D}), (E, {D, E})])
+def test_7_only_servers_with_the_committed_entry_win(candidate, voters):
+    script = build_problem_7()
     script.crash(A).elect(candidate, *({B, C, D, E} - {candidate}))
     assert {i for i in (B, C, D, E) if script.last[i].voted_for == candidate} == voters
     if len(voters) > 2:
         assert list_terms(script.settle())[E][:4] == [1, 1, 2, 3]
+
+
+@pytest.mark.parametrize("is_committed", [False, True])
+def test_7_fourth_entry_can_survive_until_another_is_committed_in_its_place(is_committed):
+    script = build_problem_7()
+    script.crash(A).elect(B, C, D, E)
+    assert list_terms(script)[B] == [1, 1, 2, 3]
+    if is_committed:
+        script.settle()
+    script.drop().restart(A).crash(B).elect(A, C, D, E)
+    script.settle()
+    assert (script.last[A].role == "leader") != is_committed
+    assert list_terms(script)[C][3] == (3 if is_committed else 2)
+    assert is_committed or script.last[A].commit_index >= 4

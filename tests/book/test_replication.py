@@ -5,9 +5,9 @@ from dataclasses import replace
 
 import pytest
 
-from consensus_book.chapters.replication import SCENARIOS, figure_7, figure_8, questions
+from consensus_book.chapters.replication import SCENARIOS, RaftScript, figure_7, figure_8, questions
 from consensus_book.protocols.raft_extensions import CheckQuorum, LeaseReadRaft, PreVote, QuorumReadRaft
-from consensus_lab import Crash, Propose, Run, Script, System, simulate
+from consensus_lab import Crash, Deliver, Propose, Run, Script, System, simulate
 from consensus_lab.checker import extract_history, linearize
 from consensus_lab.protocols import (
     Cancel,
@@ -45,7 +45,7 @@ def with_register(protocol):
 
 @pytest.fixture(scope="module")
 def chapter():
-    return load_variables("replication", "orders, multi, write")
+    return load_variables("replication", "orders, multi, write, partition")
 
 
 @pytest.fixture(scope="module")
@@ -73,6 +73,59 @@ def list_values(run):
     return [dict(server.state[0]).get("x") for server in run.last]
 
 
+def list_logs(configuration):
+    return [[entry.command.value for _, entry in server.log] for server in configuration]
+
+
+def test_only_the_majority_commits_during_a_partition(chapter):
+    divided = chapter.partition.configurations[chapter.committed]
+    assert [(server.role, server.current_term) for server in divided if server.role == "leader"] == [
+        ("leader", 1),
+        ("leader", 2),
+    ]
+    assert list_logs(divided) == [[1, 2]] * 2 + [[1, 3]] * 3
+    assert [server.commit_index for server in divided] == [1, 1, 2, 2, 2]
+
+
+def test_healing_replaces_only_the_uncommitted_write(chapter):
+    run = chapter.partition
+    assert list_logs(run.last) == [[1, 3]] * 5
+    assert list_values(run) == [3] * 5
+    assert not any(dict(server.state[0]).get("x") == 2 for c in run.configurations for server in c)
+    assert not run.check(raft.FIGURE_3)
+
+
+def test_no_message_crosses_a_partition(chapter, building):
+    for run in chapter.partition, building.stale:
+        (outage,) = run.outages
+        during = [event for event, time in zip(run.events, run.times) if outage.start <= time < outage.end]
+        links = {(event.envelope.sender, event.node) for event in during if isinstance(event, Deliver)}
+        assert links
+        assert not links & outage.pairs
+
+
+def test_no_heartbeat_reaches_b_once_alice_has_her_answer(building):
+    deliveries = [event.envelope for event in building.stale.events if isinstance(event, Deliver)]
+    links = [(envelope.sender, envelope.receiver) for envelope in deliveries]
+    assert (A, B) not in links[links.index((A, ALICE)) :]
+
+
+def test_candidate_yields_to_the_winner_of_its_term():
+    script = RaftScript(Raft, "ABC").fire(A, "election").fire(B, "election")
+    script.exchange(A, C, raft.RequestVote).deliver(A, B, raft.AppendEntries)
+    assert (script.last[B].role, script.last[B].current_term) == ("follower", 1)
+
+
+def test_leader_resends_an_entry_and_answers_only_after_the_commit():
+    script = RaftScript([Raft] * 3 + [Client], [*"ABC", "Alice"])
+    script.elect(A, B, C)
+    script.settle().propose(ALICE, Put("x", 1)).deliver(ALICE, A)
+    script.drop(raft.AppendEntries).settle()
+    assert list_answers(script.run, ALICE) == []
+    script.fire(A, "heartbeat").settle()
+    assert list_answers(script.run, ALICE) == [1]
+
+
 def test_write_is_applied_everywhere(chapter):
     assert list_values(chapter.write) == [1, 1, 1]
 
@@ -92,7 +145,7 @@ def test_each_missing_rule_violates_a_property(rules, name, violated):
 
 
 def test_broken_runs_end_with_different_values(rules):
-    assert list_values(rules.two_leaders)[:2] == [1, 2] and list_values(rules.diverged) == [2, 9, 9]
+    assert list_values(rules.two_leaders)[:2] == ["red", "blue"] and list_values(rules.diverged) == [2, 9, 9]
     assert [entry.command for _, entry in rules.lagging.last[C].log] == [Put("x", 2)]
 
 

@@ -55,6 +55,16 @@ def test_every_slider_shows_another_ending_and_waits_for_play(name, open_experim
     assert [url for url in requests if "python" in url or "pyodide" in url] == []
 
 
+def test_explore_shows_the_code_of_every_setting(open_experiments):
+    (experiment,) = open_experiments("replication", ".cl-trial")
+    for key in "Home", "End":
+        experiment.get_by_role("slider", name="Spread").press(key)
+        experiment.get_by_role("button", name="Explore").click()
+        experiment.get_by_role("tab", name="Code").click()
+        expect(experiment.locator(".cl-source")).to_contain_text("def on_request_vote")
+        experiment.get_by_role("button", name="Back to the text").click()
+
+
 def test_animation_shows_the_run_of_its_setting(open_experiments):
     (experiment,) = open_experiments("voting", ".cl-trial")
     experiment.get_by_role("slider", name="Crashes").press("End")

@@ -35,6 +35,13 @@ def test_each_suggestion_has_its_outcome(name, i):
     assert len(get_scene(result)["steps"]) <= 40
 
 
+@pytest.mark.parametrize("listing", raft.LISTINGS, ids=lambda listing: listing.name)
+def test_suggestion_that_passes_says_why(listing):
+    for suggestion, result in zip(listing.suggestions, read_suggested_results(listing.name), strict=True):
+        assert bool(suggestion.why_safe) == (result["kind"] == "passed")
+        assert result["why"].startswith(suggestion.why_safe)
+
+
 @pytest.mark.ci
 @pytest.mark.parametrize("edit", EDITS, ids=[f"{name}: {new}" for name, _, new in EDITS])
 def test_a_mistake_is_caught(edit):
@@ -43,8 +50,8 @@ def test_a_mistake_is_caught(edit):
     name = result["headline"].removesuffix(" is violated").replace(" ", "")
     violated = [prop["name"] for prop in get_scene(result)["properties"] if prop["violated"]]
     assert result["kind"] != "violated" or name in violated
-    failed = [line.split()[0] for status, line in result["lines"] if status == "violated"]
-    assert result["kind"] != "violated" or name in failed
+    failed = [line.split(" in ")[0] for status, line in result["lines"] if status == "violated"]
+    assert result["kind"] != "violated" or result["headline"].removesuffix(" is violated") in failed
     assert (result["kind"] == "error") == (not result["lines"])
 
 
@@ -63,6 +70,7 @@ def test_a_pass_says_that_it_is_not_a_proof():
     result = check_listing("Voter")
     text = " ".join([result["why"], *(line for _, line in result["lines"])])
     assert result["kind"] == "passed" and "not a proof" in text and "every schedule" not in text
+    assert "This edit is safe" not in text
 
 
 def test_a_search_that_hits_its_limit_does_not_pass(monkeypatch):

@@ -1,5 +1,6 @@
 """Editable listings, their suggested edits, and how an edit compares with the code that the book prints."""
 
+import ast
 from collections.abc import Mapping, Sequence
 from dataclasses import dataclass, replace
 from functools import partial
@@ -55,12 +56,15 @@ class Suggestion:
         The question that the edit answers, which labels its button.
     old, new : str
         The text to replace, and its replacement.
+    why_safe : str, optional
+        For an edit that passes, the reason, which Check can't give.
     """
 
     name: str
     question: str
     old: str
     new: str
+    why_safe: str = ""
 
     def apply(self, code: str) -> str:
         """Return the edited code, raising ValueError unless `old` occurs exactly once."""
@@ -111,8 +115,11 @@ class Listing:
         """The properties of all the requirements."""
         return tuple({prop.name: prop for item in self.requirements for prop in item.properties}.values())
 
-    def create_grader(self, namespace: Mapping[str, Any], printed: Mapping[str, Any], is_edited: bool) -> Grader:
-        """Create a grader, given the globals of the reader's code and of the printed code."""
+    def create_grader(
+        self, namespace: Mapping[str, Any], printed: Mapping[str, Any], code: str, original: str
+    ) -> Grader:
+        """Create a grader, given the globals of the reader's code and of the printed code, and the text of each."""
+        is_edited = not _is_same_code(code, original)
         protocol: Any = namespace.get(self.name)
         if not is_protocol(protocol):
             raise SubmissionError(f"Check needs a Node subclass named {self.name}. Restore that name, or Reset.")
@@ -123,6 +130,8 @@ class Listing:
                 witness = next((result.run for result in shown.results if result.run), None)
                 runs = {"A run of this code": witness} if witness else shown.runs
                 shown = replace(shown, headline="No violation", runs=runs, properties=self.properties, step=0)
+                if reason := self._explain_pass(code, original):
+                    shown = replace(shown, why=f"{reason} {shown.why}")
             if (run := next(iter(shown.runs.values()), None)) is not None:
                 shown = replace(shown, cards=self._describe_cards(run.system))
             if shown.kind == "error":
@@ -133,6 +142,13 @@ class Listing:
 
         return Grader(self.requirements, protocol, namespace, annotate)
 
+    def _explain_pass(self, code: str, original: str) -> str:
+        """Return why some code is safe, if it is one of the suggested edits."""
+        for suggestion in self.suggestions:
+            if original.count(suggestion.old) == 1 and _is_same_code(code, suggestion.apply(original)):
+                return suggestion.why_safe
+        return ""
+
     def _describe_cards(self, system: System) -> dict[str, list[Any]]:
         fields, roles = self.fields, self.roles
         return {
@@ -141,6 +157,11 @@ class Listing:
             ],
             "roles": [roles[i] if i < len(roles) else "" for i in system.nodes],
         }
+
+
+def _is_same_code(first: str, second: str) -> bool:
+    """Return whether two programs differ only in their comments and layout."""
+    return ast.dump(ast.parse(first)) == ast.dump(ast.parse(second))
 
 
 def _compare(shown: Outcome, outcomes: Sequence[Outcome], is_edited: bool) -> str:

@@ -57,7 +57,9 @@ class RaftRequirement:
             if (outcome := self.find_problem(protocol)) is None:
                 outcome = _run_ordinarily(protocol)
             status = "holds" if outcome else "inconclusive" if outcome.kind == "inconclusive" else "violated"
-            subject = next(iter(outcome.results.counterexamples), self.subject)
+            subject = self.subject
+            if outcome.kind == "violated":
+                subject = outcome.headline.removesuffix(" is violated")
             return replace(outcome, lines=[(status, f"{subject} {self.scope}")])
 
         return check
@@ -160,9 +162,14 @@ VOTER = Listing(
         Suggestion(
             "longer-log", "What if the longer log wins?", "theirs >= mine", "last_log_index >= self.last_index()"
         ),
-        # Safe: the vote counts in the voter's term, and since asking, the candidate has only followed later leaders.
         Suggestion(
-            "old-term", "What if it grants a request from an old term?", "term == self.current", "term <= self.current"
+            "old-term",
+            "What if it grants a request from an old term?",
+            "term == self.current",
+            "term <= self.current",
+            why_safe="This edit is safe. The reply carries the voter's own term, so it's still that server's only "
+            "vote in that term. The candidate's log may have changed since it asked, but only to match later leaders, "
+            "which have every entry that was committed before them.",
         ),
     ),
     fields=("current_term", "voted_for", "log"),
@@ -189,12 +196,14 @@ FOLLOWER = Listing(
             "self.has_entry(index, request.prev_log_term)",
             "index <= self.last_index()",
         ),
-        # Safe: the entry conflicts with the log of the current leader, which has every committed entry.
         Suggestion(
             "truncate-on-reject",
             "What if it deletes entries when it rejects a request?",
             "        else:\n",
             "        else:\n            self.truncate(index)\n",
+            why_safe="This edit is safe. The follower only deletes from an entry that conflicts with the current "
+            "leader's log. That leader has every committed entry, so these aren't committed, and it was about to "
+            "replace them anyway.",
         ),
     ),
     fields=("current_term", "log", "commit_index"),
@@ -213,9 +222,10 @@ COUNTS_COPIES = Listing(
             "What if a leader only counts entries from its own term?",
             f"return {ENOUGH_COPIES}",
             f"is_own = self.term_at(index) == self.current_term\n        return is_own and {ENOUGH_COPIES}",
+            why_safe="This is Raft's commit rule. Once an entry from the leader's own term is on a majority, no "
+            "server that lacks it can win an election.",
         ),
         Suggestion("send-all", "What if it sends all its entries at once?", "1  # Send one entry per message.", "100"),
-        # Safe: if every server has the entry, so does every later leader (section 5.4.2 of the paper).
         Suggestion(
             "on-every-server",
             "What if it commits an old entry that every server has?",
@@ -223,6 +233,8 @@ COUNTS_COPIES = Listing(
             "is_old = self.term_at(index) < self.current_term\n"
             "        needed = len(self.nodes) if is_old else self.majority\n"
             "        return len(self.replicas(index)) >= needed",
+            why_safe="This edit is safe. Figure 8 needs a server with a different entry at that index to win an "
+            "election. If every server has the same entry, so does every later leader, and none will overwrite it.",
         ),
     ),
     fields=("current_term", "log", "commit_index"),
