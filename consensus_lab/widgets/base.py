@@ -71,12 +71,12 @@ class BaseWidget(anywidget.AnyWidget):
     def fallback_html(self) -> str:
         """The HTML shown in print and when JavaScript is unavailable. Any ``<details>`` element must come last."""
         transcript = f"<summary>{self.heading}</summary><pre>{escape(self.transcript)}</pre>"
-        return f"<figure>{self.picture.image}</figure><details>{transcript}</details>"
+        return f"<figure>{self.picture.themed_image}</figure><details>{transcript}</details>"
 
     @property
     def extra_mime_data(self) -> dict[str, str]:
         """Additional representations, keyed by MIME type."""
-        return {"image/svg+xml": self.picture.svg}
+        return {"image/svg+xml": self.picture.themed_svg}
 
     def _on_message(self, _: object, message: object, buffers: Sequence[bytes]) -> None:
         """Reply to a custom comm message if it is a request."""

@@ -20,9 +20,16 @@ class Picture:
     Parameters
     ----------
     svg : str
-        The SVG markup.
+        The SVG markup, which may refer to the palette's colors as CSS variables.
     alt : str
         A description of the image for screen readers.
+
+    Attributes
+    ----------
+    svg : str
+        The image as a file that stands alone, with the light theme's colors written out and a white background.
+    themed_svg : str
+        The image for a page, with no background, and with colors that follow the page's theme.
 
     Raises
     ------
@@ -35,7 +42,9 @@ class Picture:
             raise ValueError(f"svg must be SVG markup, got {svg!r:.60}; for a matplotlib figure use Picture.of")
         if not isinstance(alt, str) or not alt.strip():
             raise ValueError(f"alt must be a nonempty description of the picture, got {alt!r}")
-        self.svg, self.alt = svg, "".join(c if c.isprintable() else " " for c in alt).strip()
+        self.themed_svg = svg
+        self.svg = _add_background(_resolve_colors(svg))
+        self.alt = "".join(c if c.isprintable() else " " for c in alt).strip()
 
     @classmethod
     def of(cls, figure: Figure, alt: str) -> Picture:
@@ -72,16 +81,41 @@ class Picture:
 
     @property
     def image(self) -> str:
-        """An HTML ``<img>`` element that embeds the picture."""
-        data = base64.b64encode(self.svg.encode()).decode()
+        """An HTML ``<img>`` element that embeds `svg`."""
+        return self._embed(self.svg)
+
+    @property
+    def themed_image(self) -> str:
+        """An HTML ``<img>`` element that embeds `themed_svg`."""
+        return self._embed(self.themed_svg)
+
+    def _embed(self, svg: str) -> str:
+        data = base64.b64encode(svg.encode()).decode()
         return f'<img alt="{escape(self.alt)}" src="data:image/svg+xml;base64,{data}">'
 
     def _repr_mimebundle_(self, include: object = None, exclude: object = None) -> dict[str, str]:
         return {
             "text/plain": self.alt,
-            "text/html": f'<figure class="cl-figure">{self.image}</figure>',
-            "image/svg+xml": self.svg,
+            "text/html": f'<figure class="cl-figure">{self.themed_image}</figure>',
+            "image/svg+xml": self.themed_svg,
         }
+
+
+def _resolve_colors(svg: str) -> str:
+    """Replace the palette's CSS variables with their light colors. Few programs other than browsers support them."""
+
+    def resolve(match: re.Match[str]) -> str:
+        markup = style.VARIABLE_DEFINITIONS.sub("", match[0])
+        for name, (light, _) in style.COLORS.items():
+            markup = markup.replace(f"var(--{name})", light)
+        return markup
+
+    return re.sub("<style.*?</style>|<[^>]*>", resolve, svg, flags=re.DOTALL)  # other text between tags is the user's
+
+
+def _add_background(svg: str) -> str:
+    background = f'<rect width="100%" height="100%" style="fill:{style.color("surface")};stroke:none"/>'
+    return re.sub("<svg[^>]*(?<!/)>", lambda match: match[0] + background, svg, count=1)
 
 
 def _close(figure: Figure) -> None:

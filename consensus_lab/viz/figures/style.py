@@ -3,6 +3,7 @@
 Each color has a light and a dark variant. SVG figures refer to colors through CSS variables, so they match the theme.
 """
 
+import re
 from collections.abc import Collection, Iterator, Mapping
 from contextlib import contextmanager
 from typing import Any
@@ -24,6 +25,8 @@ COLORS = {  # name: (light, dark)
 }
 SLOTS = ("red", "blue", "amber", "violet", "grey")  # value colors, by palette slot
 FONT = "-apple-system, 'Segoe UI', 'Helvetica Neue', Arial, sans-serif"
+# Matches what `build_css` returns.
+VARIABLE_DEFINITIONS = re.compile(r"\.[\w-]+\{--[^}]*\}@media\(prefers-color-scheme:dark\)\{[^}]*\}\}")
 
 
 def color(name: str) -> str:

@@ -25,7 +25,9 @@ def check_svg(picture, max_size):
     root = ET.fromstring(picture.svg)
     assert root.tag == "{http://www.w3.org/2000/svg}svg" and root.get("viewBox")
     assert len(picture.svg) < max_size and picture.alt
-    assert "prefers-color-scheme:dark" in picture.svg and "script" not in picture.svg
+    assert "prefers-color-scheme:dark" in picture.themed_svg and "script" not in picture.svg
+    assert "var(" not in picture.svg and "@media" not in picture.svg
+    assert root[0].attrib == {"width": "100%", "height": "100%", "style": "fill:#ffffff;stroke:none"}
     assert "nan" not in picture.svg.lower().replace("nano", "")
     return root
 
@@ -138,7 +140,7 @@ def test_plots_use_theme_colors():
         axes.set_xlabel("nodes")
         picture = Picture.of(figure, "A plot")
     root = check_svg(picture, 40_000)
-    body = picture.svg.split("</style>", 1)[1]
+    body = picture.themed_svg.split("</style>", 1)[1]
     assert "var(--blue)" in body and not any(light in body for light, _ in COLORS.values())
     assert any(text.text == "nodes" for text in root.iter("{http://www.w3.org/2000/svg}text"))
     with pytest.raises(ValueError, match="color must be one of"):
@@ -152,6 +154,12 @@ def test_theme_leaves_the_text_of_a_plot_alone():
     figure.text(0, 0, label)
     root = check_svg(Picture.of(figure, "A label"), 40_000)
     assert [text.text for text in root.iter("{http://www.w3.org/2000/svg}text")] == [label]
+
+
+def test_exported_svg_has_literal_colors_but_keeps_the_users_text():
+    picture = draw_run(simulate(System(MajorityVote, 3, {0: "red"})), "var(--ink)")
+    assert f"stroke:{color('red')}" in picture.svg
+    assert picture.svg.count("var(--ink)") == 1
 
 
 def test_empty_run_renders():

@@ -49,7 +49,7 @@ class OutcomeView(BaseWidget):
     def fallback_html(self) -> str:
         """The verdict and a diagram of the first run, which a saved notebook keeps."""
         outcome = self._outcome
-        image = "".join(draw_run(run).image for run in [*outcome.runs.values()][:1])
+        image = "".join(draw_run(run).themed_image for run in [*outcome.runs.values()][:1])
         summary = outcome.summary.removesuffix(".")
         caption = f"<figcaption><b>{escape(summary)}.</b> {escape(outcome.why)}</figcaption>"
         details = f"<details><summary>Full result</summary><pre>{escape(repr(outcome))}</pre></details>"
