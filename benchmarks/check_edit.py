@@ -14,8 +14,8 @@ from statistics import median
 
 from playwright.sync_api import sync_playwright
 
+from consensus_lab.widgets.figure.recording import find_chromium
 from tests.browser import CHROMIUM_FLAGS, scroll_to_widget, serve_directory
-from tools.install_browser import find_chromium
 from tools.serve import Handler
 
 ROUNDS = 5

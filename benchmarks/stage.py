@@ -17,11 +17,11 @@ from consensus_lab.protocols.raft.raft import Raft
 from consensus_lab.protocols.replication.clients import Client
 from consensus_lab.protocols.state_machines import Put
 from consensus_lab.viz.scene.scene import build_scene
+from consensus_lab.widgets.figure.recording import find_chromium
 from tests.browser import CHROMIUM_FLAGS, serve_directory
 from tests.e2e.harness import WidgetHarness, write_page
 from tests.e2e.stage_payloads import entry, gossip_scene, payload
 from tests.e2e.worker import connect_pyodide
-from tools.install_browser import find_chromium
 from tools.serve import Handler
 
 TIME_STEPS = """async from => {

@@ -13,8 +13,8 @@ from urllib.parse import urlsplit
 import pytest
 from playwright.sync_api import Frame, Page, expect, sync_playwright
 
+from consensus_lab.widgets.figure.recording import find_chromium
 from tests.prerequisites import NO_BROWSER, skip_or_fail
-from tools.install_browser import find_chromium
 from tools.serve import Handler
 
 ROOT = Path(__file__).resolve().parents[1]

@@ -6,6 +6,7 @@ from types import SimpleNamespace
 
 import pytest
 
+from consensus_lab.widgets.figure import recording
 from tests import prerequisites
 from tools import install_browser
 from tools.cache import ROOT
@@ -22,7 +23,7 @@ def test_example():
 def playwright(tmp_path, monkeypatch):
     """Hide the machine's browsers, and return a stand-in for Playwright that has none yet."""
     monkeypatch.setenv("HOME", str(tmp_path))
-    monkeypatch.setattr(install_browser, "BROWSERS", [name for name in install_browser.BROWSERS if name[0] == "~"])
+    monkeypatch.setattr(recording, "BROWSERS", [name for name in recording.BROWSERS if name[0] == "~"])
     return SimpleNamespace(chromium=SimpleNamespace(executable_path=tmp_path / "playwright"))
 
 
@@ -44,14 +45,14 @@ def test_missing_browser_is_reported_and_fails_only_in_ci(ci, status, tmp_path, 
 
 @pytest.mark.parametrize("location", ["Applications/Google Chrome.app/Contents/MacOS/Google Chrome", "playwright"])
 def test_finds_browser_outside_path(location, tmp_path, playwright):
-    assert install_browser.find_chromium(playwright) is None
+    assert recording.find_chromium(playwright) is None
     write_program(tmp_path / location)
-    assert str(install_browser.find_chromium(playwright)) == str(tmp_path / location)
+    assert str(recording.find_chromium(playwright)) == str(tmp_path / location)
 
 
 def test_ignores_browser_that_does_not_start(playwright):
     write_program(playwright.chromium.executable_path, status=127)
-    assert install_browser.find_chromium(playwright) is None
+    assert recording.find_chromium(playwright) is None
 
 
 @pytest.mark.parametrize(("user", "programs"), [(1000, {sys.executable}), (0, {sys.executable, "apt-get"})])
@@ -73,7 +74,7 @@ def test_stops_installing_once_there_is_a_browser(playwright, tmp_path, monkeypa
     ]
     monkeypatch.setattr(install_browser, "list_installers", lambda: installers)
     install_browser.install_browser(playwright)
-    assert install_browser.find_chromium(playwright)
+    assert recording.find_chromium(playwright)
     assert not (tmp_path / "unnecessary").exists()
 
 

@@ -9,30 +9,12 @@ import os
 import shutil
 import subprocess
 import sys
-from pathlib import Path
 
 from playwright.sync_api import sync_playwright
 
-BROWSERS = (
-    "chromium-headless-shell",
-    "chromium",
-    "chromium-browser",
-    "google-chrome",
-    "google-chrome-stable",
-    "/Applications/Google Chrome.app/Contents/MacOS/Google Chrome",
-    "~/Applications/Google Chrome.app/Contents/MacOS/Google Chrome",
-    "/Applications/Chromium.app/Contents/MacOS/Chromium",
-)
+from consensus_lab.widgets.figure.recording import find_chromium
+
 APT_INSTALL = ["apt-get", "-qq", "-y", "install", "--no-install-recommends", "fonts-dejavu-core"]
-
-
-def find_chromium(playwright):
-    """Return the path of a system browser or of Playwright's own, or None if none of them starts."""
-    for name in (*BROWSERS, playwright.chromium.executable_path):
-        path = shutil.which(Path(name).expanduser())
-        if path and succeeds([path, "--version"]):
-            return path
-    return None
 
 
 def succeeds(command):

@@ -1,13 +1,17 @@
-"""Tests for standalone HTML export."""
+"""Tests for saving a figure as a page or an image."""
 
+import asyncio
 from base64 import b64encode
+from concurrent.futures import ThreadPoolExecutor
 
 import pytest
+from PIL import Image, ImageChops, ImageSequence
 
 from consensus_lab import System, simulate
 from consensus_lab.protocols import MajorityVote
 from consensus_lab.protocols.raft.raft import Raft
 from consensus_lab.widgets import Figure, Stage
+from consensus_lab.widgets.figure import recording
 
 
 def export_and_open(page, path, stage):
@@ -70,3 +74,44 @@ def test_standalone_html_loads_its_fonts_before_measuring_text(page, tmp_path):
     export_and_open(page, tmp_path / "run.html", Figure(simulate(System(MajorityVote, 3, {0: "red"}))))
     first = page.evaluate("window.first")
     assert "Inter Variable" in first["font"] and first["loaded"] == ["Inter Variable", "Source Code Pro Variable"]
+
+
+SPLIT = simulate(System(MajorityVote, 4, {0: "red", 1: "blue"}), seed=0)
+
+
+def count_different_pixels(first, second):
+    difference = ImageChops.difference(first.convert("RGB"), second.convert("RGB"))
+    return sum(difference.convert("L").histogram()[48:])
+
+
+@pytest.mark.parametrize(("show", "count"), [([], 0), (["Termination"], 1)])
+def test_run_is_called_stuck_only_if_termination_is_shown(page, tmp_path, show, count):
+    export_and_open(page, tmp_path / "run.html", Figure(SPLIT, show=show, still=-1, autoplay=False))
+    assert page.locator(".cl-picture").get_by_text("Stuck forever").count() == count
+
+
+def test_gif_plays_from_the_first_moment_to_the_last_inside_an_event_loop(chromium, tmp_path, monkeypatch, capsys):
+    monkeypatch.setattr(recording, "PNG_SCALE", 1)
+    moments = [(0, "Before."), ("A proposes", "After.")]
+    figure = Figure(SPLIT, moments=moments, still=-1, autoplay=False, speed=2)
+
+    async def save():
+        figure.save(tmp_path / "vote.gif")
+        figure.save(tmp_path / "first.png", moment=0)
+        figure.save(tmp_path / "last.png")
+
+    with ThreadPoolExecutor() as pool:  # This thread's event loop belongs to the tests' own browser.
+        pool.submit(asyncio.run, save()).result()
+    assert "Recording moment 2 of 2" in capsys.readouterr().err
+    frames = [frame.copy() for frame in ImageSequence.Iterator(Image.open(tmp_path / "vote.gif"))]
+    first, last = Image.open(tmp_path / "first.png"), Image.open(tmp_path / "last.png")
+    assert len(frames) > 5
+    assert count_different_pixels(first, last) > 1_000
+    assert count_different_pixels(frames[0], first) < 200
+    assert count_different_pixels(frames[-1], last) < 200
+
+
+def test_figure_with_one_moment_is_a_still_gif(chromium, tmp_path):
+    Figure(SPLIT, moments=[("end", "The end.")]).save(tmp_path / "end.GIF")
+    image = Image.open(tmp_path / "end.GIF")
+    assert (image.format, image.n_frames, image.width) == ("GIF", 1, 744)

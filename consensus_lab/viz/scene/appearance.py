@@ -7,9 +7,11 @@ The rules go by the shape of the fields, so they also work for a reader's protoc
 """
 
 from collections.abc import Collection, Iterable
+from inspect import isfunction, unwrap
+from types import CodeType
 from typing import NamedTuple
 
-from consensus_lab.model import Configuration, Value
+from consensus_lab.model import Configuration, Node, System, Value
 from consensus_lab.text import show
 from consensus_lab.viz.scene.value_labels import ValueLabels
 
@@ -95,3 +97,15 @@ class AppearanceRules:
 def _as_pairs(value: Value) -> Value:
     """Return the items of a dict as pairs, and any other value unchanged."""
     return value.items() if isinstance(value, dict) else value
+
+
+def can_decide(system: System) -> bool:
+    """Return whether any node's methods call ``decide``. If none does, a run isn't stuck for lack of a decision."""
+    classes = {base for cls in system.classes if cls.decides for base in cls.__mro__ if base not in Node.__mro__}
+    attributes = (unwrap(attribute) for cls in classes for attribute in vars(cls).values() if isfunction(attribute))
+    return any(_mentions_decide(function.__code__) for function in attributes)
+
+
+def _mentions_decide(code: CodeType) -> bool:
+    nested = (constant for constant in code.co_consts if isinstance(constant, CodeType))
+    return "decide" in code.co_names or any(map(_mentions_decide, nested))

@@ -11,6 +11,7 @@ from math import ceil, floor
 from consensus_lab.model import Termination, omit_delivered
 from consensus_lab.text import capitalize, format_count, humanize_class_name
 from consensus_lab.viz._types import JsonObject
+from consensus_lab.viz.scene.appearance import can_decide
 from consensus_lab.viz.scene.ballot_table import BallotTable
 from consensus_lab.viz.scene.logs import Change, list_servers
 from consensus_lab.viz.scene.printer import to_text
@@ -36,8 +37,10 @@ def describe_ending(
         sentence = ending.describe_fields()
     elif any(view_model.get_decisions(ending.step, node) for node in ending.deciders):
         sentence = ending.describe_decisions()
-    else:
+    elif violations or can_decide(view_model.system):
         sentence = ending.describe_indecision(ballots)
+    else:
+        sentence = ending.describe_fields()
     return f"{capitalize(sentence)}."
 
 

@@ -3,7 +3,9 @@
 The page holds the widget's element, its bundle and the page host. It has no Python, so only the recorded runs play.
 """
 
+import json
 from html import escape
+from typing import Any
 
 from consensus_lab.widgets.base import BaseWidget, read_bundle, read_styles
 
@@ -14,18 +16,19 @@ PAGE = """<!doctype html>
 @media (prefers-color-scheme: dark) {{ body {{ background: #14181e; color: #e9edf1 }} }}
 {style}</style>
 <main>{stage}</main>
-<script>{script}consensusLab.page.start()</script>
+<script>{script}consensusLab.page.start({site})</script>
 </html>
 """
 
 
-def render_standalone_html(stage: BaseWidget) -> str:
-    """Return an HTML page containing a stage with its styles and scripts."""
-    payload = dict(stage.static_payload)  # the widget's data, for a page without a kernel
+def render_standalone_html(stage: BaseWidget, **overrides: Any) -> str:
+    """Return an HTML page containing a widget with its styles and scripts. `overrides` replace keys of its payload."""
+    payload = stage.static_payload | overrides  # the widget's data, for a page without a kernel
     payload.pop("source", None)  # the protocol's code, which only the book's Python worker could run
     return PAGE.format(
         title=escape(repr(stage)),
         style=read_styles(stage.bundle),
         stage=stage.render_html(payload),
         script=read_bundle(f"{stage.bundle}.js") + read_bundle("page.js"),
+        site=json.dumps({"bundles": {stage.kind: stage.bundle}}),
     )

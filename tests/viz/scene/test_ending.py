@@ -3,9 +3,10 @@
 import pytest
 
 from consensus_book.chapters.voting import hold_vote
-from consensus_lab import Crash, Partition, Restart, Run, System, constant, simulate
+from consensus_lab import Crash, Message, Node, Partition, Restart, Run, System, constant, simulate
 from consensus_lab.protocols import Coordinator, MajorityVote, Raft, Synod, TieBreakVote
 from consensus_lab.viz.scene.scene import build_scene
+from consensus_lab.widgets import Figure
 
 A, B, C, D, E = range(5)
 
@@ -88,3 +89,32 @@ def test_forgotten_vote_still_counts():
 def test_vote_of_a_minority_is_no_tie():
     run = simulate(System(MajorityVote, 5, {A: "red", B: "blue"}), faults=[(0, Crash(i)) for i in (C, D, E)])
     assert describe(run) == "C, D, and E crashed, and nobody can decide."
+
+
+class Write(Message):
+    value: str
+
+
+class Chain(Node):
+    value: str | None = None
+
+    def propose(self, value):
+        self.value = value
+        if self.id + 1 in self.nodes:
+            self.send(self.id + 1, Write(value))
+
+    def receive(self, sender, message):
+        self.propose(message.value)
+
+
+def test_protocol_that_never_decides_is_not_stuck():
+    run = simulate(System(Chain, 3, {A: "x"}))
+    scene = build_scene(run)
+    assert scene["ending"] == "Nothing more can happen, and value is x at every node."
+    assert [prop["name"] for prop in scene["properties"]] == ["Agreement", "Validity"]
+    assert "decided" not in " ".join(step["caption"] for step in scene["steps"])
+
+
+def test_termination_can_still_be_shown_for_such_a_protocol():
+    figure = Figure(simulate(System(Chain, 3, {A: "x"})), show=["Termination"])
+    assert figure.payload["moments"][0][0][-1]["text"].endswith("so nobody can decide.")

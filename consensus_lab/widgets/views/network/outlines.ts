@@ -21,17 +21,24 @@ const FRACTIONS = Array.from({ length: 9 }, (_, i) => (i + 1) / 10);
 /** A violation has a `sign`. */
 type Outline = Omit<Majority, "step"> & { sign?: string };
 
+/** Return the violations to draw. A run that ends without a decision is "stuck" only where Termination is on display. */
+function listViolations({ run, show, isDetailed }: Context) {
+  if (!show || isDetailed || show.includes("Termination")) return run.violations;
+  return run.violations.filter(({ name }) => name !== "Termination");
+}
+
 /** Return the room that a picture needs under its nodes for the labels of outlines. */
 export const measureLabelRow = ({ run, show, isFixed }: Context) =>
   run.majorities || run.violations.length || show?.length || isFixed ? LABEL_ROW_HEIGHT : 0;
 
 /** Return the majorities that matter after step k, and the first violation. */
-function listOutlines({ run, show = [] }: Context, k: number, focus: Focus): Outline[] {
+function listOutlines(context: Context, k: number, focus: Focus): Outline[] {
+  const { run, show = [] } = context;
   const past = run.majorities?.filter(({ step }) => step <= k) ?? [];
   // A value stays chosen. Only the latest matters, unless the run ends in a conflict.
   const byValue = new Map(past.flatMap((m) => (m.value === undefined ? [] : [[m.value, m]])));
   const chosen = [...byValue.values()].slice(run.conflicts.length ? -2 : -1);
-  const violations = run.violations.filter(({ violated }) => violated <= k);
+  const violations = listViolations(context).filter(({ violated }) => violated <= k);
   const violation = violations.find(({ name }) => show.includes(name)) ?? violations[0];
   if (violation) {
     const { between: nodes, headline: text, sign, index } = violation;

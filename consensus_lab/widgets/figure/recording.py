@@ -1,0 +1,211 @@
+"""Record a figure's page as an animated GIF or a PNG, by playing it in a headless browser.
+
+The page runs on a paused clock that advances one frame at a time, so the result doesn't depend on the machine's speed.
+Playwright and Pillow are optional, so they are imported only when they are needed.
+"""
+
+from __future__ import annotations
+
+import io
+import shutil
+import subprocess
+import sys
+from collections.abc import Generator, Iterator
+from concurrent.futures import ThreadPoolExecutor
+from contextlib import closing, contextmanager
+from importlib.util import find_spec
+from itertools import groupby
+from math import ceil
+from pathlib import Path
+from typing import TYPE_CHECKING, NamedTuple
+
+if TYPE_CHECKING:
+    from PIL.Image import Image
+    from playwright.sync_api import Page, Playwright
+
+BROWSERS = (
+    "chromium-headless-shell",
+    "chromium",
+    "chromium-browser",
+    "google-chrome",
+    "google-chrome-stable",
+    "/Applications/Google Chrome.app/Contents/MacOS/Google Chrome",
+    "~/Applications/Google Chrome.app/Contents/MacOS/Google Chrome",
+    "/Applications/Chromium.app/Contents/MacOS/Chromium",
+)
+WIDTH, HEIGHT = 760, 2_000  # of the window, in pixels; the figure plays only if all of it is in view
+PNG_SCALE = 2  # sharp enough for a projector
+FRAME_MS = 40
+ENDING_MS = 4_000  # before the animation repeats
+MAX_STARTUP_FRAMES = 2_000
+COLORS = 128
+PALETTE_SAMPLES = 40  # frames
+HIDE_CONTROLS = ".cl-stage .cl-fig .cl-transport { height: 12px; padding: 0; overflow: hidden; opacity: 0 }"
+READ_FIGURE = """figure => ({
+    markup: figure.querySelector(".cl-panes").outerHTML + figure.querySelector(".cl-narration > *").textContent,
+    moment: Math.ceil(figure.querySelector(".cl-track input").valueAsNumber),
+    isPlaying: figure.hasAttribute("data-playing"),
+})"""
+
+
+class Frame(NamedTuple):
+    """A screenshot, and the index of the key moment that it is at or on the way to."""
+
+    png: bytes
+    moment: int
+
+
+def find_chromium(playwright: Playwright) -> str | None:
+    """Return the path of a system browser or of Playwright's own, or None if none of them starts."""
+    for name in (*BROWSERS, playwright.chromium.executable_path):
+        path = shutil.which(Path(name).expanduser())
+        if path and subprocess.run([path, "--version"], stdin=subprocess.DEVNULL, capture_output=True).returncode == 0:
+            return path
+    return None
+
+
+def record_png(html: str) -> bytes:
+    """Return a PNG of the figure on a page, as it is when the page opens."""
+    executable = _require_browser()
+    (frame,) = _iterate_in_thread(_capture_still(executable, html, PNG_SCALE))
+    return frame.png
+
+
+def record_gif(html: str, moment_count: int) -> bytes:
+    """Return a GIF of the figure on a page, which must play by itself. Progress goes to standard error."""
+    executable = _require_browser()
+    capture = _capture_frames(executable, html) if moment_count > 1 else _capture_still(executable, html, scale=1)
+    frames: list[Frame] = []
+    try:
+        with closing(_iterate_in_thread(capture)) as captured:
+            for frame in captured:
+                if not frames or frame.moment != frames[-1].moment:
+                    print(
+                        f"\rRecording moment {frame.moment + 1} of {moment_count}", end="", file=sys.stderr, flush=True
+                    )
+                frames.append(frame)
+    finally:
+        if frames:
+            print(file=sys.stderr)
+    return _encode_gif([frame.png for frame in frames])
+
+
+def _require_browser() -> str:
+    """Return the browser's path, or raise an error that says what to install."""
+    for name, module in ("Playwright", "playwright"), ("Pillow", "PIL"):
+        if find_spec(module) is None:
+            raise ModuleNotFoundError(
+                f"saving an image requires {name}, which isn't installed; "
+                "run pip install '.[export]' in a clone of Consensus Lab, or save the figure as .html",
+                name=module,
+            )
+    with ThreadPoolExecutor(max_workers=1) as thread:
+        executable = thread.submit(_locate_browser).result()
+    if executable is None:
+        raise RuntimeError(
+            "saving an image requires Chrome or Chromium, but neither was found; "
+            "install one, or run: python -m playwright install chromium"
+        )
+    return executable
+
+
+def _locate_browser() -> str | None:
+    from playwright.sync_api import sync_playwright
+
+    with sync_playwright() as playwright:
+        return find_chromium(playwright)
+
+
+def _iterate_in_thread(frames: Generator[Frame]) -> Generator[Frame]:
+    """Yield the items of a generator that runs in another thread. Playwright can't run in a notebook's event loop."""
+    with ThreadPoolExecutor(max_workers=1) as thread:
+        try:
+            while frame := thread.submit(next, frames, None).result():
+                yield frame
+        finally:
+            thread.submit(frames.close)
+
+
+@contextmanager
+def _open_page(executable: str, html: str, scale: int) -> Iterator[Page]:
+    from playwright.sync_api import sync_playwright
+
+    with sync_playwright() as playwright:
+        browser = playwright.chromium.launch(executable_path=executable, handle_sigint=False)
+        page = browser.new_page(viewport={"width": WIDTH, "height": HEIGHT}, device_scale_factor=scale)
+        page.clock.install(time=0)
+        page.clock.pause_at(1)
+        page.set_content(html)
+        page.add_style_tag(content=HIDE_CONTROLS)
+        _wait_for_layout(page)
+        yield page
+
+
+def _wait_for_layout(page: Page) -> None:
+    """Wait until the picture has its final size. Each of its parts is measured, and then the rest is laid out again."""
+    figure = page.locator(".cl-fig")
+    for _ in range(MAX_STARTUP_FRAMES):
+        if figure.locator(".cl-picture > svg").count():
+            break
+        page.clock.run_for(FRAME_MS)
+    else:
+        raise RuntimeError("the browser couldn't draw this figure; save it as .html, and open that to see why")
+    previous, current = None, figure.screenshot(animations="disabled")
+    while current != previous:
+        previous, current = current, figure.screenshot(animations="disabled")
+
+
+def _capture_still(executable: str, html: str, scale: int) -> Generator[Frame]:
+    with _open_page(executable, html, scale) as page:
+        yield Frame(page.locator(".cl-fig").screenshot(animations="disabled"), 0)
+
+
+def _capture_frames(executable: str, html: str) -> Generator[Frame]:
+    with _open_page(executable, html, scale=1) as page:
+        page.locator(".cl-fig[data-playing]").wait_for()
+        figure = page.locator(".cl-fig")
+        area = figure.bounding_box()
+        markup, png = "", b""
+        while True:
+            state = figure.evaluate(READ_FIGURE)
+            if state["markup"] != markup:  # Most of the time, a caption is being read and nothing moves.
+                markup = state["markup"]
+                png = page.screenshot(clip=area, animations="disabled")
+            yield Frame(png, state["moment"])
+            if not state["isPlaying"]:
+                return
+            page.clock.run_for(FRAME_MS)
+
+
+def _encode_gif(screenshots: list[bytes]) -> bytes:
+    """Encode the frames with a single palette, so that the file stores only the pixels that change."""
+    from PIL.Image import Dither
+
+    pngs, durations = [], []
+    for png, copies in groupby(screenshots):
+        pngs.append(png)
+        durations.append(FRAME_MS * len(list(copies)))
+    durations[-1] = ENDING_MS
+    palette = _build_palette(pngs)
+    images = (_decode(png).quantize(palette=palette, dither=Dither.NONE) for png in pngs)
+    file = io.BytesIO()
+    next(images).save(file, "GIF", save_all=True, append_images=images, duration=durations, loop=0)
+    return file.getvalue()
+
+
+def _build_palette(pngs: list[bytes]) -> Image:
+    import PIL.Image
+
+    stride = ceil(len(pngs) / PALETTE_SAMPLES)
+    samples = [_decode(png) for png in pngs[::-stride]]
+    width, height = samples[0].size
+    sheet = PIL.Image.new("RGB", (width, height * len(samples)))
+    for row, sample in enumerate(samples):
+        sheet.paste(sample, (0, row * height))
+    return sheet.quantize(COLORS, PIL.Image.Quantize.FASTOCTREE)
+
+
+def _decode(png: bytes) -> Image:
+    import PIL.Image
+
+    return PIL.Image.open(io.BytesIO(png)).convert("RGB")
