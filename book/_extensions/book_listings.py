@@ -82,6 +82,7 @@ def build_payload(listing):
     return about | {
         "bounds": [item.about for item in listing.requirements],
         "original": original,
+        "context": listing.context,
         "templates": templates,
     }
 

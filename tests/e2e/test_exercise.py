@@ -5,7 +5,7 @@ from playwright.sync_api import expect
 
 from consensus_book.exercises import CATALOG
 from consensus_book.widgets import Exercise, YourProtocol
-from tests.book_package.exercises.answers import read_solution
+from tests.book_package.exercises.answers import grade, read_solution
 from tests.browser import page_factory, scroll_to_widget
 from tests.e2e.editor import check, download_code, enter_code, get_headline, wait_for_effects
 from tests.e2e.harness import open_widget
@@ -263,3 +263,15 @@ def test_step_follows_a_widget_with_its_own_copy_of_the_bundle(page, harness_url
     expect(later.locator(".cm-content")).to_have_text("# one")
     later.get_by_role("textbox").press("Control+z")  # The edit wasn't made here.
     assert download_code(later) == "# one"
+
+
+@pytest.mark.parametrize("name", ["off_by_one", "pay_once", "write_paxos"])
+def test_downloaded_answer_runs_by_itself(page, harness_url, name):
+    open_widget(page, Exercise(name), harness_url, request="null")
+    page.locator(".cm-content").wait_for()
+    enter_code(page, read_solution(name))  # It uses the starter's imports and classes without defining them.
+    code = download_code(page)
+    assert code.endswith(read_solution(name))
+    assert grade(name, code).passed
+    enter_code(page, code)
+    assert download_code(page) == code

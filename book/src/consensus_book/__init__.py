@@ -5,6 +5,7 @@
 - `protocols`: the correct protocols of the pages that go beyond the five chapters.
 - `processes`: helpers for running Raft on real processes.
 - `grading`: requirements, the grader, submissions and the editor.
+- `grade`: the command that grades a folder of submissions.
 - `questions`: the Predict and Quiz widgets.
 - `hosts`: the built book's Python worker.
 

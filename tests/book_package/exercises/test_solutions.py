@@ -7,8 +7,7 @@ import pytest
 
 from consensus_book.exercises import CATALOG
 from consensus_book.grading.submission import load_submission
-from tests.book_package.exercises.answers import CODE, grade, grade_protocol, read_solution
-from tests.subprocesses import run_pytest
+from tests.book_package.exercises.answers import grade, grade_protocol, read_solution
 from tools.notebooks import NOTEBOOKS
 
 GRADED = re.compile(r'^Exercise\("(\w+)"\)$', re.MULTILINE)
@@ -44,14 +43,3 @@ def test_doing_nothing_fails(name):
             pass
 
     assert grade_protocol(name, Idle, names).kind in ("violated", "unreachable")
-
-
-@pytest.mark.slow
-def test_homework_example_grades_a_downloaded_file(tmp_path):
-    (page,) = (path for path in NOTEBOOKS if path.stem == "teach_a_class")
-    test = CODE.search("\n".join(cell.source for cell in nbformat.read(page, as_version=4).cells))[1]
-    (tmp_path / "test_homework.py").write_text(test, encoding="utf-8")
-    starter = CATALOG["off_by_one"].starter
-    for code, expected in (starter, "Agreement is violated"), (starter.replace(">=", ">"), "1 passed"):
-        (tmp_path / "off_by_one.py").write_text(code, encoding="utf-8")
-        assert expected in run_pytest(tmp_path)

@@ -13,8 +13,9 @@ export interface ExercisePayload {
   retired_templates?: string[];
   /** The title of a page to keep open, and its path without a suffix. */
   reference?: [string, string];
-  /** For a listing, its printed code. */
+  /** For a listing, its printed code, and the code that defines the names which it takes from earlier cells. */
   original?: string;
+  context?: string;
   /** What is checked, in a few words and in full. */
   scope?: string;
   bounds?: string[];

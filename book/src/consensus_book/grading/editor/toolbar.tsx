@@ -7,16 +7,11 @@ import { Button } from "#widgets/ui/controls.tsx";
 import { useAfterRender } from "#widgets/ui/hooks.ts";
 import { Icon } from "#widgets/ui/icons.tsx";
 import { Notice } from "#widgets/ui/notice.tsx";
+import { addContext, download } from "./download.ts";
 import type { ModelProps } from "./model.ts";
 
 const NOT_SAVED = "This browser can't save your code. Download it before you leave the page.";
 const RESTORE_TOOLTIP = "Bring back code that you reset or replaced. Press again for older code.";
-
-function download(name: string, code: string) {
-  const href = URL.createObjectURL(new Blob([code], { type: "text/x-python" }));
-  Object.assign(document.createElement("a"), { href, download: name }).click();
-  setTimeout(() => URL.revokeObjectURL(href), 1000);
-}
 
 /** `children` are more buttons. */
 export function Toolbar({ model, children }: ModelProps & { children?: ComponentChildren }) {
@@ -27,6 +22,10 @@ export function Toolbar({ model, children }: ModelProps & { children?: Component
   const restoreButton = useRef<HTMLButtonElement>(null);
   const afterRender = useAfterRender();
 
+  function save() {
+    const starter = payload.class_name ? payload.templates[0].code : "";
+    download(`${payload.name}.py`, addContext(draft.text.value, payload.context ?? starter));
+  }
   function reset() {
     draft.reset();
     afterRender(() => restoreButton.current?.focus()); // Reset is now disabled.
@@ -54,11 +53,7 @@ export function Toolbar({ model, children }: ModelProps & { children?: Component
             onClick={draft.restore}
           />
         )}
-        <Button
-          icon="save"
-          text="Download"
-          onClick={() => download(`${payload.name}.py`, draft.text.value)}
-        />
+        <Button icon="save" text="Download" onClick={save} />
         <Button icon="reset" text="Reset" disabled={!draft.canReset.value} onClick={reset} />
         {children}
         <span class="vh" role="status">

@@ -1,0 +1,210 @@
+"""Grade every Python file in a folder: ``python -m consensus_book.grade EXERCISE FOLDER``.
+
+Each file's text goes to the editor's own grader, in a new process with a time limit. The results are a table, a CSV
+file, and a page with the hint and replay of each failure.
+
+This runs the students' code with your permissions. There is no sandbox.
+"""
+
+import argparse
+import csv
+import json
+import os
+import resource
+import subprocess
+import sys
+from concurrent.futures import ThreadPoolExecutor, as_completed
+from contextlib import suppress
+from html import escape
+from pathlib import Path
+from tempfile import TemporaryDirectory
+from typing import Any
+
+import consensus_book.widgets  # noqa: F401  registers the bundle that draws a result
+from consensus_book.catalog import CATALOG
+from consensus_book.hosts.handlers import handle_request_json
+from consensus_lab.widgets import BaseWidget
+from consensus_lab.widgets.stage.standalone_html import render_standalone_html
+
+MAX_MEMORY = 4 * 2**30  # bytes per process
+WORKER = "import sys; from consensus_book.grade import run_worker; run_worker(*sys.argv[1:])"
+COLUMNS = "file", "verdict", "headline", "why", "hint", "page"
+# By the kind of result. The editor has the first five.
+VERDICTS = {
+    "passed": "passed",
+    "violated": "failed",
+    "unreachable": "failed",
+    "error": "error",
+    "inconclusive": "incomplete",
+    "timeout": "timed out",
+    "crash": "crashed",
+    "unreadable": "unreadable",
+}
+
+Result = dict[str, Any]  # a ``CheckResult`` of the editor's payload.ts
+
+
+class ResultPage(BaseWidget):
+    """The editor's result panel, for a result that came from another process."""
+
+    kind, bundle = "outcome", "book"
+
+    def __init__(self, title: str, result: Result) -> None:
+        self._title, self._result = title, result
+        super().__init__(payload={"result": result | {"can_resume": False}})
+
+    def __repr__(self) -> str:
+        return self._title
+
+    @property
+    def fallback_html(self) -> str:
+        """The verdict and the hint, as text."""
+        return "".join(f"<p>{escape(self._result.get(key, ''))}</p>" for key in ("headline", "why", "hint"))
+
+
+def run_worker(exercise: str, path: str, result_path: str) -> None:
+    """Check one file, write its result, and end the process, even if the file has started threads."""
+    with suppress(ValueError):  # macOS doesn't support this limit.
+        resource.setrlimit(resource.RLIMIT_AS, (MAX_MEMORY, MAX_MEMORY))
+    try:
+        code = Path(path).read_text(encoding="utf-8-sig")
+    except UnicodeDecodeError as error:
+        why = f"The file must be UTF-8 text, but byte {error.start} isn't. Download it from the editor again."
+        result = {"kind": "unreadable", "headline": "Not UTF-8", "why": why}
+    except OSError as error:
+        result = {"kind": "unreadable", "headline": "The file can't be opened", "why": f"{error.strerror}."}
+    else:
+        reply = json.loads(handle_request_json(json.dumps({"type": "check", "exercise": exercise, "code": code})))
+        result = reply.get("check") or {"kind": "crash", "headline": "The check stopped", "why": reply["error"]}
+    Path(result_path).write_text(json.dumps(result), encoding="utf-8")
+    os._exit(0)
+
+
+def grade_file(exercise: str, path: Path, seconds: float) -> Result:
+    """Check a file in a new process, which has an empty working directory and whose output is discarded."""
+    with TemporaryDirectory(ignore_cleanup_errors=True) as folder:
+        result_path = Path(folder, "result.json")
+        command = [sys.executable, "-P", "-c", WORKER, exercise, path.absolute(), result_path]
+        discard = subprocess.DEVNULL
+        try:
+            process = subprocess.run(
+                command, cwd=folder, stdin=discard, stdout=discard, stderr=discard, timeout=seconds
+            )
+        except subprocess.TimeoutExpired:
+            why = "The code may loop forever, or it may be right but slow. To allow more time, use --timeout."
+            return {"kind": "timeout", "headline": f"No verdict within {seconds:g} seconds", "why": why}
+        try:
+            return json.loads(result_path.read_bytes())
+        except (OSError, ValueError):
+            why = f"Python exited with status {process.returncode} before the check had a verdict."
+            return {"kind": "crash", "headline": "Python exited", "why": why}
+
+
+def grade_files(exercise: str, paths: list[Path], seconds: float, jobs: int) -> list[Result]:
+    """Check some files, `jobs` at a time, and report progress on standard error."""
+    pool = ThreadPoolExecutor(jobs)
+    try:
+        futures = [pool.submit(grade_file, exercise, path, seconds) for path in paths]
+        print(f"Graded 0 of {len(paths)}", end="", file=sys.stderr, flush=True)
+        for count, _ in enumerate(as_completed(futures), 1):
+            print(f"\rGraded {count} of {len(paths)}", end="", file=sys.stderr, flush=True)
+        return [future.result() for future in futures]
+    finally:
+        print(file=sys.stderr)
+        pool.shutdown(cancel_futures=True)
+
+
+def save_page(output: Path, name: Path, result: Result) -> str:
+    """Save the page of a submission that didn't pass, and return its path within `output`, or "" if it has none."""
+    page = name.with_suffix(".html")
+    (output / page).unlink(missing_ok=True)  # An earlier version of the submission may have failed.
+    if result["kind"] == "passed":
+        return ""
+    html = render_standalone_html(ResultPage(name.as_posix(), result))
+    (output / page).parent.mkdir(parents=True, exist_ok=True)
+    (output / page).write_text(html, encoding="utf-8", errors="replace")
+    return page.as_posix()
+
+
+def to_cell(text: str) -> str:
+    """Return a student's text in a form that neither a terminal nor a spreadsheet will interpret."""
+    text = "".join(character if character.isprintable() else " " for character in text).strip()
+    return f"'{text}" if text.startswith(("=", "+", "-", "@")) else text
+
+
+def parse_arguments() -> argparse.Namespace:
+    """Read and validate the command line."""
+    parser = argparse.ArgumentParser(
+        prog="python -m consensus_book.grade",
+        description="Grade every .py file in a folder and its subfolders, as the book's editor would.",
+        epilog="This runs the students' code with your permissions. There is no sandbox.",
+    )
+    parser.add_argument("exercise", choices=CATALOG, metavar="exercise", help=f"one of: {', '.join(CATALOG)}")
+    parser.add_argument("folder", type=Path, help="the folder of submissions")
+    parser.add_argument("--output", type=Path, help="the folder for the results (default: grades/EXERCISE)")
+    parser.add_argument("--timeout", type=float, default=120, help="seconds for each file (default: %(default)s)")
+    jobs = min(os.cpu_count() or 1, 4)
+    parser.add_argument("--jobs", type=int, default=jobs, help="files to check at once (default: %(default)s)")
+    arguments = parser.parse_args()
+    if not arguments.folder.is_dir():
+        parser.error(f"folder must be an existing folder, got {str(arguments.folder)!r}; put the .py files in one")
+    if not (0 < arguments.timeout < 1e6 and arguments.jobs > 0):
+        parser.error(f"--timeout and --jobs must be positive, got {arguments.timeout:g} and {arguments.jobs}")
+    arguments.output = arguments.output or Path("grades", arguments.exercise)
+    return arguments
+
+
+def list_submissions(folder: Path) -> list[Path]:
+    """Return the paths of the Python files within a folder, and report any other file that isn't hidden."""
+    names = []
+    for path in sorted(folder.rglob("*")):
+        name = path.relative_to(folder)
+        if path.is_dir() or any(part.startswith((".", "__pycache__")) for part in name.parts):
+            continue
+        if name.suffix == ".py":
+            names.append(name)
+        else:
+            print(f"Skipping {to_cell(name.as_posix())}, which isn't a .py file", file=sys.stderr)
+    return names
+
+
+def main() -> None:
+    """Grade the folder that the command line names."""
+    arguments = parse_arguments()
+    folder, output = arguments.folder, arguments.output
+    names = list_submissions(folder)
+    if not names:
+        sys.exit(f"The folder must contain a .py file, but {folder} has none. Students get one by pressing Download.")
+    try:
+        output.mkdir(parents=True, exist_ok=True)
+    except OSError as error:
+        sys.exit(
+            f"The results need a folder, but {output} can't be created: {error.strerror}. Choose one with --output."
+        )
+    print("This runs the students' code with your permissions. There is no sandbox.", file=sys.stderr)
+    results = grade_files(arguments.exercise, [folder / name for name in names], arguments.timeout, arguments.jobs)
+
+    rows = []
+    for name, result in zip(names, results):
+        row = {key: result.get(key, "") for key in ("headline", "why", "hint")}
+        row |= {"file": name.as_posix(), "verdict": VERDICTS[result["kind"]], "page": save_page(output, name, result)}
+        rows.append({key: to_cell(text) for key, text in row.items()})
+    with (output / "grades.csv").open("w", encoding="utf-8-sig", newline="") as file:  # Excel needs the signature.
+        writer = csv.DictWriter(file, COLUMNS)
+        writer.writeheader()
+        writer.writerows(rows)
+
+    width = max(len(row["file"]) for row in rows)
+    for row in rows:
+        print(f"{row['file']:{width}}  {row['verdict']:10}  {row['headline']}")
+    passes = sum(row["verdict"] == "passed" for row in rows)
+    print(
+        f"\n{passes} of {len(rows)} passed. The grades are in {output / 'grades.csv'}, beside a page for each failure."
+    )
+
+
+if __name__ == "__main__":
+    try:
+        main()
+    except KeyboardInterrupt:
+        sys.exit("Interrupted. The grades were not saved.")
