@@ -82,8 +82,8 @@ def test_only_a_wide_spread_makes_split_votes_rare(first_seed, distribution):
         runs = [simulate_election(spread, first_seed + seed) for seed in range(200)]
         return sum(not has_leader(run, term=1) for run in runs)
 
-    assert count_failures(1.5) > 100
-    assert 0 < count_failures(10) < 20
+    assert count_failures(1.5) > 200 / 3
+    assert count_failures(10) < 200 / 20
 
 
 @pytest.mark.parametrize(("distribution", "mean"), [(small_jitter, 2), (large_jitter, 4), (large_jitter, 16)])

@@ -53,9 +53,10 @@ function listSides(links: number[][], { boxes }: Board) {
   return [near, far].sort((a, b) => measureArea(a) - measureArea(b));
 }
 
-/** Return whether a fence crosses a route between two of some nodes. A table's routes are beside it. */
-function isInTheWay(fence: Fence, nodes: number[], { table, getRoute }: Board) {
-  if (table) return false;
+/** Return whether a fence crosses a route between two of some nodes. */
+function isInTheWay(fence: Fence, nodes: number[], { getBorder, getRoute }: Board) {
+  // Only a ring has direct routes. The others make detours that no box could avoid.
+  if (!getBorder) return false;
   const isCrossed = (from: number, to: number) =>
     from !== to && findCrossing(getRoute(from, to), fence) !== undefined;
   return nodes.some((from) => nodes.some((to) => isCrossed(from, to)));

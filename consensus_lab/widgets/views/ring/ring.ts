@@ -210,7 +210,7 @@ function createNode(
     words.replaceChildren(
       ...lines.map((line, row) =>
         s(
-          line === tag ? "text.tag" : "text",
+          row === 0 && line === tag ? "text.tag" : "text",
           attrs({ ...place, y: first + 16 * row }),
           ruler.truncate(`${line}`, label.width + 4, 13),
         ),

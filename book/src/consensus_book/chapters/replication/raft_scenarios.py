@@ -189,8 +189,6 @@ def read_during_partition(protocol: type[Raft]) -> Run:
     script.heartbeat(A, B, C)
     script.settle()
     script.partition({A, alice}, {B, C, bob})
-    script.fire(A, "heartbeat")
-    script.settle()
     script.fire(B, "election")
     script.settle()
     script.propose(bob, Write("blue"))
