@@ -78,6 +78,17 @@ def test_grading_again_removes_the_page_of_a_fixed_answer(tmp_path):
 
 
 @pytest.mark.ci
+def test_same_file_gets_the_same_result_whatever_the_hash_seed(tmp_path, monkeypatch):
+    write_file(tmp_path / "sets.py", b"raise ValueError(list(set('abcdefgh')))")
+    results = []
+    for seed in "1", "2":
+        monkeypatch.setenv("PYTHONHASHSEED", seed)
+        results.append(grade_file("off_by_one", tmp_path / "sets.py", seconds=600))
+    assert results[0]["kind"] == "error"
+    assert results[0] == results[1]
+
+
+@pytest.mark.ci
 def test_endless_loop_is_neither_a_pass_nor_a_wrong_answer(tmp_path):
     write_file(tmp_path / "loops.py", f"{RIGHT}\nsum(iter(int, 1))".encode())
     assert grade_file("off_by_one", tmp_path / "loops.py", seconds=3)["kind"] == "timeout"

@@ -11,6 +11,7 @@ import csv
 import json
 import os
 import resource
+import signal
 import subprocess
 import sys
 from concurrent.futures import ThreadPoolExecutor, as_completed
@@ -64,6 +65,7 @@ class ResultPage(BaseWidget):
 
 def run_worker(exercise: str, path: str, result_path: str) -> None:
     """Check one file, write its result, and end the process, even if the file has started threads."""
+    signal.signal(signal.SIGINT, signal.SIG_DFL)  # Ctrl-C then ends even a loop inside a builtin.
     with suppress(ValueError):  # macOS doesn't support this limit.
         resource.setrlimit(resource.RLIMIT_AS, (MAX_MEMORY, MAX_MEMORY))
     try:
@@ -85,10 +87,11 @@ def grade_file(exercise: str, path: Path, seconds: float) -> Result:
     with TemporaryDirectory(ignore_cleanup_errors=True) as folder:
         result_path = Path(folder, "result.json")
         command = [sys.executable, "-P", "-c", WORKER, exercise, path.absolute(), result_path]
+        environment = os.environ | {"PYTHONHASHSEED": "0"}  # Sets then iterate in the same order in every run.
         discard = subprocess.DEVNULL
         try:
             process = subprocess.run(
-                command, cwd=folder, stdin=discard, stdout=discard, stderr=discard, timeout=seconds
+                command, cwd=folder, env=environment, stdin=discard, stdout=discard, stderr=discard, timeout=seconds
             )
         except subprocess.TimeoutExpired:
             why = "The code may loop forever, or it may be right but slow. To allow more time, use --timeout."
@@ -159,7 +162,9 @@ def list_submissions(folder: Path) -> list[Path]:
     names = []
     for path in sorted(folder.rglob("*")):
         name = path.relative_to(folder)
-        if path.is_dir() or any(part.startswith((".", "__pycache__")) for part in name.parts):
+        is_hidden = any(part.startswith((".", "__pycache__")) for part in name.parts)
+        is_searched = path.is_dir() and not path.is_symlink()
+        if is_hidden or is_searched:
             continue
         if name.suffix == ".py":
             names.append(name)

@@ -354,3 +354,17 @@ def test_submission_can_extend_starter_classes():
     assert "Handover" in check_code(SOLUTION, "playground")["why"], "the playground has no starter classes"
     assert "no protocol" in check_code("Handover", "hand_over")["why"], "starter classes are not a submission"
     assert check_code("x = Handover\n1 / 0", "hand_over")["line"] == 2
+
+
+@pytest.mark.parametrize(("last_is_right", "kind"), [(True, "passed"), (False, "violated")])
+def test_last_class_is_graded_even_if_it_reuses_a_name(last_is_right, kind):
+    wrong = CATALOG["off_by_one"].starter
+    right = wrong.replace(">= len", "> len")
+    first, last = (wrong, right) if last_is_right else (right, wrong)
+    code = f"{first}\nclass Attempt(TidyVote):\n    pass\n\n{last}"
+    assert check_code(code, "off_by_one")["kind"] == kind
+
+
+def test_messages_can_have_postponed_annotations():
+    code = "from __future__ import annotations\n" + edit_starter("off_by_one", (">= len", "> len"))
+    assert check_code(code, "off_by_one")["kind"] == "passed"

@@ -4,7 +4,9 @@ import ast
 import hashlib
 import re
 import symtable
+import sys
 from collections.abc import Mapping
+from types import ModuleType
 from typing import Any
 
 from consensus_book.grading.interpreter_state import InterpreterSnapshot
@@ -79,7 +81,17 @@ def load_submission(code: str | None, starter: str = "", needs_starter: bool = F
 
 def _execute(code: str, file: str, namespace: dict[str, Any]) -> None:
     register_source(code, file)
-    exec(compile(add_loop_guards(ast.parse(code, file)), file, "exec", dont_inherit=True), namespace)
+    tree = add_loop_guards(ast.parse(code, file))
+    module = namespace["__name__"]
+    sys.modules[module] = ModuleType(module)  # A dataclass looks up its module if an annotation is a string.
+    try:
+        exec(compile(tree, file, "exec", dont_inherit=True), namespace)
+    finally:
+        sys.modules.pop(module, None)
+    # A dict keeps a name where it was first bound, but the class that counts is the last one to be defined.
+    for statement in tree.body:
+        if isinstance(statement, ast.ClassDef) and statement.name in namespace:
+            namespace[statement.name] = namespace.pop(statement.name)
 
 
 def _needs_starter(code: str, starter: str) -> bool:
