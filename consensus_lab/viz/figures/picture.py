@@ -43,7 +43,7 @@ class Picture:
         if not isinstance(alt, str) or not alt.strip():
             raise ValueError(f"alt must be a nonempty description of the picture, got {alt!r}")
         self.themed_svg = svg
-        self.svg = _add_background(_resolve_colors(svg))
+        self.svg = _add_background(_resolve_styles(svg))
         self.alt = "".join(c if c.isprintable() else " " for c in alt).strip()
 
     @classmethod
@@ -101,14 +101,15 @@ class Picture:
         }
 
 
-def _resolve_colors(svg: str) -> str:
-    """Replace the palette's CSS variables with their light colors. Few programs other than browsers support them."""
+def _resolve_styles(svg: str) -> str:
+    """Replace the CSS that only browsers understand: variables, the generic font and weights between the usual ones."""
 
     def resolve(match: re.Match[str]) -> str:
         markup = style.VARIABLE_DEFINITIONS.sub("", match[0])
         for name, (light, _) in style.COLORS.items():
             markup = markup.replace(f"var(--{name})", light)
-        return markup
+        markup = markup.replace("Arial, sans-serif", "Arial, 'Liberation Sans', 'DejaVu Sans', sans-serif")
+        return markup.replace("font-weight:650", "font-weight:700")
 
     return re.sub("<style.*?</style>|<[^>]*>", resolve, svg, flags=re.DOTALL)  # other text between tags is the user's
 

@@ -8,7 +8,7 @@ from collections import Counter
 from collections.abc import Sequence
 from math import ceil, floor
 
-from consensus_lab.model import Termination, omit_delivered
+from consensus_lab.model import Crash, Drop, Termination, omit_delivered
 from consensus_lab.text import capitalize, format_count, humanize_class_name
 from consensus_lab.viz._types import JsonObject
 from consensus_lab.viz.scene.appearance import can_decide
@@ -61,6 +61,8 @@ class _Ending:
                 nodes_by_value.setdefault(to_text(self.view_model.to_chips(value)), []).append(node)
         decided = join_phrases(f"{self._name(nodes)} decided {value}" for value, nodes in nodes_by_value.items())
         waiting = Termination().undecided(self.run.last)
+        if waiting and self._is_quiescent() and not self._has_faults():
+            return f"{decided}, and nothing more can happen"  # Perhaps only some nodes are meant to decide.
         if waiting and self._is_quiescent():
             return f"{decided}, but {self._name(waiting)} can’t decide"
         if waiting:
@@ -164,6 +166,9 @@ class _Ending:
             if self.view_model.get_decisions(step, node) != self.view_model.get_decisions(step - 1, node):
                 return self.run.times[step - 1]
         return 0
+
+    def _has_faults(self) -> bool:
+        return bool(self.run.outages) or any(isinstance(event, (Crash, Drop)) for event in self.run.events)
 
     def _is_quiescent(self) -> bool:
         return self.run.system.is_quiescent(omit_delivered(self.run))

@@ -118,3 +118,13 @@ def test_protocol_that_never_decides_is_not_stuck():
 def test_termination_can_still_be_shown_for_such_a_protocol():
     figure = Figure(simulate(System(Chain, 3, {A: "x"})), show=["Termination"])
     assert figure.payload["moments"][0][0][-1]["text"].endswith("so nobody can decide.")
+
+
+def test_chain_in_which_only_the_tail_decides_is_not_a_failure():
+    class Acknowledged(Chain):
+        def receive(self, sender, message):
+            super().receive(sender, message)
+            if self.id == C:
+                self.decide(message.value)
+
+    assert describe(simulate(System(Acknowledged, 3, {A: "x"}))) == "C decided x, and nothing more can happen."

@@ -193,7 +193,10 @@ function createNode(
     const state = run.states[k][node];
     const isInFocus = focus.nodes.includes(node);
     const steps = isInFocus ? run.steps.slice(focus.since, k) : [];
-    const hasTimedOut = steps.some((step) => step.node === node && step.kind === "timeout");
+    // A leader's timer only paces its heartbeats.
+    const hasTimedOut =
+      state.status !== "leader" &&
+      steps.some((step) => step.node === node && step.kind === "timeout");
     const values = fields.map((name) => describeField(state, name));
     const tag = getTag(focus, node);
     const lines = [
