@@ -25,7 +25,6 @@ import consensus_book.widgets  # noqa: F401  registers the bundle that draws a r
 from consensus_book.catalog import CATALOG
 from consensus_book.hosts.handlers import handle_request_json
 from consensus_lab.widgets import BaseWidget
-from consensus_lab.widgets.stage.standalone_html import render_standalone_html
 
 MAX_MEMORY = 4 * 2**30  # bytes per process
 WORKER = "import sys; from consensus_book.grade import run_worker; run_worker(*sys.argv[1:])"
@@ -78,7 +77,7 @@ def run_worker(exercise: str, path: str, result_path: str) -> None:
     else:
         reply = json.loads(handle_request_json(json.dumps({"type": "check", "exercise": exercise, "code": code})))
         result = reply.get("check") or {"kind": "crash", "headline": "The check stopped", "why": reply["error"]}
-    Path(result_path).write_text(json.dumps(result), encoding="utf-8")
+    Path(result_path).write_text(json.dumps(result, ensure_ascii=False), encoding="utf-8", errors="replace")
     os._exit(0)
 
 
@@ -123,9 +122,8 @@ def save_page(output: Path, name: Path, result: Result) -> str:
     (output / page).unlink(missing_ok=True)  # An earlier version of the submission may have failed.
     if result["kind"] == "passed":
         return ""
-    html = render_standalone_html(ResultPage(name.as_posix(), result))
     (output / page).parent.mkdir(parents=True, exist_ok=True)
-    (output / page).write_text(html, encoding="utf-8", errors="replace")
+    ResultPage(to_cell(name.as_posix()), result).to_html(output / page)
     return page.as_posix()
 
 
