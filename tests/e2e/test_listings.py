@@ -50,7 +50,9 @@ def chapter(_paxos_chapter):
 
 def test_violation_opens_at_the_edited_line(chapter, axe):
     editor = open_editor(chapter, "Paxos")
-    assert download_code(editor) == PAXOS
+    downloaded = download_code(editor)
+    assert downloaded.endswith(f"# Your code.\n{PAXOS}")
+    assert "from consensus_lab import Message, Node" in downloaded
     for code in OLDEST_VOTE, f"{OLDEST_VOTE}\n# again":
         enter_code(editor, code)
         check(editor)
@@ -239,9 +241,9 @@ def test_first_screen_links_to_a_suggested_edit_and_keeps_the_draft(site, new_pa
     load_page(page, f"{site}/book/intro.html")
     page.get_by_role("link", name="break Paxos").click()
     editor = page.locator(".cl-listing-dialog")
-    assert get_headline(editor) == "Agreement is violated" and download_code(editor) == OLDEST_VOTE
+    assert get_headline(editor) == "Agreement is violated" and download_code(editor).endswith(OLDEST_VOTE)
     close_editor(editor)
-    assert download_code(open_editor(page, "Paxos")) == f"{PAXOS}\n# mine"
+    assert download_code(open_editor(page, "Paxos")).endswith(f"{PAXOS}\n# mine")
 
 
 # Return how far each wrapped line's later rows start to the right of its first character.
