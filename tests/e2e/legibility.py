@@ -105,9 +105,13 @@ def list_pages(*widgets):
     return [
         path.relative_to(ROOT / "book").with_suffix("").as_posix()
         for path in sorted((ROOT / "book").rglob("*.ipynb"))
-        for cells in [json.loads(path.read_bytes())["cells"]]
-        if any(f"{widget}(" in "".join(cell["source"]) for cell in cells for widget in widgets)
+        if any(f"{widget}(" in _read_code(path) for widget in widgets)
     ]
+
+
+def _read_code(notebook):
+    cells = json.loads(notebook.read_bytes())["cells"]
+    return "\n".join("".join(cell["source"]) for cell in cells if cell["cell_type"] == "code")
 
 
 def visit_figures(page, url):
