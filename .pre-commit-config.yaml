@@ -25,6 +25,6 @@ repos:
         pass_filenames: false
       - id: prettier
         name: prettier
-        entry: .venv/bin/node node_modules/.bin/prettier --write
+        entry: .venv/bin/node web/node_modules/.bin/prettier --config=web/package.json --write
         language: system
         types_or: [javascript, ts]

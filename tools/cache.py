@@ -5,6 +5,8 @@ from pathlib import Path
 
 ROOT = Path(__file__).resolve().parents[1]
 PACKAGES = ROOT / "consensus_lab", ROOT / "book" / "src" / "consensus_book"
+WEB = ROOT / "web"
+WEB_SOURCES = WEB / "lab", WEB / "book", WEB / "scripts"
 
 
 def list_files(*folders, suffixes=None):

@@ -26,7 +26,11 @@ from tools.pyodide_wheel import write_wheel
 from tools.repository import link_to_repository
 
 BOOK, REQUIREMENTS = ROOT / "book", ROOT / "requirements-lite.txt"
-PYODIDE, PROGRAM, WHEELS = ROOT / "node_modules" / "pyodide", VENV / "lite" / "program", VENV / "lite" / "wheels"
+PYODIDE, PROGRAM, WHEELS = (
+    ROOT / "web" / "node_modules" / "pyodide",
+    VENV / "lite" / "program",
+    VENV / "lite" / "wheels",
+)
 EXTENSIONS, KERNEL = PROGRAM / "share/jupyter/labextensions", "@jupyterlite/pyodide-kernel-extension"
 CDN = "https://cdn.jsdelivr.net/pyodide/v{}/full/"
 

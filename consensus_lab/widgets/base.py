@@ -40,7 +40,7 @@ class BaseWidget(anywidget.AnyWidget):
     heading : str
         The heading of the transcript in the static fallback.
     bundle : str
-        The name of the script and stylesheet that draw the widget; see ``tools/bundle.mjs``.
+        The name of the script and stylesheet that draw the widget; see ``web/scripts/bundle.mjs``.
     payload : dict
         The JSON data passed to the component.
     """
@@ -158,7 +158,9 @@ def read_bundle(file: str) -> str:
     for folder in BUNDLE_FOLDERS:
         if (folder / file).exists():
             return (folder / file).read_text(encoding="utf-8")
-    raise FileNotFoundError(f"widget bundle {file} not found; run `npm ci && npm run build` in the repository root")
+    raise FileNotFoundError(
+        f"widget bundle {file} not found; run `npm ci && npm run build` in the repository's web/ folder"
+    )
 
 
 def read_styles(*bundles: str) -> str:

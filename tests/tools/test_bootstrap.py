@@ -54,8 +54,7 @@ def test_unreachable_pypi_is_explained(write_program):
 
 def test_unreachable_npm_registry_is_explained(tmp_path):
     shutil.copytree(ROOT / "tools", tmp_path / "tools")
-    for name in "package.json", "package-lock.json":
-        shutil.copy(ROOT / name, tmp_path)
+    shutil.copytree(ROOT / "web", tmp_path / "web", ignore=shutil.ignore_patterns("node_modules"))
     with socket.socket() as closed:  # A port that is bound, but not listening, refuses connections.
         closed.bind(("127.0.0.1", 0))
         settings = {"registry": f"http://127.0.0.1:{closed.getsockname()[1]}", "cache": tmp_path, "fetch_retries": 0}

@@ -23,7 +23,7 @@ EDITS = {  # the file, its old and new text, and a built file that must show the
     "prose": ("book/voting.ipynb", '"# Voting', '"# Edited voting', "book/paxos.html"),  # in the sidebar
     "cell": ("book/paxos.ipynb", ' "class Paxos(Node):', ' "class Paxos(Node):  # Edited', "*/*-listing_Paxos-*"),
     "library": ("consensus_lab/model/node.py", "One node of a protocol", "Edited", "book/reference/api/model.html"),
-    "script": ("book/src/consensus_book/hosts/worker.ts", '"Loading Python"', '"Edited"', "*/module-python-*"),
+    "script": ("web/book/hosts/worker.ts", '"Loading Python"', '"Edited"', "*/module-python-*"),
     "style": ("book/_static/book.css", "*/", "Edited */", "_static/book.css"),
 }
 
@@ -33,12 +33,12 @@ class Checkout:
 
     def __init__(self, root):
         self.root, self.site = root, root / "_build" / "html"
-        for name in "book", "consensus_lab", "tools":
-            shutil.copytree(ROOT / name, root / name)
-        for name in *SETTINGS, "package.json", "tsconfig.json", "requirements-lite.txt":
-            shutil.copy(ROOT / name, root)
+        for name in "book", "consensus_lab", "tools", "web":
+            shutil.copytree(ROOT / name, root / name, ignore=shutil.ignore_patterns("node_modules"))
+        for name in *SETTINGS, "requirements-lite.txt":
+            shutil.copy(ROOT / name, root / name)
         (root / ".venv").symlink_to(ROOT / ".venv")
-        (root / "node_modules").symlink_to(ROOT / "node_modules")
+        (root / "web" / "node_modules").symlink_to(ROOT / "web" / "node_modules")
         self.environment = os.environ | {"PYTHONPATH": os.pathsep.join(map(str, [root, root / "book" / "src"]))}
 
     def edit(self, name, old, new):

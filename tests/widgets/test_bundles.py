@@ -5,10 +5,9 @@ import re
 import pytest
 
 from consensus_lab.widgets import base
-from tools.cache import ROOT
+from tools.cache import ROOT, WEB_SOURCES, list_files
 
-PACKAGES = [folder.parent for folder in base.BUNDLE_FOLDERS]
-SOURCES = [path for folder in PACKAGES for pattern in ("*.ts", "*.tsx") for path in sorted(folder.rglob(pattern))]
+SOURCES = list_files(*WEB_SOURCES, suffixes=(".ts", ".tsx"))
 # APIs that interpret strings as markup or code. Preact itself uses innerHTML, but only for dangerouslySetInnerHTML.
 FORBIDDEN = r"[iI]nnerHTML|outerHTML|insertAdjacentHTML|\beval\(|document\.write|new Function|setHTML|srcdoc"
 

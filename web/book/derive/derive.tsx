@@ -1,0 +1,77 @@
+/*
+ * Step-by-step derivation of the synod protocol. For each draft, the reader predicts the verdict,
+ * watches the counterexample and picks a fix. Results are recorded, so Python is only needed to
+ * rerun a search.
+ */
+
+import { useRef } from "preact/hooks";
+import { NO_SCROLL, useAfterRender, useSize, useUnpacked } from "#lab/ui/hooks.ts";
+import type { WidgetProps } from "#lab/ui/mount.tsx";
+import { Code, Counterexample } from "./code.tsx";
+import { Details } from "./details.tsx";
+import type { DerivePayload, DraftDetails } from "./payload.ts";
+import { useDerivation } from "./progress.ts";
+import { Fixes, Header, Prediction, Success, Verdict } from "./sections.tsx";
+
+const NARROW_WIDTH = 620; // pixels; in narrower widgets, the fixes go below the figure
+const FIGURE_HEIGHT = { crowded: 350, normal: 385 };
+
+export function Derive({ payload }: WidgetProps<DerivePayload>) {
+  const { ref: box, width } = useSize<HTMLElement>();
+  const sections = {
+    draft: useRef<HTMLHeadingElement>(null),
+    verdict: useRef<HTMLDivElement>(null),
+  };
+  const afterRender = useAfterRender();
+  const derivation = useDerivation(payload, (section) =>
+    afterRender(() => {
+      sections[section].current?.focus(NO_SCROLL);
+      box.current?.scrollIntoView({ block: "nearest" });
+    }),
+  );
+  const { at, draft, fix, next, answers, autoplay } = derivation;
+  const guess = answers[draft.name];
+  const shown = fix ? derivation.find(fix) : draft;
+  const details = useUnpacked<Record<string, DraftDetails>>(payload.packed)?.[shown.name];
+  const isFixed = fix === next;
+  const isRevealed = !!guess && !isFixed;
+  const kind = isFixed ? "holds" : shown.found.kind;
+  const height = FIGURE_HEIGHT[width < NARROW_WIDTH && !fix ? "crowded" : "normal"];
+
+  return (
+    <section ref={box} class="cl-derive-box" aria-label={payload.title}>
+      <Header {...derivation} title={payload.title} />
+      <div class="cl-draft">
+        <h4 ref={sections.draft} tabIndex={-1}>{`Draft ${at + 1}: ${draft.title}`}</h4>
+        {!guess && <p>{draft.idea}</p>}
+        {guess && (
+          <div
+            ref={sections.verdict}
+            class="cl-verdict"
+            data-kind={kind}
+            role="status"
+            tabIndex={-1}
+          >
+            {isFixed ? (
+              <Success {...derivation} />
+            ) : (
+              <Verdict draft={shown} guess={!fix && guess} />
+            )}
+          </div>
+        )}
+        {isRevealed && details?.scene ? (
+          <Counterexample key={shown} scene={details.scene} height={height} autoplay={autoplay} />
+        ) : (
+          <Code code={details?.excerpt ?? ""} label="Key lines" />
+        )}
+        {guess ? <Fixes {...derivation} /> : <Prediction {...derivation} />}
+        <Details
+          key={`${shown.name} ${guess}`}
+          draft={shown}
+          code={details?.code ?? ""}
+          isRevealed={isRevealed}
+        />
+      </div>
+    </section>
+  );
+}

@@ -1,0 +1,45 @@
+/* The payload that derive.py builds. */
+
+import type { Scene } from "#lab/scene/types.ts";
+
+export const VERDICTS = {
+  holds: "It works",
+  disagrees: "Two nodes disagree",
+  stuck: "It gets stuck",
+};
+export type VerdictKind = keyof typeof VERDICTS;
+
+/** The result of model-checking a draft. */
+export interface SearchResult {
+  kind: VerdictKind;
+  configurations: number;
+  events: number;
+  why: string;
+  holds: string[];
+  breaks: string | null;
+}
+
+export interface Draft {
+  name: string;
+  title: string;
+  idea: string;
+  checked: string;
+  found: SearchResult;
+  fixes: string[];
+}
+
+/** A draft's code and counterexample. */
+export interface DraftDetails {
+  excerpt: string;
+  code: string;
+  scene: Scene | null;
+}
+
+export interface DerivePayload {
+  title: string;
+  /** The names of the drafts that lead to the synod. The other drafts are wrong turns. */
+  steps: string[];
+  drafts: Draft[];
+  /** The details of each draft, by name. */
+  packed: string;
+}

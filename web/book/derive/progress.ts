@@ -1,0 +1,80 @@
+/* The reader's progress through the drafts, which is kept in the browser. */
+
+import { useState } from "preact/hooks";
+import { createStore, keepValid } from "#lab/shared/store.ts";
+import { type DerivePayload, type VerdictKind, VERDICTS } from "./payload.ts";
+
+interface Progress {
+  /** The index of the current draft. */
+  at: number;
+  /** The index of the furthest draft that is unlocked. */
+  reached: number;
+  /** The prediction for each draft. */
+  answers: Record<string, VerdictKind>;
+  /** The fixes that were tried on each draft. */
+  tried: Record<string, string[]>;
+}
+
+export type Derivation = ReturnType<typeof useDerivation>;
+
+/** Return the derivation's state and actions. Each action names the section that shows its result. */
+export function useDerivation(
+  { steps, drafts }: DerivePayload,
+  reveal: (section: "draft" | "verdict") => void,
+) {
+  const store = createStore("localStorage", "derive", (stored) => sanitize(stored, steps));
+  const [progress, setProgress] = useState(store.read);
+  const [{ fix, autoplay }, setView] = useState({ fix: null as string | null, autoplay: false });
+  const { at, reached, answers, tried } = progress;
+  const [current, next] = steps.slice(at);
+  const find = (name: string) => drafts.find((draft) => draft.name === name)!;
+
+  function change(
+    changes: Partial<Progress>,
+    section: "draft" | "verdict",
+    fix: string | null = null,
+  ) {
+    store.write({ ...progress, ...changes });
+    setProgress({ ...progress, ...changes });
+    setView({ fix, autoplay: section === "verdict" });
+    reveal(section);
+  }
+  return {
+    ...progress,
+    steps,
+    find,
+    draft: find(current),
+    /** The name of the correct fix, unless this is the last draft. */
+    next,
+    /** The name of the fix that is being tried. */
+    fix,
+    /** Whether a counterexample plays from its start, instead of showing its end. */
+    autoplay,
+    goTo: (at: number) => change({ at }, "draft"),
+    startOver: () => change({ at: 0, reached: 0, answers: {}, tried: {} }, "draft"),
+    predict: (kind: VerdictKind) => change({ answers: { ...answers, [current]: kind } }, "verdict"),
+    /** Try a fix, or return to the draft if the fix is already selected. */
+    toggleFix(name: string) {
+      const changes = {
+        tried: { ...tried, [current]: [...new Set(tried[current]).add(name)] },
+        reached: name === next ? Math.max(reached, at + 1) : reached,
+      };
+      change(changes, "verdict", fix === name ? null : name);
+    },
+  };
+}
+
+/** Drop invalid or outdated entries. */
+function sanitize({ at, reached, answers, tried }: Record<string, any>, steps: string[]): Progress {
+  const toIndex = (x: number, max: number) => (Number.isInteger(x) && x >= 0 && x <= max ? x : 0);
+  const furthest = toIndex(reached, steps.length - 1);
+  return {
+    at: toIndex(at, furthest),
+    reached: furthest,
+    answers: keepValid(
+      answers,
+      (kind, name) => steps.includes(name) && Object.hasOwn(VERDICTS, kind),
+    ),
+    tried: keepValid(tried, (fixes, name) => steps.includes(name) && Array.isArray(fixes)),
+  };
+}

@@ -1,0 +1,174 @@
+/* The text box for a draft: CodeMirror, or a textarea while that is loading or unavailable. */
+
+import { useEffect, useLayoutEffect, useMemo, useRef, useState } from "preact/hooks";
+import { clamp, classes, createId } from "#lab/shared/values.ts";
+import { type ElementRef, SUPPRESS_SHORTCUTS } from "#lab/ui/hooks.ts";
+import { Notice } from "#lab/ui/notice.tsx";
+import { useServices } from "#lab/ui/services.ts";
+import { type Tasks, useTasks } from "#lab/ui/tasks.ts";
+import type { createEditor, Editor } from "./codemirror.ts";
+import type { ModelProps } from "./model.ts";
+import type { ExercisePayload } from "./payload.ts";
+import { readInput } from "./spaces.ts";
+
+const PRELOAD_MARGIN = "600px"; // Load CodeMirror this close to the viewport.
+const TYPING_PAUSE_MS = 400;
+const CLICK_MS = 1000;
+
+type CodeMirror = { createEditor: typeof createEditor };
+
+export function CodeEditor({ model }: ModelProps) {
+  const { key } = model.draft.value;
+  const pause = () => model.figure.current?.pause(); // A playing run scrolls the editor.
+  const host = useRef<HTMLDivElement>(null);
+  const hintId = useMemo(createId, []);
+  const loading = useTasks();
+  const codeMirror = useCodeMirror(host, loading);
+  const [isTyping, setTyping] = useState(false); // The textarea stays until it loses the focus.
+  const isRich = codeMirror && !isTyping;
+  return (
+    <>
+      <div
+        ref={host}
+        class={classes("cl-editor", isRich && "rich")}
+        onPointerDown={pause}
+        onKeyDown={pause}
+        onWheel={pause}
+      >
+        {isRich ? (
+          <RichEditor key={key} model={model} {...codeMirror} hintId={hintId} />
+        ) : (
+          <PlainEditor key={key} model={model} onFocusChange={setTyping} />
+        )}
+      </div>
+      {loading.status.value && <Notice tasks={loading} />}
+      <p class="cl-hint" id={hintId}>
+        Ctrl+Enter checks. Ctrl+F finds. Escape, then Tab, leaves the editor.
+      </p>
+    </>
+  );
+}
+
+/** Load CodeMirror once the exercise is near the viewport. The result stays null if that fails. */
+function useCodeMirror(element: ElementRef, tasks: Tasks) {
+  const { load } = useServices();
+  const [codeMirror, setCodeMirror] = useState<CodeMirror | null>(null);
+  useEffect(() => {
+    const observer = new IntersectionObserver(
+      (entries) => {
+        if (!entries.some((entry) => entry.isIntersecting)) return;
+        observer.disconnect();
+        tasks.run("load", "load the editor", () => load("editor").then(setCodeMirror));
+      },
+      { rootMargin: PRELOAD_MARGIN },
+    );
+    observer.observe(element.current!.closest(".cl-task")!);
+    return () => observer.disconnect();
+  }, []);
+  return codeMirror;
+}
+
+const getLabel = ({ title }: ExercisePayload) => `Your code: ${title}`;
+
+function RichEditor({ model, hintId, createEditor }: ModelProps & CodeMirror & { hintId: string }) {
+  const [draft, checked, trace] = [model.draft.value, model.checked.value, model.trace.value];
+  const [text, starter] = [draft.text.value, draft.starter.value];
+  const result = model.isStale.value ? null : checked;
+  const parent = useRef<HTMLDivElement>(null);
+  const editor = useRef<Editor>(null);
+  const shownStarter = useRef(starter);
+  const [lateText, setLateText] = useState(text); // Showing it clears the marks, so they depend on it.
+
+  useLayoutEffect(() => {
+    const created = createEditor(parent.current!, {
+      key: draft.key,
+      text,
+      original: model.payload.original,
+      attributes: { "aria-label": getLabel(model.payload), "aria-describedby": hintId },
+      onChange: draft.edit,
+      onSubmit: model.check,
+    });
+    editor.current = created;
+    return created.destroy;
+  }, []);
+  useLayoutEffect(() => {
+    function update(isUndoable: boolean) {
+      shownStarter.current = starter;
+      editor.current!.setText(text, isUndoable);
+      if (!isUndoable) setLateText(text);
+    }
+    if (text !== starter || starter === shownStarter.current) return update(true);
+    // The reader is editing an earlier step. Following each keystroke would slow their typing.
+    const timer = setTimeout(() => update(false), TYPING_PAUSE_MS);
+    return () => clearTimeout(timer);
+  }, [text, starter]);
+  useLayoutEffect(() => {
+    editor.current!.mark(result?.line, result?.why);
+    editor.current!.trace(result ? trace.filter(({ line }) => line !== result.line) : []);
+  }, [result, trace, lateText]);
+  // Scroll for a new result or step, but not for an edit that returns to the checked code.
+  useLayoutEffect(() => {
+    if (result?.line) editor.current!.scrollIntoView(result.line);
+  }, [checked]);
+  useLayoutEffect(() => {
+    const main = trace.find(({ isKey }) => isKey) ?? trace[0];
+    if (main && result && !result.line) editor.current!.reveal(main.line);
+  }, [trace]);
+
+  // Here Escape lets Tab leave the editor, so it must not close a dialog.
+  return (
+    <div
+      ref={parent}
+      {...SUPPRESS_SHORTCUTS}
+      onKeyDown={(event) => event.key === "Escape" && event.preventDefault()}
+    />
+  );
+}
+
+function PlainEditor({ model, onFocusChange }: ModelProps & { onFocusChange(on: boolean): void }) {
+  const [draft, checked] = [model.draft.value, model.checked.value];
+  const textarea = useRef<HTMLTextAreaElement>(null);
+  const selected = useRef(0); // how many characters the next input replaces
+  const lines = draft.text.value.split("\n");
+
+  useLayoutEffect(() => {
+    const line = !model.isStale.peek() && checked?.line;
+    if (!line) return;
+    const end = lines.slice(0, line).join("\n").length;
+    textarea.current!.setSelectionRange(end - (lines[line - 1] ?? "").length, end);
+  }, [checked]);
+
+  function onBeforeInput() {
+    selected.current = textarea.current!.selectionEnd - textarea.current!.selectionStart;
+  }
+  function onInput(event: InputEvent) {
+    const code = readInput(textarea.current!, event);
+    draft.edit(code, Math.max(selected.current, draft.text.value.length - code.length));
+  }
+  function onKeyDown(event: KeyboardEvent) {
+    if (event.key !== "Enter" || !(event.ctrlKey || event.metaKey)) return;
+    event.preventDefault();
+    event.stopPropagation(); // Otherwise a notebook would run the cell.
+    model.check();
+  }
+  /** CodeMirror has another height, so wait for the click that took the focus to end. */
+  function handleBlur({ target }: FocusEvent) {
+    setTimeout(() => onFocusChange((target as Element).matches(":focus")), CLICK_MS);
+  }
+  return (
+    <textarea
+      ref={textarea}
+      aria-label={getLabel(model.payload)}
+      spellcheck={false}
+      autocapitalize="off"
+      wrap="off"
+      rows={clamp(lines.length + 1, 8, 40)}
+      value={draft.text.value}
+      onBeforeInput={onBeforeInput}
+      onInput={onInput}
+      onKeyDown={onKeyDown}
+      onFocus={() => onFocusChange(true)}
+      onBlur={handleBlur}
+    />
+  );
+}

@@ -1,0 +1,120 @@
+/* The state of one editor: its template and draft, the system to check, and the latest result. */
+
+import { batch, computed, type ReadonlySignal, signal } from "@preact/signals";
+import { createRef } from "preact";
+import type { Run } from "#lab/scene/run.ts";
+import { createStore } from "#lab/shared/store.ts";
+import type { Handle } from "#lab/ui/mount.tsx";
+import type { Request } from "#lab/ui/services.ts";
+import type { Ask, Tasks } from "#lab/ui/tasks.ts";
+import { openDraft, rescueDraft } from "./drafts.ts";
+import type { CheckResult, ExercisePayload, Template } from "./payload.ts";
+import { listTracedLines } from "./trace.tsx";
+
+/** "resume" continues the previous check, and "fuzz" continues it with random schedules only. */
+const MODES = { check: "Checking", resume: "Searching further", fuzz: "Fuzzing" };
+type Mode = keyof typeof MODES;
+
+/** A result, and the code that it is for. */
+export type Checked = CheckResult & { code: string };
+/** Step k of one of a result's runs. */
+type Position = { checked: Checked; run: Run; k: number };
+export type ModelProps = { model: ReturnType<typeof createModel> };
+/** The part of a model that a result needs. One that was checked in a notebook cell has no more. */
+export type ResultProps = {
+  model: ReturnType<typeof createReplayState> &
+    Pick<ModelProps["model"], "isStale" | "check" | "isPending"> & {
+      payload: Partial<ExercisePayload>;
+    };
+};
+
+/** Return a handle for the figure that plays a result, and the step that it shows. */
+export function createReplayState(checked: ReadonlySignal<Checked | null>) {
+  const reported = signal<Position | null>(null);
+  return {
+    figure: createRef<Handle>(),
+    position: computed(() => (reported.value?.checked === checked.value ? reported.value : null)),
+    reportPosition: (shown: Position) => (reported.value = shown),
+  };
+}
+
+/** Python replies before each requirement, so that it can report its progress. */
+async function askStepwise(ask: Ask, request: Request, label: string): Promise<CheckResult> {
+  const reply = await ask<{ check: CheckResult; progress?: string }>(request, `${label}…`);
+  if (!reply.progress) return reply.check;
+  return askStepwise(ask, { ...request, resume: true }, reply.progress);
+}
+
+/** It opens at the template named `start`, or else at the one that the reader chose last. */
+export function createModel(payload: ExercisePayload, tasks: Tasks, start?: string) {
+  const { name, templates, follows, original, budgets } = payload;
+  for (const retired of payload.retired_templates ?? []) rescueDraft(name, retired);
+  const lastChoice = createStore("localStorage", `template ${name}`, (stored) => stored);
+  const isExercise = !!payload.class_name; // Elsewhere, a pass completes no task.
+  const template = signal(templates[0]);
+  const draft = computed(() => openDraft(name, template.value, follows));
+  const system = signal(
+    Object.fromEntries(budgets?.map((item) => [item.name, item.default]) ?? []),
+  );
+  const seconds = signal(budgets ? 10 : 30); // A correct solution must pass on slow machines too.
+  const checked = signal<Checked | null>(null);
+  const replay = createReplayState(checked);
+
+  function open(chosen: Template) {
+    const { result, code } = (template.value = chosen); // A suggested edit comes with its result.
+    checked.value = result && code === draft.peek().text.peek() ? { ...result, code } : null;
+    system.value = { ...system.peek(), ...chosen.system };
+  }
+  const firstName = start ?? lastChoice.read().name;
+  open(templates.find(({ name }) => name === firstName) ?? templates[0]);
+
+  const createRequest = (mode: Mode) => ({
+    type: "check",
+    exercise: name,
+    original,
+    code: draft.value.text.value,
+    resume: mode !== "check",
+    fuzz_only: mode === "fuzz",
+    stepwise: true,
+    seconds: seconds.value,
+    ...(budgets && { system: system.value, property: draft.value.property.value }),
+  });
+
+  return {
+    payload,
+    tasks,
+    template,
+    draft,
+    system,
+    seconds,
+    checked,
+    isStale: computed(() => checked.value?.code !== draft.value.text.value),
+    ...replay,
+    /** The lines that ran in the step that is shown. */
+    trace: computed(() => {
+      const shown = replay.position.value;
+      return shown ? listTracedLines(shown.run, shown.k, shown.checked.code) : [];
+    }),
+    choose(chosen: Template) {
+      tasks.reset();
+      batch(() => open(chosen));
+      if (start === undefined) lastChoice.write({ name: chosen.name });
+    },
+    /** Check the draft as it is now. A request that differs from the pending ones waits its turn. */
+    check(mode: Mode = "check") {
+      const request = createRequest(mode);
+      const key = JSON.stringify(request);
+      tasks.run(key, "check your code", async (ask) => {
+        try {
+          const result = await askStepwise(ask, request, MODES[mode]);
+          checked.value = { ...result, code: request.code };
+          if (isExercise) draft.value.recordCheck(request.code, result.kind === "passed");
+        } catch (error) {
+          if (tasks.isPending(key)) checked.value = null; // It failed, rather than being canceled.
+          throw error;
+        }
+      });
+    },
+    isPending: (mode: Mode) => tasks.isPending(JSON.stringify(createRequest(mode))),
+  };
+}

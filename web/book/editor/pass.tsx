@@ -1,0 +1,64 @@
+/* What an exercise offers for as long as its code is the code that passed. */
+
+import { useLayoutEffect, useRef, useState } from "preact/hooks";
+import { Button } from "#lab/ui/controls.tsx";
+import { NO_SCROLL } from "#lab/ui/hooks.ts";
+import { PlaygroundOffer } from "../raft_lab/offer.tsx";
+import type { ModelProps } from "./model.ts";
+import { Disclosure, Prose } from "./prose.tsx";
+
+/** On a page, an exercise may not be mounted yet. In a notebook, it has no `data-widget`. */
+const EXERCISES = "[data-widget=exercise], .cl-task:has(.cl-bounds)";
+const POLL_MS = 1000;
+
+/** Return the first exercise after an element, on the same page or in the same notebook. */
+function findNextExercise(element: Element) {
+  const scope = element.closest(".jp-Notebook") ?? document.body;
+  return [...scope.querySelectorAll<HTMLElement>(EXERCISES)].find(
+    (other) => element.compareDocumentPosition(other) === Node.DOCUMENT_POSITION_FOLLOWING,
+  );
+}
+
+/** Scroll to the first exercise after an element, and move the focus there. */
+export function showNextExercise(element: Element) {
+  const next = findNextExercise(element);
+  if (!next) return;
+  next.tabIndex = -1;
+  next.focus(NO_SCROLL);
+  next.scrollIntoView({ behavior: "instant" });
+}
+
+export function PassActions({ model, onNext }: ModelProps & { onNext?(): void }) {
+  const { name, how_to_run } = model.payload;
+  const element = useRef<HTMLDivElement>(null);
+  const [hasNext, setHasNext] = useState(false);
+  useLayoutEffect(() => {
+    const update = () => element.current && setHasNext(!!findNextExercise(element.current));
+    update();
+    // Later exercises may still be loading, or their cells may not have run yet.
+    const timer = setInterval(update, POLL_MS);
+    return () => clearInterval(timer);
+  }, []);
+  return (
+    <div ref={element} class="cl-reward">
+      <div class="cl-result-actions">
+        {hasNext && (
+          <Button
+            icon="right"
+            text="Next challenge"
+            class="cl-resume cl-accented"
+            onClick={onNext}
+          />
+        )}
+        {how_to_run && <PlaygroundOffer exercise={name} code={model.draft.value.text.value} />}
+      </div>
+      {how_to_run && (
+        <Disclosure label="Run it on real processes">
+          <div class="cl-prose">
+            <Prose text={how_to_run} />
+          </div>
+        </Disclosure>
+      )}
+    </div>
+  );
+}

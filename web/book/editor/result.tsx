@@ -1,0 +1,105 @@
+/* The result of a check: the verdict, what the code printed, a run, and each requirement's status. */
+
+import type { ComponentChildren } from "preact";
+import { useEffect, useRef } from "preact/hooks";
+import { Button } from "#lab/ui/controls.tsx";
+import { findFocused } from "#lab/ui/hooks.ts";
+import { Icon } from "#lab/ui/icons.tsx";
+import type { ResultProps } from "./model.ts";
+import type { CheckResult, Status } from "./payload.ts";
+import { Disclosure } from "./prose.tsx";
+import { Replay, type ReplayProps, StepButton } from "./replay.tsx";
+
+const ICONS = { holds: "check", violated: "cross", inconclusive: "question", noted: "bulb" };
+const FUZZ_TOOLTIP = "Try thousands of random schedules, biased toward common bugs";
+
+function getStatus({ kind, note }: CheckResult): Status | "noted" {
+  if (kind === "passed") return note === undefined ? "holds" : "noted";
+  return kind === "inconclusive" ? kind : "violated";
+}
+
+/** `children` go under the headline. */
+export function Result(props: ReplayProps & { children?: ComponentChildren }) {
+  const { model, checked } = props;
+  const { headline, note, comparison, why, output, hint, stage, lines = [] } = checked;
+  const status = getStatus(checked);
+  const isStale = model.isStale.value;
+  const isPlayground = !!model.payload.budgets; // It shows no title.
+  const element = useRef<HTMLDivElement>(null);
+
+  useEffect(() => {
+    const isWaiting = findFocused(element.current!.closest(".cl-task")) && !isStale;
+    if (!isWaiting || checked.line) return;
+    // The figure has its height by the next frame.
+    requestAnimationFrame(() => element.current?.scrollIntoView({ block: "nearest" }));
+  }, []);
+
+  /** Turn each "step 7" in a text into a button that shows that step. */
+  const linkSteps = (text: string) =>
+    text.split(/\b(step \d+)/).map((part, index) => {
+      const step = stage && index % 2 ? Number(part.slice(5)) : null;
+      return step === null ? part : <StepButton model={model} step={step} label={part} />;
+    });
+
+  return (
+    <div
+      ref={element}
+      class="cl-result"
+      data-kind={status}
+      role="region"
+      aria-label="Check result"
+      tabindex={-1}
+    >
+      <header>
+        <h4 aria-level={isPlayground ? 2 : undefined}>
+          <Icon name={ICONS[status]} />
+          <span>{linkSteps(headline)}</span>
+        </h4>
+        {note && <p>{linkSteps(note)}</p>}
+      </header>
+      {props.children}
+      {comparison && <p class="cl-comparison">{comparison}</p>}
+      <p class="cl-why">{linkSteps(why)}</p>
+      {output && (
+        <div class="cl-output">
+          Your code printed:
+          <pre tabindex={0}>{output}</pre>
+        </div>
+      )}
+      {hint && (
+        <Disclosure label="Hint">
+          <p>{linkSteps(hint)}</p>
+        </Disclosure>
+      )}
+      {checked.can_resume && <ResumeButtons model={model} />}
+      {isStale && <p class="cl-stale">Your code has changed since this check.</p>}
+      {stage && <Replay {...props} isTitled={status !== "violated"} />}
+      {lines.length > 0 && (
+        <ul class="cl-lines">
+          {lines.map(([status, text]) => (
+            <li class={status}>
+              <Icon name={ICONS[status]} />
+              <span>{text}</span>
+            </li>
+          ))}
+        </ul>
+      )}
+    </div>
+  );
+}
+
+function ResumeButtons({ model }: ResultProps) {
+  const getProps = (mode: "resume" | "fuzz") => ({
+    class: "cl-resume",
+    "aria-busy": model.isPending(mode),
+    onClick: () => model.check(mode),
+  });
+  return (
+    <div class="cl-result-actions">
+      <Button icon="play" text="Search further" {...getProps("resume")} />
+      {model.payload.budgets && (
+        <Button icon="seed" text="Fuzz" title={FUZZ_TOOLTIP} {...getProps("fuzz")} />
+      )}
+    </div>
+  );
+}

@@ -1,0 +1,65 @@
+/* The buttons under the code. */
+
+import type { ComponentChildren } from "preact";
+import { useRef } from "preact/hooks";
+import { classes } from "#lab/shared/values.ts";
+import { Button } from "#lab/ui/controls.tsx";
+import { useAfterRender } from "#lab/ui/hooks.ts";
+import { Icon } from "#lab/ui/icons.tsx";
+import { Notice } from "#lab/ui/notice.tsx";
+import { addContext, download } from "./download.ts";
+import type { ModelProps } from "./model.ts";
+
+const NOT_SAVED = "This browser can't save your code. Download it before you leave the page.";
+const RESTORE_TOOLTIP = "Bring back code that you reset or replaced. Press again for older code.";
+
+/** `children` are more buttons. */
+export function Toolbar({ model, children }: ModelProps & { children?: ComponentChildren }) {
+  const { tasks, payload } = model;
+  const draft = model.draft.value;
+  const isRunning = tasks.isPending();
+  const { headline, note, comparison, why } = model.checked.value ?? {};
+  const restoreButton = useRef<HTMLButtonElement>(null);
+  const afterRender = useAfterRender();
+
+  function save() {
+    const starter = payload.class_name ? payload.templates[0].code : "";
+    download(`${payload.name}.py`, addContext(draft.text.value, payload.context ?? starter));
+  }
+  function reset() {
+    draft.reset();
+    afterRender(() => restoreButton.current?.focus()); // Reset is now disabled.
+  }
+  return (
+    <>
+      <p class="cl-save-warning" role="status">
+        {!draft.isSaved.value && NOT_SAVED}
+      </p>
+      <div class="cl-tools">
+        <button
+          class={classes("cl-go", isRunning ? "checking" : "cl-accented")}
+          onClick={() => (isRunning ? tasks.cancel() : model.check())}
+        >
+          <Icon name={isRunning ? "stop" : "play"} />
+          {isRunning ? "Cancel" : "Check"}
+        </button>
+        <Notice tasks={tasks} canCancel={false} />
+        {draft.canRestore.value && (
+          <Button
+            icon="undo"
+            text="Restore my code"
+            title={RESTORE_TOOLTIP}
+            ref={restoreButton}
+            onClick={draft.restore}
+          />
+        )}
+        <Button icon="save" text="Download" onClick={save} />
+        <Button icon="reset" text="Reset" disabled={!draft.canReset.value} onClick={reset} />
+        {children}
+        <span class="vh" role="status">
+          {headline && !isRunning && [`${headline}.`, note ?? comparison, why].join(" ")}
+        </span>
+      </div>
+    </>
+  );
+}

@@ -1,0 +1,111 @@
+/* The adversary game: the reader plays the network, and Python judges each move. */
+
+import { useMemo, useRef } from "preact/hooks";
+import { useAnimation } from "#lab/player/player.ts";
+import type { Move } from "#lab/scene/types.ts";
+import { Chips } from "#lab/ui/chips.tsx";
+import { Button, Select } from "#lab/ui/controls.tsx";
+import { NO_SCROLL, SUPPRESS_SHORTCUTS } from "#lab/ui/hooks.ts";
+import type { WidgetProps } from "#lab/ui/mount.tsx";
+import { Notice } from "#lab/ui/notice.tsx";
+import { useTasks } from "#lab/ui/tasks.ts";
+import { Board } from "./board.tsx";
+import { GameModel, type Level } from "./model.ts";
+
+const NODE_ACTIONS = { timeout: "fire its timer", crash: "crash it", restart: "restart it" };
+
+export function Game({ payload }: WidgetProps<{ title: string; levels: Level[] }>) {
+  const { title, levels } = payload;
+  const tasks = useTasks();
+  const game = useMemo(() => new GameModel(tasks, levels[0]), []);
+  const ref = useRef<HTMLElement>(null);
+  useAnimation(ref, game.player);
+  const [level, run, position] = [game.level.value, game.run.value, game.position.value];
+  const { at, outlook, score, moves, remark, ending } = position.status;
+  const [hint, isDemo] = [game.hint.value, game.player.playing.value];
+  const caption = position === level.start ? level.goal : run.steps[at - 1]?.caption;
+
+  function handleKey({ key, ctrlKey, metaKey }: KeyboardEvent) {
+    if (key === "Backspace" || (key === "z" && (ctrlKey || metaKey))) game.undo();
+  }
+  function playAgain() {
+    ref.current!.focus(NO_SCROLL); // The button is about to go.
+    game.restart();
+  }
+
+  return (
+    <section
+      ref={ref}
+      class="cl-game"
+      aria-label={title}
+      tabindex={-1}
+      onKeyDown={handleKey}
+      {...SUPPRESS_SHORTCUTS}
+    >
+      <header>
+        <h3 class="cl-title">{title}</h3>
+        <Chips run={run} chips={outlook} />
+      </header>
+      <Board game={game} />
+      <div class="cl-story">
+        <div aria-live={isDemo && !ending ? "off" : "polite"}>
+          {ending ? (
+            <div class="cl-ending" data-slot={ending.value ? run.slot(ending.value) : undefined}>
+              <b>{ending.title}</b>
+              <p>{ending.text}</p>
+              <Button text="Play again" onClick={playAgain} />
+            </div>
+          ) : (
+            <>
+              <b class={position === level.start ? "" : "cl-reminder"}>
+                {isDemo ? "Watch, or click to take over." : describeControls(moves)}
+              </b>
+              <p>{hint ? `Hint: ${hint.text}` : `${caption} ${remark}`}</p>
+            </>
+          )}
+        </div>
+        <Notice tasks={tasks} canCancel={false} />
+      </div>
+      <footer>
+        <div class="cl-score num">
+          {score.map((line) => (
+            <div>{line}</div>
+          ))}
+        </div>
+        <div class="cl-actions">
+          <Button
+            icon="undo"
+            label="Undo"
+            aria-disabled={position === game.path[0] && !tasks.isPending()}
+            onClick={() => game.undo()}
+          />
+          <Button icon="reset" label="Start over" onClick={() => game.restart()} />
+          <Button
+            text="Hint"
+            aria-disabled={!!ending}
+            isBusy={tasks.isPending("hint")}
+            onClick={() => ending || game.showHint()}
+          />
+          <button class="cl-stack" onClick={() => (isDemo ? game.stop() : game.playDemo())}>
+            <span>{isDemo ? "Stop" : "Show me"}</span>
+            <span>Show me</span>
+          </button>
+        </div>
+        <Select
+          label="Level"
+          choices={levels}
+          format={({ name }) => name}
+          value={level}
+          onChange={(level) => game.restart(level)}
+        />
+      </footer>
+    </section>
+  );
+}
+
+function describeControls(moves: Move[]) {
+  const actions = Object.entries(NODE_ACTIONS).flatMap(([kind, action]) =>
+    moves.some((move) => move.kind === kind) ? action : [],
+  );
+  return `Click a message to deliver it${actions.length ? `, or a node to ${actions.join(" or ")}` : ""}.`;
+}

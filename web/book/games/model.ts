@@ -1,0 +1,135 @@
+/* The state of a game: the positions that the reader has reached. See hosts/requests.md. */
+
+import { batch, computed, signal, type Signal } from "@preact/signals";
+import { describeMove, getMoveKey } from "#lab/player/branches.ts";
+import { Player } from "#lab/player/player.ts";
+import { indexScene } from "#lab/scene/run.ts";
+import type { Chips, Move, Scene } from "#lab/scene/types.ts";
+import type { Tasks } from "#lab/ui/tasks.ts";
+
+const SECONDS_PER_MOVE = 0.9;
+const DEMO_REST_SECONDS = 0.9;
+
+export interface Status {
+  at: number;
+  outlook: Chips;
+  score: string[];
+  moves: Move[];
+  remark: string;
+  ending: { title: string; text: string; value: string | null } | null;
+}
+
+interface Position {
+  scene: Scene;
+  status: Status;
+  /** The position after each move, if it was recorded. */
+  next?: Position[];
+  hint?: { move: Move; text: string } | null;
+}
+
+export interface Level {
+  name: string;
+  goal: string;
+  fields: string[][];
+  start: Position;
+  demo: { scene: Scene; statuses: Status[] };
+}
+
+/** Moves are tasks, so each applies to the position that the earlier clicks have led to. */
+export class GameModel {
+  readonly tasks: Tasks;
+  readonly level: Signal<Level>;
+  readonly #path: Signal<Position[]>;
+  /** The scene may go beyond the position, after an undo and during the demonstration. */
+  readonly #scene: Signal<Scene>;
+  readonly run = computed(() => indexScene(this.#scene.value));
+  readonly player = new Player(() => ({
+    end: this.path.at(-1)!.status.at,
+    getDuration: () => SECONDS_PER_MOVE,
+    getRest: () => DEMO_REST_SECONDS,
+  }));
+  /** The position that the reader acts on. The picture may still be on its way there. */
+  readonly position = computed(
+    () =>
+      this.path.findLast(({ status }) => status.at <= Math.ceil(this.player.target.value)) ??
+      this.path[0],
+  );
+  readonly hint = signal<Position["hint"]>(null);
+
+  constructor(tasks: Tasks, level: Level) {
+    this.tasks = tasks;
+    this.level = signal(level);
+    this.#path = signal([level.start]);
+    this.#scene = signal(level.start.scene);
+    this.player.seek(Infinity);
+  }
+
+  get path() {
+    return this.#path.value;
+  }
+
+  restart(level = this.level.value) {
+    batch(() => {
+      this.level.value = level;
+      this.#load([level.start]);
+    });
+  }
+  playDemo() {
+    const { scene, statuses } = this.level.value.demo;
+    this.#load(statuses.map((status) => ({ scene, status })));
+    this.player.play();
+  }
+  /** Stop the demonstration at its next position. */
+  stop() {
+    if (this.player.playing.value) this.player.goTo(this.position.value.status.at);
+  }
+
+  move(move: Move) {
+    const key = getMoveKey(move);
+    this.stop();
+    this.tasks.run(key, describeMove(this.run.value, move), async (ask) => {
+      const from = this.position.value;
+      const index = from.status.moves.findIndex((other) => getMoveKey(other) === key);
+      if (index < 0) return; // An earlier click has ruled it out.
+      const request = { type: "adversary", ...locate(from), event: move };
+      const to = from.next?.[index] ?? (await ask<Position>(request));
+      batch(() => {
+        this.player.seek(Math.min(this.player.position.value, from.status.at));
+        this.#path.value = [...this.path.slice(0, this.path.indexOf(from) + 1), to];
+        this.#scene.value = to.scene;
+        this.#goTo(to);
+      });
+    });
+  }
+  undo() {
+    this.stop();
+    this.tasks.enqueue("undo", "undo", () =>
+      this.#goTo(this.path[Math.max(this.path.indexOf(this.position.value) - 1, 0)]),
+    );
+  }
+  showHint() {
+    this.stop();
+    this.tasks.run("hint", "give a hint", async (ask) => {
+      const position = this.position.value;
+      position.hint ??= (await ask<Position>({ type: "hint", ...locate(position) })).hint;
+      this.hint.value = position.hint;
+    });
+  }
+
+  #goTo({ status }: Position) {
+    const steps = Math.abs(status.at - this.player.target.value);
+    this.hint.value = null;
+    this.player.goTo(status.at, SECONDS_PER_MOVE * Math.sqrt(steps));
+  }
+  #load(path: Position[]) {
+    batch(() => {
+      this.tasks.reset();
+      this.hint.value = null;
+      this.#path.value = path;
+      this.#scene.value = path[0].scene;
+      this.player.seek(path[0].status.at);
+    });
+  }
+}
+
+const locate = ({ scene, status }: Position) => ({ run: scene.run, at: status.at });

@@ -1,0 +1,138 @@
+/*
+ * Client for the Pyodide worker, which all widgets on a page share.
+ *
+ * Requests are handled in order. If one times out, is canceled or gets an invalid reply, the
+ * worker is terminated and the remaining requests are resent to a new one. Every request therefore
+ * either resolves or rejects with a message for the user.
+ */
+
+import { explainFailure } from "#lab/hosts/loader.ts";
+import type { SendRequest } from "#lab/ui/services.ts";
+import type { RuntimeUrls, WorkerReply, WorkerRequest } from "./worker.ts";
+
+const REQUEST_TIMEOUT_MS = 60_000; // excludes time spent in the queue
+const STARTUP_TIMEOUT_MS = 120_000;
+const ERRORS = {
+  file: "Python can't start on a file:// page. Serve the folder with: python -m http.server",
+  startupTimeout: `Python did not start within ${STARTUP_TIMEOUT_MS / 60_000} minutes. You can still play the recorded run.`,
+  requestTimeout: `This took more than ${REQUEST_TIMEOUT_MS / 1000} seconds, so it was stopped.`,
+  crashed: "Python crashed while handling this request and was restarted.",
+};
+
+interface PendingRequest {
+  message: WorkerRequest;
+  resolve(reply: unknown): void;
+  reject(reason: Error | Promise<Error>): void;
+  progress?(text: string | null): void;
+}
+
+const createRetryableError = (message: string) =>
+  Object.assign(new Error(message), { again: true });
+
+/** The first request opens a worker. */
+export class PyodideClient {
+  #openWorker: () => Worker;
+  #urls: RuntimeUrls;
+  #pending = new Map<number, PendingRequest>(); // by ID, oldest first
+  #lastId = 0;
+  #worker: Worker | null = null;
+  #isReady = false;
+  /** Limits the startup, then the oldest request. It runs here so that it catches a dead worker. */
+  #timer: number | undefined;
+
+  constructor(openWorker: () => Worker, urls: RuntimeUrls) {
+    this.#openWorker = openWorker;
+    this.#urls = urls;
+  }
+
+  request: SendRequest = (data, { signal, progress, source = "" } = {}) =>
+    new Promise<any>((resolve, reject) => {
+      if (location.protocol === "file:") throw new Error(ERRORS.file);
+      if (signal?.aborted) throw new Error("Canceled.");
+      const message = { id: ++this.#lastId, text: JSON.stringify(data), source };
+      this.#pending.set(message.id, {
+        message,
+        resolve,
+        reject: async (reason) => reject(await reason),
+        progress,
+      });
+      signal?.addEventListener("abort", () => this.#abort(message.id, "Canceled."), { once: true });
+      if (!this.#worker) return this.#start();
+      this.#worker.postMessage(message);
+      if (this.#isReady && this.#pending.size === 1) this.#timeOldestRequest();
+    });
+
+  #start() {
+    const worker = (this.#worker = this.#openWorker());
+    worker.onmessage = ({ data }) => worker === this.#worker && this.#onReply(data);
+    worker.onerror = () => worker === this.#worker && this.#failToLoad();
+    worker.onmessageerror = () =>
+      worker === this.#worker && this.#rejectAll(createRetryableError(ERRORS.crashed));
+    const giveUp = () => this.#rejectAll(createRetryableError(ERRORS.startupTimeout));
+    this.#timer = setTimeout(giveUp, STARTUP_TIMEOUT_MS);
+    worker.postMessage(this.#urls);
+    for (const { message } of this.#pending.values()) worker.postMessage(message);
+  }
+
+  #stop() {
+    clearTimeout(this.#timer);
+    this.#worker?.terminate();
+    this.#worker = null;
+    this.#isReady = false;
+  }
+
+  #failToLoad() {
+    this.#rejectAll(explainFailure("Python", this.#urls.wheel));
+  }
+
+  #rejectAll(reason: Error | Promise<Error>) {
+    this.#stop();
+    for (const { reject } of this.#pending.values()) reject(reason);
+    this.#pending.clear();
+  }
+
+  /** Reject one request, then restart the worker for the others. */
+  #abort(id: number, reason: string) {
+    const request = this.#pending.get(id);
+    if (!request) return;
+    this.#stop();
+    this.#pending.delete(id);
+    request.reject(new Error(reason));
+    if (this.#pending.size) this.#start();
+  }
+
+  #timeOldestRequest() {
+    clearTimeout(this.#timer);
+    const [id] = this.#pending.keys();
+    if (id)
+      this.#timer = setTimeout(() => this.#abort(id, ERRORS.requestTimeout), REQUEST_TIMEOUT_MS);
+  }
+
+  #onReply(reply: WorkerReply) {
+    if ("failed" in reply) {
+      console.info(reply.failed);
+      this.#failToLoad();
+    } else if ("progress" in reply) {
+      for (const { progress } of this.#pending.values()) progress?.(reply.progress);
+    } else if ("ready" in reply) {
+      this.#isReady = true;
+      for (const { progress } of this.#pending.values()) progress?.(null);
+      this.#timeOldestRequest();
+    } else if ("crashed" in reply) {
+      console.info(reply.crashed);
+      this.#abort(reply.id, ERRORS.crashed);
+    } else this.#resolve(reply.id, reply.text);
+  }
+
+  #resolve(id: number, text: string) {
+    const request = this.#pending.get(id);
+    if (!request) return;
+    try {
+      request.resolve(JSON.parse(text));
+    } catch {
+      return this.#abort(id, ERRORS.crashed);
+    }
+    this.#pending.delete(id);
+    this.#timeOldestRequest();
+  }
+}

@@ -1,0 +1,30 @@
+/* The entry point of the `python` bundle, which answers a static page's requests with Pyodide. */
+
+import type { StagePayload } from "#lab/player/session.ts";
+import type { SendRequest } from "#lab/ui/services.ts";
+import { PyodideClient } from "./pyodide_client.ts";
+import type { RuntimeUrls } from "./worker.ts";
+
+/** The bundled worker.ts, which web/scripts/bundle.mjs substitutes. */
+declare const WORKER_SOURCE: string;
+
+/** Return a function that sends a request to Python. The first call starts the worker. */
+export function connect(urls: RuntimeUrls) {
+  // A worker from a Blob URL inherits the page's Content-Security-Policy.
+  const url = URL.createObjectURL(new Blob([WORKER_SOURCE], { type: "text/javascript" }));
+  return new PyodideClient(() => new Worker(url, { type: "module" }), urls).request;
+}
+
+/**
+ * Send a few typical requests and discard the replies, so that Python imports the protocol and
+ * memoizes its handlers.
+ */
+export async function warmUp(request: SendRequest, { entries, source }: Partial<StagePayload>) {
+  const { run, steps = [] } = entries?.[0].seeds[0][0] ?? {};
+  try {
+    for (const at of [0, 4, 8])
+      await request({ type: "extend", run, at, event: steps[at] }, { source });
+  } catch {
+    // The next real request will report the error.
+  }
+}

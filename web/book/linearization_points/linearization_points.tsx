@@ -1,0 +1,123 @@
+/* The reader places a point in each operation's bar. Python has replayed every order they can have. */
+
+import { useState } from "preact/hooks";
+import { chipsText } from "#lab/scene/chips.ts";
+import type { Chips, Scene, Slot } from "#lab/scene/types.ts";
+import { pluralize } from "#lab/shared/text.ts";
+import { classes } from "#lab/shared/values.ts";
+import { Chips as ChipList } from "#lab/ui/chips.tsx";
+import type { WidgetProps } from "#lab/ui/mount.tsx";
+import { Puzzle } from "../games/puzzle.tsx";
+
+interface History extends Pick<Scene, "values"> {
+  title: string;
+  /** The extent of the timeline, in the units of `start` and `end`. */
+  length: number;
+  bars: { client: string; start: number; end: number; label: Chips }[];
+  /** By the indexes of the bars, as in "021". `slot` is the color of the server's state. */
+  orders: Record<
+    string,
+    { steps: { label: Chips; slot: Slot; isWrong: boolean }[]; verdict: string }
+  >;
+}
+
+export function LinearizationPoints({ payload }: WidgetProps<{ histories: History[] }>) {
+  const [history, setHistory] = useState(payload.histories[0]);
+  const [points, setPoints] = useState<Record<number, number>>({}); // by bar
+  const { length, bars, orders } = history;
+  const clients = [...new Set(bars.map(({ client }) => client))];
+  const order = Object.keys(points)
+    .map(Number)
+    .sort((i, j) => points[i] - points[j]);
+  const result = order.length === bars.length ? orders[order.join("")] : undefined;
+  const percent = (x: number) => `${(100 * x) / length}%`;
+  const span = (start: number, end: number) => ({
+    left: percent(start),
+    width: percent(end - start),
+  });
+
+  function open(next: History) {
+    setHistory(next);
+    setPoints({});
+  }
+  function drawBar({ client, start, end, label }: History["bars"][0], i: number) {
+    const middle = (start + end) / 2;
+    const place = ({ currentTarget }: { currentTarget: HTMLInputElement }) =>
+      setPoints({ ...points, [i]: currentTarget.valueAsNumber });
+    const rank = i in points && `number ${order.indexOf(i) + 1} of ${order.length}`;
+    return (
+      <>
+        <div class="cl-bar" style={span(start, end)} />
+        {i in points && <div class="cl-drop" style={{ left: percent(points[i]) }} />}
+        <span
+          class="cl-call"
+          style={{
+            left: percent(start),
+            "--share": start / (length - end + start || 1),
+            "--width": percent(end - start),
+          }}
+        >
+          <ChipList run={history} chips={label} />
+        </span>
+        <div class={classes("cl-point", !rank && "unplaced")} style={span(start + 1, end - 1)}>
+          <input
+            type="range"
+            min={start + 1}
+            max={end - 1}
+            value={points[i] ?? middle}
+            aria-label={`${client}: ${chipsText(label)}`}
+            aria-valuetext={rank || "no point yet"}
+            onInput={place}
+            onClick={place}
+            onKeyDown={(event) => event.key === "Enter" && place(event)}
+          />
+        </div>
+      </>
+    );
+  }
+
+  const variants = (
+    <div role="group" aria-label="History">
+      {payload.histories.map((other) => (
+        <button aria-pressed={other === history} onClick={() => open(other)}>
+          {other.title}
+        </button>
+      ))}
+    </div>
+  );
+  const missing = pluralize(bars.length - order.length, "point");
+  const status =
+    result?.verdict ?? `Click a bar to place its point, and drag to move it. ${missing} to go.`;
+  return (
+    <Puzzle goal="Pick a point in each bar" variants={variants} status={status}>
+      <div class="cl-lanes" key={history.title}>
+        {clients.map((client, row) => (
+          <>
+            <b>{client}</b>
+            <div style={{ "--below": clients.length - row }}>
+              {bars.map((bar, i) => bar.client === client && drawBar(bar, i))}
+            </div>
+          </>
+        ))}
+        <b>One server</b>
+        <div class="cl-server">
+          {result?.steps.map(({ slot }, k) => (
+            <i data-slot={slot} style={span(points[order[k]], points[order[k + 1]] ?? length)} />
+          ))}
+          <span>time →</span>
+        </div>
+      </div>
+      <ol aria-label="What one server would do">
+        {bars.map((_, k) => {
+          const step = result?.steps[k];
+          return (
+            <li class={classes(!step && "empty", step?.isWrong && "wrong")}>
+              {step && <ChipList run={history} chips={step.label} />}
+              {step?.isWrong && <span class="vh">, which is wrong</span>}
+            </li>
+          );
+        })}
+      </ol>
+    </Puzzle>
+  );
+}

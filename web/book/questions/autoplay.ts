@@ -1,0 +1,27 @@
+/* Keeps the figures below a question from giving its answer away. */
+
+import { useLayoutEffect } from "preact/hooks";
+import { holdAutoplay } from "#lab/figure/autoplay.ts";
+import type { ElementRef } from "#lab/ui/hooks.ts";
+
+/** Return what lies between a question and the next heading, which may be inside a cell. */
+function listFollowing(question: Element) {
+  const parts: Element[] = [];
+  let part = question.closest(".cell, .jp-Cell")?.nextElementSibling;
+  for (; part; part = part.nextElementSibling) {
+    const heading = part.querySelector(":is(h2, h3, h4):not(.cl-stage *)");
+    const siblings = [...(heading?.parentElement!.children ?? [])];
+    if (heading) return [...parts, ...siblings.slice(0, siblings.indexOf(heading))];
+    parts.push(part);
+  }
+  return parts;
+}
+
+/** Hold autoplay between a question and the next heading until the question is answered. */
+export function useAutoplayHold(question: ElementRef, isAnswered: boolean) {
+  useLayoutEffect(() => {
+    const parts = isAnswered ? [] : listFollowing(question.current!);
+    for (const part of parts) holdAutoplay(part, true);
+    return () => parts.forEach((part) => holdAutoplay(part, false));
+  }, [isAnswered]);
+}

@@ -1,0 +1,53 @@
+/* The buttons that predictions and the quiz share. */
+
+import { Icon, SignIcon } from "#lab/ui/icons.tsx";
+import type { Choice } from "./payload.ts";
+
+export const getFeedback = (correct: boolean) =>
+  correct ? "Right." : "Wrong, but it’s a reasonable thing to think.";
+
+export const Mark = ({ correct }: { correct: boolean }) =>
+  correct ? <Icon name="check" /> : <SignIcon sign="cross" />;
+
+export const PillButton = (props: { action: string; text: string; onClick(): void }) => (
+  <button class="cl-pill-button" data-do={props.action} onClick={props.onClick}>
+    {props.text}
+  </button>
+);
+
+export interface ChoicesProps {
+  choices: Choice[];
+  guess: number | null;
+  /** Whether to mark the choices as correct or wrong. */
+  isGraded?: boolean;
+  /** The choice whose refutation is open, if any. */
+  expanded?: number | null;
+  onChoose(index: number): void;
+}
+
+export const Choices = ({ choices, guess, isGraded, expanded, onChoose }: ChoicesProps) => (
+  <ul class="cl-choices">
+    {choices.map(({ text, correct }, i) => {
+      const status = isGraded ? (correct ? "correct" : "wrong") : undefined;
+      const isExpandable = status === "wrong";
+      return (
+        <li>
+          <button
+            class="cl-choice"
+            data-choice={i}
+            data-status={status}
+            aria-pressed={isGraded ? undefined : guess === i}
+            aria-expanded={isExpandable ? expanded === i : undefined}
+            disabled={isGraded && !isExpandable}
+            onClick={() => onChoose(i)}
+          >
+            <i>{isGraded && <Mark correct={correct} />}</i>
+            <span>{text}</span>
+            {isGraded && guess === i && <b class="cl-yours">your answer: {status}</b>}
+            {isGraded && guess !== i && <b class="vh">{status}</b>}
+          </button>
+        </li>
+      );
+    })}
+  </ul>
+);

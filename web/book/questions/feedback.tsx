@@ -1,0 +1,61 @@
+/* Grades a prediction, explains the answer and refutes a misconception with a run. */
+
+import { Figure } from "#lab/figure/figure.tsx";
+import type { FigurePayload } from "#lab/figure/payload.ts";
+import { Button } from "#lab/ui/controls.tsx";
+import { useUnpacked } from "#lab/ui/hooks.ts";
+import { getFeedback } from "./choices.tsx";
+import type { Grade, PredictPayload } from "./payload.ts";
+
+export function grade({ choices, selection }: PredictPayload, answer: number): Grade {
+  if (selection?.correct.includes(answer)) return { correct: true };
+  const wrong = new Map(selection?.wrong);
+  return choices?.[answer] ?? wrong.get(answer) ?? wrong.get(null) ?? { correct: false };
+}
+
+interface FeedbackProps {
+  payload: PredictPayload;
+  guess: number;
+  /** The answer to refute, if it's wrong. */
+  expanded: number | null;
+  onReset(): void;
+}
+
+export function Feedback({ payload, guess, expanded, onReset }: FeedbackProps) {
+  const { choices, selection, why } = payload;
+  const { correct } = grade(payload, guess);
+  const refuted = expanded === null ? null : grade(payload, expanded);
+  return (
+    <>
+      <p class="cl-feedback">{getFeedback(correct)}</p>
+      <p>
+        {selection && !correct && <b>{selection.answer} </b>}
+        {why}
+      </p>
+      {refuted?.wrong && (
+        <Refutation key={expanded} payload={payload} name={refuted.wrong} text={refuted.why} />
+      )}
+      <div class="cl-tools">
+        {choices && !refuted?.wrong && (
+          <span class="cl-note">Click a wrong answer to see a run that refutes it.</span>
+        )}
+        <Button icon="reset" text="Ask me again" class="cl-start-over" onClick={onReset} />
+      </div>
+    </>
+  );
+}
+
+function Refutation(props: { payload: PredictPayload; name: string; text?: string }) {
+  const { payload, name, text } = props;
+  const figure = useUnpacked<Record<string, FigurePayload>>(payload.packed)?.[name];
+  return (
+    <div class="cl-refutation">
+      <p>
+        <b>Misconception: </b>
+        <q>{payload.beliefs[name]}</q>
+        {text && ` ${text}`}
+      </p>
+      <div class="cl-stage">{figure && <Figure payload={figure} />}</div>
+    </div>
+  );
+}

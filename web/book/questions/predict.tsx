@@ -1,0 +1,70 @@
+/* A question whose answer is revealed after the reader guesses. A run refutes each wrong answer. */
+
+import { useRef, useState } from "preact/hooks";
+import { NO_SCROLL, useAfterRender } from "#lab/ui/hooks.ts";
+import { Icon } from "#lab/ui/icons.tsx";
+import type { WidgetProps } from "#lab/ui/mount.tsx";
+import { openAnswerStore } from "./answers.ts";
+import { useAutoplayHold } from "./autoplay.ts";
+import { Choices, getFeedback } from "./choices.tsx";
+import { Feedback, grade } from "./feedback.tsx";
+import type { PredictPayload } from "./payload.ts";
+import { SelectionField } from "./selection.tsx";
+
+const store = openAnswerStore("predictions");
+
+export function Predict({ payload }: WidgetProps<PredictPayload>) {
+  const { name, prompt, choices, selection } = payload;
+  const box = useRef<HTMLElement>(null);
+  const result = useRef<HTMLDivElement>(null);
+  const afterRender = useAfterRender();
+  const [guess, setGuess] = useState<number | null>(() => store.read()[name]?.answer ?? null);
+  const [expanded, setExpanded] = useState(guess);
+  const isAnswered = guess !== null;
+  useAutoplayHold(box, isAnswered);
+
+  function save(answer: number | null) {
+    const answers = store.read(); // Other questions write to the store too.
+    if (answer === null) delete answers[name];
+    else answers[name] = { answer, correct: grade(payload, answer).correct };
+    store.write(answers);
+    setGuess(answer);
+    setExpanded(answer);
+  }
+  function submit(answer: number) {
+    save(answer);
+    afterRender(() => {
+      result.current?.focus(NO_SCROLL);
+      result.current?.scrollIntoView({ block: "nearest" });
+    });
+  }
+  function reset() {
+    save(null);
+    afterRender(() => box.current?.querySelector("button")?.focus(NO_SCROLL));
+  }
+  const onChoose = isAnswered ? (i: number) => setExpanded(expanded === i ? null : i) : submit;
+
+  return (
+    <section ref={box} class="cl-question" aria-label="Predict">
+      <p class="cl-name">
+        <Icon name="question" />
+        Predict
+      </p>
+      {prompt.split("\n\n").map((text) => (
+        <p class="cl-prompt">{text}</p>
+      ))}
+      {selection && <SelectionField {...{ payload, selection, guess }} onAnswer={submit} />}
+      {choices && (
+        <div class="cl-field">
+          <Choices {...{ choices, guess, expanded, onChoose }} isGraded={isAnswered} />
+        </div>
+      )}
+      <div ref={result} class="cl-result" tabIndex={-1} hidden={!isAnswered}>
+        {isAnswered && <Feedback {...{ payload, guess, expanded }} onReset={reset} />}
+      </div>
+      <span class="vh" role="status">
+        {isAnswered && getFeedback(grade(payload, guess).correct)}
+      </span>
+    </section>
+  );
+}

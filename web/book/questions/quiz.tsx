@@ -1,0 +1,113 @@
+/* A quiz that asks one question at a time and reveals the answers at the end. */
+
+import { useState } from "preact/hooks";
+import type { WidgetProps } from "#lab/ui/mount.tsx";
+import { type Answer, openAnswerStore } from "./answers.ts";
+import { Mark, PillButton } from "./choices.tsx";
+import type { QuizQuestion } from "./payload.ts";
+import { Intro, Prompt, Series } from "./series.tsx";
+
+const TITLE = "Final quiz";
+const DONT_KNOW = { text: "I don’t know.", correct: false };
+const store = openAnswerStore("quiz");
+
+export function Quiz({ payload: { questions } }: WidgetProps<{ questions: QuizQuestion[] }>) {
+  const count = questions.length;
+  const [answers, setAnswers] = useState(store.read);
+  const unanswered = questions.findIndex(({ name }) => !(name in answers));
+  const [index, setIndex] = useState(unanswered < 0 ? count : -1);
+  const question = questions[index];
+  const choices = question && [...question.choices, DONT_KNOW];
+  const guess = answers[question?.name]?.answer ?? null;
+  const score = questions.filter(({ name }) => answers[name]?.correct).length;
+  const summary = index === count ? `${score} of ${count} right.` : "";
+
+  function save(next: Record<string, Answer>) {
+    store.write(next);
+    setAnswers(next);
+  }
+  function choose(answer: number) {
+    const { correct } = choices[answer];
+    save({ ...answers, [question.name]: { answer, correct } });
+  }
+  function deleteAnswers() {
+    save({});
+    setIndex(-1);
+  }
+
+  return (
+    <Series title={TITLE} screen={`${index}`} announcement={summary}>
+      {index < 0 && (
+        <Intro
+          title={TITLE}
+          text={`${count} questions, with answers at the end.`}
+          label={Object.keys(answers).length ? "Continue" : "Begin"}
+          onAsk={() => setIndex(unanswered)}
+        />
+      )}
+      {question && <Prompt {...{ questions, index, choices, guess }} onChoose={choose} />}
+      {summary && <p class="cl-feedback">{summary}</p>}
+      {summary && (
+        <ul class="cl-topics">
+          {questions.map((question) => (
+            <Topic {...question} {...answers[question.name]} />
+          ))}
+        </ul>
+      )}
+      <div class="cl-steps">
+        {question && index > 0 && (
+          <PillButton action="back" text="Back" onClick={() => setIndex(index - 1)} />
+        )}
+        {guess !== null && (
+          <PillButton
+            action="next"
+            text={index + 1 < count ? "Next" : "Done"}
+            onClick={() => setIndex(index + 1)}
+          />
+        )}
+        {summary && <DeleteButton onDelete={deleteAnswers} />}
+      </div>
+    </Series>
+  );
+}
+
+/** The result for one topic, with its question in a collapsed section. */
+const Topic = ({ topic, page, prompt, choices, why, answer, correct }: QuizQuestion & Answer) => (
+  <li>
+    <details>
+      <summary>
+        <i
+          data-correct={correct || undefined}
+          role="img"
+          aria-label={correct ? "correct" : "incorrect"}
+        >
+          <Mark correct={correct} />
+        </i>
+        <span>{topic}</span>
+      </summary>
+      <p>{prompt}</p>
+      {!correct && (
+        <p>
+          You said: <q>{(choices[answer] ?? DONT_KNOW).text}</q>
+        </p>
+      )}
+      <p>
+        <b>{choices.find((choice) => choice.correct)?.text}</b> {why}
+      </p>
+      <p class="cl-chapter-link">
+        <a href={`${page}.html`}>Read about it</a>.
+      </p>
+    </details>
+  </li>
+);
+
+function DeleteButton({ onDelete }: { onDelete(): void }) {
+  const [isConfirming, setConfirming] = useState(false);
+  return (
+    <PillButton
+      action={isConfirming ? "confirm-delete" : "delete"}
+      text={isConfirming ? "Really delete them?" : "Delete my answers"}
+      onClick={isConfirming ? onDelete : () => setConfirming(true)}
+    />
+  );
+}

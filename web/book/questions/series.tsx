@@ -1,0 +1,59 @@
+/* The parts of a series of questions, which are shown one at a time. */
+
+import type { ComponentChildren } from "preact";
+import { useLayoutEffect, useRef } from "preact/hooks";
+import { NO_SCROLL } from "#lab/ui/hooks.ts";
+import { Icon } from "#lab/ui/icons.tsx";
+import { Choices, type ChoicesProps, PillButton } from "./choices.tsx";
+import type { QuizQuestion } from "./payload.ts";
+
+interface SeriesProps {
+  title: string;
+  /** Identifies what is shown. When it changes, the focus returns to the top. */
+  screen: string;
+  announcement: string;
+  children: ComponentChildren;
+}
+
+export function Series({ title, screen, announcement, children }: SeriesProps) {
+  const body = useRef<HTMLDivElement>(null);
+  const previous = useRef(screen);
+  useLayoutEffect(() => {
+    if (screen !== previous.current) body.current?.focus(NO_SCROLL);
+    previous.current = screen;
+  });
+  return (
+    <section class="cl-question" aria-label={title}>
+      <div ref={body} tabIndex={-1}>
+        {children}
+      </div>
+      <span class="vh" role="status">
+        {announcement}
+      </span>
+    </section>
+  );
+}
+
+export const Intro = (props: { title: string; text: string; label: string; onAsk(): void }) => (
+  <div class="cl-begin">
+    <p>
+      <b>{props.title}: </b>
+      {props.text}
+    </p>
+    <PillButton action="ask" text={props.label} onClick={props.onAsk} />
+  </div>
+);
+
+/** A question, with its number and its choices. */
+export const Prompt = (props: ChoicesProps & { questions: QuizQuestion[]; index: number }) => (
+  <>
+    <p class="cl-name">
+      <Icon name="question" />
+      {`${props.index + 1} of ${props.questions.length}`}
+    </p>
+    <p class="cl-prompt">{props.questions[props.index].prompt}</p>
+    <div class="cl-field">
+      <Choices {...props} />
+    </div>
+  </>
+);

@@ -1,0 +1,209 @@
+/*
+ * The playground's only state: a time, and the excerpt of the run around it.
+ *
+ * Python computes an excerpt from a spec (settings, seed and timed actions) and returns the spec
+ * with it. A change therefore takes effect only when Python has applied it.
+ */
+
+import { batch, computed, type Signal, signal, useSignal, useSignalEffect } from "@preact/signals";
+import { useEffect, useLayoutEffect, useMemo } from "preact/hooks";
+import { type FigurePayload, listViolated } from "#lab/figure/payload.ts";
+import { Player, useAnimation } from "#lab/player/player.ts";
+import { indexScene } from "#lab/scene/run.ts";
+import type { Timing } from "#lab/scene/timing.ts";
+import type { Scene } from "#lab/scene/types.ts";
+import { getErrorMessage, isMotionAllowed } from "#lab/shared/values.ts";
+import type { ElementRef } from "#lab/ui/hooks.ts";
+import { useServices } from "#lab/ui/services.ts";
+import { type Ask, type Tasks, useTasks } from "#lab/ui/tasks.ts";
+
+const START_TIME = 5; // skips half of the wait for the first timeout
+const PREFETCH = 20; // fetch the next excerpt when less simulated time than this remains
+const UNITS_PER_SECOND = 1.1; // simulated time, at normal speed; a message takes about 1.2
+
+/** Something that the reader did. See live.py. */
+export interface Action {
+  kind: string;
+  node?: number;
+  to?: number;
+}
+/** Everything that determines a run. */
+export interface Spec {
+  rule: string;
+  servers: number;
+  randomized: boolean;
+  seed: number;
+  actions: (Action & { time: number })[];
+  /** The reader's own server, and the challenge that it is a draft of. It replaces `rule`. */
+  own?: { exercise: string; code: string };
+}
+/** The part of a run from time `start` to `end`. */
+export interface Excerpt {
+  spec: Spec;
+  start: number;
+  end: number;
+  /** The error or violation with which a run of the reader's code stops, at `end`. */
+  stop: { text: string; line: number | null } | null;
+  scene: Scene;
+  /** The longest election timeout. */
+  timeout: number;
+  networks: { time: number; isolated: number[]; blocked: number[][] }[];
+  notes: { time: number; text: string; mission: string | null }[];
+  sizes: number[];
+  /** The switches, each with the name of the rule that it is part of. The first turns nothing off. */
+  rules: { name: string; group: string }[];
+  missions: Mission[];
+}
+export interface Mission {
+  id: string;
+  title: string;
+  hint: string;
+}
+
+export class LiveRun {
+  /** The reader's changes, in the order of the clicks. */
+  readonly tasks: Tasks;
+  readonly excerpt: Signal<Excerpt>;
+  /** The time at which the clock waits for Python to apply a change. */
+  readonly #heldAt = signal<number | null>(null);
+  /** Its position is the simulated time. */
+  readonly player = new Player(() => ({
+    end: this.#heldAt.value ?? this.excerpt.value.end,
+    getDuration: () => 1 / UNITS_PER_SECOND,
+    isGrowing: true,
+  }));
+  readonly time = this.player.position;
+  /** The furthest time that the run has reached, and the last one that the reader asked to see. */
+  readonly latest = signal(START_TIME);
+  readonly sought = signal(START_TIME);
+  /** A run that breaks a property, while the reader is looking at it. */
+  readonly counterexample = signal<FigurePayload | null>(null);
+
+  readonly run = computed(() => {
+    const { scene } = this.excerpt.value;
+    const times = [0, ...scene.steps.map(({ t }) => t)];
+    return indexScene(scene, { T: times, U: times });
+  });
+  /** Everything happens at its simulated time, and nothing stops. */
+  readonly timing = computed((): Timing => ({
+    U: this.run.value.U,
+    stops: [],
+    longestTimeout: this.excerpt.value.timeout,
+  }));
+  readonly k = computed(() => this.run.value.stepAt(this.time.value));
+  readonly network = computed(() => this.excerpt.value.networks.findLast(this.#isPast)!);
+  readonly #noteCount = computed(() => this.excerpt.value.notes.filter(this.#isPast).length);
+  readonly notes = computed(() => this.excerpt.value.notes.slice(0, this.#noteCount.value));
+  /** Why the run has stopped, once it has. */
+  readonly stop = computed(() => {
+    const { stop, end } = this.excerpt.value;
+    return this.time.value >= end ? stop : null;
+  });
+  readonly #isPast = ({ time }: { time: number }) => time <= this.time.value;
+
+  constructor(tasks: Tasks, opening: Excerpt) {
+    this.tasks = tasks;
+    this.excerpt = signal(opening);
+    this.player.seek(START_TIME);
+    this.latest.value = this.time.value;
+  }
+
+  /** Make an action happen now, in place of any later actions. */
+  act(action: Action) {
+    if (this.stop.value) return this.tasks.warn("This run has stopped. Rewind it or start over.");
+    this.tasks.enqueue(action.kind, "change this run", (ask) => {
+      const earlier = this.excerpt.value.spec.actions.filter(this.#isPast);
+      const time = Math.round(this.time.value * 1000 + 2) / 1000; // after every step shown so far
+      return this.#load(ask, time, { actions: [...earlier, { ...action, time }] });
+    });
+  }
+  restart(settings: Partial<Spec>) {
+    this.tasks.enqueue("start", "start another run", async (ask) => {
+      const hadStopped = this.stop.value; // It wasn't the reader who paused it.
+      await this.#load(ask, START_TIME, { ...settings, actions: [] });
+      if (hadStopped && isMotionAllowed()) this.player.play();
+    });
+  }
+  seek(time: number) {
+    this.player.pause();
+    this.sought.value = time;
+    this.tasks.enqueue("seek", "show that time", async (ask) => {
+      const { start, end } = this.excerpt.value;
+      if (time !== this.sought.value) return; // The slider has moved on.
+      if (start <= time && time <= end) this.player.seek(time);
+      else await this.#load(ask, time);
+    });
+  }
+  /** Play the scripted counterexample for the rule that is turned off. */
+  showFailure() {
+    this.player.pause();
+    this.tasks.run("failure", "show a known failure", async (ask) => {
+      const { rule } = this.excerpt.value.spec;
+      const { stage } = await ask<{ stage: FigurePayload }>({ type: "raft_example", rule });
+      const show = listViolated(stage.entries[0].seeds[0][0]);
+      this.counterexample.value = { ...stage, show };
+    });
+  }
+
+  async #load(ask: Ask, time: number, changes?: Partial<Spec>) {
+    this.#heldAt.value = this.time.value;
+    const spec = { ...this.excerpt.value.spec, ...changes };
+    const excerpt = await fetchExcerpt(ask, spec, time).finally(() => (this.#heldAt.value = null));
+    batch(() => {
+      const wasPlaying = this.player.playing.value;
+      this.excerpt.value = excerpt;
+      if (changes) this.latest.value = Math.min(time, excerpt.end);
+      this.player.seek(time);
+      if (wasPlaying) this.player.play();
+    });
+  }
+}
+
+export async function fetchExcerpt(ask: Ask, { own, ...spec }: Partial<Spec>, time = START_TIME) {
+  const request = { type: "raft_live", ...spec, yours: !!own, time };
+  const { excerpt } = await ask<{ excerpt: Excerpt }>(
+    own ? { type: "with", ...own, request } : request,
+  );
+  return { ...excerpt, spec: { ...excerpt.spec, own } };
+}
+
+/** Create the run, and play it while an element is on screen. */
+export function useLiveRun(ref: ElementRef, opening: Excerpt) {
+  const tasks = useTasks();
+  const live = useMemo(() => new LiveRun(tasks, opening), []);
+  useAnimation(ref, live.player);
+  useLayoutEffect(() => void (isMotionAllowed() && live.player.play()), []);
+  useSignalEffect(() => void (live.latest.value = Math.max(live.latest.peek(), live.time.value)));
+  usePrefetch(live);
+  const { preload } = useServices();
+  useEffect(() => preload?.(), []); // Every click needs Python.
+  return live;
+}
+
+/** Fetch the next excerpt ahead of playback. A failure is reported when playback gets there. */
+function usePrefetch({ tasks, excerpt, player, time }: LiveRun) {
+  const background = useTasks();
+  const failure = useSignal<{ after: Excerpt; text: string } | null>(null);
+
+  async function prefetch(ask: Ask) {
+    const after = excerpt.value;
+    try {
+      const next = await fetchExcerpt(ask, after.spec, time.value);
+      if (excerpt.value === after && next.start <= time.value) excerpt.value = next;
+    } catch (error) {
+      failure.value = { after, text: getErrorMessage(error) };
+    }
+  }
+  useSignalEffect(() => {
+    const remaining = excerpt.value.end - time.value;
+    if (!player.playing.value || tasks.isPending() || remaining >= PREFETCH) return;
+    if (excerpt.value.stop) return void (remaining === 0 && player.pause());
+    if (failure.value?.after !== excerpt.value)
+      background.run("next", "continue this run", prefetch);
+    else if (remaining === 0) {
+      tasks.warn(failure.value.text);
+      failure.value = null;
+      player.pause();
+    }
+  });
+}

@@ -1,0 +1,63 @@
+/* What goes beside the ring: the votes of the latest election, and the logs. */
+
+import { useLayoutEffect } from "preact/hooks";
+import { getRuler } from "#lab/panels/picture.tsx";
+import { chipsText } from "#lab/scene/chips.ts";
+import type { NodeState } from "#lab/scene/types.ts";
+import { useSize } from "#lab/ui/hooks.ts";
+import { createLogPanel } from "#lab/views/logs/panel.ts";
+import { getField } from "#lab/views/nodes.ts";
+import { attrs, s } from "#lab/views/svg.ts";
+import type { LiveRun } from "./live.ts";
+
+const ROW_PITCH = 37; // pixels
+
+const read = (state: NodeState, name: string) => chipsText(getField(state, name));
+
+/** A row for each candidate of the latest term, with as many places as it takes to win. */
+export function Tally({ live }: { live: LiveRun }) {
+  const { names, states, n, slot } = live.run.value;
+  const servers = states[live.k.value];
+  const term = Math.max(...servers.map((state) => Number(read(state, "current_term"))));
+  const votes = servers.map(
+    (state) => (read(state, "current_term") === `${term}` && state.candidates) || [],
+  );
+  const majority = Math.floor(n / 2) + 1;
+  function renderRow(candidate: string) {
+    const voters = names.filter((_, i) => votes[i].includes(candidate));
+    const places = Array.from({ length: Math.max(majority, voters.length) }, (_, i) => voters[i]);
+    const label = `${candidate} has ${voters.length} of the ${majority} votes it needs`;
+    return (
+      <span data-slot={slot(candidate)} role="img" aria-label={label}>
+        <b>{candidate}</b>
+        {places.map((voter) => (
+          <i class={voter ? "cast" : ""}>{voter}</i>
+        ))}
+      </span>
+    );
+  }
+  return (
+    <div class="cl-tally">
+      <p>{term ? `Votes in term ${term}` : "No votes yet"}</p>
+      {names.filter((name) => votes.flat().includes(name)).map(renderRow)}
+    </div>
+  );
+}
+
+export function Logs({ live }: { live: LiveRun }) {
+  const { ref, width } = useSize();
+  const [run, k] = [live.run.value, live.k.value];
+  useLayoutEffect(() => {
+    if (!width) return;
+    const ruler = getRuler(ref.current!);
+    const { height, draw } = createLogPanel({ run, ruler }, { width, rowPitch: ROW_PITCH });
+    ref.current!.replaceChildren(
+      s(
+        "svg.cl-network.cl-logs",
+        attrs({ viewBox: `0 0 ${width} ${height}`, height, role: "group", "aria-label": "Logs" }),
+        draw(k),
+      ),
+    );
+  }, [run, k, width]);
+  return <div ref={ref} class="cl-log-table" />;
+}

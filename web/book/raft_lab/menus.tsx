@@ -1,0 +1,84 @@
+/* The contents of the menus that open when a server or a message is clicked. */
+
+import { chipsText } from "#lab/scene/chips.ts";
+import type { Field, Message } from "#lab/scene/types.ts";
+import type { Action, LiveRun } from "./live.ts";
+
+interface MenuProps {
+  live: LiveRun;
+  onAction(action: Action): void;
+}
+
+export function ServerMenu({ live, node, onAction }: MenuProps & { node: number }) {
+  const [run, k, network] = [live.run.value, live.k.value, live.network.value];
+  const { state, status, fields } = run.states[k][node];
+  const isDown = state === "crashed";
+  const isIsolated = network.isolated.includes(node);
+  const act = (kind: string, to?: number) => () => onAction({ kind, node, to });
+  const renderLink = (name: string, to: number) => {
+    const isBlocked = network.blocked.some(([a, b]) => a === node && b === to);
+    return (
+      <button
+        aria-pressed={isBlocked}
+        aria-label={`Block messages to ${name}`}
+        onClick={act(isBlocked ? "unblock" : "block", to)}
+      >
+        {name}
+      </button>
+    );
+  };
+  return (
+    <>
+      <b>
+        {run.names[node]}: {status}
+      </b>
+      <div class="cl-actions">
+        <button onClick={act(isDown ? "restart" : "crash")}>{isDown ? "Restart" : "Crash"}</button>
+        <button onClick={act(isIsolated ? "reconnect" : "isolate")}>
+          {isIsolated ? "Reconnect" : "Cut off"}
+        </button>
+        <button disabled={isDown} onClick={act("timeout")}>
+          Time out now
+        </button>
+        <button disabled={isDown} onClick={act("command")}>
+          Send it a command
+        </button>
+      </div>
+      <div class="cl-links">
+        Block messages to
+        {run.names.map((name, to) => to !== node && renderLink(name, to))}
+      </div>
+      <Fields fields={fields} />
+    </>
+  );
+}
+
+export function MessageMenu({ live, message, onAction }: MenuProps & { message: Message }) {
+  const { from, to, label, fields } = message;
+  const { names } = live.run.value;
+  const link = `from ${names[from]} to ${names[to]}`;
+  return (
+    <>
+      <b>
+        {label} {link}
+      </b>
+      <button onClick={() => onAction({ kind: "drop", node: from, to })}>
+        Drop what's in flight {link}
+      </button>
+      <Fields fields={fields} />
+    </>
+  );
+}
+
+function Fields({ fields }: { fields: Field[] }) {
+  return (
+    <dl>
+      {fields.map(([name, value]) => (
+        <>
+          <dt>{name}</dt>
+          <dd>{chipsText(value)}</dd>
+        </>
+      ))}
+    </dl>
+  );
+}

@@ -1,0 +1,57 @@
+/* The Raft playground: a cluster that keeps running while the reader interferes with it. */
+
+import { useRef } from "preact/hooks";
+import { Figure } from "#lab/figure/figure.tsx";
+import { Dialog } from "#lab/ui/dialog.tsx";
+import { SUPPRESS_SHORTCUTS } from "#lab/ui/hooks.ts";
+import type { WidgetProps } from "#lab/ui/mount.tsx";
+import { findDraft, useDraftSync } from "../editor/drafts.ts";
+import { Cluster } from "./cluster.tsx";
+import { Code } from "./code.tsx";
+import { Playback, Settings } from "./controls.tsx";
+import { type Excerpt, useLiveRun } from "./live.ts";
+import { Missions, Story } from "./story.tsx";
+
+interface Payload {
+  excerpt: Excerpt;
+  /** The challenges whose drafts it can run, latest first. */
+  drafts: string[];
+}
+
+export function RaftLab({ payload: { excerpt, drafts } }: WidgetProps<Payload>) {
+  const ref = useRef<HTMLElement>(null);
+  const live = useLiveRun(ref, excerpt);
+  const counterexample = live.counterexample.value;
+  const { own } = live.excerpt.value.spec;
+  useDraftSync();
+
+  return (
+    <>
+      <section
+        ref={ref}
+        class="cl-playground"
+        aria-label="Raft playground"
+        aria-busy={live.tasks.isPending()}
+        tabindex={-1}
+        {...SUPPRESS_SHORTCUTS}
+      >
+        <Missions live={live} />
+        <Cluster live={live} />
+        <Story live={live} />
+        <Playback live={live} />
+        <Settings live={live} draft={findDraft(drafts)} />
+        {own && <Code live={live} />}
+      </section>
+      {counterexample && (
+        <Dialog
+          label="Counterexample"
+          backLabel="Back to the playground"
+          onClose={() => (live.counterexample.value = null)}
+        >
+          <p>{counterexample.entries[0].about}</p>
+          <Figure payload={counterexample} isRequested />
+        </Dialog>
+      )}
+    </>
+  );
+}

@@ -1,0 +1,51 @@
+import assert from "node:assert/strict";
+import test from "node:test";
+import * as timeline from "../lab/scene/timeline.ts";
+
+const { bisect, createSpanIndex } = timeline;
+const stepsAt = (...times) => times.map((t) => ({ t }));
+const gaps = (U) => U.slice(1).map((u, k) => u - U[k]);
+
+test("buildTimeline spreads out simultaneous steps and shortens idle periods", () => {
+  const { T, U } = timeline.buildTimeline(stepsAt(0, 0, 0, 1, 50, 51));
+  assert.deepEqual(T, [0, 0, 0, 0, 1, 50, 51]);
+  assert.equal(U[0], -timeline.LEAD);
+  for (const gap of gaps(U)) assert.ok(gap > 0 && gap <= timeline.MAX_GAP + 1e-9, `${gap}`);
+  assert.ok(Math.abs(U[5] - U[4] - timeline.MAX_GAP) < 1e-9, "49 units of waiting");
+  assert.ok(Math.abs(U[6] - U[5] - 1) < 1e-9, "spacing after an idle period is preserved");
+});
+
+test("buildTimeline handles runs of zero duration", () => {
+  assert.deepEqual(
+    gaps(timeline.buildTimeline(stepsAt(0, 0)).U).map((gap) => gap > 0.29),
+    [true, true],
+  );
+  assert.deepEqual(timeline.buildTimeline([]), { T: [0], U: [-timeline.LEAD] });
+});
+
+test("bisect finds the last element <= x", () => {
+  const list = [0, 1, 1, 4];
+  assert.deepEqual(
+    [-1, 0, 0.5, 1, 3, 4, 9].map((x) => bisect(list, x)),
+    [0, 0, 0, 2, 2, 3, 3],
+  );
+});
+
+test("the span index matches a linear scan", () => {
+  const N = 200;
+  let seed = 7;
+  const random = (n) => (seed = (seed * 48271) % 2147483647) % n;
+  const items = Array.from({ length: 300 }, () => {
+    const a = random(N);
+    return { a, b: Math.min(N, a + random(90)) };
+  });
+  const findItems = createSpanIndex(items, N);
+  for (let i = 0; i < 50; i++) {
+    const a = random(N);
+    const b = Math.min(N, a + random(60));
+    const expected = items.filter((item) => item.a <= b && item.b >= a);
+    const actual = findItems(a, b);
+    assert.equal(actual.length, expected.length);
+    assert.deepEqual(new Set(actual), new Set(expected));
+  }
+});
