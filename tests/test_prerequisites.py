@@ -6,7 +6,7 @@ from types import SimpleNamespace
 
 import pytest
 
-from consensus_lab.widgets.figure import recording
+from consensus_lab.widgets import recording
 from tests import prerequisites
 from tools import install_browser
 from tools.cache import ROOT

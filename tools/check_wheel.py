@@ -5,7 +5,7 @@ import sys
 from contextlib import chdir
 from pathlib import Path
 
-import consensus_book.hosts.handlers
+import consensus_book.worker
 import consensus_lab
 
 package = Path(consensus_lab.__file__).parent

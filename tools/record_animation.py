@@ -6,7 +6,7 @@ from tempfile import TemporaryDirectory
 import nbformat
 from playwright.sync_api import sync_playwright
 
-from consensus_lab.widgets.figure.recording import find_chromium
+from consensus_lab.widgets.recording import find_chromium
 from tools.cache import ROOT
 from tools.cells import find_dependencies, run_cell
 

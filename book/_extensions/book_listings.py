@@ -37,7 +37,7 @@ def compute_key(original, code):
 
 def check_suggestions(listing):
     """Check each suggested edit as the page would, and return the results by key."""
-    from consensus_book.hosts.handlers import handle_request_json  # slow to import, and not needed to build the book
+    from consensus_book.worker import handle_request_json  # slow to import, and not needed to build the book
 
     original, results = read_code(listing), {}
     for suggestion in listing.suggestions:

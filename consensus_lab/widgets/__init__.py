@@ -9,20 +9,20 @@ from typing import TYPE_CHECKING, Any
 if TYPE_CHECKING:
     from consensus_lab.widgets.base import BUNDLE_FOLDERS as BUNDLE_FOLDERS
     from consensus_lab.widgets.base import BaseWidget as BaseWidget
-    from consensus_lab.widgets.experiment.experiment import Experiment as Experiment
-    from consensus_lab.widgets.figure.figure import Figure as Figure
-    from consensus_lab.widgets.figure.moments import Moment as Moment
-    from consensus_lab.widgets.stage.stage import Stage as Stage
-    from consensus_lab.widgets.state_graph.state_graph import GraphView as GraphView
+    from consensus_lab.widgets.experiment import Experiment as Experiment
+    from consensus_lab.widgets.figure import Figure as Figure
+    from consensus_lab.widgets.graph_view import GraphView as GraphView
+    from consensus_lab.widgets.moments import Moment as Moment
+    from consensus_lab.widgets.stage import Stage as Stage
 
 _MODULES = {
     "BUNDLE_FOLDERS": "base",
     "BaseWidget": "base",
-    "Experiment": "experiment.experiment",
-    "Figure": "figure.figure",
-    "Moment": "figure.moments",
-    "Stage": "stage.stage",
-    "GraphView": "state_graph.state_graph",
+    "Experiment": "experiment",
+    "Figure": "figure",
+    "Moment": "moments",
+    "Stage": "stage",
+    "GraphView": "graph_view",
 }
 __all__ = list(_MODULES)  # pyright: ignore[reportUnsupportedDunderAll]
 

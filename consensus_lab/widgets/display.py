@@ -5,8 +5,8 @@ from typing import Any
 from consensus_lab.checker import Report, StateGraph
 from consensus_lab.model import Run, System
 from consensus_lab.widgets.base import BaseWidget
-from consensus_lab.widgets.stage.stage import Stage
-from consensus_lab.widgets.state_graph.state_graph import GraphView
+from consensus_lab.widgets.graph_view import GraphView
+from consensus_lab.widgets.stage import Stage
 
 MAX_EVENTS, MAX_CONFIGURATIONS = 1_000, 10_000  # larger objects are displayed as text
 

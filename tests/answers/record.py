@@ -23,7 +23,7 @@ from pathlib import Path
 import consensus_lab
 from consensus_book.catalog import CATALOG, LISTINGS
 from consensus_book.grading.playground import TEMPLATE_SETTINGS, TEMPLATES, read_template
-from consensus_book.hosts.handlers import handle_request_json
+from consensus_book.worker import handle_request_json
 from consensus_lab import FuzzResult, StateGraph
 from consensus_lab.text import format_count, show
 from consensus_lab.viz.scene.compression import unpack

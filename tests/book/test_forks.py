@@ -18,7 +18,7 @@ sys.pycache_prefix, sys.dont_write_bytecode = "/tmp/bytecode", False
 for page, payloads in json.loads(PAGES).items():
     for name in [name for name in sys.modules if name.startswith("consensus_")]:
         del sys.modules[name]
-    handle_request_json = importlib.import_module("consensus_book.hosts.handlers").handle_request_json
+    handle_request_json = importlib.import_module("consensus_book.worker").handle_request_json
     for payload in payloads:
         for entry in payload["entries"]:
             run = entry["seeds"][0][0]["run"]

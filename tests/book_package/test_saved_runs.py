@@ -8,7 +8,7 @@ from pathlib import Path
 import pytest
 
 RUNS = [json.loads(line) for line in Path(__file__).with_name("saved_runs.jsonl").read_bytes().splitlines()]
-WORKER = "from consensus_book.hosts.handlers import handle_request_json; print(handle_request_json(input()))"
+WORKER = "from consensus_book.worker import handle_request_json; print(handle_request_json(input()))"
 
 
 @pytest.mark.parametrize("run", RUNS, ids=lambda run: str(run["system"]["protocol"]))

@@ -10,8 +10,7 @@ from PIL import Image, ImageChops, ImageSequence
 from consensus_lab import System, simulate
 from consensus_lab.protocols import MajorityVote
 from consensus_lab.protocols.raft.raft import Raft
-from consensus_lab.widgets import Figure, Stage
-from consensus_lab.widgets.figure import recording
+from consensus_lab.widgets import Figure, Stage, recording
 
 
 def export_and_open(page, path, stage):

@@ -6,7 +6,7 @@ import re
 import pytest
 from playwright.sync_api import expect
 
-from consensus_book.hosts.handlers import handle_request_json
+from consensus_book.worker import handle_request_json
 from consensus_lab import Crash, Run
 from consensus_lab.viz.scene.compression import unpack
 from consensus_lab.widgets.dispatch import handle_request

@@ -4,7 +4,7 @@ import json
 
 import pytest
 
-from consensus_book.hosts.handlers import handle_request_json
+from consensus_book.worker import handle_request_json
 from consensus_lab.io import collect_source
 from consensus_lab.protocols import MajorityVote
 from tests.kernels import run_cells

@@ -7,20 +7,20 @@ from types import SimpleNamespace
 import pytest
 
 from consensus_book.chapters.flp.adversary_game.adversary_game import play_round
-from consensus_book.chapters.flp.adversary_game.handlers import build_opening, judge
+from consensus_book.chapters.flp.adversary_game.game_requests import build_opening, judge
 from consensus_book.games import positions
 from consensus_book.games.positions import build_position
-from consensus_book.hosts.handlers import handle_request_json
 from consensus_book.protocols import BenOr
 from consensus_book.widgets import AdversaryGame
+from consensus_book.worker import handle_request_json
 from consensus_lab import Crash, Message, Node, ProtocolError, Run, Script, System, Timeout, explore
 from consensus_lab.protocols import Coordinator, MajorityVote, RotatingCoordinator, TieBreakVote
 from consensus_lab.protocols.voting import VoteFor
 from consensus_lab.text import show
 from consensus_lab.viz.scene.enabled_events import tabulate_enabled_events
 from consensus_lab.viz.scene.scene import build_scene
+from consensus_lab.widgets import stage_requests as random_choice
 from consensus_lab.widgets.dispatch import handle_request
-from consensus_lab.widgets.stage import handlers as random_choice
 from tests.viz.scene.scenes import list_offered
 from tests.widgets.precompute import precomputing
 

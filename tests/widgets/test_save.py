@@ -4,8 +4,7 @@ import pytest
 
 from consensus_lab import ProtocolError, System, simulate
 from consensus_lab.protocols import MajorityVote
-from consensus_lab.widgets import Figure
-from consensus_lab.widgets.figure import recording
+from consensus_lab.widgets import Figure, recording
 
 
 @pytest.fixture(scope="module")

@@ -147,7 +147,7 @@ class Block:
             raise ModuleNotFoundError(f"No module named {name!r}", name=name)
 sys.meta_path.insert(0, Block())
 import consensus_lab
-import consensus_book.hosts.handlers
+import consensus_book.worker
 from consensus_lab.protocols import MajorityVote
 from consensus_lab.widgets.dispatch import handle_request
 from consensus_lab.viz import Picture, draw_run
@@ -167,7 +167,7 @@ def test_only_widgets_import_other_packages():
 
 
 def test_exported_page_omits_the_protocols_source(tmp_path, monkeypatch):
-    monkeypatch.setattr("consensus_lab.widgets.stage.stage.collect_source", lambda _: "class Private(Node): ...")
+    monkeypatch.setattr("consensus_lab.widgets.stage.collect_source", lambda _: "class Private(Node): ...")
     stage = Stage(simulate(System(MajorityVote, 2, {0: "red"}), seed=1))
     stage.to_html(tmp_path / "run.html")
     assert "Private" in stage.payload["source"]

@@ -23,7 +23,7 @@ from typing import Any
 
 import consensus_book.widgets  # noqa: F401  registers the bundle that draws a result
 from consensus_book.catalog import CATALOG
-from consensus_book.hosts.handlers import handle_request_json
+from consensus_book.worker import handle_request_json
 from consensus_lab.widgets import BaseWidget
 
 MAX_MEMORY = 4 * 2**30  # bytes per process

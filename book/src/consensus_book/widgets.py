@@ -2,12 +2,12 @@
 
 from pathlib import Path
 
-import consensus_book.hosts.handlers  # noqa: F401  registers the requests that the widgets send
+import consensus_book.worker  # noqa: F401  registers the requests that the widgets send
 from consensus_book.chapters.flp.adversary_game.adversary_game import AdversaryGame
 from consensus_book.chapters.paxos.derive.derive import Derive
-from consensus_book.chapters.replication.linearization_points.linearization_points import LinearizationPoints
+from consensus_book.chapters.replication.linearization_points import LinearizationPoints
 from consensus_book.chapters.replication.raft_lab.raft_lab import RaftLab
-from consensus_book.chapters.voting.majorities.majorities import Majorities
+from consensus_book.chapters.voting.majorities import Majorities
 from consensus_book.grading.editor.outcome_view import OutcomeView
 from consensus_book.grading.editor.widgets import Exercise, YourProtocol
 from consensus_book.printed.narration import ChapterFigure

@@ -7,7 +7,7 @@ from book_listings import build_payload, read_code
 
 from consensus_book.catalog import LISTINGS
 from consensus_book.grading.listing import Suggestion
-from consensus_book.hosts.handlers import handle_request_json
+from consensus_book.worker import handle_request_json
 
 
 @cache

@@ -11,7 +11,7 @@ from consensus_book.chapters.replication import listings as replication
 from consensus_book.chapters.voting import listings as voting
 from consensus_book.exercises import read_template
 from consensus_book.grading import search
-from consensus_book.grading.editor.handlers import load_namespace
+from consensus_book.grading.editor.editor_requests import load_namespace
 from consensus_lab import ProtocolError, Run, explore
 from consensus_lab.checker import compute_valencies
 from tests.book_package.listings.cells import check_listing, edit_listing, read_listing, read_suggested_results, send

@@ -11,7 +11,7 @@ import pytest
 from consensus_book.exercises import CATALOG
 from consensus_book.grading.interpreter_state import InterpreterSnapshot
 from consensus_book.grading.submission import SubmissionError, load_submission
-from consensus_book.hosts.handlers import handle_request_json
+from consensus_book.worker import handle_request_json
 from consensus_lab import Node, ProtocolError, Run, System, simulate
 from consensus_lab.io import parse_json
 from consensus_lab.protocols import MajorityVote

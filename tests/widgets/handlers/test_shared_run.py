@@ -110,7 +110,7 @@ def test_open_run_handles_arbitrary_json(value):
 def test_message_flood_is_rejected_before_building_scene(monkeypatch):
     flood = [["propose", 0.0, k % 30, "red"] for k in range(666)]
     system = simulate(System(MajorityVote, 30, {0: "red"}), max_events=0).to_object()["system"]
-    monkeypatch.delattr("consensus_lab.widgets.stage.handlers.build_scene_reply")
+    monkeypatch.delattr("consensus_lab.widgets.stage_requests.build_scene_reply")
     assert "too many messages in flight" in open_run(DATA | {"system": system, "events": flood})["error"]
 
 

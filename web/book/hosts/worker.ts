@@ -22,7 +22,7 @@ const BOOTSTRAP = `
 import importlib, random
 importlib.invalidate_caches()
 random.seed()
-from consensus_book.hosts.handlers import handle_request_json
+from consensus_book.worker import handle_request_json
 handle_request_json`;
 
 /**

@@ -3,7 +3,7 @@
 from consensus_lab.model import DEFAULT_TIME_STEP, ProtocolError
 from consensus_lab.viz._types import JsonObject
 from consensus_lab.widgets.dispatch import Context, handler
-from consensus_lab.widgets.stage.handlers import handle_open
+from consensus_lab.widgets.stage_requests import handle_open
 
 
 @handler("state")

@@ -7,7 +7,7 @@ from typing import Any
 
 import traitlets
 
-import consensus_lab.widgets.stage.handlers  # noqa: F401  registers the widget's requests
+import consensus_lab.widgets.stage_requests  # noqa: F401  registers the widget's requests
 from consensus_lab.checker import Report
 from consensus_lab.io import collect_source
 from consensus_lab.model import Property, Run
@@ -16,7 +16,7 @@ from consensus_lab.viz.figures.picture import Picture
 from consensus_lab.viz.figures.spacetime import draw_scene
 from consensus_lab.viz.scene.scene import build_scene
 from consensus_lab.widgets.base import BaseWidget
-from consensus_lab.widgets.stage.findings import build_report_entries
+from consensus_lab.widgets.findings import build_report_entries
 
 Entries = list[tuple[str, Sequence[Run]]]  # runs by title
 

@@ -3,7 +3,7 @@
 import json
 from typing import Any
 
-import consensus_lab.widgets.state_graph.handlers  # noqa: F401  registers the widget's requests
+import consensus_lab.widgets.graph_requests  # noqa: F401  registers the widget's requests
 from consensus_lab.checker import StateGraph
 from consensus_lab.io import collect_source
 from consensus_lab.model import Event, Node, ProtocolError, Run, System

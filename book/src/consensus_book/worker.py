@@ -7,11 +7,11 @@ This is the entry point of the Pyodide worker, so nothing that it imports may ne
 
 from functools import cache
 
-import consensus_book.chapters.flp.adversary_game.handlers
-import consensus_book.chapters.paxos.derive.handlers
+import consensus_book.chapters.flp.adversary_game.game_requests
+import consensus_book.chapters.paxos.derive.derive_requests
 import consensus_book.chapters.replication.raft_lab.live
 import consensus_book.chapters.replication.raft_lab.variants
-import consensus_book.grading.editor.handlers
+import consensus_book.grading.editor.editor_requests
 import consensus_book.protocols
 from consensus_book.chapters import deeper, paxos, replication, voting
 from consensus_lab import Node

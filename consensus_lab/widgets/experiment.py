@@ -18,8 +18,8 @@ from consensus_lab.model import Property, hide_library_frames
 from consensus_lab.viz.figures.picture import Picture
 from consensus_lab.viz.figures.style import color, style
 from consensus_lab.widgets.base import BaseWidget, read_bundle, render_payload_script
-from consensus_lab.widgets.figure.figure import Figure
-from consensus_lab.widgets.figure.moments import join_captions
+from consensus_lab.widgets.figure import Figure
+from consensus_lab.widgets.moments import join_captions
 from consensus_lab.widgets.precompute import is_precomputing
 
 if TYPE_CHECKING:

@@ -8,7 +8,7 @@ from typing import Any, Literal, get_args
 from consensus_lab.model import CONSENSUS, Property, ProtocolError, Run, System, Termination, hide_library_frames
 from consensus_lab.viz.figures.spacetime import draw_scene
 from consensus_lab.viz.scene.scene import default_properties
-from consensus_lab.widgets.figure.moments import (
+from consensus_lab.widgets.moments import (
     Condition,
     Moment,
     fill_captions,
@@ -16,8 +16,8 @@ from consensus_lab.widgets.figure.moments import (
     list_default_moments,
     locate_moments,
 )
-from consensus_lab.widgets.figure.recording import record_gif, record_png
-from consensus_lab.widgets.stage.stage import Entries, Stage, count_shared_events
+from consensus_lab.widgets.recording import record_gif, record_png
+from consensus_lab.widgets.stage import Entries, Stage, count_shared_events
 
 View = Literal["cards", "ring", "logs", "cluster", "spacetime", "ballots"]
 Moments = Sequence[Moment | tuple[Any, ...]]

@@ -1,1 +1,0 @@
-"""The widget in which the reader picks two majorities."""

@@ -1,1 +1,0 @@
-"""The Python worker of the built book."""

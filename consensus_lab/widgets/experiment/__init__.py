@@ -1,1 +1,0 @@
-"""Sliders that rerun a function and play its figure or plot its measurements."""

@@ -1,1 +1,0 @@
-"""The compact, narrated figure used in the chapters."""

@@ -1,1 +1,0 @@
-"""The stage widget, which plays runs and lets the user branch from them."""

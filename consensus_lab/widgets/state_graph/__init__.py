@@ -1,1 +1,0 @@
-"""Interactive view of a state graph."""
