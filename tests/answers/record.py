@@ -28,7 +28,7 @@ from consensus_lab import FuzzResult, StateGraph
 from consensus_lab.text import format_count, show
 from consensus_lab.viz.scene.compression import unpack
 from tests.book.variables import PAGES, PAYLOAD, read_cells
-from tests.book_package.exercises.answers import read_solution
+from tests.book_package.grading.answers import read_solution
 from tools.cells import run_cell
 from tools.notebooks import BOOK, decompress_payloads
 

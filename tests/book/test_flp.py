@@ -15,7 +15,7 @@ from consensus_lab.checker import analyze_crash
 from consensus_lab.model import without_choices
 from consensus_lab.protocols import Coordinator, MajorityVote, RotatingCoordinator, TieBreakVote
 from tests.book.variables import evaluate, load_variables, read_experiment
-from tests.book_package.exercises.answers import grade
+from tests.book_package.grading.answers import grade
 
 A, B, C = range(3)
 PROPOSALS = {A: "red", B: "blue"}

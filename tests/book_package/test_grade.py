@@ -8,7 +8,7 @@ import pytest
 
 from consensus_book.exercises import CATALOG
 from consensus_book.grade import grade_file, to_cell
-from tests.book_package.exercises.answers import check_code, read_solution
+from tests.book_package.grading.answers import check_code, read_solution
 
 WRONG = CATALOG["off_by_one"].starter
 RIGHT = WRONG.replace(">= len", "> len")

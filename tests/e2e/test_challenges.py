@@ -6,9 +6,9 @@ import pytest
 from playwright.sync_api import expect
 
 from consensus_book.exercises import CATALOG
-from tests.book_package.exercises.answers import read_solution
-from tests.book_package.exercises.raft_matrix import edit
-from tests.book_package.exercises.raft_mistakes import MISTAKES
+from tests.book_package.challenges.raft_matrix import edit
+from tests.book_package.challenges.raft_mistakes import MISTAKES
+from tests.book_package.grading.answers import read_solution
 from tests.browser import scroll_to_widget
 from tests.e2e.editor import check, download_code, enter_code
 

@@ -5,7 +5,7 @@ from playwright.sync_api import expect
 
 from consensus_book.exercises import CATALOG
 from consensus_book.widgets import Exercise, YourProtocol
-from tests.book_package.exercises.answers import grade, read_solution
+from tests.book_package.grading.answers import grade, read_solution
 from tests.browser import page_factory, scroll_to_widget
 from tests.e2e.editor import check, download_code, enter_code, get_headline, wait_for_effects
 from tests.e2e.harness import open_widget

@@ -6,7 +6,7 @@ from playwright.sync_api import expect
 
 from consensus_book.exercises import CATALOG
 from consensus_book.grade import save_page
-from tests.book_package.exercises.answers import check_code
+from tests.book_package.grading.answers import check_code
 
 
 def open_page(page, folder, code):

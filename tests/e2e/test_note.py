@@ -7,7 +7,7 @@ from playwright.sync_api import expect
 
 from consensus_book.exercises import CATALOG
 from consensus_book.widgets import Exercise
-from tests.book_package.exercises.noted import CODE, NOTED
+from tests.book_package.grading.noted import CODE, NOTED
 
 
 @pytest.fixture

@@ -25,7 +25,7 @@ from typing import Any
 from consensus_book.exercises import CATALOG
 from consensus_book.grading.submission import SubmissionError, find_last_protocol, load_submission
 from consensus_lab import Node, Property, ProtocolError, explore, fuzz
-from tests.book_package.exercises.answers import read_solution
+from tests.book_package.grading.answers import read_solution
 from tests.mutation.mutants import REMOVED
 from tests.mutation.operators import mutate
 from tests.mutation.targets import Target, load_targets

@@ -2,7 +2,7 @@
 
 import pytest
 
-from tests.book_package.exercises.answers import read_solution
+from tests.book_package.grading.answers import read_solution
 from tests.mutation.exercises import generate_mutants, grade
 from tests.mutation.targets import load_targets
 

@@ -11,9 +11,9 @@ from consensus_book.processes import commit
 from consensus_lab import ProtocolError, System
 from consensus_lab.protocols import Client, Raft
 from consensus_lab.runtime import Cluster, SimulatedCluster
-from tests.book_package.exercises.answers import read_solution
-from tests.book_package.exercises.raft_matrix import edit
-from tests.book_package.exercises.raft_styles import Frugal
+from tests.book_package.challenges.raft_matrix import edit
+from tests.book_package.challenges.raft_styles import Frugal
+from tests.book_package.grading.answers import read_solution
 
 (SCRIPT,) = re.findall(r"(?s)```python\n(.*?)```", CATALOG["write_raft"].how_to_run)
 

@@ -10,8 +10,8 @@ from consensus_book.chapters.paxos import Paxos
 from consensus_book.exercises import CATALOG
 from consensus_book.grading.editor.editor_requests import handle_check
 from consensus_lab.widgets.dispatch import Context
-from tests.book_package.exercises import paxos_styles
-from tests.book_package.exercises.answers import grade, read_solution
+from tests.book_package.challenges import paxos_styles
+from tests.book_package.grading.answers import grade, read_solution
 
 ACCEPTOR, PROPOSER, WHOLE = ("paxos_acceptor", "write_paxos"), ("paxos_proposer", "write_paxos"), ("write_paxos",)
 PICK = r"max\((\w+)\)\[1\]"

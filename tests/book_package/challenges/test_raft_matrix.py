@@ -3,8 +3,8 @@
 import pytest
 
 from consensus_book.exercises import CATALOG
-from tests.book_package.exercises.raft_matrix import HARMLESS, STYLES, is_caught, is_harmless, load
-from tests.book_package.exercises.raft_mistakes import MISTAKES
+from tests.book_package.challenges.raft_matrix import HARMLESS, STYLES, is_caught, is_harmless, load
+from tests.book_package.challenges.raft_mistakes import MISTAKES
 
 
 @pytest.mark.slow

@@ -14,8 +14,14 @@ from consensus_book.grading import search
 from consensus_book.grading.editor.editor_requests import load_namespace
 from consensus_lab import ProtocolError, Run, explore
 from consensus_lab.checker import compute_valencies
-from tests.book_package.listings.cells import check_listing, edit_listing, read_listing, read_suggested_results, send
-from tests.book_package.listings.edits import AGREEMENT, ANSWERS, EDITS, PASSED, TERMINATION, VALIDITY
+from tests.book_package.chapters.listings.cells import (
+    check_listing,
+    edit_listing,
+    read_listing,
+    read_suggested_results,
+    send,
+)
+from tests.book_package.chapters.listings.edits import AGREEMENT, ANSWERS, EDITS, PASSED, TERMINATION, VALIDITY
 from tools.cells import run_cell
 
 SUGGESTED = {

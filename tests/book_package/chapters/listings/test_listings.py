@@ -3,7 +3,7 @@
 import pytest
 
 from consensus_book.catalog import LISTINGS
-from tests.book_package.listings.cells import check_listing, edit_listing, read_listing, send
+from tests.book_package.chapters.listings.cells import check_listing, edit_listing, read_listing, send
 
 every_listing = pytest.mark.parametrize("name", LISTINGS)
 

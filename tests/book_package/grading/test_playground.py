@@ -13,7 +13,7 @@ from consensus_book.grading.playground import (
 )
 from consensus_book.printed import read_printed
 from consensus_lab import Message, Node
-from tests.book_package.exercises.answers import check_code
+from tests.book_package.grading.answers import check_code
 
 
 class Number(Message):

@@ -3,7 +3,7 @@
 import pytest
 
 from consensus_book.exercises import CATALOG
-from tests.book_package.exercises.answers import grade, read_solution
+from tests.book_package.grading.answers import grade, read_solution
 
 RETIRED, OFFERED = "self.id == C and self.coordinator == B", "self.proposal == self.client_value"
 MORE_THAN_HALF = "2 * votes > len(self.nodes)"

@@ -1,6 +1,6 @@
 """Every known mistake in Raft, crossed with every correct style of writing it.
 
-``python -m tests.book_package.exercises.raft_matrix`` grades all the combinations and prints how many are harmful,
+``python -m tests.book_package.challenges.raft_matrix`` grades all the combinations and prints how many are harmful,
 caught, noted and missed. That takes about 20 minutes of CPU time.
 """
 
@@ -11,8 +11,8 @@ from typing import NamedTuple
 
 from consensus_book.exercises import CATALOG, Schedules
 from consensus_book.grading.submission import find_last_protocol, load_submission
-from tests.book_package.exercises.answers import read_solution
-from tests.book_package.exercises.raft_mistakes import ADVANCE, ANY_REJECTION, BACK_UP, DECREMENT, MISTAKES, PIPELINED
+from tests.book_package.challenges.raft_mistakes import ADVANCE, ANY_REJECTION, BACK_UP, DECREMENT, MISTAKES, PIPELINED
+from tests.book_package.grading.answers import read_solution
 
 BACKTRACKING = {
     "index": {},  # to the index that was rejected, as in the solution

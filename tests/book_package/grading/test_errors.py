@@ -7,7 +7,7 @@ import pytest
 from consensus_book.exercises import CATALOG
 from consensus_book.grading.submission import load_submission
 from consensus_lab.widgets.dispatch import handle_request
-from tests.book_package.exercises.answers import check_code
+from tests.book_package.grading.answers import check_code
 
 PROTOCOL = """\
 from itertools import count

@@ -5,12 +5,12 @@ from inspect import getsource
 import pytest
 
 from consensus_book.exercises import CATALOG
-from tests.book_package.exercises import raft_styles
-from tests.book_package.exercises.answers import read_solution
-from tests.book_package.exercises.raft_matrix import edit
-from tests.book_package.exercises.raft_mistakes import CHECK_QUORUM, MISTAKES
-from tests.book_package.listings.cells import send
-from tests.widgets.raft_specs import make_spec
+from tests.book_package.challenges import raft_styles
+from tests.book_package.challenges.raft_matrix import edit
+from tests.book_package.challenges.raft_mistakes import CHECK_QUORUM, MISTAKES
+from tests.book_package.chapters.listings.cells import send
+from tests.book_package.chapters.raft_specs import make_spec
+from tests.book_package.grading.answers import read_solution
 
 A, B, C, D, E = range(5)
 SOLUTION = read_solution("write_raft")

@@ -4,8 +4,8 @@ import pytest
 
 from consensus_book.chapters.replication import raft_listings as raft
 from consensus_lab.protocols import Raft
-from tests.book_package.listings.cells import check_listing, edit_listing, read_suggested_results, send
-from tests.book_package.listings.raft_edits import EDITS, HEADLINES
+from tests.book_package.chapters.listings.cells import check_listing, edit_listing, read_suggested_results, send
+from tests.book_package.chapters.listings.raft_edits import EDITS, HEADLINES
 
 INCOMPLETE_LEADER = "Leader Completeness is violated"
 SUGGESTIONS = {  # the headline, the number of servers in the run, and how the comparison starts

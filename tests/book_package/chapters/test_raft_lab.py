@@ -21,7 +21,7 @@ from consensus_lab import Deliver, Drop, Timeout
 from consensus_lab.viz.scene.scene import build_scene
 from consensus_lab.widgets.dispatch import handle_request
 from tests.book.variables import read_cells
-from tests.widgets.raft_specs import make_spec
+from tests.book_package.chapters.raft_specs import make_spec
 
 A, B, C, D, E = range(5)
 CORRECT, *RULES = VARIANTS

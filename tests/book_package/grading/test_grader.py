@@ -14,7 +14,7 @@ from consensus_book.widgets import Exercise as ExerciseWidget
 from consensus_lab import Propose, System
 from consensus_lab.protocols import Coordinator
 from consensus_lab.widgets.dispatch import handle_request
-from tests.book_package.exercises.noted import CODE, NOTED, NotedCase
+from tests.book_package.grading.noted import CODE, NOTED, NotedCase
 
 IMPATIENT_E = CODE.replace(
     "pass", "def propose(self, v):\n        (self.decide if self.id == 4 else super().propose)(v)"

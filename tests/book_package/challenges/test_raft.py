@@ -10,9 +10,8 @@ from consensus_book.exercises import CATALOG
 from consensus_book.grading import search
 from consensus_book.grading.submission import find_last_protocol, load_submission
 from consensus_lab import Deliver
-from tests.book_package.exercises.answers import grade, read_solution
-from tests.book_package.exercises.raft_matrix import edit
-from tests.book_package.exercises.raft_mistakes import (
+from tests.book_package.challenges.raft_matrix import edit
+from tests.book_package.challenges.raft_mistakes import (
     CACHED_TERM,
     CHECK_QUORUM,
     CHECK_QUORUM_BY_HEARTBEATS,
@@ -22,8 +21,9 @@ from tests.book_package.exercises.raft_mistakes import (
     ONE_ENTRY,
     SEPARATE_HEARTBEATS,
 )
-from tests.book_package.exercises.raft_styles import STYLES
-from tests.book_package.listings.cells import send
+from tests.book_package.challenges.raft_styles import STYLES
+from tests.book_package.chapters.listings.cells import send
+from tests.book_package.grading.answers import grade, read_solution
 
 STEPS = "raft_election", "raft_replication", "raft_commit", "write_raft"
 COMMON_MISTAKES = (

@@ -20,7 +20,7 @@ from consensus_book.widgets import Exercise, YourProtocol
 from consensus_lab import ProtocolError, System, explore
 from consensus_lab.model import CONSENSUS
 from consensus_lab.widgets.dispatch import handle_request
-from tests.book_package.exercises.answers import check_code, grade, read_solution
+from tests.book_package.grading.answers import check_code, grade, read_solution
 from tests.viz.scene.scenes import check_scene
 
 STARTER, SOLUTION = CATALOG["hand_over"].starter, read_solution("hand_over")

@@ -7,7 +7,7 @@ import pytest
 
 from consensus_book.exercises import CATALOG
 from consensus_book.grading.submission import load_submission
-from tests.book_package.exercises.answers import grade, grade_protocol, read_solution
+from tests.book_package.grading.answers import grade, grade_protocol, read_solution
 from tools.notebooks import NOTEBOOKS
 
 GRADED = re.compile(r'^Exercise\("(\w+)"\)$', re.MULTILINE)
