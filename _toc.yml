@@ -50,7 +50,6 @@ parts:
           - file: book/reference/api/protocols
           - file: book/reference/api/runtime
           - file: book/reference/api/widgets
-          - file: book/reference/api/extending
           - file: book/reference/api/system_model
           - file: book/reference/api/rules
           - file: book/reference/api/environments

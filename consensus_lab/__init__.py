@@ -2,40 +2,23 @@
 
 from importlib import import_module
 
-from consensus_lab.checker import FuzzResult, Report, Result, StateGraph, explore, fuzz, verdict
-from consensus_lab.model import (
-    Agreement,
-    Assertion,
-    Configuration,
-    Crash,
-    Deliver,
-    Drop,
-    Duplicate,
-    Envelope,
-    HandlerError,
-    Message,
-    Node,
-    Property,
-    Propose,
-    ProtocolError,
-    RecordingNode,
-    Restart,
-    Run,
-    Script,
-    Sometimes,
-    System,
-    Termination,
-    Timeout,
-    Validity,
-    Violation,
-    always,
-    at_most_one,
-    every_step,
-    leads_to,
-    never,
-    sometimes,
-)
+from consensus_lab.checker.exhaustive import explore
+from consensus_lab.checker.fuzzing import FuzzResult, fuzz
+from consensus_lab.checker.results import Report, Result
+from consensus_lab.checker.state_graph import StateGraph
+from consensus_lab.checker.verdicts import verdict
+from consensus_lab.model.conditions import Sometimes, always, at_most_one, every_step, leads_to, never, sometimes
+from consensus_lab.model.configuration import Configuration
+from consensus_lab.model.errors import HandlerError, ProtocolError
+from consensus_lab.model.events import Crash, Deliver, Drop, Duplicate, Propose, Restart, Timeout
+from consensus_lab.model.messages import Envelope, Message
+from consensus_lab.model.node import Node
 from consensus_lab.model.notebook import set_renderer
+from consensus_lab.model.properties import Agreement, Assertion, Property, Termination, Validity, Violation
+from consensus_lab.model.recording import RecordingNode
+from consensus_lab.model.run import Run
+from consensus_lab.model.script import Script
+from consensus_lab.model.system import System
 from consensus_lab.simulation import Cut, Partition, Simulation, constant, exponential, simulate, uniform
 
 __version__ = "0.1.0"

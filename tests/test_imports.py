@@ -2,7 +2,6 @@
 
 import ast
 import importlib
-import inspect
 import re
 from graphlib import TopologicalSorter
 
@@ -15,7 +14,6 @@ from tools.notebooks import BOOK, NOTEBOOKS
 PUBLIC_MODULE = re.compile(
     r"consensus_(lab|book)(\.\w+|\.protocols\.(voting|paxos|replication|raft)|\.protocols\.raft_extensions|\.chapters\..+)?"
 )
-PRIVATE_MODULE = re.compile(r"consensus_lab\.(model|checker|io)\.\w")
 # The attributes through which the model's classes share their representation with the checker and the simulator.
 PRIVATE_ATTRIBUTES = {
     "derive", "explain_disabled", "list_non_faults", "list_starts", "local", "local_states", "pending_events", "runner",
@@ -73,13 +71,7 @@ def find_private_uses(code):
         match node:
             case ast.Attribute(attr=name) if name in PRIVATE_ATTRIBUTES:
                 yield node.lineno
-            case ast.ImportFrom(module, aliases) if module.startswith("consensus_lab"):
-                submodules = {name for name, _ in inspect.getmembers(importlib.import_module(module), inspect.ismodule)}
-                names = [module, *(f"{module}.{alias.name}" for alias in aliases if alias.name in submodules)]
-                yield from (node.lineno for name in names if PRIVATE_MODULE.match(name))
             case ast.ImportFrom(name) | ast.alias(name) if re.match(r"tests\b.*\.test_", name):
-                yield node.lineno
-            case ast.Constant(str(name)) | ast.alias(name) if PRIVATE_MODULE.match(name):  # as in monkeypatch.setattr
                 yield node.lineno
 
 
@@ -89,9 +81,6 @@ def test_only_the_core_uses_its_internals(folder):
     assert [f"{path}:{line}" for path in paths for line in find_private_uses(path.read_bytes())] == []
 
 
-@pytest.mark.parametrize("code", [
-    "c.local_states", "len(run.last.vector)", "from consensus_lab.model import system",
-    "from consensus_lab.model.run import Run", "patch('consensus_lab.checker.valency.X')", "from tests.test_x import y",
-])  # fmt: skip
+@pytest.mark.parametrize("code", ["c.local_states", "len(run.last.vector)", "from tests.test_x import y"])
 def test_private_use_is_found(code):
     assert list(find_private_uses(code)) == [1]

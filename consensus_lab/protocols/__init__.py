@@ -4,11 +4,11 @@ This package exports the protocol classes, state machines and quorum systems. Me
 exported by each family: `voting`, `paxos`, `replication` and `raft`.
 """
 
-from consensus_lab.io import register_protocols
-from consensus_lab.model import Node
+from consensus_lab import Node
+from consensus_lab.io.json_values import register_protocols
 from consensus_lab.protocols.paxos.synod import Synod
 from consensus_lab.protocols.paxos.synod_proposers import BackoffSynod, EagerSynod, LeaderSynod
-from consensus_lab.protocols.quorums import QuorumSystem, at_least, has_quorum, majorities
+from consensus_lab.protocols.quorums import at_least, has_quorum, majorities
 from consensus_lab.protocols.raft.raft import Raft
 from consensus_lab.protocols.replication.clients import Client
 from consensus_lab.protocols.replication.multi_paxos import MultiPaxos
@@ -19,7 +19,6 @@ from consensus_lab.protocols.state_machines import (
     Cancel,
     CompareAndSet,
     Counter,
-    Entry,
     ExactlyOnce,
     Get,
     KeyValue,
@@ -40,8 +39,8 @@ from consensus_lab.protocols.voting.tie_break import TieBreakVote
 
 __all__ = [
     "Add", "BackoffSynod", "Cancel", "Client", "CompareAndSet", "CoordinatedMachine", "Coordinator",
-    "Counter", "EagerSynod", "Entry", "ExactlyOnce", "Get", "KeyValue", "LeaderSynod", "Machine", "MajorityVote",
-    "MultiPaxos", "Orders", "Put", "PutIfAbsent", "QuorumSystem", "Raft", "Read", "RegisterMachine", "ReplicatedLog",
+    "Counter", "EagerSynod", "ExactlyOnce", "Get", "KeyValue", "LeaderSynod", "Machine", "MajorityVote",
+    "MultiPaxos", "Orders", "Put", "PutIfAbsent", "Raft", "Read", "RegisterMachine", "ReplicatedLog",
     "RotatingCoordinator", "Ship", "Status", "Synod", "TieBreakVote", "Write", "at_least", "has_quorum", "majorities",
 ]  # fmt: skip
 

@@ -14,7 +14,7 @@ https://arxiv.org/abs/1608.06696.
 from collections.abc import Iterable, Set
 from itertools import combinations
 
-from consensus_lab.model import ProtocolError
+from consensus_lab import ProtocolError
 
 QuorumSystem = tuple[frozenset[int], ...]
 

@@ -11,8 +11,8 @@ An unknown command leaves the state unchanged and returns None.
 from dataclasses import dataclass
 from typing import Any
 
-from consensus_lab.model import Message
-from consensus_lab.text import show
+from consensus_lab import Message
+from consensus_lab.model.text import show
 
 
 class Read(Message):

@@ -18,17 +18,13 @@ from collections.abc import Callable
 from functools import partial
 from typing import Any, NoReturn
 
-from consensus_lab.io import bind_arguments, decode_value, encode_value
-from consensus_lab.model import (
-    Deliver,
-    Envelope,
-    Propose,
-    ProtocolError,
-    Reaction,
-    StandaloneNode,
-    System,
-    Timeout,
-)
+from consensus_lab.io.json_values import bind_arguments, decode_value, encode_value
+from consensus_lab.model.errors import ProtocolError
+from consensus_lab.model.events import Deliver, Propose, Timeout
+from consensus_lab.model.messages import Envelope
+from consensus_lab.model.standalone import StandaloneNode
+from consensus_lab.model.states import Reaction
+from consensus_lab.model.system import System
 from consensus_lab.runtime.registry import ClassRegistry, import_class
 from consensus_lab.runtime.storage import Storage
 from consensus_lab.runtime.transport import MAX_BUFFER_BYTES, Link, Listener

@@ -10,7 +10,11 @@ from collections.abc import Sequence
 from concurrent.futures import Future
 from typing import Any
 
-from consensus_lab.model import Crash, ProtocolError, Restart, Run, System, Value
+from consensus_lab.model.errors import ProtocolError
+from consensus_lab.model.events import Crash, Restart
+from consensus_lab.model.ordering import Value
+from consensus_lab.model.run import Run
+from consensus_lab.model.system import System
 from consensus_lab.protocols.replication.clients import Client
 from consensus_lab.protocols.state_machines import Get, PutIfAbsent
 from consensus_lab.simulation import Simulation

@@ -7,8 +7,6 @@ from importlib import import_module
 from typing import TYPE_CHECKING, Any
 
 if TYPE_CHECKING:
-    from consensus_lab.widgets.base import BUNDLE_FOLDERS as BUNDLE_FOLDERS
-    from consensus_lab.widgets.base import BaseWidget as BaseWidget
     from consensus_lab.widgets.experiment import Experiment as Experiment
     from consensus_lab.widgets.figure import Figure as Figure
     from consensus_lab.widgets.graph_view import GraphView as GraphView
@@ -16,8 +14,6 @@ if TYPE_CHECKING:
     from consensus_lab.widgets.stage import Stage as Stage
 
 _MODULES = {
-    "BUNDLE_FOLDERS": "base",
-    "BaseWidget": "base",
     "Experiment": "experiment",
     "Figure": "figure",
     "Moment": "moments",

@@ -9,7 +9,8 @@ from typing import Any
 import anywidget
 import traitlets
 
-from consensus_lab.model import Property, ProtocolError
+from consensus_lab.model.errors import ProtocolError
+from consensus_lab.model.properties import Property
 from consensus_lab.viz._types import JsonObject
 from consensus_lab.viz.figures.picture import Picture
 from consensus_lab.viz.scene.compression import pack

@@ -8,9 +8,9 @@ import json
 from collections.abc import Callable, Sequence
 from typing import Any, NamedTuple
 
-from consensus_lab.io import Protocols, parse_json
-from consensus_lab.model import Property, ProtocolError
-from consensus_lab.text import format_error
+from consensus_lab.io.json_values import Protocols, parse_json
+from consensus_lab.model.errors import ProtocolError, format_error
+from consensus_lab.model.properties import Property
 from consensus_lab.viz._types import JsonObject
 
 

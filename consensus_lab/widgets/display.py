@@ -2,8 +2,10 @@
 
 from typing import Any
 
-from consensus_lab.checker import Report, StateGraph
-from consensus_lab.model import Run, System
+from consensus_lab.checker.results import Report
+from consensus_lab.checker.state_graph import StateGraph
+from consensus_lab.model.run import Run
+from consensus_lab.model.system import System
 from consensus_lab.widgets.base import BaseWidget
 from consensus_lab.widgets.graph_view import GraphView
 from consensus_lab.widgets.stage import Stage

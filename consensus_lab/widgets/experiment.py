@@ -14,7 +14,8 @@ from typing import TYPE_CHECKING, Any
 import anywidget
 import ipywidgets
 
-from consensus_lab.model import Property, hide_library_frames
+from consensus_lab.model.errors import hide_library_frames
+from consensus_lab.model.properties import Property
 from consensus_lab.viz.figures.picture import Picture
 from consensus_lab.viz.figures.style import color, style
 from consensus_lab.widgets.base import BaseWidget, read_bundle, render_payload_script

@@ -5,7 +5,10 @@ from html import escape
 from pathlib import Path
 from typing import Any, Literal, get_args
 
-from consensus_lab.model import CONSENSUS, Property, ProtocolError, Run, System, Termination, hide_library_frames
+from consensus_lab.model.errors import ProtocolError, hide_library_frames
+from consensus_lab.model.properties import CONSENSUS, Property, Termination
+from consensus_lab.model.run import Run
+from consensus_lab.model.system import System
 from consensus_lab.viz.figures.spacetime import draw_scene
 from consensus_lab.viz.scene.scene import default_properties
 from consensus_lab.widgets.moments import (

@@ -4,10 +4,15 @@ from collections.abc import Callable, Collection
 from functools import partial
 from typing import Any
 
-from consensus_lab.checker import Report, RootCause, explain_violation, find_terminating_branch
-from consensus_lab.model import Deliver, Property, ProtocolError, Run, Termination, describe_fair_cycle, is_repeat
+from consensus_lab.checker.results import Report
+from consensus_lab.checker.root_cause import RootCause, explain_violation, find_terminating_branch
+from consensus_lab.model.errors import ProtocolError
+from consensus_lab.model.events import Deliver
+from consensus_lab.model.fairness import describe_fair_cycle, is_repeat
+from consensus_lab.model.properties import Property, Termination
+from consensus_lab.model.run import Run
+from consensus_lab.model.text import capitalize, format_count, join_words
 from consensus_lab.simulation import simulate
-from consensus_lab.text import capitalize, format_count, join_words
 from consensus_lab.viz._types import JsonObject
 from consensus_lab.viz.scene.scene import build_scene, default_properties
 from consensus_lab.widgets.dispatch import Context, handler

@@ -1,6 +1,7 @@
 """Replay the path to a configuration selected in the state graph widget."""
 
-from consensus_lab.model import DEFAULT_TIME_STEP, ProtocolError
+from consensus_lab.model.errors import ProtocolError
+from consensus_lab.model.run import DEFAULT_TIME_STEP
 from consensus_lab.viz._types import JsonObject
 from consensus_lab.widgets.dispatch import Context, handler
 from consensus_lab.widgets.stage_requests import handle_open

@@ -4,8 +4,11 @@ import re
 from collections.abc import Callable, Iterable, Sequence
 from typing import Any, NamedTuple
 
-from consensus_lab.model import Configuration, Deliver, Drop, Duplicate, Property, Propose, ProtocolError, Run
-from consensus_lab.text import describe
+from consensus_lab.model.configuration import Configuration
+from consensus_lab.model.errors import ProtocolError
+from consensus_lab.model.events import Deliver, Drop, Duplicate, Propose, describe
+from consensus_lab.model.properties import Property
+from consensus_lab.model.run import Run
 from consensus_lab.viz.scene.key_moments import narrate_moment
 from consensus_lab.viz.scene.logs import MAX_ENTRIES, has_log
 

@@ -2,7 +2,9 @@
 
 from typing import Any
 
-from consensus_lab.model import Crash, Deliver, Drop, Duplicate, Event, Propose, ProtocolError, Restart, Run, Timeout
+from consensus_lab.model.errors import ProtocolError
+from consensus_lab.model.events import Crash, Deliver, Drop, Duplicate, Event, Propose, Restart, Timeout
+from consensus_lab.model.run import Run
 from consensus_lab.viz._types import JsonObject
 from consensus_lab.viz.scene.enabled_events import find_by_label
 from consensus_lab.widgets.dispatch import Context

@@ -2,8 +2,6 @@
 
 import os
 
-__all__ = ["PRECOMPUTE_VARIABLE", "is_precomputing"]
-
 PRECOMPUTE_VARIABLE = "CONSENSUS_LAB_PRECOMPUTE"
 
 

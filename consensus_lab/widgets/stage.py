@@ -8,10 +8,11 @@ from typing import Any
 import traitlets
 
 import consensus_lab.widgets.stage_requests  # noqa: F401  registers the widget's requests
-from consensus_lab.checker import Report
-from consensus_lab.io import collect_source
-from consensus_lab.model import Property, Run
-from consensus_lab.text import format_count
+from consensus_lab.checker.results import Report
+from consensus_lab.io.user_code import collect_source
+from consensus_lab.model.properties import Property
+from consensus_lab.model.run import Run
+from consensus_lab.model.text import format_count
 from consensus_lab.viz.figures.picture import Picture
 from consensus_lab.viz.figures.spacetime import draw_scene
 from consensus_lab.viz.scene.scene import build_scene

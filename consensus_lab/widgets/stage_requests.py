@@ -5,8 +5,12 @@ from collections.abc import Collection
 from typing import Any
 
 from consensus_lab.checker import Linearizable
-from consensus_lab.io import MAX_SAFE_INT
-from consensus_lab.model import CONSENSUS, Event, Property, ProtocolError, Run, System, without_choices
+from consensus_lab.io.json_values import MAX_SAFE_INT
+from consensus_lab.model.errors import ProtocolError
+from consensus_lab.model.events import Event, without_choices
+from consensus_lab.model.properties import CONSENSUS, Property
+from consensus_lab.model.run import Run
+from consensus_lab.model.system import System
 from consensus_lab.protocols.paxos.properties import OneValuePerBallot, P2c, ValueSafeAtBallot
 from consensus_lab.protocols.raft.properties import has_raft_fields
 from consensus_lab.protocols.replication.properties import AnswersStand, NothingTwice, SameLog, SameStates

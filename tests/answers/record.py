@@ -25,7 +25,7 @@ from consensus_book.catalog import CATALOG, LISTINGS
 from consensus_book.grading.playground import TEMPLATE_SETTINGS, TEMPLATES, read_template
 from consensus_book.worker import handle_request_json
 from consensus_lab import FuzzResult, StateGraph
-from consensus_lab.text import format_count, show
+from consensus_lab.model.text import format_count, show
 from consensus_lab.viz.scene.compression import unpack
 from tests.book.variables import PAGES, PAYLOAD, read_cells
 from tests.book_package.grading.answers import read_solution

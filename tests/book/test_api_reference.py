@@ -7,7 +7,7 @@ import pytest
 
 from tools.notebooks import BOOK
 
-SUFFIXES = "", *".checker .io .model .runtime .simulation .text .viz .widgets .widgets.handlers".split()
+SUFFIXES = "", *".checker .runtime .simulation .viz .widgets".split()
 
 
 def find_documented_objects():

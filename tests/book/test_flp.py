@@ -11,8 +11,8 @@ from consensus_book.chapters.flp.adversary_game.game_requests import build_openi
 from consensus_book.chapters.flp.questions import simulate_recovery
 from consensus_book.exercises import CATALOG
 from consensus_lab import Crash, Deliver, System, explore, simulate, uniform
-from consensus_lab.checker import analyze_crash
-from consensus_lab.model import without_choices
+from consensus_lab.checker.decision_steps import analyze_crash
+from consensus_lab.model.events import without_choices
 from consensus_lab.protocols import Coordinator, MajorityVote, RotatingCoordinator, TieBreakVote
 from tests.book.variables import evaluate, load_variables, read_experiment
 from tests.book_package.grading.answers import grade

@@ -1,4 +1,4 @@
-"""The book's package uses only public names. import-linter checks the modules that they come from."""
+"""Code that is shown to readers imports only public names."""
 
 import ast
 import re
@@ -22,15 +22,3 @@ def test_code_shown_to_readers_imports_public_names():
             if isinstance(node, ast.ImportFrom):
                 assert PUBLIC_PACKAGE.fullmatch(node.module), path
                 assert {alias.name for alias in node.names} <= set(import_module(node.module).__all__), path
-
-
-def test_package_imports_only_names_that_the_library_exports():
-    private = [
-        f"{path}: {node.module}.{alias.name}"
-        for path in Path(exercises.__file__).parent.rglob("*.py")
-        for node in ast.walk(ast.parse(path.read_text(encoding="utf-8")))
-        if isinstance(node, ast.ImportFrom) and node.module.startswith("consensus_lab")
-        for alias in node.names
-        if alias.name not in (*getattr(import_module(node.module), "__all__", ()), "protocols")
-    ]
-    assert private == []

@@ -3,7 +3,7 @@
 import inspect
 from itertools import count
 
-from consensus_lab.checker import Deadline
+from consensus_lab.checker.search import Deadline
 
 
 def set_clock(monkeypatch, read=None):

@@ -14,7 +14,7 @@ from consensus_lab import (
     simulate,
     verdict,
 )
-from consensus_lab.checker import explain_violation, find_terminating_branch
+from consensus_lab.checker.root_cause import explain_violation, find_terminating_branch
 from consensus_lab.protocols import Coordinator, MajorityVote, TieBreakVote
 from tests.protocols.variants import FirstHeard
 

@@ -7,8 +7,8 @@ from playwright.sync_api import expect
 
 from consensus_lab import Crash, Partition, Restart, Run, System, explore, never, simulate
 from consensus_lab.protocols import Raft
+from consensus_lab.viz.scene.scene import build_scene
 from consensus_lab.widgets import Figure, Stage
-from consensus_lab.widgets.handlers import build_scene
 from tests.browser import load_page
 from tests.e2e.figures import MEASURE_OVERLAP, MOMENTS, SPLIT, VOTE, assert_fits, build_figures, every_screen
 from tests.e2e.sharing import expect_step, go_to, list_branches, open_tab, press

@@ -32,8 +32,9 @@ from consensus_lab import (
     simulate,
     verdict,
 )
-from consensus_lab.model import canonical_key, freeze, strict_equal, thaw
-from consensus_lab.text import show
+from consensus_lab.model.ordering import canonical_key
+from consensus_lab.model.text import show
+from consensus_lab.model.values import freeze, strict_equal, thaw
 from consensus_lab.viz.scene.scene import build_scene
 from tests.model.failures import assert_proposal_fails, make_protocol
 from tests.model.mutable import VALUES, Box, CoinCourier, Courier, Parcel

@@ -19,9 +19,9 @@ from consensus_lab import (
     constant,
     simulate,
 )
+from consensus_lab.model.events import describe
 from consensus_lab.protocols import MajorityVote, TieBreakVote
 from consensus_lab.protocols.state_machines import Add, Read
-from consensus_lab.text import describe
 from tests.model.small import BOOK, UNLIMITED, make_book_systems
 from tests.simulation.strategies import simulations
 

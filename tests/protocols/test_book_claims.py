@@ -11,8 +11,9 @@ from consensus_book.protocols.raft_extensions.reads import ConfirmLeader, Leader
 from consensus_lab import Agreement, Crash, Deliver, Node, Script, System, explore
 from consensus_lab.protocols import BackoffSynod, Client, Get, Put, Synod, TieBreakVote, paxos
 from consensus_lab.protocols.paxos import Accept, Prepare, Promise
+from consensus_lab.protocols.paxos.properties import with_history
 from consensus_lab.protocols.paxos.synod_proposers import Nack
-from consensus_lab.protocols.replication import Answer, Request
+from consensus_lab.protocols.replication.clients import Answer, Request
 from consensus_lab.protocols.state_machines import Write
 from consensus_lab.protocols.voting import Voted, VoteFor
 from tests.known_bugs import KNOWN_BUGS
@@ -22,7 +23,7 @@ A, B, C = range(3)
 
 
 def test_lower_ballot_can_be_chosen_after_majority_promised():
-    script = Script(System(paxos.with_history(Synod), 3, **FAULTS))
+    script = Script(System(with_history(Synod), 3, **FAULTS))
     script.propose(A, "red")
     script.deliver(A, C, Prepare)
     script.deliver(C, A, Promise)  # A votes red in ballot 1A

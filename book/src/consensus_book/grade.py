@@ -24,7 +24,7 @@ from typing import Any
 import consensus_book.widgets  # noqa: F401  registers the bundle that draws a result
 from consensus_book.catalog import CATALOG
 from consensus_book.worker import handle_request_json
-from consensus_lab.widgets import BaseWidget
+from consensus_lab.widgets.base import BaseWidget
 
 MAX_MEMORY = 4 * 2**30  # bytes per process
 WORKER = "import sys; from consensus_book.grade import run_worker; run_worker(*sys.argv[1:])"

@@ -3,7 +3,7 @@
 import time
 from typing import Any
 
-from consensus_lab.protocols.raft import NoOp
+from consensus_lab.protocols.raft.messages import NoOp
 from consensus_lab.runtime import Cluster
 
 __all__ = ["commit", "print_servers"]

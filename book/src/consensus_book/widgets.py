@@ -12,7 +12,7 @@ from consensus_book.grading.editor.outcome_view import OutcomeView
 from consensus_book.grading.editor.widgets import Exercise, YourProtocol
 from consensus_book.printed.narration import ChapterFigure
 from consensus_book.questions.widgets import Predict, Quiz
-from consensus_lab.widgets import BUNDLE_FOLDERS
+from consensus_lab.widgets.base import BUNDLE_FOLDERS
 
 __all__ = [
     "AdversaryGame",

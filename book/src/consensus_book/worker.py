@@ -13,10 +13,14 @@ import consensus_book.chapters.replication.raft_lab.live
 import consensus_book.chapters.replication.raft_lab.variants
 import consensus_book.grading.editor.editor_requests
 import consensus_book.protocols
+import consensus_lab.widgets.graph_requests
+import consensus_lab.widgets.stage_requests
 from consensus_book.chapters import deeper, paxos, replication, voting
 from consensus_lab import Node
-from consensus_lab.io import is_protocol, load_source, register_protocols
-from consensus_lab.widgets.handlers import Context, dispatch, handle_json
+from consensus_lab.io.json_values import register_protocols
+from consensus_lab.io.user_code import load_source
+from consensus_lab.model.node import is_protocol
+from consensus_lab.widgets.dispatch import Context, dispatch, handle_json
 
 
 def handle_request_json(text: str, source: str = "") -> str:

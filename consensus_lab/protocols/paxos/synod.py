@@ -34,7 +34,7 @@ https://lamport.azurewebsites.net/pubs/paxos-simple.pdf.
 
 from functools import cache
 
-from consensus_lab.model import Message, Node
+from consensus_lab import Message, Node
 
 # The type checker cannot tell that `reset_proposer` has set `self.ballot` by the time `start_ballot` sends it.
 # pyright: reportArgumentType=false

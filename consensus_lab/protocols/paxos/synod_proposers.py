@@ -6,7 +6,7 @@ bounded. No strategy terminates in a fully asynchronous network. See "Paxos made
 https://lamport.azurewebsites.net/pubs/paxos-simple.pdf.
 """
 
-from consensus_lab.model import Message
+from consensus_lab import Message
 from consensus_lab.protocols.paxos.synod import Accept, Prepare, Synod
 from consensus_lab.protocols.voting.coordinator import bully
 

@@ -3,7 +3,7 @@
 A request and its reply are separate messages. The paper's candidateId and leaderId are the sender of the message.
 """
 
-from consensus_lab.model import Message
+from consensus_lab import Message
 from consensus_lab.protocols.state_machines import Entry
 
 

@@ -11,18 +11,9 @@ from functools import cache
 from itertools import combinations
 from typing import Any
 
-from consensus_lab.model import (
-    CheckResult,
-    Configuration,
-    Node,
-    Property,
-    ProtocolError,
-    Run,
-    System,
-    Violation,
-    check_property,
-)
-from consensus_lab.text import show
+from consensus_lab import Configuration, Node, Property, ProtocolError, Run, System, Violation
+from consensus_lab.model.properties import CheckResult, check_property
+from consensus_lab.model.text import show
 
 FIELDS = ("role", "current_term", "log", "commit_index")
 

@@ -6,7 +6,7 @@ Clients number their commands so that the state machine can detect retries. See 
 
 from collections.abc import Sequence
 
-from consensus_lab.model import Node
+from consensus_lab import Node
 from consensus_lab.protocols.raft.messages import Forward
 from consensus_lab.protocols.replication.clients import Answer
 from consensus_lab.protocols.state_machines import Entry, ExactlyOnce, KeyValue

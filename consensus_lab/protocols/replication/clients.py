@@ -7,7 +7,7 @@ procedure calls" (1984), section 3.4, https://doi.org/10.1145/2080.357392, and s
 https://raft.github.io/raft.pdf.
 """
 
-from consensus_lab.model import Message, Node
+from consensus_lab import Message, Node
 
 
 class Request(Message):

@@ -6,9 +6,10 @@ They use each server's `last_applied` and `state` fields and `committed` method,
 from collections.abc import Mapping
 from typing import Any
 
-from consensus_lab.model import CheckResult, Configuration, Property
+from consensus_lab import Configuration, Property
+from consensus_lab.model.properties import CheckResult
+from consensus_lab.model.text import show
 from consensus_lab.protocols.state_machines import get_session
-from consensus_lab.text import show
 
 
 class SameLog(Property):

@@ -7,7 +7,7 @@ states, though not at the same time.
 A server that receives a direct proposal acts as its own client, with one command outstanding at a time.
 """
 
-from consensus_lab.model import Message, Node
+from consensus_lab import Message, Node
 from consensus_lab.protocols.replication.clients import Answer
 from consensus_lab.protocols.state_machines import Entry, ExactlyOnce, KeyValue, get_session
 

@@ -17,13 +17,11 @@ https://doi.org/10.1145/279227.279229. See also F. Schneider, Implementing fault
 using the state machine approach, ACM Computing Surveys 22 (1990), https://doi.org/10.1145/98163.98167.
 """
 
-from consensus_lab.model import Message
+from consensus_lab import Message
 from consensus_lab.protocols.paxos.synod import NO_BALLOT
 from consensus_lab.protocols.replication.clients import Request
 from consensus_lab.protocols.replication.replicas import Replica
 from consensus_lab.protocols.state_machines import Entry
-
-__all__ = ["Accept", "Accepted", "Chosen", "Prepare", "Promise"]
 
 
 class Prepare(Message):

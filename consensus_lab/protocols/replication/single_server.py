@@ -3,7 +3,7 @@
 The state exists only on the coordinator's disk, so the service is unavailable while the coordinator is down.
 """
 
-from consensus_lab.model import Message, Node
+from consensus_lab import Message, Node
 from consensus_lab.protocols.replication.clients import Answer, Request
 from consensus_lab.protocols.state_machines import Entry, ExactlyOnce, KeyValue, get_session
 from consensus_lab.protocols.voting.coordinator import bully

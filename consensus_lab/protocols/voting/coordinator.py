@@ -9,7 +9,7 @@ It is safe because only one node initializes the variable, and only once. It blo
 
 from collections.abc import Iterable
 
-from consensus_lab.model import Message, Node
+from consensus_lab import Message, Node
 
 
 class Initialize(Message):

@@ -4,7 +4,7 @@ It is safe because each node votes once, so two values cannot both have a majori
 an even number of nodes even without faults, and with an odd number if one crashes.
 """
 
-from consensus_lab.model import Message, Node
+from consensus_lab import Message, Node
 
 
 class VoteFor(Message):

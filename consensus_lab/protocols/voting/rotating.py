@@ -18,7 +18,7 @@ The original's negative acknowledgment (nack) is left out, because a coordinator
 ◇S instead of timers, a live coordinator could wait forever for a node that has moved on.
 """
 
-from consensus_lab.model import Message, Node
+from consensus_lab import Message, Node
 
 
 class InRound(Message):

@@ -8,8 +8,8 @@ from collections.abc import Collection, Iterator, Sequence
 from html import escape
 from math import atan2, hypot
 
-from consensus_lab.model import Run
-from consensus_lab.text import shorten
+from consensus_lab.model.run import Run
+from consensus_lab.model.text import shorten
 from consensus_lab.viz._types import JsonObject
 from consensus_lab.viz.figures.alt_text import describe_scene, summarize_properties
 from consensus_lab.viz.figures.glyphs import (

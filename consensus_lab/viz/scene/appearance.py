@@ -11,8 +11,11 @@ from inspect import isfunction, unwrap
 from types import CodeType
 from typing import NamedTuple
 
-from consensus_lab.model import Configuration, Node, System, Value
-from consensus_lab.text import show
+from consensus_lab.model.configuration import Configuration
+from consensus_lab.model.node import Node
+from consensus_lab.model.ordering import Value
+from consensus_lab.model.system import System
+from consensus_lab.model.text import show
 from consensus_lab.viz.scene.value_labels import ValueLabels
 
 VOTE_FIELDS = ("vote", "voted", "accepted")

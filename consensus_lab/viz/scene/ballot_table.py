@@ -16,7 +16,9 @@ from collections import defaultdict
 from collections.abc import Iterator
 from typing import NamedTuple
 
-from consensus_lab.model import Deliver, Value, freeze, sort_canonically, thaw
+from consensus_lab.model.events import Deliver
+from consensus_lab.model.ordering import Value, sort_canonically
+from consensus_lab.model.values import freeze, thaw
 from consensus_lab.protocols.quorums import has_quorum
 from consensus_lab.viz._types import JsonObject
 from consensus_lab.viz.scene.logs import has_log

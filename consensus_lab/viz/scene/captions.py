@@ -8,21 +8,11 @@ from collections.abc import Iterable, Iterator, Sized
 from itertools import groupby
 from typing import NamedTuple
 
-from consensus_lab.model import (
-    Crash,
-    Deliver,
-    Drop,
-    Duplicate,
-    Event,
-    Message,
-    Propose,
-    Restart,
-    Timeout,
-    freeze,
-    omit_delivered,
-    strict_equal,
-)
-from consensus_lab.text import capitalize, humanize_class_name, show
+from consensus_lab.model.events import Crash, Deliver, Drop, Duplicate, Event, Propose, Restart, Timeout
+from consensus_lab.model.fairness import omit_delivered
+from consensus_lab.model.messages import Message
+from consensus_lab.model.text import capitalize, humanize_class_name, show
+from consensus_lab.model.values import freeze, strict_equal
 from consensus_lab.viz._types import JsonObject
 from consensus_lab.viz.scene.printer import NONE, Chips, list_parts, to_text
 from consensus_lab.viz.scene.text import abbreviate, count_words, end_sentence, get_field_verbs, join_phrases

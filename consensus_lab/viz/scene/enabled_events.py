@@ -3,8 +3,10 @@
 from collections.abc import Iterable, Sequence
 from typing import Any
 
-from consensus_lab.model import Deliver, Drop, Duplicate, Envelope, Event, MessageRecord, Propose, Run, Timeout
-from consensus_lab.text import show
+from consensus_lab.model.events import Deliver, Drop, Duplicate, Event, Propose, Timeout
+from consensus_lab.model.messages import Envelope
+from consensus_lab.model.run import MessageRecord, Run
+from consensus_lab.model.text import show
 from consensus_lab.viz._types import JsonObject
 
 MAX_TOTAL_IN_FLIGHT = 200_000  # in-flight messages, summed over all steps

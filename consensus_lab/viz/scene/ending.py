@@ -8,8 +8,10 @@ from collections import Counter
 from collections.abc import Sequence
 from math import ceil, floor
 
-from consensus_lab.model import Crash, Drop, Termination, omit_delivered
-from consensus_lab.text import capitalize, format_count, humanize_class_name
+from consensus_lab.model.events import Crash, Drop
+from consensus_lab.model.fairness import omit_delivered
+from consensus_lab.model.properties import Termination
+from consensus_lab.model.text import capitalize, format_count, humanize_class_name
 from consensus_lab.viz._types import JsonObject
 from consensus_lab.viz.scene.appearance import can_decide
 from consensus_lab.viz.scene.ballot_table import BallotTable

@@ -11,9 +11,13 @@ from collections.abc import Hashable, Iterable, Sequence
 from statistics import fmean
 from typing import NamedTuple
 
-from consensus_lab.checker import StateGraph
-from consensus_lab.model import Configuration, Event, ProtocolError, Run, Value
-from consensus_lab.text import capitalize, describe, format_count, show
+from consensus_lab.checker.state_graph import StateGraph
+from consensus_lab.model.configuration import Configuration
+from consensus_lab.model.errors import ProtocolError
+from consensus_lab.model.events import Event, describe
+from consensus_lab.model.ordering import Value
+from consensus_lab.model.run import Run
+from consensus_lab.model.text import capitalize, format_count, show
 from consensus_lab.viz.scene.appearance import NodeState
 from consensus_lab.viz.scene.text import get_field_verbs, join_phrases
 from consensus_lab.viz.scene.value_labels import assign_color_slots

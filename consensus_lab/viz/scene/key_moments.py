@@ -7,7 +7,7 @@ that matter most are kept, and the steps between them play without a pause.
 from collections.abc import Iterator, Sequence
 from typing import Any
 
-from consensus_lab.text import capitalize, humanize_class_name
+from consensus_lab.model.text import capitalize, humanize_class_name
 from consensus_lab.viz._types import JsonObject
 from consensus_lab.viz.scene.text import count_words, join_phrases
 

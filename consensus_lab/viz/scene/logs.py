@@ -15,7 +15,7 @@ that a server knows to be committed. Its `log` has one of two shapes:
 from collections.abc import Iterable, Iterator
 from typing import NamedTuple
 
-from consensus_lab.model import Value
+from consensus_lab.model.ordering import Value
 from consensus_lab.viz._types import JsonObject
 from consensus_lab.viz.scene.printer import list_parts, to_text
 from consensus_lab.viz.scene.view_model import RunViewModel

@@ -14,7 +14,7 @@ The last two show what the protocol relied on, so in a buggy protocol they can b
 from collections import defaultdict
 from collections.abc import Collection, Iterable, Iterator
 
-from consensus_lab.model import freeze
+from consensus_lab.model.values import freeze
 from consensus_lab.viz._types import JsonObject
 from consensus_lab.viz.scene.ballot_table import BallotTable
 from consensus_lab.viz.scene.logs import SNAPSHOT, Change, Entry, list_servers

@@ -9,8 +9,11 @@ from collections.abc import Callable, Sequence
 from contextlib import suppress
 from enum import Enum
 
-from consensus_lab.model import Message, Run, Value, get_attributes, sort_canonically
-from consensus_lab.text import MANY_NODES, ONE_NODE, find_node_fields, show
+from consensus_lab.io.transcript import find_node_fields
+from consensus_lab.model.messages import Message
+from consensus_lab.model.ordering import Value, get_attributes, sort_canonically
+from consensus_lab.model.run import Run
+from consensus_lab.model.text import MANY_NODES, ONE_NODE, show
 
 Chip = str | list[str] | dict[str, str]  # a box, a box with several parts, or {"word": unboxed text}
 Chips = list[Chip]

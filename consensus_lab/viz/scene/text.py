@@ -3,7 +3,7 @@
 from collections.abc import Iterable
 from unicodedata import bidirectional
 
-from consensus_lab.text import join_words
+from consensus_lab.model.text import join_words
 
 BIDI_ISOLATES = "\u2068\u2069"  # Unicode FIRST STRONG ISOLATE and POP DIRECTIONAL ISOLATE
 

@@ -15,7 +15,10 @@ from functools import lru_cache, partial
 from types import CellType, FunctionType, MethodType
 from typing import Any, NamedTuple
 
-from consensus_lab.model import Crash, Drop, Duplicate, Node, Value, freeze, thaw
+from consensus_lab.model.events import Crash, Drop, Duplicate
+from consensus_lab.model.node import Node
+from consensus_lab.model.ordering import Value
+from consensus_lab.model.values import freeze, thaw
 from consensus_lab.viz._types import JsonObject
 from consensus_lab.viz.scene.instrumentation import FRAME, Instrumented, Listing, Site, instrument, list_targets
 from consensus_lab.viz.scene.printer import COLLECTIONS, Chips, to_text

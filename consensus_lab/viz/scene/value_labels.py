@@ -3,8 +3,13 @@
 import re
 from collections.abc import Collection, Hashable, Iterator, Sequence
 
-from consensus_lab.model import Message, Propose, ProtocolError, Run, Value, freeze
-from consensus_lab.text import show
+from consensus_lab.model.errors import ProtocolError
+from consensus_lab.model.events import Propose
+from consensus_lab.model.messages import Message
+from consensus_lab.model.ordering import Value
+from consensus_lab.model.run import Run
+from consensus_lab.model.text import show
+from consensus_lab.model.values import freeze
 
 COLOR_SLOTS = {"red": 0, "blue": 1, "amber": 2, "violet": 3}  # positions in the palette
 FALLBACK_SLOT = 4  # shared by all remaining values once the palette is exhausted

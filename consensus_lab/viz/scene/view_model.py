@@ -9,8 +9,10 @@ import re
 from collections.abc import Callable, Collection, Iterator
 from typing import Any, TypeVar
 
-from consensus_lab.model import Deliver, Event, Message, Propose, Run, Value
-from consensus_lab.text import describe
+from consensus_lab.model.events import Deliver, Event, Propose, describe
+from consensus_lab.model.messages import Message
+from consensus_lab.model.ordering import Value
+from consensus_lab.model.run import Run
 from consensus_lab.viz.scene.appearance import Appearance, AppearanceRules, NodeState
 from consensus_lab.viz.scene.printer import Chips, Printer, list_parts, to_text
 from consensus_lab.viz.scene.text import isolate_bidi

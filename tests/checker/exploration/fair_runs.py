@@ -13,7 +13,7 @@ from consensus_lab import (
     System,
     Timeout,
 )
-from consensus_lab.model import without_choices
+from consensus_lab.model.events import without_choices
 from tests.model.states import FAULTS
 
 

@@ -4,7 +4,7 @@ import pytest
 
 from consensus_book.protocols import BenOr
 from consensus_lab import Deliver, Message, Node, System, Timeout, explore
-from consensus_lab.checker import analyze_crash
+from consensus_lab.checker.decision_steps import analyze_crash
 from consensus_lab.protocols import Coordinator, MajorityVote, RotatingCoordinator, TieBreakVote
 
 PROPOSALS = {0: "red", 1: "blue"}

@@ -20,7 +20,7 @@ from consensus_lab import (
     never,
     sometimes,
 )
-from consensus_lab.model import CONSENSUS
+from consensus_lab.model.properties import CONSENSUS
 from tests.model.small import examples
 from tests.model.states import node_states
 

@@ -11,7 +11,7 @@ from consensus_lab import (
     Timeout,
     simulate,
 )
-from consensus_lab.text import show
+from consensus_lab.model.text import show
 from consensus_lab.viz.scene.printer import list_parts
 
 

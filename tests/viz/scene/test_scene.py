@@ -6,7 +6,8 @@ import pytest
 from hypothesis import given
 
 from consensus_lab import Crash, Deliver, Drop, Message, Node, Property, Propose, Restart, Run, System, simulate
-from consensus_lab.model import CONSENSUS, without_choices
+from consensus_lab.model.events import without_choices
+from consensus_lab.model.properties import CONSENSUS
 from consensus_lab.protocols import Coordinator, MajorityVote, TieBreakVote
 from consensus_lab.viz.scene.enabled_events import event_to_request
 from consensus_lab.viz.scene.scene import build_scene

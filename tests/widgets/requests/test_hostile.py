@@ -13,9 +13,9 @@ from consensus_book.grading.interpreter_state import InterpreterSnapshot
 from consensus_book.grading.submission import SubmissionError, load_submission
 from consensus_book.worker import handle_request_json
 from consensus_lab import Node, ProtocolError, Run, System, simulate
-from consensus_lab.io import parse_json
+from consensus_lab.io.json_values import parse_json
+from consensus_lab.model.errors import format_error
 from consensus_lab.protocols import MajorityVote
-from consensus_lab.text import format_error
 from consensus_lab.widgets.dispatch import HANDLERS, handle_request
 from tests.model.small import examples
 from tests.viz.scene.scenes import check_scene

@@ -13,9 +13,9 @@ from typing import Any, Self
 from consensus_book.grading.handler_errors import explain_handler_error
 from consensus_book.grading.outcome import ENDLESS, NO_PROGRESS, Check, Outcome
 from consensus_lab import Assertion, Deliver, Envelope, Node, Property, Propose, Report, Result, Run, Script, System
-from consensus_lab.checker import delta_debug
-from consensus_lab.model import Event, without_choices
-from consensus_lab.text import capitalize
+from consensus_lab.checker.shrinking import delta_debug
+from consensus_lab.model.events import Event, without_choices
+from consensus_lab.model.text import capitalize
 
 NAMES = "ABCDE"
 MAX_DELIVERIES = 200  # the submitted nodes may never stop sending

@@ -12,9 +12,10 @@ from consensus_book.grading.grader import Grader
 from consensus_book.grading.outcome import Check, Outcome, Requirement
 from consensus_book.grading.search import CaseSearch, sort_counterexamples
 from consensus_lab import Agreement, Node, Property, ProtocolError, Run, Sometimes, System, Validity
-from consensus_lab.io import is_protocol
-from consensus_lab.model import CONSENSUS, Links
-from consensus_lab.text import format_count, join_words, show
+from consensus_lab.model.network import Links
+from consensus_lab.model.node import is_protocol
+from consensus_lab.model.properties import CONSENSUS
+from consensus_lab.model.text import format_count, join_words, show
 
 SYSTEM_OPTIONS = ("network", "links", "crashes", "restarts", "timeouts", "losses", "names")
 SAFETY = (Agreement(), Validity())

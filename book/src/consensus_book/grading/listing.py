@@ -23,8 +23,8 @@ from consensus_lab import (
     System,
     Termination,
 )
-from consensus_lab.io import is_protocol
-from consensus_lab.text import stable_repr
+from consensus_lab.model.node import is_protocol
+from consensus_lab.model.text import stable_repr
 
 TERMINATION = (Termination(),)
 

@@ -6,7 +6,7 @@ from importlib import import_module
 from typing import Any, Literal, Protocol
 
 from consensus_lab import Node, Property, Report, Run
-from consensus_lab.checker import Status
+from consensus_lab.checker.results import Status
 
 SYMBOLS = {"holds": "✓", "violated": "✗", "inconclusive": "?"}
 # Headlines of an "unreachable" outcome.

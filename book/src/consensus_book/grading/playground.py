@@ -15,9 +15,10 @@ from consensus_book.grading.outcome import Check, Outcome, Requirement
 from consensus_book.grading.search import CaseSearch, select_runs, sort_counterexamples
 from consensus_book.printed import read_printed
 from consensus_lab import Configuration, Node, Property, ProtocolError, Report, StateGraph, Termination, verdict
-from consensus_lab.checker import Status
-from consensus_lab.model import CONSENSUS, NETWORKS
-from consensus_lab.text import join_words, show
+from consensus_lab.checker.results import Status
+from consensus_lab.model.network import NETWORKS
+from consensus_lab.model.properties import CONSENSUS
+from consensus_lab.model.text import join_words, show
 
 MAX_VERDICT_STATES = 20_000  # keeps the verdict from dominating the running time
 VERDICT_TIME_FRACTION = 0.3  # of the time limit, on top of it

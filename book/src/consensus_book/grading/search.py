@@ -10,9 +10,9 @@ from consensus_book.grading.handler_errors import explain_handler_error
 from consensus_book.grading.loop_guard import InfiniteLoopError
 from consensus_book.grading.outcome import NO_PROGRESS, Outcome
 from consensus_lab import Assertion, ProtocolError, Report, Result, Run, StateGraph, System, explore, fuzz, simulate
-from consensus_lab.checker import Deadline
-from consensus_lab.model import LeadsTo
-from consensus_lab.text import capitalize, format_count
+from consensus_lab.checker.search import Deadline
+from consensus_lab.model.conditions import LeadsTo
+from consensus_lab.model.text import capitalize, format_count
 
 if TYPE_CHECKING:
     from consensus_book.grading.exercise import Case

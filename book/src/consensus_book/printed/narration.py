@@ -17,7 +17,7 @@ from types import FunctionType
 from typing import Any
 
 from consensus_lab import Run
-from consensus_lab.text import stable_repr
+from consensus_lab.model.text import stable_repr
 from consensus_lab.widgets import Figure
 
 NARRATION_FILE = Path(__file__).with_suffix(".json")

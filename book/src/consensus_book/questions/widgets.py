@@ -13,8 +13,9 @@ from consensus_book.questions.question import (
     Question,
     QuizQuestion,
 )
-from consensus_lab.widgets import BaseWidget, Figure
-from consensus_lab.widgets.handlers import pack
+from consensus_lab.viz.scene.compression import pack
+from consensus_lab.widgets import Figure
+from consensus_lab.widgets.base import BaseWidget
 
 
 class _TextWidget(BaseWidget):

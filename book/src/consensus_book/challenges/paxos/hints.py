@@ -11,9 +11,9 @@ from typing import Any, NamedTuple
 
 from consensus_book.grading.outcome import ENDLESS, Outcome
 from consensus_lab import Deliver, Propose, Restart, Run, Timeout
-from consensus_lab.model import canonical_key
+from consensus_lab.model.ordering import canonical_key
+from consensus_lab.model.text import join_words, show
 from consensus_lab.protocols.paxos import Accept, Accepted, Decided, Prepare, Promise
-from consensus_lab.text import join_words, show
 
 ONE_VALUE = "A ballot must never have two values"
 

@@ -12,9 +12,9 @@ from typing import Any, Self
 from consensus_book.grading.adversary import FAULTS, NAMES, Adversary, Schedules
 from consensus_book.grading.exercise import SAFETY
 from consensus_lab import Deliver, Drop, Envelope, Node, Propose, Run, System, Timeout
-from consensus_lab.model import canonical_key
+from consensus_lab.model.ordering import canonical_key
+from consensus_lab.model.text import join_words
 from consensus_lab.protocols.paxos import Accept, Accepted, Decided, Prepare, Promise
-from consensus_lab.text import join_words
 
 Scenario = tuple[int, str]  # the number of nodes, and the calls
 

@@ -5,7 +5,7 @@ from functools import lru_cache
 from typing import Any
 
 from consensus_lab import Message, Node, ProtocolError
-from consensus_lab.model import canonical_key
+from consensus_lab.model.ordering import canonical_key
 from consensus_lab.protocols.raft import AppendEntries, AppendEntriesReply, RequestVote, RequestVoteReply
 
 DECLARATIONS = {

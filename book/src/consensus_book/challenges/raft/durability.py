@@ -2,8 +2,7 @@
 
 from collections import defaultdict
 
-from consensus_lab import Configuration, Deliver, Property, Run
-from consensus_lab.model import Violation
+from consensus_lab import Configuration, Deliver, Property, Run, Violation
 from consensus_lab.protocols.raft import AppendEntriesReply
 
 

@@ -10,9 +10,9 @@ from typing import Any
 
 from consensus_book.grading.outcome import ENDLESS, Outcome
 from consensus_lab import Crash, Deliver, Propose, Restart, Run, Timeout
-from consensus_lab.model import StartSignal
+from consensus_lab.model.messages import StartSignal
+from consensus_lab.model.text import format_count, join_words
 from consensus_lab.protocols.raft import AppendEntries, AppendEntriesReply, RequestVote, RequestVoteReply
-from consensus_lab.text import format_count, join_words
 
 # Breaking a minor rule is often harmless. Many correct servers send wasteful requests, so a pass has no note on those.
 SAFETY, PROGRESS, MINOR, WASTE = range(4)

@@ -25,8 +25,9 @@ from consensus_book.grading.exercise import Case
 from consensus_book.grading.outcome import Check, Outcome
 from consensus_book.grading.search import CaseSearch
 from consensus_lab import Deliver, Message, Node, Property, Propose, Run, System, Timeout
-from consensus_lab.protocols.raft import FIGURE_3, AppendEntries, AppendEntriesReply, LogMatching, with_history
-from consensus_lab.text import capitalize, format_count, join_words
+from consensus_lab.model.text import capitalize, format_count, join_words
+from consensus_lab.protocols.raft import FIGURE_3, AppendEntries, AppendEntriesReply, with_history
+from consensus_lab.protocols.raft.properties import LogMatching
 
 GOALS = {"elect": "a lasting leader", "replicate": "matching logs", "commit": "a committed command"}
 DURABILITY = Durability()

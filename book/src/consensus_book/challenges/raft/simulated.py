@@ -7,7 +7,7 @@ from typing import Any, Self
 from consensus_book.challenges.raft.schedules import COMMANDS, RaftAdversary
 from consensus_book.grading.outcome import Outcome
 from consensus_lab import Assertion, Crash, Cut, Drop, Node, Propose, Restart, Run, Simulation, System
-from consensus_lab.model import Event
+from consensus_lab.model.events import Event
 
 TICK = 5  # time between observations
 STABLE = 45  # over two election timeouts

@@ -18,7 +18,7 @@ from typing import NamedTuple
 
 from consensus_lab import Deliver, Node, ProtocolError, Run, Simulation, System, constant, protocols
 from consensus_lab.protocols import Client
-from consensus_lab.protocols.replication import Answer
+from consensus_lab.protocols.replication.clients import Answer
 
 
 class Costs(NamedTuple):

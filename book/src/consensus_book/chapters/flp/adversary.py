@@ -12,9 +12,11 @@ from itertools import islice, permutations
 from typing import NamedTuple
 
 from consensus_lab import Configuration, Crash, Deliver, Envelope, ProtocolError, Run, System, Termination, Timeout
-from consensus_lab.checker import BoundedValency, iter_shortest_paths
-from consensus_lab.model import Event, Reaction, Value, canonical_key, without_choices
-from consensus_lab.text import describe
+from consensus_lab.checker.search import iter_shortest_paths
+from consensus_lab.checker.valency import BoundedValency
+from consensus_lab.model.events import Event, describe, without_choices
+from consensus_lab.model.ordering import Value, canonical_key
+from consensus_lab.model.states import Reaction
 
 MAX_STATES = 6_000  # the largest graph that is explored exhaustively
 EVENT_BUDGET = 40_000  # events across all sampled schedules, per round

@@ -4,7 +4,7 @@ from bisect import bisect
 from collections.abc import Iterator
 
 from consensus_lab import Crash, Propose, Restart, Run
-from consensus_lab.text import join_words
+from consensus_lab.model.text import join_words
 from consensus_lab.widgets import Moment
 
 __all__ = ["narrate_ballots"]

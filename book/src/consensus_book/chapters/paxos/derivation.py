@@ -10,7 +10,7 @@ from consensus_book.chapters.paxos import bugs, drafts
 from consensus_book.chapters.paxos.drafts import Paxos
 from consensus_book.printed.edits import SOURCES
 from consensus_lab import Configuration, Node, Property, Run, StateGraph, System, explore
-from consensus_lab.model import CONSENSUS
+from consensus_lab.model.properties import CONSENSUS
 from consensus_lab.protocols.paxos import within
 
 

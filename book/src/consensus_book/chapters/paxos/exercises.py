@@ -6,9 +6,9 @@ from consensus_book.challenges.paxos.schedules import COLORS, PaxosAdversary, pe
 from consensus_book.grading.adversary import FAULTS, Schedules
 from consensus_book.grading.exercise import SAFETY, Case, Exercise, can_decide
 from consensus_lab import Configuration, Envelope, Node, Property, Propose, Sometimes, System, Timeout, every_step
-from consensus_lab.model import CheckResult
+from consensus_lab.model.properties import CheckResult
+from consensus_lab.model.text import show
 from consensus_lab.protocols.paxos import Accept, Prepare
-from consensus_lab.text import show
 
 ROUNDS = 2  # as in the starter code
 SCRIPTS = (

@@ -3,7 +3,7 @@
 from consensus_book.grading.exercise import SAFETY
 from consensus_book.grading.listing import TERMINATION, Listing, Suggestion, can_all_decide, create_case
 from consensus_lab import Configuration, Crash, Property, Run, Script, System, explore
-from consensus_lab.model import CONSENSUS, CheckResult
+from consensus_lab.model.properties import CONSENSUS, CheckResult
 
 A, B, C, D, E = range(5)
 IMPORTS = (

@@ -3,7 +3,7 @@
 from collections.abc import Iterator
 
 from consensus_lab import Crash, Run, Timeout
-from consensus_lab.text import format_count, join_words
+from consensus_lab.model.text import format_count, join_words
 from consensus_lab.widgets import Moment
 
 

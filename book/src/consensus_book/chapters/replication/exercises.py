@@ -5,7 +5,7 @@ from typing import Any
 
 from consensus_book.grading.exercise import Case, Exercise
 from consensus_lab import Configuration, Property, Sometimes, leads_to
-from consensus_lab.text import show
+from consensus_lab.model.text import show
 
 CUSTOMER = 1
 

@@ -8,9 +8,11 @@ from itertools import combinations, permutations
 from typing import Any
 
 from consensus_lab.checker import Operation
-from consensus_lab.text import show
-from consensus_lab.viz import FONT, SLOTS, Picture, draw_text, render_svg
-from consensus_lab.widgets import BaseWidget
+from consensus_lab.model.text import show
+from consensus_lab.viz import Picture
+from consensus_lab.viz.figures.glyphs import draw_text, render_svg
+from consensus_lab.viz.figures.style import FONT, SLOTS
+from consensus_lab.widgets.base import BaseWidget
 
 MAX_OPERATIONS = 6  # every order is computed in advance
 BUSY, IDLE = 20, 6  # the distance between two events, depending on whether an operation is under way

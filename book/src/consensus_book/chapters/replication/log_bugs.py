@@ -1,8 +1,9 @@
 """A replicated log whose commands aren't deterministic."""
 
 from consensus_lab import Message
-from consensus_lab.protocols import Entry, PutIfAbsent, ReplicatedLog
-from consensus_lab.text import show
+from consensus_lab.model.text import show
+from consensus_lab.protocols import PutIfAbsent, ReplicatedLog
+from consensus_lab.protocols.state_machines import Entry
 
 
 class Pick(Message):

@@ -15,8 +15,9 @@ from consensus_lab import Run, System, explore
 from consensus_lab.checker import Linearizable
 from consensus_lab.protocols import RegisterMachine
 from consensus_lab.protocols.paxos import within
-from consensus_lab.protocols.raft import LeaderCompleteness, with_history
-from consensus_lab.protocols.replication import SameStates
+from consensus_lab.protocols.raft import with_history
+from consensus_lab.protocols.raft.properties import LeaderCompleteness
+from consensus_lab.protocols.replication.properties import SameStates
 
 A, B, C = range(3)
 

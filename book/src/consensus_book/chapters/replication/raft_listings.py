@@ -23,8 +23,8 @@ from consensus_book.challenges.raft.schedules import (
 from consensus_book.grading.listing import Listing, Suggestion
 from consensus_book.grading.outcome import NO_PROGRESS, Check, Outcome
 from consensus_lab import Node, Property, System, explore, simulate
+from consensus_lab.model.text import join_words
 from consensus_lab.protocols.raft import FIGURE_3, with_history, within
-from consensus_lab.text import join_words
 
 MAX_STATES = 50_000  # correct Raft needs 8,000
 SCRIPTED = [script for scripts in SCRIPTS.values() for script in scripts]

@@ -10,7 +10,8 @@ from consensus_book.chapters.replication.raft_script import RaftScript
 from consensus_book.protocols.raft_extensions import AddServer, RemoveServer
 from consensus_lab import Run
 from consensus_lab.protocols import Client, Raft, Read, Write
-from consensus_lab.protocols.raft import AppendEntries, AppendEntriesReply, NoOp, RequestVote
+from consensus_lab.protocols.raft import AppendEntries, AppendEntriesReply, RequestVote
+from consensus_lab.protocols.raft.messages import NoOp
 
 A, B, C = range(3)
 

@@ -1,7 +1,7 @@
 """A coordinator with a backup, which lets two nodes decide independently and so violates Agreement."""
 
 from consensus_lab.protocols import Coordinator
-from consensus_lab.protocols.voting import Initialize
+from consensus_lab.protocols.voting.coordinator import Initialize
 
 
 class Failover(Coordinator):

@@ -4,8 +4,10 @@ from typing import Any, Literal, NamedTuple
 
 from consensus_lab import System
 from consensus_lab.protocols import MajorityVote
-from consensus_lab.viz import FONT, SLOTS, Picture, draw_text, render_svg
-from consensus_lab.widgets import BaseWidget
+from consensus_lab.viz import Picture
+from consensus_lab.viz.figures.glyphs import draw_text, render_svg
+from consensus_lab.viz.figures.style import FONT, SLOTS
+from consensus_lab.widgets.base import BaseWidget
 
 SIZES = range(3, 8)
 INITIAL_SIZE = 5

@@ -1,6 +1,8 @@
 """Static fallback for the code editor."""
 
-from consensus_lab.viz import FONT, Picture, draw_text, render_svg
+from consensus_lab.viz import Picture
+from consensus_lab.viz.figures.glyphs import draw_text, render_svg
+from consensus_lab.viz.figures.style import FONT
 
 WIDTH, ROW, TOP, COLUMN = 700, 19, 40, 7.8
 MONO = "ui-monospace, SFMono-Regular, Menlo, Consolas, monospace"

@@ -23,9 +23,14 @@ from consensus_book.grading.submission import (
     to_submission_error,
 )
 from consensus_lab import Property, ProtocolError, Run
-from consensus_lab.io import CapturedOutput, is_protocol, register_source
-from consensus_lab.model import require_properties
-from consensus_lab.widgets.handlers import Context, JsonObject, build_entry, build_scene, dispatch, explain_run, handler
+from consensus_lab.io.user_code import register_source
+from consensus_lab.model.node import is_protocol
+from consensus_lab.model.notebook import CapturedOutput
+from consensus_lab.model.properties import require_properties
+from consensus_lab.viz._types import JsonObject
+from consensus_lab.viz.scene.scene import build_scene
+from consensus_lab.widgets.dispatch import Context, dispatch, handler
+from consensus_lab.widgets.findings import build_entry, explain_run
 
 PLAYGROUND = "playground"  # exercise ID for checking any protocol in a system that the reader configures
 MAX_SECONDS = 30  # the page times out after a minute

@@ -8,8 +8,8 @@ from consensus_book.grading.editor.editor_requests import MAX_SECONDS, encode_ou
 from consensus_book.grading.outcome import Outcome
 from consensus_lab import Property
 from consensus_lab.viz import draw_run
-from consensus_lab.widgets import BaseWidget
-from consensus_lab.widgets.handlers import JsonObject
+from consensus_lab.viz._types import JsonObject
+from consensus_lab.widgets.base import BaseWidget
 
 
 class OutcomeView(BaseWidget):

@@ -5,7 +5,7 @@ from typing import Any
 
 from consensus_book.grading.submission import SubmissionError
 from consensus_lab import Property, always, at_most_one, leads_to, never, sometimes
-from consensus_lab.text import format_error
+from consensus_lab.model.errors import format_error
 
 FILENAME = "<your property>"
 MAX_LENGTH = 1_000  # characters

@@ -16,8 +16,8 @@ from consensus_book.grading.playground import (
     read_template,
 )
 from consensus_lab.viz import Picture
-from consensus_lab.widgets import BaseWidget
-from consensus_lab.widgets.handlers import JsonObject
+from consensus_lab.viz._types import JsonObject
+from consensus_lab.widgets.base import BaseWidget
 
 BUILTIN_NAMES = frozenset(CATALOG)
 

@@ -18,7 +18,7 @@ https://raft.github.io/raft.pdf, describes joint consensus, which allows arbitra
 
 from consensus_lab import Message, ProtocolError
 from consensus_lab.protocols import Raft
-from consensus_lab.protocols.raft import NoOp
+from consensus_lab.protocols.raft.messages import NoOp
 
 
 class Members(Message):

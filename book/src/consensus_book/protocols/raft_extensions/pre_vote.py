@@ -17,7 +17,8 @@ https://decentralizedthoughts.github.io/2020-12-12-raft-liveness-full-omission/.
 
 from consensus_lab import Message
 from consensus_lab.protocols import Raft
-from consensus_lab.protocols.raft import AppendEntriesReply, InTerm
+from consensus_lab.protocols.raft import AppendEntriesReply
+from consensus_lab.protocols.raft.messages import InTerm
 
 
 class PreVoteRequest(Message):

@@ -21,7 +21,8 @@ https://raft.github.io/raft.pdf, describes quorum reads.
 
 from consensus_book.protocols.raft_extensions.confirmed_reads import ConfirmedReads
 from consensus_lab.protocols import Raft
-from consensus_lab.protocols.raft import InTerm, RequestVote
+from consensus_lab.protocols.raft import RequestVote
+from consensus_lab.protocols.raft.messages import InTerm
 
 
 class ConfirmLeader(InTerm):

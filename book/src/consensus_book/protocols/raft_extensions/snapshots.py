@@ -14,7 +14,8 @@ section 7 and Figure 13, https://raft.github.io/raft.pdf.
 """
 
 from consensus_lab.protocols import ExactlyOnce, Raft
-from consensus_lab.protocols.raft import AppendEntriesReply, InTerm
+from consensus_lab.protocols.raft import AppendEntriesReply
+from consensus_lab.protocols.raft.messages import InTerm
 
 
 class InstallSnapshot(InTerm):

@@ -11,7 +11,8 @@ https://web.stanford.edu/~ouster/cgi-bin/papers/OngaroPhD.pdf.
 
 from consensus_lab import Message
 from consensus_lab.protocols import Raft
-from consensus_lab.protocols.raft import AppendEntriesReply, InTerm
+from consensus_lab.protocols.raft import AppendEntriesReply
+from consensus_lab.protocols.raft.messages import InTerm
 
 
 class HandOver(Message):

@@ -9,12 +9,12 @@ from consensus_book.chapters.flp.adversary_game.game_requests import build_hint,
 from consensus_book.games.positions import MAX_EVENTS, build_demo, build_start
 from consensus_book.protocols import BenOr
 from consensus_lab import Node, ProtocolError, Run, System
-from consensus_lab.io import collect_source
-from consensus_lab.model import without_choices
+from consensus_lab.io.user_code import collect_source
+from consensus_lab.model.events import without_choices
 from consensus_lab.protocols import Coordinator, MajorityVote, TieBreakVote
 from consensus_lab.viz import Picture, draw_run
-from consensus_lab.widgets import BaseWidget
-from consensus_lab.widgets.handlers import apply_with_random_choices
+from consensus_lab.widgets.base import BaseWidget
+from consensus_lab.widgets.stage_requests import apply_with_random_choices
 
 OPPONENTS = {
     "Coordinator": Coordinator, "Majority vote": MajorityVote, "Tie-break": TieBreakVote, "Ben-Or": BenOr,

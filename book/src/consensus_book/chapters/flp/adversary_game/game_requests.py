@@ -7,17 +7,14 @@ and fair rounds. A round ends once every event that was pending at its start has
 from consensus_book.chapters.flp.adversary import Outlook, find_round_boundaries, pending_events, suggest_move
 from consensus_book.games.positions import Ending, Status, build_position
 from consensus_lab import Crash, Deliver, Propose, Run, System
-from consensus_lab.model import Value, without_choices
-from consensus_lab.text import describe, format_count, join_words, show
-from consensus_lab.widgets.handlers import (
-    Context,
-    JsonObject,
-    apply_with_random_choices,
-    event_to_request,
-    handler,
-    read_event,
-    read_prefix,
-)
+from consensus_lab.model.events import describe, without_choices
+from consensus_lab.model.ordering import Value
+from consensus_lab.model.text import format_count, join_words, show
+from consensus_lab.viz._types import JsonObject
+from consensus_lab.viz.scene.enabled_events import event_to_request
+from consensus_lab.widgets.dispatch import Context, handler
+from consensus_lab.widgets.parsing import read_event, read_prefix
+from consensus_lab.widgets.stage_requests import apply_with_random_choices
 
 LONG_WAIT = 6  # the number of events after which the player is reminded of the oldest one
 

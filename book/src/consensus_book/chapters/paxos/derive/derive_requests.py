@@ -5,7 +5,9 @@ from dataclasses import replace
 from consensus_book.chapters.paxos.derivation import DETOURS, DRAFTS, Draft, find_fixes
 from consensus_book.grading.exercise import Case
 from consensus_lab import ProtocolError
-from consensus_lab.widgets.handlers import Context, JsonObject, build_scene, handler
+from consensus_lab.viz._types import JsonObject
+from consensus_lab.viz.scene.scene import build_scene
+from consensus_lab.widgets.dispatch import Context, handler
 
 DRAFTS_BY_NAME = {draft.protocol.__name__: draft for draft in (*DRAFTS, *DETOURS)}
 SAFETY = ("Agreement", "Validity")

@@ -35,6 +35,7 @@ from consensus_lab import (
     Timeout,
     uniform,
 )
+from consensus_lab.model.text import humanize_class_name
 from consensus_lab.protocols import Raft
 from consensus_lab.protocols.raft import (
     FIGURE_3,
@@ -44,8 +45,10 @@ from consensus_lab.protocols.raft import (
     RequestVoteReply,
     with_history,
 )
-from consensus_lab.text import humanize_class_name
-from consensus_lab.widgets.handlers import Context, JsonObject, build_scene, handler, read_int
+from consensus_lab.viz._types import JsonObject
+from consensus_lab.viz.scene.scene import build_scene
+from consensus_lab.widgets.dispatch import Context, handler
+from consensus_lab.widgets.parsing import read_int
 
 NODE_ACTIONS = ("command", "crash", "restart", "timeout", "isolate", "reconnect")
 LINK_ACTIONS = ("block", "unblock", "drop")

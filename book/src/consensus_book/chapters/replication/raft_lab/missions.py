@@ -9,9 +9,10 @@ from typing import Any, NamedTuple
 
 from consensus_book.chapters.replication.raft_lab.votes import Votes
 from consensus_lab import Crash, Propose, Restart, Run, Timeout
+from consensus_lab.model.text import join_words, show
 from consensus_lab.protocols import Raft
-from consensus_lab.protocols.raft import NoOp, RequestVote, RequestVoteReply
-from consensus_lab.text import join_words, show
+from consensus_lab.protocols.raft import RequestVote, RequestVoteReply
+from consensus_lab.protocols.raft.messages import NoOp
 
 MISSIONS = [
     {

@@ -4,7 +4,7 @@ from consensus_book.challenges.raft import tasks
 from consensus_book.chapters.replication.raft_lab.live import build_excerpt, simulate_actions
 from consensus_book.chapters.replication.raft_lab.variants import VARIANTS
 from consensus_lab.viz import Picture, draw_run
-from consensus_lab.widgets import BaseWidget
+from consensus_lab.widgets.base import BaseWidget
 
 OPENING = {
     "rule": next(iter(VARIANTS)),

@@ -9,8 +9,12 @@ from consensus_book.chapters.replication.raft_scenarios import SCENARIOS
 from consensus_book.grading.adversary import FAULTS
 from consensus_lab import Node, ProtocolError, System
 from consensus_lab.protocols import Raft
-from consensus_lab.protocols.raft import with_fixed_timeout
-from consensus_lab.widgets.handlers import Context, JsonObject, build_entry, build_scene, handler, read_int
+from consensus_lab.protocols.raft.raft import with_fixed_timeout
+from consensus_lab.viz._types import JsonObject
+from consensus_lab.viz.scene.scene import build_scene
+from consensus_lab.widgets.dispatch import Context, handler
+from consensus_lab.widgets.findings import build_entry
+from consensus_lab.widgets.parsing import read_int
 
 
 class Variant(NamedTuple):

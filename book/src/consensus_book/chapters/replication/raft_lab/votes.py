@@ -3,8 +3,7 @@
 from collections import defaultdict
 from math import inf
 
-from consensus_lab import Deliver, Run
-from consensus_lab.model import Envelope
+from consensus_lab import Deliver, Envelope, Run
 from consensus_lab.protocols.raft import AppendEntries, RequestVote, RequestVoteReply
 
 
