@@ -6,8 +6,8 @@ from statistics import mean
 
 import pytest
 
-from consensus_book.chapters.flp.adversary_game.adversary_game import play_round
-from consensus_book.chapters.flp.adversary_game.game_requests import build_opening, judge
+from consensus_book.chapters.flp.game_requests import build_opening, judge
+from consensus_book.chapters.flp.game_widget import play_round
 from consensus_book.chapters.flp.questions import simulate_recovery
 from consensus_book.exercises import CATALOG
 from consensus_lab import Crash, Deliver, System, explore, simulate, uniform

@@ -3,8 +3,8 @@
 from pathlib import Path
 
 import consensus_book.worker  # noqa: F401  registers the requests that the widgets send
-from consensus_book.chapters.flp.adversary_game.adversary_game import AdversaryGame
-from consensus_book.chapters.paxos.derive.derive import Derive
+from consensus_book.chapters.flp.game_widget import AdversaryGame
+from consensus_book.chapters.paxos.derive_widget import Derive
 from consensus_book.chapters.replication.linearization_points import LinearizationPoints
 from consensus_book.chapters.replication.raft_lab.raft_lab import RaftLab
 from consensus_book.chapters.voting.majorities import Majorities

@@ -7,8 +7,8 @@ This is the entry point of the Pyodide worker, so nothing that it imports may ne
 
 from functools import cache
 
-import consensus_book.chapters.flp.adversary_game.game_requests
-import consensus_book.chapters.paxos.derive.derive_requests
+import consensus_book.chapters.flp.game_requests
+import consensus_book.chapters.paxos.derive_requests
 import consensus_book.chapters.replication.raft_lab.live
 import consensus_book.chapters.replication.raft_lab.variants
 import consensus_book.grading.editor.editor_requests

@@ -6,8 +6,8 @@ from types import SimpleNamespace
 
 import pytest
 
-from consensus_book.chapters.flp.adversary_game.adversary_game import play_round
-from consensus_book.chapters.flp.adversary_game.game_requests import build_opening, judge
+from consensus_book.chapters.flp.game_requests import build_opening, judge
+from consensus_book.chapters.flp.game_widget import play_round
 from consensus_book.games import positions
 from consensus_book.games.positions import build_position
 from consensus_book.protocols import BenOr

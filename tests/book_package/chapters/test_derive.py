@@ -6,7 +6,7 @@ import pytest
 
 from consensus_book.chapters.paxos import Paxos, SharedBallots, VoteAsBefore
 from consensus_book.chapters.paxos.derivation import DETOURS, DRAFTS, find_draft, find_fixes
-from consensus_book.chapters.paxos.derive.derive_requests import (
+from consensus_book.chapters.paxos.derive_requests import (
     DRAFTS_BY_NAME,
     build_draft_details,
     describe_bounds,

@@ -23,7 +23,7 @@ from consensus_book.chapters.paxos import (
     drafts,
 )
 from consensus_book.chapters.paxos.derivation import DETOURS, DRAFTS, find_draft, find_fixes
-from consensus_book.chapters.paxos.derive.derive_requests import build_draft_details
+from consensus_book.chapters.paxos.derive_requests import build_draft_details
 from consensus_lab import Agreement, Crash, Deliver, Propose, Restart, Run, System, explore, verdict
 from consensus_lab.protocols.paxos.properties import OneValuePerBallot, P2c, ValueSafeAtBallot, with_history
 from consensus_lab.protocols.paxos.synod import Accept, Promise, within

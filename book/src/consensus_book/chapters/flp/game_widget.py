@@ -5,7 +5,7 @@ from collections.abc import Mapping
 from typing import Any
 
 from consensus_book.chapters.flp.adversary import play_adversary
-from consensus_book.chapters.flp.adversary_game.game_requests import build_hint, build_opening, judge
+from consensus_book.chapters.flp.game_requests import build_hint, build_opening, judge
 from consensus_book.games.positions import MAX_EVENTS, build_demo, build_start
 from consensus_book.protocols import BenOr
 from consensus_lab import Node, ProtocolError, Run, System

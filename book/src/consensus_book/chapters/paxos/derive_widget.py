@@ -3,7 +3,7 @@
 from typing import Any
 
 from consensus_book.chapters.paxos.derivation import DETOURS, DRAFTS, find_draft
-from consensus_book.chapters.paxos.derive.derive_requests import DRAFTS_BY_NAME, build_draft_details, summarize_draft
+from consensus_book.chapters.paxos.derive_requests import DRAFTS_BY_NAME, build_draft_details, summarize_draft
 from consensus_book.chapters.paxos.drafts import ManyBallots
 from consensus_lab.viz import Picture, draw_run
 from consensus_lab.viz.scene.compression import pack

@@ -1,1 +1,0 @@
-"""A game in which the reader plays the FLP adversary."""

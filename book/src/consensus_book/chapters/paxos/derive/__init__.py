@@ -1,1 +1,0 @@
-"""Step-by-step derivation of the synod protocol."""
