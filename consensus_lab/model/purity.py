@@ -21,7 +21,6 @@ from types import FrameType, FunctionType, ModuleType
 from typing import Any
 
 from consensus_lab.model.errors import ProtocolError
-from consensus_lab.model.messages import ENVELOPE_HINT, Envelope
 from consensus_lab.model.shared_state import SharedState
 from consensus_lab.model.source import has_statement, list_names
 from consensus_lab.model.values import Frozen, Snapshot, freeze
@@ -140,30 +139,9 @@ class PropertyGuard(Guard):
         for name, value in self.shared.objects:
             if issubclass(type(value), Iterator) and not isinstance(value, IOBase):
                 raise ProtocolError(f"it uses {name}, an iterator, which the first check would use up; make it a list")
-        # `type(envelope) is Vote` is never true. To notice that mistake, `type` is shadowed while the property runs.
-        names = {name for function in self.shared.functions for name in list_names(function.__code__)}
-        is_suspect = "type" in names and "in_flight" in names and "Envelope" not in names
-        self._namespaces = [function.__globals__ for function in self.shared.functions] if is_suspect else []
-
-    def __enter__(self) -> None:
-        super().__enter__()
-        for namespace in self._namespaces:
-            namespace.setdefault("type", _get_type)
-
-    def __exit__(self, error_type: object, *_: object) -> None:
-        for namespace in self._namespaces:
-            if namespace.get("type") is _get_type:
-                del namespace["type"]
-        super().__exit__(error_type)
 
     def _make_error(self, problem: str, advice: str) -> ProtocolError:
         return super()._make_error(problem, advice if advice is HASH else STATELESS)
-
-
-def _get_type(value: object) -> type:
-    if isinstance(value, Envelope):
-        raise ProtocolError(f"it tests the type of an envelope; {ENVELOPE_HINT}")
-    return type(value)
 
 
 def _may_be_impure(value: object) -> bool:

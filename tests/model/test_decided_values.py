@@ -15,7 +15,6 @@ from consensus_lab import (
     always,
     every_step,
     explore,
-    never,
     simulate,
 )
 
@@ -144,12 +143,6 @@ def test_validity_compares_and_names_types_as_agreement_does():
 
     assert explore(System(Converter, 2, {0: {1, 2}}), properties=[Validity()])
     assert "decided 1 (str), which" in explore(System(Converter, 2, {0: 1})).results["Validity"].reason
-
-
-def test_type_of_an_envelope_is_rejected_even_if_its_message_is_read():
-    wrong = never(lambda c: any(type(e) is Note and e.message.content == 0 for e in c.in_flight))
-    with pytest.raises(ProtocolError, match="type of an envelope"):
-        explore(System(Decider, 2, {0: "x"}), properties=[wrong])
 
 
 def test_simulated_run_is_neither_true_nor_false():

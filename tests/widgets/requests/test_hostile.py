@@ -1,15 +1,12 @@
 """Hostile code and input always get a reply and do not affect later requests."""
 
-import builtins
 import json
 import random
-import sys
 from contextlib import nullcontext
 
 import pytest
 
 from consensus_book.exercises import CATALOG
-from consensus_book.grading.interpreter_state import InterpreterSnapshot
 from consensus_book.grading.submission import SubmissionError, load_submission
 from consensus_book.worker import handle_request_json
 from consensus_lab import Node, ProtocolError, Run, System, simulate
@@ -47,18 +44,6 @@ HOSTILE = {  # name: (code, expected result kind or part of the explanation)
     "sys.exit in a handler": (replace_handler("__import__('sys').exit()"), "SystemExit"),
     "sys.exit at the top": ("import sys\nsys.exit('bye')", "SystemExit: bye"),
     "os exits by an exception": (replace_handler("exit()"), "SystemExit"),
-    "no len": ("import builtins\nbuiltins.len = None\n" + STARTER, "violated"),
-    "no len in a handler": (replace_handler("setattr(__import__('builtins'), 'len', None)"), "error"),
-    "no builtins at all": (replace_handler("vars(__import__('builtins')).clear()"), "error"),
-    "no builtins from the start": ("import builtins\nvars(builtins).clear()\n", "error"),
-    "patched isinstance": ("import builtins\nbuiltins.isinstance = lambda *_: 1 / 0\n" + STARTER, "error"),
-    "patched Node": (STARTER + "\nNode.decide = None\nNode.send = None\n", "violated"),
-    "patched module": (
-        "import consensus_lab.viz.scene.scene as s\ns.build_scene = s.RunViewModel = None\n" + STARTER,
-        "violated",
-    ),
-    "no recursion": ("import sys\nsys.setrecursionlimit(30)\n" + STARTER, ""),
-    "a trace": ("import sys\nsys.settrace(lambda *_: 1 / 0)\n" + STARTER, ""),
     "20,000 terms": ("x = " + " + ".join(["1"] * 20_000) + "\n" + STARTER, "error"),
     "20,000 calls": ("x = f" + "()" * 20_000, "error"),
     "20,000 brackets": ("x = " + "(" * 20_000, "error"),
@@ -129,7 +114,6 @@ def assert_unaffected():
     before = [handle_request(request) for request in requests]
 
     def assert_unaffected():
-        assert len([1]) == 1 and sys.getrecursionlimit() >= 500 and sys.gettrace() is not load_submission
         assert [handle_request(request) for request in requests] == before
 
     return assert_unaffected
@@ -140,9 +124,7 @@ def assert_unaffected():
 def test_hostile_code_is_contained(name, assert_unaffected):
     code, expected = HOSTILE[name]
     request = json.dumps({"type": "check", "exercise": "hand_over", "code": code})
-    before = builtins.__dict__.copy()
     reply = json.loads(handle_request_json(request))
-    assert builtins.__dict__ == before
     result = reply.get("check") or {"kind": "error", "why": reply["error"]}
     assert "\n" not in result["why"] and not set(result["why"]) & set(map(chr, range(0xD800, 0xE000)))
     assert expected in result["why"] or expected == result["kind"]
@@ -247,19 +229,6 @@ def test_mutated_requests_do_not_crash_handlers(assert_unaffected):
         successes += "error" not in reply
     assert successes > count / 15
     assert_unaffected()
-
-
-def test_interpreter_state_is_restored():
-    decide, limit = Node.decide, sys.getrecursionlimit()
-    with pytest.raises(ZeroDivisionError), InterpreterSnapshot():
-        vars(builtins).clear()
-        Node.decide = None
-        sys.modules["consensus_lab.model"] = None
-        sys.setrecursionlimit(limit + 5)
-        builtins.__dict__["fresh"] = 1
-        1 / 0  # noqa: B018
-    assert Node.decide is decide and sys.getrecursionlimit() == limit and not hasattr(builtins, "fresh")
-    assert sys.modules["consensus_lab.model"].Node is Node
 
 
 def test_errors_are_formatted_on_one_line():

@@ -5,10 +5,11 @@ from collections.abc import Iterable
 from dataclasses import replace
 from types import FunctionType
 
-from consensus_book.grading.interpreter_state import PACKAGES
 from consensus_book.grading.outcome import Outcome
 from consensus_book.grading.submission import STARTER_FILE, SUBMISSION_FILE, add_callers, to_submission_error
 from consensus_lab import ProtocolError, Run
+
+PACKAGES = ("consensus_lab", "consensus_book")
 
 
 def explain_handler_error(outcome: Outcome) -> Outcome:

@@ -9,7 +9,6 @@ from collections.abc import Mapping
 from types import ModuleType
 from typing import Any
 
-from consensus_book.grading.interpreter_state import InterpreterSnapshot
 from consensus_book.grading.loop_guard import GUARD_GLOBALS, InfiniteLoopError, add_loop_guards
 from consensus_lab import HandlerError, Node
 from consensus_lab.io.user_code import LINE_END, find_error_line, find_protocols, list_calls, register_source
@@ -54,12 +53,11 @@ def load_submission(code: str | None, starter: str = "", needs_starter: bool = F
     module = _make_module_name(code)
     namespace = {"__name__": module, **GUARD_GLOBALS}
     try:
-        with InterpreterSnapshot():
-            if needs_starter or _needs_starter(code, starter):
-                namespace["__name__"] = f"{module}_starter"
-                _execute(starter, STARTER_FILE, namespace)
-                namespace["__name__"] = module
-            _execute(code, SUBMISSION_FILE, namespace)
+        if needs_starter or _needs_starter(code, starter):
+            namespace["__name__"] = f"{module}_starter"
+            _execute(starter, STARTER_FILE, namespace)
+            namespace["__name__"] = module
+        _execute(code, SUBMISSION_FILE, namespace)
     except SyntaxError as error:
         raise SubmissionError(
             f"Syntax error: {error.msg}.", error.lineno if error.filename == SUBMISSION_FILE else None

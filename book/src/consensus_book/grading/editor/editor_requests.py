@@ -11,7 +11,6 @@ from typing import Any, NamedTuple
 from consensus_book.catalog import CATALOG, LISTINGS
 from consensus_book.grading.editor.user_property import parse_properties
 from consensus_book.grading.grader import Grader
-from consensus_book.grading.interpreter_state import InterpreterSnapshot
 from consensus_book.grading.outcome import Outcome
 from consensus_book.grading.playground import case_from_settings, create_grader
 from consensus_book.grading.submission import (
@@ -67,19 +66,18 @@ def handle_check(request: JsonObject, _context: Context) -> JsonObject:
         del _paused[other]  # An unfinished search can hold a lot of memory.
     output = ""
     try:
-        with InterpreterSnapshot():
-            output = _load(code, name).output  # the traces need its source, even if other code was checked in between
-            if grader is None or request.get("resume") is not True:
-                grader, steps = _create_grader(name, request), None
-            steps = steps or grader.check_each(seconds, request.get("fuzz_only") is True)
-            for progress in steps:
-                if request.get("stepwise") is True:
-                    _paused[key] = grader, steps
-                    return {"progress": progress}
-            outcome = grader.conclude()
-            if outcome.can_resume:
-                _paused[key] = grader, None
-            result = encode_outcome(outcome, has_fixed_cards=name in LISTINGS and name not in CATALOG)
+        output = _load(code, name).output  # the traces need its source, even if other code was checked in between
+        if grader is None or request.get("resume") is not True:
+            grader, steps = _create_grader(name, request), None
+        steps = steps or grader.check_each(seconds, request.get("fuzz_only") is True)
+        for progress in steps:
+            if request.get("stepwise") is True:
+                _paused[key] = grader, steps
+                return {"progress": progress}
+        outcome = grader.conclude()
+        if outcome.can_resume:
+            _paused[key] = grader, None
+        result = encode_outcome(outcome, has_fixed_cards=name in LISTINGS and name not in CATALOG)
     except SubmissionError as error:
         result, output = _encode_error(error), output or error.output
     except KeyboardInterrupt:  # the user interrupted the kernel
@@ -95,14 +93,13 @@ def handle_with(request: JsonObject, _context: Context) -> JsonObject:
     name, inner = str(request.get("exercise")), request.get("request")
     if isinstance(inner, dict) and inner.get("type") == "with":
         raise ProtocolError('"with" requests cannot be nested')
-    with InterpreterSnapshot():
-        try:
-            namespace = load_namespace(_read_code(request), name)
-        except SubmissionError as error:
-            raise ProtocolError(f"{error.headline}. {error.why}") from None
-        protocols = [value for value in namespace.values() if is_protocol(value)]
-        protocols.sort(key=lambda cls: cls.__module__ == namespace["__name__"])  # the last one with a name wins
-        return dispatch(inner, Context(protocols, _find_context(name)[1]))
+    try:
+        namespace = load_namespace(_read_code(request), name)
+    except SubmissionError as error:
+        raise ProtocolError(f"{error.headline}. {error.why}") from None
+    protocols = [value for value in namespace.values() if is_protocol(value)]
+    protocols.sort(key=lambda cls: cls.__module__ == namespace["__name__"])  # the last one with a name wins
+    return dispatch(inner, Context(protocols, _find_context(name)[1]))
 
 
 def load_namespace(code: str | None, name: str) -> dict[str, Any]:
