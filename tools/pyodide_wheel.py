@@ -28,7 +28,6 @@ def write_wheel(folder, *, bundles):
         "solutions/*.md",
         "printed/*.txt",
         "printed/*.json",
-        "*.schema.json",
         *(["bundles/*.js", "bundles/*.css"] if bundles else []),
     ]
     for package in PACKAGES:

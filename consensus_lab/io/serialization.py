@@ -27,8 +27,6 @@ starts with its maximum length, and a defaultdict with its default. The tags ``c
 ``object`` start with a class name, followed by the value, the items or (attribute, value) tuples. Unknown keys are
 ignored.
 
-``run.schema.json``, beside this module, defines the same format as a JSON Schema.
-
 Input is untrusted. Names resolve only to existing classes, and nothing in the input is imported or executed. Every
 event is replayed, so a loaded run is always valid in the model. A run is refused if replaying it would cost far more
 than its size suggests.
