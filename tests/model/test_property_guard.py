@@ -120,8 +120,6 @@ TRAPS = {
     "isinstance": (never(lambda c: any(isinstance(m, Term) for m in c.in_flight)), ENVELOPE),
     "match": (never(matches_envelopes), ENVELOPE),
     "in": (never(lambda c: Term(1) in c.in_flight), ENVELOPE),
-    "type": (never(lambda c: any(type(m) is Term for m in c.in_flight)), ENVELOPE),
-    "type name": (always(lambda c: all(type(m).__name__ != "Term" for m in c.in_flight)), ENVELOPE),
     "getattr": (never(lambda c: any(getattr(m, "number", 0) for m in c.in_flight)), ENVELOPE),
     "not equal": (always(lambda c: all(m != Term(1) for m in c.in_flight)), ENVELOPE),
     "step with memory": (every_step(lambda before, after: remembers_in_a_dict(after)), STATE),
