@@ -1,17 +1,34 @@
-"""Route widget requests to their handlers. requests.md describes the requests and replies.
+"""Route a widget's requests to their handlers. ``web/lab/requests.md`` lists the requests and replies.
 
-A request is a JSON object whose "type" names a handler. Each widget's folder registers its own with `handler`.
-Handlers also run in the browser, so they must not import anywidget.
+A *request* is a JSON object from the browser, whose "type" names a handler. It comes from a Jupyter kernel's
+`BaseWidget`, or from the Pyodide worker of a page that has no kernel. The browser waits for a *reply*, so errors are
+turned into replies too.
+
+A handler is a function decorated with `handler`, which registers it when its module is imported. The library's own are
+in `stage_requests` and `graph_requests`, and in `base` for the one request that only a kernel answers. Handlers also
+run in Pyodide, so their modules must not import anywidget.
 """
 
 import json
-from collections.abc import Callable, Sequence
-from typing import Any, NamedTuple
+from collections.abc import Callable, Mapping, Sequence
+from typing import Any, NamedTuple, NotRequired, TypedDict, TypeVar
 
 from consensus_lab.io.json_values import Protocols, parse_json
 from consensus_lab.model.errors import ProtocolError, format_error
 from consensus_lab.model.properties import Property
-from consensus_lab.viz._types import JsonObject
+
+Request = dict[str, Any]
+"""A JSON object from the browser. It hasn't been validated, so a handler must check every field that it reads."""
+
+Reply = Mapping[str, Any]
+"""The reply of any handler. Each handler declares its own as a `TypedDict`."""
+
+
+class ErrorReply(TypedDict):
+    """The reply to a request that failed."""
+
+    error: str  # one line
+    internal: NotRequired[bool]  # set for a bug in the handler, as opposed to the request or a protocol
 
 
 class Context(NamedTuple):
@@ -29,39 +46,22 @@ class Context(NamedTuple):
     properties: Sequence[Property] = ()
 
 
-Handler = Callable[[JsonObject, Context], JsonObject]
-HANDLERS: dict[str, Handler] = {}
+Handler = Callable[[Request, Context], Reply]
+HandlerT = TypeVar("HandlerT", bound=Handler)
+HANDLERS: dict[str, Handler] = {}  # by type of request
 
 
-def handler(request_type: str) -> Callable[[Handler], Handler]:
+def handler(request_type: str) -> Callable[[HandlerT], HandlerT]:
     """Return a decorator that registers a function as the handler of a type of request."""
 
-    def register(function: Handler) -> Handler:
+    def register(function: HandlerT) -> HandlerT:
         HANDLERS[request_type] = function
         return function
 
     return register
 
 
-def handle_request(request: Any, protocols: Protocols | None = None, properties: Sequence[Property] = ()) -> JsonObject:
-    """Return the reply to a widget request, without ever raising. See `Context` for the other parameters."""
-    try:
-        return dispatch(request, Context(protocols, properties))
-    except BaseException as error:  # user code can raise anything, and the widget is waiting for a reply
-        return build_error_reply(error)
-
-
-def handle_json(text: str, handle: Callable[[Any], JsonObject]) -> str:
-    """Decode a request, pass it to `handle`, and return the reply or any error as strict JSON, without ever raising."""
-    encode = json.JSONEncoder(ensure_ascii=False, separators=(",", ":"), allow_nan=False).encode
-    try:
-        reply = encode(handle(parse_json(text)))
-    except BaseException as error:
-        reply = encode(build_error_reply(error))
-    return reply.encode(errors="replace").decode()  # JavaScript strings can contain unpaired surrogates
-
-
-def dispatch(request: Any, context: Context) -> JsonObject:
+def dispatch(request: object, context: Context) -> Reply:
     """Call the handler of a request, raising `ProtocolError` if there is none."""
     if not isinstance(request, dict):
         raise ProtocolError(f"a request must be an object, got {request!r:.80}")
@@ -71,8 +71,26 @@ def dispatch(request: Any, context: Context) -> JsonObject:
     return HANDLERS[request_type](request, context)
 
 
-def build_error_reply(error: BaseException) -> JsonObject:
-    """Return ``{"error": one line}``, adding ``"internal": True`` unless the request or a protocol was at fault."""
+def handle_request(request: object, protocols: Protocols | None = None, properties: Sequence[Property] = ()) -> Reply:
+    """Return the reply to a widget request, without ever raising. See `Context` for the other parameters."""
+    try:
+        return dispatch(request, Context(protocols, properties))
+    except BaseException as error:  # user code can raise anything, and the widget is waiting for a reply
+        return build_error_reply(error)
+
+
+def handle_json(text: str, handle: Callable[[Any], Reply]) -> str:
+    """Decode a request, pass it to `handle`, and return the reply or any error as strict JSON, without ever raising."""
+    encoder = json.JSONEncoder(ensure_ascii=False, separators=(",", ":"), allow_nan=False)
+    try:
+        reply = encoder.encode(handle(parse_json(text)))
+    except BaseException as error:
+        reply = encoder.encode(build_error_reply(error))
+    return reply.encode(errors="replace").decode()  # JavaScript strings can contain unpaired surrogates
+
+
+def build_error_reply(error: BaseException) -> ErrorReply:
+    """Return the reply for an exception that a handler raised."""
     if isinstance(error, KeyboardInterrupt):
         return {"error": "the request was interrupted"}
     if isinstance(error, ProtocolError):
