@@ -7,8 +7,8 @@ from statistics import median
 import pytest
 from playwright.sync_api import expect
 
-from consensus_book.chapters.replication.raft_lab.live import simulate_actions
-from consensus_book.chapters.replication.raft_lab.raft_lab import OPENING, RECORDED_UNTIL
+from consensus_book.chapters.replication.raft_lab.excerpt import simulate_actions
+from consensus_book.chapters.replication.raft_lab.widget import OPENING, RECORDED_UNTIL
 from consensus_book.widgets import RaftLab
 from tests.browser import load_page
 from tests.e2e.figures import PAGE_HEADER

@@ -6,7 +6,7 @@ import consensus_book.worker  # noqa: F401  registers the requests that the widg
 from consensus_book.chapters.flp.game_widget import AdversaryGame
 from consensus_book.chapters.paxos.derive_widget import Derive
 from consensus_book.chapters.replication.linearization_points import LinearizationPoints
-from consensus_book.chapters.replication.raft_lab.raft_lab import RaftLab
+from consensus_book.chapters.replication.raft_lab.widget import RaftLab
 from consensus_book.chapters.voting.majorities import Majorities
 from consensus_book.grading.editor.outcome_view import OutcomeView
 from consensus_book.grading.editor.widgets import Exercise, YourProtocol

@@ -9,7 +9,7 @@ from functools import cache
 
 import consensus_book.chapters.flp.game_requests
 import consensus_book.chapters.paxos.derive_requests
-import consensus_book.chapters.replication.raft_lab.live
+import consensus_book.chapters.replication.raft_lab.excerpt
 import consensus_book.chapters.replication.raft_lab.variants
 import consensus_book.grading.editor.editor_requests
 import consensus_book.protocols

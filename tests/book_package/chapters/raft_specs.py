@@ -1,6 +1,6 @@
 """Requests for runs of the Raft playground."""
 
-from consensus_book.chapters.replication.raft_lab.raft_lab import OPENING
+from consensus_book.chapters.replication.raft_lab.widget import OPENING
 
 
 def make_spec(*actions, **settings):

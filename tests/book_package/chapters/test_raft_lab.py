@@ -7,15 +7,15 @@ from itertools import dropwhile
 
 import pytest
 
-from consensus_book.chapters.replication.raft_lab.live import (
+from consensus_book.chapters.replication.raft_lab.excerpt import (
     LINK_ACTIONS,
     NODE_ACTIONS,
     build_excerpt,
     simulate_actions,
 )
-from consensus_book.chapters.replication.raft_lab.missions import narrate
-from consensus_book.chapters.replication.raft_lab.raft_lab import OPENING
+from consensus_book.chapters.replication.raft_lab.narration import narrate
 from consensus_book.chapters.replication.raft_lab.variants import VARIANTS
+from consensus_book.chapters.replication.raft_lab.widget import OPENING
 from consensus_book.widgets import RaftLab
 from consensus_lab import Deliver, Drop, Timeout
 from consensus_lab.viz.scene.scene import build_scene

@@ -8,7 +8,7 @@ import { useSize } from "#lab/ui/hooks.ts";
 import { Notice } from "#lab/ui/notice.tsx";
 import { Popup } from "#lab/ui/popup.tsx";
 import { NARROW_WIDTH, type Target } from "#lab/views/view.ts";
-import type { Action, LiveRun } from "./live.ts";
+import type { Action, LiveRun } from "./live_run.ts";
 import { Logs, Tally } from "./logs.tsx";
 import { MessageMenu, ServerMenu } from "./menus.tsx";
 

@@ -3,7 +3,7 @@
 import { useState } from "preact/hooks";
 import { SourcePane } from "#lab/panels/code.tsx";
 import { Button, Select } from "#lab/ui/controls.tsx";
-import type { LiveRun } from "./live.ts";
+import type { LiveRun } from "./live_run.ts";
 
 const ALL = -1;
 

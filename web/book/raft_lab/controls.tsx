@@ -4,7 +4,7 @@ import { useRef, useState } from "preact/hooks";
 import { PlayButton, SpeedSelect } from "#lab/panels/transport.tsx";
 import { Button, Select } from "#lab/ui/controls.tsx";
 import { Popup } from "#lab/ui/popup.tsx";
-import type { Excerpt, LiveRun, Spec } from "./live.ts";
+import type { Excerpt, LiveRun, Spec } from "./live_run.ts";
 
 export function Playback({ live }: { live: LiveRun }) {
   return (

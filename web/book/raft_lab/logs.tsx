@@ -8,7 +8,7 @@ import { useSize } from "#lab/ui/hooks.ts";
 import { createLogPanel } from "#lab/views/logs/panel.ts";
 import { getField } from "#lab/views/nodes.ts";
 import { attrs, s } from "#lab/views/svg.ts";
-import type { LiveRun } from "./live.ts";
+import type { LiveRun } from "./live_run.ts";
 
 const ROW_PITCH = 37; // pixels
 

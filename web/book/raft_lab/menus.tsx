@@ -2,7 +2,7 @@
 
 import { chipsText } from "#lab/scene/chips.ts";
 import type { Field, Message } from "#lab/scene/types.ts";
-import type { Action, LiveRun } from "./live.ts";
+import type { Action, LiveRun } from "./live_run.ts";
 
 interface MenuProps {
   live: LiveRun;

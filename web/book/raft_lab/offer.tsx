@@ -5,7 +5,7 @@ import { Button } from "#lab/ui/controls.tsx";
 import { Dialog } from "#lab/ui/dialog.tsx";
 import { Notice } from "#lab/ui/notice.tsx";
 import { useTasks } from "#lab/ui/tasks.ts";
-import { type Excerpt, fetchExcerpt } from "./live.ts";
+import { type Excerpt, fetchExcerpt } from "./live_run.ts";
 import { RaftLab } from "./raft_lab.tsx";
 
 const OPENING = { servers: 5, seed: 1, actions: [] };

@@ -9,7 +9,7 @@ import { findDraft, useDraftSync } from "../editor/drafts.ts";
 import { Cluster } from "./cluster.tsx";
 import { Code } from "./code.tsx";
 import { Playback, Settings } from "./controls.tsx";
-import { type Excerpt, useLiveRun } from "./live.ts";
+import { type Excerpt, useLiveRun } from "./live_run.ts";
 import { Missions, Story } from "./story.tsx";
 
 interface Payload {

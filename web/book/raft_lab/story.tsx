@@ -4,7 +4,7 @@ import { useRef, useState } from "preact/hooks";
 import { joinWords } from "#lab/shared/text.ts";
 import { Icon } from "#lab/ui/icons.tsx";
 import { Popup } from "#lab/ui/popup.tsx";
-import type { LiveRun, Mission } from "./live.ts";
+import type { LiveRun, Mission } from "./live_run.ts";
 
 const VISIBLE_NOTES = 2;
 

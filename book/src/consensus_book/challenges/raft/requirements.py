@@ -7,10 +7,7 @@ from dataclasses import dataclass, replace
 from functools import partial
 from typing import Any
 
-from consensus_book.challenges.raft.contract import DECLARATIONS, Draw, draw_first, with_contract
-from consensus_book.challenges.raft.durability import Durability
-from consensus_book.challenges.raft.hints import find_broken_rule
-from consensus_book.challenges.raft.schedules import (
+from consensus_book.challenges.raft.adversary import (
     FIGURE_8,
     LATE_FIGURE_8,
     ORDINARY,
@@ -19,7 +16,10 @@ from consensus_book.challenges.raft.schedules import (
     generate_scripts,
     play_each,
 )
-from consensus_book.challenges.raft.simulated import TimedAdversary, draw_any, draw_in_favor_of_a, draw_in_reverse
+from consensus_book.challenges.raft.contract import DECLARATIONS, Draw, draw_first, with_contract
+from consensus_book.challenges.raft.durability import Durability
+from consensus_book.challenges.raft.monitor import find_broken_rule
+from consensus_book.challenges.raft.timed_adversary import TimedAdversary, draw_any, draw_in_favor_of_a, draw_in_reverse
 from consensus_book.grading.adversary import FAULTS, Schedules
 from consensus_book.grading.exercise import Case
 from consensus_book.grading.outcome import Check, Outcome

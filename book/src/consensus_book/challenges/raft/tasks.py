@@ -4,7 +4,7 @@ from functools import partial
 from importlib.resources import files
 
 from consensus_book.challenges.raft import requirements
-from consensus_book.challenges.raft.hints import diagnose
+from consensus_book.challenges.raft.monitor import diagnose
 from consensus_book.grading.exercise import Exercise
 
 STARTER = files("consensus_book.challenges.raft").joinpath("starters/raft.py").read_text(encoding="utf-8")

@@ -11,7 +11,7 @@ from dataclasses import dataclass, replace
 from functools import partial
 from typing import Any
 
-from consensus_book.challenges.raft.schedules import (
+from consensus_book.challenges.raft.adversary import (
     FIGURE_8,
     LATE_FIGURE_8,
     ORDINARY,

@@ -1,7 +1,7 @@
 """A widget for injecting crashes, partitions and bugs into a running Raft simulation."""
 
 from consensus_book.challenges.raft import tasks
-from consensus_book.chapters.replication.raft_lab.live import build_excerpt, simulate_actions
+from consensus_book.chapters.replication.raft_lab.excerpt import build_excerpt, simulate_actions
 from consensus_book.chapters.replication.raft_lab.variants import VARIANTS
 from consensus_lab.viz import Picture, draw_run
 from consensus_lab.widgets.base import BaseWidget

@@ -4,7 +4,7 @@ from dataclasses import replace
 from math import inf
 from typing import Any, Self
 
-from consensus_book.challenges.raft.schedules import COMMANDS, RaftAdversary
+from consensus_book.challenges.raft.adversary import COMMANDS, RaftAdversary
 from consensus_book.grading.outcome import Outcome
 from consensus_lab import Assertion, Crash, Cut, Drop, Node, Propose, Restart, Run, Simulation, System
 from consensus_lab.model.events import Event

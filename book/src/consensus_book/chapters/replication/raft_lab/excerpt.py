@@ -14,7 +14,7 @@ from itertools import permutations
 from math import inf
 from typing import NamedTuple
 
-from consensus_book.chapters.replication.raft_lab.missions import MISSIONS, State, narrate, read_state
+from consensus_book.chapters.replication.raft_lab.narration import MISSIONS, State, narrate, read_state
 from consensus_book.chapters.replication.raft_lab.variants import CLUSTER_SIZES, VARIANTS, read_system
 from consensus_book.chapters.replication.raft_lab.votes import Votes, get_candidate
 from consensus_book.grading.handler_errors import find_error
