@@ -1,4 +1,8 @@
-"""Every exercise and every editable listing, by name."""
+"""Every exercise and every editable listing, by name.
+
+Each chapter lists its own in ``EXERCISES`` and ``LISTINGS``. Requests from the editor and the widgets in
+`consensus_book.widgets` look them up here. A name is also the key of a reader's draft, so it must never change.
+"""
 
 from consensus_book.challenges.paxos import tasks as paxos_tasks
 from consensus_book.challenges.raft import tasks as raft_tasks
@@ -12,19 +16,27 @@ from consensus_book.chapters.replication import listings as replication_listings
 from consensus_book.chapters.replication import raft_listings
 from consensus_book.chapters.voting import exercises as voting_exercises
 from consensus_book.chapters.voting import listings as voting_listings
-from consensus_book.grading.exercise import Exercise
 
+# Showing a teacher's own exercise in a notebook adds it to this dict.
 CATALOG = {
     exercise.name: exercise
-    for module in (
-        consensus_exercises, voting_exercises, flp_exercises, paxos_tasks, paxos_exercises, raft_tasks,
-        replication_exercises,
+    for exercise in (
+        *consensus_exercises.EXERCISES,
+        *voting_exercises.EXERCISES,
+        *flp_exercises.EXERCISES,
+        *paxos_tasks.EXERCISES,
+        *paxos_exercises.EXERCISES,
+        *raft_tasks.EXERCISES,
+        *replication_exercises.EXERCISES,
     )
-    for exercise in vars(module).values()
-    if isinstance(exercise, Exercise)
-}  # fmt: skip
+}
 LISTINGS = {
     listing.name: listing
-    for module in (consensus_listings, voting_listings, paxos_listings, raft_listings, replication_listings)
-    for listing in module.LISTINGS
+    for listing in (
+        *consensus_listings.LISTINGS,
+        *voting_listings.LISTINGS,
+        *paxos_listings.LISTINGS,
+        *raft_listings.LISTINGS,
+        *replication_listings.LISTINGS,
+    )
 }

@@ -183,12 +183,11 @@ class Exercise:
     cases : tuple of Case or Schedules
         The requirements, in grading order.
     starter : str or Path
-        The starter code or its path. Defaults to the bundled starter for `name`.
+        The starter code or its path.
     hints : mapping of str to str
         A guiding question for each property that can be violated, or for the outcome "unreachable".
     solution : str or Path
-        The worked solution or its path, in the same format as `task`, with code in fenced blocks. Defaults to the
-        bundled solution for `name`, if there is one.
+        The worked solution or its path, in the same format as `task`, with code in fenced blocks.
     diagnose : callable, optional
         Returns a hint for a failed `Outcome` by looking at its run, or "" to fall back on `hints`. If the hint starts
         with "At step 7", the run opens there.
@@ -220,11 +219,9 @@ class Exercise:
     def __post_init__(self) -> None:
         if not self.cases:
             raise ValueError(f"an exercise needs at least one case, got {self.cases!r}; try cases=(Case(),)")
-        for attribute, path in ("starter", f"starters/{self.name}.py"), ("solution", f"solutions/{self.name}.md"):
-            bundled = Path(__file__).parents[1].glob(f"*/*/{path}")  # in the folder of a chapter or a challenge
-            source = getattr(self, attribute) or next(bundled, "")
-            text = source if isinstance(source, str) else source.read_text(encoding="utf-8")
-            object.__setattr__(self, attribute, text)
+        # The dataclass is frozen, so plain assignment is refused.
+        object.__setattr__(self, "starter", _read_if_path(self.starter))
+        object.__setattr__(self, "solution", _read_if_path(self.solution))
 
     def _add_hint(self, outcome: Outcome, _outcomes: Sequence[Outcome]) -> Outcome:
         if outcome.passed:
@@ -281,3 +278,7 @@ class Exercise:
         if namespace is None and protocol.__module__ in sys.modules:
             namespace = vars(sys.modules[protocol.__module__])
         return self.create_grader(protocol, namespace).grade()
+
+
+def _read_if_path(source: str | Path) -> str:
+    return source if isinstance(source, str) else source.read_text(encoding="utf-8")

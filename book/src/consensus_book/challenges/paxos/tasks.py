@@ -1,10 +1,13 @@
 """The Paxos challenges."""
 
+from pathlib import Path
+
 from consensus_book.challenges.paxos import schedules
 from consensus_book.challenges.paxos.hints import diagnose, diagnose_quorums
 from consensus_book.challenges.paxos.schedules import require
 from consensus_book.grading.exercise import SAFETY, Case, Exercise
 
+FOLDER = Path(__file__).parent
 THROUGH_C = (0, 2), (2, 0), (1, 2), (2, 1)
 SCRIPTED = (
     require(
@@ -73,6 +76,8 @@ paxos_acceptor = Exercise(
     "restart, but `promised` and `accepted` are already saved to disk.",
     "MyAcceptor",
     (*SCRIPTED, *SEARCHES, RANDOM),
+    starter=FOLDER / "starters/paxos_acceptor.py",
+    solution=FOLDER / "solutions/paxos_acceptor.md",
     hints=HINTS,
     diagnose=diagnose,
     reference=REFERENCE,
@@ -88,6 +93,8 @@ paxos_proposer = Exercise(
     "long ago. There are three to five nodes, and `self.majority` of them must be enough.",
     "MyProposer",
     (*SCRIPTED, *SEARCHES, RANDOM),
+    starter=FOLDER / "starters/paxos_proposer.py",
+    solution=FOLDER / "solutions/paxos_proposer.md",
     hints=HINTS,
     diagnose=diagnose,
     reference=REFERENCE,
@@ -117,6 +124,8 @@ write_paxos = Exercise(
     "the searches won't finish. You don't need backoff: to test progress, the checker lets one ballot run at a time.",
     "MyPaxos",
     (*SCRIPTED, *SMALL_SEARCHES, RANDOM),
+    starter=FOLDER / "starters/write_paxos.py",
+    solution=FOLDER / "solutions/write_paxos.md",
     hints=HINTS,
     diagnose=diagnose,
     reference=REFERENCE,
@@ -149,9 +158,13 @@ flexible_quorums = Exercise(
             schedules.generate((4,), 60, seed=0),
         ),
     ),
+    starter=FOLDER / "starters/flexible_quorums.py",
+    solution=FOLDER / "solutions/flexible_quorums.md",
     hints={
         **HINTS,
         "unreachable": "Count the nodes that are still running. Which phase is waiting for more replies than it needs?",
     },
     diagnose=diagnose_quorums,
 )  # fmt: skip
+
+EXERCISES = (paxos_acceptor, paxos_proposer, write_paxos, flexible_quorums)

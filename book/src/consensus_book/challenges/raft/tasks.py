@@ -1,13 +1,14 @@
 """Write Raft in four steps, each of which starts from the reader's code for the one before."""
 
 from functools import partial
-from importlib.resources import files
+from pathlib import Path
 
 from consensus_book.challenges.raft import requirements
 from consensus_book.challenges.raft.monitor import diagnose
 from consensus_book.grading.exercise import Exercise
 
-STARTER = files("consensus_book.challenges.raft").joinpath("starters/raft.py").read_text(encoding="utf-8")
+FOLDER = Path(__file__).parent
+STARTER = FOLDER / "starters/raft.py"
 REFERENCE = "Raft on one page", "reference/raft_summary"
 HINTS = {
     "ElectionSafety": "A server votes at most once per term, and a candidate needs votes from a majority.",
@@ -74,6 +75,7 @@ raft_election = Exercise(
     requirements.ELECTION,
     STARTER,
     HINTS,
+    solution=FOLDER / "solutions/raft_election.md",
     diagnose=partial(diagnose, commits=False),
     evidence=EVIDENCE,
     reference=REFERENCE,
@@ -100,6 +102,7 @@ raft_replication = Exercise(
     requirements.LOG_REPLICATION,
     STARTER,
     HINTS,
+    solution=FOLDER / "solutions/raft_replication.md",
     diagnose=partial(diagnose, commits=False),
     evidence=EVIDENCE,
     reference=REFERENCE,
@@ -121,6 +124,7 @@ raft_commit = Exercise(
     requirements.COMMIT_RULE,
     STARTER,
     HINTS,
+    solution=FOLDER / "solutions/raft_commit.md",
     diagnose=partial(diagnose, commits=True),
     evidence=EVIDENCE,
     reference=REFERENCE,
@@ -143,9 +147,12 @@ write_raft = Exercise(
     requirements.WHOLE_PROTOCOL,
     STARTER,
     HINTS,
+    solution=FOLDER / "solutions/write_raft.md",
     diagnose=partial(diagnose, commits=True),
     evidence=EVIDENCE,
     reference=REFERENCE,
     follows="raft_commit",
     how_to_run=HOW_TO_RUN,
 )
+
+EXERCISES = (raft_election, raft_replication, raft_commit, write_raft)

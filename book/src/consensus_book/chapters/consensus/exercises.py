@@ -1,8 +1,11 @@
 """Exercises for the consensus chapter."""
 
+from pathlib import Path
+
 from consensus_book.grading.exercise import Case, Exercise, can_decide
 from consensus_lab import Crash, Run, Timeout
 
+FOLDER = Path(__file__).parent
 A, B, C, D, E = range(5)
 ORDER = {"proposals": ((A, "shipped"), (B, "canceled")), "sometimes": can_decide("shipped", "canceled")}
 
@@ -37,6 +40,8 @@ hand_over = Exercise(
             description="5 nodes, a move at any time",
         ),
     ),
+    starter=FOLDER / "starters/hand_over.py",
+    solution=FOLDER / "solutions/hand_over.md",
     hints={
         "Agreement": "Two nodes picked a value. Did C pick its value before or after it gave the job away, and what "
         "did it know at that moment?",
@@ -64,6 +69,8 @@ single_coordinator = Exercise(
         Case(n=2, proposals=((B, "tea"),), sometimes=can_decide("tea")),
         Case(n=5, proposals=((B, "tea"), (D, "soup"), (E, "cake")), sometimes=can_decide("tea", "soup", "cake")),
     ),
+    starter=FOLDER / "starters/single_coordinator.py",
+    solution=FOLDER / "solutions/single_coordinator.md",
     hints={
         "Agreement": "More than one value was announced. Who could settle which came first? What must that node "
         "remember when the second one arrives?",
@@ -72,3 +79,5 @@ single_coordinator = Exercise(
         "unreachable": "Every proposal must have a chance to win.",
     },
 )
+
+EXERCISES = (hand_over, single_coordinator)

@@ -1,8 +1,12 @@
 """Exercises for the FLP chapter."""
 
+from pathlib import Path
+
 from consensus_book.chapters.voting.elections import sample_elections
 from consensus_book.grading.exercise import SAFETY, Case, Exercise, can_decide
 from consensus_lab import always
+
+FOLDER = Path(__file__).parent
 
 # Agreement() is inconclusive if nobody ever decides, but that's an acceptable result for a tied round.
 NO_DISAGREEMENT = always(lambda c: len(set(c.decisions.values())) <= 1, "Agreement")
@@ -22,6 +26,8 @@ one_sided_round = Exercise(
         Case(proposals=((0, "red"), (1, "blue"), (2, "blue")), properties=SAFETY, sometimes=can_decide("blue")),
         sample_elections(("red", "blue", "amber")),
     ),
+    starter=FOLDER / "starters/one_sided_round.py",
+    solution=FOLDER / "solutions/one_sided_round.md",
     hints={
         "Agreement": "Look at the votes that each node didn't wait for. Going only by what it saw, could it rule out "
         "that another node would see a different winner?",
@@ -29,3 +35,5 @@ one_sided_round = Exercise(
         "unreachable": "Is there any set of votes after which it's safe to decide, whatever the missing ones are?",
     },
 )
+
+EXERCISES = (one_sided_round,)

@@ -1,6 +1,7 @@
 """The exercise in the Paxos chapter."""
 
 from collections.abc import Iterator
+from pathlib import Path
 
 from consensus_book.challenges.paxos.schedules import COLORS, PaxosAdversary, permute
 from consensus_book.grading.adversary import FAULTS, Schedules
@@ -10,6 +11,7 @@ from consensus_lab.model.properties import CheckResult
 from consensus_lab.model.text import show
 from consensus_lab.protocols.paxos import Accept, Prepare
 
+FOLDER = Path(__file__).parent
 ROUNDS = 2  # as in the starter code
 SCRIPTS = (
     # A has offered its value and then sees a rival's, but C still revives A's.
@@ -107,6 +109,8 @@ withdraw = Exercise(
         ),
         Schedules("Withdrawal, Agreement, Validity and progress: scripts with three proposers", _play, PROPERTIES),
     ),
+    starter=FOLDER / "starters/withdraw.py",
+    solution=FOLDER / "solutions/withdraw.md",
     hints={
         "Withdrawal": "Follow the withdrawn value from its proposer to the node that decided it. When did it get out "
         "of the proposer's hands, and could the proposer have known that when its timer fired?",
@@ -116,3 +120,5 @@ withdraw = Exercise(
         "node must withdraw. Otherwise it must try again.",
     },
 )  # fmt: skip
+
+EXERCISES = (withdraw,)

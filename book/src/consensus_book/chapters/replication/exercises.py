@@ -1,12 +1,14 @@
 """Exercises for the replication chapter."""
 
 from itertools import accumulate
+from pathlib import Path
 from typing import Any
 
 from consensus_book.grading.exercise import Case, Exercise
 from consensus_lab import Configuration, Property, Sometimes, leads_to
 from consensus_lab.model.text import show
 
+FOLDER = Path(__file__).parent
 CUSTOMER = 1
 
 
@@ -58,6 +60,8 @@ pay_once = Exercise(
         _shop(4, 4, 7, 4, network="lossy", timeouts=None),
         _shop(4, 4, 7, network="lossy", timeouts=None, crashes=2, restarts=2),
     ),
+    starter=FOLDER / "starters/pay_once.py",
+    solution=FOLDER / "solutions/pay_once.md",
     hints={
         "ExactlyOnce": "Find the request that was charged twice, or not at all. How could the till have told it from "
         "a new purchase, and did it still have that information?",
@@ -66,3 +70,5 @@ pay_once = Exercise(
         "unreachable": "Every new purchase needs a receipt, even if it costs the same as an earlier one.",
     },
 )
+
+EXERCISES = (pay_once,)

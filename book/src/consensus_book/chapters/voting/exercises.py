@@ -1,9 +1,12 @@
 """Exercises for the voting chapter."""
 
+from pathlib import Path
+
 from consensus_book.chapters.voting.elections import sample_elections
 from consensus_book.grading.exercise import SAFETY, Case, Exercise, can_decide
 from consensus_lab import Propose, Run
 
+FOLDER = Path(__file__).parent
 BLUE_FIRST = ((0, "blue"), (1, "red"))
 LUNCH = ("tea", "soup", "cake")
 UNPROPOSED = "Where did the decided value come from? It has to be one that a node voted for."
@@ -29,6 +32,8 @@ off_by_one = Exercise(
         Case(n=3, network="lossy", crashes=1, properties=SAFETY),
         sample_elections(LUNCH[:2]),
     ),
+    starter=FOLDER / "starters/off_by_one.py",
+    solution=FOLDER / "solutions/off_by_one.md",
     hints={
         "Agreement": "How many votes had each of the two nodes counted, and out of how many? Could those two groups "
         "of voters have nobody in common?",
@@ -56,6 +61,8 @@ tie_break = Exercise(
         TIE,
         sample_elections(LUNCH, breaks_ties=True),
     ),
+    starter=FOLDER / "starters/tie_break.py",
+    solution=FOLDER / "solutions/tie_break.md",
     hints={
         "Agreement": "Which votes had each node seen when it decided? What could the missing vote have changed?",
         "Termination": "All the votes are in, so there's nothing left to wait for. What does `pick` return?",
@@ -82,6 +89,8 @@ change_a_vote = Exercise(
         Case(n=3, crashes=1, properties=SAFETY),
         sample_elections(("red", "blue"), breaks_ties=True),
     ),
+    starter=FOLDER / "starters/change_a_vote.py",
+    solution=FOLDER / "solutions/change_a_vote.md",
     hints={
         "Agreement": "One node's red vote was counted in one place, and its blue vote in another. When it switched, "
         "could it be sure that red hadn't won?",
@@ -107,6 +116,8 @@ split_vote = Exercise(
         Case(n=2, proposals=((0, "tea"), (1, "soup")), sometimes=()),
         sample_elections(LUNCH, breaks_ties=True),
     ),
+    starter=FOLDER / "starters/split_vote.py",
+    solution=FOLDER / "solutions/split_vote.md",
     hints={
         "Termination": "What does each of them know by now, and what could all of them conclude from it?",
         "Agreement": "Which votes had been counted at each of the two decisions? Can a later vote change the outcome?",
@@ -114,3 +125,5 @@ split_vote = Exercise(
         "unreachable": "In a cluster of any size, a majority must be enough to decide, and so must all the votes.",
     },
 )
+
+EXERCISES = (off_by_one, tie_break, change_a_vote, split_vote)
