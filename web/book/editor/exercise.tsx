@@ -16,13 +16,21 @@ import { CodeEditor } from "./code_editor.tsx";
 import { useDraftSync } from "./drafts.ts";
 import { SystemForm, TemplateForm } from "./form.tsx";
 import { createModel, type ModelProps } from "./model.ts";
-import { PassActions, showNextExercise } from "./pass.tsx";
+import { PassActions, type RunOffer, RunOfferContext, showNextExercise } from "./pass.tsx";
 import type { ExercisePayload } from "./payload.ts";
 import { Disclosure, Prose } from "./prose.tsx";
 import { Result } from "./result.tsx";
 import { Toolbar } from "./toolbar.tsx";
 
-export function Exercise({ payload, start }: { payload: ExercisePayload; start?: string }) {
+export interface ExerciseEditorProps {
+  payload: ExercisePayload;
+  /** The name of the template to open. */
+  start?: string;
+  /** Shown after a pass, if the exercise says how to run its code. */
+  runOffer?: RunOffer;
+}
+
+export function ExerciseEditor({ payload, start, runOffer }: ExerciseEditorProps) {
   const { title, templates, budgets, solution } = payload;
   const { isNotebook } = useServices();
   const tasks = useTasks();
@@ -32,7 +40,9 @@ export function Exercise({ payload, start }: { payload: ExercisePayload; start?:
     <section class="cl-task" aria-label={title}>
       {templates.length > 1 ? <TemplateForm model={model} /> : <Task model={model} />}
       {budgets && <SystemForm model={model} />}
-      {templates.length > 1 ? <Workspace model={model} /> : <ExpandableWorkspace model={model} />}
+      <RunOfferContext.Provider value={runOffer}>
+        {templates.length > 1 ? <Workspace model={model} /> : <ExpandableWorkspace model={model} />}
+      </RunOfferContext.Provider>
       {isNotebook && payload.class_name && <CellAdvice {...payload} />}
       {solution && (
         <Disclosure label="Solution" class="cl-solution">

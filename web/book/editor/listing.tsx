@@ -11,7 +11,7 @@ import { Notice } from "#lab/ui/notice.tsx";
 import { type Services, useServices } from "#lab/ui/services.ts";
 import { useTasks } from "#lab/ui/tasks.ts";
 import { isEdited, isStored, useDraftSync } from "./drafts.ts";
-import { Exercise } from "./exercise.tsx";
+import { ExerciseEditor } from "./exercise.tsx";
 import type { ExercisePayload } from "./payload.ts";
 
 const EDITED_NOTE = "Your changes are saved in the editor. The chapter shows the original code.";
@@ -43,7 +43,7 @@ export async function openEditor(name: string, services: Services, start = "") {
       onClose={close}
     >
       <div class="cl-stage cl-exercise">
-        <Exercise payload={payload} start={start} />
+        <ExerciseEditor payload={payload} start={start} />
       </div>
     </Dialog>
   );

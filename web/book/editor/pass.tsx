@@ -1,11 +1,15 @@
 /* What an exercise offers for as long as its code is the code that passed. */
 
-import { useLayoutEffect, useRef, useState } from "preact/hooks";
+import { type ComponentType, createContext } from "preact";
+import { useContext, useLayoutEffect, useRef, useState } from "preact/hooks";
 import { Button } from "#lab/ui/controls.tsx";
 import { NO_SCROLL } from "#lab/ui/hooks.ts";
-import { PlaygroundOffer } from "../raft_lab/offer.tsx";
 import type { ModelProps } from "./model.ts";
 import { Disclosure, Prose } from "./prose.tsx";
+
+/** A button that runs the code that passed an exercise, such as in the Raft playground. */
+export type RunOffer = ComponentType<{ exercise: string; code: string }>;
+export const RunOfferContext = createContext<RunOffer | undefined>(undefined);
 
 /** On a page, an exercise may not be mounted yet. In a notebook, it has no `data-widget`. */
 const EXERCISES = "[data-widget=exercise], .cl-task:has(.cl-bounds)";
@@ -30,6 +34,7 @@ export function showNextExercise(element: Element) {
 
 export function PassActions({ model, onNext }: ModelProps & { onNext?(): void }) {
   const { name, how_to_run } = model.payload;
+  const Offer = useContext(RunOfferContext);
   const element = useRef<HTMLDivElement>(null);
   const [hasNext, setHasNext] = useState(false);
   useLayoutEffect(() => {
@@ -50,7 +55,7 @@ export function PassActions({ model, onNext }: ModelProps & { onNext?(): void })
             onClick={onNext}
           />
         )}
-        {how_to_run && <PlaygroundOffer exercise={name} code={model.draft.value.text.value} />}
+        {how_to_run && Offer && <Offer exercise={name} code={model.draft.value.text.value} />}
       </div>
       {how_to_run && (
         <Disclosure label="Run it on real processes">
