@@ -12,7 +12,7 @@ from consensus_lab.model.node import Node
 from consensus_lab.model.run import Run
 from consensus_lab.model.system import System
 from consensus_lab.model.text import format_count
-from consensus_lab.viz.figures.graph_map import draw_graph_map
+from consensus_lab.viz.figures.graph_picture import draw_graph_map
 from consensus_lab.viz.figures.picture import Picture
 from consensus_lab.viz.scene.graph_map import Category, GraphMap, describe_category, label_category
 from consensus_lab.viz.scene.scene import build_scene

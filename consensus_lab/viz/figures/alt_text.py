@@ -3,8 +3,8 @@
 from collections.abc import Iterator
 
 from consensus_lab.viz._types import JsonObject
+from consensus_lab.viz.scene.phrases import end_sentence, join_phrases
 from consensus_lab.viz.scene.printer import to_text
-from consensus_lab.viz.scene.text import end_sentence, join_phrases
 
 
 def summarize_properties(scene: JsonObject) -> list[tuple[str, str, str]]:

@@ -14,8 +14,8 @@ from consensus_lab.model.messages import Message
 from consensus_lab.model.text import capitalize, humanize_class_name, show
 from consensus_lab.model.values import freeze, strict_equal
 from consensus_lab.viz._types import JsonObject
+from consensus_lab.viz.scene.phrases import abbreviate, count_words, end_sentence, get_field_verbs, join_phrases
 from consensus_lab.viz.scene.printer import NONE, Chips, list_parts, to_text
-from consensus_lab.viz.scene.text import abbreviate, count_words, end_sentence, get_field_verbs, join_phrases
 from consensus_lab.viz.scene.view_model import RunViewModel
 
 MAX_CHANGES = 3  # a caption names at most this many fields

@@ -16,8 +16,8 @@ from consensus_lab.viz._types import JsonObject
 from consensus_lab.viz.scene.appearance import can_decide
 from consensus_lab.viz.scene.ballot_table import BallotTable
 from consensus_lab.viz.scene.logs import Change, list_servers
+from consensus_lab.viz.scene.phrases import join_phrases
 from consensus_lab.viz.scene.printer import to_text
-from consensus_lab.viz.scene.text import join_phrases
 from consensus_lab.viz.scene.view_model import RunViewModel
 
 NUMBERS = "zero", "one", "two", "three", "four", "five", "six", "seven", "eight", "nine"

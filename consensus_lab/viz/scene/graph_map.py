@@ -19,7 +19,7 @@ from consensus_lab.model.ordering import Value
 from consensus_lab.model.run import Run
 from consensus_lab.model.text import capitalize, format_count, show
 from consensus_lab.viz.scene.appearance import NodeState
-from consensus_lab.viz.scene.text import get_field_verbs, join_phrases
+from consensus_lab.viz.scene.phrases import get_field_verbs, join_phrases
 from consensus_lab.viz.scene.value_labels import assign_color_slots
 from consensus_lab.viz.scene.view_model import RunViewModel
 

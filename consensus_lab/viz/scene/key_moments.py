@@ -9,7 +9,7 @@ from typing import Any
 
 from consensus_lab.model.text import capitalize, humanize_class_name
 from consensus_lab.viz._types import JsonObject
-from consensus_lab.viz.scene.text import count_words, join_phrases
+from consensus_lab.viz.scene.phrases import count_words, join_phrases
 
 MAX_SHORT_RUN = 8  # steps; such a run pauses at every one
 MAX_MOMENTS = 5  # besides the start

@@ -14,8 +14,8 @@ from consensus_lab.model.messages import Message
 from consensus_lab.model.ordering import Value
 from consensus_lab.model.run import Run
 from consensus_lab.viz.scene.appearance import Appearance, AppearanceRules, NodeState
+from consensus_lab.viz.scene.phrases import isolate_bidi
 from consensus_lab.viz.scene.printer import Chips, Printer, list_parts, to_text
-from consensus_lab.viz.scene.text import isolate_bidi
 from consensus_lab.viz.scene.value_labels import ValueLabels
 
 T = TypeVar("T")
