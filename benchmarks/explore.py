@@ -27,7 +27,8 @@ from time import process_time
 from benchmarks.naive import search_naively
 from consensus_lab import Agreement, System, Validity, explore
 from consensus_lab.protocols import Raft, Synod
-from consensus_lab.protocols.raft.properties import FIGURE_3, with_history
+from consensus_lab.protocols.raft.history import with_history
+from consensus_lab.protocols.raft.properties import FIGURE_3
 from consensus_lab.protocols.raft.raft import with_fixed_timeout
 from tests.checker.exploration.reference_paxos import COUNTS, paxos_system
 

@@ -16,7 +16,8 @@ from consensus_book.chapters.replication.raft_bugs import ChangesEarly
 from consensus_book.protocols.raft_extensions import AddServer, RemoveServer
 from consensus_lab import Agreement, System, fuzz
 from consensus_lab.protocols import Raft
-from consensus_lab.protocols.raft.properties import FIGURE_3, with_history
+from consensus_lab.protocols.raft.history import with_history
+from consensus_lab.protocols.raft.properties import FIGURE_3
 from tests.known_bugs import KNOWN_BUGS
 
 SEEDS = range(3)

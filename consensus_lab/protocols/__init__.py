@@ -1,10 +1,9 @@
 """Voting protocols, Paxos, Multi-Paxos and Raft.
 
-This package exports the protocol classes, state machines and quorum systems. Messages, properties and helpers are
-exported by each family: `voting`, `paxos`, `replication` and `raft`.
+This package exports the protocol classes, state machines and quorum systems. The messages of the chapters'
+protocols are exported by `voting`, `paxos` and `raft`.
 """
 
-from consensus_lab import Node
 from consensus_lab.io.json_values import register_protocols
 from consensus_lab.protocols.paxos.synod import Synod
 from consensus_lab.protocols.paxos.synod_proposers import BackoffSynod, EagerSynod, LeaderSynod
@@ -44,4 +43,8 @@ __all__ = [
     "RotatingCoordinator", "Ship", "Status", "Synod", "TieBreakVote", "Write", "at_least", "has_quorum", "majorities",
 ]  # fmt: skip
 
-register_protocols(cls for cls in map(globals().get, __all__) if isinstance(cls, type) and issubclass(cls, Node))
+# Saved runs name their classes, and a reader's class of the same name must not take the place of one of these.
+register_protocols([
+    BackoffSynod, Client, CoordinatedMachine, Coordinator, EagerSynod, LeaderSynod, MajorityVote, MultiPaxos, Raft,
+    ReplicatedLog, RotatingCoordinator, Synod, TieBreakVote,
+])  # fmt: skip

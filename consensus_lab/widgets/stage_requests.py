@@ -11,9 +11,8 @@ from consensus_lab.model.events import Event, without_choices
 from consensus_lab.model.properties import CONSENSUS, Property
 from consensus_lab.model.run import Run
 from consensus_lab.model.system import System
-from consensus_lab.protocols.paxos.properties import OneValuePerBallot, P2c, ValueSafeAtBallot
-from consensus_lab.protocols.raft.properties import has_raft_fields
-from consensus_lab.protocols.replication.properties import AnswersStand, NothingTwice, SameLog, SameStates
+from consensus_lab.protocols.raft.history import has_raft_fields
+from consensus_lab.protocols.replication.properties import SameStates
 from consensus_lab.simulation import Cut, simulate
 from consensus_lab.viz._types import JsonObject
 from consensus_lab.viz.scene.enabled_events import MAX_TOTAL_IN_FLIGHT, tabulate_enabled_events
@@ -32,7 +31,6 @@ from consensus_lab.widgets.parsing import (
 MAX_NODES = 30
 MAX_NODE_EVENTS = 20_000  # nodes times events
 MAX_JSON_VALUES, MAX_JSON_DEPTH, MAX_STRING_LENGTH = 100_000, 40, 200
-PROTOCOL_PROPERTIES = OneValuePerBallot, P2c, ValueSafeAtBallot, SameLog, SameStates, AnswersStand, NothingTwice
 RAFT_DURATION = 40.0  # virtual time to simulate, since Raft never becomes quiescent
 
 
@@ -132,7 +130,7 @@ def build_scene_reply(
 def _list_built_in_properties(system: System) -> list[Property]:
     candidates: list[Any] = [getattr(cls, "machine", None) for cls in system.classes]
     machines = [machine for machine in candidates if hasattr(machine, "apply")]
-    return [*CONSENSUS, *(cls() for cls in PROTOCOL_PROPERTIES), *map(Linearizable, machines[:1])]
+    return [*CONSENSUS, SameStates(), *map(Linearizable, machines[:1])]
 
 
 def apply_with_random_choices(run: Run, event: Event) -> Run:

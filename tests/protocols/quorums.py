@@ -6,8 +6,8 @@ from itertools import combinations
 from consensus_book.protocols import QuorumSynod
 from consensus_lab import ProtocolError
 from consensus_lab.protocols import at_least, has_quorum, majorities
-from consensus_lab.protocols.paxos.properties import votes_by_node
 from consensus_lab.protocols.quorums import QuorumSystem
+from tests.protocols.paxos_properties import votes_by_node
 
 
 def weighted(votes: Sequence[int], threshold: int | None = None) -> QuorumSystem:

@@ -11,12 +11,12 @@ from consensus_book.protocols.raft_extensions.reads import ConfirmLeader, Leader
 from consensus_lab import Agreement, Crash, Deliver, Node, Script, System, explore
 from consensus_lab.protocols import BackoffSynod, Client, Get, Put, Synod, TieBreakVote, paxos
 from consensus_lab.protocols.paxos import Accept, Prepare, Promise
-from consensus_lab.protocols.paxos.properties import with_history
 from consensus_lab.protocols.paxos.synod_proposers import Nack
 from consensus_lab.protocols.replication.clients import Answer, Request
 from consensus_lab.protocols.state_machines import Write
 from consensus_lab.protocols.voting import Voted, VoteFor
 from tests.known_bugs import KNOWN_BUGS
+from tests.protocols.paxos_properties import with_history
 from tests.protocols.quorums import chosen_proposals
 
 A, B, C = range(3)

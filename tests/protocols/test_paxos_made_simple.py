@@ -23,7 +23,9 @@ from consensus_lab import (
     explore,
 )
 from consensus_lab.protocols import EagerSynod, LeaderSynod, Synod
-from consensus_lab.protocols.paxos.properties import (
+from consensus_lab.protocols.paxos.synod import NO_BALLOT, Accept, Accepted, Decided, Prepare, Promise, within
+from consensus_lab.protocols.paxos.synod_proposers import Nack
+from tests.protocols.paxos_properties import (
     OneValuePerBallot,
     P2c,
     ValueSafeAtBallot,
@@ -31,8 +33,6 @@ from consensus_lab.protocols.paxos.properties import (
     votes_by_node,
     with_history,
 )
-from consensus_lab.protocols.paxos.synod import NO_BALLOT, Accept, Accepted, Decided, Prepare, Promise, within
-from consensus_lab.protocols.paxos.synod_proposers import Nack
 from tests.protocols.quorums import chosen_proposals
 
 TWO = {0: "red", 1: "blue"}

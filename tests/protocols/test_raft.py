@@ -18,7 +18,8 @@ from consensus_lab import (
     simulate,
 )
 from consensus_lab.protocols import Raft
-from consensus_lab.protocols.raft.properties import FIGURE_3, with_history
+from consensus_lab.protocols.raft.history import with_history
+from consensus_lab.protocols.raft.properties import FIGURE_3
 from consensus_lab.protocols.raft.raft import within
 from consensus_lab.protocols.state_machines import Entry, Put
 from consensus_lab.runtime.write_once import SimulatedCluster

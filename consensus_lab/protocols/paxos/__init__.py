@@ -1,4 +1,4 @@
-"""Single-decree Paxos (the synod), with its variants and invariants."""
+"""Single-decree Paxos (the synod), and its strategies for retrying."""
 
 from consensus_lab.protocols.paxos.synod import NO_BALLOT, Accept, Accepted, Decided, Prepare, Promise, within
 

@@ -1,7 +1,8 @@
 """Raft, with its messages and safety properties."""
 
+from consensus_lab.protocols.raft.history import with_history
 from consensus_lab.protocols.raft.messages import AppendEntries, AppendEntriesReply, RequestVote, RequestVoteReply
-from consensus_lab.protocols.raft.properties import FIGURE_3, with_history
+from consensus_lab.protocols.raft.properties import FIGURE_3
 from consensus_lab.protocols.raft.raft import within
 
 __all__ = [

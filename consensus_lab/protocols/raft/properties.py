@@ -1,159 +1,35 @@
 """Raft's five safety properties.
 
 They come from Figure 3 of Ongaro and Ousterhout, "In search of an understandable consensus algorithm (extended
-version)" (2014), https://raft.github.io/raft.pdf. Most refer to the past, such as former leaders or entries applied
-before a crash. A search must therefore use ``with_history(Raft)``, which adds history variables, as in Abadi and
-Lamport, "The existence of refinement mappings" (1991), https://doi.org/10.1016/0304-3975(91)90224-P. A single run needs
-no preparation: it is replayed with history variables automatically.
+version)" (2014), https://raft.github.io/raft.pdf. Most refer to the past, so they read the fields that
+`history` adds, and a search must use ``with_history(Raft)``. A single run needs no preparation: it is replayed with
+those fields automatically.
+
+A `check` returns None, or the servers that are responsible and the reason. An *item* is a log's (term, entry) pair.
 """
 
-from functools import cache
 from itertools import combinations
-from typing import Any
 
-from consensus_lab import Configuration, Node, Property, ProtocolError, Run, System, Violation
+from consensus_lab import Configuration, Property, ProtocolError, Run, Violation
 from consensus_lab.model.properties import CheckResult, check_property
 from consensus_lab.model.text import show
+from consensus_lab.protocols.raft.history import has_history, is_raft, replay_with_history
 
-FIELDS = ("role", "current_term", "log", "commit_index")
-
-
-@cache
-def with_history(protocol: type) -> type:
-    """Add history variables that record elections and committed and applied entries.
-
-    Parameters
-    ----------
-    protocol : type
-        `Raft`, a subclass, or another implementation with the fields ``role``, ``current_term``, ``log`` and
-        ``commit_index``. Its fields are read after each handler, and an entry counts as applied once it is committed.
-
-    Returns
-    -------
-    type
-        A cached subclass of `protocol`.
-    """
-
-    class WithHistory(protocol):
-        history_elections: frozenset = frozenset()  # (term, snapshot index, items) for each election won
-        history_committed: frozenset = frozenset()  # (term, index, item) for each entry committed as leader
-        history_executed: frozenset = frozenset()  # (index, item) for each entry ever applied
-        history_leader_log: tuple = ()  # (term, items) while it leads
-        history_rewrote: bool = False  # whether it changed or deleted an entry while leader
-
-        durable = (*protocol.durable, "history_elections", "history_committed", "history_executed", "history_rewrote")
-
-        def propose(self, command):
-            return observe(self, super().propose(command))
-
-        def receive(self, sender, message):
-            return observe(self, super().receive(sender, message))
-
-        def timeout(self, name):
-            return observe(self, super().timeout(name))
-
-        def restart(self):
-            return observe(self, super().restart())
-
-    def observe(node, result):
-        if has_hooks:
-            _record_rewrites(node, _list_items(node), node.snapshot_index())
-        else:
-            _record_fields(node)
-        return result  # anything but None is an error, which the model reports
-
-    cls, has_hooks = WithHistory, is_raft(protocol)
-    if has_hooks:
-
-        class WithHooks(WithHistory):  # a snapshot can remove an entry in the step that applies it
-            def become_leader(self):
-                self.history_elections |= {(self.current_term, self.snapshot_index(), _list_items(self))}
-                super().become_leader()
-
-            def learn(self, index):
-                _record_applied(self, [pair for pair in _list_items(self) if self.last_applied < pair[0] <= index])
-                super().learn(index)
-
-        cls = WithHooks
-    cls.__doc__ = f"{protocol.__name__}, with a history of elections and commits."
-    cls.__name__ = cls.__qualname__ = f"{protocol.__name__}WithHistory"
-    return cls
-
-
-def _list_items(node: Any) -> tuple:
-    """Return the log of a `Raft` server as (index, item) pairs, where an item is (term, entry)."""
-    return tuple(enumerate(node.entries_after(node.snapshot_index()), node.snapshot_index() + 1))
-
-
-def _record_fields(node: Any) -> None:
-    """Update the history from the fields alone. The item at a committed index beyond the log is None."""
-    items = tuple(enumerate(map(tuple, node.log), 1))
-    if node.role == "leader" and node.history_leader_log[:1] != (node.current_term,):
-        node.history_elections |= {(node.current_term, 0, items)}
-    applied = (*items, (len(items) + 1, None))[: node.commit_index]
-    if new_items := [pair for pair in applied if pair not in node.history_executed]:
-        _record_applied(node, new_items)
-    _record_rewrites(node, items, 0)
-
-
-def _record_applied(node: Any, items: list[tuple]) -> None:
-    node.history_executed |= set(items)
-    if node.role == "leader":
-        node.history_committed |= {(node.current_term, *pair) for pair in items}
-
-
-def _record_rewrites(node: Any, items: tuple, snapshot_index: int) -> None:
-    before, after = node.history_leader_log, (node.current_term, items) if node.role == "leader" else ()
-    node.history_leader_log = after
-    node.history_rewrote = node.history_rewrote or _is_rewritten(before, after, snapshot_index)
-
-
-def _is_rewritten(before: tuple, after: tuple, snapshot_index: int) -> bool:
-    """Return whether a leader changed or deleted an entry between two (term, items) states, ignoring compaction."""
-    if not (before and after and before[0] == after[0]):
-        return False
-    prefix = tuple(pair for pair in before[1] if pair[0] > snapshot_index)
-    return after[1][: len(prefix)] != prefix
-
-
-def is_raft(cls: type[Node]) -> bool:
-    """Return whether a node class has the methods of a Raft server."""
-    return all(hasattr(cls, name) for name in ("become_leader", "learn", "entries_after", "snapshot_index"))
-
-
-def has_raft_fields(system: System, node: int) -> bool:
-    """Return whether a node has the fields that `with_history` reads."""
-    return system.default_fields(node).keys() >= set(FIELDS)
-
-
-def replay_with_history(run: Run) -> Run:
-    """Replay a run with history variables, caching the result on the run."""
-    if "recorded" not in run.__dict__:
-        system = run.system
-        classes = [
-            with_history(cls) if has_raft_fields(system, node) and not has_history(cls) else cls
-            for node, cls in enumerate(system.classes)
-        ]
-        replay_system = system.replace(protocol=classes)
-        run.__dict__["recorded"] = run if classes == list(system.classes) else Run(replay_system, run.events, run.times)
-    return run.__dict__["recorded"]
-
-
-def has_history(cls: type[Node]) -> bool:
-    """Return whether a class was created by `with_history`."""
-    return "history_executed" in cls.state_defaults
+Item = tuple[int, object]
 
 
 class RaftProperty(Property):
     """Base class for properties that need Raft's history variables."""
 
     def violation(self, run: Run) -> Violation | None:
-        before = None
+        checked = None
         for step, configuration in enumerate(replay_with_history(run).configurations):
-            if before is None or not configuration.has_same_state(before):  # most steps leave all servers as they were
-                before = configuration
-                if failure := check_property(self, configuration):
-                    return Violation(step, *failure)
+            if checked is not None and configuration.has_same_state(checked):
+                continue  # Most steps leave all servers as they were.
+            checked = configuration
+            failure = check_property(self, configuration)
+            if failure:
+                return Violation(step, *failure)
         return None
 
 
@@ -167,8 +43,8 @@ class ElectionSafety(RaftProperty):
         for node, term, _, _ in _list_records(configuration, "history_elections"):
             first = leaders.setdefault(term, node)
             if first != node:
-                a, b = (configuration.system.names[i] for i in (first, node))
-                return (first, node), f"{a} and {b} were both elected in term {term}"
+                names = configuration.system.names
+                return (first, node), f"{names[first]} and {names[node]} were both elected in term {term}"
         return None
 
 
@@ -190,18 +66,16 @@ class LogMatching(RaftProperty):
     _fields_read = ("log", "base")
 
     def check(self, configuration: Configuration) -> CheckResult:
-        logs = [(node, _get_log_by_index(configuration, node)) for node in _list_servers(configuration)]
-        for (a, log), (b, other) in combinations(logs, 2):
-            shared = [index for index in sorted(log) if index in other]
-            last_match = max((index for index in shared if log[index][0] == other[index][0]), default=0)
-            for index in shared:
-                if index <= last_match and log[index] != other[index]:
-                    names = [configuration.system.names[i] for i in (a, b)]
-                    term = log[last_match][0]
-                    return (
-                        a,
-                        b,
-                    ), f"{' and '.join(names)} differ at index {index} but both have term {term} at index {last_match}"
+        logs = {node: _get_log_by_index(configuration, node) for node in _list_servers(configuration)}
+        for first, second in combinations(logs, 2):
+            mismatch = _find_mismatch(logs[first], logs[second])
+            if mismatch:
+                index, last_match, term = mismatch
+                names = configuration.system.names
+                return (first, second), (
+                    f"{names[first]} and {names[second]} differ at index {index} "
+                    f"but both have term {term} at index {last_match}"
+                )
         return None
 
 
@@ -232,11 +106,9 @@ class StateMachineSafety(RaftProperty):
         for node, index, item in _list_records(configuration, "history_executed"):
             first, other = applied.setdefault(index, (node, item))
             if other != item:
-                a, b = (configuration.system.names[i] for i in (first, node))
-                x, y = _format_item(other), _format_item(item)
-                if x == y and other and item:
-                    x, y = f"{x} from term {other[0]}", f"{y} from term {item[0]}"
-                return (first, node), f"at index {index}, {a} applied {x} and {b} {y}"
+                names = configuration.system.names
+                first_text, text = _format_different_items(other, item)
+                return (first, node), f"at index {index}, {names[first]} applied {first_text} and {names[node]} {text}"
         return None
 
 
@@ -256,7 +128,7 @@ def _list_records(configuration: Configuration, name: str) -> list[tuple]:
     return [(node, *record) for node in _list_servers(configuration) for record in configuration.field(node, name)]
 
 
-def _format_item(item: tuple[int, object] | None) -> str:
+def _format_item(item: Item | None) -> str:
     """Format the command of a (term, entry) pair, or the entry itself if it has no command."""
     if item is None:
         return "an entry that it doesn't have"
@@ -264,10 +136,45 @@ def _format_item(item: tuple[int, object] | None) -> str:
     return "a no-op" if entry is None else show(getattr(entry, "command", entry))
 
 
-def _get_log_by_index(configuration: Configuration, node: int) -> dict[int, tuple[int, object]]:
+def _format_different_items(first: Item | None, second: Item | None) -> tuple[str, str]:
+    """Format two items, with their terms if nothing else tells them apart."""
+    first_text = _format_item(first)
+    second_text = _format_item(second)
+    if first_text != second_text or not first or not second:
+        return first_text, second_text
+    first_term, _ = first
+    second_term, _ = second
+    return f"{first_text} from term {first_term}", f"{second_text} from term {second_term}"
+
+
+def _find_mismatch(log: dict[int, Item], other: dict[int, Item]) -> tuple[int, int, int] | None:
+    """Find where two logs differ although their terms match there or later.
+
+    Returns the first such index, the last index at which the terms match, and the term at that one.
+    """
+    shared = [index for index in sorted(log) if index in other]
+    for last_match in reversed(shared):
+        term = _get_term(log[last_match])
+        if term == _get_term(other[last_match]):
+            break
+    else:
+        return None
+    for index in shared:
+        if index <= last_match and log[index] != other[index]:
+            return index, last_match, term
+    return None
+
+
+def _get_term(item: Item) -> int:
+    return item[0]
+
+
+def _get_log_by_index(configuration: Configuration, node: int) -> dict[int, Item]:
     """Return a server's log as ``{index: (term, entry)}``. It is empty if a crash has removed it."""
     cls = configuration.system.classes[node]
-    base = configuration.field(node, "base") if "base" in cls.state_defaults and is_raft(cls) else 0
+    base = 0  # the index of the last entry that a snapshot has replaced
+    if "base" in cls.state_defaults and is_raft(cls):
+        base = configuration.field(node, "base")
     try:
         return dict(enumerate(configuration.field(node, "log"), base + 1))
     except KeyError:

@@ -1,86 +1,34 @@
-"""Safety properties of replicated state machines: consistent logs, states and answers.
-
-They use each server's `last_applied` and `state` fields and `committed` method, and each client's `answers` field.
-"""
-
-from collections.abc import Mapping
-from typing import Any
+"""The safety property of a replicated state machine: applying the same log leads to the same state."""
 
 from consensus_lab import Configuration, Property
 from consensus_lab.model.properties import CheckResult
 from consensus_lab.model.text import show
-from consensus_lab.protocols.state_machines import get_session
-
-
-class SameLog(Property):
-    """No two servers learn different entries for the same slot."""
-
-    def check(self, configuration: Configuration) -> CheckResult:
-        system, seen = configuration.system, {}
-        for i in system.servers:
-            cls: Any = system.classes[i]
-            if not callable(getattr(cls, "committed", None)):
-                continue
-            for slot, entry in cls.committed(configuration.state(i)).items():
-                first, other = seen.setdefault(slot, (i, entry))
-                if other != entry:
-                    a, b = system.names[first], system.names[i]
-                    return (first, i), f"slot {slot}: {a} has {show(other)}, and {b} has {show(entry)}"
-        return None
 
 
 class SameStates(Property):
     """Servers that have applied the same slots are in the same state."""
 
     def check(self, configuration: Configuration) -> CheckResult:
-        names, seen = configuration.system.names, {}
-        for i, fields in _list_live_servers(configuration):
+        names = configuration.system.names
+        first_seen = {}  # the number of slots applied -> the first server with that number, and its state
+        for server in configuration.system.servers:
+            if server in configuration.crashed:
+                continue
+            fields = configuration.state(server)
             if "last_applied" not in fields:
                 continue
-            applied, state = fields["last_applied"], fields["state"]
-            first, other = seen.setdefault(applied, (i, state))
-            if other != state:
-                states = f"{names[first]} is in state {show(other[0])}, and {names[i]} in {show(state[0])}"
-                return (first, i), f"after slot {applied}, {states}"
+            applied = fields["last_applied"]
+            state = fields["state"]
+            first, first_state = first_seen.setdefault(applied, (server, state))
+            if state != first_state:
+                return (first, server), (
+                    f"after slot {applied}, {names[first]} is in state {_show_state(first_state)}, "
+                    f"and {names[server]} in {_show_state(state)}"
+                )
         return None
 
 
-class AnswersStand(Property):
-    """A client's latest answer matches the one in the servers' session tables."""
-
-    def check(self, configuration: Configuration) -> CheckResult:
-        system = configuration.system
-        for client in system.nodes[len(system.servers) :]:
-            answers = configuration.state(client)["answers"]
-            for i, fields in _list_live_servers(configuration) if answers else ():
-                client_serial, command, answer = answers[-1]
-                serial, stored = get_session(fields["state"][1], client)
-                if serial == client_serial and stored != answer:
-                    description = f"{system.names[client]} received {show(answer)} for {show(command)}"
-                    return (client, i), f"{description}, but {system.names[i]} stored {show(stored)}"
-        return None
-
-
-class NothingTwice(Property):
-    """No client has more distinct log entries than it has commands in `System.proposals`."""
-
-    def check(self, configuration: Configuration) -> CheckResult:
-        system = configuration.system
-        for i, fields in _list_live_servers(configuration):
-            cls: Any = system.classes[i]
-            entries = set(cls.committed(fields).values())
-            for client, proposal in system.proposals.items():
-                submitted = len(proposal) if isinstance(proposal, tuple) else 1
-                logged = sum(getattr(entry, "client", None) == client for entry in entries)
-                if logged > submitted:
-                    name = system.names[client]
-                    return (client, i), f"the log has {logged} entries from {name}, which submitted only {submitted}"
-        return None
-
-
-def _list_live_servers(configuration: Configuration) -> list[tuple[int, Mapping[str, Any]]]:
-    """Return (server, state) for every server that is up."""
-    return [(i, configuration.state(i)) for i in configuration.system.servers if i not in configuration.crashed]
-
-
-REPLICATION = (SameLog(), SameStates(), AnswersStand())
+def _show_state(state: tuple) -> str:
+    """Format the state of a machine without its client sessions."""
+    machine_state, _sessions = state
+    return show(machine_state)

@@ -16,7 +16,8 @@ from consensus_book.chapters.replication.raft_bugs import (
 )
 from consensus_book.chapters.replication.raft_scenarios import SCENARIOS, Section5, figure_7, figure_8
 from consensus_lab import Propose, System, explore, simulate
-from consensus_lab.protocols.raft.properties import FIGURE_3, with_history
+from consensus_lab.protocols.raft.history import with_history
+from consensus_lab.protocols.raft.properties import FIGURE_3
 from consensus_lab.protocols.raft.raft import within
 from tests.known_bugs import BUGS
 

@@ -8,9 +8,10 @@ from consensus_lab import Partition, Propose, System, explore, exponential, simu
 from consensus_lab.checker import Linearizable
 from consensus_lab.protocols import Client, MultiPaxos, ReplicatedLog
 from consensus_lab.protocols.paxos.synod import within
-from consensus_lab.protocols.replication.properties import REPLICATION, AnswersStand, NothingTwice, SameLog, SameStates
+from consensus_lab.protocols.replication.properties import SameStates
 from consensus_lab.protocols.state_machines import Add, Entry, Get, KeyValue, Put, PutIfAbsent
 from tests.protocols import delivery
+from tests.protocols.log_properties import REPLICATION, AnswersStand, NothingTwice, SameLog
 from tests.protocols.soak import with_counter
 from tests.protocols.variants import AppliesPastGaps, RenumbersRetries
 

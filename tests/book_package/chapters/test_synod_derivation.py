@@ -25,8 +25,8 @@ from consensus_book.chapters.paxos import (
 from consensus_book.chapters.paxos.derivation import DETOURS, DRAFTS, find_draft, find_fixes
 from consensus_book.chapters.paxos.derive_requests import build_draft_details
 from consensus_lab import Agreement, Crash, Deliver, Propose, Restart, Run, System, explore, verdict
-from consensus_lab.protocols.paxos.properties import OneValuePerBallot, P2c, ValueSafeAtBallot, with_history
 from consensus_lab.protocols.paxos.synod import Accept, Promise, within
+from tests.protocols.paxos_properties import OneValuePerBallot, P2c, ValueSafeAtBallot, with_history
 from tests.protocols.variants import SharedRounds
 
 PROPOSALS = {0: "red", 1: "blue"}

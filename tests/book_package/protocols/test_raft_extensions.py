@@ -28,8 +28,9 @@ from consensus_lab import (
     explore,
     simulate,
 )
+from consensus_lab.protocols.raft.history import with_history
 from consensus_lab.protocols.raft.messages import AppendEntries, AppendEntriesReply
-from consensus_lab.protocols.raft.properties import FIGURE_3, with_history
+from consensus_lab.protocols.raft.properties import FIGURE_3
 from consensus_lab.protocols.raft.raft import Raft, within
 from consensus_lab.protocols.replication.clients import Client
 from consensus_lab.protocols.state_machines import Add, Counter, Put

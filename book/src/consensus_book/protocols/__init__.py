@@ -13,4 +13,5 @@ from consensus_lab.model.node import is_protocol
 __all__ = ["BenOr", "QuorumSynod", "Register", "Report", "Suggest"]
 
 # Saved runs name their classes, and a reader's class of the same name must not take the place of one of these.
-register_protocols(filter(is_protocol, [BenOr, QuorumSynod, Register, *vars(raft_extensions).values()]))
+register_protocols([BenOr, QuorumSynod, Register])
+register_protocols(filter(is_protocol, vars(raft_extensions).values()))

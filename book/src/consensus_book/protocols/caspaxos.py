@@ -32,8 +32,7 @@ https://docs.datastax.com/en/hyper-converged-database/1.2/architecture/database-
 
 from consensus_lab import Message
 from consensus_lab.protocols import ExactlyOnce, RegisterMachine
-from consensus_lab.protocols.paxos import Accepted, Prepare
-from consensus_lab.protocols.paxos.synod import NO_BALLOT
+from consensus_lab.protocols.paxos import NO_BALLOT, Accepted, Prepare
 from consensus_lab.protocols.replication.clients import Request
 from consensus_lab.protocols.replication.replicas import Server
 from consensus_lab.protocols.state_machines import Entry

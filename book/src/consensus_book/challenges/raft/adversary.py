@@ -13,8 +13,8 @@ from consensus_book.grading.adversary import FAULTS, NAMES, Adversary
 from consensus_book.grading.outcome import Outcome
 from consensus_lab import Assertion, Deliver, Envelope, Node, Propose, Run, System, Timeout
 from consensus_lab.protocols.raft import FIGURE_3, AppendEntries, AppendEntriesReply, RequestVote, with_history
+from consensus_lab.protocols.raft.history import has_history
 from consensus_lab.protocols.raft.messages import InTerm
-from consensus_lab.protocols.raft.properties import has_history
 
 CARD = ("current_term", "log", "commit_index")  # the role is always shown
 COMMANDS = "xyzwvutsrqponmlkjihgfedcba"

@@ -1,0 +1,165 @@
+"""History variables for Raft: extra fields that remember what a server has done.
+
+Most of Raft's safety properties refer to the past, such as former leaders or entries applied before a crash, but a
+property sees only one configuration. So `with_history` makes a subclass that records the past in fields that the
+protocol never reads. The idea is from Abadi and Lamport, "The existence of refinement mappings" (1991),
+https://doi.org/10.1016/0304-3975(91)90224-P.
+
+An *item* is what a log holds at one index: the pair (term, entry). A log is recorded as a tuple of (index, item),
+because it doesn't start at index 1 once a snapshot has replaced its beginning.
+"""
+
+from functools import cache
+from typing import Any
+
+from consensus_lab import Node, Run, System
+
+# What a reader's own Raft must have, and the methods that the library's Raft has in addition.
+FIELDS = ("role", "current_term", "log", "commit_index")
+METHODS = ("become_leader", "learn", "entries_after", "snapshot_index")
+
+
+@cache
+def with_history(protocol: type) -> type:
+    """Add history variables that record elections and committed and applied entries.
+
+    Parameters
+    ----------
+    protocol : type
+        `Raft`, a subclass, or another implementation with the fields ``role``, ``current_term``, ``log`` and
+        ``commit_index``. Its fields are read after each handler, and an entry counts as applied once it is committed.
+
+    Returns
+    -------
+    type
+        A cached subclass of `protocol`.
+    """
+
+    class WithHistory(protocol):
+        history_elections: frozenset = frozenset()  # (term, snapshot index, items) for each election won
+        history_committed: frozenset = frozenset()  # (term, index, item) for each entry committed as leader
+        history_executed: frozenset = frozenset()  # (index, item) for each entry ever applied
+        history_leader_log: tuple = ()  # (term, items) while it leads
+        history_rewrote: bool = False  # whether it changed or deleted an entry while leader
+
+        durable = (*protocol.durable, "history_elections", "history_committed", "history_executed", "history_rewrote")
+
+        def propose(self, command):
+            return observe(self, super().propose(command))
+
+        def receive(self, sender, message):
+            return observe(self, super().receive(sender, message))
+
+        def timeout(self, name):
+            return observe(self, super().timeout(name))
+
+        def restart(self):
+            return observe(self, super().restart())
+
+    class WithHooks(WithHistory):  # a snapshot can remove an entry in the step that applies it
+        def become_leader(self):
+            self.history_elections |= {(self.current_term, self.snapshot_index(), _list_items(self))}
+            super().become_leader()
+
+        def learn(self, index):
+            _record_applied(self, _list_unapplied_items(self, index))
+            super().learn(index)
+
+    has_hooks = is_raft(protocol)
+
+    def observe(node, result):
+        """Update the history after a handler, and pass on its result: anything but None is reported as an error."""
+        if has_hooks:
+            _record_rewrites(node, _list_items(node), node.snapshot_index())
+        else:
+            _record_fields(node)
+        return result
+
+    cls = WithHooks if has_hooks else WithHistory
+    cls.__doc__ = f"{protocol.__name__}, with a history of elections and commits."
+    cls.__name__ = cls.__qualname__ = f"{protocol.__name__}WithHistory"
+    return cls
+
+
+def replay_with_history(run: Run) -> Run:
+    """Replay a run with history variables. The result is stored on the run, so that the five properties share it."""
+    if "replay_with_history" not in vars(run):
+        vars(run)["replay_with_history"] = _replay(run)
+    return vars(run)["replay_with_history"]
+
+
+def has_history(cls: type[Node]) -> bool:
+    """Return whether a class was created by `with_history`."""
+    return "history_executed" in cls.state_defaults
+
+
+def is_raft(cls: type[Node]) -> bool:
+    """Return whether a node class has the methods of the library's `Raft`."""
+    return all(hasattr(cls, name) for name in METHODS)
+
+
+def has_raft_fields(system: System, node: int) -> bool:
+    """Return whether a node has the fields that `with_history` reads."""
+    return system.default_fields(node).keys() >= set(FIELDS)
+
+
+def _replay(run: Run) -> Run:
+    system = run.system
+    classes = list(system.classes)
+    for node, cls in enumerate(system.classes):
+        if has_raft_fields(system, node) and not has_history(cls):
+            classes[node] = with_history(cls)
+    if classes == list(system.classes):
+        return run
+    return Run(system.replace(protocol=classes), run.events, run.times)
+
+
+def _list_items(node: Any) -> tuple:
+    """Return the log of a `Raft` server as (index, item) pairs."""
+    base = node.snapshot_index()
+    return tuple(enumerate(node.entries_after(base), base + 1))
+
+
+def _list_unapplied_items(node: Any, last_index: int) -> list[tuple]:
+    """Return the (index, item) pairs up to `last_index` that a `Raft` server has yet to apply."""
+    return [(index, item) for index, item in _list_items(node) if node.last_applied < index <= last_index]
+
+
+def _record_fields(node: Any) -> None:
+    """Update the history of a server that has only `FIELDS` in common with the library's `Raft`."""
+    items = tuple(enumerate(map(tuple, node.log), 1))
+    if node.role == "leader" and _get_led_term(node) != node.current_term:
+        node.history_elections |= {(node.current_term, 0, items)}
+    beyond_the_log = (len(items) + 1, None)  # A wrong server may commit an index that it doesn't have.
+    applied = (*items, beyond_the_log)[: node.commit_index]
+    new_items = [pair for pair in applied if pair not in node.history_executed]
+    if new_items:
+        _record_applied(node, new_items)
+    _record_rewrites(node, items, 0)
+
+
+def _get_led_term(node: Any) -> int | None:
+    """Return the term that a server was leading after its previous step, if any."""
+    if not node.history_leader_log:
+        return None
+    term, _ = node.history_leader_log
+    return term
+
+
+def _record_applied(node: Any, items: list[tuple]) -> None:
+    node.history_executed |= set(items)
+    if node.role == "leader":
+        node.history_committed |= {(node.current_term, index, item) for index, item in items}
+
+
+def _record_rewrites(node: Any, items: tuple, snapshot_index: int) -> None:
+    """Remember a leader's log, and whether it has lost any of the previous one other than to a snapshot."""
+    if node.role != "leader":
+        node.history_leader_log = ()
+        return
+    if _get_led_term(node) == node.current_term:
+        _, previous_items = node.history_leader_log
+        expected = tuple((index, item) for index, item in previous_items if index > snapshot_index)
+        if items[: len(expected)] != expected:
+            node.history_rewrote = True
+    node.history_leader_log = (node.current_term, items)
