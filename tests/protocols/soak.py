@@ -8,9 +8,9 @@ from consensus_lab.protocols.replication.clients import Client
 from consensus_lab.protocols.state_machines import Add, Counter
 
 
-def with_counter(protocol, **options):
+def with_counter(protocol):
     """Return a subclass that replicates a counter, which exposes commands that are applied twice."""
-    return type(f"Counting{protocol.__name__}", (protocol,), {"machine": Counter(), **options})
+    return type(f"Counting{protocol.__name__}", (protocol,), {"machine": Counter()})
 
 
 def random_faults(seed):
