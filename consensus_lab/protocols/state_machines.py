@@ -211,10 +211,8 @@ class KeyValue(Machine):
                     value = command.value
             case _:
                 return state, None
-        pairs = {(other_key, other_value) for other_key, other_value in state if other_key != key}
-        if value is not None:
-            pairs.add((key, value))
-        return frozenset(pairs), value
+        others = {pair for pair in state if pair[0] != key}
+        return frozenset(others if value is None else others | {(key, value)}), value
 
 
 class Orders(KeyValue):
@@ -263,19 +261,13 @@ class ExactlyOnce(Machine):
     def apply(self, state: tuple, entry: Entry) -> tuple[tuple, object]:
         inner, sessions = state
         serial, answer = get_session(sessions, entry.client)
-        if entry.serial < serial:
-            return state, None
-        if entry.serial == serial:
-            return state, answer
+        if entry.serial <= serial:
+            return state, answer if entry.serial == serial else None
         inner, answer = self.machine.apply(inner, entry.command)
-        others = frozenset((client, number, reply) for client, number, reply in sessions if client != entry.client)
-        sessions = others | {(entry.client, entry.serial, answer)}
-        return (inner, sessions), answer
+        others = {session for session in sessions if session[0] != entry.client}
+        return (inner, frozenset(others | {(entry.client, entry.serial, answer)})), answer
 
 
 def get_session(sessions: frozenset[tuple[int, int, object]], client: int) -> tuple[int, object]:
     """Return the serial and answer of the client's latest entry, or ``(0, None)`` if it has none."""
-    for owner, serial, answer in sessions:
-        if owner == client:
-            return serial, answer
-    return 0, None
+    return next(((serial, answer) for owner, serial, answer in sessions if owner == client), (0, None))
