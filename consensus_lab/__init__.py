@@ -15,7 +15,7 @@ from consensus_lab.model.messages import Envelope, Message
 from consensus_lab.model.node import Node
 from consensus_lab.model.notebook import set_renderer
 from consensus_lab.model.properties import Agreement, Assertion, Property, Termination, Validity, Violation
-from consensus_lab.model.recording import RecordingNode
+from consensus_lab.model.recording_node import RecordingNode
 from consensus_lab.model.run import Run
 from consensus_lab.model.script import Script
 from consensus_lab.model.system import System

@@ -22,7 +22,7 @@ from consensus_lab.model.configuration import Configuration
 from consensus_lab.model.decisions import is_same_decision
 from consensus_lab.model.errors import ProtocolError
 from consensus_lab.model.properties import Property, Violation
-from consensus_lab.model.recording import Record
+from consensus_lab.model.recording_node import Record
 from consensus_lab.model.run import Run
 from consensus_lab.model.text import format_count
 from consensus_lab.model.values import copy_value, freeze, thaw

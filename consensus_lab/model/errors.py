@@ -17,7 +17,7 @@ P = ParamSpec("P")
 T = TypeVar("T")
 
 LIBRARY_MODULES = tuple(
-    f"consensus_lab.{name}" for name in ("model", "checker", "simulation", "io", "runtime", "widgets", "_")
+    f"consensus_lab.{name}" for name in ("model", "checker", "simulation", "user_code", "runtime", "widgets", "_")
 )
 SURROGATE = re.compile("[\ud800-\udfff]")  # can't be encoded as UTF-8
 INTERRUPTS = (KeyboardInterrupt, BdbQuit)  # Ctrl-C and quitting the debugger, which are not the protocol's fault

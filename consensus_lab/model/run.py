@@ -7,9 +7,7 @@ from functools import cached_property
 from itertools import accumulate
 from typing import Any, Literal, NamedTuple
 
-from consensus_lab.io import serialization
-from consensus_lab.io.json_values import Json, Protocols
-from consensus_lab.io.transcript import Transcript
+from consensus_lab.model import serialization
 from consensus_lab.model.configuration import Configuration
 from consensus_lab.model.errors import (
     REPLAY_HINT,
@@ -21,6 +19,7 @@ from consensus_lab.model.errors import (
     require,
 )
 from consensus_lab.model.events import Crash, Deliver, Drop, Duplicate, Event, Timeout, without_choices
+from consensus_lab.model.json_values import Json, Protocols
 from consensus_lab.model.messages import Envelope
 from consensus_lab.model.network import Outage
 from consensus_lab.model.notebook import RichDisplayMixin, ignore_breakpoints
@@ -29,6 +28,7 @@ from consensus_lab.model.properties import CONSENSUS, Property, Violation, add_a
 from consensus_lab.model.runner import describe_difference, pick_indices
 from consensus_lab.model.states import Reaction
 from consensus_lab.model.system import System
+from consensus_lab.model.transcript import Transcript
 
 Trace = list[tuple[Reaction | None, Configuration]]  # the reaction and the configuration at each step, from step 0
 
@@ -294,7 +294,7 @@ class Run(RichDisplayMixin):
         return self._transcript.list_effects(step)
 
     def to_json(self) -> str:
-        """Serialize the run; `consensus_lab.io.serialization` documents the format."""
+        """Serialize the run; `consensus_lab.model.serialization` documents the format."""
         return serialization.dump_run(self)
 
     def to_object(self) -> dict[str, Any]:

@@ -21,8 +21,8 @@ from math import inf
 from pathlib import Path
 from typing import Any, Self
 
-from consensus_lab.io.json_values import decode_value, encode_arguments, encode_value, find_named_classes
 from consensus_lab.model.errors import ProtocolError
+from consensus_lab.model.json_values import decode_value, encode_arguments, encode_value, find_named_classes
 from consensus_lab.model.node import Node, split_arguments
 from consensus_lab.model.ordering import Value
 from consensus_lab.model.system import System

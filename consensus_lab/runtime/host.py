@@ -18,9 +18,9 @@ from collections.abc import Callable
 from functools import partial
 from typing import Any, NoReturn
 
-from consensus_lab.io.json_values import bind_arguments, decode_value, encode_value
 from consensus_lab.model.errors import ProtocolError
 from consensus_lab.model.events import Deliver, Propose, Timeout
+from consensus_lab.model.json_values import bind_arguments, decode_value, encode_value
 from consensus_lab.model.messages import Envelope
 from consensus_lab.model.standalone import StandaloneNode
 from consensus_lab.model.states import Reaction

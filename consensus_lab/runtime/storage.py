@@ -10,8 +10,8 @@ from collections.abc import Sequence
 from operator import is_
 from pathlib import Path
 
-from consensus_lab.io.json_values import MessageClasses, decode_value, encode_value
 from consensus_lab.model.errors import ProtocolError
+from consensus_lab.model.json_values import MessageClasses, decode_value, encode_value
 from consensus_lab.model.ordering import Value
 from consensus_lab.model.values import strict_equal
 

@@ -5,13 +5,13 @@ from typing import Any
 
 import consensus_lab.widgets.graph_requests  # noqa: F401  registers the widget's requests
 from consensus_lab.checker.state_graph import StateGraph
-from consensus_lab.io.user_code import collect_source
 from consensus_lab.model.errors import ProtocolError
 from consensus_lab.model.events import Event
 from consensus_lab.model.node import Node
 from consensus_lab.model.run import Run
 from consensus_lab.model.system import System
 from consensus_lab.model.text import format_count
+from consensus_lab.user_code import collect_source
 from consensus_lab.viz.figures.graph_picture import draw_graph_map
 from consensus_lab.viz.figures.picture import Picture
 from consensus_lab.viz.scene.graph_map import Category, GraphMap, describe_category, label_category

@@ -9,10 +9,10 @@ import traitlets
 
 import consensus_lab.widgets.stage_requests  # noqa: F401  registers the widget's requests
 from consensus_lab.checker.results import Report
-from consensus_lab.io.user_code import collect_source
 from consensus_lab.model.properties import Property
 from consensus_lab.model.run import Run
 from consensus_lab.model.text import format_count
+from consensus_lab.user_code import collect_source
 from consensus_lab.viz.figures.picture import Picture
 from consensus_lab.viz.figures.spacetime import draw_scene
 from consensus_lab.viz.scene.scene import build_scene

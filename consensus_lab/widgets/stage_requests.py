@@ -5,9 +5,9 @@ from collections.abc import Collection
 from typing import Any
 
 from consensus_lab.checker import Linearizable
-from consensus_lab.io.json_values import MAX_SAFE_INT
 from consensus_lab.model.errors import ProtocolError
 from consensus_lab.model.events import Event, without_choices
+from consensus_lab.model.json_values import MAX_SAFE_INT
 from consensus_lab.model.properties import CONSENSUS, Property
 from consensus_lab.model.run import Run
 from consensus_lab.model.system import System

@@ -5,8 +5,8 @@ import json
 import pytest
 
 from consensus_book.worker import handle_request_json
-from consensus_lab.io.user_code import collect_source
 from consensus_lab.protocols import MajorityVote
+from consensus_lab.user_code import collect_source
 from tests.kernels import run_cells
 
 CELLS = [
@@ -28,7 +28,7 @@ CELLS = [
                 self.heard |= {text}
                 self.decide(first(self.heard))""",
     """import json
-from consensus_lab.io.user_code import collect_source
+from consensus_lab.user_code import collect_source
 run = simulate(System(Loud, 3, {0: "yes"}), seed=1).to_object()
 print(json.dumps({"source": collect_source([Loud]), "run": run}))""",
 ]

@@ -14,8 +14,8 @@ from inspect import CO_ASYNC_GENERATOR, CO_COROUTINE, CO_GENERATOR
 from types import CodeType, FunctionType
 from typing import Any, NamedTuple
 
-from consensus_lab.io.user_code import COLLECTED_MODULE, LINE_END
 from consensus_lab.model.source import walk_code
+from consensus_lab.user_code import COLLECTED_MODULE, LINE_END
 
 FRAME = "_frame_"  # the free variable through which a copy reaches its Frame
 FILE = "<traced>"  # so that debuggers and coverage don't mistake a copy for the original

@@ -9,11 +9,11 @@ from collections.abc import Callable, Sequence
 from contextlib import suppress
 from enum import Enum
 
-from consensus_lab.io.transcript import find_node_fields
 from consensus_lab.model.messages import Message
 from consensus_lab.model.ordering import Value, get_attributes, sort_canonically
 from consensus_lab.model.run import Run
 from consensus_lab.model.text import MANY_NODES, ONE_NODE, show
+from consensus_lab.model.transcript import find_node_fields
 
 Chip = str | list[str] | dict[str, str]  # a box, a box with several parts, or {"word": unboxed text}
 Chips = list[Chip]

@@ -15,7 +15,7 @@ from consensus_lab.viz.scene.captions import Narrator
 from consensus_lab.viz.scene.scene import build_scene
 from consensus_lab.widgets.dispatch import handle_request
 from consensus_lab.widgets.parsing import MAX_EVENTS
-from tests.io.damage import damage
+from tests.model.damage import damage
 from tests.model.small import examples
 from tests.widgets.schedules import Coin, runs
 

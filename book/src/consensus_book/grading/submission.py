@@ -11,8 +11,8 @@ from typing import Any
 
 from consensus_book.grading.loop_guard import GUARD_GLOBALS, InfiniteLoopError, add_loop_guards
 from consensus_lab import HandlerError, Node
-from consensus_lab.io.user_code import LINE_END, find_error_line, find_protocols, list_calls, register_source
 from consensus_lab.model.errors import Failure, describe_mistake
+from consensus_lab.user_code import LINE_END, find_error_line, find_protocols, list_calls, register_source
 
 SUBMISSION_FILE, STARTER_FILE = "<your code>", "<starter code>"
 MAX_CODE_LENGTH = 100_000  # characters

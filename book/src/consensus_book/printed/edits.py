@@ -10,7 +10,7 @@ from collections.abc import Callable
 from typing import Any
 
 from consensus_book.printed import read_printed
-from consensus_lab.io.user_code import register_source
+from consensus_lab.user_code import register_source
 
 SOURCES: dict[type, str] = {}  # of the classes that `edit` has defined
 

@@ -9,9 +9,9 @@ from consensus_book.chapters.flp.game_requests import build_hint, build_opening,
 from consensus_book.games.positions import MAX_EVENTS, build_demo, build_start
 from consensus_book.protocols import BenOr
 from consensus_lab import Node, ProtocolError, Run, System
-from consensus_lab.io.user_code import collect_source
 from consensus_lab.model.events import without_choices
 from consensus_lab.protocols import Coordinator, MajorityVote, TieBreakVote
+from consensus_lab.user_code import collect_source
 from consensus_lab.viz import Picture, draw_run
 from consensus_lab.widgets.base import BaseWidget
 from consensus_lab.widgets.stage_requests import apply_with_random_choices

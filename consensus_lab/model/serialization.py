@@ -39,7 +39,10 @@ from collections.abc import Hashable, Iterable
 from math import inf, isfinite
 from typing import Any, NamedTuple, Protocol
 
-from consensus_lab.io.json_values import (
+from consensus_lab.model.configuration import Configuration
+from consensus_lab.model.errors import REPLAY_HINT, DisabledEventError, ProtocolError
+from consensus_lab.model.events import Crash, Deliver, Drop, Duplicate, Event, Propose, Restart, Timeout, get_choices
+from consensus_lab.model.json_values import (
     ClassResolver,
     Json,
     Protocols,
@@ -52,9 +55,6 @@ from consensus_lab.io.json_values import (
     parse_json,
     require,
 )
-from consensus_lab.model.configuration import Configuration
-from consensus_lab.model.errors import REPLAY_HINT, DisabledEventError, ProtocolError
-from consensus_lab.model.events import Crash, Deliver, Drop, Duplicate, Event, Propose, Restart, Timeout, get_choices
 from consensus_lab.model.messages import Envelope
 from consensus_lab.model.network import Outage, parse_links
 from consensus_lab.model.ordering import Value
