@@ -18,8 +18,8 @@ from consensus_lab.checker.reduction import ReducedSpace, can_discard_messages
 from consensus_lab.checker.report import build_report
 from consensus_lab.checker.results import Report
 from consensus_lab.checker.search import Deadline, OutOfTime
+from consensus_lab.model.class_versions import require_one_version
 from consensus_lab.model.errors import HandlerError, ProtocolError, require
-from consensus_lab.model.notebook import require_one_version
 from consensus_lab.model.ordering import OrderMatters
 from consensus_lab.model.properties import Assertion, Property, check_property
 from consensus_lab.model.run import Run

@@ -19,9 +19,9 @@ from types import FrameType
 from typing import Any
 
 from consensus_lab.checker.search import Deadline
+from consensus_lab.model.debugging import ignore_breakpoints
 from consensus_lab.model.errors import ProtocolError
 from consensus_lab.model.events import Event, Restart
-from consensus_lab.model.notebook import ignore_breakpoints
 from consensus_lab.model.parameters import Parameters
 from consensus_lab.model.runner import Runner, TooManyChoices
 from consensus_lab.model.states import LocalState, Reaction

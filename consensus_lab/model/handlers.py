@@ -14,11 +14,12 @@ from dataclasses import replace
 from functools import cached_property
 from typing import Any, NoReturn
 
+from consensus_lab.model.class_versions import require_one_version
+from consensus_lab.model.debugging import CapturedOutput, ignore_breakpoints
 from consensus_lab.model.errors import INTERRUPTS, Failure, HandlerError, ProtocolError, suggest_name
 from consensus_lab.model.events import Crash, Deliver, Drop, Duplicate, Event, Propose, Timeout, is_start_signal
 from consensus_lab.model.messages import Envelope
 from consensus_lab.model.node import Effects, Node, Pick, read_defaults
-from consensus_lab.model.notebook import CapturedOutput, ignore_breakpoints, require_one_version
 from consensus_lab.model.ordering import Trial, Value
 from consensus_lab.model.parameters import Parameters
 from consensus_lab.model.purity import Guard

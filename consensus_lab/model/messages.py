@@ -7,8 +7,8 @@ from dataclasses import FrozenInstanceError, dataclass, field, fields
 from functools import cached_property, partial
 from typing import TYPE_CHECKING, Any, NoReturn, dataclass_transform
 
+from consensus_lab.model.class_versions import record_definition
 from consensus_lab.model.errors import ProtocolError
-from consensus_lab.model.notebook import record_definition
 from consensus_lab.model.ordering import Value, canonical_key
 from consensus_lab.model.text import show, stable_repr
 from consensus_lab.model.values import Record, Snapshot, freeze

@@ -14,10 +14,10 @@ from dataclasses import MISSING, Field
 from inspect import CO_ASYNC_GENERATOR, CO_COROUTINE, CO_GENERATOR, signature
 from typing import Any, ClassVar, TypeGuard, TypeVar, cast
 
+from consensus_lab.model.class_versions import record_definition
 from consensus_lab.model.decisions import is_same_decision
 from consensus_lab.model.errors import ProtocolError, require
 from consensus_lab.model.messages import Message
-from consensus_lab.model.notebook import record_definition
 from consensus_lab.model.ordering import Value, sort_canonically
 from consensus_lab.model.values import Snapshot, copy_value, freeze, thaw
 

@@ -14,10 +14,10 @@ from types import FunctionType
 from typing import Any, cast
 
 from consensus_lab.model.configuration import Configuration
+from consensus_lab.model.debugging import ignore_breakpoints
 from consensus_lab.model.decisions import is_same_decision, show_decision
 from consensus_lab.model.errors import INTERRUPTS, ProtocolError, as_tuple, require
 from consensus_lab.model.fairness import RunLike, describe_fair_cycle, omit_delivered
-from consensus_lab.model.notebook import ignore_breakpoints
 from consensus_lab.model.ordering import OrderMatters, Trial, Value, require_any_order
 from consensus_lab.model.parameters import Parameters
 from consensus_lab.model.purity import PropertyGuard

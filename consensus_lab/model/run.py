@@ -8,7 +8,9 @@ from itertools import accumulate
 from typing import Any, Literal, NamedTuple
 
 from consensus_lab.model import serialization
+from consensus_lab.model.class_lookup import Protocols
 from consensus_lab.model.configuration import Configuration
+from consensus_lab.model.debugging import ignore_breakpoints
 from consensus_lab.model.errors import (
     REPLAY_HINT,
     DisabledEventError,
@@ -19,10 +21,10 @@ from consensus_lab.model.errors import (
     require,
 )
 from consensus_lab.model.events import Crash, Deliver, Drop, Duplicate, Event, Timeout, without_choices
-from consensus_lab.model.json_values import Json, Protocols
+from consensus_lab.model.json_values import Json
 from consensus_lab.model.messages import Envelope
 from consensus_lab.model.network import Outage
-from consensus_lab.model.notebook import RichDisplayMixin, ignore_breakpoints
+from consensus_lab.model.notebook import RichDisplayMixin
 from consensus_lab.model.ordering import Value
 from consensus_lab.model.properties import CONSENSUS, Property, Violation, add_assertion, require_properties
 from consensus_lab.model.runner import describe_difference, pick_indices

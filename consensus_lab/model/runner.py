@@ -12,12 +12,12 @@ from collections import Counter
 from collections.abc import Iterable, Iterator
 from itertools import islice, zip_longest
 
+from consensus_lab.model.debugging import ignore_breakpoints
 from consensus_lab.model.errors import ProtocolError
 from consensus_lab.model.events import Deliver, Event
 from consensus_lab.model.handlers import Handlers, Invoke, describe_call, describe_changed_field
 from consensus_lab.model.messages import Envelope, StartSignal
 from consensus_lab.model.node import Options, Pick
-from consensus_lab.model.notebook import ignore_breakpoints
 from consensus_lab.model.ordering import Trial, canonical_key, require_any_order
 from consensus_lab.model.parameters import Parameters
 from consensus_lab.model.states import ERASED, LocalState, NodeSnapshot, Reaction

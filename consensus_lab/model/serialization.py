@@ -39,13 +39,12 @@ from collections.abc import Hashable, Iterable
 from math import inf, isfinite
 from typing import Any, NamedTuple, Protocol
 
+from consensus_lab.model.class_lookup import ClassResolver, Protocols
 from consensus_lab.model.configuration import Configuration
 from consensus_lab.model.errors import REPLAY_HINT, DisabledEventError, ProtocolError
 from consensus_lab.model.events import Crash, Deliver, Drop, Duplicate, Event, Propose, Restart, Timeout, get_choices
 from consensus_lab.model.json_values import (
-    ClassResolver,
     Json,
-    Protocols,
     bind_arguments,
     decode_value,
     encode_arguments,

@@ -11,8 +11,8 @@ from functools import reduce
 from operator import attrgetter
 from typing import Any
 
+from consensus_lab.model.class_lookup import collect_value_classes
 from consensus_lab.model.errors import ProtocolError
-from consensus_lab.model.json_values import collect_value_classes
 from consensus_lab.model.messages import Message, StartSignal
 from consensus_lab.model.node import Node
 from consensus_lab.model.ordering import Value

@@ -13,8 +13,9 @@ import json
 from collections.abc import Callable, Mapping, Sequence
 from typing import Any, NamedTuple, NotRequired, TypedDict, TypeVar
 
+from consensus_lab.model.class_lookup import Protocols
 from consensus_lab.model.errors import ProtocolError, format_error
-from consensus_lab.model.json_values import Protocols, parse_json
+from consensus_lab.model.json_values import parse_json
 from consensus_lab.model.properties import Property
 
 Request = dict[str, Any]

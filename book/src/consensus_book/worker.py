@@ -17,7 +17,7 @@ import consensus_lab.widgets.graph_requests
 import consensus_lab.widgets.stage_requests
 from consensus_book.chapters import deeper, paxos, replication, voting
 from consensus_lab import Node
-from consensus_lab.model.json_values import register_protocols
+from consensus_lab.model.class_lookup import register_protocols
 from consensus_lab.model.node import is_protocol
 from consensus_lab.user_code import load_source
 from consensus_lab.widgets.dispatch import Context, dispatch, handle_json

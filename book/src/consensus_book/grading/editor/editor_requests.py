@@ -22,8 +22,8 @@ from consensus_book.grading.submission import (
     to_submission_error,
 )
 from consensus_lab import Property, ProtocolError, Run
+from consensus_lab.model.debugging import CapturedOutput
 from consensus_lab.model.node import is_protocol
-from consensus_lab.model.notebook import CapturedOutput
 from consensus_lab.model.properties import require_properties
 from consensus_lab.user_code import register_source
 from consensus_lab.viz._types import JsonObject
