@@ -6,7 +6,8 @@ import symtable
 
 def find_dependencies(code, cells):
     """Return the cells that `code` depends on, directly or indirectly, in notebook order."""
-    dependencies, required_names = [], find_globals(code)[0]
+    dependencies = []
+    required_names, _ = find_globals(code)
     for cell in reversed(cells):
         if cell.cell_type == "code":
             reads, writes = find_globals(cell.source)
@@ -18,19 +19,24 @@ def find_dependencies(code, cells):
 
 def find_globals(code):
     """Return the sets of global names that `code` reads and writes."""
-    reads, writes, tables = set(), set(), [symtable.symtable(code, "cell", "exec")]
+    reads = set()
+    writes = set()
+    tables = [symtable.symtable(code, "cell", "exec")]
     while tables:
         table = tables.pop()
         tables += table.get_children()
         for symbol in table.get_symbols():
             if table.get_type() == "module" or symbol.is_global():
-                reads |= {symbol.get_name()} if symbol.is_referenced() else set()
-                writes |= {symbol.get_name()} if symbol.is_assigned() or symbol.is_imported() else set()
+                if symbol.is_referenced():
+                    reads.add(symbol.get_name())
+                if symbol.is_assigned() or symbol.is_imported():
+                    writes.add(symbol.get_name())
     return reads, writes
 
 
 def run_cell(code, name, namespace):
     """Run a cell so that `inspect.getsource` finds its functions, as it does in a notebook."""
-    code, file = code + "\n", f"<{name}>"
+    code += "\n"
+    file = f"<{name}>"
     linecache.cache[file] = len(code), None, code.splitlines(keepends=True), file
     exec(compile(code, file, "exec"), namespace)

@@ -21,17 +21,17 @@ from importlib.metadata import version
 from pathlib import Path
 
 from tools.bootstrap import VENV, run_pip
-from tools.cache import ROOT, compute_digest, run_if_changed
+from tools.cache import ROOT, WEB, compute_digest, run_if_changed
 from tools.pyodide_wheel import write_wheel
 from tools.repository import link_to_repository
 
-BOOK, REQUIREMENTS = ROOT / "book", ROOT / "requirements-lite.txt"
-PYODIDE, PROGRAM, WHEELS = (
-    ROOT / "web" / "node_modules" / "pyodide",
-    VENV / "lite" / "program",
-    VENV / "lite" / "wheels",
-)
-EXTENSIONS, KERNEL = PROGRAM / "share/jupyter/labextensions", "@jupyterlite/pyodide-kernel-extension"
+BOOK = ROOT / "book"
+REQUIREMENTS = ROOT / "requirements-lite.txt"
+PYODIDE = WEB / "node_modules" / "pyodide"
+PROGRAM = VENV / "lite" / "program"
+WHEELS = VENV / "lite" / "wheels"
+EXTENSIONS = PROGRAM / "share/jupyter/labextensions"
+KERNEL = "@jupyterlite/pyodide-kernel-extension"
 CDN = "https://cdn.jsdelivr.net/pyodide/v{}/full/"
 
 # Versions come from Pyodide's lock file, or else from this environment.
