@@ -2,7 +2,7 @@
 
 import pytest
 
-from consensus_book.grading.editor.editor_requests import handle_check
+from consensus_book.editor_requests import handle_check
 from consensus_book.grading.exercise import Case, Exercise
 from consensus_book.grading.submission import load_submission
 from consensus_lab import explore, fuzz, verdict

@@ -5,7 +5,7 @@ from math import sqrt
 import pytest
 
 from consensus_book.chapters.rates import compute_interval
-from consensus_book.questions.catalog import QUESTIONS
+from consensus_book.question_catalog import QUESTIONS
 from consensus_lab import Crash, System, explore, simulate
 from consensus_lab.protocols import MajorityVote
 from tests.book.variables import evaluate, read_experiment

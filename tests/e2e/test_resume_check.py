@@ -5,7 +5,7 @@ import re
 import pytest
 from playwright.sync_api import expect
 
-from consensus_book.grading.editor import editor_requests as exercise
+from consensus_book import editor_requests as exercise
 from consensus_book.widgets import YourProtocol
 from tests.e2e.editor import enter_code
 from tests.e2e.harness import open_widget

@@ -5,7 +5,7 @@ from concurrent.futures import ThreadPoolExecutor
 
 import pytest
 
-from consensus_book.grading.editor.editor_requests import handle_check
+from consensus_book.editor_requests import handle_check
 from consensus_book.grading.submission import load_submission
 from consensus_lab import HandlerError, Node, Run, System, explore, fuzz, simulate, verdict
 from consensus_lab.viz.scene.scene import build_scene

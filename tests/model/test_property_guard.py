@@ -8,7 +8,7 @@ from functools import cached_property, partial
 
 import pytest
 
-from consensus_book.grading.editor.editor_requests import handle_check
+from consensus_book.editor_requests import handle_check
 from consensus_lab import (
     Envelope,
     Message,

@@ -11,7 +11,7 @@ import consensus_book.chapters.flp.game_requests
 import consensus_book.chapters.paxos.derive_requests
 import consensus_book.chapters.replication.raft_lab.excerpt
 import consensus_book.chapters.replication.raft_lab.variants
-import consensus_book.grading.editor.editor_requests
+import consensus_book.editor_requests
 import consensus_book.protocols
 import consensus_lab.widgets.graph_requests
 import consensus_lab.widgets.stage_requests

@@ -7,8 +7,8 @@ import re
 import pytest
 
 from consensus_book.chapters.paxos import Paxos
+from consensus_book.editor_requests import handle_check
 from consensus_book.exercises import CATALOG
-from consensus_book.grading.editor.editor_requests import handle_check
 from consensus_lab.widgets.dispatch import Context
 from tests.book_package.challenges import paxos_styles
 from tests.book_package.grading.answers import grade, read_solution

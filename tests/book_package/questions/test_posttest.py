@@ -7,7 +7,7 @@ import pytest
 
 from consensus_book.chapters.posttest import POSTTEST
 from consensus_book.chapters.replication.raft_script import RaftScript
-from consensus_book.questions.catalog import CHAPTERS
+from consensus_book.question_catalog import CHAPTERS
 from consensus_lab import Drop, Partition, System, constant, simulate
 from consensus_lab.protocols import MajorityVote, Raft, Synod
 from consensus_lab.protocols.raft import AppendEntries

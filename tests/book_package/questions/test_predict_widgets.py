@@ -4,7 +4,7 @@ import re
 
 import pytest
 
-from consensus_book.questions.catalog import QUESTIONS
+from consensus_book.question_catalog import QUESTIONS
 from consensus_book.widgets import Predict, Quiz
 from consensus_lab import Run
 from consensus_lab.viz.scene.compression import unpack

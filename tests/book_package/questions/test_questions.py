@@ -6,7 +6,7 @@ from consensus_book.chapters.flp import questions as flp
 from consensus_book.chapters.paxos import questions as paxos
 from consensus_book.chapters.replication import questions as replication
 from consensus_book.chapters.voting import questions as voting
-from consensus_book.questions.catalog import CHAPTERS, QUESTIONS
+from consensus_book.question_catalog import CHAPTERS, QUESTIONS
 from consensus_book.questions.question import PointAndClickQuestion, Question
 from consensus_lab import Deliver, Run, simulate
 from consensus_lab.checker.run_valency import compute_valencies

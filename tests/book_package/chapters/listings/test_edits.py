@@ -9,9 +9,9 @@ from consensus_book.chapters.consensus import listings as consensus
 from consensus_book.chapters.paxos import listings as paxos
 from consensus_book.chapters.replication import listings as replication
 from consensus_book.chapters.voting import listings as voting
+from consensus_book.editor_requests import load_namespace
 from consensus_book.exercises import read_template
 from consensus_book.grading import search
-from consensus_book.grading.editor.editor_requests import load_namespace
 from consensus_lab import ProtocolError, Run, explore
 from consensus_lab.checker.run_valency import compute_valencies
 from tests.book_package.chapters.listings.cells import (

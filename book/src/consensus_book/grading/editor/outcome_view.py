@@ -4,7 +4,7 @@ from collections.abc import Sequence
 from html import escape
 from typing import Any
 
-from consensus_book.grading.editor.editor_requests import MAX_SECONDS, encode_outcome
+from consensus_book.editor_requests import MAX_SECONDS, encode_outcome
 from consensus_book.grading.outcome import Outcome
 from consensus_lab import Property
 from consensus_lab.viz import draw_run

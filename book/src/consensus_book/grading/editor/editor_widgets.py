@@ -3,8 +3,8 @@
 import re
 
 from consensus_book.catalog import CATALOG
+from consensus_book.editor_requests import PLAYGROUND
 from consensus_book.grading.editor.code_picture import draw_code
-from consensus_book.grading.editor.editor_requests import PLAYGROUND
 from consensus_book.grading.editor.user_property import EXAMPLE
 from consensus_book.grading.exercise import Exercise as ExerciseDefinition
 from consensus_book.grading.playground import (

@@ -5,7 +5,7 @@ from html import escape
 from typing import Any
 
 from consensus_book.chapters.posttest import POSTTEST
-from consensus_book.questions.catalog import QUESTIONS
+from consensus_book.question_catalog import QUESTIONS
 from consensus_book.questions.question import (
     Choice,
     Illustration,
