@@ -5,7 +5,7 @@ import re
 import pytest
 from playwright.sync_api import expect
 
-from consensus_book import editor_requests as exercise
+from consensus_book.grading.editor import checking
 from consensus_book.widgets import YourProtocol
 from tests.e2e.editor import enter_code
 from tests.e2e.harness import open_widget
@@ -31,7 +31,7 @@ def start_check(show, monkeypatch):
     """Return a function that briefly checks a protocol with an infinite state space."""
 
     def start_check(seconds=0.2, **options):
-        monkeypatch.setattr(exercise, "_read_seconds", lambda message: seconds if message["seconds"] == 10 else None)
+        monkeypatch.setattr(checking, "_read_seconds", lambda message: seconds if message["seconds"] == 10 else None)
         page = show(YourProtocol(), **{"width": 892, **options})
         page.locator(".cm-content").fill("from consensus_lab import Message, Node\n\n\n" + COUNTS)
         page.get_by_role("button", name="Check").click()

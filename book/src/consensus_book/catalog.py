@@ -30,6 +30,8 @@ CATALOG = {
         *replication_exercises.EXERCISES,
     )
 }
+BUILTIN_NAMES = frozenset(CATALOG)
+
 LISTINGS = {
     listing.name: listing
     for listing in (

@@ -1,4 +1,9 @@
-"""The book's prediction questions, by page and by name."""
+"""The book's prediction questions, by page and by name. Each chapter lists its own in ``QUESTIONS``.
+
+They are not in `catalog` because the page's Python worker imports that, and never needs a question.
+"""
+
+from itertools import chain
 
 from consensus_book.chapters.consensus import questions as consensus
 from consensus_book.chapters.flp import questions as flp
@@ -15,4 +20,4 @@ CHAPTERS = {  # page name -> questions, in page order
     "raft_rules": replication.RAFT_RULES,
     "building_on_the_log": replication.BUILDING_ON_THE_LOG,
 }
-QUESTIONS = {question.name: question for questions in CHAPTERS.values() for question in questions}
+QUESTIONS = {question.name: question for question in chain.from_iterable(CHAPTERS.values())}

@@ -2,11 +2,12 @@
 
 from collections.abc import Callable, Mapping
 from dataclasses import dataclass, field
-from importlib import import_module
 from typing import Any, Literal, Protocol
 
 from consensus_lab import Node, Property, Report, Run
 from consensus_lab.checker.results import Status
+
+OutcomeKind = Literal["passed", "violated", "unreachable", "inconclusive", "error"]
 
 SYMBOLS = {"holds": "✓", "violated": "✗", "inconclusive": "?"}
 # Headlines of an "unreachable" outcome.
@@ -55,7 +56,7 @@ class Outcome:
         The name of the requirement's known failure, if it has one.
     """
 
-    kind: Literal["passed", "violated", "unreachable", "inconclusive", "error"]
+    kind: OutcomeKind
     headline: str
     why: str
     results: Report
@@ -102,8 +103,16 @@ class Outcome:
         return "\n".join(lines)
 
     def _repr_mimebundle_(self, **options: Any) -> object:
-        # Only a notebook calls this. The page's worker has no anywidget, so it must not import the widgets.
-        return import_module("consensus_book.widgets").OutcomeView(self)._repr_mimebundle_()
+        return _renderer(self) if _renderer else None
+
+
+_renderer: Callable[[Outcome], object] | None = None
+
+
+def set_outcome_renderer(renderer: Callable[[Outcome], object]) -> None:
+    """Install the function that returns an outcome's MIME bundle, so that the grader needn't import a widget."""
+    global _renderer
+    _renderer = renderer
 
 
 # Starts or continues a check, given a time limit in seconds and whether to only fuzz.

@@ -6,7 +6,7 @@ from collections.abc import Iterable, Mapping, Sequence
 from dataclasses import dataclass, replace
 from importlib.resources import files
 from itertools import permutations
-from typing import Any
+from typing import Any, TypedDict
 
 from consensus_book.grading.exercise import SYSTEM_OPTIONS, Case
 from consensus_book.grading.grader import Grader
@@ -33,10 +33,20 @@ TOPOLOGIES = {  # name -> (label, predicate for whether node i can send to node 
 PROPOSALS = {"two": ("red", "blue"), "one": ("red",), "all": ("red", "blue", "red", "blue", "red")}
 
 
-def _define_setting(name: str, label: str, choices: Mapping[str, str] | range, default: int | str) -> dict[str, Any]:
-    """Build the JSON description of a setting; `choices` maps values to labels, or is a range of numbers."""
+class Setting(TypedDict):
+    """A menu of the playground's form, as the editor receives it."""
+
+    name: str
+    label: str
+    choices: list[int | str]
+    labels: list[str]  # one for each choice
+    default: int | str
+
+
+def _define_setting(name: str, label: str, choices: Mapping[str, str] | range, default: int | str) -> Setting:
+    """Describe a setting. `choices` maps values to labels, or is a range of numbers."""
     labels = map(str, choices) if isinstance(choices, range) else choices.values()
-    return {"name": name, "label": label, "choices": [*choices], "labels": [*labels], "default": default}
+    return {"name": name, "label": label, "choices": list(choices), "labels": list(labels), "default": default}
 
 
 SETTINGS = (
@@ -70,7 +80,7 @@ def describe_template(name: str) -> str | None:
 
 def case_from_settings(overrides: object) -> Case:
     """Build a case from the reader's settings, raising ProtocolError if any is invalid."""
-    settings = {setting["name"]: setting["default"] for setting in SETTINGS}
+    settings: dict[str, Any] = {setting["name"]: setting["default"] for setting in SETTINGS}
     settings |= overrides if isinstance(overrides, dict) else {}
     for setting in SETTINGS:
         name, choices = setting["name"], setting["choices"]

@@ -1,21 +1,30 @@
 """Search every schedule of a `Case`, and explain what the search found."""
 
-from __future__ import annotations
-
+from collections.abc import Sequence
 from dataclasses import replace
 from math import inf
-from typing import TYPE_CHECKING, Any
+from typing import Any, Protocol
 
 from consensus_book.grading.handler_errors import explain_handler_error
 from consensus_book.grading.loop_guard import InfiniteLoopError
 from consensus_book.grading.outcome import NO_PROGRESS, Outcome
-from consensus_lab import Assertion, ProtocolError, Report, Result, Run, StateGraph, System, explore, fuzz, simulate
+from consensus_lab import (
+    Assertion,
+    Property,
+    ProtocolError,
+    Report,
+    Result,
+    Run,
+    Sometimes,
+    StateGraph,
+    System,
+    explore,
+    fuzz,
+    simulate,
+)
 from consensus_lab.checker.search import Deadline
 from consensus_lab.model.conditions import LeadsTo
 from consensus_lab.model.text import capitalize, format_count
-
-if TYPE_CHECKING:
-    from consensus_book.grading.exercise import Case
 
 MAX_STATES, MAX_SCHEDULES = 200_000, 300  # for searches without a time limit
 MAX_STATES_TIMED = 5_000_000  # caps memory for searches with a time limit
@@ -25,13 +34,27 @@ MIN_FUZZ_FRACTION = 0.2
 MAX_STALLED_EVENTS = 30  # in a run that makes no progress, which may retry forever
 
 
+class SearchGoals(Protocol):
+    """The part of a `Case` that a search needs: what to look for, and how to put it in words."""
+
+    @property
+    def properties(self) -> tuple[Property, ...]: ...
+    @property
+    def sometimes(self) -> tuple[Sometimes, ...]: ...
+    @property
+    def timeouts(self) -> int | None: ...
+    @property
+    def about(self) -> str: ...
+    def describe(self, names: Sequence[str]) -> str: ...
+
+
 class CaseSearch:
     """A resumable search of one case's system: breadth-first exploration, then fuzzing if that didn't finish.
 
     `options` are passed to `explore`.
     """
 
-    def __init__(self, case: Case, system: System, **options: Any) -> None:
+    def __init__(self, case: SearchGoals, system: System, **options: Any) -> None:
         self.case, self.system, self._options = case, system, options
         self._graph: StateGraph | None = None
         self.fuzz_violations: list[Result] = []

@@ -1,18 +1,15 @@
-"""Widgets that ask questions: predictions and the final quiz."""
+"""The widgets that ask questions: a prediction, and the final quiz.
 
-from dataclasses import asdict
+Neither sends requests. A payload has the answers and the runs that refute the wrong ones, so the page grades by itself.
+`Predict` and `Quiz` in `consensus_book.widgets` supply the book's questions.
+"""
+
+from collections.abc import Sequence
 from html import escape
 from typing import Any
 
-from consensus_book.chapters.posttest import POSTTEST
-from consensus_book.question_catalog import QUESTIONS
-from consensus_book.questions.question import (
-    Choice,
-    Illustration,
-    PointAndClickQuestion,
-    Question,
-    QuizQuestion,
-)
+from consensus_book.questions import payload
+from consensus_book.questions.question import Choice, Illustration, PointAndClickQuestion, Question, QuizQuestion
 from consensus_lab.viz.scene.compression import pack
 from consensus_lab.widgets import Figure
 from consensus_lab.widgets.base import BaseWidget
@@ -29,27 +26,14 @@ class _TextWidget(BaseWidget):
         return {}
 
 
-class Predict(_TextWidget):
-    """A question whose answer is revealed after the reader guesses. A run refutes each wrong answer.
-
-    Parameters
-    ----------
-    name : str
-        A key of `consensus_book.catalog.QUESTIONS`.
-
-    Examples
-    --------
-    >>> Predict("any-rule")
-    Predict('any-rule')
-    """
+class PredictionWidget(_TextWidget):
+    """A question whose answer is revealed after the reader guesses."""
 
     kind = "predict"
 
-    def __init__(self, name: str) -> None:
-        if name not in QUESTIONS:
-            raise ValueError(f"unknown question {name!r}; choose from {', '.join(QUESTIONS)}")
-        self._question = QUESTIONS[name]
-        super().__init__(payload=_encode_prediction(self._question))
+    def __init__(self, question: Question | PointAndClickQuestion) -> None:
+        self._question = question
+        super().__init__(payload=_encode_prediction(question))
 
     def __repr__(self) -> str:
         return f"Predict({self._question.name!r})"
@@ -66,38 +50,35 @@ class Predict(_TextWidget):
         )
 
 
-class Quiz(_TextWidget):
-    """The final quiz, which is graded at the end. Answers are stored only in the reader's browser.
-
-    Examples
-    --------
-    >>> Quiz()
-    Quiz(10 questions)
-    """
+class QuizWidget(_TextWidget):
+    """A series of questions that is graded at the end."""
 
     kind = "quiz"
 
-    def __init__(self) -> None:
-        super().__init__(payload={"version": 1, "questions": list(map(asdict, POSTTEST))})
+    def __init__(self, questions: Sequence[QuizQuestion]) -> None:
+        self._questions = questions
+        encoded = [_encode_quiz_question(question) for question in questions]
+        super().__init__(payload=payload.QuizPayload(version=1, questions=encoded))
 
     def __repr__(self) -> str:
-        return f"Quiz({len(POSTTEST)} questions)"
+        return f"Quiz({len(self._questions)} questions)"
 
     @property
     def fallback_html(self) -> str:
         """The questions as HTML, with the answers in a collapsed section."""
-        questions = "".join(f"<li>{escape(item.prompt)}{_format_choices(item)}</li>" for item in POSTTEST)
-        answers = "".join(f"<li><b>{escape(item.answer)}</b> {escape(item.why)}</li>" for item in POSTTEST)
+        questions = "".join(f"<li>{escape(item.prompt)}{_format_choices(item)}</li>" for item in self._questions)
+        answers = "".join(f"<li><b>{escape(item.answer)}</b> {escape(item.why)}</li>" for item in self._questions)
         return f"<ol>{questions}</ol><details><summary>Answers</summary><ol>{answers}</ol></details>"
 
 
 def _format_choices(question: Question | QuizQuestion) -> str:
-    return f"<ul>{''.join(f'<li>{escape(choice.text)}</li>' for choice in question.choices)}</ul>"
+    items = "".join(f"<li>{escape(choice.text)}</li>" for choice in question.choices)
+    return f"<ul>{items}</ul>"
 
 
-def _encode_prediction(question: Question | PointAndClickQuestion) -> dict[str, Any]:
+def _encode_prediction(question: Question | PointAndClickQuestion) -> payload.PredictPayload:
     figures = {belief.name: _encode_figure(belief, "A counterexample") for belief in question.misconceptions}
-    data: dict[str, Any] = {
+    data: payload.PredictPayload = {
         "version": 1,
         "name": question.name,
         "prompt": question.prompt,
@@ -108,13 +89,10 @@ def _encode_prediction(question: Question | PointAndClickQuestion) -> dict[str, 
         case Question():
             data["choices"] = [_encode_choice(choice) for choice in question.choices]
         case PointAndClickQuestion():
-            figures[""] = _encode_figure(question.illustration, "Where is it?")
-            figures[""]["entries"][0]["seeds"][0][0].pop("majorities", None)  # An outline would give the answer away.
-            data["selection"] = {
-                "kind": question.kind, "correct": question.correct, "answer": question.answer,
-                "wrong": [[number, _encode_choice(choice)] for number, choice in question.wrong.items()],
-            }  # fmt: skip
-    return data | {"packed": pack(figures)}
+            figures[""] = _encode_selectable_figure(question.illustration)
+            data["selection"] = _encode_selection(question)
+    data["packed"] = pack(figures)
+    return data
 
 
 def _encode_figure(illustration: Illustration, title: str) -> dict[str, Any]:
@@ -123,6 +101,30 @@ def _encode_figure(illustration: Illustration, title: str) -> dict[str, Any]:
     return figure.payload
 
 
-def _encode_choice(choice: Choice) -> dict[str, Any]:
-    wrong = choice.wrong.name if choice.wrong else None
-    return {"text": choice.text, "correct": wrong is None, "wrong": wrong, "why": choice.why}
+def _encode_selectable_figure(illustration: Illustration) -> dict[str, Any]:
+    figure = _encode_figure(illustration, "Where is it?")
+    (entry,) = figure["entries"]
+    ((scene, *_),) = entry["seeds"]
+    scene.pop("majorities", None)  # An outline would give the answer away.
+    return figure
+
+
+def _encode_selection(question: PointAndClickQuestion) -> payload.Selection:
+    wrong = [payload.WrongSelection(number, _encode_choice(choice)) for number, choice in question.wrong.items()]
+    return {"kind": question.kind, "correct": question.correct, "answer": question.answer, "wrong": wrong}
+
+
+def _encode_choice(choice: Choice) -> payload.GradedChoice:
+    misconception = choice.wrong.name if choice.wrong else None
+    return {"text": choice.text, "correct": misconception is None, "wrong": misconception, "why": choice.why}
+
+
+def _encode_quiz_question(question: QuizQuestion) -> payload.QuizQuestion:
+    return {
+        "name": question.name,
+        "topic": question.topic,
+        "page": question.page,
+        "prompt": question.prompt,
+        "choices": [{"text": choice.text, "correct": choice.correct} for choice in question.choices],
+        "why": question.why,
+    }

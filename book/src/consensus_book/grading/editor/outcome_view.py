@@ -4,7 +4,8 @@ from collections.abc import Sequence
 from html import escape
 from typing import Any
 
-from consensus_book.editor_requests import MAX_SECONDS, encode_outcome
+from consensus_book.grading.editor.check_result import encode_outcome
+from consensus_book.grading.editor.checking import MAX_SECONDS
 from consensus_book.grading.outcome import Outcome
 from consensus_lab import Property
 from consensus_lab.viz import draw_run

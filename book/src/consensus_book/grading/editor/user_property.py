@@ -13,7 +13,7 @@ CONSTRUCTORS = {function.__name__: function for function in (always, never, some
 EXAMPLE = "never(lambda c: len(c.decisions) == 2)"
 
 
-def parse_properties(text: str, namespace: dict[str, Any]) -> tuple[Property, ...]:
+def parse_properties(text: object, namespace: dict[str, Any]) -> tuple[Property, ...]:
     """Evaluate comma-separated property expressions in `namespace`, raising `SubmissionError` if they are invalid.
 
     >>> [prop.name for prop in parse_properties("never(lambda c: c.crashed)", {})]

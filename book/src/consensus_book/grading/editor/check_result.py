@@ -1,0 +1,102 @@
+"""Encode the outcome of a check for the editor's result panel.
+
+Most of the work is in the replay. Each run becomes an *entry*, with a scene to draw, the step at which to open it, and
+the fields to show on each node's card. These are chosen so that the first thing that the reader sees is the mistake.
+"""
+
+import re
+from typing import Any
+
+from consensus_book.grading.editor.payload import CheckEntry, CheckResult, CheckRuns
+from consensus_book.grading.outcome import Outcome
+from consensus_book.grading.submission import SubmissionError
+from consensus_lab.viz.scene.scene import build_scene
+from consensus_lab.widgets.findings import explain_run
+
+Scene = Step = dict[str, Any]
+
+
+def encode_error(error: SubmissionError) -> CheckResult:
+    """Return the result for code that couldn't be checked."""
+    return {"kind": "error", "headline": error.headline, "why": error.why, "line": error.line}
+
+
+def encode_outcome(outcome: Outcome, has_fixed_cards: bool = False) -> CheckResult:
+    """Return the result for an outcome. A listing `has_fixed_cards`, which match its chapter's figures."""
+    result: CheckResult = {
+        "line": outcome.line,
+        "kind": outcome.kind,
+        "headline": outcome.headline,
+        "why": outcome.why,
+        "hint": outcome.hint,
+        "lines": list(outcome.lines),
+        "can_resume": outcome.can_resume,
+        "comparison": outcome.comparison,
+        "stage": _encode_runs(outcome, has_fixed_cards),
+    }
+    if outcome.note:  # Its first sentence continues the headline.
+        first_sentence, _, rest = outcome.summary.partition(". ")
+        result["headline"] = first_sentence.removesuffix(".")
+        result["note"] = rest
+    return result
+
+
+def _encode_runs(outcome: Outcome, has_fixed_cards: bool) -> CheckRuns | None:
+    entries: list[CheckEntry] = []
+    for number, (title, run) in enumerate(outcome.runs.items(), 1):
+        if number == 1 and outcome.step is not None:
+            scenes = [build_scene(run, title, properties=outcome.properties)]
+            step = outcome.step
+        else:
+            scenes = explain_run(run, title, outcome.properties)
+            step = _find_first_mistake(scenes[0])
+        fields = outcome.cards.get("fields") if has_fixed_cards else _choose_fields(scenes[0], step, outcome)
+        entries.append(
+            {"id": f"yours-{number}", "title": title, "about": "", "seeds": [scenes], "step": step, "fields": fields}
+        )
+    if not entries:
+        return None
+    return {"version": 1, "open": {"step": entries[0]["step"]}, "entries": entries, "roles": outcome.cards.get("roles")}
+
+
+def _find_first_mistake(scene: Scene) -> int:
+    """Return the step at which a violation happened or became inevitable, or 0 if there is none."""
+    too_late = [k for k, mark in scene.get("annotation", {}).get("marks", ()) if mark == "too late"]
+    violated = [prop["violated"] for prop in scene["properties"] if prop["violated"] is not None]
+    return min([*too_late, *violated], default=0)
+
+
+def _choose_fields(scene: Scene, opening_step: int, outcome: Outcome) -> list[list[str] | None]:
+    """Return the fields on each node's card, or None for its defaults. A failure adds those that explain it."""
+    fields: list[list[str] | None] = list(outcome.cards.get("fields", [None] * len(scene["names"])))
+    for step in _list_failing_steps(scene, opening_step, outcome):
+        node = step["node"]
+        shown = fields[node] or scene["shown"][node]
+        missing = _find_used_fields(scene, step).difference(shown)
+        added = [name for name, _ in scene["nodes"][node]["fields"] if name in missing]
+        fields[node] = [*shown, *added]
+    return fields
+
+
+def _list_failing_steps(scene: Scene, opening_step: int, outcome: Outcome) -> list[Step]:
+    """Return the step where a run went wrong, and its last step unless the run only stalls."""
+    if not outcome.has_failed:
+        return []
+    steps = scene["steps"]
+    failing = []
+    if 0 < opening_step <= len(steps):
+        failing.append(steps[opening_step - 1])
+    if steps and outcome.kind != "unreachable":
+        failing.append(steps[-1])
+    return failing
+
+
+def _find_used_fields(scene: Scene, step: Step) -> set[str]:
+    """Return the fields that a step changed, and the attributes of ``self`` in the lines that it ran."""
+    names: set[str] = set()
+    for row, *_ in step.get("lines", ()):
+        _, source = scene["code"][row][:2]
+        names.update(re.findall(r"\bself\.(\w+)", source))
+    for view in step.get("set", {}).values():
+        names.update(name for name, _ in view["fields"])
+    return names

@@ -1,0 +1,107 @@
+"""The JSON that Python sends to the editor. ``web/book/editor/payload.ts`` has the same types, with the same names."""
+
+from collections.abc import Mapping, Sequence
+from typing import Any, Literal, NotRequired, TypedDict
+
+from consensus_book.grading.outcome import OutcomeKind
+from consensus_book.grading.playground import Setting
+from consensus_lab.checker.results import Status
+
+
+class CheckEntry(TypedDict):
+    """One run of a result."""
+
+    id: str
+    title: str
+    about: str
+    seeds: list[list[Any]]
+    step: int  # where the run went wrong
+    fields: list[list[str] | None] | None  # on each node's card; None stands for the defaults
+
+
+class OpeningStep(TypedDict):
+    """The step that is shown first."""
+
+    step: int
+
+
+class CheckRuns(TypedDict):
+    """The runs that a result replays."""
+
+    version: int
+    open: OpeningStep
+    entries: list[CheckEntry]
+    roles: list[str] | None  # a word for each node
+
+
+class CheckResult(TypedDict):
+    """An `Outcome`, which describes these fields, or an error that kept the code from being checked."""
+
+    kind: OutcomeKind
+    headline: str
+    why: str
+    line: int | None
+    hint: NotRequired[str]
+    lines: NotRequired[list[tuple[Status, str]]]
+    can_resume: NotRequired[bool]
+    comparison: NotRequired[str]
+    stage: NotRequired[CheckRuns | None]
+    note: NotRequired[str]  # If the code passed but broke a rule, the headline says where, and this says the rest.
+    output: NotRequired[str]  # what the code printed as it loaded
+
+
+class CheckReply(TypedDict):
+    """The reply to a check that has ended."""
+
+    check: CheckResult
+
+
+class ProgressReply(TypedDict):
+    """The reply to a stepwise check that has paused, such as "Check 2 of 7: ..."."""
+
+    progress: str
+
+
+class OutcomePayload(TypedDict):
+    """The payload of a result panel that has no editor."""
+
+    result: CheckResult
+
+
+class Template(TypedDict):
+    """Code that a reader can start from."""
+
+    name: str  # identifies its draft, so it never changes; empty for the first template
+    title: NotRequired[str]
+    about: NotRequired[str]
+    code: str
+    system: NotRequired[Mapping[str, int | str]]  # values for the playground's form
+    result: NotRequired[CheckResult]  # for a listing's suggested edit, the recorded result of checking it
+
+
+class ExercisePayload(TypedDict):
+    """The payload of an editor."""
+
+    version: Literal[1]
+    name: str
+    title: str
+    task: str
+    templates: list[Template]  # The starter code comes first.
+    bounds: NotRequired[list[str]]  # what is checked, in full
+    scope: NotRequired[str]  # a few words beside the Check button
+
+    # For an exercise; see `Exercise`.
+    solution: NotRequired[str]
+    class_name: NotRequired[str]
+    how_to_run: NotRequired[str]
+    reference: NotRequired[list[str]]
+    follows: NotRequired[list[str]]  # the earlier steps whose code this one starts from, latest first
+
+    # For a listing, whose payload ``book/_extensions/book_listings.py`` builds.
+    original: NotRequired[str]  # the printed code
+    context: NotRequired[str]  # defines the names that it takes from earlier cells
+
+    # For the playground.
+    budgets: NotRequired[Sequence[Setting]]  # the menus of its form
+    example: NotRequired[str]  # of a custom property
+    retired_templates: NotRequired[Sequence[str]]  # the names of templates that earlier editions had

@@ -1,0 +1,146 @@
+"""What the code in an editor is checked as.
+
+The same editor serves an exercise, a chapter's listing and the playground. A *target* holds what differs among them:
+the code that the reader's code builds on, and how to create its `Grader`.
+"""
+
+from abc import ABC, abstractmethod
+from dataclasses import dataclass
+from functools import lru_cache
+from typing import Any, NamedTuple
+
+from consensus_book.grading import playground
+from consensus_book.grading.editor.user_property import parse_properties
+from consensus_book.grading.exercise import Case, Exercise
+from consensus_book.grading.grader import Grader
+from consensus_book.grading.listing import Listing
+from consensus_book.grading.submission import (
+    STARTER_FILE,
+    SUBMISSION_FILE,
+    SubmissionError,
+    find_last_protocol,
+    load_submission,
+)
+from consensus_lab import Property
+from consensus_lab.model.debugging import CapturedOutput
+from consensus_lab.model.properties import require_properties
+from consensus_lab.user_code import register_source
+
+PLAYGROUND = "playground"  # takes the place of an exercise's name in requests and in the keys of drafts
+MAX_OUTPUT = 2_000  # characters
+
+
+@dataclass(frozen=True)
+class Submission:
+    """What the reader has entered in an editor."""
+
+    code: str | None  # None if the request had none, which loading reports
+    original: str | None  # for a listing, the code that the book prints
+    case: Case  # for the playground, the system in its form
+    custom_property: object  # for the playground; `parse_properties` validates it
+
+
+class LoadedCode(NamedTuple):
+    """The globals that some code defined, and what it printed meanwhile."""
+
+    namespace: dict[str, Any]
+    output: str
+
+
+class Target(ABC):
+    """An exercise, a listing or the playground, as its editor uses it.
+
+    Attributes
+    ----------
+    name : str
+        The name in the editor's requests.
+    starter : str
+        The code that the reader's code builds on.
+    needs_starter : bool
+        Whether `starter` always runs first. Otherwise it runs only if the reader's code uses one of its names.
+    properties : tuple of Property
+        The properties to check when the reader forks a run of the result.
+    has_fixed_cards : bool
+        Whether a replay's cards match the chapter's figures, instead of adding the fields that explain a failure.
+    """
+
+    name: str
+    starter = ""
+    needs_starter = False
+    properties: tuple[Property, ...] = ()
+    has_fixed_cards = False
+
+    def load(self, code: str | None) -> LoadedCode:
+        """Execute `code` unless it ran recently, and make it the source that tracebacks and replays show."""
+        loaded = _load_cached(code, self.starter, self.needs_starter)
+        # If it was cached, other code may have been loaded under these file names since.
+        register_source(self.starter, STARTER_FILE)
+        register_source(code or "", SUBMISSION_FILE)
+        return loaded
+
+    @abstractmethod
+    def create_grader(self, submission: Submission) -> Grader:
+        """Load a submission and create its grader, raising SubmissionError if it can't be graded."""
+
+
+class ExerciseTarget(Target):
+    """Checks the last protocol that the code defines against an exercise's cases."""
+
+    def __init__(self, exercise: Exercise) -> None:
+        self._exercise = exercise
+        self.name = exercise.name
+        self.starter = str(exercise.starter)
+        self.properties = exercise.cases[0].properties
+
+    def create_grader(self, submission: Submission) -> Grader:
+        namespace = self.load(submission.code).namespace
+        return self._exercise.create_grader(find_last_protocol(namespace), namespace)
+
+
+class ListingTarget(Target):
+    """Checks an edit of a listing, and compares it with the printed code."""
+
+    needs_starter = True
+    has_fixed_cards = True
+
+    def __init__(self, listing: Listing) -> None:
+        self._listing = listing
+        self.name = listing.name
+        self.starter = listing.context
+        self.properties = listing.properties
+
+    def create_grader(self, submission: Submission) -> Grader:
+        # The printed code goes first, so that the reader's source is the one that stays registered.
+        printed = self.load(submission.original).namespace
+        namespace = self.load(submission.code).namespace
+        return self._listing.create_grader(namespace, printed, submission.code or "", submission.original or "")
+
+
+class PlaygroundTarget(Target):
+    """Checks any protocol in the reader's system, against the properties in the code and in the form."""
+
+    name = PLAYGROUND
+
+    def create_grader(self, submission: Submission) -> Grader:
+        namespace = self.load(submission.code).namespace
+        declared = require_properties(namespace.get("properties", ()))
+        typed = parse_properties(submission.custom_property, namespace)
+        return playground.create_grader(find_last_protocol(namespace), submission.case, (*declared, *typed))
+
+
+@lru_cache(maxsize=2)  # A listing's check loads both the printed code and the reader's.
+def _load_cached(code: str | None, starter: str, needs_starter: bool) -> LoadedCode:
+    with CapturedOutput() as printed:
+        try:
+            namespace = load_submission(code, starter, needs_starter)
+        except SubmissionError as error:
+            error.output = _join_output(printed)
+            raise
+    return LoadedCode(namespace, _join_output(printed))
+
+
+def _join_output(printed: list[str]) -> str:
+    text = "".join(map(str, printed))
+    if len(text) <= MAX_OUTPUT:
+        return text
+    return f"{text[:MAX_OUTPUT]}\n… ({len(text):,} characters in all)"
