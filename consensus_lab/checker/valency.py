@@ -31,7 +31,7 @@ STRATEGIES = [(True, 0.0), (False, 0.0), (True, 0.3), (False, 0.3)] * 2
 MAX_SAMPLE_EVENTS = 160
 
 
-def find_valencies(search: Search, covered: int, faults: bool = True) -> dict[Vector, Values]:
+def find_valencies(search: Search, covered: int) -> dict[Vector, Values]:
     """Return the valency of each configuration of a search. Only the first `covered` have all their successors."""
     frontier = set(search.queue[covered:])
 
@@ -39,7 +39,7 @@ def find_valencies(search: Search, covered: int, faults: bool = True) -> dict[Ve
         is_unexplored = vector in frontier or search.is_cut(vector)
         return (get_decided(vector) | {UNKNOWN}) if is_unexplored else get_decided(vector)
 
-    return search.find_reachable(list_values, faults)
+    return search.find_reachable(list_values)
 
 
 def find_possible_deciders(search: Search) -> dict[Vector, frozenset[int]]:

@@ -4,6 +4,6 @@
 """
 
 from consensus_lab.runtime.cluster import Cluster
-from consensus_lab.runtime.write_once import BasicWriteOnce, LockedWriteOnce, SimulatedCluster, WriteOnce
+from consensus_lab.runtime.write_once import SimulatedCluster, WriteOnce
 
-__all__ = ["BasicWriteOnce", "Cluster", "LockedWriteOnce", "SimulatedCluster", "WriteOnce"]
+__all__ = ["Cluster", "SimulatedCluster", "WriteOnce"]

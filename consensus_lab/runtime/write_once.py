@@ -1,4 +1,4 @@
-"""The write-once variable, with local and simulated implementations.
+"""The write-once variable, and a simulated cluster that provides it.
 
 A write-once variable is a consensus object. Herlihy, "Wait-Free Synchronization" (1991),
 https://doi.org/10.1145/114005.102808, shows that any other concurrent object can be built from such objects.
@@ -39,32 +39,6 @@ class WriteOnce(ABC):
     @abstractmethod
     def final_value(self) -> Future[Value]:
         """Return a future that completes with the value once the variable is initialized."""
-
-
-class BasicWriteOnce(WriteOnce):
-    """A variable that is not thread-safe: two threads can both find it empty."""
-
-    def __init__(self) -> None:
-        self._future = Future()
-
-    def try_initialize(self, value: Value) -> None:
-        if not self._future.done():
-            self._future.set_result(value)
-
-    def final_value(self) -> Future[Value]:
-        return self._future
-
-
-class LockedWriteOnce(BasicWriteOnce):
-    """A thread-safe variable that holds a lock across the check and the write."""
-
-    def __init__(self) -> None:
-        super().__init__()
-        self._lock = threading.Lock()
-
-    def try_initialize(self, value: Value) -> None:
-        with self._lock:
-            super().try_initialize(value)
 
 
 def require_service(system: System) -> System:

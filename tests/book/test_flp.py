@@ -10,8 +10,7 @@ from consensus_book.chapters.flp.game_requests import build_opening, judge
 from consensus_book.chapters.flp.game_widget import play_round
 from consensus_book.chapters.flp.questions import simulate_recovery
 from consensus_book.exercises import CATALOG
-from consensus_lab import Crash, Deliver, System, explore, simulate, uniform
-from consensus_lab.checker.decision_steps import analyze_crash
+from consensus_lab import Crash, Deliver, Run, System, explore, simulate, uniform
 from consensus_lab.model.events import without_choices
 from consensus_lab.protocols import Coordinator, MajorityVote, RotatingCoordinator, TieBreakVote
 from tests.book.variables import evaluate, load_variables, read_experiment
@@ -34,11 +33,17 @@ def test_only_the_last_voter_is_needed_at_three_to_three():
     assert [run.system.names[node] for node in stuck] == ["G"]
 
 
+def find_valency_after_crash(step):
+    """Return the values that can still be decided if a node crashes just before its two-way step."""
+    crashed = Run(step.run.system.replace(crashes=1), [*step.run.events, Crash(step.node)])
+    return explore(crashed.system, after=crashed, properties=()).valency(crashed.last)
+
+
 @pytest.mark.parametrize("protocol", [Coordinator, MajorityVote])
 def test_crash_at_two_way_step_blocks(protocol):
     steps = explore(System(protocol, 3, PROPOSALS)).two_way_steps()
     assert {step.node for step in steps} == {C}
-    assert not any(analyze_crash(step).valency for step in steps)
+    assert not any(find_valency_after_crash(step) for step in steps)
 
 
 def test_slow_and_crashed_nodes_look_the_same():
@@ -92,7 +97,7 @@ def test_lemma_examples():
     assert graph.valency(detour.last) == {"red", "blue"}
     stops = [detour.rewind(step) for step in range(len(page.heard_red), len(detour) + 1)]
     assert [graph.valency(stop.then(page.e).last) for stop in stops] == [{"red"}, {"red"}, {"red"}, {"blue"}]
-    assert not analyze_crash(graph.two_way_steps()[0]).valency
+    assert not find_valency_after_crash(graph.two_way_steps()[0])
 
 
 def test_tie_break_needs_bounded_delays_and_complete_broadcasts():

@@ -2,20 +2,14 @@
 
 import threading
 from concurrent.futures import Future
-from unittest.mock import MagicMock
 
 import pytest
 
 from consensus_lab import Node, ProtocolError, System
 from consensus_lab.protocols import Coordinator, MajorityVote, TieBreakVote
-from consensus_lab.runtime.write_once import BasicWriteOnce, LockedWriteOnce, SimulatedCluster, WriteOnce
+from consensus_lab.runtime.write_once import SimulatedCluster, WriteOnce
 from tests.model.shared_memory import LockThenAct, Memory
 from tests.runtime.examples import Order, OrderState, user_of_the_day
-
-
-def make_local_handles(kind):
-    variable = kind()
-    return variable, variable
 
 
 def make_simulated_factory(*system, **options):
@@ -28,8 +22,6 @@ def make_simulated_factory(*system, **options):
 
 
 FACTORIES = {  # each returns two handles on the same variable
-    "BasicWriteOnce": lambda: make_local_handles(BasicWriteOnce),
-    "LockedWriteOnce": lambda: make_local_handles(LockedWriteOnce),
     "Coordinator": make_simulated_factory(Coordinator, 3),
     "MajorityVote": make_simulated_factory(MajorityVote, 3),
     "TieBreakVote": make_simulated_factory(TieBreakVote, 4),
@@ -112,25 +104,6 @@ def race_threads(handles, threads=8):
     for worker in workers:
         worker.join(timeout=30)
     return values
-
-
-def test_locked_variable_is_thread_safe():
-    for _ in range(150):
-        values = race_threads([LockedWriteOnce()])
-        assert values[0] in {f"value {number}" for number in range(8)} and len(set(values)) == 1
-
-
-def test_lock_spans_check_and_write():
-    variable, spy = LockedWriteOnce(), MagicMock()
-    variable._lock, variable._future = spy.lock, spy.future
-    spy.future.done.return_value = False
-    variable.try_initialize("red")
-    assert [name for name, *_ in spy.mock_calls] == [
-        "lock.__enter__",
-        "future.done",
-        "future.set_result",
-        "lock.__exit__",
-    ]
 
 
 @pytest.mark.parametrize("protocol", [Coordinator, MajorityVote])

@@ -1,11 +1,10 @@
-"""Two-way steps, and the effect of crashing the node that takes one."""
+"""Two-way steps."""
 
 import pytest
 
 from consensus_book.protocols import BenOr
 from consensus_lab import Deliver, Message, Node, System, Timeout, explore
-from consensus_lab.checker.decision_steps import analyze_crash
-from consensus_lab.protocols import Coordinator, MajorityVote, RotatingCoordinator, TieBreakVote
+from consensus_lab.protocols import Coordinator, MajorityVote, TieBreakVote
 
 PROPOSALS = {0: "red", 1: "blue"}
 
@@ -132,18 +131,3 @@ def test_hook_schedules_settle_both_values():
         assert last == first and second == step.events[1]
         ends = [system.step(step.configuration, first), system.step(system.step(step.configuration, second), first)]
         assert tuple(only(graph.valency(c)) for c in ends) == step.values
-
-
-@pytest.mark.parametrize("protocol, waiting", [(Coordinator, (0, 1)), (MajorityVote, (0, 1))])
-def test_crash_at_two_way_step_blocks_other_nodes(protocol, waiting):
-    step = explore(System(protocol, 3, PROPOSALS)).two_way_steps()[0]
-    analysis = analyze_crash(step)
-    assert analysis.waiting == waiting and analysis.valency == frozenset()
-    assert analysis.run.events[: len(step.run)] == step.run.events
-    assert analysis.run.last.crashed == {step.node} and "Termination" in analysis.run.violations
-
-
-def test_rotating_coordinator_survives_crash_at_two_way_step():
-    step = explore(System(RotatingCoordinator, 3, PROPOSALS, timeouts=1), max_states=20_000).two_way_steps()[0]
-    analysis = analyze_crash(step)
-    assert analysis.run.last.crashed == {step.node} and analysis.valency == {"red"}
