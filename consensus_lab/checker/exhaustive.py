@@ -3,7 +3,7 @@
 from collections.abc import Callable, Iterable
 from typing import Any
 
-from consensus_lab.checker.exploration import Exploration, validate_limits
+from consensus_lab.checker.model_checker import Exploration, validate_limits
 from consensus_lab.checker.monitor import Constraint
 from consensus_lab.checker.results import build_interrupt
 from consensus_lab.checker.state_graph import StateGraph, parse_progress

@@ -10,10 +10,10 @@ from collections.abc import Iterable, Iterator, Sequence
 from dataclasses import dataclass, field
 from typing import TYPE_CHECKING
 
-from consensus_lab.checker.exploration import GRACE_FACTOR, collect_less_garbage
+from consensus_lab.checker.conclusions import describe_missing_crash
 from consensus_lab.checker.liveness import stall
+from consensus_lab.checker.model_checker import GRACE_FACTOR, collect_less_garbage
 from consensus_lab.checker.monitor import Predicate, create_test
-from consensus_lab.checker.report import describe_missing_crash
 from consensus_lab.checker.results import Report, ReportDisplayMixin, Result, build_interrupt
 from consensus_lab.checker.schedulers import MAX_EVENTS, LeaderScheduler, RandomScheduler
 from consensus_lab.checker.search import Deadline

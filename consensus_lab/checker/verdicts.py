@@ -7,10 +7,10 @@ from itertools import product
 from math import inf
 from typing import Any
 
-from consensus_lab.checker.exploration import MAX_SECONDS, Exploration, Runners, validate_limits
+from consensus_lab.checker.conclusions import describe_unused_handlers, list_called_handlers
 from consensus_lab.checker.fuzzing import fuzz
+from consensus_lab.checker.model_checker import MAX_SECONDS, Exploration, Runners, validate_limits
 from consensus_lab.checker.monitor import Constraint
-from consensus_lab.checker.report import describe_unused_handlers, list_called_handlers
 from consensus_lab.checker.results import Report, Result, build_interrupt
 from consensus_lab.checker.search import Deadline
 from consensus_lab.model.conditions import Condition

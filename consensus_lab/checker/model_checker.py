@@ -12,10 +12,10 @@ from collections.abc import Callable, Generator
 from contextlib import contextmanager
 from math import inf
 
-from consensus_lab.checker.analysis import Analysis, StopReason
+from consensus_lab.checker.conclusions import build_report
+from consensus_lab.checker.evidence import Analysis, StopReason
 from consensus_lab.checker.monitor import Constraint, ReadsMessages
 from consensus_lab.checker.reduction import ReducedSpace, can_discard_messages
-from consensus_lab.checker.report import build_report
 from consensus_lab.checker.results import Report
 from consensus_lab.checker.search import Deadline, OutOfTime
 from consensus_lab.model.class_versions import require_one_version

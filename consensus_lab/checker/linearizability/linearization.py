@@ -16,8 +16,13 @@ from math import inf
 from operator import itemgetter
 from typing import Any
 
+from consensus_lab.checker.linearizability.wing_gong import (
+    LinearizationSearch,
+    Operation,
+    Specification,
+    find_minimal_conflict,
+)
 from consensus_lab.checker.results import Result
-from consensus_lab.checker.wing_gong import LinearizationSearch, Operation, Specification, find_minimal_conflict
 from consensus_lab.model.configuration import Configuration
 from consensus_lab.model.decisions import is_same_decision
 from consensus_lab.model.errors import ProtocolError

@@ -4,7 +4,7 @@ from collections import deque
 from collections.abc import Collection, Iterator
 from typing import Any
 
-from consensus_lab.checker.analysis import Analysis
+from consensus_lab.checker.evidence import Analysis
 from consensus_lab.checker.liveness import describe_blocked_timers, has_fewer_messages
 from consensus_lab.checker.monitor import get_view
 from consensus_lab.checker.reduction import probe

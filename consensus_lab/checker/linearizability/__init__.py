@@ -1,0 +1,15 @@
+"""Check that every operation appears to take effect at a single point between its call and its return.
+
+A *history* lists the clients' calls and responses with their times. It is *linearizable* if the operations can be
+ordered so that a sequential state machine gives the same responses, and any operation that returned before another was
+called comes first. See Herlihy and Wing, "Linearizability: A Correctness Condition for Concurrent Objects" (1990),
+https://doi.org/10.1145/78969.78972.
+
+In reading order:
+
+1. `history`: operations, and how to extract them from a run.
+2. `wing_gong`: the algorithm, which searches for an order of one object's operations.
+3. `conflicts`: if there is no order, narrows the blame to a few operations.
+4. `linearization`: `linearize`, which runs that search on each object of a history, and its result.
+5. `linearizable`: the property, which applies `linearize` to a run.
+"""
