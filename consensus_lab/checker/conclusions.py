@@ -4,12 +4,12 @@ from collections import deque
 from collections.abc import Collection, Iterator
 from typing import Any
 
+from consensus_lab.checker.deadline import OutOfTime
 from consensus_lab.checker.evidence import Analysis
 from consensus_lab.checker.liveness import describe_blocked_timers, has_fewer_messages
-from consensus_lab.checker.monitor import get_view
-from consensus_lab.checker.reduction import probe
+from consensus_lab.checker.predicates import get_view
+from consensus_lab.checker.probing import probe
 from consensus_lab.checker.results import Report, Result
-from consensus_lab.checker.search import OutOfTime
 from consensus_lab.model.events import Crash
 from consensus_lab.model.node import HANDLERS, Node
 from consensus_lab.model.properties import Property

@@ -4,12 +4,16 @@ from collections.abc import Iterable
 from functools import cached_property, partial
 from typing import Literal
 
+from consensus_lab.checker.constraint import Constraint
+from consensus_lab.checker.deadline import Deadline
+from consensus_lab.checker.endings import drain
 from consensus_lab.checker.fair_cycles import may_have_cycle
-from consensus_lab.checker.liveness import LivenessCheck, drain, has_timers
-from consensus_lab.checker.monitor import Constraint, Monitor, Predicate, create_test, get_view, is_idle
+from consensus_lab.checker.liveness import LivenessCheck, has_timers
+from consensus_lab.checker.monitor import Monitor, is_idle
+from consensus_lab.checker.predicates import Predicate, create_test, get_view
 from consensus_lab.checker.reduction import ReducedSpace
 from consensus_lab.checker.results import Result
-from consensus_lab.checker.search import Deadline, Search
+from consensus_lab.checker.search import Search
 from consensus_lab.model.conditions import LeadsTo
 from consensus_lab.model.properties import Assertion, Property, add_assertion, evaluate
 from consensus_lab.model.run import Run

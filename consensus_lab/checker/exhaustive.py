@@ -3,8 +3,9 @@
 from collections.abc import Callable, Iterable
 from typing import Any
 
-from consensus_lab.checker.model_checker import Exploration, validate_limits
-from consensus_lab.checker.monitor import Constraint
+from consensus_lab.checker.constraint import Constraint
+from consensus_lab.checker.limits import validate_limits
+from consensus_lab.checker.model_checker import Exploration
 from consensus_lab.checker.results import build_interrupt
 from consensus_lab.checker.state_graph import StateGraph, parse_progress
 from consensus_lab.model.conditions import Condition

@@ -18,15 +18,15 @@ also sends it, so it is unfair. If A had sent Ping once and now only counts time
 """
 
 from collections import defaultdict
-from collections.abc import Callable, Container, Hashable, Iterable, Iterator, Mapping
-from typing import TypeVar
+from collections.abc import Callable, Container, Mapping
 
-from consensus_lab.checker.search import Deadline, Search, Step, iter_shortest_paths
+from consensus_lab.checker.deadline import Deadline
+from consensus_lab.checker.graphs import iter_components, iter_shortest_paths
+from consensus_lab.checker.search import Search, Step
 from consensus_lab.model.events import Deliver, Event, Timeout, without_choices
 from consensus_lab.model.fairness import get_fulfilled
 from consensus_lab.model.transitions import Move, StateSpace, Vector
 
-Vertex = TypeVar("Vertex", bound=Hashable)
 Graph = dict[Vector, list[Step]]  # part of a search: some configurations, and the steps between them
 
 
@@ -192,40 +192,3 @@ def may_have_cycle(space: StateSpace, deadline: Deadline) -> bool:
             return True
         steps = kept
     return False
-
-
-def iter_components(
-    vertices: Iterable[Vertex], list_targets: Callable[[Vertex], list[Vertex]], deadline: Deadline
-) -> Iterator[list[Vertex]]:
-    """Yield the strongly connected components of a graph (Tarjan 1972, https://doi.org/10.1137/0201010)."""
-    index: dict[Vertex, int] = {}  # the order in which vertices are first visited
-    low: dict[Vertex, int] = {}  # for a vertex on the stack, the lowest index that it is known to lead to
-    stack: list[Vertex] = []
-
-    def visit(vertex: Vertex) -> tuple[Vertex, Iterator[Vertex]]:
-        deadline.check()
-        index[vertex] = low[vertex] = len(index)
-        stack.append(vertex)
-        return vertex, iter(list_targets(vertex))
-
-    for root in vertices:
-        path = [] if root in index else [visit(root)]
-        while path:
-            vertex, targets = path[-1]
-            for target in targets:
-                if target not in index:
-                    path.append(visit(target))
-                    break
-                if target in low:
-                    low[vertex] = min(low[vertex], index[target])
-            else:
-                path.pop()
-                if low[vertex] < index[vertex]:
-                    parent = path[-1][0]
-                    low[parent] = min(low[parent], low[vertex])
-                    continue
-                component: list[Vertex] = []
-                while vertex in low:  # pop the stack down to and including `vertex`
-                    del low[stack[-1]]
-                    component.append(stack.pop())
-                yield component

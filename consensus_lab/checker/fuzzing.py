@@ -11,12 +11,12 @@ from dataclasses import dataclass, field
 from typing import TYPE_CHECKING
 
 from consensus_lab.checker.conclusions import describe_missing_crash
-from consensus_lab.checker.liveness import stall
-from consensus_lab.checker.model_checker import GRACE_FACTOR, collect_less_garbage
-from consensus_lab.checker.monitor import Predicate, create_test
+from consensus_lab.checker.deadline import Deadline
+from consensus_lab.checker.endings import stall
+from consensus_lab.checker.limits import GRACE_FACTOR, collect_less_garbage
+from consensus_lab.checker.predicates import Predicate, create_test
 from consensus_lab.checker.results import Report, ReportDisplayMixin, Result, build_interrupt
 from consensus_lab.checker.schedulers import MAX_EVENTS, LeaderScheduler, RandomScheduler
-from consensus_lab.checker.search import Deadline
 from consensus_lab.checker.shrinking import is_state_property, shrink
 from consensus_lab.model.errors import HandlerError, ProtocolError, as_tuple, hide_library_frames, require, require_seed
 from consensus_lab.model.events import Event

@@ -11,19 +11,20 @@ bound on the messages assumes away.
 """
 
 from collections import Counter, defaultdict
-from collections.abc import Container, Hashable
+from collections.abc import Hashable
 from functools import partial
 from heapq import heappop, heappush
 from itertools import count
 
+from consensus_lab.checker.deadline import Deadline
+from consensus_lab.checker.endings import _list_losses, drain
 from consensus_lab.checker.fair_cycles import Fairness, find_cyclic_part
-from consensus_lab.checker.monitor import Predicate, get_view
+from consensus_lab.checker.predicates import Predicate, get_view
 from consensus_lab.checker.results import Result
-from consensus_lab.checker.search import Deadline, Search
+from consensus_lab.checker.search import Search
 from consensus_lab.model.conditions import LeadsTo
-from consensus_lab.model.events import Deliver, Drop, Event
-from consensus_lab.model.fairness import is_repeat, omit_delivered
-from consensus_lab.model.messages import Envelope
+from consensus_lab.model.events import Deliver, Event
+from consensus_lab.model.fairness import is_repeat
 from consensus_lab.model.properties import Property, evaluate
 from consensus_lab.model.run import Run
 from consensus_lab.model.system import System
@@ -170,36 +171,3 @@ def _number_messages(vector: Vector) -> set[Hashable]:
         lengths[queue := (packet.sender, packet.receiver) if is_fifo else packet] += 1
         numbered.add((packet, lengths[queue]))
     return numbered
-
-
-# -- Ending a run --
-
-
-def drain(run: Run, kept: Container[Envelope] = ()) -> Run:
-    """Return `run` followed by every delivery that has no effect, other than those of the `kept` messages.
-
-    A search discards such messages, but a run isn't quiescent until they have arrived. On a lossy network, they don't
-    count, and the messages that would have an effect are lost instead.
-    """
-    system, trace = run.system, [*run.trace]
-    if system.network.faulty:
-        return run.then(*_list_losses(run))
-    while True:
-        last = trace[-1][1]
-        deliveries = (e for e in system.non_fault_events(last) if isinstance(e, Deliver) and e.envelope not in kept)
-        ignored = (e for e in deliveries if last.space.runner.ignores(last.vector[e.node].local, e))
-        if (delivery := next(ignored, None)) is None:
-            return run.derive(trace)
-        trace.append(system.react(last, system.expand_choices(last, delivery)[0]))
-
-
-def stall(run: Run) -> Run:
-    """Return `run` followed by the losses that leave it quiescent, or `run` itself if losses are not enough."""
-    can_stall = run.system.network.faulty and run.last.with_messages(()).is_quiescent()
-    return run.then(*_list_losses(run)) if can_stall else run
-
-
-def _list_losses(run: Run) -> list[Drop]:
-    """Return a drop for each message that a lossy network has yet to deliver, unless its receiver would ignore it."""
-    events = run.system.non_fault_events(omit_delivered(run))
-    return [Drop(e.envelope) for e in events if isinstance(e, Deliver) and e.envelope.sender != e.node]

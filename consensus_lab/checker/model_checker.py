@@ -7,19 +7,20 @@ It goes in rounds, each four times as large as the last, so that a wrong guess w
 verifies what it has discarded, and stops if it already has a counterexample for every property.
 """
 
-import gc
 from collections.abc import Callable, Generator
 from contextlib import contextmanager
 from math import inf
 
 from consensus_lab.checker.conclusions import build_report
+from consensus_lab.checker.constraint import Constraint
+from consensus_lab.checker.deadline import Deadline, OutOfTime
 from consensus_lab.checker.evidence import Analysis, StopReason
-from consensus_lab.checker.monitor import Constraint, ReadsMessages
+from consensus_lab.checker.limits import GRACE_FACTOR, collect_less_garbage
+from consensus_lab.checker.predicates import ReadsMessages
 from consensus_lab.checker.reduction import ReducedSpace, can_discard_messages
 from consensus_lab.checker.results import Report
-from consensus_lab.checker.search import Deadline, OutOfTime
 from consensus_lab.model.class_versions import require_one_version
-from consensus_lab.model.errors import HandlerError, ProtocolError, require
+from consensus_lab.model.errors import HandlerError, ProtocolError
 from consensus_lab.model.ordering import OrderMatters
 from consensus_lab.model.properties import Assertion, Property, check_property
 from consensus_lab.model.run import Run
@@ -34,9 +35,6 @@ FIRST_ROUND, ROUND_FACTOR = 750, 4  # configurations
 MAX_CHUNK = 1_000  # configurations that are expanded before the properties are checked
 PROGRESS_INTERVAL = 10_000  # configurations
 MIN_REACTIONS = 1_000  # outcomes that one event may have, however small max_states is
-GRACE_FACTOR = 1.25  # analyzing what a search found may extend its time limit by this factor
-MAX_SECONDS = 1e12
-GC_THRESHOLD = 100_000  # allocations between collections
 
 
 class _DiscardedByMistake(Exception):
@@ -207,24 +205,3 @@ def _halt_if_needed(start: Run) -> Run:
     except HandlerError:
         return Run(start.system.replace(halt_on_error=True), start.events, start.times)
     return start
-
-
-def validate_limits(seconds: float | None, max_states: int | None, default: float) -> float:
-    """Validate both limits of a search, and return that on configurations, which is `default` if neither is given."""
-    is_valid = seconds is None or type(seconds) in (int, float) and 0 <= seconds <= MAX_SECONDS
-    require(is_valid, "seconds must be a non-negative number or None", seconds)
-    if max_states is None:
-        return default if seconds is None else inf
-    require(type(max_states) is int and max_states > 0, "max_states must be a positive integer", max_states)
-    return min(max_states, 2**62)
-
-
-@contextmanager
-def collect_less_garbage() -> Generator[None]:
-    """Temporarily collect garbage less often, since a search keeps most of the objects that it allocates."""
-    original = gc.get_threshold()
-    gc.set_threshold(max(GC_THRESHOLD, original[0]) if original[0] else 0, *original[1:])
-    try:
-        yield
-    finally:
-        gc.set_threshold(*original)

@@ -14,10 +14,11 @@ from collections import Counter, defaultdict
 from collections.abc import Callable, Iterable, Iterator
 from dataclasses import dataclass
 
+from consensus_lab.checker.bounded_valency import list_inputs, list_timeouts
 from consensus_lab.checker.exhaustive import explore
+from consensus_lab.checker.graphs import iter_shortest_paths
 from consensus_lab.checker.reduction import CrashStopSpace
-from consensus_lab.checker.search import Search, iter_shortest_paths
-from consensus_lab.checker.valency import list_inputs, list_timeouts
+from consensus_lab.checker.search import Search
 from consensus_lab.model.conditions import Sometimes
 from consensus_lab.model.configuration import Configuration
 from consensus_lab.model.errors import ProtocolError

@@ -7,18 +7,17 @@ It knows nothing about properties. `consensus_lab.checker.exploration` runs it i
 
 from __future__ import annotations
 
-from collections import defaultdict, deque
-from collections.abc import Callable, Hashable, Iterable, Iterator
+from collections import defaultdict
+from collections.abc import Callable, Hashable, Iterable
 from itertools import pairwise
 from math import inf
-from time import monotonic
 from typing import TypeVar
 
+from consensus_lab.checker.deadline import Deadline
 from consensus_lab.model.events import FAULTS, Event
 from consensus_lab.model.transitions import Move, StateSpace, Vector, advance, list_moves
 
 Item = TypeVar("Item", bound=Hashable)
-Label = TypeVar("Label")
 Step = tuple[Move, Vector]  # a move, and where it leads
 
 
@@ -140,49 +139,3 @@ class Search:
                     reachable[source] |= items
                     stack.append(source)
         return reachable
-
-
-def iter_shortest_paths(
-    start: Item, edges: Callable[[Item], Iterable[tuple[Label, Item]]]
-) -> Iterator[tuple[Item, tuple[Label, ...]]]:
-    """Yield each vertex of any graph that is reachable from `start`, nearest first, with the labels of a path to it.
-
-    `edges` returns the (label, target) pairs of a vertex. It is called lazily, so the graph may be infinite.
-
-    Examples
-    --------
-    >>> paths = iter_shortest_paths(1, lambda n: [("double", 2 * n), ("add", n + 1)])
-    >>> next(path for n, path in paths if n == 5)
-    ('double', 'double', 'add')
-    """
-    seen = {start}
-    queue: deque[tuple[Item, tuple[Label, ...]]] = deque([(start, ())])
-    yield queue[0]
-    while queue:
-        source, path = queue.popleft()
-        for label, target in edges(source):
-            if target not in seen:
-                seen.add(target)
-                queue.append((target, (*path, label)))
-                yield queue[-1]
-
-
-class OutOfTime(Exception):
-    """Raised when a deadline has passed. The search stops and keeps its partial results."""
-
-
-class Deadline:
-    """A wall-clock deadline `seconds` from now, or no deadline if `seconds` is None."""
-
-    def __init__(self, seconds: float | None = None) -> None:
-        self.end = inf if seconds is None else monotonic() + seconds
-
-    def check(self) -> None:
-        """Raise OutOfTime if the deadline has passed."""
-        if self.end != inf and monotonic() >= self.end:
-            raise OutOfTime
-
-    @property
-    def remaining(self) -> float | None:
-        """The number of seconds left, or None if there is no deadline."""
-        return None if self.end == inf else max(0.0, self.end - monotonic())

@@ -11,8 +11,9 @@ from functools import partial
 from itertools import islice
 from math import ceil
 
-from consensus_lab.checker.liveness import stall
-from consensus_lab.checker.search import Deadline, iter_shortest_paths
+from consensus_lab.checker.deadline import Deadline
+from consensus_lab.checker.endings import stall
+from consensus_lab.checker.graphs import iter_shortest_paths
 from consensus_lab.model.conditions import EveryStep
 from consensus_lab.model.configuration import Configuration
 from consensus_lab.model.errors import ProtocolError

@@ -9,7 +9,8 @@ from math import inf
 from typing import TYPE_CHECKING, Any
 
 from consensus_lab.checker.decision_steps import TwoWayStep, find_two_way_steps
-from consensus_lab.checker.model_checker import Exploration, Progress, validate_limits
+from consensus_lab.checker.limits import validate_limits
+from consensus_lab.checker.model_checker import Exploration, Progress
 from consensus_lab.checker.reduction import find_vector
 from consensus_lab.checker.results import Report, ReportDisplayMixin, build_interrupt
 from consensus_lab.checker.search import Step

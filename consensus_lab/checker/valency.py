@@ -9,26 +9,14 @@ that decides it has been found, so two witnesses prove bivalence. This follows t
 counted in steps, not time, so the result is the same on every machine.
 """
 
-import random
-from collections.abc import Sequence
-from functools import cached_property
-
-from consensus_lab.checker.reduction import CrashStopSpace
 from consensus_lab.checker.search import Search
 from consensus_lab.model.configuration import Configuration
-from consensus_lab.model.events import Deliver, Event, get_choices
-from consensus_lab.model.ordering import Value, sort_canonically
-from consensus_lab.model.properties import Termination
-from consensus_lab.model.script import Script
 from consensus_lab.model.transitions import Vector
-from consensus_lab.model.values import Frozen, Snapshot, freeze, thaw, thaw_set
+from consensus_lab.model.values import Frozen, Snapshot, freeze
 
 Values = frozenset[Snapshot]
 
 UNKNOWN = Frozen(object, None, "unknown")  # in a valency, stands for whatever lies beyond the search
-# For each schedule that is sampled for a value: whether its proposers go first, and how often timers fire early.
-STRATEGIES = [(True, 0.0), (False, 0.0), (True, 0.3), (False, 0.3)] * 2
-MAX_SAMPLE_EVENTS = 160
 
 
 def find_valencies(search: Search, covered: int) -> dict[Vector, Values]:
@@ -50,130 +38,6 @@ def find_possible_deciders(search: Search) -> dict[Vector, frozenset[int]]:
         return [site.local.node for site in vector[:-1] if site.local.snapshot.decisions or vector in frontier]
 
     return search.find_reachable(list_deciders, faults=False)
-
-
-def list_inputs(script: Script) -> list[Event]:
-    """Return the proposals and first deliveries that a script could apply next, oldest first."""
-    last = script.last
-    events = [*last.pending_events, *map(Deliver, script.undelivered)]
-    return [event for event in events if last.vector[event.node].local.up and last.is_deliverable(event)]
-
-
-def list_timeouts(script: Script) -> list[Event]:
-    """Return the timeouts that a script could apply next."""
-    states = script.last.local_states if script.last.remaining_budgets.timeouts != 0 else []
-    return [event for local in states for event in local.timeouts]
-
-
-class BoundedValency:
-    """Valency queries for the configurations reachable from `start`.
-
-    Parameters
-    ----------
-    start : Configuration
-        The first configuration of the exhaustive search.
-    max_states : int
-        The size at which that search gives up, or 0 to only sample.
-    max_events : int
-        The total number of events in the schedules that are sampled once it has given up.
-
-    Attributes
-    ----------
-    events_left : int
-        What remains of `max_events`.
-    """
-
-    def __init__(self, start: Configuration, max_states: int, max_events: int) -> None:
-        self.system, self.events_left = start.system, max_events
-        self._search = Search(CrashStopSpace(self.system), start.vector)
-        if max_states:
-            self._search.expand(max_states)
-        self._witnessed = {start: get_all_decided(self._search)}  # the values that some schedule decides from each
-        self._sampled: set[Configuration] = set()
-
-    @property
-    def exact(self) -> bool:
-        """Whether the exhaustive search finished."""
-        return self._search.is_finished
-
-    def values(self, config: Configuration) -> tuple[frozenset[Value], bool]:
-        """Return the values that can still be decided, and whether that set is known to be complete.
-
-        Unless the search is `exact`, this assumes that only a proposed value can be decided.
-        """
-        if self.exact:
-            return thaw_set(self._valencies[self._search.space.adopt(config.vector)]), True
-        candidates = get_proposals(config)
-        if config not in self._sampled:
-            self._sampled.add(config)
-            for value in sort_canonically(map(thaw, candidates)):
-                self.find_witness(config, value)
-        found = self._get_known_values(config)
-        return thaw_set(found), candidates <= found
-
-    def can_decide(self, config: Configuration, node: int) -> bool:
-        """Return whether `node` decides in some fault-free schedule from `config`. The search must be `exact`."""
-        return node in self._deciders[self._search.space.adopt(config.vector)]
-
-    def has_witness(self, config: Configuration, target: Value) -> bool:
-        """Return whether a schedule that decides `target` is already known."""
-        return freeze(target) in self._get_known_values(config)
-
-    def find_witness(self, config: Configuration, target: Value) -> bool:
-        """Return whether some sampled schedule decides `target`. Sampling favors its proposers and biases the coins."""
-        rng = random.Random(0)
-        proposers = [i for i in self.system.nodes if self.system.proposals.get(i) == target]
-        for favors_proposers, timeout_rate in STRATEGIES:
-            if self.has_witness(config, target) or not self.events_left:
-                break
-            others = [i for i in self.system.nodes if i not in proposers]
-            rng.shuffle(others)
-            order = [*rng.sample(proposers, len(proposers)), *others]
-            path = self._sample_path(config, target, order if favors_proposers else None, timeout_rate, rng)
-            self.record_sample(path)
-        return self.has_witness(config, target)
-
-    def record_sample(self, path: Sequence[Configuration]) -> None:
-        """Remember the outcome of a sampled schedule for each configuration on it."""
-        values = get_decided(path[-1].vector)
-        for config in path:
-            self._witnessed[config] = self._witnessed.get(config, frozenset()) | values
-
-    @cached_property
-    def _valencies(self) -> dict[Vector, Values]:
-        return find_valencies(self._search, self._search.expanded)
-
-    @cached_property
-    def _deciders(self) -> dict[Vector, frozenset[int]]:
-        return find_possible_deciders(self._search)
-
-    def _get_known_values(self, config: Configuration) -> Values:
-        return self._witnessed.get(config, frozenset()) | get_decided(config.vector)
-
-    def _sample_path(
-        self, config: Configuration, target: Value, order: list[int] | None, timeout_rate: float, rng: random.Random
-    ) -> list[Configuration]:
-        """Return the configurations of one random schedule, which ends once all live nodes decide or it gets stuck.
-
-        If there is an `order` of the nodes, whatever comes from an earlier one happens first.
-        """
-        path, script, undecided = [config], Script(config), Termination().undecided
-        while len(path) <= MAX_SAMPLE_EVENTS and self.events_left and undecided(script.last):
-            self.events_left -= 1
-            events = list_inputs(script)
-            if not events or rng.random() < timeout_rate:
-                events += list_timeouts(script)
-            if not events:
-                break
-            event = rng.choice(events) if order is None else min(events, key=lambda e: order.index(_get_source(e)))
-            variants = self.system.expand_choices(script.last, event)
-            script.apply(rng.choice([variant for variant in variants if target in get_choices(variant)] or variants))
-            path.append(script.last)
-        return path
-
-
-def _get_source(event: Event) -> int:
-    return event.envelope.sender if isinstance(event, Deliver) else event.node
 
 
 def get_decided(vector: Vector) -> Values:

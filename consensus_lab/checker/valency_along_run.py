@@ -9,9 +9,11 @@ from collections.abc import Callable, Iterable, Sequence
 from contextlib import suppress
 from functools import cache
 
-from consensus_lab.checker.reduction import CrashStopSpace, probe
+from consensus_lab.checker.bounded_valency import BoundedValency
+from consensus_lab.checker.probing import probe
+from consensus_lab.checker.reduction import CrashStopSpace
 from consensus_lab.checker.search import Search
-from consensus_lab.checker.valency import BoundedValency, Values, get_all_decided, get_decided, get_proposals
+from consensus_lab.checker.valency import Values, get_all_decided, get_decided, get_proposals
 from consensus_lab.model.configuration import Configuration
 from consensus_lab.model.errors import ProtocolError
 from consensus_lab.model.events import Deliver, Event

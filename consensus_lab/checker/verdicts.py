@@ -8,11 +8,12 @@ from math import inf
 from typing import Any
 
 from consensus_lab.checker.conclusions import describe_unused_handlers, list_called_handlers
+from consensus_lab.checker.constraint import Constraint
+from consensus_lab.checker.deadline import Deadline
 from consensus_lab.checker.fuzzing import fuzz
-from consensus_lab.checker.model_checker import MAX_SECONDS, Exploration, Runners, validate_limits
-from consensus_lab.checker.monitor import Constraint
+from consensus_lab.checker.limits import MAX_SECONDS, validate_limits
+from consensus_lab.checker.model_checker import Exploration, Runners
 from consensus_lab.checker.results import Report, Result, build_interrupt
-from consensus_lab.checker.search import Deadline
 from consensus_lab.model.conditions import Condition
 from consensus_lab.model.errors import ProtocolError, hide_library_frames
 from consensus_lab.model.node import Node

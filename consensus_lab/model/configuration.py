@@ -219,7 +219,7 @@ class Configuration:
     def vector(self) -> Vector:
         """The state vector: the `Site` of each node, and then the `Environment`.
 
-        A method that looks at the messages must use this and not `_vector`. `consensus_lab.checker.monitor` overrides
+        A method that looks at the messages must use this and not `_vector`. `checker.predicates` overrides
         it, to find out whether a property depends on them.
         """
         return self._vector

@@ -4,6 +4,7 @@
 """
 
 from consensus_lab.runtime.cluster import Cluster
-from consensus_lab.runtime.write_once import SimulatedCluster, WriteOnce
+from consensus_lab.runtime.simulated_cluster import SimulatedCluster
+from consensus_lab.runtime.write_once import WriteOnce
 
 __all__ = ["Cluster", "SimulatedCluster", "WriteOnce"]

@@ -3,20 +3,15 @@
 `Cluster` starts one `consensus_lab.runtime.host` process per node, and controls it through a `NodeProcess`.
 """
 
-import json
-import os
 import secrets
 import socket
-import subprocess
-import sys
 import tempfile
 import threading
-from collections.abc import Callable, Iterable, Sequence
+from collections.abc import Iterable, Sequence
 from concurrent.futures import Future
 from concurrent.futures import wait as wait_for
-from contextlib import ExitStack, suppress
+from contextlib import ExitStack
 from functools import partial
-from itertools import count
 from math import inf
 from pathlib import Path
 from typing import Any, Self
@@ -26,6 +21,7 @@ from consensus_lab.model.json_values import decode_value, encode_arguments, enco
 from consensus_lab.model.node import Node, split_arguments
 from consensus_lab.model.ordering import Value
 from consensus_lab.model.system import System
+from consensus_lab.runtime.node_process import NodeProcess
 from consensus_lab.runtime.registry import ClassRegistry, get_import_path
 from consensus_lab.runtime.write_once import WriteOnceProvider, require_service
 
@@ -309,113 +305,3 @@ class Cluster(WriteOnceProvider):
         answer = self.ask(node, command)
         wait_for([answer], self._result_timeout)
         return [(None, command, answer.result())] if answer.done() else []
-
-
-class NodeProcess:
-    """Starts a node's process, sends it requests, and reads its output in a background thread.
-
-    That thread passes everything but the replies to `on_report`. The process writes its errors, and whatever its
-    handlers print, to the file `log`. The configuration holds the token, so it goes through a pipe.
-
-    Attributes
-    ----------
-    pid : int
-        The process ID.
-    """
-
-    def __init__(
-        self, name: str, configuration: dict[str, Any], log: Path, on_report: Callable[..., None], timeout: float
-    ) -> None:
-        self._name, self._on_report, self._timeout = name, on_report, timeout
-        self._request_ids, self._exited, self._failure = count(), threading.Event(), ""
-        self._lock = threading.Lock()  # held while writing a request or closing the pipe
-        self._replies: dict[int, Future[Any]] = {}
-        with open(log, "ab") as errors:
-            self._process: Any = subprocess.Popen(
-                [sys.executable, "-P", "-m", "consensus_lab.runtime.host"],
-                stdin=subprocess.PIPE,
-                stdout=subprocess.PIPE,
-                stderr=errors,
-                pass_fds=configuration["sockets"],
-                env=os.environ | {"PYTHONPATH": os.pathsep.join(path or os.getcwd() for path in sys.path)},
-                process_group=0,  # so that Ctrl-C in the parent does not reach the nodes
-            )
-        self.pid: int = self._process.pid
-        self._write(configuration)
-        threading.Thread(target=self._read_output, daemon=True, name=f"output of node {name}").start()
-
-    @property
-    def is_alive(self) -> bool:
-        """True until the process has exited and all its output has been read."""
-        return not self._exited.is_set()
-
-    def require_alive(self) -> None:
-        """Raise `ProtocolError` if the process has exited."""
-        if not self.is_alive:
-            raise self._make_down_error()
-
-    def request(self, action: str, argument: object = None, timeout: float | None = None) -> Any:
-        """Return the reply to a request; raise `ProtocolError` if the process fails, dies or takes too long."""
-        timeout = timeout or self._timeout
-        with self._lock:
-            self.require_alive()
-            request_id = next(self._request_ids)
-            reply = self._replies[request_id] = Future()
-            self._write([request_id, action, argument])
-        try:
-            return reply.result(timeout)
-        except TimeoutError:
-            raise ProtocolError(
-                f"node {self._name} did not respond within {timeout:g} s (process {self.pid}). "
-                "A handler may be stuck or the machine overloaded; kill the node or increase reply_timeout"
-            ) from None
-
-    def kill(self) -> None:
-        """Send SIGKILL and wait until the process has exited."""
-        self._process.kill()
-        self._exited.wait()
-
-    def _write(self, data: object) -> None:
-        with suppress(BrokenPipeError):  # the process has died; the reader thread handles that
-            self._process.stdin.write(json.dumps(data).encode() + b"\n")
-            self._process.stdin.flush()
-
-    def _read_output(self) -> None:
-        try:
-            for line in self._process.stdout:
-                if line.endswith(b"\n"):  # a process that is killed can leave half a line
-                    self._handle_output(*json.loads(line))
-        except ProtocolError as error:
-            self._failure = f"node {self._name} reported a value that cannot be decoded: {error}"
-        finally:
-            self._clean_up()
-
-    def _handle_output(self, kind: str, *details: Any) -> None:
-        if kind == "reply":
-            request_id, result, error = details
-            reply = self._replies.pop(request_id)
-            if error:
-                reply.set_exception(ProtocolError(error))
-            else:
-                reply.set_result(result)
-        elif kind == "failed":
-            (self._failure,) = details
-        else:
-            self._on_report(kind, *details)
-
-    def _clean_up(self) -> None:
-        """Reap the process, close its pipes, and fail the requests that it did not answer."""
-        self._process.kill()
-        self._process.wait()
-        self._process.stdout.close()
-        with self._lock:
-            with suppress(BrokenPipeError):
-                self._process.stdin.close()
-            self._exited.set()
-        if self._failure:
-            self._on_report("failed", self._failure)
-        for reply in self._replies.values():
-            reply.set_exception(self._make_down_error())
-
-    def _make_down_error(self) -> ProtocolError:
-        return ProtocolError(self._failure or f"node {self._name} is down; restart it first")

@@ -6,7 +6,7 @@ from consensus_lab import Crash, Message, Node, ProtocolError, Restart, Run, Sys
 from consensus_lab.protocols import state_machines
 from consensus_lab.protocols.replication.clients import Answer, Client, Request
 from consensus_lab.protocols.state_machines import Add, Counter, Entry, ExactlyOnce, Get, KeyValue, Put
-from consensus_lab.runtime.write_once import SimulatedCluster
+from consensus_lab.runtime.simulated_cluster import SimulatedCluster
 from tests.runtime.examples import Order, user_of_the_day
 
 

@@ -22,7 +22,7 @@ from consensus_lab.protocols.raft.history import with_history
 from consensus_lab.protocols.raft.properties import FIGURE_3
 from consensus_lab.protocols.raft.raft import within
 from consensus_lab.protocols.state_machines import Entry, Put
-from consensus_lab.runtime.write_once import SimulatedCluster
+from consensus_lab.runtime.simulated_cluster import SimulatedCluster
 from tests.runtime.examples import Order, OrderState
 
 ALL = (Agreement(), Validity(), *FIGURE_3)

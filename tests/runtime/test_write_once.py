@@ -7,7 +7,8 @@ import pytest
 
 from consensus_lab import Node, ProtocolError, System
 from consensus_lab.protocols import Coordinator, MajorityVote, TieBreakVote
-from consensus_lab.runtime.write_once import SimulatedCluster, WriteOnce
+from consensus_lab.runtime.simulated_cluster import SimulatedCluster
+from consensus_lab.runtime.write_once import WriteOnce
 from tests.model.shared_memory import LockThenAct, Memory
 from tests.runtime.examples import Order, OrderState, user_of_the_day
 

@@ -7,7 +7,7 @@ operation that returned before another was called comes first.
 """
 
 from collections import defaultdict
-from collections.abc import Callable, Hashable, Iterable, Iterator, Sequence
+from collections.abc import Callable, Iterable, Sequence
 from dataclasses import dataclass, field
 from functools import cached_property, partial
 from heapq import merge
@@ -16,21 +16,11 @@ from math import inf
 from operator import itemgetter
 from typing import Any
 
-from consensus_lab.checker.linearizability.wing_gong import (
-    LinearizationSearch,
-    Operation,
-    Specification,
-    find_minimal_conflict,
-)
+from consensus_lab.checker.linearizability.conflicts import find_minimal_conflict
+from consensus_lab.checker.linearizability.history import Operation, Specification
+from consensus_lab.checker.linearizability.wing_gong import LinearizationSearch
 from consensus_lab.checker.results import Result
-from consensus_lab.model.configuration import Configuration
-from consensus_lab.model.decisions import is_same_decision
-from consensus_lab.model.errors import ProtocolError
-from consensus_lab.model.properties import Property, Violation
-from consensus_lab.model.recording_node import Record
-from consensus_lab.model.run import Run
 from consensus_lab.model.text import format_count
-from consensus_lab.model.values import copy_value, freeze, thaw
 
 MAX_STATES = 1_000_000  # per object, before the search gives up
 MAX_PRINTED = 20  # operations of a conflict
@@ -175,144 +165,3 @@ def _attach_deadlines(order: Sequence[Operation]) -> list[tuple[tuple[float, boo
             deadline = min(deadline, (op.returned, op.is_instant))
         pairs.append((deadline, op))
     return pairs[::-1]
-
-
-def extract_history(run: Run) -> tuple[Operation, ...]:
-    """Extract the client operations from a run.
-
-    Parameters
-    ----------
-    run : Run
-        A run with at least one `RecordingNode` or `Client`.
-
-    Returns
-    -------
-    tuple of Operation
-        The operations in invocation order. Times are step numbers, plus a fraction where needed to order the calls and
-        returns within one step.
-
-    Raises
-    ------
-    ProtocolError
-        If no node records operations.
-    """
-    calls, returns = {}, {}
-    for time, node, (kind, number, value) in _iter_records(run):
-        (calls if kind == "call" else returns)[node, number] = value, time
-    history = []
-    for (node, number), (command, invoked) in calls.items():
-        answer, returned = returns.get((node, number), (None, None))  # a pending call has neither
-        history.append(Operation(run.system.names[node], command, answer, invoked, returned))
-    return tuple(history)
-
-
-def _iter_records(run: Run) -> Iterator[tuple[float, int, Record]]:
-    """Yield (time, node, record) for each call and return in a run."""
-    system = run.system
-    recorders: dict[int, Any] = {i: cls for i, cls in enumerate(system.classes) if hasattr(cls, "diff_records")}
-    if not recorders:
-        raise ProtocolError(
-            f"{system}: no node records operations, so there is no history to check; derive your client from "
-            "RecordingNode and call self.record_call(command) and self.record_return(result), or use the built-in "
-            "Client"
-        )
-    states = {i: run.configurations[0].space.runner.get_blank(i) for i in recorders}
-    for step, configuration in enumerate(run.configurations):
-        records = []
-        for i, cls in recorders.items():
-            if (after := configuration.vector[i].local) is not states[i]:
-                records += [(i, record) for record in cls.diff_records(states[i].copy_fields(), after.copy_fields())]
-                states[i] = after
-        time, has_call = step, False
-        for index, (i, record) in enumerate(records):
-            if has_call and record[0] == "return":  # at equal times, returns would precede calls
-                digits = len(str(len(records)))  # enough decimal places to keep the time below step + 1
-                time = step + index / 10**digits
-            has_call |= record[0] == "call"
-            yield time, i, record
-
-
-class _HashableSpecification:
-    """Adapts a specification whose state may be mutable, by giving the search snapshots of it."""
-
-    def __init__(self, machine: Any) -> None:
-        self._machine, self.initial = machine, freeze(machine.initial)
-
-    def apply(self, state: Any, command: Any) -> tuple[Any, Any]:
-        """Return a snapshot of the next state, and the response."""
-        state, answer = self._machine.apply(thaw(state), copy_value(command))
-        return freeze(state), _Answer(answer)
-
-    def key(self, command: Any) -> Hashable:
-        """Return the object that `command` affects, or None for all objects."""
-        return freeze(self._machine.key(command)) if hasattr(self._machine, "key") else None
-
-    def is_read_only(self, command: Any) -> bool:
-        """Return whether `command` is known to leave the state unchanged."""
-        return hasattr(self._machine, "is_read_only") and self._machine.is_read_only(command)
-
-
-class _Answer:
-    """A response that also equals its copies if it is a plain object."""
-
-    def __init__(self, value: Any) -> None:
-        self._value = value
-
-    def __eq__(self, other: object) -> bool:
-        return self._value == other or is_same_decision(self._value, other)
-
-
-class Linearizable(Property):
-    """The property that a run's client history is linearizable.
-
-    The history consists of the operations of every `RecordingNode` and `Client`. Pass the property to `fuzz` or
-    `Run.check`. `explore` and `verdict` refuse it, because a configuration doesn't say in what order things happened.
-
-    Parameters
-    ----------
-    machine : Specification
-        The sequential behavior that the clients expect; see `linearize`.
-    """
-
-    needs_history = True
-
-    def __init__(self, machine: Specification) -> None:
-        if isinstance(machine, type) or not (hasattr(machine, "initial") and hasattr(machine, "apply")):
-            raise ProtocolError(
-                f"machine must be an object with `initial` and `apply`, such as RegisterMachine(), got {machine!r:.80}"
-            )
-        self.machine = machine
-
-    def check(self, configuration: Configuration) -> None:
-        raise ProtocolError("a single configuration has no history; use fuzz() or run.check()")
-
-    def violation(self, run: Run) -> Violation | None:
-        """Find the first response that no sequential order explains.
-
-        Parameters
-        ----------
-        run : Run
-            The run to check.
-
-        Returns
-        -------
-        Violation or None
-            None if the history is linearizable.
-
-        Raises
-        ------
-        ProtocolError
-            If the search reaches its limit.
-        """
-        result = linearize(extract_history(run), _HashableSpecification(self.machine))
-        if result.gave_up:
-            raise ProtocolError(
-                f"cannot determine linearizability of {run!r} ({result}); check a prefix with run.rewind(k)"
-            )
-        if not result.conflict:
-            return None
-        clients = {run.system.names.index(op.client) for op in result.conflict}
-        answers = "; ".join(map(str, result.conflict))
-        return Violation(
-            int(max(op.returned for op in result.conflict)), tuple(sorted(clients)), f"no order explains {answers}"
-        )

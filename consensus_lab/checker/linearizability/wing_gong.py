@@ -12,74 +12,14 @@ already reached the same point using only a subset of those operations, which le
 from __future__ import annotations
 
 from collections.abc import Hashable, Iterable, Iterator, Sequence
-from dataclasses import dataclass
 from math import inf
-from typing import Any, Protocol
 
-from consensus_lab.model.errors import ProtocolError
-from consensus_lab.model.text import show
+from consensus_lab.checker.linearizability.history import Operation, Specification
 
 SearchState = tuple[int, int, Hashable]  # returns processed, bit mask of open calls already applied, machine state
 
 RETURN, CALL_OF_INSTANT, RETURN_OF_INSTANT, CALL = range(4)  # the order of calls and returns that have the same time
-MAX_SHRINK_STATES = 50_000  # in total, for all attempts to shrink a conflict
 MAX_SUBSETS = 64  # compared per search state, so that a step takes constant time
-
-
-class Specification(Protocol):
-    """A sequential state machine. See `linearize` for its optional methods."""
-
-    @property
-    def initial(self) -> Hashable:
-        """The initial state."""
-
-    def apply(self, state: Any, command: Any, /) -> tuple[Any, Any]:
-        """Return the next state and the response."""
-        ...
-
-
-@dataclass(frozen=True)
-class Operation:
-    """A client's call and its response.
-
-    Attributes
-    ----------
-    client : int or str
-        The client that made the call.
-    command, answer : hashable
-        The request and the response.
-    invoked : float
-        The time of the call.
-    returned : float or None
-        The time of the response. Calls made at that same time are ordered after it. If None, the operation is pending:
-        it may take effect at any later time or never, and `answer` is ignored. It may equal `invoked`, as with a coarse
-        clock; such instantaneous operations at the same time are concurrent.
-
-    Raises
-    ------
-    ProtocolError
-        If `returned` is less than `invoked` or the two cannot be ordered (NaN).
-    """
-
-    client: object
-    command: object
-    answer: object = None
-    invoked: float = 0
-    returned: float | None = None
-
-    def __post_init__(self) -> None:
-        if self.returned is not None and not self.invoked <= self.returned:
-            raise ProtocolError(f"an operation cannot return before it is invoked, got {self}")
-
-    @property
-    def is_instant(self) -> bool:
-        """Whether the call and the response have the same time."""
-        return self.invoked == self.returned
-
-    def __str__(self) -> str:
-        if self.returned is None:
-            return f"{self.client}: {show(self.command)}, invoked at {self.invoked}, no response"
-        return f"{self.client}: {show(self.command)} → {show(self.answer)}, from {self.invoked} to {self.returned}"
 
 
 class LinearizationSearch:
@@ -236,48 +176,3 @@ def _index_operations(operations: Sequence[Operation]) -> tuple[list[int], list[
             open_at.append((index, *calls))
             spare.append(bits[index])
     return bits, returns, open_at
-
-
-def find_minimal_conflict(
-    operations: Sequence[Operation], machine: Specification, search: LinearizationSearch
-) -> list[Operation]:
-    """Return a set of operations that contradict each other, given a failed `search`.
-
-    They have no linearization from any state that the machine could have reached, even if all other operations are
-    treated as optional. The set is minimal unless the budget of `MAX_SHRINK_STATES` runs out.
-    """
-    assert search.blocked is not None
-    end = _get_end(search.blocked)
-    before = sorted((op for op in operations if _get_end(op) <= end), key=_get_end, reverse=True)
-    states, first_call = search.states, min(op.invoked for op in operations)
-    budget = MAX_SHRINK_STATES + 20 * len(operations)  # a long history has more starting states to try
-
-    def is_conflict(subset: list[Operation]) -> bool:
-        nonlocal budget
-        start, end, ids = min(op.invoked for op in subset), max(map(_get_end, subset)), set(map(id, subset))
-        others = [op for op in operations if id(op) not in ids and _overlaps(op, start, end)]
-        starts = [machine.initial] if start == first_call else states
-        attempt = LinearizationSearch(subset, machine, others, starts, len(starts) + budget // 4)
-        budget -= attempt.cost
-        return attempt.blocked is not None
-
-    size = 1  # take ever more of the operations that returned last, until they conflict
-    while size < len(before) and not (budget > 0 and is_conflict(before[:size])):
-        size *= 2
-    subset = before[:size]
-    while size > 1:  # remove ever smaller chunks, earliest first
-        size = max(1, min(size, len(subset)) // 8)
-        for k in reversed(range(0, len(subset), size)):
-            if budget > 0 and (smaller := subset[:k] + subset[k + size :]) and is_conflict(smaller):
-                subset = smaller
-    return sorted(subset, key=lambda op: op.invoked)
-
-
-def _overlaps(op: Operation, start: float, end: float) -> bool:
-    if op.is_instant:
-        return start <= op.invoked <= end
-    return op.invoked < end and _get_end(op) > start
-
-
-def _get_end(op: Operation) -> float:
-    return inf if op.returned is None else op.returned

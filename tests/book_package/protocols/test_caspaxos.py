@@ -11,7 +11,7 @@ from consensus_lab.checker import Linearizable, extract_history
 from consensus_lab.protocols.paxos.synod import within
 from consensus_lab.protocols.replication.clients import Client
 from consensus_lab.protocols.state_machines import Add, CompareAndSet, KeyValue, Read, Write
-from consensus_lab.runtime.write_once import SimulatedCluster
+from consensus_lab.runtime.simulated_cluster import SimulatedCluster
 from tests.model.small import examples
 from tests.protocols.log_properties import AnswersStand
 from tests.protocols.soak import is_sequential, outstanding, run_soak, with_counter

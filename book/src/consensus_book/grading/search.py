@@ -22,7 +22,7 @@ from consensus_lab import (
     fuzz,
     simulate,
 )
-from consensus_lab.checker.search import Deadline
+from consensus_lab.checker.deadline import Deadline
 from consensus_lab.model.conditions import LeadsTo
 from consensus_lab.model.text import capitalize, format_count
 

@@ -12,8 +12,8 @@ from itertools import islice, permutations
 from typing import NamedTuple
 
 from consensus_lab import Configuration, Crash, Deliver, Envelope, ProtocolError, Run, System, Termination, Timeout
-from consensus_lab.checker.search import iter_shortest_paths
-from consensus_lab.checker.valency import BoundedValency
+from consensus_lab.checker.bounded_valency import BoundedValency
+from consensus_lab.checker.graphs import iter_shortest_paths
 from consensus_lab.model.events import Event, describe, without_choices
 from consensus_lab.model.ordering import Value, canonical_key
 from consensus_lab.model.states import Reaction

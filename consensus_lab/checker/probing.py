@@ -1,0 +1,79 @@
+"""Ask what a handler would do in a situation that may never arise.
+
+Some analyses need that, such as "would this node still ignore the message in a later state?" Even a correct handler may
+raise or loop forever there. So a *probe* reports no errors, and gives up after a fixed number of steps, which unlike a
+time limit gives the same result on every machine. The steps are counted with `sys.settrace`.
+"""
+
+import sys
+from collections.abc import Callable
+from types import FrameType
+from typing import Any
+
+from consensus_lab.model.debugging import ignore_breakpoints
+from consensus_lab.model.errors import ProtocolError
+from consensus_lab.model.events import Event
+from consensus_lab.model.runner import Runner, TooManyChoices
+from consensus_lab.model.states import LocalState, Reaction
+
+MAX_PROBE_REACTIONS = 16
+MAX_PROBE_STEPS = 10_000  # loop iterations and function calls in a protocol's code
+
+
+def probe(runner: Runner, local: LocalState, event: Event) -> tuple[Reaction, ...] | None:
+    """Return the reactions to an event that may be impossible in a state, or None if they can't be determined.
+
+    A correct handler may raise or loop forever in a state that no schedule reaches. So a probe reports nothing, and
+    gives up after a fixed number of steps, which unlike a time limit gives the same result on every machine.
+    """
+    if known := local.reactions.get(event):
+        return known
+    saved = runner.invoke, runner.max_reactions
+    runner.invoke, runner.max_reactions = _StepLimit().invoke, MAX_PROBE_REACTIONS
+    try:
+        with ignore_breakpoints():
+            return runner.react(local, event)
+    except (ProtocolError, TooManyChoices):  # which includes too many steps
+        return None
+    finally:
+        runner.invoke, runner.max_reactions = saved
+
+
+class _TooManySteps(BaseException):  # not an Exception, so that a handler is unlikely to catch it
+    """Raised in a handler that is being probed and has run for too long."""
+
+
+class _StepLimit:
+    """Counts the calls and loop iterations of handlers, and stops them at `MAX_PROBE_STEPS`."""
+
+    def __init__(self) -> None:
+        self._steps = 0
+
+    def invoke(self, handler: Callable[..., object], *arguments: object) -> object:
+        previous = sys.gettrace()
+        sys.settrace(self._trace_call)
+        try:
+            return handler(*arguments)
+        finally:
+            sys.settrace(previous)
+
+    def _trace_call(self, frame: FrameType, event: str, _: object) -> Any:
+        if str(frame.f_globals.get("__name__")).startswith("consensus_lab.model."):
+            return None
+        position = -1
+
+        def trace_line(frame: FrameType, event: str, _: object) -> Any:
+            nonlocal position
+            if event == "line":
+                if frame.f_lasti <= position:  # a backward jump, which is outside any `try` in the loop's body
+                    self._count_step()
+                position = frame.f_lasti
+            return trace_line
+
+        self._count_step()
+        return trace_line
+
+    def _count_step(self) -> None:
+        self._steps += 1
+        if self._steps > MAX_PROBE_STEPS:
+            raise _TooManySteps
