@@ -30,7 +30,7 @@ class Stage(BaseWidget):
     runs : Run, list of Run, mapping of str to either, or Report
         The runs to show. A mapping adds a picker with one entry per title. A list provides alternative seeds,
         except that a run sharing a prefix with an earlier one becomes a branch of it. A report gives one entry
-        per counterexample, with an explanation and the closest correct run.
+        per counterexample, which says where the run went wrong.
     title : str, optional
         The title of a single entry. Defaults to the protocol's name.
     about : str or mapping of str to str, optional

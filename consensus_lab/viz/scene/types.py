@@ -329,9 +329,7 @@ class Annotation(TypedDict):
 
     caption: str
     cycle: NotRequired[tuple[int, int]]  # the steps at which a cycle begins and ends, if the run can repeat forever
-    needed: NotRequired[list[int] | None]  # the steps that cause the violation: removing any one avoids it
     marks: NotRequired[list[StepLabel]]
-    alternative: NotRequired[int]  # the index of the branch that avoids the violation
 
 
 RunJson = dict[str, Any]

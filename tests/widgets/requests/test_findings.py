@@ -28,13 +28,9 @@ def test_cycle_is_described_as_fair(cls):
     assert idle <= {2} and annotation["caption"] == f"Every message of this round was delivered and {ending}"
 
 
-def test_violation_has_cause_and_successful_branch():
-    ((run, entry),) = build_report_entries(verdict(MajorityVote, proposals={0: "red", 1: "blue"})).values()
-    bad, good = entry["seeds"][0]
-    assert bad["annotation"]["needed"] == [1, 2, 5] and bad["annotation"]["alternative"] == 1
-    fork_step = good["fork"]["step"]
-    assert good["steps"][:fork_step] == bad["steps"][:fork_step] and not any(p["violated"] for p in good["properties"])
-    assert good["properties"][2]["met"]
+def test_violation_marks_where_it_became_inevitable():
+    _, annotation = find_annotation(MajorityVote, proposals={0: "red", 1: "blue"})
+    assert annotation == {"caption": "After step 5 the violation is inevitable.", "marks": [[5, "too late"]]}
 
 
 def test_correct_protocol_shows_sample_run():

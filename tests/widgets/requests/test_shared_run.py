@@ -123,13 +123,12 @@ def test_small_link_with_a_large_scene_is_refused():
     assert TOO_LARGE in open_run(run.to_object())["error"]
 
 
-@pytest.mark.parametrize("kind", ["extend", "continue", "seed", "why"])
+@pytest.mark.parametrize("kind", ["extend", "continue", "seed"])
 def test_request_that_follows_a_link_is_capped_too(kind, monkeypatch):
     run = explore(System(MajorityVote, 2, {0: "red", 1: "blue"})).results["Termination"].run
     request = {"type": kind, "run": run.to_object(), "at": 1, "seed": 1, "event": {"kind": "deliver", "msg": 0}}
     assert "scene" in handle_request(request)
-    for module in "handlers", "findings":
-        monkeypatch.setattr(f"consensus_lab.widgets.stage.{module}.MAX_SCENE_SIZE", 1000)
+    monkeypatch.setattr("consensus_lab.widgets.stage_requests.MAX_SCENE_SIZE", 1000)
     assert "needs more than 0.001 MB to draw" in handle_request(request)["error"]
 
 

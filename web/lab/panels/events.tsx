@@ -14,11 +14,10 @@ type RowProps = Pick<Props, "run" | "k"> & { id: string; when: "past" | "now" | 
 
 function Row({ run, k, id, when }: RowProps) {
   const { text, effect, mark, msg, node, kind, by } = run.steps[k - 1];
-  const isCausal = run.annotation?.needed?.includes(k);
   return (
     <div
       id={`${id}-${k}`}
-      class={classes("ev num", when, mark && mark !== "vote" && "major", isCausal && "causal")}
+      class={classes("ev num", when, mark && mark !== "vote" && "major")}
       role="option"
       aria-selected={when === "now"}
       data-k={k}

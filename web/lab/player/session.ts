@@ -107,19 +107,6 @@ export class Session {
     this.#setBranches(seed, [scene]);
     this.open({ seed, branch: 0 });
   }
-  /** Replace the current run with its annotated scene, and add the closest correct run. */
-  annotate(scene: Scene) {
-    const { seed, branch } = this.location.value;
-    const { fork, next } = this.#scene.value;
-    const { branch: correct, ...annotation } = scene.annotation!;
-    const branches = [...this.branches.value];
-    if (correct) {
-      annotation.alternative = branches.length;
-      branches.push({ ...correct, fork: { branch, step: correct.fork?.step ?? 0 } });
-    }
-    branches[branch] = { ...scene, fork, next, annotation };
-    this.#setBranches(seed, branches);
-  }
 
   #setBranches(seed: number, branches: Scene[]) {
     indexScene(branches.at(-1)!); // Reject a malformed scene before anything shows it.

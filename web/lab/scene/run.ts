@@ -29,8 +29,6 @@ export interface Run extends Omit<Scene, "messages" | "valency">, StepTimes {
   violations: Violation[];
   /** The violations that are between particular nodes. */
   conflicts: Violation[];
-  /** Return whether step k helps to cause the violation. Without an annotation, all steps do. */
-  isCausal(k: number | null): boolean;
   stepAt(u: number): number;
   /** Convert a simulated time. */
   toDisplayTime(t: number): number;
@@ -40,10 +38,9 @@ export interface Run extends Omit<Scene, "messages" | "valency">, StepTimes {
 }
 
 export function indexScene(scene: Scene, { T, U }: StepTimes = buildTimeline(scene.steps)): Run {
-  const { steps, names, annotation } = scene;
+  const { steps, names } = scene;
   const N = steps.length;
   const slots = new Map(scene.values);
-  const causes = annotation?.needed && new Set<number | null>(annotation.needed);
   const violations = scene.properties.filter(isViolation).sort((p, q) => p.violated - q.violated);
   const base = {
     N,
@@ -67,7 +64,6 @@ export function indexScene(scene: Scene, { T, U }: StepTimes = buildTimeline(sce
     messages,
     violations,
     conflicts: violations.filter(({ between }) => between.length),
-    isCausal: (k) => !causes || causes.has(k),
     toDisplayTime(t) {
       const k = bisect(T, t);
       return U[k] + clamp(t - T[k], 0, k < N ? U[k + 1] - U[k] : Infinity);

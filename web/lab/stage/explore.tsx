@@ -161,7 +161,7 @@ function Canvas({ explorer, display, isFitted }: Props & { isFitted: boolean }) 
 /** Why a run violates a property or never ends. */
 function Explanation({ explorer }: Props) {
   const { player } = explorer;
-  const { caption, cycle, alternative = -1 } = explorer.run.value.annotation!;
+  const { caption, cycle } = explorer.run.value.annotation!;
   const isInCycle = cycle && explorer.k.value >= cycle[0];
   function replayCycle() {
     player.seek(cycle![0]);
@@ -177,14 +177,6 @@ function Explanation({ explorer }: Props) {
       </p>
       {cycle && (
         <Button icon="seed" text="Replay the cycle" class="cl-button" onClick={replayCycle} />
-      )}
-      {explorer.session.value.branches.value[alternative] && (
-        <Button
-          icon="branch"
-          text="Show the closest correct run"
-          class="cl-button"
-          onClick={() => explorer.playAlternative()}
-        />
       )}
     </div>
   );

@@ -83,14 +83,6 @@ export class Explorer {
       seed === location.seed ? lastCommonStep(session.branches.value, branch, location.branch) : 0;
     this.#switch(() => session.open(location), Math.min(this.target.value, shared));
   }
-  /** Play the branch that avoids a violation, from where it forks. */
-  playAlternative() {
-    const session = this.session.value;
-    const branch = this.run.value.annotation!.alternative!;
-    const shared = lastCommonStep(session.branches.value, session.location.value.branch, branch);
-    this.#switch(() => session.switchBranch(branch, this.target.value), shared);
-    this.player.play();
-  }
   #switch(change: () => void, k: number) {
     batch(() => {
       this.tasks.cancel();
@@ -131,11 +123,6 @@ export class Explorer {
       session.addSeed(await fetch({ type: "seed", run, seed: session.freshSeed }));
       this.#playFrom(0);
     });
-  }
-  explain() {
-    this.#change("why", "explain the violation", async (session, _, fetch) =>
-      session.annotate(await fetch({ type: "why", run: session.run.value.run })),
-    );
   }
   /** Queue a change. It applies to the run and the step at which the earlier ones end. */
   #change(

@@ -9,7 +9,6 @@ import { isPresent } from "../shared/values.ts";
 import { Button, Select } from "../ui/controls.tsx";
 import { useKeptFocus } from "../ui/hooks.ts";
 import { Icon, SignIcon } from "../ui/icons.tsx";
-import { useServices } from "../ui/services.ts";
 import type { Props } from "./explore.tsx";
 
 const MAX_CHIPS = 3; // If more properties hold, they share a chip.
@@ -92,7 +91,6 @@ function BranchPicker({ explorer }: Props) {
 export function Properties({ explorer }: Props) {
   const ref = useKeptFocus();
   const [isExpanded, setExpanded] = useState(false);
-  const { request } = useServices();
   const [run, k] = [explorer.run.value, explorer.k.value];
   const statuses = run.properties.map((property) => getStatus(property, k, run));
   const holding = statuses.filter((status) => status.startsWith("holds"));
@@ -121,14 +119,6 @@ export function Properties({ explorer }: Props) {
           <b>{holding.length} properties</b>{" "}
           <span>{holding.includes("holds so far") ? "hold so far" : "hold"}</span>
         </button>
-      )}
-      {request && !run.annotation && statuses.includes("violated") && (
-        <Button
-          text="Why?"
-          class="cl-button"
-          isBusy={explorer.tasks.isPending("why")}
-          onClick={() => explorer.explain()}
-        />
       )}
     </div>
   );

@@ -2,7 +2,7 @@
 
 import { DROP_PROGRESS, getOutcome, type Run } from "../../scene/run.ts";
 import type { Message } from "../../scene/types.ts";
-import { classes, round } from "../../shared/values.ts";
+import { round } from "../../shared/values.ts";
 import { toDegrees } from "../curves.ts";
 import { crossPath, getArrowTip } from "../glyphs.ts";
 import { attrs, circle, g, path, translate } from "../svg.ts";
@@ -47,9 +47,8 @@ export function drawArrow(run: Run, layout: Layout, m: Message, isAhead = false)
     if (outcome === "lost") return path("drop-mark", crossPath(3.5), { transform });
     return outcome ? path("stop-bar", "M0-7V7", turned) : circle("ring", 3, { transform });
   }
-  const style = classes("arr", !run.isCausal(m.end) && "dimmed");
   return g(
-    attrs({ class: style, "data-m": m.id, "data-slot": m.slot }),
+    attrs({ class: "arr", "data-m": m.id, "data-slot": m.slot }),
     path(m.fate ? "arrow" : "arrow.open", toPath(segment)),
     drawEnd(),
     path("grab", toPath(segment)),

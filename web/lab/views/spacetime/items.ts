@@ -99,7 +99,7 @@ function drawMark(run: Run, { toX, toY }: Layout, k: number) {
   const isLogEntry = step.mark === "decide" && !value; // a log server shows no decision
   const shape = !isLogEntry && (MARK_SHAPES[step.mark] ?? (step.kind === "timeout" && "alarm"));
   const attributes = {
-    class: classes("mark", !shape && `dot ${step.kind}`, !run.isCausal(k) && "dimmed"),
+    class: classes("mark", !shape && `dot ${step.kind}`),
     transform: translate(toX(run.U[k]), toY(node)),
   };
   if (!shape) return s("circle", attrs({ ...attributes, r: 2.25 }));

@@ -45,14 +45,14 @@ def _encode_runs(outcome: Outcome, has_fixed_cards: bool) -> CheckRuns | None:
     entries: list[CheckEntry] = []
     for number, (title, run) in enumerate(outcome.runs.items(), 1):
         if number == 1 and outcome.step is not None:
-            scenes = [build_scene(run, title, properties=outcome.properties)]
+            scene = build_scene(run, title, properties=outcome.properties)
             step = outcome.step
         else:
-            scenes = explain_run(run, title, outcome.properties)
-            step = _find_first_mistake(scenes[0])
-        fields = outcome.cards.get("fields") if has_fixed_cards else _choose_fields(scenes[0], step, outcome)
+            scene = explain_run(run, title, outcome.properties)
+            step = _find_first_mistake(scene)
+        fields = outcome.cards.get("fields") if has_fixed_cards else _choose_fields(scene, step, outcome)
         entries.append(
-            {"id": f"yours-{number}", "title": title, "about": "", "seeds": [scenes], "step": step, "fields": fields}
+            {"id": f"yours-{number}", "title": title, "about": "", "seeds": [[scene]], "step": step, "fields": fields}
         )
     if not entries:
         return None

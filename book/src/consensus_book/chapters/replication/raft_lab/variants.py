@@ -13,8 +13,8 @@ from consensus_lab.protocols.raft.raft import with_fixed_timeout
 from consensus_lab.viz._types import JsonObject
 from consensus_lab.viz.scene.scene import build_scene
 from consensus_lab.widgets.dispatch import Context, handler
-from consensus_lab.widgets.findings import build_entry
 from consensus_lab.widgets.parsing import read_int
+from consensus_lab.widgets.payloads import build_entry
 
 
 class Variant(NamedTuple):
