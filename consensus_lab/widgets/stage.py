@@ -1,6 +1,5 @@
 """The Python side of the stage, which converts runs into the widget's payload."""
 
-import json
 import re
 from collections.abc import Mapping, Sequence
 from typing import Any
@@ -28,15 +27,12 @@ class Stage(BaseWidget):
     Parameters
     ----------
     runs : Run, list of Run, mapping of str to either, or Report
-        The runs to show. A mapping adds a picker with one entry per title. A list provides alternative seeds,
-        except that a run sharing a prefix with an earlier one becomes a branch of it. A report gives one entry
-        per counterexample, which says where the run went wrong.
+        The runs to show. A mapping adds a picker with one entry per title. A list provides alternative seeds. A report
+        gives one entry per counterexample, which says where the run went wrong.
     title : str, optional
         The title of a single entry. Defaults to the protocol's name.
     about : str or mapping of str to str, optional
         A one-sentence description, or one per title.
-    open : str, optional
-        The title of the entry to show first.
     step : int, default 0
         The step to show first.
 
@@ -44,13 +40,11 @@ class Stage(BaseWidget):
     ----------
     step : int
         The current step, as a trait that works with ``link`` and ``observe``. A step past the end shows the end.
-    run : Run
-        The current run, also a trait. It changes when the user forks or picks a run; assign to it to show another.
 
     Raises
     ------
     ValueError
-        If `runs` is empty or invalid, `title` is combined with a mapping, or `open` or `step` does not exist.
+        If `runs` is empty or invalid, `title` is combined with a mapping, or `step` does not exist.
 
     Examples
     --------
@@ -63,7 +57,6 @@ class Stage(BaseWidget):
 
     kind, heading = "stage", "Transcript"
     step = traitlets.Int(0, min=0).tag(sync=True)
-    run = traitlets.Instance(Run)
 
     def __init__(
         self,
@@ -71,21 +64,16 @@ class Stage(BaseWidget):
         title: str = "",
         about: str | Mapping[str, str] = "",
         *,
-        open: str | None = None,
         step: int = 0,
     ) -> None:
         findings = build_report_entries(runs) if isinstance(runs, Report) else {}
         entries = _normalize_entries({name: run for name, (run, _) in findings.items()} or runs, title)
-        titles = [name for name, _ in entries]
-        if open is not None and open not in titles:
-            raise ValueError(f"open must be one of {', '.join(map(repr, titles))}, got {open!r}")
-        self._first = titles.index(open) if open is not None else 0
         self._about, self._findings = about, [entry for _, entry in findings.values()]
-        self._displayed = entries[self._first][1][0]
-        if type(step) is not int or not 0 <= step <= len(self._displayed):
-            raise ValueError(f"step must be an integer from 0 to {len(self._displayed)}, got {step!r}")
+        first = entries[0][1][0]
+        if type(step) is not int or not 0 <= step <= len(first):
+            raise ValueError(f"step must be an integer from 0 to {len(first)}, got {step!r}")
         payload = self._build_payload(entries, step)
-        super().__init__(payload=payload, step=payload["open"]["step"], run=self._displayed)
+        super().__init__(payload=payload, step=payload["open"]["step"])
 
     def _build_payload(self, entries: Entries, step: int) -> dict[str, Any]:
         """Record the entries and make them the stage's content."""
@@ -99,19 +87,15 @@ class Stage(BaseWidget):
             }
             for index, (name, group) in enumerate(entries)
         ]
-        self._entries = entries
         self._runs = [run for _, group in entries for run in group]
         self._classes = list(dict.fromkeys(cls for run in self._runs for cls in run.system.classes))
-        self._initial = titles[self._first], entries[self._first][1][0]
+        self._initial = titles[0], entries[0][1][0]
         source = collect_source(self._classes)
-        position = {"entry": self._first, "seed": 0, "branch": 0, "step": step}
+        position = {"entry": 0, "seed": 0, "branch": 0, "step": step}
         return {"version": 1, "open": position, "entries": recorded} | ({"source": source} if source else {})
 
     def _record_seeds(self, title: str, runs: Sequence[Run]) -> list[list[dict[str, Any]]]:
-        return [
-            [self._record_scene(run, title) | ({"fork": fork} if fork else {}) for run, fork in branches]
-            for branches in _group_branches(runs)
-        ]
+        return [[self._record_scene(run, title)] for run in runs]
 
     def _record_scene(self, run: Run, title: str, *, valencies: bool = False) -> dict[str, Any]:
         """Build a scene that includes the enabled events, so that the page can list them without Python."""
@@ -120,30 +104,6 @@ class Stage(BaseWidget):
     def _list_properties(self, run: Run) -> Sequence[Property] | None:
         """Return the properties to check, or None for the defaults."""
         return None
-
-    @traitlets.observe("run")
-    def _replace_run(self, _: object) -> None:
-        """Replace the initial run with the newly assigned one, dropping any text that described the old run."""
-        if self.run is self._displayed:
-            return
-        title, old = self._initial
-        is_automatic = self._findings or title == _format_protocol_name(old)
-        entries = [*self._entries]
-        entries[self._first] = _format_protocol_name(self.run) if is_automatic else title, [self.run]
-        self._about, self._findings = "", []
-        payload = self._build_payload(entries, min(self.step, len(self.run)))
-        self._displayed = self.run
-        # The revision makes the browser reload even if it has forked from an identical payload.
-        payload["revision"] = self.payload.get("revision", 0) + 1
-        with self.hold_sync():
-            self.payload, self.step = payload, payload["open"]["step"]
-
-    def _on_message(self, _: object, message: object, buffers: Sequence[bytes]) -> None:
-        """Update `run` when the browser reports that it is showing a different run."""
-        if isinstance(message, dict) and "run" in message:
-            run = Run.from_object(json.loads(message["run"]), self.protocols)
-            self._displayed = self.run = next((known for known in self._runs if known == run), run)
-        super()._on_message(_, message, buffers)
 
     @property
     def static_payload(self) -> dict[str, Any]:
@@ -160,7 +120,7 @@ class Stage(BaseWidget):
     @property
     def picture(self) -> Picture:
         """A space-time diagram of the initial run."""
-        return draw_scene(self.payload["entries"][self._first]["seeds"][0][0])
+        return draw_scene(self.payload["entries"][0]["seeds"][0][0])
 
     @property
     def transcript(self) -> str:
@@ -203,32 +163,9 @@ def _format_protocol_name(run: Run) -> str:
     return " and ".join(cls.__name__ for cls in dict.fromkeys(run.system.classes))
 
 
-def _group_branches(runs: Sequence[Run]) -> list[list[tuple[Run, dict[str, int] | None]]]:
-    """Return the (run, fork) pairs of each seed. A run that forks from an earlier run joins its list as a branch."""
-    seeds = []
-    for run in runs:
-        for branches in seeds:
-            shared, parent = max((count_shared_events(run, other), -index) for index, (other, _) in enumerate(branches))
-            if _is_branch(run, shared):
-                branches.append((run, {"branch": -parent, "step": shared}))
-                break
-        else:
-            seeds.append([(run, None)])
-    return seeds
-
-
 def count_shared_events(run: Run, other: Run) -> int:
     """Return the length of the common prefix of two runs."""
     if not run.system.is_equivalent(other.system):
         return 0
     steps = zip(run.events, other.events, run.times, other.times)
     return next((k for k, (a, b, t, u) in enumerate(steps) if (a, t) != (b, u)), min(len(run), len(other)))
-
-
-def _is_branch(run: Run, shared: int) -> bool:
-    """Return whether a run forks from another after `shared` common events.
-
-    Events at time 0 don't count, because they are the same for every seed.
-    """
-    initial_events = sum(time == 0 for time in run.times) if run.seed is not None else 0
-    return initial_events < shared < len(run)

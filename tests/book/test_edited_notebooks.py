@@ -51,7 +51,8 @@ def list_captions(figure):
 def assert_has_only_automatic_captions(figure):
     printed = {row[0] for entry in json.loads(NARRATION_FILE.read_bytes()).values() for row in entry["moments"]}
     assert figure.payload["about"] == RUN_CHANGED and RUN_CHANGED.replace("'", "&#x27;") in figure.fallback_html
-    assert printed.isdisjoint(list_captions(figure)) and figure.steps[-1] == len(figure.run)
+    [scene, *_] = figure.payload["entries"][0]["seeds"][0]
+    assert printed.isdisjoint(list_captions(figure)) and figure.steps[-1] == len(scene["steps"])
     assert [len(branches) for branches in figure.payload["moments"]] in ([1], [1, 1])
 
 

@@ -22,18 +22,15 @@ from tools.notebooks import METADATA
 ROOT = Path(__file__).resolve().parent.parent.parent
 COURSE_WIDGETS = "Predict('any-rule')", "Quiz()", "Exercise('hand_over')"
 LINKED_WIDGETS = """
-from ipywidgets import Button, HBox, Label, VBox, dlink, link
+from ipywidgets import HBox, link
 from consensus_lab import System, simulate
 from consensus_lab.protocols import MajorityVote
 from consensus_lab.widgets import Figure, Stage
 
 run = simulate(System(MajorityVote, 3, {0: "red", 2: "blue"}, crashes=1))
 stage, figure = Stage(run), Figure(run, moments=[("start", "Proposed."), ("decides", "Decided.")])
-label, button = Label(), Button(description="Shorten")
 link((figure, "step"), (stage, "step"))
-dlink((stage, "run"), (label, "value"), lambda run: f"Last event: {run.events[-1]}")
-button.on_click(lambda _: setattr(stage, "run", run.rewind(1)))
-VBox([label, button, HBox([stage, figure])])
+HBox([stage, figure])
 """
 SLIDERS = """
 from ipywidgets import HBox, interact

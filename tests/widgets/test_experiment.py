@@ -72,8 +72,12 @@ def test_book_output_has_every_setting(monkeypatch):
     assert payload["sliders"][1] == {"label": "Crashes", "options": ["0", "1", "2"], "index": 1}
 
 
+def simulate_vote(nodes):
+    return simulate(System(MajorityVote, nodes, {0: "red"}))
+
+
 def vote(nodes=2):
-    return Figure(simulate(System(MajorityVote, nodes, {0: "red"})))
+    return Figure(simulate_vote(nodes))
 
 
 def test_moving_a_slider_shows_the_new_ending_in_the_same_widget():
@@ -90,14 +94,14 @@ def test_moving_a_slider_shows_the_new_ending_in_the_same_widget():
     for nodes in 3, 2:
         experiment.sliders["nodes"].value = nodes
         assert experiment.children[-1] is screen
-        assert screen.payload["open"]["step"] == len(vote(nodes).run)
+        assert screen.payload["open"]["step"] == len(simulate_vote(nodes))
         assert screen.payload["outcome"].startswith("Every node decided red by time")
         assert figures[-2].comm is None
 
 
 def test_outcome_covers_both_runs_of_a_narrated_figure():
     def compare(nodes):
-        run = vote(nodes).run
+        run = simulate_vote(nodes)
         return Figure({"Early": run.rewind(1), "Late": run}, moments=[(0, "Before."), ("end", "After.")])
 
     outcome = Experiment(compare, nodes=[3]).children[-1].payload["outcome"]
@@ -130,7 +134,7 @@ def test_book_output_has_every_run_and_one_picture(monkeypatch):
 
 def test_result_must_be_measurements_or_a_figure_without_a_plot():
     with pytest.raises(TypeError, match="must return a Figure, or a dict .* got <run: "):
-        Experiment(lambda nodes: vote(nodes).run, nodes=[2])
+        Experiment(simulate_vote, nodes=[2])
     with pytest.raises(TypeError, match="must return a dict .* got Figure"):
         Experiment(vote, plot, nodes=[2])
 

@@ -8,7 +8,7 @@ from html.parser import HTMLParser
 
 import pytest
 
-from consensus_lab import Crash, Propose, Run, System, simulate
+from consensus_lab import Propose, Run, System, simulate
 from consensus_lab.protocols import MajorityVote
 from consensus_lab.widgets import Stage
 from tests.model.shared_memory import CheckThenAct, Memory
@@ -35,22 +35,13 @@ def test_single_run_payload():
     assert repr(stage) == repr(Stage(RUN, title="A vote"))
 
 
-def test_runs_are_grouped_into_seeds_and_branches():
+def test_each_run_of_a_list_is_a_seed():
     other = simulate(SYSTEM, seed=8)
-    crashed = RUN.rewind(9).then(Crash(1))
-    continued = simulate(SYSTEM, seed=2, after=RUN.rewind(6))
-    branch = crashed.rewind(10).then(
-        *[event for event in SYSTEM.enabled_events(crashed.last) if type(event).__name__ == "Deliver"][:1]
-    )
-    stage = Stage({"First": other, "Second": [RUN, other, crashed, continued, branch]}, open="Second")
+    stage = Stage({"First": other, "Second": [RUN, other]})
     first, second = stage.payload["entries"]
-    assert stage.payload["open"]["entry"] == 1 and [len(branches) for branches in first["seeds"]] == [1]
-    assert [len(branches) for branches in second["seeds"]] == [4, 1]
-    forks = [branches.get("fork") for branches in second["seeds"][0]]
-    assert forks == [None, {"branch": 0, "step": 9}, {"branch": 0, "step": 6}, {"branch": 1, "step": 10}]
-    for fork, scene in zip(forks[1:], second["seeds"][0][1:], strict=True):
-        assert scene["steps"][: fork["step"]] == second["seeds"][0][fork["branch"]]["steps"][: fork["step"]]
-    assert repr(stage).endswith(", and 5 more runs)")
+    assert [[scene["seed"] for scene in branches] for branches in first["seeds"]] == [[8]]
+    assert [[scene["seed"] for scene in branches] for branches in second["seeds"]] == [[7], [8]]
+    assert repr(stage).endswith(", and 2 more runs)")
 
 
 def test_entry_ids_are_unique_and_nonempty():
@@ -65,7 +56,6 @@ def test_entry_ids_are_unique_and_nonempty():
         (([],), {}, "non-empty list of runs, got []"),
         (({},), {}, "at least one run"),
         (({"A": RUN},), {"title": "B"}, "title must be omitted when runs is a mapping, got 'B'"),
-        (({"A": RUN},), {"open": "B"}, "open must be one of 'A', got 'B'"),
         ((RUN,), {"step": 1000}, f"from 0 to {len(RUN)}, got 1000"),
         ((RUN,), {"step": -1}, f"from 0 to {len(RUN)}, got -1"),
     ],

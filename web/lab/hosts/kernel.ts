@@ -6,7 +6,6 @@
  * text because the JupyterLite kernel loses nulls.
  */
 
-import type { Run } from "../scene/run.ts";
 import { loadFonts } from "../shared/text.ts";
 import { createId } from "../shared/values.ts";
 import type { Mount, Mounted } from "../ui/mount.tsx";
@@ -120,23 +119,22 @@ export function createWidget({ mount }: { mount: Mount }, kind: string) {
     const load = (name: string) => (bundles[name] ??= fetchBundle(model, name));
     let request: SendRequest | null = (data) => sendRequest(model, data);
     let widget: Mounted | undefined;
-    let shown: { k: number; run: object } | undefined;
+    let shownStep: number | undefined;
 
-    /* A stage or figure keeps the `step` and `run` traits up to date. */
-    function onStep(k: number, { run }: Run) {
-      const previous = shown;
-      shown = { k, run };
-      if (!previous || !request) return; // The first frame shows what Python sent.
-      if (run !== previous.run) send(model, { run: JSON.stringify(run) });
+    /* A stage or figure keeps the `step` trait up to date. */
+    function onStep(k: number) {
+      const isFirstFrame = shownStep === undefined; // It shows what Python sent.
+      shownStep = k;
+      if (isFirstFrame || !request) return;
       model.set("step", k);
       model.save_changes();
     }
     function showStep() {
-      if (model.get("step") !== shown?.k) widget?.handle?.goTo(model.get("step"));
+      if (model.get("step") !== shownStep) widget?.handle?.goTo(model.get("step"));
     }
     function remount() {
       widget?.destroy();
-      shown = undefined;
+      shownStep = undefined;
       const payload = JSON.parse(model.get("payload"));
       const hasStep = model.get("step") !== undefined;
       if (hasStep) payload.open.step = model.get("step");
