@@ -16,7 +16,7 @@ from consensus_lab.viz.figures.picture import Picture
 from consensus_lab.viz.figures.spacetime import draw_scene
 from consensus_lab.viz.scene.scene import build_scene
 from consensus_lab.widgets.base import BaseWidget
-from consensus_lab.widgets.findings import build_report_entries
+from consensus_lab.widgets.counterexamples import build_report_entries
 
 Entries = list[tuple[str, Sequence[Run]]]  # runs by title
 

@@ -11,7 +11,7 @@ from consensus_book.grading.editor.payload import CheckEntry, CheckResult, Check
 from consensus_book.grading.outcome import Outcome
 from consensus_book.grading.submission import SubmissionError
 from consensus_lab.viz.scene.scene import build_scene
-from consensus_lab.widgets.findings import explain_run
+from consensus_lab.widgets.counterexamples import explain_run
 
 Scene = Step = dict[str, Any]
 

@@ -4,7 +4,7 @@ import pytest
 
 from consensus_lab import Deliver, verdict
 from consensus_lab.protocols import Coordinator, MajorityVote
-from consensus_lab.widgets.findings import build_report_entries
+from consensus_lab.widgets.counterexamples import build_report_entries
 from tests.checker.verdict.invented import Waverer
 from tests.widgets.relay import Relay
 
