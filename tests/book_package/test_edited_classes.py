@@ -5,20 +5,21 @@ import inspect
 import pytest
 
 from consensus_book.chapters.paxos import AdoptEarliest, Paxos
-from consensus_book.printed.edits import SOURCES, edit
+from consensus_book.printed.edits import edit, get_source
 from consensus_lab import Node  # noqa: F401  the edited code uses it
 from consensus_lab.runtime.registry import get_import_path, import_class
 
 
 def test_edits_apply_in_order_to_every_occurrence():
-    @edit(Paxos, ("self.majority", "QUORUM"), ("if len(...) >= QUORUM", "if True"))
+    @edit(Paxos, ("self.majority", "QUORUM"), (">= QUORUM", "> 0"))
     class Eager:
         """No quorums."""
 
         card_fields = ("votes",)
 
-    assert SOURCES[Eager].startswith("class Eager(Node):") and SOURCES[Eager].count("if True:") == 2
-    assert (Eager.__doc__, Eager.card_fields) == ("No quorums.", ("votes",)) and "card_fields" not in SOURCES[Eager]
+    source = get_source(Eager)
+    assert source.startswith("class Eager(Node):") and source.count("> 0:") == 2
+    assert (Eager.__doc__, Eager.card_fields) == ("No quorums.", ("votes",)) and "card_fields" not in source
 
 
 def test_edit_that_no_longer_applies_is_an_error():

@@ -8,7 +8,8 @@ import pytest
 
 from consensus_book.chapters.paxos import Paxos
 from consensus_book.editor_requests import handle_check
-from consensus_book.exercises import CATALOG
+from consensus_book.exercises import CATALOG, Acceptor, Proposer
+from consensus_book.printed import read_printed
 from consensus_lab.widgets.dispatch import Context
 from tests.book_package.challenges import paxos_styles
 from tests.book_package.grading.answers import grade, read_solution
@@ -308,6 +309,13 @@ def test_failure_is_encoded_for_the_page(mistake):
     request = {"exercise": "write_paxos", "code": edit("write_paxos", *edits)}
     check = json.loads(json.dumps(handle_check(request, Context())))["check"]
     assert rule in check["hint"] and check["lines"][-1][0] == "violated" and check["stage"]["entries"]
+
+
+@pytest.mark.parametrize(("role", "next_role"), [(Proposer, "Learner"), (Acceptor, "Proposer")])
+def test_provided_half_is_the_chapters_code(role, next_role):
+    source = inspect.getsource(role)
+    half = source[source.index(f"# {role.__name__}") : source.index(f"# {next_role}")]
+    assert "self.promise" in half and half in read_printed("Paxos")
 
 
 def test_helper_named_start_is_explained():

@@ -20,10 +20,11 @@ from consensus_book.chapters.paxos import (
     PromiseOnly,
     SharedBallots,
     VoteAsBefore,
-    drafts,
+    bugs,
 )
 from consensus_book.chapters.paxos.derivation import DETOURS, DRAFTS, find_draft, find_fixes
 from consensus_book.chapters.paxos.derive_requests import build_draft_details
+from consensus_book.printed import read_printed
 from consensus_lab import Agreement, Crash, Deliver, Propose, Restart, Run, System, explore, verdict
 from consensus_lab.protocols.paxos.synod import Accept, Promise, within
 from tests.protocols.paxos_properties import OneValuePerBallot, P2c, ValueSafeAtBallot, with_history
@@ -63,6 +64,10 @@ def test_counterexample_round_trips_through_json(draft):
 def test_draft_termination(protocol, crashes, status):
     report = verdict(protocol, proposals={0: "red", 1: "blue"}, crashes=crashes, max_states=1_000, schedules=50)
     assert report["Termination"].status == report.status == status
+
+
+def test_last_draft_is_the_chapters_listing():
+    assert DRAFTS[-1].source() == read_printed("Paxos")
 
 
 def test_drafts_form_chain_to_synod():
@@ -128,7 +133,7 @@ def rebuild(draft):
 
 
 def load(source):
-    exec(source, dict(vars(drafts)) | {"__name__": "reader"}, defined := {})
+    exec(source, dict(vars(bugs)) | {"__name__": "reader"}, defined := {})
     return defined.popitem()[1]
 
 

@@ -1,33 +1,37 @@
-"""Define a protocol by editing the source of another.
+"""Define a variant of a protocol by replacing some text in its source, as in "`Paxos`, but with `min` for `max`".
 
 Figures show the lines that ran, so a variant needs source code of its own. A subclass would have to copy a whole
-handler to change one line of it.
+handler to change one line of it. `consensus_book.chapters.paxos.bugs` has examples.
 """
 
-import re
+import inspect
 import sys
 from collections.abc import Callable
 from typing import Any
 
-from consensus_book.printed import read_printed
 from consensus_lab.user_code import register_source
 
-SOURCES: dict[type, str] = {}  # of the classes that `edit` has defined
+_EDITED_SOURCES: dict[type, str] = {}
 
 
-def edit(original: str | type, *edits: tuple[str, str]) -> Callable[[type], Any]:
+def get_source(cls: type) -> str:
+    """Return the source of a class, whether it is an ordinary one or `edit` has defined it."""
+    return _EDITED_SOURCES.get(cls) or inspect.getsource(cls)
+
+
+def edit(original: type, *replacements: tuple[str, str]) -> Callable[[type], Any]:
     """Return a decorator that replaces a class with an edited copy of `original`.
 
-    The copy keeps the original's `card_fields`, and takes the name, docstring and attributes of the decorated class.
-    Readers don't see those attributes in its source. Its code uses the globals of the decorated class's module.
+    The decorated class is a stub, which gives the copy its name, its docstring and any attributes that readers
+    shouldn't see in its source. The copy keeps the original's `card_fields`. Its code runs with the globals of the
+    stub's module, which must therefore import the names that the code uses.
 
     Parameters
     ----------
-    original : str or type
-        The name of a class that the book prints, or a class that this decorator has defined.
-    *edits : tuple of (str, str)
-        Pairs (old, new), applied in order. Each replaces every occurrence of `old`, in which ``...`` stands for any
-        text, as little as possible. Backslashes in `new` work as in `re.sub`.
+    original : type
+        The protocol to copy.
+    *replacements : tuple of (str, str)
+        Pairs (old, new), applied in order. Each replaces every occurrence of `old`.
 
     Raises
     ------
@@ -37,20 +41,28 @@ def edit(original: str | type, *edits: tuple[str, str]) -> Callable[[type], Any]
 
     def define(stub: type) -> type:
         name = stub.__name__
-        source = read_printed(original) if isinstance(original, str) else SOURCES[original]
-        for old, new in ((f"class {getattr(original, '__name__', original)}(", f"class {name}("), *edits):
-            pattern = ".*?".join(map(re.escape, old.split("...")))
-            source, count = re.subn(pattern, new, source, flags=re.DOTALL)
-            if not count:
+        source = get_source(original).replace(f"class {original.__name__}(", f"class {name}(")
+        for old, new in replacements:
+            if old not in source:
                 raise ValueError(f"{old!r} must occur in the code that {name} edits, but doesn't; update the edit")
-        register_source(source, f"<{name}>")
-        exec(compile(source, f"<{name}>", "exec"), vars(sys.modules[stub.__module__]), defined := {})
-        cls: Any = defined[name]
-        cls.__doc__, cls.card_fields = stub.__doc__, getattr(original, "card_fields", None)
-        for key, value in vars(stub).items():
-            if not key.startswith("__"):
-                setattr(cls, key, value)
-        SOURCES[cls] = source
-        return cls
+            source = source.replace(old, new)
+
+        variant = _compile_class(name, source, stub.__module__)
+        variant.__doc__ = stub.__doc__
+        variant.card_fields = getattr(original, "card_fields", None)
+        for attribute, value in vars(stub).items():
+            if not attribute.startswith("__"):
+                setattr(variant, attribute, value)
+        _EDITED_SOURCES[variant] = source
+        return variant
 
     return define
+
+
+def _compile_class(name: str, source: str, module: str) -> Any:
+    """Run a class statement as if it were in a module, and let figures and tracebacks find its lines."""
+    file = f"<{name}>"
+    register_source(source, file)
+    defined: dict[str, type] = {}
+    exec(compile(source, file, "exec"), vars(sys.modules[module]), defined)
+    return defined[name]

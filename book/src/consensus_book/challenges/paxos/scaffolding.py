@@ -1,10 +1,17 @@
-"""The parts of Paxos that the exercises provide, as base classes."""
+"""The parts of Paxos that the exercises provide, as base classes.
+
+A reader who writes the acceptor subclasses `Proposer`, and one who writes the proposer subclasses `Acceptor`. Each has
+the `receive` of the chapter's `Paxos`, with the reader's half replaced by a call. `Ballots` has what they share.
+
+A failed run shows the text of these classes beside the reader's code, so anything else is attached to them at the end.
+"""
+
+# pyright: reportAttributeAccessIssue=false
 
 from typing import Any
 
-from consensus_book.printed.edits import edit
 from consensus_lab import Node
-from consensus_lab.protocols.paxos import NO_BALLOT, Accept, Accepted, Decided, Prepare, Promise  # noqa: F401
+from consensus_lab.protocols.paxos import NO_BALLOT, Accept, Accepted, Decided, Prepare, Promise
 
 
 class Ballots(Node):
@@ -43,41 +50,66 @@ class Ballots(Node):
         self.decide(value)
 
 
-# Each role takes `receive` from the chapter's Paxos, minus the reader's half, and inherits the rest from `Ballots`.
-ON_BALLOTS = (
-    ("(Node):...def receive", "(Ballots):\n    def receive"),
-    ("self.reset_proposer(ballot=None)...self.decide(value)", "self.finish(value)"),
-)
+class Proposer(Ballots):
+    def receive(self, sender, message):
+        match message:
+            # Acceptor
+            case Prepare() | Accept():
+                self.answer(sender, message)
+
+            # Proposer: these only match replies to our current ballot
+            case Promise(self.ballot, vote) if self.proposal is None:
+                self.promises[sender] = vote
+                if len(self.promises) >= self.majority:
+                    reported = [v for v in self.promises.values() if v]
+                    self.proposal = max(reported)[1] if reported else self.client_value
+                    self.promises = {}
+                    self.broadcast(Accept(self.ballot, self.proposal))
+            case Accepted(self.ballot) if self.proposal is not None:
+                self.votes.add(sender)
+                if len(self.votes) >= self.majority:
+                    self.broadcast(Decided(self.proposal))
+
+            # Learner
+            case Decided(value):
+                self.finish(value)
 
 
-@edit(
-    "Paxos",
-    *ON_BALLOTS,
-    ("case Prepare...Accepted(ballot))", "case Prepare() | Accept():\n                self.answer(sender, message)"),
-)
-class Proposer:
-    """A complete Paxos proposer. Subclasses implement the acceptor in `answer`."""
+class Acceptor(Ballots):
+    def receive(self, sender, message):
+        match message:
+            # Acceptor
+            case Prepare(ballot) if ballot > self.promised:
+                self.promised = ballot
+                self.send(sender, Promise(ballot, self.accepted))
+            case Accept(ballot, value) if ballot >= self.promised:
+                self.promised = ballot
+                self.accepted = (ballot, value)
+                self.send(sender, Accepted(ballot))
 
-    card_fields = ("promised", "accepted")
+            # Proposer
+            case Promise() | Accepted():
+                self.count(sender, message)
 
-    def answer(self, sender: int, message: Any) -> None:
-        """Handle a `Prepare` or `Accept` as an acceptor."""
-        raise NotImplementedError("your class must define answer(self, sender, message)")
+            # Learner
+            case Decided(value):
+                self.finish(value)
 
 
-@edit(
-    "Paxos",
-    *ON_BALLOTS,
-    (
-        ": these only...Decided(self.proposal))",
-        "\n            case Promise() | Accepted():\n                self.count(sender, message)",
-    ),
-)
-class Acceptor:
-    """A complete Paxos acceptor. Subclasses implement the proposer in `count`."""
+def answer(self, sender: int, message: Any) -> None:
+    """Handle a `Prepare` or `Accept` as an acceptor."""
+    raise NotImplementedError("your class must define answer(self, sender, message)")
 
-    card_fields = ("accepted", "ballot", "proposal", "votes")
 
-    def count(self, sender: int, message: Any) -> None:
-        """Handle a `Promise` or `Accepted` as a proposer."""
-        raise NotImplementedError("your class must define count(self, sender, message)")
+def count(self, sender: int, message: Any) -> None:
+    """Handle a `Promise` or `Accepted` as a proposer."""
+    raise NotImplementedError("your class must define count(self, sender, message)")
+
+
+Proposer.__doc__ = "A complete Paxos proposer. Subclasses implement the acceptor in `answer`."
+Proposer.card_fields = ("promised", "accepted")
+Proposer.answer = answer
+
+Acceptor.__doc__ = "A complete Paxos acceptor. Subclasses implement the proposer in `count`."
+Acceptor.card_fields = ("accepted", "ballot", "proposal", "votes")
+Acceptor.count = count

@@ -20,13 +20,13 @@ from consensus_book.chapters.paxos.bugs import (
 from consensus_book.chapters.paxos.derivation import DETOURS, DRAFTS
 from consensus_book.chapters.paxos.drafts import (
     AskFirst,
-    LastVote,
     ManyBallots,
     OneBallot,
     Paxos,
     PromiseAndAdopt,
     PromiseOnly,
 )
+from consensus_book.chapters.paxos.drafts.ask_first import LastVote
 from consensus_book.chapters.paxos.proposer_duel import build_duel
 
 __all__ = [

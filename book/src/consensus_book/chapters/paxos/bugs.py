@@ -2,13 +2,19 @@
 
 Each makes a single change, for which the model checker finds a counterexample. The exception is `PromiseAgain`,
 which is unsafe only if proposers also share ballot numbers (`SharedBallots`).
+
+``@edit(original, (old, new))`` turns the empty class below it into a copy of `original`, with the text `old` replaced
+by `new`. The originals are in ``drafts/``.
 """
 
-from consensus_book.chapters.paxos.drafts import AskFirst, LastVote, ManyBallots, OneBallot, Paxos  # noqa: F401
+# ruff: noqa: F401  The edited code uses Node and the messages.
+
+from consensus_book.chapters.paxos.drafts import AskFirst, ManyBallots, OneBallot, Paxos
+from consensus_book.chapters.paxos.drafts.ask_first import LastVote
 from consensus_book.printed.edits import edit
-from consensus_lab import Node  # noqa: F401  the edited code uses these
+from consensus_lab import Node
 from consensus_lab.protocols import at_least
-from consensus_lab.protocols.paxos import Accept, Accepted, Decided, Prepare, Promise  # noqa: F401
+from consensus_lab.protocols.paxos import Accept, Accepted, Decided, Prepare, Promise
 
 # Attempts to resolve a split vote
 
@@ -74,7 +80,7 @@ class AdoptEarliest:
 
 @edit(
     Paxos,
-    ("[v for ...]", "sorted(v[1] for v in self.promises.values() if v)"),
+    ("[v for v in self.promises.values() if v]", "sorted(v[1] for v in self.promises.values() if v)"),
     ("max(reported)[1]", "max(reported, key=reported.count)"),
 )
 class AdoptMostCommon:
@@ -98,7 +104,7 @@ class PromiseAgain:
     """An acceptor answers a repeated Prepare again. This is safe if each ballot has one proposer."""
 
 
-@edit(PromiseAgain, ("+ 1, self.id)", "+ 1, 0)"))
+@edit(Paxos, ("ballot > self.promised", "ballot >= self.promised"), ("+ 1, self.id)", "+ 1, 0)"))
 class SharedBallots:
     """Shared ballot numbers plus repeated promises, so two proposers can win the same ballot."""
 
@@ -106,8 +112,12 @@ class SharedBallots:
     def format_field(name, value):
         """Show a ballot as its round, since it has no node ID."""
         if value and name in ("ballot", "promised"):
-            return value[0] or None
-        return (value[0][0], value[1]) if value and name == "accepted" else value
+            round, _ = value
+            return round or None
+        if value and name == "accepted":
+            (round, _), voted_for = value
+            return round, voted_for
+        return value
 
 
 # Missing durable state

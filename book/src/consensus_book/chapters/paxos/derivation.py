@@ -1,16 +1,21 @@
-"""The step-by-step derivation of Paxos: successive drafts, tempting wrong turns and their counterexamples."""
+"""The step-by-step derivation of Paxos: successive drafts, tempting wrong turns and their counterexamples.
+
+`DRAFTS` is the path from a single ballot to Paxos, in which each draft fixes the one before it. `DETOURS` are the fixes
+and simplifications that don't work. Each entry pairs a class from ``drafts/`` or `bugs` with the system in which the
+model checker finds its flaw. The widget `Derive` shows them.
+"""
 
 import difflib
 import re
 from collections.abc import Mapping
 from dataclasses import dataclass, field
 from functools import cached_property
+from typing import Any
 
 from consensus_book.chapters.paxos import bugs, drafts
-from consensus_book.chapters.paxos.drafts import Paxos
-from consensus_book.printed.edits import SOURCES
+from consensus_book.printed.edits import get_source
 from consensus_lab import Configuration, Node, Property, Run, StateGraph, System, explore
-from consensus_lab.model.properties import CONSENSUS
+from consensus_lab.model.properties import CONSENSUS, CheckResult
 from consensus_lab.protocols.paxos import within
 
 
@@ -19,14 +24,21 @@ class MajorityPossible(Property):
 
     name = "Majority possible"
 
-    def check(self, configuration: Configuration) -> tuple[tuple[int, ...], str] | None:
-        c, system = configuration, configuration.system
-        votes = [node.accepted and node.accepted[1] for node in c]
-        free = sum(vote is None and i not in c.crashed for i, vote in enumerate(votes))
-        if any(votes.count(value) + free > system.n // 2 for value in system.proposals.values()):
+    def check(self, configuration: Configuration) -> CheckResult:
+        system = configuration.system
+        live = tuple(node for node in system.nodes if node not in configuration.crashed)
+        votes = [_get_voted_value(node) for node in configuration]
+        votes_to_come = sum(votes[node] is None for node in live)
+        if any(votes.count(value) + votes_to_come > system.n // 2 for value in system.proposals.values()):
             return None
-        waiting = tuple(i for i in system.nodes if i not in c.crashed)
-        return waiting, "the votes are split, and no live node will ever change its vote"
+        return live, "the votes are split, and no live node will ever change its vote"
+
+
+def _get_voted_value(node: Any) -> object:
+    if not node.accepted:
+        return None
+    _ballot, value = node.accepted
+    return value
 
 
 @dataclass(frozen=True)
@@ -80,29 +92,34 @@ class Draft:
     @cached_property
     def counterexample(self) -> Run | None:
         """The shortest run that violates the expected property, or None."""
-        run = self.graph.violations.get(self.violates) if self.violates else None
-        return run and Run(self.system(), run.events)
+        if self.violates is None or self.violates not in self.graph.violations:
+            return None
+        # The search may have used a subclass that limits the rounds, so replay its events with the draft itself.
+        return Run(self.system(), self.graph.violations[self.violates].events)
 
     def source(self) -> str:
         """Return the class's source."""
-        return SOURCES[self.protocol]
+        return get_source(self.protocol)
 
     def excerpt(self) -> str:
-        """Return the statements that express the draft's idea, with a "+" before each new line."""
-        before, after = SOURCES[self.predecessor or self.protocol].splitlines(), self.source().splitlines()
-        diff = "\n".join(line for line in difflib.ndiff(before, after) if line[0] in " +")
+        """Return the statements that express the draft's idea, as the hunks of a diff that omits removed lines."""
+        before = get_source(self.predecessor or self.protocol).splitlines()
+        after = self.source().splitlines()
+        marked_source = "\n".join(line for line in difflib.ndiff(before, after) if line.startswith((" ", "+")))
         lines = []
         for start in self.key_lines:
-            block = re.search(rf"(?m)^.( +){start}\b.*(\n.\1 .*)*", diff)  # the statement and its indented body
-            assert block, f"{self.title} has no {start!r}"
-            lines += ["@@", *(line.replace(block[1], " ", 1) for line in block[0].splitlines())]
+            # A line's first character is its mark. The body is the following lines that are indented further.
+            statement = re.search(rf"(?m)^.(?P<indent> +){start}\b.*(\n.(?P=indent) .*)*", marked_source)
+            assert statement, f"{self.title} has no {start!r}"
+            lines.append("@@")
+            lines += [line.replace(statement["indent"], " ", 1) for line in statement.group().splitlines()]
         return "\n".join(lines)
 
     def diff(self) -> str:
         """Return a unified diff against the predecessor. Without one, every line counts as added."""
-        before = SOURCES[self.predecessor] if self.predecessor else ""
-        lines = difflib.unified_diff(before.splitlines(), self.source().splitlines(), lineterm="", n=1)
-        return "\n".join(list(lines)[2:])
+        before = get_source(self.predecessor) if self.predecessor else ""
+        diff = difflib.unified_diff(before.splitlines(), self.source().splitlines(), lineterm="", n=1)
+        return "\n".join(list(diff)[2:])  # without the two lines that name files
 
 
 def find_fixes(protocol: type[Node]) -> list[Draft]:
@@ -121,82 +138,167 @@ RESTART = ASYNC | CRASH | {"restarts": 1}
 
 DRAFTS = (
     Draft(
-        drafts.OneBallot, "One ballot", "A ballot has one value: a node votes for it, or not at all.",
-        None, "Termination", CRASH, key_lines=("case Accept", "case Accepted"),
+        drafts.OneBallot,
+        "One ballot",
+        "A ballot has one value: a node votes for it, or not at all.",
+        predecessor=None,
+        violates="Termination",
+        options=CRASH,
+        key_lines=("case Accept", "case Accepted"),
     ),
     Draft(
-        drafts.ManyBallots, "Many ballots", "If a ballot doesn't reach a decision, start another.",
-        drafts.OneBallot, "Agreement", CRASH, key_lines=("def timeout", "case Accept"),
+        drafts.ManyBallots,
+        "Many ballots",
+        "If a ballot doesn't reach a decision, start another.",
+        predecessor=drafts.OneBallot,
+        violates="Agreement",
+        options=CRASH,
+        key_lines=("def timeout", "case Accept"),
     ),
     Draft(
-        drafts.AskFirst, "Ask first",
+        drafts.AskFirst,
+        "Ask first",
         "Before starting a ballot, ask a majority how they voted, and adopt the latest vote.",
-        drafts.ManyBallots, "Agreement", CRASH, key_lines=("case Prepare", "case LastVote"),
+        predecessor=drafts.ManyBallots,
+        violates="Agreement",
+        options=CRASH,
+        key_lines=("case Prepare", "case LastVote"),
     ),
     Draft(
-        drafts.PromiseAndAdopt, "Promise as well", "Each answer also promises to ignore earlier ballots.",
-        drafts.AskFirst, "Agreement", RESTART, 1, key_lines=("case Prepare", "case Accept", "self.proposal = max"),
+        drafts.PromiseAndAdopt,
+        "Promise as well",
+        "Each answer also promises to ignore earlier ballots.",
+        predecessor=drafts.AskFirst,
+        violates="Agreement",
+        options=RESTART,
+        rounds=1,
+        key_lines=("case Prepare", "case Accept", "self.proposal = max"),
     ),
     Draft(
-        Paxos, "The synod", "A node writes its promise and its vote to disk.",
-        drafts.PromiseAndAdopt, None, RESTART, 2, key_lines=("durable",),
+        drafts.Paxos,
+        "The synod",
+        "A node writes its promise and its vote to disk.",
+        predecessor=drafts.PromiseAndAdopt,
+        violates=None,
+        options=RESTART,
+        rounds=2,
+        key_lines=("durable",),
     ),
-)  # fmt: skip
+)
 
 DETOURS = (
     Draft(
-        bugs.HalfIsEnough, "Half is enough", "Half of the nodes choose a value, so that a tie has a winner.",
-        drafts.OneBallot, "Agreement", CRASH,
+        bugs.HalfIsEnough,
+        "Half is enough",
+        "Half of the nodes choose a value, so that a tie has a winner.",
+        predecessor=drafts.OneBallot,
+        violates="Agreement",
+        options=CRASH,
     ),
     Draft(
-        bugs.GiveUp, "Wait, then decide", "A proposer that has waited long enough declares its value the winner.",
-        drafts.OneBallot, "Agreement", CRASH | {"timeouts": 1},
+        bugs.GiveUp,
+        "Wait, then decide",
+        "A proposer that has waited long enough declares its value the winner.",
+        predecessor=drafts.OneBallot,
+        violates="Agreement",
+        options=CRASH | {"timeouts": 1},
     ),
     Draft(
-        bugs.VoteAsBefore, "Never change your mind", "Once a node votes red, it votes red in every later ballot.",
-        drafts.ManyBallots, "Majority possible", CRASH | {"timeouts": 1},
+        bugs.VoteAsBefore,
+        "Never change your mind",
+        "Once a node votes red, it votes red in every later ballot.",
+        predecessor=drafts.ManyBallots,
+        violates="Majority possible",
+        options=CRASH | {"timeouts": 1},
         properties=(*CONSENSUS, MajorityPossible()),
     ),
     Draft(
-        bugs.AskAnyone, "Ask anyone", "One answer is enough to know how the others have voted.",
-        drafts.ManyBallots, "Agreement", CRASH,
+        bugs.AskAnyone,
+        "Ask anyone",
+        "One answer is enough to know how the others have voted.",
+        predecessor=drafts.ManyBallots,
+        violates="Agreement",
+        options=CRASH,
     ),
     Draft(
-        bugs.AskEverybody, "Ask everybody", "Wait for every node to answer, so that no vote is missed.",
-        drafts.AskFirst, "Agreement", CRASH,
+        bugs.AskEverybody,
+        "Ask everybody",
+        "Wait for every node to answer, so that no vote is missed.",
+        predecessor=drafts.AskFirst,
+        violates="Agreement",
+        options=CRASH,
     ),
     Draft(
-        drafts.PromiseOnly, "Promise instead",
+        drafts.PromiseOnly,
+        "Promise instead",
         "Stop adopting votes, and promise to ignore earlier ballots.",
-        drafts.AskFirst, "Agreement", CRASH | {"timeouts": None}, 1,
+        predecessor=drafts.AskFirst,
+        violates="Agreement",
+        options=CRASH | {"timeouts": None},
+        rounds=1,
     ),
     Draft(
-        bugs.ForgetsVote, "Keep the promise on disk", "A node writes its promise to disk.",
-        drafts.PromiseAndAdopt, "Agreement", RESTART, 1,
+        bugs.ForgetsVote,
+        "Keep the promise on disk",
+        "A node writes its promise to disk.",
+        predecessor=drafts.PromiseAndAdopt,
+        violates="Agreement",
+        options=RESTART,
+        rounds=1,
     ),
     Draft(
-        bugs.ForgetsPromise, "Keep the vote on disk", "A node writes its vote to disk.",
-        drafts.PromiseAndAdopt, "Agreement", RESTART, 1,
+        bugs.ForgetsPromise,
+        "Keep the vote on disk",
+        "A node writes its vote to disk.",
+        predecessor=drafts.PromiseAndAdopt,
+        violates="Agreement",
+        options=RESTART,
+        rounds=1,
     ),
     Draft(
-        bugs.AdoptAny, "Adopt any vote", "It needn't be the latest.",
-        Paxos, "Agreement", {"timeouts": None}, 2,
+        bugs.AdoptAny,
+        "Adopt any vote",
+        "It needn't be the latest.",
+        predecessor=drafts.Paxos,
+        violates="Agreement",
+        options={"timeouts": None},
+        rounds=2,
     ),
     Draft(
-        bugs.AcceptAlways, "Accept whatever comes", "Vote without checking promises.",
-        Paxos, "Agreement", {"timeouts": None}, 1,
+        bugs.AcceptAlways,
+        "Accept whatever comes",
+        "Vote without checking promises.",
+        predecessor=drafts.Paxos,
+        violates="Agreement",
+        options={"timeouts": None},
+        rounds=1,
     ),
     Draft(
-        bugs.SharedBallots, "Share ballots",
+        bugs.SharedBallots,
+        "Share ballots",
         "Leave out the node ID, and promise the same ballot twice. Each is safe by itself.",
-        Paxos, "Agreement", ASYNC, 2,
+        predecessor=drafts.Paxos,
+        violates="Agreement",
+        options=ASYNC,
+        rounds=2,
     ),
     Draft(
-        bugs.TwoThenOneSynod, "Shrink phase 2", "One vote is enough.",
-        Paxos, "Agreement", ASYNC, 2,
+        bugs.TwoThenOneSynod,
+        "Shrink phase 2",
+        "One vote is enough.",
+        predecessor=drafts.Paxos,
+        violates="Agreement",
+        options=ASYNC,
+        rounds=2,
     ),
     Draft(
-        bugs.HalvesSynod, "Settle for half", "Two of four are a quorum.",
-        Paxos, "Agreement", ASYNC, 1, 4,
+        bugs.HalvesSynod,
+        "Settle for half",
+        "Two of four are a quorum.",
+        predecessor=drafts.Paxos,
+        violates="Agreement",
+        options=ASYNC,
+        rounds=1,
+        n=4,
     ),
-)  # fmt: skip
+)

@@ -1,0 +1,47 @@
+"""Draft 1: each ballot has one value, and each node votes in only one ballot.
+
+It gets stuck if the vote is split and a node crashes.
+"""
+
+from consensus_lab import Node
+from consensus_lab.protocols.paxos import Accept, Accepted, Decided
+
+
+class OneBallot(Node):
+    # Acceptor state
+    accepted: tuple | None = None  # our last vote: (ballot, value)
+
+    # Proposer state
+    client_value: object = None  # what our client asked for
+    ballot: tuple = (0, 0)  # the ballot we're running
+    votes: set = set()  # the acceptors that have voted for it
+
+    def propose(self, value):
+        self.client_value = value
+        self.start_ballot()
+
+    def start_ballot(self):
+        if self.decided is None:
+            self.ballot, self.votes = (self.ballot[0] + 1, self.id), set()
+            self.broadcast(Accept(self.ballot, self.client_value))
+
+    def receive(self, sender, message):
+        match message:
+            # Acceptor
+            case Accept(ballot, value) if not self.accepted:
+                self.accepted = (ballot, value)
+                self.send(sender, Accepted(ballot))
+
+            # Proposer: these only match replies to our current ballot
+            case Accepted(self.ballot):
+                self.votes.add(sender)
+                if len(self.votes) >= self.majority:
+                    self.broadcast(Decided(self.client_value))
+
+            # Learner
+            case Decided(value):
+                self.decide(value)
+
+
+# Set here because readers see the text of the class.
+OneBallot.card_fields = ("accepted", "votes")
