@@ -1,1 +1,5 @@
-"""Write Paxos: the `tasks`, the `schedules` that grade them, and the `hints` for a failure."""
+"""The challenges in which a reader writes Paxos.
+
+`tasks` defines them, on the base classes in `scaffolding`. They are graded with the scripts in `schedules`, which
+`adversary` plays. `hints` explains a failure, by looking through the run's `history` for `broken_rules` and `stalls`.
+"""
