@@ -4,7 +4,8 @@ import pytest
 from hypothesis import given, settings
 from hypothesis import strategies as st
 
-from consensus_book.chapters.flp.adversary import find_round_boundaries, play_adversary
+from consensus_book.chapters.flp.adversary import play_adversary
+from consensus_book.chapters.flp.fairness import find_round_boundaries
 from consensus_lab import (
     Agreement,
     Crash,

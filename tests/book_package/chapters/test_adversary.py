@@ -2,7 +2,9 @@
 
 import pytest
 
-from consensus_book.chapters.flp.adversary import Outlook, pending_events, play_adversary, suggest_move
+from consensus_book.chapters.flp.adversary import play_adversary, suggest_move
+from consensus_book.chapters.flp.fairness import pending_events
+from consensus_book.chapters.flp.outlook import Outlook
 from consensus_book.protocols import BenOr
 from consensus_lab import Crash, Deliver, Envelope, Propose, ProtocolError, Run, System, Timeout, explore
 from consensus_lab.protocols import Coordinator, MajorityVote, RotatingCoordinator, TieBreakVote

@@ -90,7 +90,7 @@ def test_value_that_wins_only_through_an_old_message_keeps_the_game_going():
 
 def test_ending_admits_an_incomplete_search():
     ending = judge(Script(build_opening(make_system(RotatingCoordinator))).deliver(0, 1).run).ending
-    assert ending.value == "red" and "Our search finds no way" in ending.text
+    assert ending["value"] == "red" and "Our search finds no way" in ending["text"]
 
 
 @pytest.mark.parametrize("side", ["red", "blue"])
@@ -104,20 +104,21 @@ def test_adversary_does_not_control_coin(monkeypatch, side):
 def test_ending_names_the_deciding_step():
     status = judge(Script(build_opening(make_system(MajorityVote))).deliver(0, 2, VoteFor).run)
     text = "That step (A → C VoteFor red) settled it. No other value can win now."
-    assert status.ending == ("Game over: red wins", text, "red") and status.score[0] == "1 move"
+    assert status.ending == {"title": "Game over: red wins", "text": text, "value": "red"}
+    assert status.score[0] == "1 move"
 
 
 def test_coordinator_crash_is_reported_as_stuck():
     ending = judge(build_opening(make_system(Coordinator)).then(Crash(2))).ending
     text = "The protocol depends on C. Now A and B can never decide, so no value can win."
-    assert ending == ("Game over: stuck", text, None)
+    assert ending == {"title": "Game over: stuck", "text": text, "value": None}
 
 
 def test_reports_possible_disagreement():
     run = build_opening(make_system(TieBreakVote))
     while not run.decisions:
         run = play_round(run)
-    assert judge(run).ending.text.endswith("But blue can be decided as well: this protocol can disagree.")
+    assert judge(run).ending["text"].endswith("But blue can be decided as well: this protocol can disagree.")
 
 
 def test_unfair_play_scores_no_round_and_gets_a_reminder(monkeypatch):

@@ -4,7 +4,8 @@ from collections import Counter
 
 import pytest
 
-from consensus_book.chapters.flp.adversary import find_round_boundaries, play_adversary
+from consensus_book.chapters.flp.adversary import play_adversary
+from consensus_book.chapters.flp.fairness import find_round_boundaries
 from consensus_book.protocols import Register
 from consensus_lab import Agreement, Crash, Restart, System, Validity, explore, fuzz, simulate
 from consensus_lab.checker import Linearizable, extract_history

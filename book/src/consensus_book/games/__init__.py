@@ -1,1 +1,1 @@
-"""The adversary game's board and positions, and the frame of the puzzles."""
+"""The part of a game that knows nothing about its rules: the positions on its board."""

@@ -1,27 +1,28 @@
-"""Adversarial schedules for any implementation of Paxos that uses the chapter's messages.
+"""The scripted and random schedules that grade a reader's Paxos, in systems that are too large to search.
 
-The adversary sees only messages, decisions and armed timers, so it works whatever the fields and timers are called.
+A *script* is a list of calls to a `PaxosAdversary`, with the nodes named A to E. The main calls are:
+
+- ``lead A C``: A starts a ballot that is higher than any so far, and runs phase 1 with C.
+- ``win A C``: A runs phase 2 of its ballot with C.
+- ``replay A Promise``: every Promise that A was ever sent arrives again.
+- ``expect A``: from here on no message is lost, and A must decide.
+
+A message that no call delivers stays in flight. `tasks` turns groups of scripts into requirements with `require`.
 """
 
 import random
 from collections.abc import Iterable, Iterator, Sequence
 from contextlib import ExitStack
-from itertools import combinations, permutations
-from typing import Any, Self
+from itertools import combinations, cycle, islice, permutations, product
 
+from consensus_book.challenges.paxos.adversary import MESSAGES, PaxosAdversary
 from consensus_book.grading.adversary import FAULTS, NAMES, Adversary, Schedules
 from consensus_book.grading.exercise import SAFETY
-from consensus_lab import Deliver, Drop, Envelope, Node, Propose, Run, System, Timeout
-from consensus_lab.model.ordering import canonical_key
-from consensus_lab.model.text import join_words
-from consensus_lab.protocols.paxos import Accept, Accepted, Decided, Prepare, Promise
+from consensus_lab import Node, Run, System
 
-Scenario = tuple[int, str]  # the number of nodes, and the calls
+Scenario = tuple[int, str]  # the number of nodes, and a script
 
-MESSAGES = {kind.__name__: kind for kind in (Prepare, Promise, Accept, Accepted, Decided)}
-COLORS = "red", "blue", "amber", "green", "violet"
-NUMBERS = 0, 10, 20, 30, 40  # these sort the other way, and the first is false
-MAX_TIMEOUTS, SHOWN_TIMEOUTS = 20, 2
+PREFIXES = "", "use_numbers;"  # to play a script with colors as its values, and then with numbers
 
 _RED = "lead A C; win A C"
 _BLUE_OVERTAKES = "lead A C; lead B C; win B C"
@@ -161,187 +162,119 @@ RECOVERY = (
 )
 
 
-class PaxosAdversary(Adversary):
-    """An adversary whose calls are the phases of a ballot. Each proposal has a new value."""
-
-    properties = SAFETY
-    requires_silence = True
-
-    def __init__(self, system: System) -> None:
-        super().__init__(system)
-        self._values: Sequence[Any] = COLORS
-        self._has_client: set[int] = set()
-
-    def use_numbers(self) -> None:
-        """Propose numbers instead of colors."""
-        self._values = NUMBERS
-
-    def propose(self, node: int) -> list[Envelope]:
-        """Give a node a client's value, and return what it sends."""
-        self._has_client.add(node)
-        return self.apply(Propose(node, self._values[len(self.last.proposed) % len(self._values)]))
-
-    def reboot(self, node: int) -> Self:
-        """Crash and restart a node, which loses its client."""
-        self._has_client.discard(node)
-        return super().reboot(node)
-
-    def start(self, node: int) -> None:
-        """Make a node start ballots until it has the highest one. Its other messages are lost."""
-        earlier = self._list_ballots(self.sent)
-        sent = [] if node in self._has_client else self.propose(node)
-        for _ in range(MAX_TIMEOUTS):
-            if any(all(ballot > other for other in earlier) for ballot in self._list_ballots(sent)):
-                break
-            sent = self.apply(*(Timeout(node, name) for name in self.last.timers(node)))
-
-    def _list_ballots(self, sent: list[Envelope]) -> list[Any]:
-        return [canonical_key(message.ballot) for message in {e.message for e in sent} if isinstance(message, Prepare)]
-
-    def ask(self, node: int, *acceptors: int) -> None:
-        """Deliver a node's latest Prepare to each acceptor, and the reply."""
-        self.exchange(node, acceptors, Prepare)
-
-    def lead(self, node: int, *acceptors: int) -> None:
-        """Run phase 1 of a new ballot with these acceptors."""
-        self.start(node)
-        self.ask(node, *acceptors)
-
-    def win(self, node: int, *acceptors: int) -> None:
-        """Deliver a node's latest Accept to each acceptor, and the reply."""
-        self.exchange(node, acceptors, Accept)
-
-    def send(self, node: int, to: int, kind: str) -> None:
-        """Deliver the latest message of one kind, but not the reply."""
-        self.apply(*[Deliver(e) for e in self._find_sent(to, kind) if e.sender == node][-1:])
-
-    def replay(self, node: int, kind: str = "") -> None:
-        """Deliver again all that a node was ever sent, oldest first: one kind of message, or all but Decided."""
-        self.apply(*map(Deliver, dict.fromkeys(self._find_sent(node, kind))))
-
-    def rewind(self, node: int, kind: str) -> None:
-        """Deliver again every message of one kind that a node was ever sent, newest first."""
-        self.apply(*map(Deliver, reversed(dict.fromkeys(self._find_sent(node, kind)))))
-
-    def _find_sent(self, to: int, kind: str) -> list[Envelope]:
-        sent = [envelope for envelope in self.sent if envelope.receiver == to]
-        if kind:
-            return [envelope for envelope in sent if isinstance(envelope.message, MESSAGES[kind])]
-        return [envelope for envelope in sent if not isinstance(envelope.message, Decided)]
-
-    def request(self, node: int) -> None:
-        """Give a node a client's value, and deliver everything that follows."""
-        self.settle(self.propose(node), self.system.nodes)
-
-    def expect(self, *nodes: int) -> None:
-        """Lose what is in flight, and then nothing more. Fire the timers in turn, and stall unless `nodes` decide."""
-        delivered = {event.envelope for event in self.events if isinstance(event, Deliver)}
-        self.apply(*(Drop(e) for e in self.sent if e not in delivered and e.receiver not in self.last.crashed))
-        ends, turn = [len(self.events)], 0
-        while not self.violated and (waiting := [NAMES[i] for i in nodes if i not in self.last.decisions]):
-            timers = [Timeout(i, name) for i in self.system.nodes for name in self.last.timers(i)]
-            if not timers or turn == MAX_TIMEOUTS * len(self.system.nodes):
-                why = f"{join_words(waiting)} never {'decide' if waiting[1:] else 'decides'}"
-                if timers:
-                    why += f", even after {turn} timeouts with no more messages lost. The run shows the first two."
-                    del self.events[ends[SHOWN_TIMEOUTS] :]
-                else:
-                    why += ". At the end of this run, no timer is set and every message has been delivered or lost."
-                self.stall = ends[0], why
-                return
-            self.settle(self.apply(timers[turn % len(timers)]), self.system.nodes)
-            ends.append(len(self.events))
-            turn += 1
-
-    def expect_phases(self) -> None:
-        """Stall unless both phases have used the messages that the scripts look for, when they look for them."""
-        for kind in Prepare, Promise, Accept, Accepted:
-            if not (self.stall or any(isinstance(envelope.message, kind) for envelope in self.sent)):
-                why = f"A value is decided, but no node sends the {kind.__name__} that the starter code imports."
-                self.stall = len(self.events), f"{why} The checker needs those messages to follow a ballot."
-                self.stall_headline = "A message is missing"
-        step = next((k for k, e in zip(self.sent_at, self.sent) if isinstance(e.message, Accept)), 0)
-        if not self.stall and step and isinstance(self.events[step - 1], Timeout):
-            why = "The first Accept waits for a timer. That can be safe, but the checker can't follow such a ballot."
-            self.stall = step, f"{why} Send Accept as soon as a majority has promised."
-            self.stall_headline = "Accept is sent too late"
-
-
 def require(about: str, *groups: Iterable[Scenario]) -> Schedules:
     """Return the requirement that every script passes. In `about`, ``{}`` stands for their number."""
-    scripts = [script for group in groups for script in group]
+    scenarios = [scenario for group in groups for scenario in group]
 
     def play(protocol: type[Node]) -> Iterator[Adversary]:
-        systems = {n: System(protocol, n, halt_on_error=True, **FAULTS) for n in sorted({n for n, _ in scripts})}
+        systems = {n: System(protocol, n, halt_on_error=True, **FAULTS) for n in _list_sizes(scenarios)}
         with ExitStack() as stack:
             for system in systems.values():
                 stack.enter_context(system.memoize())
-            for n, script in scripts:
+            for n, script in scenarios:
                 yield PaxosAdversary(systems[n]).play(script)
 
-    return Schedules(about.format(len(scripts)), play, SAFETY)
+    return Schedules(about.format(len(scenarios)), play, SAFETY)
+
+
+def _list_sizes(scenarios: Iterable[Scenario]) -> list[int]:
+    return sorted({n for n, _ in scenarios})
 
 
 def start_both(system: System) -> Run:
     """Return the run in which A and B each start a ballot, even if they wait for a timer to do so."""
-    return Run(system, PaxosAdversary(system.replace(timeouts=None)).play("start A; start B").events)
+    adversary = PaxosAdversary(system.replace(timeouts=None)).play("start A; start B")
+    return Run(system, adversary.events)
 
 
 def rename(script: str, names: Sequence[str]) -> str:
     """Replace A with the first of `names`, B with the second, and so on."""
-    mapping = dict(zip(NAMES, names))
-    return "; ".join(" ".join(mapping.get(word, word) for word in call.split()) for call in script.split(";"))
+    new_names = dict(zip(NAMES, names))
+    calls = []
+    for call in script.split(";"):
+        calls.append(" ".join(new_names.get(word, word) for word in call.split()))
+    return "; ".join(calls)
 
 
-def mirror(scripts: Sequence[Scenario]) -> Iterator[Scenario]:
-    """Yield the scripts, and then again with the order of the values, the proposers, or both reversed."""
-    for prefix in "", "use_numbers;":
-        for names in "AB", "BA":
-            yield from ((n, prefix + rename(script, names)) for n, script in sorted(scripts, key=lambda pair: pair[0]))
+def mirror(scenarios: Sequence[Scenario]) -> Iterator[Scenario]:
+    """Yield the scripts, and then again with the order of the values, the proposers, or both reversed.
 
-
-def list_lone_proposers(*sizes: int) -> Iterator[Scenario]:
-    """Yield runs without faults, in which each node in turn is the only proposer."""
-    for prefix in "", "use_numbers;":
-        for n in sizes:
-            yield from (
-                (n, f"{prefix}request {name}; expect {' '.join(NAMES[:n])}; expect_phases") for name in NAMES[:n]
-            )
-
-
-def list_survivors(n: int, count: int) -> Iterator[Scenario]:
-    """Yield a run for each set of `count` nodes and each proposer in it, after the other nodes have crashed."""
-    for group in combinations(NAMES[:n], count):
-        crashes = "".join(f"crash {name}; " for name in NAMES[:n] if name not in group)
-        yield from ((n, f"{crashes}request {name}; expect {' '.join(group)}") for name in group)
-
-
-def list_rivals() -> Iterator[Scenario]:
-    """Yield runs in which any two of five nodes number their ballots without having heard from each other."""
-    for pair in combinations(NAMES, 2):
-        names = [*pair, *(name for name in NAMES if name not in pair)]
-        for retry in "", "start A; ":
-            yield 5, rename(f"propose A; {retry}propose B; ask A C D; ask B D E; win A C D; win B D E", names)
+    Each pass starts with the smallest clusters, whose failures are the easiest to follow.
+    """
+    for prefix, names, size in product(PREFIXES, ["AB", "BA"], _list_sizes(scenarios)):
+        for n, script in scenarios:
+            if n == size:
+                yield n, prefix + rename(script, names)
 
 
 def permute(n: int, *scripts: str) -> Iterator[Scenario]:
     """Yield the scripts with every assignment of nodes to their roles."""
-    return ((n, rename(script, names)) for script in scripts for names in permutations(NAMES[:n]))
+    for script in scripts:
+        for names in permutations(NAMES[:n]):
+            yield n, rename(script, names)
+
+
+def list_lone_proposers(*sizes: int) -> Iterator[Scenario]:
+    """Yield runs without faults, in which each node in turn is the only proposer."""
+    for prefix, n in product(PREFIXES, sizes):
+        everyone = " ".join(NAMES[:n])
+        for proposer in NAMES[:n]:
+            yield n, f"{prefix}request {proposer}; expect {everyone}; expect_phases"
+
+
+def list_survivors(n: int, count: int) -> Iterator[Scenario]:
+    """Yield a run for each set of `count` nodes and each proposer in it, after the other nodes have crashed."""
+    for survivors in combinations(NAMES[:n], count):
+        crashes = "".join(f"crash {name}; " for name in NAMES[:n] if name not in survivors)
+        for proposer in survivors:
+            yield n, f"{crashes}request {proposer}; expect {' '.join(survivors)}"
+
+
+def list_rivals() -> Iterator[Scenario]:
+    """Yield runs in which any two of five nodes number their ballots without having heard from each other."""
+    for rivals in combinations(NAMES, 2):
+        others = [name for name in NAMES if name not in rivals]
+        for retry in "", "start A; ":
+            script = f"propose A; {retry}propose B; ask A C D; ask B D E; win A C D; win B D E"
+            yield 5, rename(script, [*rivals, *others])
 
 
 def generate(sizes: Sequence[int], count: int, seed: int) -> Iterator[Scenario]:
     """Yield random scripts of three to five ballots, each cut short or disturbed by old messages and restarts."""
     rng = random.Random(seed)
-    for number in range(count):
-        names, calls = NAMES[: sizes[number % len(sizes)]], ["use_numbers"] * rng.randint(0, 1)
-        proposers, half = rng.sample(names, rng.randint(2, 3)), len(names) // 2
-        for node in (proposers * 3)[: rng.randint(3, 5)]:
-            others = [name for name in names if name != node]
-            calls.append(f"lead {node} {' '.join(rng.sample(others, half))}")
-            calls.append(f"win {node} {' '.join(rng.sample(others, rng.randint(half - 1, half)))}")
+    for n in islice(cycle(sizes), count):
+        names = NAMES[:n]
+        calls = []
+        if rng.randint(0, 1):
+            calls.append("use_numbers")
+        proposers = rng.sample(names, rng.randint(2, 3))
+        for proposer in islice(cycle(proposers), rng.randint(3, 5)):
+            calls += _generate_ballot(rng, proposer, names)
         for _ in range(rng.randint(2, 6)):
-            a, b, kind = *rng.sample(names, 2), rng.choice(list(MESSAGES))
-            options = [f"{call} {rng.choice(proposers)} {b}" for call in ("ask", "win")]
-            options += [f"start {a}", f"reboot {a}", f"replay {a}", f"replay {a} {kind}", f"send {a} {b} {kind}"]
-            calls.insert(rng.randint(2, len(calls)), rng.choice(options))
-        yield len(names), "; ".join(calls)
+            disturbances = _generate_disturbances(rng, proposers, names)
+            calls.insert(rng.randint(2, len(calls)), rng.choice(disturbances))
+        yield n, "; ".join(calls)
+
+
+def _generate_ballot(rng: random.Random, proposer: str, names: str) -> list[str]:
+    """Return the calls of a ballot that finishes phase 1, and may be one vote short in phase 2."""
+    others = [name for name in names if name != proposer]
+    needed = len(names) // 2  # besides the proposer
+    promisers = rng.sample(others, needed)
+    voters = rng.sample(others, rng.randint(needed - 1, needed))
+    return [f"lead {proposer} {' '.join(promisers)}", f"win {proposer} {' '.join(voters)}"]
+
+
+def _generate_disturbances(rng: random.Random, proposers: list[str], names: str) -> list[str]:
+    """Return one random call of each kind that can interfere with a ballot."""
+    node, other = rng.sample(names, 2)
+    kind = rng.choice(list(MESSAGES))
+    return [
+        f"ask {rng.choice(proposers)} {other}",
+        f"win {rng.choice(proposers)} {other}",
+        f"start {node}",
+        f"reboot {node}",
+        f"replay {node}",
+        f"replay {node} {kind}",
+        f"send {node} {other} {kind}",
+    ]

@@ -1,4 +1,8 @@
-"""The Paxos challenges."""
+"""The Paxos challenges: write the acceptor, write the proposer, write all of it, and choose smaller quorums.
+
+Each lists its requirements in grading order. `require` plays scripts from `schedules`, and a `Case` searches every
+schedule of a small system. The scripts come first, because they are fast and their failures are easy to follow.
+"""
 
 from pathlib import Path
 
@@ -8,7 +12,9 @@ from consensus_book.challenges.paxos.schedules import require
 from consensus_book.grading.exercise import SAFETY, Case, Exercise
 
 FOLDER = Path(__file__).parent
-THROUGH_C = (0, 2), (2, 0), (1, 2), (2, 1)
+A, B, C = range(3)
+THROUGH_C = (A, C), (C, A), (B, C), (C, B)  # the links of a network in which A and B can't reach each other
+
 SCRIPTED = (
     require(
         "Progress: every node decides, whichever node proposes ({} runs with 3 or 5 nodes)",
@@ -41,22 +47,37 @@ RANDOM = require(
 SEARCHES = (
     Case(network="lossy", properties=SAFETY, sometimes=(), description="3 nodes, two proposers and a lossy network"),
     Case(
-        network="lossy", links=THROUGH_C, timeouts=1, crashes=1, restarts=1, properties=SAFETY, sometimes=(),
+        network="lossy",
+        links=THROUGH_C,
+        timeouts=1,
+        crashes=1,
+        restarts=1,
+        properties=SAFETY,
+        sometimes=(),
         description="3 nodes, two proposers that can only reach C, a lossy network, one timeout and one restart",
     ),
-)  # fmt: skip
+)
 # Without the scaffolding, nodes may broadcast every vote and keep every reply, which takes far more configurations.
 SMALL_SEARCHES = (
     Case(
-        network="lossy", links=THROUGH_C, crashes=1, restarts=1, properties=SAFETY, sometimes=(),
+        network="lossy",
+        links=THROUGH_C,
+        crashes=1,
+        restarts=1,
+        properties=SAFETY,
+        sometimes=(),
         description="3 nodes, two proposers that can only reach C, a lossy network and one restart",
         opening=schedules.start_both,
     ),
     Case(
-        network="fifo", links=THROUGH_C, timeouts=1, properties=SAFETY, sometimes=(),
+        network="fifo",
+        links=THROUGH_C,
+        timeouts=1,
+        properties=SAFETY,
+        sometimes=(),
         description="3 nodes, two proposers that can only reach C, messages in order and one timeout",
     ),
-)  # fmt: skip
+)
 HINTS = {
     "Agreement": "Find the first value that a majority voted for in one ballot. Why did a higher ballot not adopt it?",
     "Validity": "Where did this value come from? A ballot proposes a reported vote or its client's value.",
@@ -150,7 +171,10 @@ flexible_quorums = Exercise(
             schedules.permute(4, "lead A B C D; crash C; crash D; win A B; expect A"),
         ),
         Case(
-            n=4, network="lossy", properties=SAFETY, sometimes=(),
+            n=4,
+            network="lossy",
+            properties=SAFETY,
+            sometimes=(),
             description="4 nodes, two proposers, a lossy network and no retries",
         ),
         require(
@@ -165,6 +189,6 @@ flexible_quorums = Exercise(
         "unreachable": "Count the nodes that are still running. Which phase is waiting for more replies than it needs?",
     },
     diagnose=diagnose_quorums,
-)  # fmt: skip
+)
 
 EXERCISES = (paxos_acceptor, paxos_proposer, write_paxos, flexible_quorums)

@@ -7,7 +7,21 @@ from consensus_lab import Crash, Run, Timeout
 
 FOLDER = Path(__file__).parent
 A, B, C, D, E = range(5)
-ORDER = {"proposals": ((A, "shipped"), (B, "canceled")), "sometimes": can_decide("shipped", "canceled")}
+CLICKS = ((A, "shipped"), (B, "canceled"))
+EITHER_CAN_WIN = can_decide("shipped", "canceled")
+
+
+def _switch_off_early(client: int, value: str) -> Case:
+    """Return a case with a single client. With two, one request could be lost unnoticed."""
+    return Case(
+        proposals=((client, value),),
+        sometimes=can_decide(value),
+        timeouts=None,
+        crashes=1,
+        opening=lambda system: Run(system).then(Timeout(C, "maintenance"), Crash(C)),
+        description=f"3 nodes, one client at {'AB'[client]}, and C is switched off as soon as it may be",
+    )
+
 
 hand_over = Exercise(
     "hand_over",
@@ -20,23 +34,22 @@ hand_over = Exercise(
     "answer. You can change any method or message, but keep the timer.",
     "Handover",
     (
-        Case(**ORDER, description="3 nodes, no move"),
-        Case(**ORDER, timeouts=None, description="3 nodes, a move at any time"),
-        *(
-            Case(  # with two clients, one request could be lost unnoticed
-                proposals=((node, value),), sometimes=can_decide(value), timeouts=None, crashes=1,
-                opening=lambda system: Run(system).then(Timeout(C, "maintenance"), Crash(C)),
-                description=f"3 nodes, one client at {'AB'[node]}, and C is switched off as soon as it may be",
-            )
-            for node, value in ORDER["proposals"]
-        ),
+        Case(proposals=CLICKS, sometimes=EITHER_CAN_WIN, description="3 nodes, no move"),
+        Case(proposals=CLICKS, sometimes=EITHER_CAN_WIN, timeouts=None, description="3 nodes, a move at any time"),
+        _switch_off_early(A, "shipped"),
+        _switch_off_early(B, "canceled"),
         Case(
-            proposals=((A, "Ada"), (C, "Grace")), sometimes=(), crashes=1,
+            proposals=((A, "Ada"), (C, "Grace")),
+            sometimes=(),
+            crashes=1,
             opening=lambda system: Run(system).then(Crash(B)),
             description="3 nodes, no move, and B is down",
         ),
         Case(
-            n=5, proposals=((C, "Ada"), (E, "Grace")), sometimes=can_decide("Ada", "Grace"), timeouts=None,
+            n=5,
+            proposals=((C, "Ada"), (E, "Grace")),
+            sometimes=can_decide("Ada", "Grace"),
+            timeouts=None,
             description="5 nodes, a move at any time",
         ),
     ),
@@ -49,7 +62,7 @@ hand_over = Exercise(
         "Validity": "Where did the decided value come from? It has to be one that a client proposed.",
         "unreachable": "Any client's request must be able to win, and until the timer fires, C has to answer.",
     },
-)  # fmt: skip
+)
 
 single_coordinator = Exercise(
     "single_coordinator",

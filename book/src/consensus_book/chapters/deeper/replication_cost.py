@@ -12,6 +12,7 @@ https://doi.org/10.1145/3299869.3319893.
 from collections import Counter
 from collections.abc import Callable
 from functools import cache
+from itertools import pairwise
 from random import Random
 from statistics import fmean
 from typing import NamedTuple
@@ -74,53 +75,61 @@ def measure_costs(
     >>> measure_costs(MultiPaxos, clients=1)
     Costs(messages=8.0, latency=4.0, slowest=4.0, throughput=0.25, load=8.0)
     """
-    simulation = _create_simulation(protocol, clients, n, commands, delay, seed)
+    proposals = dict.fromkeys(range(n, n + clients), (protocols.Add(1),) * commands)
+    system = System([_with_counter(protocol)] * n + [Client] * clients, proposals=proposals)
+    simulation = Simulation(system, seed, delay=delay)
     simulation.run(until=TIME_LIMIT, max_events=1_000_000)
     run = simulation.to_run()
-    replies = _collect_reply_times(run)
-    for client in range(n, n + clients):
-        if len(replies[client]) < commands:
+
+    reply_times = [_list_reply_times(run, client) for client in proposals]
+    for times in reply_times:
+        if len(times) < commands:
             raise ProtocolError(
-                f"{run.system}: a client got only {len(replies[client])} of {commands} replies by time {TIME_LIMIT}"
+                f"{run.system}: a client got only {len(times)} of {commands} replies by time {TIME_LIMIT}"
             )
-    start = max(times[0] for times in replies.values())
-    end = min(times[-1] for times in replies.values())
-    pairs = [pair for times in replies.values() for pair in zip(times, times[1:])]  # (request, reply) times
-    latencies = [current - previous for previous, current in pairs if start <= previous and current <= end]
-    completed = sum(start < time <= end for times in replies.values() for time in times)
-    sent, load = 0, Counter()
+    return _measure_steady_state(run, reply_times)
+
+
+def _measure_steady_state(run: Run, reply_times: list[list[float]]) -> Costs:
+    """Measure the period in which every client is active, given the times of each client's replies."""
+    start = max(times[0] for times in reply_times)
+    end = min(times[-1] for times in reply_times)
+
+    latencies = []
+    completed = 0
+    for times in reply_times:
+        completed += sum(start < time <= end for time in times)
+        for requested, answered in pairwise(times):  # A client sends each command when the previous one is answered.
+            if start <= requested and answered <= end:
+                latencies.append(answered - requested)
+
+    sent = 0
+    load = Counter()
     for record in run.message_records:
         if start <= run.times[record.sent - 1] < end:
             sent += 1
             load.update((record.envelope.sender, record.envelope.receiver))
     busiest = max(load[server] for server in run.system.servers)
+
     return Costs(
-        sent / completed,
-        fmean(latencies),
-        max(latencies),
-        completed / (end - start),
-        busiest / completed,
-    )
-
-
-def _create_simulation(
-    protocol: type[Node], clients: int, n: int, commands: int, delay: Callable[[Random], float], seed: int
-) -> Simulation:
-    proposals = dict.fromkeys(range(n, n + clients), (protocols.Add(1),) * commands)
-    return Simulation(
-        System([_with_counter(protocol)] * n + [Client] * clients, proposals=proposals), seed, delay=delay
+        messages=sent / completed,
+        latency=fmean(latencies),
+        slowest=max(latencies),
+        throughput=completed / (end - start),
+        load=busiest / completed,
     )
 
 
 @cache
 def _with_counter(protocol: type[Node]) -> type[Node]:
+    """Return a subclass whose state machine is a counter."""
     return type(protocol.__name__, (protocol,), {"machine": protocols.Counter()})
 
 
-def _collect_reply_times(run: Run) -> dict[int, list[float]]:
-    """Return the time of the first reply to each command, by client."""
-    times = {}
+def _list_reply_times(run: Run, client: int) -> list[float]:
+    """Return the time of the first reply to each of a client's commands."""
+    times_by_serial = {}
     for event, time in zip(run.events, run.times):
-        if isinstance(event, Deliver) and isinstance(event.envelope.message, Answer):
-            times.setdefault(event.node, {}).setdefault(event.envelope.message.serial, time)
-    return {client: [*times.get(client, {}).values()] for client in run.system.nodes[len(run.system.servers) :]}
+        if isinstance(event, Deliver) and event.node == client and isinstance(event.envelope.message, Answer):
+            times_by_serial.setdefault(event.envelope.message.serial, time)
+    return list(times_by_serial.values())

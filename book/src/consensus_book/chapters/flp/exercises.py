@@ -8,6 +8,7 @@ from consensus_lab import always
 
 FOLDER = Path(__file__).parent
 
+TWO_AGAINST_TWO = ((0, "red"), (1, "blue"), (2, "red"), (3, "blue"))
 # Agreement() is inconclusive if nobody ever decides, but that's an acceptable result for a tied round.
 NO_DISAGREEMENT = always(lambda c: len(set(c.decisions.values())) <= 1, "Agreement")
 
@@ -22,7 +23,7 @@ one_sided_round = Exercise(
     "Round",
     (
         Case(proposals=((0, "red"), (1, "blue"), (2, "red")), properties=SAFETY, sometimes=can_decide("red")),
-        Case(n=4, proposals=tuple(enumerate(["red", "blue"] * 2)), properties=(NO_DISAGREEMENT,), sometimes=()),
+        Case(n=4, proposals=TWO_AGAINST_TWO, properties=(NO_DISAGREEMENT,), sometimes=()),
         Case(proposals=((0, "red"), (1, "blue"), (2, "blue")), properties=SAFETY, sometimes=can_decide("blue")),
         sample_elections(("red", "blue", "amber")),
     ),

@@ -1,12 +1,16 @@
-"""A widget in which the reader schedules events to keep a protocol undecided."""
+"""The widget of the adversary game, in which the reader schedules events to keep a protocol undecided.
+
+Each opponent is a *level*, with a first position and a demonstration that the FLP adversary plays for "Show me".
+`game_requests` judges the later moves, and ``web/book/games/`` draws the board.
+"""
 
 import re
 from collections.abc import Mapping
-from typing import Any
+from typing import NotRequired, TypedDict
 
 from consensus_book.chapters.flp.adversary import play_adversary
 from consensus_book.chapters.flp.game_requests import build_hint, build_opening, judge
-from consensus_book.games.positions import MAX_EVENTS, build_demo, build_start
+from consensus_book.games.positions import MAX_EVENTS, Demo, Position, build_demo, build_start
 from consensus_book.protocols import BenOr
 from consensus_lab import Node, ProtocolError, Run, System
 from consensus_lab.model.events import without_choices
@@ -17,18 +21,41 @@ from consensus_lab.widgets.base import BaseWidget
 from consensus_lab.widgets.stage_requests import apply_with_random_choices
 
 OPPONENTS = {
-    "Coordinator": Coordinator, "Majority vote": MajorityVote, "Tie-break": TieBreakVote, "Ben-Or": BenOr,
-}  # fmt: skip
+    "Coordinator": Coordinator,
+    "Majority vote": MajorityVote,
+    "Tie-break": TieBreakVote,
+    "Ben-Or": BenOr,
+}
 PROPOSALS = {0: "red", 1: "blue"}
 GOAL = "How long can you keep both colors possible?"
 MORAL = "Every message arrives and every timer fires, but always just too late to settle anything."
 DEMO_ROUNDS = 4
-CARD_FIELDS = 2
+MAX_CARD_FIELDS = 2
+
 Opponent = type[Node] | System
 Opponents = Opponent | list[Opponent] | tuple[Opponent, ...] | Mapping[str, Opponent]
 
 
-class AdversaryGame(BaseWidget):
+class Level(TypedDict):
+    """A game against one opponent."""
+
+    name: str
+    goal: str
+    fields: list[list[str]]  # on each node's card
+    start: Position
+    demo: Demo
+
+
+class GamePayload(TypedDict):
+    """Every level of the game."""
+
+    version: int
+    title: str
+    levels: list[Level]
+    source: NotRequired[str]  # the code of protocols that are defined in the notebook
+
+
+class AdversaryGame(BaseWidget[GamePayload]):
     """A game in which the reader chooses each event and tries to keep the system bivalent.
 
     Parameters
@@ -46,16 +73,20 @@ class AdversaryGame(BaseWidget):
     AdversaryGame('Coordinator')
     """
 
-    kind, heading = "adversary_game", "What the adversary does"
+    kind = "adversary_game"
+    heading = "What the adversary does"
     bundle = "book"
 
     def __init__(self, opponents: Opponents | None = None, *, title: str = "You are the network") -> None:
         self._systems = _build_systems(OPPONENTS if opponents is None else opponents)
-        self._classes = list(dict.fromkeys(cls for system in self._systems.values() for cls in system.classes))
+        classes = [cls for system in self._systems.values() for cls in system.classes]
+        self._classes = list(dict.fromkeys(classes))
         self._demos = {name: _play_demo(system) for name, system in self._systems.items()}
         levels = [_build_level(name, demo) for name, demo in self._demos.items()]
-        payload, source = {"version": 1, "title": title, "levels": levels}, collect_source(self._classes)
-        super().__init__(payload=payload | ({"source": source} if source else {}))
+        payload: GamePayload = {"version": 1, "title": title, "levels": levels}
+        if source := collect_source(self._classes):
+            payload["source"] = source
+        super().__init__(payload)
 
     def __repr__(self) -> str:
         return f"AdversaryGame({', '.join(map(repr, self._systems))})"
@@ -83,29 +114,35 @@ def _build_systems(opponents: Opponents) -> dict[str, System]:
     if not opponents:
         raise ProtocolError("opponents must not be empty; pass protocols, such as [Coordinator, BenOr]")
     if not isinstance(opponents, Mapping):
-        names: dict[Opponent, str] = {cls: name for name, cls in OPPONENTS.items()}
-        opponents = {names.get(opponent) or _format_name(opponent): opponent for opponent in opponents}
-    return {
-        str(name): opponent
-        if isinstance(opponent, System)
-        else System(opponent, 3, PROPOSALS, crashes=1, timeouts=None)
-        for name, opponent in opponents.items()
-    }
+        opponents = {_format_name(opponent): opponent for opponent in opponents}
+    return {str(name): _build_system(opponent) for name, opponent in opponents.items()}
+
+
+def _build_system(opponent: Opponent) -> System:
+    if isinstance(opponent, System):
+        return opponent
+    return System(opponent, 3, PROPOSALS, crashes=1, timeouts=None)
 
 
 def _format_name(opponent: Opponent) -> str:
-    """Derive a display name from an opponent's class names."""
+    """Return an opponent's name in `OPPONENTS`, or else its class names with spaces between their words."""
+    for name, cls in OPPONENTS.items():
+        if cls is opponent:
+            return name
     classes = dict.fromkeys(opponent.classes) if isinstance(opponent, System) else [opponent]
-    return " and ".join(re.sub(r"(?<=[a-z])(?=[A-Z])", " ", getattr(cls, "__name__", "")) for cls in classes)
+    class_names = [getattr(cls, "__name__", "") for cls in classes]  # `System` reports one that isn't a class
+    return " and ".join(re.sub(r"(?<=[a-z])(?=[A-Z])", " ", name) for name in class_names)
 
 
-def _build_level(name: str, demo: Run) -> dict[str, Any]:
+def _build_level(name: str, demo: Run) -> Level:
     opening = build_opening(demo.system)
+    start = build_start(opening, judge)
+    start["hint"] = build_hint(opening)
     return {
         "name": name,
         "goal": GOAL,
         "fields": [_select_fields(cls) for cls in demo.system.classes],
-        "start": build_start(opening, judge) | {"hint": build_hint(opening)},
+        "start": start,
         "demo": build_demo(demo, judge, len(opening), MORAL),
     }
 
@@ -113,7 +150,7 @@ def _build_level(name: str, demo: Run) -> dict[str, Any]:
 def _select_fields(cls: type[Node]) -> list[str]:
     """Choose the fields on a card. Collections are left out, because the card would grow with them."""
     names = [name for name, default in cls.state_defaults.items() if isinstance(default, int | str | None)]
-    return [name for name in names if name != "role"][:CARD_FIELDS]
+    return [name for name in names if name != "role"][:MAX_CARD_FIELDS]
 
 
 def _play_demo(system: System) -> Run:

@@ -1,7 +1,12 @@
-"""Captions for a timeline of ballots, since automatic ones are about messages, which it doesn't draw."""
+"""Captions for the Paxos chapter's timelines of ballots.
+
+Automatic captions are about messages, which a timeline doesn't draw. These tell what the proposers do instead, such as
+starting phase 2. Each kind of action is told only the first time that it happens, apart from crashes and restarts.
+"""
 
 from bisect import bisect
 from collections.abc import Iterator
+from typing import NamedTuple
 
 from consensus_lab import Crash, Propose, Restart, Run
 from consensus_lab.model.text import join_words
@@ -11,6 +16,14 @@ __all__ = ["narrate_ballots"]
 
 FAULTS: dict[type, str] = {Crash: "crashes", Restart: "restarts"}
 LAG = 0.3  # virtual time from an event to its moment, in which a new bar grows long enough to see
+
+
+class _Action(NamedTuple):
+    """Something that a node does at a step."""
+
+    step: int
+    name: str  # of the node
+    text: str  # the rest of the sentence
 
 
 def narrate_ballots(run: Run) -> list[Moment]:
@@ -27,40 +40,52 @@ def narrate_ballots(run: Run) -> list[Moment]:
         The opening, the first time that a proposer gives up, retries, reaches phase 2 and decides, each crash or
         restart until then, and the end.
     """
-    opening = next((k for k, event in enumerate(run.events) if not isinstance(event, Propose)), len(run))
-    proposers = [name for name, node in zip(run.system.names, run.configurations[opening]) if node.ballot]
-    verb = "each start" if len(proposers) > 1 else "starts"
-    caption = f"{join_words(proposers)} {verb} a ballot." if proposers else ""
-    moments = [Moment(opening, caption, focus=None)]
+    opening = _count_opening_steps(run)
+    moments = [Moment(opening, _describe_opening(run, opening), focus=None)]
     actions = list(_iter_actions(run))
     told = set()
-    for i, (step, name, action) in enumerate(actions):
-        if action in told or not opening < step < len(run):
+    for index, action in enumerate(actions):
+        if action.text in told or not opening < action.step < len(run):
             continue
-        if action not in FAULTS.values():
-            told.add(action)
-        # Stop before this node moves on, and before the next thing to tell.
-        later = [k for k, other, news in actions[i + 1 :] if other == name or news not in told]
-        limit = min(later, default=len(run)) - 1
-        shown = min(bisect(run.times, run.times[step - 1] + LAG), limit)
-        moments.append(Moment(shown, f"{name} {action}.", focus=None))
+        if action.text not in FAULTS.values():
+            told.add(action.text)
+        # Show it a little later, but before this node moves on, and before the next thing to tell.
+        next_steps = [
+            later.step for later in actions[index + 1 :] if later.name == action.name or later.text not in told
+        ]
+        last_step = min(next_steps, default=len(run)) - 1
+        step_after_lag = bisect(run.times, run.times[action.step - 1] + LAG)
+        moments.append(Moment(min(step_after_lag, last_step), f"{action.name} {action.text}.", focus=None))
     return [*moments, Moment("end", "", focus=None)]
 
 
-def _iter_actions(run: Run) -> Iterator[tuple[int, str, str]]:
-    """Yield the step, the node's name and what it does, for each step of a proposer up to the first decision."""
+def _count_opening_steps(run: Run) -> int:
+    """Return the number of proposals with which a run starts."""
+    return next((index for index, event in enumerate(run.events) if not isinstance(event, Propose)), len(run))
+
+
+def _describe_opening(run: Run, step: int) -> str:
+    proposers = [name for name, node in zip(run.system.names, run.configurations[step]) if node.ballot]
+    if not proposers:
+        return ""
+    verb = "each start" if len(proposers) > 1 else "starts"
+    return f"{join_words(proposers)} {verb} a ballot."
+
+
+def _iter_actions(run: Run) -> Iterator[_Action]:
+    """Yield the faults and the proposers' actions, up to the first decision."""
     for step, event in enumerate(run.events, 1):
         name = run.system.names[event.node]
         before = run.configurations[step - 1][event.node]
         after = run.configurations[step][event.node]
         if type(event) in FAULTS:
-            yield step, name, FAULTS[type(event)]
+            yield _Action(step, name, FAULTS[type(event)])
         elif after.decided is not None:
-            yield step, name, f"gets through both phases, and decides {after.decided}"
+            yield _Action(step, name, f"gets through both phases, and decides {after.decided}")
             return
         elif before.ballot and not after.ballot:
-            yield step, name, "has been outbid, so it gives up and waits"
+            yield _Action(step, name, "has been outbid, so it gives up and waits")
         elif after.ballot != before.ballot and before.client_value is not None:
-            yield step, name, "tries again with a higher ballot, which can interrupt the others"
+            yield _Action(step, name, "tries again with a higher ballot, which can interrupt the others")
         elif before.proposal is None and after.proposal is not None:
-            yield step, name, "has promises from a majority, and starts phase 2"
+            yield _Action(step, name, "has promises from a majority, and starts phase 2")

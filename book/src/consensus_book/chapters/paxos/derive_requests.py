@@ -1,43 +1,83 @@
-"""Serialize the drafts of the Paxos derivation, with their check results, diffs and counterexamples."""
+"""The JSON that describes each draft to the widget `Derive`, and the request that checks a draft again.
+
+``web/book/derive/payload.ts`` declares the same types. The widget's payload has every result, so the page needs Python
+only when the reader presses "Rerun the search".
+"""
 
 from dataclasses import replace
+from typing import Literal, TypedDict
 
 from consensus_book.chapters.paxos.derivation import DETOURS, DRAFTS, Draft, find_fixes
 from consensus_book.grading.exercise import Case
 from consensus_lab import ProtocolError
-from consensus_lab.viz._types import JsonObject
+from consensus_lab.model.text import format_count
 from consensus_lab.viz.scene.scene import build_scene
-from consensus_lab.widgets.dispatch import Context, handler
+from consensus_lab.viz.scene.types import Scene
+from consensus_lab.widgets.dispatch import Context, Request, handler
 
 DRAFTS_BY_NAME = {draft.protocol.__name__: draft for draft in (*DRAFTS, *DETOURS)}
 SAFETY = ("Agreement", "Validity")
 
 
-def summarize_search(draft: Draft) -> JsonObject:
-    """Summarize the result of model checking a draft.
+class SearchResult(TypedDict):
+    """The result of model checking a draft."""
 
-    "holds" lists only safety properties, because a search with bounded ballots cannot establish liveness.
-    """
-    graph, run = draft.graph, draft.counterexample
-    if draft.violates:
-        assert run is not None
-        kind = "disagrees" if draft.violates == "Agreement" else "stuck"
-        reason = run.check(draft.properties)[draft.violates].reason
-    else:
-        kind, reason = "holds", ""
-    return {
-        "kind": kind,
+    kind: Literal["holds", "disagrees", "stuck"]
+    configurations: int
+    holds: list[str]  # only safety properties, because a search with bounded ballots can't establish liveness
+    breaks: str | None  # the property that is violated
+    events: int  # in the shortest counterexample
+    why: str
+
+
+class DraftSummary(TypedDict):
+    """What the widget says about a draft."""
+
+    name: str  # of its class
+    title: str
+    idea: str
+    checked: str  # the system, in words
+    found: SearchResult
+    fixes: list[str]  # the names of the drafts that try to fix it
+
+
+class DraftDetails(TypedDict):
+    """A draft's code and counterexample."""
+
+    code: str  # a diff against its predecessor
+    excerpt: str  # the key lines, also as a diff
+    scene: Scene | None
+
+
+class DraftReply(TypedDict):
+    """The reply to a "draft" request."""
+
+    draft: SearchResult
+
+
+def summarize_search(draft: Draft) -> SearchResult:
+    """Summarize the result of model checking a draft."""
+    graph = draft.graph
+    result: SearchResult = {
+        "kind": "holds",
         "configurations": len(graph),
         "holds": [name for name in SAFETY if name in graph.results and graph.results[name]],
         "breaks": draft.violates,
-        "events": len(run) if run else 0,
-        "why": reason,
+        "events": 0,
+        "why": "",
     }
+    if draft.violates:
+        run = draft.counterexample
+        assert run is not None
+        result["kind"] = "disagrees" if draft.violates == "Agreement" else "stuck"
+        result["events"] = len(run)
+        result["why"] = run.check(draft.properties)[draft.violates].reason
+    return result
 
 
-def summarize_draft(draft: Draft) -> JsonObject:
+def summarize_draft(draft: Draft) -> DraftSummary:
     """Return a draft's description, check result and candidate fixes."""
-    fixes = sorted(find_fixes(draft.protocol), key=lambda fix: fix.title)
+    fixes = sorted(find_fixes(draft.protocol), key=lambda fix: fix.title)  # so that the order gives nothing away
     return {
         "name": draft.protocol.__name__,
         "title": draft.title,
@@ -48,24 +88,31 @@ def summarize_draft(draft: Draft) -> JsonObject:
     }
 
 
-def build_draft_details(draft: Draft) -> JsonObject:
+def build_draft_details(draft: Draft) -> DraftDetails:
     """Return a draft's diff, its key lines and the scene of its shortest counterexample, if any."""
-    code = draft.diff() if draft.predecessor else "\n".join(f" {line}" for line in draft.source().splitlines())
-    run = draft.counterexample
-    scene = run and build_scene(run, draft.title, properties=draft.properties, moves=True)
+    if draft.predecessor:
+        code = draft.diff()
+    else:  # Show the whole of the first draft, as the unchanged lines of a diff.
+        code = "\n".join(f" {line}" for line in draft.source().splitlines())
+    scene = None
+    if draft.counterexample is not None:
+        scene = build_scene(draft.counterexample, draft.title, properties=draft.properties, moves=True)
     return {"code": code, "excerpt": draft.excerpt(), "scene": scene}
 
 
 def describe_bounds(draft: Draft) -> str:
     """Describe the system in which a draft is checked."""
-    text = str(Case(n=draft.n, **draft.options))
-    return f"{text}, {draft.rounds} ballot{'s' * (draft.rounds > 1)} per node" if draft.rounds else text
+    system = str(Case(n=draft.n, **draft.options))
+    if not draft.rounds:
+        return system
+    return f"{system}, {format_count(draft.rounds, 'ballot')} per node"
 
 
 @handler("draft")
-def handle_draft(request: JsonObject, _context: Context) -> JsonObject:
-    """Check the named draft again, bypassing its cached result."""
+def handle_draft(request: Request, _context: Context) -> DraftReply:
+    """Check the named draft again."""
     name = request.get("name")
     if not isinstance(name, str) or name not in DRAFTS_BY_NAME:
         raise ProtocolError(f"unknown draft {name!r}; use one of {', '.join(DRAFTS_BY_NAME)}")
-    return {"draft": summarize_search(replace(DRAFTS_BY_NAME[name]))}
+    unchecked = replace(DRAFTS_BY_NAME[name])  # a copy, which has no cached result
+    return {"draft": summarize_search(unchecked)}

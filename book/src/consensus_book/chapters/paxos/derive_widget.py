@@ -1,22 +1,41 @@
-"""A widget that derives the synod protocol by fixing one draft at a time."""
+"""The widget "Derive it", in which the reader arrives at Paxos by fixing one draft at a time.
 
-from typing import Any
+`derivation` lists the drafts, `derive_requests` describes them as JSON, and ``web/book/derive/`` draws them.
+"""
+
+from typing import TypedDict
 
 from consensus_book.chapters.paxos.derivation import DETOURS, DRAFTS, find_draft
-from consensus_book.chapters.paxos.derive_requests import DRAFTS_BY_NAME, build_draft_details, summarize_draft
+from consensus_book.chapters.paxos.derive_requests import (
+    DRAFTS_BY_NAME,
+    DraftSummary,
+    build_draft_details,
+    summarize_draft,
+)
 from consensus_book.chapters.paxos.drafts import ManyBallots
 from consensus_lab.viz import Picture, draw_run
 from consensus_lab.viz.scene.compression import pack
 from consensus_lab.widgets.base import BaseWidget
 
 
-class Derive(BaseWidget):
+class DerivePayload(TypedDict):
+    """Every draft and its result."""
+
+    version: int
+    title: str
+    steps: list[str]  # the names of the drafts that lead to Paxos; the others are wrong turns
+    drafts: list[DraftSummary]
+    packed: str  # the `DraftDetails` of each draft by name, compressed
+
+
+class Derive(BaseWidget[DerivePayload]):
     """A guided derivation of the synod: predict each draft's verdict, watch its counterexample and pick a fix.
 
     Creating the widget model-checks every draft, which takes a few seconds.
     """
 
-    kind, heading = "derive", "The drafts and their verdicts"
+    kind = "derive"
+    heading = "The drafts and their verdicts"
     bundle = "book"
 
     def __init__(self) -> None:
@@ -47,14 +66,14 @@ class Derive(BaseWidget):
         lines = []
         for number, name in enumerate(self.payload["steps"], 1):
             draft = summarize_draft(DRAFTS_BY_NAME[name])
-            lines += [
-                f"{number}. {_format_draft(draft)}",
-                *(f"   - {_format_draft(summarize_draft(DRAFTS_BY_NAME[fix]))}" for fix in draft["fixes"]),
-            ]
+            lines.append(f"{number}. {_format_draft(draft)}")
+            for fix_name in draft["fixes"]:
+                fix = summarize_draft(DRAFTS_BY_NAME[fix_name])
+                lines.append(f"   - {_format_draft(fix)}")
         return "\n".join(lines)
 
 
-def _format_draft(draft: dict[str, Any]) -> str:
+def _format_draft(draft: DraftSummary) -> str:
     result = draft["found"]
     if result["kind"] == "holds":
         outcome = f"holds in all {result['configurations']:,} configurations"

@@ -1,18 +1,25 @@
-"""The exercise in the Paxos chapter."""
+"""The exercise in the Paxos chapter, in which a proposer must *withdraw* its client's value whenever that is safe.
+
+The reader's node sets its field ``withdrawn`` to promise that the value will never be decided. Withdrawing too eagerly
+violates `Withdrawal`. Withdrawing too seldom fails `_require_progress`, or stalls one of the `SCRIPTS`.
+"""
 
 from collections.abc import Iterator
 from pathlib import Path
 
-from consensus_book.challenges.paxos.schedules import COLORS, PaxosAdversary, permute
+from consensus_book.challenges.paxos.adversary import COLORS, PaxosAdversary
+from consensus_book.challenges.paxos.schedules import permute
 from consensus_book.grading.adversary import FAULTS, Schedules
 from consensus_book.grading.exercise import SAFETY, Case, Exercise, can_decide
-from consensus_lab import Configuration, Envelope, Node, Property, Propose, Sometimes, System, Timeout, every_step
+from consensus_lab import Configuration, Envelope, Node, Property, Propose, Sometimes, System, every_step
 from consensus_lab.model.properties import CheckResult
 from consensus_lab.model.text import show
 from consensus_lab.protocols.paxos import Accept, Prepare
 
 FOLDER = Path(__file__).parent
+A, B, C = range(3)
 ROUNDS = 2  # as in the starter code
+# Calls to a `_WithdrawalAdversary`; see `consensus_book.challenges.paxos.schedules`.
 SCRIPTS = (
     # A has offered its value and then sees a rival's, but C still revives A's.
     "lead A C; lead B C; expire A; send A B Prepare; propose C; send C A Prepare; replay A Promise; expire A; "
@@ -42,29 +49,42 @@ class Withdrawal(Property):
 
 def _require_progress(node: int, own: str, other: str) -> tuple[Sometimes, ...]:
     """Require that a proposer withdraws in both situations where it can, and otherwise tries again."""
-    name, second_ballot = "ABC"[node], (2, node)
+    name = "ABC"[node]
+    first_ballot = (1, node)
+    second_ballot = (2, node)
+
+    def withdraws_in_phase_1(configuration: Configuration) -> bool:
+        proposer = configuration[node]
+        return proposer.withdrawn and proposer.promised == first_ballot and proposer.accepted is None
+
+    def withdraws_after_adopting(configuration: Configuration) -> bool:
+        proposer = configuration[node]
+        return proposer.withdrawn and proposer.accepted == (second_ballot, other)
+
+    def succeeds_on_retry(configuration: Configuration) -> bool:
+        proposer = configuration[node]
+        if proposer.decided != own or proposer.accepted != (second_ballot, own):
+            return False
+        return any(peer.accepted == (first_ballot, own) for peer in configuration)
+
     return (
-        Sometimes(
-            f"{name} withdraws {own} during phase 1",
-            lambda c: c[node].withdrawn and c[node].promised == (1, node) and c[node].accepted is None,
-        ),
-        Sometimes(
-            f"{name} withdraws {own} after it has adopted {other}",
-            lambda c: c[node].withdrawn and c[node].accepted == (second_ballot, other),
-        ),
-        Sometimes(
-            f"{name} tries again and gets {own} decided in its second ballot",
-            lambda c: c[node].decided == own and c[node].accepted == (second_ballot, own)
-            and any(peer.accepted == ((1, node), own) for peer in c),
-        ),
-    )  # fmt: skip
+        Sometimes(f"{name} withdraws {own} during phase 1", withdraws_in_phase_1),
+        Sometimes(f"{name} withdraws {own} after it has adopted {other}", withdraws_after_adopting),
+        Sometimes(f"{name} tries again and gets {own} decided in its second ballot", succeeds_on_retry),
+    )
 
 
-IS_FINAL = every_step(lambda old, new: all(b.withdrawn or not a.withdrawn for a, b in zip(old, new)), "Finality")
+def _stays_withdrawn(before: Configuration, after: Configuration) -> bool:
+    return all(new.withdrawn or not old.withdrawn for old, new in zip(before, after))
+
+
+IS_FINAL = every_step(_stays_withdrawn, "Finality")
 PROPERTIES = (Withdrawal(), *SAFETY)
 
 
-class _Adversary(PaxosAdversary):
+class _WithdrawalAdversary(PaxosAdversary):
+    """Adds the call ``expire``. Each node proposes its value in the system, where `Withdrawal` looks for it."""
+
     properties = PROPERTIES
 
     def propose(self, node: int) -> list[Envelope]:
@@ -73,21 +93,31 @@ class _Adversary(PaxosAdversary):
 
     def expire(self, node: int) -> None:
         """Fire a node's timer, and stall unless it withdraws a value that it never offered, or else tries again."""
-        name, value, before = self.system.names[node], self.system.proposals[node], self.last[node]
-        timeouts = [Timeout(node, timer) for timer in self.last.timers(node)]
-        has_retried = any(isinstance(envelope.message, Prepare) for envelope in self.apply(*timeouts))
+        before = self.last[node]
+        timeouts = self._list_timeouts(node)
+        sent = self.apply(*timeouts)
         if not timeouts or self.stall or self.last[node].withdrawn:
             return
-        if not any(isinstance(e.message, Accept) and e.message.value == value for e in self.sent):
+        name = self.system.names[node]
+        value = self.system.proposals[node]
+        offered = [envelope.message.value for envelope in self.sent if isinstance(envelope.message, Accept)]
+        has_retried = any(isinstance(envelope.message, Prepare) for envelope in sent)
+        if value not in offered:
             self.stall = len(self.events), f"{name}'s timer fires, and it doesn't withdraw {show(value)}."
-        elif before.promised[0] < ROUNDS and not has_retried:
+        elif _get_round(before.promised) < ROUNDS and not has_retried:
             self.stall = len(self.events), f"{name}'s timer fires, and it neither withdraws nor starts a ballot."
 
 
-def _play(protocol: type[Node]) -> Iterator[_Adversary]:
+def _get_round(ballot: tuple[int, int]) -> int:
+    round, *_ = ballot
+    return round
+
+
+def _play(protocol: type[Node]) -> Iterator[_WithdrawalAdversary]:
     system = System(protocol, 3, dict(enumerate(COLORS[:3])), halt_on_error=True, **FAULTS)
     with system.memoize():
-        yield from (_Adversary(system).play(script) for _, script in permute(3, *SCRIPTS))
+        for _, script in permute(3, *SCRIPTS):
+            yield _WithdrawalAdversary(system).play(script)
 
 
 withdraw = Exercise(
@@ -101,11 +131,13 @@ withdraw = Exercise(
     "ballot otherwise. It can't wait for more messages, and no two clients propose the same value.",
     "Impatient",
     (
-        Case(proposals=((0, "red"),), timeouts=2, properties=(*PROPERTIES, IS_FINAL), sometimes=can_decide("red")),
-        Case(timeouts=None, properties=PROPERTIES, sometimes=_require_progress(0, "red", "blue")),
+        Case(proposals=((A, "red"),), timeouts=2, properties=(*PROPERTIES, IS_FINAL), sometimes=can_decide("red")),
+        Case(timeouts=None, properties=PROPERTIES, sometimes=_require_progress(A, "red", "blue")),
         Case(
-            proposals=((1, "Ada"), (2, "Grace")), timeouts=1, properties=PROPERTIES,
-            sometimes=_require_progress(2, "Grace", "Ada"),
+            proposals=((B, "Ada"), (C, "Grace")),
+            timeouts=1,
+            properties=PROPERTIES,
+            sometimes=_require_progress(C, "Grace", "Ada"),
         ),
         Schedules("Withdrawal, Agreement, Validity and progress: scripts with three proposers", _play, PROPERTIES),
     ),
@@ -119,6 +151,6 @@ withdraw = Exercise(
         "unreachable": "In that situation, which other nodes could have heard of the client's value? If none, the "
         "node must withdraw. Otherwise it must try again.",
     },
-)  # fmt: skip
+)
 
 EXERCISES = (withdraw,)

@@ -1,4 +1,8 @@
-"""The listings in the Paxos chapter."""
+"""The listings in the Paxos chapter: what Check verifies about a reader's edit of each, and which edits to suggest.
+
+Paxos has too many schedules to search them all while a reader waits. So each case narrows the system, either with
+``links`` that connect only some nodes, or with an ``opening`` that every schedule starts with.
+"""
 
 from consensus_book.grading.exercise import SAFETY
 from consensus_book.grading.listing import TERMINATION, Listing, Suggestion, can_all_decide, create_case
@@ -12,17 +16,21 @@ IMPORTS = (
 )
 FIELDS = "promised", "accepted", "proposal"
 MAX_SHORTCUT_STATES = 1_000  # the printed code needs 219
-THROUGH_C = frozenset({(A, C), (C, A), (B, C), (C, B)})
-OVERLAP_AT_C = THROUGH_C | {(A, D), (D, A), (B, E), (E, B)}
+THROUGH_C = frozenset({(A, C), (C, A), (B, C), (C, B)})  # A and B can reach only C
+OVERLAP_AT_C = THROUGH_C | {(A, D), (D, A), (B, E), (E, B)}  # so their only majorities are ACD and BCE
 
 
 class VoteValidity(Property):
     """Acceptors only vote for values that were proposed. Validity would miss a chosen None, which nobody can decide."""
 
     def check(self, configuration: Configuration) -> CheckResult:
-        for i, name in enumerate(configuration.system.names):
-            if (vote := configuration[i].accepted) and vote[1] not in configuration.proposed:
-                return (i,), f"{name} voted for {vote[1]}, which no client asked for"
+        for node, name in enumerate(configuration.system.names):
+            vote = configuration[node].accepted
+            if not vote:
+                continue
+            _ballot, value, *_ = vote  # a reader's edit may add to it
+            if value not in configuration.proposed:
+                return (node,), f"{name} voted for {value}, which no client asked for"
         return None
 
 

@@ -8,6 +8,9 @@ from consensus_lab import Node, Propose, Run, Script, System, Timeout
 from consensus_lab.protocols import Synod
 from consensus_lab.protocols.paxos import Accept, Prepare, Promise
 
+A, B, C = range(3)
+PROPOSALS = {A: "red", B: "blue"}
+
 
 def build_duel(ballots: int, protocol: type[Node] = Synod) -> Run:
     """Build a run in which two proposers take turns starting `ballots` ballots and no node decides.
@@ -26,13 +29,17 @@ def build_duel(ballots: int, protocol: type[Node] = Synod) -> Run:
     >>> len(run), run.decisions
     (26, {})
     """
-    script = Script(System(protocol, 3, {0: "red", 1: "blue"}, timeouts=None), strict=False)
+    script = Script(System(protocol, 3, PROPOSALS, timeouts=None), strict=False)
+    proposer, rival = A, B
     for number in range(ballots):
         if script.last.decisions:  # possible if a reader has edited the protocol
             break
-        proposer, rival, third = number % 2, 1 - number % 2, 2
-        script.apply(Propose(proposer, script.system.proposals[proposer]) if number < 2 else Timeout(proposer, "retry"))
-        script.deliver(proposer, third, Prepare).deliver(proposer, rival, Prepare)
-        script.deliver(third, proposer, Promise).deliver(rival, proposer, Promise)
-        script.deliver(rival, third, Accept).deliver(rival, proposer, Accept)
+        if number < len(PROPOSALS):
+            script.apply(Propose(proposer, PROPOSALS[proposer]))
+        else:
+            script.apply(Timeout(proposer, "retry"))
+        script.deliver(proposer, C, Prepare).deliver(proposer, rival, Prepare)
+        script.deliver(C, proposer, Promise).deliver(rival, proposer, Promise)
+        script.deliver(rival, C, Accept).deliver(rival, proposer, Accept)  # from the previous ballot, and too late
+        proposer, rival = rival, proposer
     return script.run

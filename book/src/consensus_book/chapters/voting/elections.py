@@ -1,6 +1,12 @@
-"""Sample elections in clusters that are too large to search, for the exercises in which every node votes."""
+"""Sample elections in clusters that are too large to search, for the exercises in which every node votes.
+
+A wrong quorum can pass with three or four nodes, so `sample_elections` tries every split of the votes in clusters of
+up to seven. Each split is played twice: once with the voters for each value cut off from the rest at first, and once
+with the messages in any order. The random orders are seeded, so a verdict is repeatable.
+"""
 
 import random
+from collections import Counter
 from collections.abc import Iterator, Sequence
 from functools import partial
 from itertools import combinations_with_replacement
@@ -23,7 +29,10 @@ class Election(Adversary):
         self.apply(*(Propose(node, value) for node, value in self.system.proposals.items()))
 
     def deliver_randomly(self, rng: random.Random, within_parties: bool = False) -> None:
-        """Deliver the messages sent so far in random order, firing timers as early as possible."""
+        """Deliver the messages sent so far in random order, firing timers as early as possible.
+
+        With `within_parties`, deliver only those between nodes that vote for the same value.
+        """
         votes = self.system.proposals
         for envelope in rng.sample(self.sent, len(self.sent)):
             if not within_parties or votes[envelope.sender] == votes[envelope.receiver]:
@@ -32,9 +41,29 @@ class Election(Adversary):
 
     def expect_decisions(self, nodes: Sequence[int], situation: str) -> None:
         """Record a stall unless these nodes have decided."""
-        if not self.stall and (waiting := [self.system.names[i] for i in nodes if i not in self.last.decisions]):
+        waiting = [self.system.names[node] for node in nodes if node not in self.last.decisions]
+        if waiting and not self.stall:
             verb = "has" if len(waiting) == 1 else "have"
             self.stall = len(self.events), f"{situation}, but {join_words(waiting)} {verb} not decided."
+
+    def vote_in_partitions(self, rng: random.Random) -> None:
+        """Let nodes hear only from those that vote as they do. A bare majority has to decide without the others."""
+        votes = self.system.proposals
+        tally = Counter(votes.values())
+        majority = self.system.n // 2 + 1
+        winners = [node for node, value in votes.items() if tally[value] >= majority]
+        self.apply(*map(Crash, winners[majority:]))
+        self.vote()
+        self.deliver_randomly(rng, within_parties=True)
+        self.expect_decisions(winners[:majority], "A majority have heard each other's votes")
+
+    def finish(self, rng: random.Random, breaks_ties: bool) -> None:
+        """Deliver every message. If nobody has crashed, a unanimous vote must decide, or any vote if `breaks_ties`."""
+        self.deliver_randomly(rng)
+        self.settle(self.sent.copy(), self.system.nodes)
+        is_unanimous = len(set(self.system.proposals.values())) == 1
+        if not self.last.crashed and (breaks_ties or is_unanimous):
+            self.expect_decisions(self.system.nodes, "Every vote has arrived")
 
 
 def sample_elections(values: Sequence[str], breaks_ties: bool = False) -> Schedules:
@@ -58,25 +87,27 @@ def sample_elections(values: Sequence[str], breaks_ties: bool = False) -> Schedu
 
 def _play(values: Sequence[str], breaks_ties: bool, protocol: type[Node]) -> Iterator[Election]:
     rng = random.Random(0)
+    for split in _iter_splits(values):
+        n = len(split)
+        votes = dict(enumerate(rng.sample(split, n)))
+        system = System(protocol, n, votes, crashes=None, timeouts=None, halt_on_error=True)
+        with system.memoize():
+            partitioned = Election(system)
+            partitioned.vote_in_partitions(rng)
+            partitioned.finish(rng, breaks_ties)
+            yield partitioned
+
+            connected = Election(system)
+            connected.vote()
+            connected.finish(rng, breaks_ties)
+            yield connected
+
+
+def _iter_splits(values: Sequence[str]) -> Iterator[tuple[str, ...]]:
+    """Yield the ways in which each size of cluster can divide its votes, such as ("red", "red", "blue")."""
     for n in SIZES:
         for split in combinations_with_replacement(values, n):
             counts = [split.count(value) for value in values]
-            if any(counts[2:]) and counts != sorted(counts):  # try a third value in only one of the permutations
-                continue
-            votes = dict(enumerate(rng.sample(split, n)))
-            system = System(protocol, n, votes, crashes=None, timeouts=None, halt_on_error=True)
-            winners = [node for node, value in votes.items() if 2 * split.count(value) > n]
-            with system.memoize():
-                for is_partitioned in True, False:
-                    election = Election(system)
-                    if is_partitioned:  # a majority has to manage without the others
-                        election.apply(*map(Crash, winners[n // 2 + 1 :]))
-                    election.vote()
-                    if is_partitioned:
-                        election.deliver_randomly(rng, within_parties=True)
-                        election.expect_decisions(winners[: n // 2 + 1], "A majority have heard each other's votes")
-                    election.deliver_randomly(rng)
-                    election.settle(election.sent.copy(), system.nodes)
-                    if not election.last.crashed and (breaks_ties or len(winners) == n):
-                        election.expect_decisions(system.nodes, "Every vote has arrived")
-                    yield election
+            uses_third_value = any(counts[2:])
+            if not uses_third_value or counts == sorted(counts):  # Try a third value in only one of the permutations.
+                yield split

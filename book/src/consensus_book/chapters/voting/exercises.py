@@ -4,18 +4,25 @@ from pathlib import Path
 
 from consensus_book.chapters.voting.elections import sample_elections
 from consensus_book.grading.exercise import SAFETY, Case, Exercise, can_decide
-from consensus_lab import Propose, Run
+from consensus_lab import Propose, Run, System
 
 FOLDER = Path(__file__).parent
 BLUE_FIRST = ((0, "blue"), (1, "red"))
 LUNCH = ("tea", "soup", "cake")
 UNPROPOSED = "Where did the decided value come from? It has to be one that a node voted for."
+
+
+def _propose_all(system: System) -> Run:
+    """Let every node vote for its own proposal before it hears of any other."""
+    return Run(system).then(*(Propose(node, value) for node, value in system.proposals.items()))
+
+
 TIE = Case(
     n=4,
-    proposals=tuple(enumerate(["red", "blue"] * 2)),
+    proposals=((0, "red"), (1, "blue"), (2, "red"), (3, "blue")),
     timeouts=None,
     sometimes=(),
-    opening=lambda system: Run(system).then(*(Propose(*proposal) for proposal in system.proposals.items())),
+    opening=_propose_all,
     description="4 nodes that have voted two against two",
 )
 

@@ -1,6 +1,12 @@
-"""A puzzle with no solution: pick two majorities that have no node in common."""
+"""A puzzle with no solution: pick two majorities that have no node in common.
 
-from typing import Any, Literal, NamedTuple
+The reader toggles nodes in and out of two groups, or *sides*. A *story* says what the sides stand for: two colors in
+a vote, or the voters of one ballot and the nodes that the next ballot asks. The puzzle sends no requests. Its payload
+has every sentence, and ``web/book/majorities/majorities.tsx`` picks one and fills in the blanks.
+"""
+
+from collections.abc import Callable
+from typing import Literal, NamedTuple, TypedDict
 
 from consensus_lab import System
 from consensus_lab.protocols import MajorityVote
@@ -11,6 +17,7 @@ from consensus_lab.widgets.base import BaseWidget
 
 SIZES = range(3, 8)
 INITIAL_SIZE = 5
+RED, BLUE, GRAY = 0, 1, 4  # indexes into SLOTS
 EXAMPLE_STYLES = (
     f"text{{font:650 15px {FONT};text-anchor:middle;fill:var(--ink)}}",
     "rect{fill:var(--value);fill-opacity:.12;stroke:var(--value);stroke-width:2}",
@@ -20,17 +27,81 @@ EXAMPLE_STYLES = (
 )
 
 
-class Side(NamedTuple):
+class Toggle(NamedTuple):
+    """What a node's button shows."""
+
+    word: str
+    slot: int  # its color
+
+
+class Toggles(NamedTuple):
+    """A side's button for a node, depending on where the node is."""
+
+    outside: Toggle
+    only_here: Toggle
+    in_both: Toggle
+
+
+class Side(TypedDict):
     """The words for one of the two groups."""
 
     score: str  # follows the number of members
     action: str  # follows a node's name, to label its toggle
     unit: str  # what the group needs more of
-    toggles: list[tuple[str, int]]  # the word and color for a node outside the group, in only this one, and in both
+    toggles: Toggles
 
 
-def _judge_votes(red: bool, blue: bool) -> dict[str, str]:
-    needs = " and ".join(["red needs {0}"] * (not red) + ["blue needs {1}"] * (not blue)).capitalize()
+class Fills(NamedTuple):
+    """The color of a node, depending on the groups that it is in: a slot, or the name of a style."""
+
+    neither: int | str
+    first: int | str
+    second: int | str
+    both: int | str
+
+
+class Verdicts(TypedDict):
+    """What to say about the groups. ``{0}`` and ``{1}`` are what each still needs, and ``{shared}`` is their overlap."""
+
+    shared: str  # if they share a node
+    full: str  # if they don't, and every node is in one of them
+    open: str  # otherwise
+
+
+class Cluster(TypedDict):
+    """A size of cluster that the reader can choose."""
+
+    names: list[str]
+    majority: int
+
+
+class MajoritiesPayload(TypedDict):
+    """The whole puzzle."""
+
+    clusters: list[Cluster]
+    open: int  # the index of the first cluster to show
+    verdicts: list[list[Verdicts]]  # by whether the first group is a majority (0 or 1), and then the second
+    goal: str
+    sides: list[Side]
+    fills: Fills
+
+
+class Story(NamedTuple):
+    """What the two groups stand for."""
+
+    goal: str
+    sides: list[Side]
+    fills: Fills
+    judge: Callable[[bool, bool], Verdicts]  # given whether each group is a majority
+
+
+def _judge_votes(red_has_majority: bool, blue_has_majority: bool) -> Verdicts:
+    shortfalls = []
+    if not red_has_majority:
+        shortfalls.append("red needs {0}")
+    if not blue_has_majority:
+        shortfalls.append("blue needs {1}")
+    needs = " and ".join(shortfalls).capitalize()
     start = f"{needs}, and" if needs else "Both colors have a majority, but"
     return {
         "shared": f"{start} {{shared}} would have to vote twice.",
@@ -39,42 +110,49 @@ def _judge_votes(red: bool, blue: bool) -> dict[str, str]:
     }
 
 
-def _judge_replies(is_chosen: bool, can_propose: bool) -> dict[str, str]:
+def _judge_replies(is_chosen: bool, can_propose: bool) -> Verdicts:
     if not can_propose:
-        waiting = "The proposer needs {1}"
         return {
-            "shared": f"{waiting}, and has already heard about red from {{shared}}.",
-            "full": f"{waiting}, but everyone who’s left voted for red.",
-            "open": f"{waiting}. Click “ask” to hear from a node.",
+            "shared": "The proposer needs {1}, and has already heard about red from {shared}.",
+            "full": "The proposer needs {1}, but everyone who’s left voted for red.",
+            "open": "The proposer needs {1}. Click “ask” to hear from a node.",
         }
-    adopts = "The proposer hears about red from {shared}" + ("." if is_chosen else ", although red wasn’t chosen.")
+    if is_chosen:
+        heard = "Red was chosen. The proposer hears about red from {shared}."
+    else:
+        heard = "The proposer hears about red from {shared}, although red wasn’t chosen."
     missed = "The proposer misses red, but red wasn’t chosen. It needs {0}."
-    return {"shared": f"Red was chosen. {adopts}" if is_chosen else adopts, "full": missed, "open": missed}
+    return {"shared": heard, "full": missed, "open": missed}
 
 
-# Each has a goal, two sides, the color of a node that is in neither group, the first, the second or both, and a
-# function of whether each group is a majority. That returns what to say if the groups share a node, if they cover the
-# cluster without doing so, and otherwise. In its text, {0} and {1} are what each group still needs.
-STORIES: dict[str, tuple[str, list[Side], list[Any], Any]] = {
-    "votes": (
-        "Pick two majorities with no node in common",
-        [Side(f"for {name}", f"votes {name}", "vote", [(name, slot)] * 3) for slot, name in enumerate(SLOTS[:2])],
-        ["none", 0, 1, "both"],
-        _judge_votes,
-    ),
-    "ballots": (
-        "Get red chosen, then ask a majority that misses it",
-        [
-            Side("voted red in ballot 1", "voted red", "vote", [("red", 0)] * 3),
-            Side("answered in ballot 2", "answers", "answer", [("ask", 4), ("none", 4), ("red", 0)]),
+RED_VOTE = Toggle("red", RED)
+BLUE_VOTE = Toggle("blue", BLUE)
+VOTE_RED = Toggles(RED_VOTE, RED_VOTE, RED_VOTE)
+VOTE_BLUE = Toggles(BLUE_VOTE, BLUE_VOTE, BLUE_VOTE)
+ASK = Toggles(outside=Toggle("ask", GRAY), only_here=Toggle("none", GRAY), in_both=RED_VOTE)  # shows the answer
+STORIES = {
+    "votes": Story(
+        goal="Pick two majorities with no node in common",
+        sides=[
+            Side(score="for red", action="votes red", unit="vote", toggles=VOTE_RED),
+            Side(score="for blue", action="votes blue", unit="vote", toggles=VOTE_BLUE),
         ],
-        ["none", 0, "none", 0],
-        _judge_replies,
+        fills=Fills(neither="none", first=RED, second=BLUE, both="both"),
+        judge=_judge_votes,
+    ),
+    "ballots": Story(
+        goal="Get red chosen, then ask a majority that misses it",
+        sides=[
+            Side(score="voted red in ballot 1", action="voted red", unit="vote", toggles=VOTE_RED),
+            Side(score="answered in ballot 2", action="answers", unit="answer", toggles=ASK),
+        ],
+        fills=Fills(neither="none", first=RED, second="none", both=RED),
+        judge=_judge_replies,
     ),
 }
 
 
-class Majorities(BaseWidget):
+class Majorities(BaseWidget[MajoritiesPayload]):
     """A puzzle in which the reader tries to pick two majorities with no node in common.
 
     Parameters
@@ -88,17 +166,21 @@ class Majorities(BaseWidget):
     Majorities(3 to 7 nodes)
     """
 
-    kind, heading = "majorities", "Two majorities of five nodes"
+    kind = "majorities"
+    heading = "Two majorities of five nodes"
     bundle = "book"
 
     def __init__(self, story: Literal["votes", "ballots"] = "votes") -> None:
-        goal, self._sides, fills, judge = STORIES[story]
-        systems = [System(MajorityVote, n) for n in SIZES]
-        clusters = [{"names": list(system.names), "majority": system.initial()[0].majority} for system in systems]
-        words = {"goal": goal, "sides": [side._asdict() for side in self._sides], "fills": fills}
-        verdicts = [[judge(first, second) for second in (False, True)] for first in (False, True)]
+        goal, sides, fills, judge = STORIES[story]
         super().__init__(
-            payload={"clusters": clusters, "open": SIZES.index(INITIAL_SIZE), "verdicts": verdicts} | words
+            payload={
+                "clusters": [_describe_cluster(n) for n in SIZES],
+                "open": SIZES.index(INITIAL_SIZE),
+                "verdicts": [[judge(False, False), judge(False, True)], [judge(True, False), judge(True, True)]],
+                "goal": goal,
+                "sides": sides,
+                "fills": fills,
+            }
         )
 
     def __repr__(self) -> str:
@@ -107,15 +189,9 @@ class Majorities(BaseWidget):
     @property
     def picture(self) -> Picture:
         """Five nodes in a row, and two majorities that share the middle one."""
-        groups = "".join(
-            f'<rect style="--value:var(--{SLOTS[side.toggles[0][1]]})" '
-            f'x="{x}" y="{y}" width="260" height="100" rx="30"/>' + draw_text(x + 130, label_y, f"3 {side.score}", "")
-            for side, (x, y, label_y) in zip(self._sides, ((10, 6, 30), (190, 38, 124)))
-        )
-        nodes = "".join(
-            f'<g class="{"both" * (name == "C")}"><circle cx="{x}" cy="72" r="22"/>{draw_text(x, 77, name, "")}</g>'
-            for name, x in zip("ABCDE", range(50, 460, 90))
-        )
+        first, second = self.payload["sides"]
+        groups = _draw_group(first, x=10, y=6, label_y=30) + _draw_group(second, x=190, y=38, label_y=124)
+        nodes = "".join(_draw_node(name, x=50 + 90 * column) for column, name in enumerate("ABCDE"))
         css = "".join(f".cl-overlap {rule}" for rule in EXAMPLE_STYLES)
         svg = render_svg("cl-overlap", 460, 144, css, groups + nodes)
         return Picture(svg, f"Five nodes in a row. {self.transcript}")
@@ -123,5 +199,22 @@ class Majorities(BaseWidget):
     @property
     def transcript(self) -> str:
         """The pictured majorities, in words."""
-        first, second = (side.score for side in self._sides)
-        return f"Three {first}: A, B and C.\nThree {second}: C, D and E.\nC is in both."
+        first, second = self.payload["sides"]
+        return f"Three {first['score']}: A, B and C.\nThree {second['score']}: C, D and E.\nC is in both."
+
+
+def _describe_cluster(n: int) -> Cluster:
+    system = System(MajorityVote, n)
+    return {"names": list(system.names), "majority": system.initial()[0].majority}
+
+
+def _draw_group(side: Side, x: int, y: int, label_y: int) -> str:
+    """Draw a box around three nodes, in the side's color."""
+    color = SLOTS[side["toggles"].outside.slot]
+    box = f'<rect style="--value:var(--{color})" x="{x}" y="{y}" width="260" height="100" rx="30"/>'
+    return box + draw_text(x + 130, label_y, f"3 {side['score']}", "")
+
+
+def _draw_node(name: str, x: int) -> str:
+    style = "both" if name == "C" else ""
+    return f'<g class="{style}"><circle cx="{x}" cy="72" r="22"/>{draw_text(x, 77, name, "")}</g>'

@@ -13,14 +13,18 @@ def vote_in_turn(run: Run, first_heard: Mapping[int, int]) -> Run:
     """
     script = Script(run, strict=False)  # a crashed node receives nothing
     for voter, proposer in first_heard.items():
+        inbox = [envelope for envelope in script.undelivered if envelope.receiver == voter]
         # The chapter defines its own message classes, so go by name.
-        requests = [e for e in script.undelivered if (e.receiver, type(e.message).__name__) == (voter, "VoteFor")]
-        script.apply(*map(Deliver, sorted(requests, key=lambda request: request.sender != proposer)))
+        requests = [envelope for envelope in inbox if type(envelope.message).__name__ == "VoteFor"]
+        winning = [request for request in requests if request.sender == proposer]
+        losing = [request for request in requests if request.sender != proposer]
+        script.apply(*map(Deliver, winning + losing))
     return script.settle().run
 
 
 def hold_vote(n: int, proposals: Mapping[int, str], first_heard: Mapping[int, int]) -> Run:
     """Run `vote_in_turn` among `n` nodes. Those that neither propose nor are in `first_heard` crash before voting."""
-    crashes = [Crash(node) for node in range(n) if node not in {*proposals, *first_heard}]
-    start = Run(System(MajorityVote, n, proposals, crashes=1))
-    return vote_in_turn(start.then(*(Propose(*proposal) for proposal in proposals.items()), *crashes), first_heard)
+    system = System(MajorityVote, n, proposals, crashes=1)
+    opening = [Propose(node, value) for node, value in proposals.items()]
+    crashes = [Crash(node) for node in range(n) if node not in proposals and node not in first_heard]
+    return vote_in_turn(Run(system).then(*opening, *crashes), first_heard)

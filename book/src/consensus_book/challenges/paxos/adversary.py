@@ -1,0 +1,173 @@
+"""An adversary that drives any Paxos through the phases of its ballots, as long as it uses the chapter's messages.
+
+Its methods are the calls of the scripts in `schedules`: ``"lead A C; win A C"`` runs ``lead(0, 2)`` and then
+``win(0, 2)``. It sees only messages, decisions and armed timers, so it works whatever the fields and timers are called.
+To *stall* is to record that expected progress didn't happen, which fails the submission.
+"""
+
+from collections.abc import Sequence
+from typing import Any, Self
+
+from consensus_book.grading.adversary import NAMES, Adversary
+from consensus_book.grading.exercise import SAFETY
+from consensus_lab import Deliver, Drop, Envelope, Propose, System, Timeout
+from consensus_lab.model.ordering import canonical_key
+from consensus_lab.model.text import join_words
+from consensus_lab.protocols.paxos import Accept, Accepted, Decided, Prepare, Promise
+
+MESSAGES = {kind.__name__: kind for kind in (Prepare, Promise, Accept, Accepted, Decided)}
+COLORS = "red", "blue", "amber", "green", "violet"
+NUMBERS = 0, 10, 20, 30, 40  # these sort the other way, and the first is false
+MAX_TIMEOUTS = 20  # per node, before the adversary stops waiting for something to happen
+SHOWN_TIMEOUTS = 2  # in a run that stalls although timers keep firing
+
+
+class PaxosAdversary(Adversary):
+    """An adversary whose calls are the phases of a ballot. Each proposal has a new value."""
+
+    properties = SAFETY
+    requires_silence = True
+
+    def __init__(self, system: System) -> None:
+        super().__init__(system)
+        self._values: Sequence[Any] = COLORS
+        self._has_client: set[int] = set()
+
+    def use_numbers(self) -> None:
+        """Propose numbers instead of colors."""
+        self._values = NUMBERS
+
+    def propose(self, node: int) -> list[Envelope]:
+        """Give a node a client's value, and return what it sends."""
+        self._has_client.add(node)
+        value = self._values[len(self.last.proposed) % len(self._values)]
+        return self.apply(Propose(node, value))
+
+    def request(self, node: int) -> None:
+        """Give a node a client's value, and deliver everything that follows."""
+        self.settle(self.propose(node), self.system.nodes)
+
+    def reboot(self, node: int) -> Self:
+        """Crash and restart a node, which loses its client."""
+        self._has_client.discard(node)
+        return super().reboot(node)
+
+    # Running a ballot
+
+    def start(self, node: int) -> None:
+        """Make a node start ballots until it has the highest one. Its other messages are lost."""
+        earlier = _list_ballots(self.sent)
+        sent = [] if node in self._has_client else self.propose(node)
+        for _ in range(MAX_TIMEOUTS):
+            for ballot in _list_ballots(sent):
+                if all(ballot > other for other in earlier):
+                    return
+            sent = self.apply(*self._list_timeouts(node))
+
+    def ask(self, node: int, *acceptors: int) -> None:
+        """Deliver a node's latest Prepare to each acceptor, and the reply."""
+        self.exchange(node, acceptors, Prepare)
+
+    def lead(self, node: int, *acceptors: int) -> None:
+        """Run phase 1 of a new ballot with these acceptors."""
+        self.start(node)
+        self.ask(node, *acceptors)
+
+    def win(self, node: int, *acceptors: int) -> None:
+        """Deliver a node's latest Accept to each acceptor, and the reply."""
+        self.exchange(node, acceptors, Accept)
+
+    def _list_timeouts(self, node: int) -> list[Timeout]:
+        return [Timeout(node, name) for name in self.last.timers(node)]
+
+    # Late and duplicate messages
+
+    def send(self, node: int, to: int, kind: str) -> None:
+        """Deliver the latest message of one kind, but not the reply."""
+        sent = [envelope for envelope in self._list_sent_to(to, kind) if envelope.sender == node]
+        if sent:
+            self.apply(Deliver(sent[-1]))
+
+    def replay(self, node: int, kind: str = "") -> None:
+        """Deliver again all that a node was ever sent, oldest first: one kind of message, or all but Decided."""
+        distinct = dict.fromkeys(self._list_sent_to(node, kind))
+        self.apply(*map(Deliver, distinct))
+
+    def rewind(self, node: int, kind: str) -> None:
+        """Deliver again every message of one kind that a node was ever sent, newest first."""
+        distinct = dict.fromkeys(self._list_sent_to(node, kind))
+        self.apply(*map(Deliver, reversed(distinct)))
+
+    def _list_sent_to(self, node: int, kind: str) -> list[Envelope]:
+        sent = [envelope for envelope in self.sent if envelope.receiver == node]
+        if kind:
+            return [envelope for envelope in sent if isinstance(envelope.message, MESSAGES[kind])]
+        return [envelope for envelope in sent if not isinstance(envelope.message, Decided)]
+
+    # Expecting progress
+
+    def expect(self, *nodes: int) -> None:
+        """Lose what is in flight, and then nothing more. Fire the timers in turn, and stall unless `nodes` decide."""
+        self._lose_undelivered()
+        start = len(self.events)
+        shown_until = start
+        turn = 0
+        while not self.violated:
+            waiting = [node for node in nodes if node not in self.last.decisions]
+            if not waiting:
+                return
+            timeouts = [timeout for node in self.system.nodes for timeout in self._list_timeouts(node)]
+            if not timeouts:
+                why = "At the end of this run, no timer is set and every message has been delivered or lost."
+                self.stall = start, f"{_describe_waiting(waiting)}. {why}"
+                return
+            if turn == MAX_TIMEOUTS * len(self.system.nodes):
+                del self.events[shown_until:]
+                why = f"even after {turn} timeouts with no more messages lost. The run shows the first two."
+                self.stall = start, f"{_describe_waiting(waiting)}, {why}"
+                return
+            sent = self.apply(timeouts[turn % len(timeouts)])
+            self.settle(sent, self.system.nodes)
+            turn += 1
+            if turn == SHOWN_TIMEOUTS:
+                shown_until = len(self.events)
+
+    def _lose_undelivered(self) -> None:
+        delivered = {event.envelope for event in self.events if isinstance(event, Deliver)}
+        crashed = self.last.crashed
+        lost = [envelope for envelope in self.sent if envelope not in delivered and envelope.receiver not in crashed]
+        self.apply(*map(Drop, lost))
+
+    def expect_phases(self) -> None:
+        """Stall unless both phases have used the messages that the scripts look for, when they look for them."""
+        if self.stall:
+            return
+        for kind in Prepare, Promise, Accept, Accepted:
+            if self._find_first_sending(kind) is None:
+                why = f"A value is decided, but no node sends the {kind.__name__} that the starter code imports."
+                self.stall = len(self.events), f"{why} The checker needs those messages to follow a ballot."
+                self.stall_headline = "A message is missing"
+                return
+        step = self._find_first_sending(Accept)
+        if step and isinstance(self.events[step - 1], Timeout):
+            why = "The first Accept waits for a timer. That can be safe, but the checker can't follow such a ballot."
+            self.stall = step, f"{why} Send Accept as soon as a majority has promised."
+            self.stall_headline = "Accept is sent too late"
+
+    def _find_first_sending(self, kind: type) -> int | None:
+        """Return the step at which a message of some kind was first sent, or None if none was."""
+        for step, envelope in zip(self.sent_at, self.sent):
+            if isinstance(envelope.message, kind):
+                return step
+        return None
+
+
+def _list_ballots(sent: list[Envelope]) -> list[Any]:
+    """Return the ballots that some messages start, as keys that can be compared whatever their types."""
+    messages = {envelope.message for envelope in sent}
+    return [canonical_key(message.ballot) for message in messages if isinstance(message, Prepare)]
+
+
+def _describe_waiting(nodes: list[int]) -> str:
+    verb = "decides" if len(nodes) == 1 else "decide"
+    return f"{join_words([NAMES[node] for node in nodes])} never {verb}"
