@@ -9,9 +9,8 @@ the value it decides is still possible.
 from collections.abc import Sequence
 from itertools import permutations
 
-from consensus_lab.checker.bounded_valency import BoundedValency
-
 from consensus_lab import Configuration, Deliver, Envelope, Termination, Timeout
+from consensus_lab.checker.bounded_valency import BoundedValency
 from consensus_lab.model.events import Event
 from consensus_lab.model.ordering import Value
 

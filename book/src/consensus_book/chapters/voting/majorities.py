@@ -61,7 +61,7 @@ class Fills(NamedTuple):
 
 
 class Verdicts(TypedDict):
-    """What to say about the groups. ``{0}`` and ``{1}`` are what each still needs, and ``{shared}`` is their overlap."""
+    """What to say about the groups. ``{0}`` and ``{1}`` are what each needs, and ``{shared}`` is their overlap."""
 
     shared: str  # if they share a node
     full: str  # if they don't, and every node is in one of them
