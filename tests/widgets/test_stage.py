@@ -94,7 +94,8 @@ def test_html_escapes_markup():
     page = Page(html)
     assert [tag for tag, _ in page.tags] == ["div", "script", "figure", "img", "details", "summary", "pre"]
     assert html.count("<script") == 1 and "<!--" not in html and "\u2028" not in html.split("</script>")[0]
-    assert json.loads(page.data["script"]) == stage.payload and MARKUP.splitlines()[0] in page.data["pre"]
+    assert json.loads(page.data["script"]) == json.loads(json.dumps(stage.payload))
+    assert MARKUP.splitlines()[0] in page.data["pre"]
     attributes = dict(page.tags)["img"]
     assert set(attributes) == {"alt", "src"} and attributes["alt"] == stage.picture.alt
     assert "alert(1)>" not in bundle(stage)["image/svg+xml"]

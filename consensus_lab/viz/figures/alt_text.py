@@ -2,12 +2,12 @@
 
 from collections.abc import Iterator
 
-from consensus_lab.viz._types import JsonObject
+from consensus_lab.viz.scene.chips import to_text
 from consensus_lab.viz.scene.phrases import end_sentence, join_phrases
-from consensus_lab.viz.scene.printer import to_text
+from consensus_lab.viz.scene.types import Scene
 
 
-def summarize_properties(scene: JsonObject) -> list[tuple[str, str, str]]:
+def summarize_properties(scene: Scene) -> list[tuple[str, str, str]]:
     """Return (symbol, heading, detail) for each violated property, plus one entry for all other properties."""
     violated = [p for p in scene["properties"] if p["violated"] is not None]
     lines = [(p["sign"], f"{p['name']} violated at step {p['violated']}:", end_sentence(p["why"])) for p in violated]
@@ -22,7 +22,7 @@ def summarize_properties(scene: JsonObject) -> list[tuple[str, str, str]]:
     return [*lines, ("", "", " ".join(sentences))] if sentences else lines
 
 
-def _describe_chosen_values(scene: JsonObject) -> Iterator[str]:
+def _describe_chosen_values(scene: Scene) -> Iterator[str]:
     ballots = {}
     for step, row, column, chips, *_ in scene.get("history", {"changes": ()})["changes"]:
         if column == 0:
@@ -31,7 +31,7 @@ def _describe_chosen_values(scene: JsonObject) -> Iterator[str]:
             yield f"Ballot {ballots[row]} chooses {to_text(chips[-2:-1])} at step {step}."
 
 
-def describe_scene(scene: JsonObject) -> str:
+def describe_scene(scene: Scene) -> str:
     """Return the alt text for a run's space-time diagram."""
     names, steps = scene["names"], scene["steps"]
     n, events = len(names), f"{len(steps)} event{'s' * (len(steps) != 1)}"
@@ -48,7 +48,7 @@ def describe_scene(scene: JsonObject) -> str:
     if lost:
         sentences.append(f"{lost} message{'s are' if lost > 1 else ' is'} lost.")
     decisions = [
-        f"{names[step['node']]} {step['effect']} at step {k}"
+        f"{names[step['node']]} {step.get('effect')} at step {k}"
         for k, step in enumerate(steps, 1)
         if step.get("mark") == "decide"
     ]

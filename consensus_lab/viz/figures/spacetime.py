@@ -10,7 +10,6 @@ from math import atan2, hypot
 
 from consensus_lab.model.run import Run
 from consensus_lab.model.text import shorten
-from consensus_lab.viz._types import JsonObject
 from consensus_lab.viz.figures.alt_text import describe_scene, summarize_properties
 from consensus_lab.viz.figures.glyphs import (
     CROSS,
@@ -25,8 +24,9 @@ from consensus_lab.viz.figures.glyphs import (
     wrap,
 )
 from consensus_lab.viz.figures.picture import Picture
-from consensus_lab.viz.scene.printer import to_text
+from consensus_lab.viz.scene.chips import to_text
 from consensus_lab.viz.scene.scene import build_scene
+from consensus_lab.viz.scene.types import NodeState, Scene
 
 WIDTH, DISPLAY_WIDTH = 560, 700  # SVG units and CSS pixels; 14-unit text stays legible on a phone
 ROW, MARGIN = 62, 10
@@ -55,7 +55,7 @@ def draw_run(run: Run, title: str = "") -> Picture:
 
 
 def draw_scene(
-    data: JsonObject,
+    data: Scene,
     fields: Sequence[Sequence[str] | None] = (),
     roles: Sequence[str] = (),
     focus: Collection[int] | None = None,
@@ -67,7 +67,7 @@ def draw_scene(
     return Picture(_Diagram(data, fields, roles, focus).render(), describe_scene(data))
 
 
-def _compute_states(data: JsonObject) -> list[list[JsonObject]]:
+def _compute_states(data: Scene) -> list[list[NodeState]]:
     """Return the view of every node, initially and after each step."""
     states = [data["nodes"]]
     for step in data["steps"]:
@@ -76,7 +76,7 @@ def _compute_states(data: JsonObject) -> list[list[JsonObject]]:
     return states
 
 
-def _compute_times(data: JsonObject) -> list[float]:
+def _compute_times(data: Scene) -> list[float]:
     """Place each step on the timeline by virtual time, keeping a minimum gap between steps."""
     times = [step["t"] for step in data["steps"]]
     gap = min(MIN_GAP, 0.6 * times[-1] / len(times)) if times and times[-1] > 0 else MIN_GAP
@@ -89,7 +89,7 @@ def _compute_times(data: JsonObject) -> list[float]:
 class _Diagram:
     def __init__(
         self,
-        data: JsonObject,
+        data: Scene,
         fields: Sequence[Sequence[str] | None],
         roles: Sequence[str],
         focus: Collection[int] | None,

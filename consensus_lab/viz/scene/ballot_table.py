@@ -13,29 +13,28 @@ acceptors have promised a later one for that to happen. Quorums are majorities u
 """
 
 from collections import defaultdict
-from collections.abc import Iterator
 from typing import NamedTuple
 
 from consensus_lab.model.events import Deliver
 from consensus_lab.model.ordering import Value, sort_canonically
 from consensus_lab.model.values import freeze, thaw
 from consensus_lab.protocols.quorums import has_quorum
-from consensus_lab.viz._types import JsonObject
+from consensus_lab.viz.scene.chips import NONE, to_box, to_text
 from consensus_lab.viz.scene.logs import has_log
-from consensus_lab.viz.scene.printer import NONE, Chip, Chips, to_box, to_text
+from consensus_lab.viz.scene.types import Chip, Chips, HistoryChange, HistoryTable
 from consensus_lab.viz.scene.view_model import RunViewModel
 
 NO_PROMISE = -1  # lower than every row
 MAX_ROWS = 4  # visible at once
 
 
-class Cell(NamedTuple):
-    """What one cell of the table shows from a step on."""
+class Choice(NamedTuple):
+    """A vote that completes or joins a quorum. The ballot and the value are printed."""
 
     step: int
-    row: int
-    column: int
-    chips: Chips
+    voters: set[int]
+    ballot: str
+    value: str
 
 
 class BallotTable:
@@ -47,97 +46,121 @@ class BallotTable:
         The node of each column, between the first column and the last.
     ballots : list
         The ballot of each row.
-    choices : list of (int, set of int, str, str)
-        The step, the quorum, the ballot and the value of each vote that completes or joins a quorum.
+    choices : list of Choice
+        When each value is chosen, and by whom.
     """
 
     def __init__(self, view_model: RunViewModel) -> None:
-        self._view_model, classes = view_model, view_model.system.classes
-        self.acceptors = [
-            i
-            for i, cls in enumerate(classes)
-            if view_model.defaults[cls].keys() & {"promised", "accepted"} and not has_log(view_model.defaults[cls])
-        ]
+        self._view_model = view_model
+        self.acceptors = [node for node in view_model.system.nodes if _is_acceptor(view_model.get_defaults(node))]
         self._first_steps = self._find_first_steps()
         self.ballots = sort_canonically(map(thaw, self._first_steps))
         self._rows = {freeze(ballot): row for row, ballot in enumerate(self.ballots)}
-        # What has happened so far, as `_iter_cells` goes through the run:
+
+        # What has happened so far, as `_fill` goes through the run:
         self._promises = dict.fromkeys(self.acceptors, NO_PROMISE)  # acceptor -> row
         self._votes: dict[int, dict[int, set[Value]]] = defaultdict(dict)  # row -> acceptor -> the values it accepted
         self._chosen: dict[int, dict[Value, Chip]] = defaultdict(dict)  # row -> value -> how it is printed
-        self.choices: list[tuple[int, set[int], str, str]] = []
-        self._changes, shown = [], {}
-        for cell in self._iter_cells():
-            if shown.get(cell[1:3], []) != cell.chips:
-                shown[cell[1:3]] = cell.chips
-                self._changes.append(list(cell))
+        self._cells: dict[tuple[int, int], Chips] = {}  # (row, column) -> contents
+        self._changes: list[HistoryChange] = []
+        self.choices: list[Choice] = []
+        self._fill()
 
-    def encode(self) -> JsonObject | None:
+    def encode(self) -> HistoryTable | None:
         """Return the scene's "history", or None if the run has no ballots."""
-        columns = ["ballot", *(self._view_model.names[i] for i in self.acceptors), "outcome"]
-        lines = min(len(self.ballots), MAX_ROWS)
-        return {"lines": lines, "columns": columns, "changes": self._changes} if lines else None
-
-    def _iter_cells(self) -> Iterator[Cell]:
-        """Go through the run once, and yield what the cells show at each step of an acceptor."""
-        for row, ballot in enumerate(self.ballots):
-            yield Cell(self._first_steps[freeze(ballot)], row, 0, [self._print("ballot", ballot)])
-        for step, node, fields in self._view_model.iter_fields(self.acceptors):
-            column = self.acceptors.index(node) + 1
-            old_promise, promise = self._promises[node], self._rows.get(freeze(fields.get("promised")), NO_PROMISE)
-            self._promises[node] = promise
-            vote = fields.get("accepted")
-            if type(vote) is tuple and len(vote) == 2 and freeze(vote[0]) in self._rows:
-                row, value = self._rows[freeze(vote[0])], vote[1]
-                self._record_vote(step, row, node, value)
-                yield Cell(step, row, column, [{"word": "accepted"}, self._print("value", value)])
-            if promise > old_promise and node not in self._votes[promise]:
-                yield Cell(step, promise, column, [{"word": "promised"}])
-            yield from self._iter_refusal(step, node, old_promise)
-            yield from self._iter_outcomes(step)
+        if not self.ballots:
+            return None
+        columns = ["ballot", *(self._view_model.names[node] for node in self.acceptors), "outcome"]
+        return {"lines": min(len(self.ballots), MAX_ROWS), "columns": columns, "changes": self._changes}
 
     def _find_first_steps(self) -> dict[Value, int]:
         """Return the step at which each frozen ballot first appears, in a field or message field called `ballot`."""
-        records = self._view_model.run.message_records if self.acceptors else ()
+        if not self.acceptors:
+            return {}
+        records = self._view_model.run.message_records
         uses = [(record.sent, getattr(record.envelope.message, "ballot", None)) for record in records]
         uses += [(step, fields.get("ballot")) for step, _, fields in self._view_model.iter_fields(self.acceptors)]
         first_steps: dict[Value, int] = {}
         for step, ballot in uses:
             if ballot and self._view_model.print_field("ballot", ballot) != NONE:  # not a placeholder for "none yet"
-                first_steps[freeze(ballot)] = min(step, first_steps.get(freeze(ballot), step))
+                key = freeze(ballot)
+                first_steps[key] = min(step, first_steps.get(key, step))
         return first_steps
 
-    def _record_vote(self, step: int, row: int, node: int, value: Value) -> None:
-        if (key := freeze(value, sort=True)) in self._votes[row].setdefault(node, set()):
-            return
-        self._votes[row][node].add(key)
-        if self._is_quorum(voters := {voter for voter, values in self._votes[row].items() if key in values}):
-            chip = self._chosen[row][key] = self._print("value", value)
-            self.choices.append((step, voters, to_text([self._print("ballot", self.ballots[row])]), to_text([chip])))
+    def _fill(self) -> None:
+        """Go through the run once, and update the cells at each step of an acceptor."""
+        for row, ballot in enumerate(self.ballots):
+            self._set_cell(self._first_steps[freeze(ballot)], row, 0, [self._print("ballot", ballot)])
+        for step, node, fields in self._view_model.iter_fields(self.acceptors):
+            old_promise = self._promises[node]
+            promise = self._rows.get(freeze(fields.get("promised")), NO_PROMISE)
+            self._promises[node] = promise
+            self._show_vote(step, node, fields.get("accepted"))
+            if promise > old_promise and node not in self._votes[promise]:
+                self._set_cell(step, promise, self._get_column(node), [{"word": "promised"}])
+            self._show_refusal(step, node, old_promise)
+            self._show_outcomes(step)
 
-    def _iter_refusal(self, step: int, node: int, promise: int) -> Iterator[Cell]:
-        """Yield "ignored" or "rejected" if in this step the acceptor turns down a ballot older than its promise."""
-        events = self._view_model.run.events
-        if step == 0 or not isinstance(event := events[step - 1], Deliver):
+    def _set_cell(self, step: int, row: int, column: int, contents: Chips) -> None:
+        if self._cells.get((row, column), []) != contents:
+            self._cells[row, column] = contents
+            self._changes.append(HistoryChange(step, row, column, contents))
+
+    def _get_column(self, acceptor: int) -> int:
+        return self.acceptors.index(acceptor) + 1
+
+    def _show_vote(self, step: int, node: int, vote: Value) -> None:
+        """Show "accepted" if `vote` is a (ballot, value) pair."""
+        if type(vote) is not tuple or len(vote) != 2:
             return
-        ballot, word = freeze(getattr(event.envelope.message, "ballot", None)), self._view_model.find_stop(step)
+        ballot, value = vote
+        row = self._rows.get(freeze(ballot))
+        if row is not None:
+            self._count_vote(step, row, node, value)
+            self._set_cell(step, row, self._get_column(node), [{"word": "accepted"}, self._print("value", value)])
+
+    def _count_vote(self, step: int, row: int, node: int, value: Value) -> None:
+        """Record a vote, and a choice if it is a new vote and the value has a quorum."""
+        key = freeze(value, sort=True)
+        accepted = self._votes[row].setdefault(node, set())
+        if key in accepted:
+            return
+        accepted.add(key)
+        voters = {voter for voter, values in self._votes[row].items() if key in values}
+        if self._is_quorum(voters):
+            chip = self._print("value", value)
+            self._chosen[row][key] = chip
+            ballot = self._print("ballot", self.ballots[row])
+            self.choices.append(Choice(step, voters, to_text([ballot]), to_text([chip])))
+
+    def _show_refusal(self, step: int, node: int, promise: int) -> None:
+        """Show "ignored" or "rejected" if in this step the acceptor turns down a ballot older than its promise."""
+        if step == 0:
+            return
+        events = self._view_model.run.events
+        event = events[step - 1]
+        if not isinstance(event, Deliver):
+            return
+        ballot = freeze(getattr(event.envelope.message, "ballot", None))
+        word = self._view_model.find_stop(step)
         if not word or ballot not in self._rows:
             return
-        row, first_step = self._rows[ballot], self._first_steps[ballot]
+        row = self._rows[ballot]
+        first_step = self._first_steps[ballot]
         proposer = events[first_step - 1].node if first_step else None
         if row < promise and node not in self._votes[row] and node != proposer:  # a proposer only gets late replies
-            yield Cell(step, row, self.acceptors.index(node) + 1, [{"word": word}])
+            self._set_cell(step, row, self._get_column(node), [{"word": word}])
 
-    def _iter_outcomes(self, step: int) -> Iterator[Cell]:
-        """Yield the last cell of each row."""
+    def _show_outcomes(self, step: int) -> None:
+        """Update the last cell of each row."""
         column = len(self.acceptors) + 1
         for row, ballot in enumerate(self.ballots):
             if self._chosen[row]:
-                yield Cell(step, row, column, [*self._chosen[row].values(), {"word": "chosen"}])
+                self._set_cell(step, row, column, [*self._chosen[row].values(), {"word": "chosen"}])
             elif self._first_steps[freeze(ballot)] <= step:
                 willing = {node for node, promise in self._promises.items() if promise <= row}
                 can_be_chosen = self._is_quorum(willing | self._votes[row].keys())
-                yield Cell(step, row, column, [] if can_be_chosen else [{"word": "outbid"}])
+                self._set_cell(step, row, column, [] if can_be_chosen else [{"word": "outbid"}])
 
     def _is_quorum(self, nodes: set[int]) -> bool:
         quorums = getattr(self._view_model.system.classes[self.acceptors[0]], "phase_2", ())
@@ -145,3 +168,8 @@ class BallotTable:
 
     def _print(self, name: str, value: Value) -> Chip:
         return to_box(self._view_model.print_field(name, value))
+
+
+def _is_acceptor(defaults: dict[str, Value]) -> bool:
+    """Return whether a node with these fields is an acceptor for a single value, rather than for a log."""
+    return ("promised" in defaults or "accepted" in defaults) and not has_log(defaults)

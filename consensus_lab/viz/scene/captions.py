@@ -6,16 +6,16 @@ caption is for Explore and the editor. It says what arrived, which fields change
 
 from collections.abc import Iterable, Iterator, Sized
 from itertools import groupby
-from typing import NamedTuple
+from typing import Literal, NamedTuple
 
 from consensus_lab.model.events import Crash, Deliver, Drop, Duplicate, Event, Propose, Restart, Timeout
 from consensus_lab.model.fairness import omit_delivered
 from consensus_lab.model.messages import Message
 from consensus_lab.model.text import capitalize, humanize_class_name, show
 from consensus_lab.model.values import freeze, strict_equal
-from consensus_lab.viz._types import JsonObject
+from consensus_lab.viz.scene.chips import NONE, list_parts, to_text
 from consensus_lab.viz.scene.phrases import abbreviate, count_words, end_sentence, get_field_verbs, join_phrases
-from consensus_lab.viz.scene.printer import NONE, Chips, list_parts, to_text
+from consensus_lab.viz.scene.types import Chips, Mark, Property
 from consensus_lab.viz.scene.view_model import RunViewModel
 
 MAX_CHANGES = 3  # a caption names at most this many fields
@@ -29,14 +29,14 @@ class Caption(NamedTuple):
 
     label: str  # entry in the event list
     effect: str  # short summary, such as "votes red"
-    mark: str  # marker in the space-time diagram
+    mark: Mark | Literal[""]  # marker in the space-time diagram
     text: str
 
 
 class Narrator:
     """Caption generator for one run; `verdicts` is the scene's "properties" entry."""
 
-    def __init__(self, view_model: RunViewModel, verdicts: list[JsonObject]) -> None:
+    def __init__(self, view_model: RunViewModel, verdicts: list[Property]) -> None:
         self.view_model, self.run, self.names, self.verdicts = view_model, view_model.run, view_model.names, verdicts
         self.messages = self.run.message_records
         self._message_ended_at, self._message_sent_at = {}, {}
@@ -145,7 +145,7 @@ class Narrator:
                 return change
         return None
 
-    def _summarize(self, step: int, event: Event) -> tuple[str, str]:
+    def _summarize(self, step: int, event: Event) -> tuple[str, Mark | Literal[""]]:
         """Return the step's effect and its marker."""
         before, after = (self.view_model.get_appearance(k, event.node) for k in (step - 1, step))
         if isinstance(event, Restart):
@@ -256,7 +256,7 @@ class Narrator:
             elif verdict["met"] == step and verdict["name"] == "Termination":
                 yield self._describe_termination(step)
 
-    def _describe_violation(self, verdict: JsonObject, step: int, node: int) -> str:
+    def _describe_violation(self, verdict: Property, step: int, node: int) -> str:
         before, after = (self.view_model.get_decisions(k, node) for k in (step - 1, step))
         if verdict["name"] == "Agreement" and after != before:
             if before:

@@ -1,87 +1,124 @@
-"""Tabulate the events that the user can choose at each step of a run."""
+"""Tabulate the events that the user can choose at each step of a run, and name them as requests do.
+
+A recorded run carries the whole table, so the stage can offer choices without Python. For a user's own branch, the
+stage requests one step at a time. To keep the table small, a row covers a range of steps, and the usual case has no row
+at all: a message can be delivered while it is in flight. Nor does it list that a lossy network can drop or duplicate
+any message in flight.
+"""
 
 from collections.abc import Iterable, Sequence
-from typing import Any
+from typing import Any, NamedTuple, cast
 
 from consensus_lab.model.events import Deliver, Drop, Duplicate, Event, Propose, Timeout
 from consensus_lab.model.messages import Envelope
 from consensus_lab.model.run import MessageRecord, Run
 from consensus_lab.model.text import show
-from consensus_lab.viz._types import JsonObject
+from consensus_lab.viz.scene.types import EventKind, LabeledMoveRow, Move, MoveRow, Moves, PlainMoveRow
 
 MAX_TOTAL_IN_FLIGHT = 200_000  # in-flight messages, summed over all steps
-MESSAGE_EVENT_KINDS = ("deliver", "drop", "duplicate")
 
 
-def tabulate_enabled_events(run: Run, start: int = 0) -> dict[str, list[list[Any]]] | None:
-    """Return the events enabled from step `start` on, as ``{kind: [[index, first, last, label], ...]}``.
+class _Choice(NamedTuple):
+    """An event as the user chooses it. Events that differ only in their random draws are the same choice."""
 
-    Each row is enabled from step `first` to step `last` (None means the end of the run). `index` identifies the message
-    or node, and only proposals and timeouts have a label. Events that differ only in their random choices share a row.
+    kind: EventKind
+    id: int  # the index of a message, or a node
+    text: str | None = None  # the proposed value, or the name of the timer
+
+
+class _ChoiceNamer:
+    """Converter from the events that are enabled during a run to choices."""
+
+    def __init__(self, run: Run) -> None:
+        self._records = run.message_records
+        self._indexes: dict[Envelope, list[int]] = {}  # the records of each envelope
+        for index, record in enumerate(self._records):
+            self._indexes.setdefault(record.envelope, []).append(index)
+
+    def name(self, event: Event, step: int) -> _Choice:
+        """Return the choice for an event that is enabled after `step`."""
+        kind = get_event_kind(event)
+        match event:
+            case Deliver(envelope) | Drop(envelope) | Duplicate(envelope):
+                return _Choice(kind, self._select_message_index(envelope, step))
+            case Propose(node, argument) | Timeout(node, argument):
+                return _Choice(kind, node, show(argument))
+        return _Choice(kind, event.node)
+
+    def _select_message_index(self, envelope: Envelope, step: int) -> int:
+        """Among identical messages, return the oldest in flight after `step`, or the last sent if none is in flight."""
+        sent = [index for index in self._indexes[envelope] if self._records[index].sent <= step]
+        for index in sent:
+            end = self._records[index].end
+            if end is None or end > step:
+                return index
+        return sent[-1]
+
+
+def get_event_kind(event: Event) -> EventKind:
+    """Return the word for an event's type in scenes and requests."""
+    return cast(EventKind, type(event).__name__.lower())
+
+
+def tabulate_enabled_events(run: Run, start: int = 0) -> Moves | None:
+    """Return the events enabled from step `start` on, or None if the run exceeds `MAX_TOTAL_IN_FLIGHT`.
+
     A message that is deliverable exactly while it is in flight has no row. A message that is never deliverable has
-    the empty range ``[index, 1, 0]``.
-
-    The result is None if the run exceeds `MAX_TOTAL_IN_FLIGHT`.
+    the empty range from 1 to 0.
     """
-    if sum(configuration.in_flight_count for configuration in run.configurations[start:]) > MAX_TOTAL_IN_FLIGHT:
+    configurations = run.configurations[start:]
+    if sum(configuration.in_flight_count for configuration in configurations) > MAX_TOTAL_IN_FLIGHT:
         return None
-    indexes = {}
-    for index, record in enumerate(run.message_records):
-        indexes.setdefault(record.envelope, []).append(index)
-    table, open_rows = {}, {}
-    for k, configuration in enumerate(run.configurations[start:], start):
-        enabled = dict.fromkeys(
-            _make_event_key(event, run.message_records, k, indexes)
-            for event in run.system.enabled_events(configuration)
-        )
-        for key in [key for key in open_rows if key not in enabled]:
-            open_rows.pop(key)[2] = k - 1
-        for key in enabled:
-            if key not in open_rows:
-                kind, index, *text = key
-                open_rows[key] = [index, k, None, *text]
-                table.setdefault(kind, []).append(open_rows[key])
-    deliveries = _omit_default_deliveries(table.pop("deliver", ()), run.message_records)
-    return table | ({"deliver": deliveries} if deliveries else {})
+    namer = _ChoiceNamer(run)
+    table: Moves = {}
+    open_rows: dict[_Choice, int] = {}  # where each choice that is still enabled is among the rows of its kind
+    for step, configuration in enumerate(configurations, start):
+        enabled = dict.fromkeys(namer.name(event, step) for event in run.system.enabled_events(configuration))
+        for choice in open_rows.keys() - enabled.keys():
+            rows = table[choice.kind]
+            position = open_rows.pop(choice)
+            rows[position] = rows[position]._replace(last=step - 1)
+        for choice in enabled:
+            if choice not in open_rows:
+                rows = table.setdefault(choice.kind, [])
+                open_rows[choice] = len(rows)
+                rows.append(_start_row(choice, step))
+    if deliveries := _omit_default_deliveries(table.pop("deliver", []), run.message_records):
+        table["deliver"] = deliveries
+    return table
 
 
-def _make_event_key(
-    event: Event, records: Sequence[MessageRecord], step: int, indexes: dict[Envelope, list[int]]
-) -> tuple[str, int, *tuple[str, ...]]:
-    kind = type(event).__name__.lower()
-    match event:
-        case Deliver(envelope) | Drop(envelope) | Duplicate(envelope):
-            return kind, _select_message_index(records, step, indexes[envelope])
-        case Propose(node, argument) | Timeout(node, argument):
-            return kind, node, show(argument)
-    return kind, event.node
+def _start_row(choice: _Choice, step: int) -> MoveRow:
+    if choice.text is None:
+        return PlainMoveRow(choice.id, first=step, last=None)
+    return LabeledMoveRow(choice.id, first=step, last=None, text=choice.text)
 
 
-def _omit_default_deliveries(rows: Iterable[list[Any]], records: Sequence[MessageRecord]) -> list[list[Any]]:
+def _omit_default_deliveries(rows: Iterable[MoveRow], records: Sequence[MessageRecord]) -> list[MoveRow]:
     """Remove the rows of messages that are deliverable exactly while they are in flight."""
-    spans = [[] for _ in records]
+    rows_by_message: dict[int, list[MoveRow]] = {}
     for row in rows:
-        spans[row[0]].append(row)
-    defaults = [[index, record.sent, record.end and record.end - 1] for index, record in enumerate(records)]
-    exceptions = [(group or [[index, 1, 0]]) for index, group in enumerate(spans) if group != [defaults[index]]]
-    return [row for group in exceptions for row in group]
+        rows_by_message.setdefault(row.id, []).append(row)
+    exceptions: list[MoveRow] = []
+    for index, record in enumerate(records):
+        while_in_flight = PlainMoveRow(index, first=record.sent, last=None if record.end is None else record.end - 1)
+        if index not in rows_by_message:
+            exceptions.append(PlainMoveRow(index, first=1, last=0))
+        elif rows_by_message[index] != [while_in_flight]:
+            exceptions.extend(rows_by_message[index])
+    return exceptions
 
 
-def _select_message_index(records: Sequence[MessageRecord], step: int, indexes: list[int]) -> int:
-    """Among identical messages, return the oldest in flight after `step`, or the last sent if none is in flight."""
-    sent = [index for index in indexes if records[index].sent <= step]
-    in_flight = (index for index in sent if (end := records[index].end) is None or end > step)
-    return next(in_flight, sent[-1])
-
-
-def event_to_request(run: Run, event: Event) -> JsonObject:
+def event_to_request(run: Run, event: Event) -> Move:
     """Encode an event enabled at the end of `run` in the format that widget requests use."""
-    indexes = {}
-    for index, record in enumerate(run.message_records):
-        indexes.setdefault(record.envelope, []).append(index)
-    kind, index, *text = _make_event_key(event, run.message_records, len(run), indexes)
-    arguments = {{"propose": "value", "timeout": "name"}[kind]: text[0]} if text else {}
-    return {"kind": kind, "msg" if kind in MESSAGE_EVENT_KINDS else "node": index} | arguments
+    choice = _ChoiceNamer(run).name(event, len(run))
+    if isinstance(event, (Deliver, Drop, Duplicate)):
+        return {"kind": choice.kind, "msg": choice.id}
+    if choice.text is None:
+        return {"kind": choice.kind, "node": choice.id}
+    if isinstance(event, Propose):
+        return {"kind": choice.kind, "node": choice.id, "value": choice.text}
+    return {"kind": choice.kind, "node": choice.id, "name": choice.text}
 
 
 def find_by_label(label: Any, candidates: Iterable[Any]) -> Any:

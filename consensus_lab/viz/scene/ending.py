@@ -12,12 +12,12 @@ from consensus_lab.model.events import Crash, Drop
 from consensus_lab.model.fairness import omit_delivered
 from consensus_lab.model.properties import Termination
 from consensus_lab.model.text import capitalize, format_count, humanize_class_name
-from consensus_lab.viz._types import JsonObject
 from consensus_lab.viz.scene.appearance import can_decide
 from consensus_lab.viz.scene.ballot_table import BallotTable
+from consensus_lab.viz.scene.chips import to_text
 from consensus_lab.viz.scene.logs import Change, list_servers
 from consensus_lab.viz.scene.phrases import join_phrases
-from consensus_lab.viz.scene.printer import to_text
+from consensus_lab.viz.scene.types import Property
 from consensus_lab.viz.scene.view_model import RunViewModel
 
 NUMBERS = "zero", "one", "two", "three", "four", "five", "six", "seven", "eight", "nine"
@@ -25,11 +25,11 @@ MAX_NAMES = 4  # More nodes than this are counted instead.
 
 
 def describe_ending(
-    view_model: RunViewModel, verdicts: Sequence[JsonObject], ballots: BallotTable, changes: Sequence[Change]
+    view_model: RunViewModel, verdicts: Sequence[Property], ballots: BallotTable, changes: Sequence[Change]
 ) -> str:
     """Return the scene's "ending"; `verdicts` is its "properties" entry."""
     violations = [verdict for verdict in verdicts if verdict["violated"] is not None]
-    for verdict in sorted(violations, key=lambda verdict: verdict["violated"]):
+    for verdict in sorted(violations, key=lambda verdict: verdict["violated"] or 0):
         if verdict["name"] != "Termination":
             return f"{humanize_class_name(verdict['name'])} is violated: {verdict['why']}."
     ending = _Ending(view_model, is_endless=bool(violations))

@@ -1,104 +1,181 @@
-"""Choose the few steps at which a run without narration pauses.
+"""Choose the few steps at which a run without narration pauses, and caption them.
 
 A step is a candidate if it is the first of its kind: the first vote for red, the first Accept that is ignored. Those
-that matter most are kept, and the steps between them play without a pause.
+that matter most are kept, and the steps between them play without a pause. This module reads only the finished scene.
 """
 
-from collections.abc import Iterator, Sequence
-from typing import Any
+from collections.abc import Hashable, Iterator, Sequence
+from enum import IntEnum
+from typing import NamedTuple
 
 from consensus_lab.model.text import capitalize, humanize_class_name
-from consensus_lab.viz._types import JsonObject
 from consensus_lab.viz.scene.phrases import count_words, join_phrases
+from consensus_lab.viz.scene.types import MomentRow, Scene, Step
 
 MAX_SHORT_RUN = 8  # steps; such a run pauses at every one
 MAX_MOMENTS = 5  # besides the start
 MAX_WORDS = 17  # A caption mentions earlier steps only within this length.
-ESSENTIAL, MAJOR, NOTABLE, MINOR, TRIVIAL = range(5)
+MAJOR_MARKS = ("decide", "crash", "restart")
 
 
-def choose_key_moments(scene: JsonObject) -> list[list[Any]]:
-    """Return [step, caption] for each moment."""
-    chosen = list(range(len(scene["steps"]) + 1))
-    if len(scene["steps"]) > MAX_SHORT_RUN:
-        ranked = dict.fromkeys(k for _, k in sorted(_iter_candidates(scene)))
-        chosen = [0, *sorted([*ranked][:MAX_MOMENTS])]
-    return [[k, narrate_moment(scene, since, k)] for since, k in zip([0, *chosen], chosen)]
+class Rank(IntEnum):
+    """How much a step matters. The lowest ranks are kept."""
+
+    FINAL = 0
+    ESSENTIAL = 1  # a violation, or the end of the opening
+    MAJOR = 2  # a decision, a fault or a majority
+    NOTABLE = 3  # it has an effect, such as a vote
+    MINOR = 4  # it changes a field
+    TRIVIAL = 5
 
 
-def narrate_moment(scene: JsonObject, since: int, k: int) -> str:
-    """Return the automatic caption of a moment at step `k`, which follows one at step `since`."""
-    if k == 0:
+class _Candidate(NamedTuple):
+    rank: Rank
+    step: int
+
+
+class _Action(NamedTuple):
+    """What a node does, as in "votes red"."""
+
+    verb: str
+    value: str = ""
+
+
+def choose_key_moments(scene: Scene) -> list[MomentRow]:
+    """Return the steps at which to pause, from step 0 on, with their captions."""
+    if len(scene["steps"]) <= MAX_SHORT_RUN:
+        chosen = range(1, len(scene["steps"]) + 1)
+    else:
+        ranked = list(dict.fromkeys(candidate.step for candidate in sorted(_iter_candidates(scene))))
+        chosen = sorted(ranked[:MAX_MOMENTS])
+    moments = []
+    previous = 0
+    for step in [0, *chosen]:
+        moments.append(MomentRow(step, narrate_moment(scene, previous, step)))
+        previous = step
+    return moments
+
+
+def narrate_moment(scene: Scene, since: int, number: int) -> str:
+    """Return the automatic caption of a moment at step `number`, which follows one at step `since`."""
+    if number == 0:
         return "The run starts here."
     steps = scene["steps"]
-    story = steps[k - 1].get("story", steps[k - 1]["caption"])
-    if k == len(steps):
-        has_failed = steps[-1].get("effect") == "fails"  # Then the ending gives the error.
-        return f"{story} {scene['ending']}" if k == since + 1 and not has_failed else scene["ending"]
+    step = steps[number - 1]
+    skipped = steps[since : number - 1]
+    story = step.get("story", step["caption"])
+    if number == len(steps):
+        ending = scene.get("ending") or ""
+        has_failed = step.get("effect") == "fails"  # Then the ending gives the error.
+        return f"{story} {ending}" if number == since + 1 and not has_failed else ending
     for verdict in scene["properties"]:
-        if verdict["violated"] == k:
+        if verdict["violated"] == number:
             return f"{story} {humanize_class_name(verdict['name'])} is violated."
-    if k > since + 1 and all(step["kind"] == "propose" for step in steps[since:k]):
-        return " ".join(_summarize(scene, steps[since:k]))
-    for sentence in reversed(_summarize(scene, steps[since : k - 1])):
+    if skipped and all(each["kind"] == "propose" for each in [*skipped, step]):
+        return " ".join(_summarize(scene, [*skipped, step]))
+    for sentence in reversed(_summarize(scene, skipped)):
         if count_words(sentence) + count_words(story) > MAX_WORDS:
             break
         story = f"{sentence} {story}"
     return story
 
 
-def _iter_candidates(scene: JsonObject) -> Iterator[tuple[int, int]]:
-    """Yield the rank and the number of each step that could be a key moment."""
-    steps, messages = scene["steps"], scene["messages"]
-    yield ESSENTIAL - 1, len(steps)
-    yield from ((ESSENTIAL, verdict["violated"]) for verdict in scene["properties"] if verdict["violated"])
-    first_majorities = {(m.get("value"), "index" in m): m["step"] for m in reversed(scene.get("majorities", ()))}
-    yield from ((MAJOR, k) for k in first_majorities.values() if k)
-    # The opening is one moment, however many nodes start or propose in it.
-    starts = (step["kind"] == "propose" or "msg" in step and len(set(messages[step["msg"]][:2])) == 1 for step in steps)
-    opening = next((k for k, is_start in enumerate(starts) if not is_start), len(steps))
+def _iter_candidates(scene: Scene) -> Iterator[_Candidate]:
+    """Yield each step that could be a key moment."""
+    steps = scene["steps"]
+    yield _Candidate(Rank.FINAL, len(steps))
+    for verdict in scene["properties"]:
+        if verdict["violated"]:
+            yield _Candidate(Rank.ESSENTIAL, verdict["violated"])
+    for number in _list_first_majorities(scene):
+        if number:
+            yield _Candidate(Rank.MAJOR, number)
+    opening = _count_opening_steps(scene)
     if opening:
-        yield ESSENTIAL, opening
+        yield _Candidate(Rank.ESSENTIAL, opening)
     seen = set()
-    for k, step in enumerate(steps[opening:], opening + 1):
-        label = messages[step["msg"]][2] if "msg" in step else step.get("name")
-        is_major = step.get("mark") in ("decide", "crash", "restart")
-        changed = [name for view in step.get("set", {}).values() for name, _ in view["fields"]]
-        kind = (step["mark"], step.get("effect")) if is_major else (step["kind"], label, step.get("effect"), *changed)
+    for number, step in enumerate(steps[opening:], opening + 1):
+        kind = _classify(scene, step)
         if kind not in seen:
             seen.add(kind)
-            yield _rank(step, is_major, changed), k
+            yield _Candidate(_rank(step), number)
 
 
-def _rank(step: JsonObject, is_major: bool, changed: Sequence[str]) -> int:
-    if is_major:
-        return MAJOR
+def _list_first_majorities(scene: Scene) -> list[int]:
+    """Return the steps of the first majority for each value, of the first commit, and of the first election."""
+    first_steps = {}
+    for majority in scene.get("majorities", ()):
+        subject = majority.get("value"), "index" in majority
+        first_steps.setdefault(subject, majority["step"])
+    return list(first_steps.values())
+
+
+def _count_opening_steps(scene: Scene) -> int:
+    """Count the steps at the beginning in which nodes only start or propose. Together they are one moment."""
+    for count, step in enumerate(scene["steps"]):
+        if step["kind"] != "propose" and not _is_start(scene, step):
+            return count
+    return len(scene["steps"])
+
+
+def _is_start(scene: Scene, step: Step) -> bool:
+    """Return whether a step starts a node, which the model does with a message from the node to itself."""
+    if "msg" not in step:
+        return False
+    message = scene["messages"][step["msg"]]
+    return message.sender == message.receiver
+
+
+def _classify(scene: Scene, step: Step) -> Hashable:
+    """Return a key that is equal for steps of the same kind."""
+    if step.get("mark") in MAJOR_MARKS:
+        return step.get("mark"), step.get("effect")
+    subject = scene["messages"][step["msg"]].label if "msg" in step else step.get("name")
+    return step["kind"], subject, step.get("effect"), tuple(_list_changed_fields(step))
+
+
+def _rank(step: Step) -> Rank:
+    if step.get("mark") in MAJOR_MARKS:
+        return Rank.MAJOR
     if step.get("effect") not in (None, "ignored"):
-        return NOTABLE
-    return MINOR if changed else TRIVIAL
+        return Rank.NOTABLE
+    return Rank.MINOR if _list_changed_fields(step) else Rank.TRIVIAL
 
 
-def _summarize(scene: JsonObject, steps: Sequence[JsonObject]) -> list[str]:
+def _list_changed_fields(step: Step) -> list[str]:
+    return [field.name for state in step.get("set", {}).values() for field in state["fields"]]
+
+
+def _summarize(scene: Scene, steps: Sequence[Step]) -> list[str]:
     """Return sentences that say who proposes, votes, decides, crashes or restarts in some steps."""
-    groups: dict[tuple[str, str], dict[str, None]] = {}
+    actors: dict[_Action, list[str]] = {}
     for step in steps:
         if action := _describe_action(step):
-            groups.setdefault(action, {})[scene["names"][step["node"]]] = None
+            names = actors.setdefault(action, [])
+            name = scene["names"][step["node"]]
+            if name not in names:
+                names.append(name)
     sentences = []
-    for (verb, value), nodes in groups.items():
-        plural = verb.removesuffix("es" if verb == "crashes" else "s")
-        sentences.append(
-            capitalize(f"{join_phrases(nodes)} {plural if len(nodes) > 1 else verb} {value}".strip()) + "."
-        )
+    for action, names in actors.items():
+        verb = action.verb if len(names) == 1 else _make_plural(action.verb)
+        sentence = f"{join_phrases(names)} {verb} {action.value}".strip()
+        sentences.append(f"{capitalize(sentence)}.")
     return sentences
 
 
-def _describe_action(step: JsonObject) -> tuple[str, str] | None:
-    """Return a verb and its object for what a step does, if a few words can say that."""
-    if step["kind"] == "propose":
-        return "proposes", step.get("printed", step["value"])
-    if step["kind"] in ("crash", "restart"):
-        return "crashes" if step["kind"] == "crash" else "restarts", ""
+def _make_plural(verb: str) -> str:
+    return "crash" if verb == "crashes" else verb.removesuffix("s")
+
+
+def _describe_action(step: Step) -> _Action | None:
+    """Return what a step does, if a few words can say that."""
+    if step["kind"] == "propose" and "value" in step:
+        return _Action("proposes", step.get("printed", step["value"]))
+    if step["kind"] == "crash":
+        return _Action("crashes")
+    if step["kind"] == "restart":
+        return _Action("restarts")
     if step.get("mark") in ("vote", "decide") and "effect" in step:
-        return step["effect"].partition(" ")[::2]
+        verb, _, value = step["effect"].partition(" ")
+        return _Action(verb, value)
     return None

@@ -16,8 +16,8 @@ from collections.abc import Iterable, Iterator
 from typing import NamedTuple
 
 from consensus_lab.model.ordering import Value
-from consensus_lab.viz._types import JsonObject
-from consensus_lab.viz.scene.printer import list_parts, to_text
+from consensus_lab.viz.scene.chips import list_parts, to_text
+from consensus_lab.viz.scene.types import LogChange, LogRemoval, Logs, LogWords, LogWrite
 from consensus_lab.viz.scene.view_model import RunViewModel
 
 COMMIT_FIELDS = ("commit_index", "commit", "last_applied", "applied")
@@ -41,7 +41,7 @@ class Change(NamedTuple):
     entry: Entry | None
 
 
-SNAPSHOT = Entry("", "snapshot", True)
+SNAPSHOT = Entry(stamp="", command="snapshot", is_committed=True)  # stands for each entry that has been discarded
 
 
 def has_log(fields: dict[str, Value]) -> bool:
@@ -51,30 +51,40 @@ def has_log(fields: dict[str, Value]) -> bool:
 
 def list_servers(view_model: RunViewModel) -> list[int]:
     """Return the nodes that have a log."""
-    return [i for i, cls in enumerate(view_model.system.classes) if has_log(view_model.defaults[cls])]
+    return [node for node in view_model.system.nodes if has_log(view_model.get_defaults(node))]
 
 
-def encode_logs(view_model: RunViewModel, changes: Iterable[Change]) -> JsonObject | None:
+def encode_logs(view_model: RunViewModel, changes: Iterable[Change]) -> Logs | None:
     """Return the scene's "logs", or None if no node has one."""
-    if not (servers := list_servers(view_model)):
+    servers = list_servers(view_model)
+    if not servers:
         return None
     has_slots = isinstance(view_model.get_fields(0, servers[0])["log"], dict)
-    words = ["slot", "chosen"] if has_slots else ["index", "committed"]
-    return {"servers": servers, "words": words, "changes": [[*change[:3], *(change.entry or ())] for change in changes]}
+    words = LogWords("slot", "chosen") if has_slots else LogWords("index", "committed")
+    return {"servers": servers, "words": words, "changes": [_encode_change(change) for change in changes]}
+
+
+def _encode_change(change: Change) -> LogChange:
+    step, node, position, entry = change
+    if entry is None:
+        return LogRemoval(step, node, position)
+    return LogWrite(step, node, position, entry.stamp, entry.command, entry.is_committed)
 
 
 def iter_changes(view_model: RunViewModel) -> Iterator[Change]:
     """Go through the run, and yield each change to a server's log."""
     servers = list_servers(view_model)
-    logs: dict[int, dict[int, Entry]] = {}
+    logs: dict[int, dict[int, Entry]] = {}  # by server, then by index
     last_read: dict[int, list[Value]] = {}  # the fields that each was built from, to skip the steps that change none
     first = _find_first_visible_index(view_model, servers)
     for step, node, fields in view_model.iter_fields(servers):
         log_fields = [fields.get(name) for name in ("log", "accepted", "base", *COMMIT_FIELDS)]
         if last_read.get(node) == log_fields:
             continue
-        old, new = logs.get(node, {}), _read_log(view_model, fields, first)
-        last_read[node], logs[node] = log_fields, new
+        last_read[node] = log_fields
+        old = logs.get(node, {})
+        new = _read_log(view_model, fields, first)
+        logs[node] = new
         for index in sorted(old.keys() | new.keys()):
             if old.get(index) != new.get(index):
                 yield Change(step, node, index, new.get(index))
@@ -95,24 +105,53 @@ def _find_first_visible_index(view_model: RunViewModel, servers: list[int]) -> i
 
 def _read_log(view_model: RunViewModel, fields: dict[str, Value], first: int) -> dict[int, Entry]:
     """Print a server's log from index `first` on. The entries that it has discarded are marked as a snapshot."""
-    log = fields["log"]
-    commit = next((fields[name] for name in COMMIT_FIELDS if type(fields.get(name)) is int), 0)
-    entries: dict[int, Entry] = {}
-    if isinstance(log, dict):
-        # With commit = 5, a log whose lowest slot is 4 has discarded 1 to 3, and an empty log has discarded 1 to 5.
-        discarded = min([commit, *(slot - 1 for slot in log if type(slot) is int)])
-        votes = fields["accepted"] if isinstance(fields.get("accepted"), dict) else {}
-        for slot, item in {**votes, **log}.items():
-            if type(slot) is int and slot >= first:
-                parts = list_parts(view_model.print_field("entry", item))
-                stamp = "" if slot in log else parts.pop(0)
-                entries[slot] = Entry(stamp, " ".join(parts), slot in log)
-    else:
-        discarded = fields["base"] if type(fields.get("base")) is int else 0
-        for index, item in enumerate(log, discarded + 1):
-            if index >= first:
-                has_term = isinstance(item, (tuple, list)) and len(item) == 2 and type(item[0]) is int
-                stamp, command = (f"T{item[0]}", item[1]) if has_term else ("", item)
-                text = "no-op" if command is None else to_text(view_model.print_field("entry", command))
-                entries[index] = Entry(stamp, text, index <= commit)
-    return dict.fromkeys(range(first, discarded + 1), SNAPSHOT) | entries
+    if isinstance(fields["log"], dict):
+        return _read_slots(view_model, fields, first)
+    return _read_sequence(view_model, fields, first)
+
+
+def _read_slots(view_model: RunViewModel, fields: dict[str, Value], first: int) -> dict[int, Entry]:
+    chosen = fields["log"]
+    accepted = fields["accepted"] if isinstance(fields.get("accepted"), dict) else {}
+    # With commit = 5, a log whose lowest slot is 4 has discarded 1 to 3, and an empty log has discarded 1 to 5.
+    discarded = min([_get_commit_index(fields), *(slot - 1 for slot in chosen if type(slot) is int)])
+    entries = dict.fromkeys(range(first, discarded + 1), SNAPSHOT)
+    for slot, item in {**accepted, **chosen}.items():
+        if type(slot) is not int or slot < first:
+            continue
+        parts = list_parts(view_model.print_field("entry", item))
+        if slot in chosen:
+            entries[slot] = Entry("", " ".join(parts), is_committed=True)
+        else:
+            ballot, *command = parts
+            entries[slot] = Entry(ballot, " ".join(command), is_committed=False)
+    return entries
+
+
+def _read_sequence(view_model: RunViewModel, fields: dict[str, Value], first: int) -> dict[int, Entry]:
+    commit_index = _get_commit_index(fields)
+    discarded = fields["base"] if type(fields.get("base")) is int else 0
+    entries = dict.fromkeys(range(first, discarded + 1), SNAPSHOT)
+    for index, item in enumerate(fields["log"], discarded + 1):
+        if index < first:
+            continue
+        stamp, command = _split_term(item)
+        text = "no-op" if command is None else to_text(view_model.print_field("entry", command))
+        entries[index] = Entry(stamp, text, is_committed=index <= commit_index)
+    return entries
+
+
+def _split_term(item: Value) -> tuple[str, Value]:
+    """Return the stamp and the command of an entry, which is either a (term, command) pair or just a command."""
+    if isinstance(item, (tuple, list)) and len(item) == 2:
+        term, command = item
+        if type(term) is int:
+            return f"T{term}", command
+    return "", item
+
+
+def _get_commit_index(fields: dict[str, Value]) -> int:
+    for name in COMMIT_FIELDS:
+        if type(fields.get(name)) is int:
+            return fields[name]
+    return 0

@@ -1,24 +1,37 @@
-"""Text formatting helpers for captions."""
+"""Small pieces of English for captions and alt text: verbs, lists and the ends of sentences."""
 
 from collections.abc import Iterable
+from typing import NamedTuple
 from unicodedata import bidirectional
 
 from consensus_lab.model.text import join_words
 
-BIDI_ISOLATES = "\u2068\u2069"  # Unicode FIRST STRONG ISOLATE and POP DIRECTIONAL ISOLATE
+FIRST_STRONG_ISOLATE = "\u2068"
+POP_DIRECTIONAL_ISOLATE = "\u2069"
+MAX_SHORT_LABEL = 10  # characters
 
 
-def get_field_verbs(field: str | None) -> tuple[str, str]:
-    """Return the verbs for storing a value in `field` and for having stored it, e.g. ("votes", "voted")."""
+class FieldVerbs(NamedTuple):
+    """The verbs for a node and the value in one of its fields."""
+
+    action: str  # for storing the value, as in "A votes red"
+    state: str  # for having stored it, as in "voted red"
+
+
+def get_field_verbs(field: str | None) -> FieldVerbs:
+    """Return the verbs that suit the name of a field."""
     if field == "accepted":
-        return "accepts", "accepted"
-    return ("votes", "voted") if field in ("vote", "voted") else ("takes", "holds")
+        return FieldVerbs("accepts", "accepted")
+    if field in ("vote", "voted"):
+        return FieldVerbs("votes", "voted")
+    return FieldVerbs("takes", "holds")
 
 
 def isolate_bidi(name: str) -> str:
     """Wrap a right-to-left name in bidi isolates so that it does not reorder the surrounding text."""
-    begin, end = BIDI_ISOLATES
-    return begin + name + end if any(bidirectional(char) in ("R", "AL") for char in name) else name
+    if any(bidirectional(char) in ("R", "AL") for char in name):
+        return FIRST_STRONG_ISOLATE + name + POP_DIRECTIONAL_ISOLATE
+    return name
 
 
 def end_sentence(sentence: str) -> str:
@@ -38,4 +51,4 @@ def count_words(text: str) -> int:
 
 def abbreviate(text: str) -> str:
     """Replace a long value label with "it"; the color swatch next to it identifies the value."""
-    return text if len(text) <= 10 else "it"
+    return text if len(text) <= MAX_SHORT_LABEL else "it"

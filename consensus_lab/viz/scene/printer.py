@@ -14,13 +14,11 @@ from consensus_lab.model.ordering import Value, get_attributes, sort_canonically
 from consensus_lab.model.run import Run
 from consensus_lab.model.text import MANY_NODES, ONE_NODE, show
 from consensus_lab.model.transcript import find_node_fields
-
-Chip = str | list[str] | dict[str, str]  # a box, a box with several parts, or {"word": unboxed text}
-Chips = list[Chip]
+from consensus_lab.viz.scene.chips import NONE, to_box, to_text
+from consensus_lab.viz.scene.types import Chips
 
 MAX_ITEMS = 8  # a longer collection is cut to its last items
 MAX_NESTING = 6
-NONE: Chips = [{"word": "none"}]
 BALLOT_NAMES = ("ballot", "promised")
 NODE_NAMES = ONE_NODE | MANY_NODES | {"to", "candidate", "waiting"}
 # If a run leaves it open whether a field's keys are nodes, its name decides.
@@ -176,30 +174,8 @@ class Printer:
         }
 
 
-def to_text(chips: Chips, separator: str = " ") -> str:
-    """Return chips as plain text.
-
-    >>> to_text([["B", "1B", "blue"], {"word": "none"}], ", ")
-    'B 1B blue, none'
-    """
-    return separator.join(" ".join(list_parts([chip])) for chip in chips)
-
-
-def list_parts(chips: Chips) -> list[str]:
-    """List the pieces of text in chips."""
-    parts = []
-    for chip in chips:
-        parts += [chip] if isinstance(chip, str) else chip.values() if isinstance(chip, dict) else chip
-    return parts
-
-
 def _has_variables(state: Value) -> bool:
     """Return whether a state machine's state is a set of variables and their values, which read as "x=1"."""
     return issubclass(type(state), (set, frozenset)) and all(
         type(item) is tuple and len(item) == 2 and type(item[0]) is str and item[0].isidentifier() for item in state
     )
-
-
-def to_box(chips: Chips) -> Chip:
-    """Combine chips into one."""
-    return chips[0] if len(chips) == 1 else list_parts(chips)

@@ -19,9 +19,10 @@ from consensus_lab.model.events import Crash, Drop, Duplicate
 from consensus_lab.model.node import Node
 from consensus_lab.model.ordering import Value
 from consensus_lab.model.values import freeze, thaw
-from consensus_lab.viz._types import JsonObject
+from consensus_lab.viz.scene.chips import to_text
 from consensus_lab.viz.scene.instrumentation import FRAME, Instrumented, Listing, Site, instrument, list_targets
-from consensus_lab.viz.scene.printer import COLLECTIONS, Chips, to_text
+from consensus_lab.viz.scene.printer import COLLECTIONS
+from consensus_lab.viz.scene.types import Chips, CodeRow, LineOutput, NotedLine, PlainLine, StepTrace
 from consensus_lab.viz.scene.view_model import RunViewModel
 
 MAX_CALLS = 1_000  # distinct ones per run; later steps are not traced
@@ -247,8 +248,8 @@ class RunTracer:
     def __init__(self, view_model: RunViewModel) -> None:
         self._view_model, self._run = view_model, view_model.run
         self._load = lru_cache(maxsize=None)(self._instrument)
-        self._traces: dict[int, JsonObject] = {}
-        self.code: list[list[Any]] = []
+        self._traces: dict[int, StepTrace] = {}
+        self.code: list[CodeRow] = []
         self._rows: dict[Listing, dict[int, int]] = {}  # the index in `code` of each line
         for cls in view_model.system.classes:
             if isinstance(cls.receive, FunctionType) and (function := self._load(cls.receive)):
@@ -261,20 +262,20 @@ class RunTracer:
 
     def _add_listing(self, listing: Listing) -> dict[int, int]:
         if (rows := self._rows.get(listing)) is None:
-            self.code += [[None, ""]] if self.code else []
+            self.code += [CodeRow(None, "")] if self.code else []
             rows = {number + listing.offset: i for i, (number, _) in enumerate(listing.rows, len(self.code))}
             self._rows[listing] = rows
-            self.code += map(list, listing.rows)
+            self.code += [CodeRow(*row) for row in listing.rows]
         return rows
 
-    def trace_step(self, step: int) -> JsonObject:
+    def trace_step(self, step: int) -> StepTrace:
         """Return the keys to add to a step, which are none if no code ran or it can't be shown."""
         reaction = id(self._run.reaction(step))  # equal calls, such as heartbeats, share their result
         if reaction not in self._traces:
             self._traces[reaction] = self._trace(step) if len(self._traces) < MAX_CALLS else {}
         return self._traces[reaction]
 
-    def _trace(self, step: int) -> JsonObject:
+    def _trace(self, step: int) -> StepTrace:
         tracer, failure = self._repeat(step), self._run.configurations[step].failure(self._run.events[step - 1].node)
         if not tracer or not tracer.first:
             return {}
@@ -297,11 +298,15 @@ class RunTracer:
             notes |= {row: notes.get(row) or note} | {other: [] for other in others}
         line = self._add_listing(key.listing)[key.site.lines.start]
         read = next((sorted(guard.fields) for guard in reversed(guards) if guard.fields), None)
-        lines = [[row, note] if note else [row] for row, note in notes.items()]
-        extras = {"read": read, "prints": self._list_prints(tracer.records)}
-        return {"lines": lines, "line": line} | {name: part for name, part in extras.items() if part}
+        lines = [NotedLine(row, note) if note else PlainLine(row) for row, note in notes.items()]
+        trace: StepTrace = {"lines": lines, "line": line}
+        if read:
+            trace["read"] = read
+        if prints := self._list_prints(tracer.records):
+            trace["prints"] = prints
+        return trace
 
-    def _list_prints(self, records: list[Record]) -> list[list[Any]]:
+    def _list_prints(self, records: list[Record]) -> list[LineOutput]:
         """Return [row, text] for each line that printed, in any call or iteration."""
         outputs: dict[int, str] = {}
         for record in records:
@@ -309,7 +314,7 @@ class RunTracer:
                 row = self._add_listing(record.listing)[record.site.lines.start]
                 outputs[row] = outputs.get(row, "") + record.output
         return [
-            [row, text.removesuffix("\n") if len(text) <= MAX_OUTPUT else f"{text[:MAX_OUTPUT]}…"]
+            LineOutput(row, text.removesuffix("\n") if len(text) <= MAX_OUTPUT else f"{text[:MAX_OUTPUT]}…")
             for row, text in outputs.items()
         ]
 

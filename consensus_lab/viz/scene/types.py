@@ -59,14 +59,19 @@ class Timer(NamedTuple):
 NodeShape = Literal["undecided", "voted", "decided", "crashed"]  # "voted" means that it holds a tentative value
 
 
-class NodeState(TypedDict):
+class NodeExtras(TypedDict, total=False):
+    """The keys that only some nodes have."""
+
+    vote: str | None  # the vote that it has cast; absent unless the protocol counts votes
+    timers: list[Timer]
+
+
+class NodeState(NodeExtras):
     """What a node looks like. A crashed node keeps the value, vote and fields that it had."""
 
     state: NodeShape
     value: str | None  # the label of the value that colors it; a server with a log has none
     status: str  # "crashed", "decided red", its role, or a word for its state
-    vote: NotRequired[str | None]  # the vote that it has cast; absent unless the protocol counts votes
-    timers: NotRequired[list[Timer]]
     fields: list[Field]
     candidates: NotRequired[list[str]]  # in the Raft playground, whom it has voted for in its current term
 
@@ -342,7 +347,7 @@ class Scene(TypedDict):
     title: str
     protocol: str  # the names of its classes
     network: str
-    seed: int | None
+    seed: int | str | None
     names: list[str]  # of the nodes
     values: list[ValueColor]
     nodes: list[NodeState]  # at step 0

@@ -14,8 +14,10 @@ from consensus_lab.model.messages import Message
 from consensus_lab.model.ordering import Value
 from consensus_lab.model.run import Run
 from consensus_lab.viz.scene.appearance import Appearance, AppearanceRules, NodeState
+from consensus_lab.viz.scene.chips import list_parts, to_text
 from consensus_lab.viz.scene.phrases import isolate_bidi
-from consensus_lab.viz.scene.printer import Chips, Printer, list_parts, to_text
+from consensus_lab.viz.scene.printer import Printer
+from consensus_lab.viz.scene.types import Chips, Stopped
 from consensus_lab.viz.scene.value_labels import ValueLabels
 
 T = TypeVar("T")
@@ -50,6 +52,10 @@ class RunViewModel:
     def print_content(self, message: Message) -> Chips:
         """Print what follows a message's name on its pill."""
         return self._memoize("content", message, self.printer.print_content)
+
+    def get_defaults(self, node: int) -> dict[str, Value]:
+        """Return the default fields of the class of `node`."""
+        return self.defaults[self.system.classes[node]]
 
     def get_state(self, step: int, node: int) -> NodeState:
         """Return the state of `node` after `step`, or its last live state if it is down."""
@@ -94,7 +100,7 @@ class RunViewModel:
         names = None if is_field else getattr(cls, "card_fields", None)
         return [name for name in names if name in self.defaults[cls]] if isinstance(names, (tuple, list)) else None
 
-    def find_stop(self, step: int) -> str | None:
+    def find_stop(self, step: int) -> Stopped | None:
         """Return "ignored" if `step` delivers a message to no effect, or "rejected" if it is answered with a refusal.
 
         A refusal has a name such as ``Nack``, or a field such as ``success`` that is False.

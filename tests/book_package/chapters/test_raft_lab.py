@@ -133,7 +133,7 @@ def test_late_excerpt_is_short_and_labels_old_terms():
     scene = handle_request({"type": "raft_live", "time": 500} | spec)["excerpt"]["scene"]
     entries = [entry for _, _, *entry in scene["logs"]["changes"]]
     assert len(scene["steps"]) < 250 and entries == [[1, "T1", "x=1", True]] * 5
-    assert ["T1", 1] in scene["values"] and {view["status"] for view in scene["nodes"]} == {"leader", "follower"}
+    assert ("T1", 1) in scene["values"] and {view["status"] for view in scene["nodes"]} == {"leader", "follower"}
 
 
 @pytest.mark.parametrize("rule", [CORRECT, "Save the log to disk"])

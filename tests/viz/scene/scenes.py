@@ -12,7 +12,7 @@ from consensus_lab import (
     simulate,
 )
 from consensus_lab.model.text import show
-from consensus_lab.viz.scene.printer import list_parts
+from consensus_lab.viz.scene.chips import list_parts
 
 
 def list_offered(run, k, table):
@@ -75,9 +75,18 @@ def elect(n):
 KINDS = {"deliver", "propose", "drop", "duplicate", "timeout", "crash", "restart"}
 
 
+def as_lists(data):
+    """Replace each named tuple with a list, as a trip through JSON does."""
+    if isinstance(data, dict):
+        return {key: as_lists(value) for key, value in data.items()}
+    if isinstance(data, list) or hasattr(data, "_fields"):
+        return [as_lists(item) for item in data]
+    return data
+
+
 def check_scene(data):
     """Assert the invariants that the stage relies on."""
-    assert json.loads(json.dumps(data)) == data
+    assert json.loads(json.dumps(data)) == as_lists(data)
     n, steps, texts = len(data["names"]), data["steps"], dict(data["values"])
     assert len(data["nodes"]) == n and all(slot in range(5) for slot in texts.values())
     named = [slot for text, slot in texts.items() if slot < 4 and "proposals" not in data]
@@ -97,10 +106,11 @@ def check_scene(data):
             check_view(view, n, texts)
     for k, step in enumerate(steps, 1):
         if step["kind"] in ("deliver", "drop"):
-            sender, receiver, *_, end, fate = data["messages"][step["msg"]][:7]
-            assert (receiver, end, fate) == (step["node"], k, step["kind"]) and sender != receiver
+            message = data["messages"][step["msg"]]
+            assert (message.receiver, message.end, message.fate) == (step["node"], k, step["kind"])
+            assert message.sender != message.receiver
         elif step["kind"] == "duplicate":
-            assert data["messages"][step["msg"]][4] == k
+            assert data["messages"][step["msg"]].sent == k
     for sender, receiver, label, value, sent, end, fate, fields, content in data["messages"]:
         assert {sender, receiver} <= set(range(n)) and label.isidentifier() and (value is None or value in texts)
         assert 0 <= sent <= len(steps) and (end is None) == (fate is None) and (end is None or sent < end <= len(steps))
@@ -108,7 +118,7 @@ def check_scene(data):
     for verdict in data["properties"]:
         assert verdict["sign"] in ("ne", "cross", "none", "bang") and len(verdict["between"]) in (0, 2)
         assert verdict["violated"] is None or verdict["violated"] in range(len(steps) + 1) and verdict["why"]
-    assert data["valency"] is None or data["valency"][0][0] == 0
+    assert data["valency"] is None or data["valency"][0].step == 0
     assert set(data["budgets"]) <= {"crash", "restart", "timeout"} and 0 not in data["budgets"].values()
 
 

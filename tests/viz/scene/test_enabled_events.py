@@ -10,7 +10,7 @@ from consensus_lab.protocols import MajorityVote, TieBreakVote
 from consensus_lab.viz.scene.enabled_events import tabulate_enabled_events
 from consensus_lab.viz.scene.scene import build_scene
 from consensus_lab.widgets.dispatch import handle_request
-from tests.viz.scene.scenes import list_offered, make_event_key
+from tests.viz.scene.scenes import as_lists, list_offered, make_event_key
 from tests.widgets.schedules import Coin, runs
 
 KINDS = {"propose": Propose, "deliver": Deliver, "timeout": Timeout, "crash": Crash, "restart": Restart}
@@ -60,7 +60,7 @@ def test_exhausted_budget_disables_event():
 
 def test_choices_share_one_row_and_proposal_keeps_type():
     run = Run(System(Coin, 2, {0: 7}, timeouts=None))
-    assert tabulate_enabled_events(run)["propose"] == [[0, 0, None, "7"]]
+    assert tabulate_enabled_events(run)["propose"] == [(0, 0, None, "7")]
     reply = handle_request({"type": "extend", "run": build_scene(run)["run"], "at": 0,
                     "event": {"kind": "propose", "node": 0, "value": "7"}}, Coin)  # fmt: skip
     assert reply["scene"]["run"]["events"][0][3] == 7
@@ -73,4 +73,4 @@ def test_long_run_has_no_table(monkeypatch):
 
 def test_table_round_trips_through_json():
     rows = tabulate_enabled_events(simulate(SPLIT, seed=1))
-    assert json.loads(json.dumps(rows)) == rows
+    assert json.loads(json.dumps(rows)) == as_lists(rows)

@@ -123,9 +123,9 @@ def test_shared_memory_captions():
     assert captions[7].startswith("Memory hears from thread 2: “set it to Grace”. It sets value to Grace and sends ")
     assert captions[-1].endswith("Now thread 1 and thread 2 have decided.")
     data = build_scene(simulate(System([Memory, LockThenAct, LockThenAct], **THREADS), seed=1))
-    assert data["nodes"][0]["fields"] == [[name, [{"word": "none"}]] for name in ("value", "holder", "waiting")]
-    assert data["steps"][2]["set"]["0"]["fields"] == [["holder", ["thread 1"]]], "only changed fields are included"
-    assert data["values"] == [["Ada", 0], ["Grace", 1]] and data["nodes"][0]["status"] == "running"
+    assert data["nodes"][0]["fields"] == [(name, [{"word": "none"}]) for name in ("value", "holder", "waiting")]
+    assert data["steps"][2]["set"]["0"]["fields"] == [("holder", ["thread 1"])], "only changed fields are included"
+    assert data["values"] == [("Ada", 0), ("Grace", 1)] and data["nodes"][0]["status"] == "running"
 
 
 def test_palette():
@@ -151,7 +151,7 @@ def test_custom_property_appears_in_scene():
 
 def test_valency_changes_are_listed():
     data = build_scene(simulate(System(MajorityVote, 2, {0: "red", 1: "blue"}), seed=1), valencies=True)
-    assert data["valency"] == [[0, ["red", "blue"]], [1, ["red"]], [2, []]]
+    assert data["valency"] == [(0, ["red", "blue"]), (1, ["red"]), (2, [])]
 
 
 def test_budgets():
@@ -198,7 +198,7 @@ def test_only_the_second_delivery_of_a_message_is_marked_as_a_duplicate():
     run = Run(System(MajorityVote, 3, {0: "red"}, network="lossy")).then(Propose(0, "red"))
     delivery = Deliver(next(iter(run.last.in_flight)))
     scene = build_scene(run.then(delivery, delivery))
-    contents = [scene["messages"][step["msg"]][8] for step in scene["steps"][1:]]
+    contents = [scene["messages"][step["msg"]].content for step in scene["steps"][1:]]
     assert contents == [["red"], ["red", {"word": "(duplicate)"}]]
 
 

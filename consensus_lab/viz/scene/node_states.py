@@ -1,0 +1,160 @@
+"""Describe each node at each step for a scene: its shape, color, status, timers and printed fields.
+
+A scene has the full state of every node only at step 0. After that, a step has the new state of the node that it
+changed, with only the fields that changed. This module also picks the few fields that a node's card shows by default.
+"""
+
+from collections.abc import Iterable
+
+from consensus_lab.model.events import Timeout
+from consensus_lab.model.node import Node
+from consensus_lab.model.run import Run, TimerRecord
+from consensus_lab.model.text import show
+from consensus_lab.model.values import strict_equal
+from consensus_lab.viz.scene.appearance import can_decide
+from consensus_lab.viz.scene.chips import to_text
+from consensus_lab.viz.scene.logs import has_log
+from consensus_lab.viz.scene.phrases import get_field_verbs
+from consensus_lab.viz.scene.types import Field, NodeExtras, NodeShape, NodeState, Step, Timer
+from consensus_lab.viz.scene.view_model import RunViewModel
+
+MAX_CARD_FIELDS = 4
+TIME_TOLERANCE = 1e-6  # times closer than this are equal
+
+
+class NodeStateBuilder:
+    """Builder for the states of the nodes in one run."""
+
+    def __init__(self, view_model: RunViewModel) -> None:
+        self._view_model = view_model
+        self._can_decide = can_decide(view_model.system)
+        self._timers: list[list[TimerRecord]] = [[] for _ in view_model.system.nodes]  # all that each node ever sets
+        for timer in view_model.run.timer_records:
+            self._timers[timer.node].append(timer)
+        self._latest = [self.build(0, node) for node in view_model.system.nodes]
+
+    def build_update(self, step: int, node: int) -> NodeState | None:
+        """Return the state of `node` after `step` with only its changed fields, or None if it looks the same.
+
+        Call this for each step in order.
+        """
+        if not self._view_model.has_changed(step) and not self._view_model.run.reaction(step).timer_updates:
+            return None
+        before = self._latest[node]
+        after = self.build(step, node)
+        if after == before:
+            return None
+        self._latest[node] = after
+        return {**after, "fields": [field for field in after["fields"] if field not in before["fields"]]}
+
+    def build(self, step: int, node: int) -> NodeState:
+        """Return the full state of `node` after `step`."""
+        view_model = self._view_model
+        shape, value = self._choose_shape_and_value(step, node)
+        status = self._describe_status(step, node, shape)
+        extras: NodeExtras = {}
+        if view_model.get_tally(step, node) is not None:
+            extras["vote"] = view_model.get_vote(step, node)
+        if timers := self._list_timers(step, node):
+            extras["timers"] = timers
+        fields = [
+            Field(name, view_model.print_field(name, contents))
+            for name, contents in view_model.get_fields(step, node).items()
+        ]
+        return {"state": shape, "value": value, "status": status, **extras, "fields": fields}
+
+    def _choose_shape_and_value(self, step: int, node: int) -> tuple[NodeShape, str | None]:
+        appearance = self._view_model.get_appearance(step, node)
+        shape: NodeShape = "undecided"
+        value = None
+        if not self._is_server(node):  # A server's decision is just the first entry of its log.
+            if appearance.decided:
+                shape = "decided"
+                value = appearance.decided[0]
+            elif appearance.held:
+                shape = "voted"
+                value = appearance.held.label
+        if not self._view_model.is_up(step, node):
+            shape = "crashed"
+        return shape, value
+
+    def _describe_status(self, step: int, node: int, shape: NodeShape) -> str:
+        view_model = self._view_model
+        if shape == "crashed":
+            return "crashed"
+        if shape == "decided":
+            decisions = view_model.get_state(step, node).decisions
+            return "decided " + ", then ".join(to_text(view_model.to_chips(value)) for value in decisions)
+        if role := view_model.get_role(step, node):
+            return role
+        held = view_model.get_appearance(step, node).held
+        if held and shape == "voted":
+            return f"{get_field_verbs(held.field).state} {held.label}"
+        cls = view_model.system.classes[node]
+        if cls.client:
+            return "client"
+        if cls.decides and self._can_decide and not self._is_server(node):
+            return "undecided"
+        return "running"
+
+    def _is_server(self, node: int) -> bool:
+        return has_log(self._view_model.get_defaults(node))
+
+    def _list_timers(self, step: int, node: int) -> list[Timer]:
+        run = self._view_model.run
+        timers = []
+        for timer in self._timers[node]:
+            if timer.set_at <= step and (timer.ended_at is None or step < timer.ended_at):
+                set_time = round(_get_time(run, timer.set_at), 3)
+                timers.append(Timer(show(timer.name), set_time, _find_deadline(run, timer)))
+        return timers
+
+
+def _get_time(run: Run, step: int) -> float:
+    return run.times[step - 1] if step else 0
+
+
+def _find_deadline(run: Run, timer: TimerRecord) -> float | None:
+    """Return the timer's deadline, or None if the run does not respect it, so that it may fire at any time."""
+    if timer.ended_at is None:
+        end_time = _get_time(run, len(run))
+        has_fired = False
+    else:
+        end_time = _get_time(run, timer.ended_at)
+        event = run.events[timer.ended_at - 1]
+        has_fired = isinstance(event, Timeout) and event.name == timer.name
+    is_late = end_time > timer.due + TIME_TOLERANCE
+    is_early = has_fired and end_time < timer.due - TIME_TOLERANCE
+    return None if is_late or is_early else round(timer.due, 3)
+
+
+def select_card_fields(view_model: RunViewModel, steps: Iterable[Step]) -> list[list[str]]:
+    """Return the fields on each node's card: its class's ``card_fields``, or else the first few that change."""
+    classes = view_model.system.classes
+    changed: dict[type[Node], set[str]] = {cls: set() for cls in classes}
+    for step in steps:
+        for state in step.get("set", {}).values():
+            changed[classes[step["node"]]].update(field.name for field in state["fields"])
+
+    shown = []
+    for node, cls in enumerate(classes):
+        names = view_model.get_card_fields(node)
+        if names is None:
+            names = _list_telling_fields(view_model, cls, changed[cls])[:MAX_CARD_FIELDS]
+        shown.append(names)
+    return shown
+
+
+def _list_telling_fields(view_model: RunViewModel, cls: type[Node], changed: set[str]) -> list[str]:
+    """List the fields of a class that change, apart from the role, which the status shows.
+
+    Nodes that don't decide also show the constants that tell them apart, such as the IDs that they elect.
+    """
+    names = [name for name in view_model.defaults[cls] if name in changed and name != "role"]
+    if cls.decides:
+        return names
+    peers = [view_model.get_fields(0, node) for node, other in enumerate(view_model.system.classes) if other is cls]
+    for name in view_model.defaults[cls]:
+        if name not in changed and not all(strict_equal(peer[name], peers[0][name]) for peer in peers):
+            names.append(name)
+    return names

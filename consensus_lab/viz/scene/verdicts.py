@@ -1,0 +1,55 @@
+"""Check a property on a run, and give the verdict as an entry of the scene's "properties"."""
+
+import re
+
+from consensus_lab.model import properties
+from consensus_lab.model.run import Run
+from consensus_lab.viz.scene.types import Property, Sign
+
+SIGNS: dict[str, Sign] = {"Agreement": "ne", "Validity": "cross", "Termination": "none"}  # any other has "bang"
+HEADLINES = {  # For any other property, the headline is the reason for the violation.
+    "Validity": "Nobody proposed that value",
+    "Termination": "Stuck forever",
+    "ElectionSafety": "Two leaders in one term",
+    "LeaderAppendOnly": "The leader rewrote its log",
+    "LogMatching": "Matching logs differ",
+    "LeaderCompleteness": "The leader lacks a committed entry",
+    "StateMachineSafety": "Two entries applied at one index",
+    "Linearizable": "No order explains these answers",
+    "SameStates": "Same log, different states",
+}
+
+
+def build_verdict(prop: properties.Property, run: Run) -> Property:
+    """Return whether, when and why a run violates a property."""
+    violation = run.check([prop]).get(prop.name)
+    verdict: Property = {
+        "name": prop.name,
+        "sign": SIGNS.get(prop.name, "bang"),
+        "violated": None,
+        "met": None,
+        "between": [],
+        "why": "",
+    }
+    if prop.eventual:
+        verdict["eventual"] = True
+        verdict["met"] = _find_first_satisfying_step(prop, run)
+    if not violation:
+        return verdict
+
+    verdict["violated"] = violation.step
+    verdict["why"] = violation.reason
+    verdict["headline"] = HEADLINES.get(prop.name, violation.reason)
+    nodes = sorted(set(violation.nodes))
+    if len(nodes) == 2 and not prop.eventual:
+        verdict["between"] = nodes
+    if match := re.search(r"\bat index (\d+)", violation.reason):
+        verdict["index"] = int(match.group(1))
+    return verdict
+
+
+def _find_first_satisfying_step(prop: properties.Property, run: Run) -> int | None:
+    for step, configuration in enumerate(run.configurations):
+        if prop.is_satisfied(configuration):
+            return step
+    return None
