@@ -137,9 +137,16 @@ def load(source):
     return defined.popitem()[1]
 
 
+def ignore_position(value):
+    """Return a code object as if it began on line 1, since a draft's file has imports above its class."""
+    if not inspect.iscode(value):
+        return value
+    return value.replace(co_firstlineno=1, co_consts=tuple(map(ignore_position, value.co_consts)))
+
+
 def list_members(protocol):
     """Return a protocol's own and inherited members, apart from those that only figures read."""
-    members = {name: getattr(value, "__code__", value) for name, value in inspect.getmembers(protocol)}
+    members = {name: ignore_position(getattr(value, "__code__", value)) for name, value in inspect.getmembers(protocol)}
     return {k: v for k, v in members.items() if k[0] != "_" and k not in ("card_fields", "format_field", "phase_2")}
 
 
