@@ -1,4 +1,11 @@
-"""What the grader assumes about a reader's Raft server, enforced while its handlers run."""
+"""What the grader assumes about a reader's Raft server, enforced while its handlers run.
+
+The tasks prescribe four fields, four messages and two timers, and leave the rest to the reader. The properties, the
+scripts, the hints and the playground all rely on that. `with_contract` wraps the reader's class, so that a server that
+departs from it gets an error that says what to fix, instead of a confusing verdict.
+
+The wrapper also narrows the server's random choices, which in Raft are its election timeouts, with a *draw* function.
+"""
 
 from collections.abc import Callable, Iterable
 from functools import lru_cache
@@ -26,29 +33,45 @@ def draw_first(node: int, options: list[Any]) -> list[Any]:
     return options[:1]
 
 
+def draw_any(node: int, options: list[Any]) -> list[Any]:
+    """Allow every option."""
+    return options
+
+
 @lru_cache(maxsize=8)
 def with_contract(protocol: Any, draw: Draw) -> type[Node]:
     """Return a subclass that raises ProtocolError when the contract is broken, and that limits choices with `draw`."""
 
     class WithContract(protocol):
+        # Each handler passes on its result, which the model checks.
+
         def start(self) -> object:
             result = super().start()
             _require_members(self, protocol)
-            return _require_fields(self, result)
+            _require_fields(self)
+            return result
 
         def restart(self) -> object:
-            return _require_fields(self, super().restart())
+            result = super().restart()
+            _require_fields(self)
+            return result
 
         def propose(self, command: str) -> object:
             if not protocol.handles_proposals:
                 raise ProtocolError("a server must handle commands; define propose(self, command)")
-            return _require_fields(self, super().propose(command))
+            result = super().propose(command)
+            _require_fields(self)
+            return result
 
         def receive(self, sender: int, message: Message) -> object:
-            return _require_fields(self, super().receive(sender, message))
+            result = super().receive(sender, message)
+            _require_fields(self)
+            return result
 
         def timeout(self, name: str) -> object:
-            return _require_fields(self, super().timeout(name))
+            result = super().timeout(name)
+            _require_fields(self)
+            return result
 
         def send(self, to: int, message: Message) -> None:
             super().send(to, message)
@@ -74,28 +97,34 @@ def _require_members(node: Node, protocol: type[Node]) -> None:
         raise ProtocolError("a server must handle its timers; define timeout(self, name)")
 
 
-def _require_fields(node: Any, result: object) -> object:
-    """Check the fields after a handler, and pass on its result for the model to check."""
+def _require_fields(node: Any) -> None:
     if node.role not in ROLES:
         raise ProtocolError(f'role must be "follower", "candidate" or "leader", got {node.role!r}; use one of these')
     for name in "current_term", "commit_index":
-        if type(value := getattr(node, name)) is not int or value < 0:
+        value = getattr(node, name)
+        if type(value) is not int or value < 0:
             raise ProtocolError(f"{name} must be an integer that is at least 0, got {value!r}; start it at 0")
     _require_entries("log", node.log)
-    return result
 
 
 def _require_entries(name: str, entries: Any) -> None:
     if not isinstance(entries, (list, tuple)):
         raise ProtocolError(f"{name} must be a list or tuple of entries, got {entries!r}; use [] if there are none")
     for entry in entries:
-        is_pair = isinstance(entry, tuple) and len(entry) == 2 and type(entry[0]) is int
-        if not (is_pair and (entry[1] is None or isinstance(entry[1], (str, Message)))):
+        if not _is_entry(entry):
             fix = "store the command as it was proposed, or None for a no-op"
             raise ProtocolError(f"each item of {name} must be a (term, command) tuple, got {entry!r}; {fix}")
-        if entry[0] < 1:
+        term, _ = entry
+        if term < 1:
             fix = "only a leader creates entries, and the log has no placeholder for index 0"
             raise ProtocolError(f"the term of an entry must be at least 1, got {entry!r}; {fix}")
+
+
+def _is_entry(entry: object) -> bool:
+    if not isinstance(entry, tuple) or len(entry) != 2:
+        return False
+    term, command = entry
+    return type(term) is int and (command is None or isinstance(command, (str, Message)))
 
 
 def _require_message(message: Message) -> None:
@@ -113,7 +142,7 @@ def _require_message(message: Message) -> None:
 
 
 def _require_timer(name: Any, after: float) -> None:
-    if name not in tuple(TIMERS):
+    if name not in tuple(TIMERS):  # The name may be unhashable.
         fix = 'use one of these; for CheckQuorum, keep "election" running on the leader'
         raise ProtocolError(f'a timer must be named "election" or "heartbeat", got {name!r}; {fix}')
     low, high = TIMERS[name]

@@ -1,4 +1,8 @@
-"""The promise that a follower makes when it acknowledges an entry."""
+"""The promise that a follower makes when it acknowledges an entry.
+
+This isn't one of the paper's five properties. It lets the second task, in which nothing is committed yet, reject a
+follower that truncates its log too eagerly. The `Opportunist` checks it after each script.
+"""
 
 from collections import defaultdict
 
@@ -27,10 +31,19 @@ class Durability(Property):
             node = event.node
             before, after = run.configurations[step - 1 : step + 1]
             key = node, after.field(node, "current_term")
-            if (count := acknowledged[key]) and "log" in after.list_changed_fields(before, node):
-                if [*after.field(node, "log")[:count]] != [*before.field(node, "log")[:count]]:
-                    return Violation(step, (node,), f"{run.system.names[node]} loses an entry that it had acknowledged")
+            if _has_changed_entries(node, acknowledged[key], before, after):
+                return Violation(step, (node,), f"{run.system.names[node]} loses an entry that it had acknowledged")
             for _, reply in run.reaction(step).sent:
                 if isinstance(reply, AppendEntriesReply) and reply.success and reply.index > acknowledged[key]:
                     acknowledged[key] = min(reply.index, len(after.field(node, "log")))
         return None
+
+
+DURABILITY = Durability()
+
+
+def _has_changed_entries(node: int, count: int, before: Configuration, after: Configuration) -> bool:
+    """Return whether the first `count` entries of a server's log differ between two configurations."""
+    if count == 0 or "log" not in after.list_changed_fields(before, node):  # Reading a log copies it, which is slower.
+        return False
+    return list(after.field(node, "log")[:count]) != list(before.field(node, "log")[:count])

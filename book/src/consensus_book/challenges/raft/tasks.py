@@ -1,10 +1,14 @@
-"""Write Raft in four steps, each of which starts from the reader's code for the one before."""
+"""Write Raft in four steps, each of which starts from the reader's code for the one before.
+
+This module has what the reader is told. The checks are in `requirements`. After a failure, the reader sees the broken
+rule that `diagnose` finds in the run, or else the entry of `HINTS` for the property that was violated.
+"""
 
 from functools import partial
 from pathlib import Path
 
 from consensus_book.challenges.raft import requirements
-from consensus_book.challenges.raft.monitor import diagnose
+from consensus_book.challenges.raft.hints import diagnose
 from consensus_book.grading.exercise import Exercise
 
 FOLDER = Path(__file__).parent

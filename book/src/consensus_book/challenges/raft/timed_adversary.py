@@ -1,30 +1,38 @@
-"""Schedules in simulated time, which test what the others can't: when a server sets its timers."""
+"""Scripts in simulated time, which test what the others can't: when a server sets its timers.
+
+An ordinary script fires whichever timer it likes. Here a `Simulation` fires each one when it is due, and the script
+only injects faults and says what it then expects, as in "expect commit; crash leader; expect commit". The adversary
+looks at the servers once per `TICK`, and reports a stall if they haven't reached the goal within its `PATIENCE`.
+"""
 
 from dataclasses import replace
+from itertools import product
 from math import inf
 from typing import Any, Self
 
-from consensus_book.challenges.raft.adversary import COMMANDS, RaftAdversary
+from consensus_book.challenges.raft.adversary import COMMANDS, Goal, RaftAdversary
 from consensus_book.grading.outcome import Outcome
 from consensus_lab import Assertion, Crash, Cut, Drop, Node, Propose, Restart, Run, Simulation, System
 from consensus_lab.model.events import Event
 
-TICK = 5  # time between observations
-STABLE = 45  # over two election timeouts
-LOAD = 24  # over one election timeout
+# In units of simulated time:
+TICK = 5  # between observations
+STABLE = 45  # how long a leader must last; over two election timeouts
+LOAD = 24  # how long a stream of commands lasts; over one election timeout
 PATIENCE = 300  # for each goal
+
 MAX_EVENTS_PER_TICK = 1_000
 MAX_SHOWN = 100  # events of a stall
-
-
-def draw_any(node: int, options: list[Any]) -> list[Any]:
-    """Allow every option."""
-    return options
+SAMPLE_INTERVAL = 5  # steps between the configurations that are searched for a short-lived leader
 
 
 def draw_in_favor_of_a(node: int, options: list[Any]) -> list[Any]:
     """Give A the shortest timeout every time, and the others a long one, if that still leaves them a choice."""
-    return options[:1] if node == 0 else options[len(options) // 2 :] if len(options) > 3 else options
+    if node == 0:
+        return options[:1]
+    if len(options) > 3:
+        return options[len(options) // 2 :]
+    return options
 
 
 def draw_in_reverse(node: int, options: list[Any]) -> list[Any]:
@@ -43,7 +51,7 @@ class TimedAdversary(RaftAdversary):
         super().__init__(system)
         self.simulation = Simulation(system)
         self.isolated: set[int] = set()
-        self.deaf_leaders: set[int] = set()
+        self.deaf_leaders: set[int] = set()  # see `deafen`
 
     @property
     def run(self) -> Run:
@@ -53,13 +61,15 @@ class TimedAdversary(RaftAdversary):
     @property
     def group(self) -> list[int]:
         """The servers that must make progress."""
-        return [i for i in self.system.nodes if i not in self.last.crashed | self.isolated]
+        excused = self.last.crashed | self.isolated
+        return [node for node in self.system.nodes if node not in excused]
 
     def play(self, script: str) -> RaftAdversary:
         """Make the calls in a script, up to the first failure."""
         opening, _, calls = script.rpartition("|")
         if opening:
-            if (untimed := RaftAdversary(self.system).play(opening)).violated:
+            untimed = RaftAdversary(self.system).play(opening)
+            if untimed.violated:
                 return untimed
             self.simulation = Simulation(self.system, after=untimed.drop().run)
             self._advance(self.simulation.time)
@@ -73,11 +83,13 @@ class TimedAdversary(RaftAdversary):
 
     def tie(self) -> None:
         """Start the servers so that all of them make the same first choices."""
-        if events := RaftAdversary(self.system).play("start").events:
-            self.simulation = Simulation(self.system, after=Run(self.system, events, [0] * len(events)))
+        events = RaftAdversary(self.system).play("start").events
+        if events:
+            times = [0] * len(events)
+            self.simulation = Simulation(self.system, after=Run(self.system, events, times))
 
-    def expect(self, goal: str) -> None:
-        """Wait until one leader has lasted for a while, and then for any further goal; see `find_problem`."""
+    def expect(self, goal: Goal) -> None:
+        """Wait until one leader has lasted for a while, and then for any further goal."""
         self._wait("elect")
         if goal != "elect" and not (self.violated or self.stall):
             self.command = COMMANDS[len(self.last.proposed)]
@@ -86,40 +98,61 @@ class TimedAdversary(RaftAdversary):
 
     def stream(self) -> None:
         """Give the leader a command every 2 units of time, and expect it to last."""
-        start, begin, leader = len(self.events), self.simulation.time, self._find("leader")
+        start_step = len(self.events)
+        start_time = self.simulation.time
+        leader = self._find("leader")
         term = self.last[leader].current_term
         for delay in range(0, LOAD, 2):
-            self.simulation.at(begin + delay, Propose(leader, self.command))
-        self._advance(begin + LOAD)
-        if any(self.last[i].current_term > term for i in self.group):
-            self.stall = start, f"From step {start} on, the leader gets many commands, and an election interrupts it."
+            self.simulation.at(start_time + delay, Propose(leader, self.command))
+        self._advance(start_time + LOAD)
+        if any(self.last[node].current_term > term for node in self.group):
+            why = f"From step {start_step} on, the leader gets many commands, and an election interrupts it."
+            self.stall = start_step, why
 
-    def _wait(self, goal: str) -> None:
-        begin, start = self.simulation.time, len(self.events)
-        elapsed, since, term, problem = 0, 0, None, ""
-        for elapsed in range(TICK, PATIENCE + 1, TICK):
-            if any(self.last[i].role != "leader" for i in self.deaf_leaders):
+    def _wait(self, goal: Goal) -> None:
+        """Let time pass until the group reaches a goal, or a property is violated. Stall if neither happens."""
+        start_time = self.simulation.time
+        start_step = len(self.events)
+        stable_term = None  # the term in which the goal has been met at every observation after `stable_since`
+        stable_since = 0
+        elapsed = 0
+        problem = ""
+        while elapsed < PATIENCE:
+            elapsed += TICK
+            if any(self.last[node].role != "leader" for node in self.deaf_leaders):
                 self.isolate(*self.isolated)
-            count = len(self.events)
-            self._advance(begin + elapsed)
+            steps_before = len(self.events)
+            self._advance(start_time + elapsed)
             if self.violated:
                 return
-            if len(self.events) - count == MAX_EVENTS_PER_TICK:
+            if len(self.events) - steps_before == MAX_EVENTS_PER_TICK:
                 problem = f"the servers flood the network with {MAX_EVENTS_PER_TICK:,} messages in {TICK} time units"
                 break
-            problem, latest = self.find_problem(goal, self.group), self.last[self.group[0]].current_term
-            if problem or latest != term:
-                since, term = elapsed, None if problem else latest
-            if not problem and (goal != "elect" or elapsed - since >= STABLE):
+            problem = self.find_problem(goal, self.group)
+            if problem:
+                stable_term = None
+                continue
+            term = self.last[self.group[0]].current_term
+            if term != stable_term:
+                stable_term = term
+                stable_since = elapsed
+            if goal != "elect" or elapsed - stable_since >= STABLE:
                 return
-        if goal == "elect" and any(node.role == "leader" for node in self._list_recent(start)):
+        if goal == "elect" and self._has_had_leader(start_step):
             problem = "no leader lasts"
-        names = ", ".join(self.system.names[i] for i in self.group)
-        when = f"{f'From step {start} on' if start else 'From the start'}, {names} are up and connected"
-        self.stall = start, f"{when} for {elapsed} time units, and yet {problem}. The run shows how this begins."
+        self._report_stall(start_step, elapsed, problem)
 
-    def _list_recent(self, start: int) -> list[Any]:
-        return [c[i] for c in self.run.configurations[start + 1 :: 5] for i in self.group]
+    def _has_had_leader(self, start_step: int) -> bool:
+        for configuration in self.run.configurations[start_step + 1 :: SAMPLE_INTERVAL]:
+            if any(configuration[node].role == "leader" for node in self.group):
+                return True
+        return False
+
+    def _report_stall(self, start_step: int, elapsed: int, problem: str) -> None:
+        since = f"From step {start_step} on" if start_step else "From the start"
+        names = ", ".join(self.system.names[node] for node in self.group)
+        situation = f"{since}, {names} are up and connected for {elapsed} time units"
+        self.stall = start_step, f"{situation}, and yet {problem}. The run shows how this begins."
 
     def crash(self, node: int | str) -> None:
         """Crash a server."""
@@ -132,17 +165,19 @@ class TimedAdversary(RaftAdversary):
 
     def isolate(self, *nodes: int | str) -> None:
         """Put some servers on the minority side of a partition."""
-        self.isolated, self.deaf_leaders = {*map(self._find, nodes)}, set()
-        pairs = [(a, b) for a in self.isolated for b in self.system.nodes if b not in self.isolated]
-        self._cut([*pairs, *((b, a) for a, b in pairs)])
+        self.isolated = {self._find(node) for node in nodes}
+        self.deaf_leaders = set()
+        others = [node for node in self.system.nodes if node not in self.isolated]
+        self._cut([*product(self.isolated, others), *product(others, self.isolated)])
 
     def deafen(self) -> None:
         """Let an isolated leader send, but still not receive, for as long as it is a leader.
 
         With CheckQuorum it resigns and campaigns forever, and only PreVote would keep that from disrupting the others.
         """
-        self._cut([(a, b) for a in self.system.nodes for b in self.isolated if a not in self.isolated])
-        self.deaf_leaders = {*self.isolated}
+        others = [node for node in self.system.nodes if node not in self.isolated]
+        self._cut(list(product(others, self.isolated)))
+        self.deaf_leaders = set(self.isolated)
 
     def heal(self) -> Self:
         """End the partition."""
@@ -156,17 +191,21 @@ class TimedAdversary(RaftAdversary):
             self._inject(Propose(node, COMMANDS[len(self.last.proposed)]))
 
     def _find(self, node: int | str) -> int:
+        """Return the ID of a server that a script names."""
         if isinstance(node, int):
             return node
         leader = self.find_leader(self.group)
-        return next(i for i in self.group if (i == leader) == (node == "leader"))
+        if node == "leader":
+            return next(member for member in self.group if member == leader)
+        return next(member for member in self.group if member != leader)
 
-    def _cut(self, pairs: list[tuple[int, int]]) -> None:
-        """Replace the links that are down from now on."""
-        run, now = self.run, self.simulation.time
+    def _cut(self, links: list[tuple[int, int]]) -> None:
+        """Replace the links that are down from now on. A simulation's faults are fixed, so this starts another."""
+        run = self.run
+        now = self.simulation.time
         run.outages = tuple(outage._replace(end=min(outage.end, now)) for outage in run.outages)
-        faults = [Cut(now, inf, pairs)] if pairs else []
-        self.simulation = Simulation(self.system, len(run), faults=faults, after=run if run.events else None)
+        faults = [Cut(now, inf, links)] if links else []
+        self.simulation = Simulation(self.system, seed=len(run), faults=faults, after=run if run.events else None)
 
     def _inject(self, event: Event) -> None:
         self.simulation.at(self.simulation.time, event)
@@ -175,7 +214,8 @@ class TimedAdversary(RaftAdversary):
     def _advance(self, until: float) -> None:
         self.simulation.run(until, MAX_EVENTS_PER_TICK)
         run = self.run
-        self.events, self.last = [*run.events], run.last
+        self.events = list(run.events)
+        self.last = run.last
         self.violated = next((prop for prop in (Assertion(), *self.properties) if prop.check(self.last)), None)
 
     def explain(self, protocol: type[Node]) -> Outcome:
@@ -185,12 +225,15 @@ class TimedAdversary(RaftAdversary):
             untimed.apply(*(event for event in self.run.events if not isinstance(event, Drop)))
             if untimed.violated:
                 return untimed.explain(protocol)
-        outcome, timed = super().explain(protocol), self.run
-        end = self.stall[0] + MAX_SHOWN if self.stall else None
-        runs = {
-            title: Run(
-                run.system, run.events[:end], timed.times[:end], properties=run.properties, outages=timed.outages
-            )
-            for title, run in outcome.runs.items()
-        }
-        return outcome if self.violated else replace(outcome, runs=runs)
+            return super().explain(protocol)
+        outcome = super().explain(protocol)
+        return replace(outcome, runs={title: self._add_times(run) for title, run in outcome.runs.items()})
+
+    def _add_times(self, run: Run) -> Run:
+        """Give a run of this schedule its times and outages. Of a stall, keep only the beginning."""
+        end = None
+        if self.stall:
+            start_step, _ = self.stall
+            end = start_step + MAX_SHOWN
+        timed = self.run
+        return Run(run.system, run.events[:end], timed.times[:end], properties=run.properties, outages=timed.outages)

@@ -11,24 +11,18 @@ from dataclasses import dataclass, replace
 from functools import partial
 from typing import Any
 
-from consensus_book.challenges.raft.adversary import (
-    FIGURE_8,
-    LATE_FIGURE_8,
-    ORDINARY,
-    SCRIPTS,
-    RaftAdversary,
-    play_each,
-    vary,
-)
+from consensus_book.challenges.raft.adversary import RaftAdversary, explain_counterexample, play_each
+from consensus_book.challenges.raft.scripts import FIGURE_8, LATE_FIGURE_8, ORDINARY, SCRIPTS, vary
 from consensus_book.grading.listing import Listing, Suggestion
 from consensus_book.grading.outcome import NO_PROGRESS, Check, Outcome
 from consensus_lab import Node, Property, System, explore, simulate
+from consensus_lab.checker.results import Status
 from consensus_lab.model.text import join_words
 from consensus_lab.protocols.raft import FIGURE_3, with_history, within
 
 MAX_STATES = 50_000  # correct Raft needs 8,000
 SCRIPTED = [script for scripts in SCRIPTS.values() for script in scripts]
-RECOVERIES = [f"{script};recover" for script in ("", "crash C", *SCRIPTED)]
+RECOVERIES = [f"{script};recover" for script in ("", "crash C", *SCRIPTED)]  # each must end in a commit
 VARIED = vary([*SCRIPTED, *FIGURE_8], 50, random.Random(0))
 
 
@@ -42,7 +36,7 @@ class RaftRequirement:
     subject: str
     scope: str
     find_problem: Callable[[type[Node]], Outcome | None]
-    failure: str = ""
+    failure: str = ""  # the name of the way in which the printed code fails, if it does
     properties: tuple[Property, ...] = FIGURE_3
 
     @property
@@ -54,66 +48,80 @@ class RaftRequirement:
         """Prepare to check `protocol`."""
 
         def check(seconds: float | None, fuzz_only: bool) -> Outcome:
-            if (outcome := self.find_problem(protocol)) is None:
+            outcome = self.find_problem(protocol)
+            if outcome is None:
                 outcome = _run_ordinarily(protocol)
-            status = "holds" if outcome else "inconclusive" if outcome.kind == "inconclusive" else "violated"
             subject = self.subject
             if outcome.kind == "violated":
                 subject = outcome.headline.removesuffix(" is violated")
-            return replace(outcome, lines=[(status, f"{subject} {self.scope}")])
+            return replace(outcome, lines=[(_get_status(outcome), f"{subject} {self.scope}")])
 
         return check
 
 
+def _get_status(outcome: Outcome) -> Status:
+    if outcome.has_failed:
+        return "violated"
+    return "holds" if outcome.passed else "inconclusive"
+
+
 class _Adversary(RaftAdversary):
+    """An adversary for subclasses of the library's `Raft`, which has a state machine and survives a restart."""
+
     applied = "last_applied"
 
     def depose(self, leader: int) -> None:
         self.reboot(leader)
 
 
-_play_each = partial(play_each, _Adversary)
-
-
 def _find_violation(scripts: Iterable[str], protocol: type[Node]) -> Outcome | None:
-    return next(
-        (adversary.explain(protocol) for adversary in _play_each(protocol, scripts) if adversary.violated), None
-    )
+    for adversary in play_each(_Adversary, protocol, scripts):
+        if adversary.violated:
+            return adversary.explain(protocol)
+    return None
 
 
 def _search(candidates: tuple[set[int], ...], proposals: dict[int, str], protocol: type[Node]) -> Outcome:
+    """Search every schedule of three servers, in which `candidates` says who may campaign in each term."""
     system = System(within(with_history(protocol), *candidates), 3, proposals, network="lossy", timeouts=None)
     graph = explore(system, properties=FIGURE_3, max_states=MAX_STATES, stop_on_violation=True)
     for run in graph.results.counterexamples.values():
-        for adversary in _play_each(protocol, [""]):
-            adversary.apply(*run.events)
-            if adversary.violated:
-                return adversary.explain(protocol)
-    if graph:
+        failure = explain_counterexample(_Adversary, protocol, run, protocol)
+        if failure is not None:
+            return failure
+    if graph:  # Every property holds.
         return replace(_run_ordinarily(protocol), results=graph.results)
     why = f"No violation was found, but one search ended without an answer after {len(graph):,} configurations."
     return replace(_run_ordinarily(protocol), kind="inconclusive", headline="Search incomplete", why=why)
 
 
 def _find_stall(protocol: type[Node]) -> Outcome | None:
-    for adversary in _play_each(protocol, RECOVERIES):
+    for adversary in play_each(_Adversary, protocol, RECOVERIES):
         if adversary.stall:
             return adversary.explain(protocol)
-    # Scripts ignore the clock, and give commands only to leaders.
+    return _find_simulated_stall(protocol)
+
+
+def _find_simulated_stall(protocol: type[Node]) -> Outcome | None:
+    """Give a command to B in a simulation, because scripts ignore the clock and give commands only to leaders."""
     run = simulate(System(protocol, 3, {1: "x"}), seed=0, until=60, max_events=200)
-    terms = [max(node.current_term for node in c) for c in run.configurations]
-    if terms[len(run) // 2] < terms[-1]:
-        run, problem = run.rewind(terms.index(terms[len(run) // 2] + 1)), "elections keep starting"
-    elif run.decisions:
-        return None
-    else:
+    terms = [max(server.current_term for server in configuration) for configuration in run.configurations]
+    term_at_halfway = terms[len(run) // 2]
+    if term_at_halfway < terms[-1]:
+        run = run.rewind(terms.index(term_at_halfway + 1))
+        problem = "elections keep starting"
+    elif not run.decisions:
         problem = "B's command isn't committed"
-    why, runs = f"No message is lost and no server crashes, and yet {problem}.", {"A run of this code": run}
+    else:
+        return None
+    why = f"No message is lost and no server crashes, and yet {problem}."
+    runs = {"A run of this code": run}
     return replace(_run_ordinarily(protocol), kind="unreachable", headline=NO_PROGRESS, why=why, runs=runs)
 
 
 def _run_ordinarily(protocol: type[Node]) -> Outcome:
-    return next(_play_each(protocol, [ORDINARY])).explain(protocol)
+    """Return a pass that shows one election and one command."""
+    return next(play_each(_Adversary, protocol, [ORDINARY])).explain(protocol)
 
 
 def _list_requirements(failure: str = "") -> tuple[RaftRequirement, ...]:

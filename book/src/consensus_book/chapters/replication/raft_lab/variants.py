@@ -2,8 +2,7 @@
 
 from typing import NamedTuple
 
-from consensus_book.challenges.raft.contract import with_contract
-from consensus_book.challenges.raft.timed_adversary import draw_any
+from consensus_book.challenges.raft.contract import draw_any, with_contract
 from consensus_book.chapters.replication import raft_bugs as bugs
 from consensus_book.chapters.replication.raft_scenarios import SCENARIOS
 from consensus_book.grading.adversary import FAULTS

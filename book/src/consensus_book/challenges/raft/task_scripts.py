@@ -1,0 +1,208 @@
+"""The scripts that grade the four tasks, in the language of `RaftAdversary`; see `scripts` for how to read one.
+
+There is a group for each task: `ELECTIONS`, `REPLICATION`, `COMMITMENT` and `RESTARTS`. A task plays its own group and
+the earlier ones; see `requirements`. If a wrong server passes, add a script that catches it, and add its mistake to
+``tests/book_package/challenges/raft_mistakes.py``.
+"""
+
+from consensus_book.challenges.raft.scripts import FIGURE_8, LATE_FIGURE_8, ORDINARY, SCRIPTS
+
+# Task 1: elections
+
+UNOPPOSED = "elect A B C"
+ELECTIONS = (
+    UNOPPOSED,
+    *SCRIPTS["a split election"],
+    "campaign A; campaign B; campaign C",
+    "campaign A; campaign B; ask A C; ask B C C",
+    "campaign A; campaign B; ask A B; ask B A",
+    "campaign A; campaign B; ask A C; sync A B; repeat B C; repeat C B",
+    "campaign A; campaign B; campaign C; ask A B; ask B C; ask C A",
+    "crash C; campaign A; campaign B; flush",  # nobody can win until the next timeout
+    "crash E; campaign A; campaign B; ask A C; ask B D; flush",
+    "elect A B; crash A",
+    "elect A B C; sync A B C; elect B C; sync A C; elect C A; crash B",
+    "elect A C; elect B C; campaign C; send A C; send B C; crash C",  # only deposed leaders are left
+    "elect A C; fire A election; elect B C; fire B election; campaign C; send A C; send B C; crash C",  # a long reign
+    # With CheckQuorum, A resigns in the term in which it was elected. Then come a rival's request, and an old vote.
+    "campaign A; campaign B; ask A C; neglect A; ask B A",
+    "campaign A; campaign B; ask A C; send A C; neglect A; ask B A C; repeat C A",
+    "campaign A; campaign E; ask A B C; ask E D; neglect A; ask E A",
+    # A vote from term 1 arrives in term 2.
+    "campaign A; repeat A C; campaign A; campaign B; elect B C; repeat C A",
+    "elect A B; campaign C; campaign C; repeat C A; repeat B A; ask C B",
+    "campaign A; campaign B; ask A C; campaign C; campaign C; ask C A; ask B C; repeat C B",
+    "elect A B; elect B C; repeat A B; repeat A C; campaign A; ask A C; ask A B",
+    "elect A B C D E; crash A; crash B",
+    "campaign A; campaign E; ask A B; ask E D",
+    "campaign A; campaign E; ask A B B B; ask E C D",
+    "campaign A; campaign E; ask A B; ask E C D; ask A C D E",
+    "elect A B; campaign A; campaign E; elect E B D; ask A C; repeat B A",
+    # B and D follow a leader, and still must not vote for its rival.
+    "campaign A; campaign E; campaign D; ask A B C; send A B D; ask E B D",
+)
+
+# Task 2: replication
+
+_REPLACED = "elect A C; propose A; propose A; elect B C; propose B; copy B C"
+_MANY = "; propose A" * 12  # more than one batch
+_OVERWRITTEN = "elect A B C; propose A; propose A; propose A; copy A B; elect E C D; propose E; copy E A; elect A C D"
+_REELECTED = "elect A B; propose A; sync A B; sync A B; elect B A; elect A B"
+_DIVERGED = "elect A B C; propose A; fill A 3; copy A B C; elect C B; propose C; fill C 5; elect A B; propose A"
+REPLICATION = (
+    ORDINARY,
+    # Heartbeats arrive after one, two or many later entries, both before and after B learns that those are committed.
+    "elect A B; propose A; copy A B; beat A; propose A; copy A B; repeat A B",
+    "elect A B; propose A; copy A B; beat A; propose A; propose A; copy A B; repeat A B",
+    "elect A B; propose A; copy A B; beat A; fill A 3; beat A; copy A B; beat A; fill A 9; beat A; copy A B; "
+    "repeat A B; sync A B; repeat A B",
+    "elect A B; propose A; copy A B; send A B; resend A B 1; propose A",
+    # B's rejection of a request from term 1 reaches A in term 3.
+    f"{_REELECTED}; resend A B 0; send A B",
+    f"{_REELECTED}; send A B; resend A B 0; send A B",
+    f"{_REELECTED}; resend A B 0; resend A B -2; send A B",
+    f"{_REELECTED}; resend A B 0; repeat A B",
+    f"{_OVERWRITTEN}; propose A; copy A C; repeat B A; elect E B D",
+    f"{_OVERWRITTEN}; repeat B A; beat A",
+    "elect A B C; propose B; propose A; sync A C",
+    "campaign A; campaign B; propose B; ask A C; propose A; propose A",
+    "elect A B; propose A; propose A; propose A; copy A B; repeat A B; elect B A",
+    "elect A B; propose A; copy A B; propose A; copy A B; resend A B 1; resend A B 0; elect C B",
+    "elect A B; propose A; copy A B; propose A; copy A B; resend A B 1; crash C",
+    "elect A B; propose A; copy A B; elect B A; propose B; send B C; propose B; crash A",
+    f"{_REPLACED}; propose B; send B A; repeat A C; crash C",
+    f"{_REPLACED}; elect C B; send C A; propose C; send C A; copy C A; elect A B",
+    f"{_REPLACED}; propose A; repeat B A 0; propose A; beat A; send A C",
+    f"{_REPLACED}; send A C; beat A; send A C",  # a heartbeat is due just after its leader has been deposed
+    "elect A B; propose A; copy A B; elect B A; copy B C; propose B; copy B C; repeat B C",  # an old entry comes again
+    # B rejects an entry, and then gets a different one at the index before it.
+    "elect A C; propose A; campaign B; campaign B; elect A C; propose A; send A B; elect C B; propose C; send C B",
+    # Equal commands are still different entries.
+    "elect A B; propose A; repropose A; copy A B; elect B C",
+    "elect A B; propose A; elect B C; repropose B; propose B; copy B A",
+    "elect A B E; propose A; copy A B; fill A 4; copy A B; repeat A B",  # while B's entries are uncommitted
+    # A request to C and a reply from B are lost, and no command follows.
+    "elect A B C; propose A; copy A B C; propose A; store A B; recover replicate 0",
+    # B rejects a request from term 1 that is about an index beyond A's new log.
+    "elect A B E; propose A; fill A 6; copy A B; beat A; elect C D E; propose C; copy C A; elect A D E; ask A B; "
+    "repeat A B; repeat B A; beat A",
+    # Rejections arrive again, before and after the follower has caught up.
+    "elect A B; propose A; propose A; copy A B; elect B A; rewind B C; propose B; copy B C; rewind B C",
+    "elect A B; propose A; copy A B; elect B A; propose B; elect A C; propose A; copy A C; rewind A C; rewind A B",
+    f"{_DIVERGED}; ask A C; rewind A C",  # a request starts before C's stale entries
+    # C rejects its leader's first request, and still must not vote for a rival.
+    "elect A B; propose A; copy A B; campaign B; campaign A; campaign B; ask A C; send A C; ask B C",
+    "elect A B; propose A; copy A B; neglect A; propose A; repeat B A; beat A; send A B; elect C B",  # A may resign
+    "elect A B; propose A; neglect A; crash C",  # and then be the only one that can win
+    "elect A B" + "; propose A" * 17,  # more than one batch
+    *SCRIPTS["a long stale log"],
+    *SCRIPTS["a replaced leader"],
+    *SCRIPTS["log repair"],
+    "elect A B C; propose A; copy A B; elect E C D; propose E; propose E; copy E D; elect C B D; crash A; crash B",
+)
+
+# Task 3: commitment
+
+_STORED = "elect A C; propose A; copy A C"
+_OLD_ENTRY = "elect A B C; propose A; copy A B; elect E C D; propose E; elect A B C"
+COMMITMENT = (
+    f"{_STORED}; elect B A",
+    f"{_STORED}; fire A election; crash C; elect B A",  # only the deposed leader can win
+    f"{_STORED}; crash A",
+    "elect A C; propose A; send A B; propose A; repeat B A; elect C B; propose C; copy C B",
+    "elect A C; propose A; resend A B 0; elect B C; propose B; copy B C",
+    f"{_STORED}; propose A; repeat C A; elect C B; propose C; copy C B",
+    f"{_STORED}; propose A; copy A C; resend A C 1; elect B C",
+    "elect A C; propose A; propose A; copy A C; resend A C 1; elect C B",  # before C learns of any commit
+    # A leader's heartbeat reaches a follower that has a stale entry beyond what the two are known to share.
+    "elect A C; propose A; elect B C; propose B; copy B C; beat B; send B A",
+    "elect A C; propose A; elect B C; resend B A 0; propose B; repeat A B; elect A C; propose A; copy A C",
+    f"{_STORED}; propose A; elect C B; propose C; copy C B; beat C; send C A; sync C A",
+    f"{_STORED}; propose A; elect C B; propose C; resend C A 0; elect A B; propose A; copy A B",
+    # A repeated rejection makes the leader back up too far, so its commit index is ahead of what it sends.
+    f"{_STORED}; propose A; elect C B; propose C; copy C B; elect B C; propose B; copy B C; beat B; send B A; "
+    "repeat A B -1; repeat A B -1; beat B; send B A",
+    # A leader that is far ahead reaches a follower whose stale entries end before, or beyond, the leader's log.
+    *(
+        f"elect A B{stale}; elect B C; propose B; propose B; sync B C; sync B C; elect C B; copy C A"
+        for stale in ("; propose A", "; propose A" * 3, f"{_MANY}; copy A B C; propose A")
+    ),
+    # The leader backs up too far, so a request ends before C's stale entries begin.
+    f"{_DIVERGED}; copy A B; ask A C; rewind A C",
+    # A follower rejects a request while it holds an entry that it doesn't know to be committed.
+    "elect A B; propose A; copy A B; propose A; campaign C; campaign C; elect A C; send A B",
+    "elect A B C; propose A; store A C; propose A; copy A B; repeat C A; elect C D E; propose C; campaign D; ask D C; "
+    "elect C D E; copy C B",
+    # An acknowledgment from term 1 has the index of a new entry.
+    "elect A B C; propose A; propose A; copy A B; elect C D E; propose C; copy C A; elect A D E; propose A; copy A D; "
+    "repeat B A; ask A B; repeat A B; repeat B A",
+    # So does a rejection.
+    "elect A B E; propose A; propose A; elect C D E; propose C; propose C; beat C; send C A; resend C D 1",
+    "elect A B E; propose A; propose A; elect C D E; propose C; fill C 4; beat C; beat C; send C A; copy C D",
+    f"elect A B{_MANY}; elect C B; propose C; elect A B; copy A B",  # Figure 8, one batch at a time
+    f"{ORDINARY}; fill A 6; elect C B; propose C; elect A B; copy A B",
+    "elect A B; propose A; elect C B; elect A B; copy A B C; crash A",  # every log ends in an entry of an earlier term
+    "elect A B C; propose A; copy A B; propose A; copy A B; elect C D E; propose C; copy C D E",  # B's are uncommitted
+    # C misses a commit, and no command follows.
+    "elect A B C; propose A; store A C; copy A B; repeat C A; sync A B; recover commit 0",
+    "elect A B E; propose A; copy A B; propose A; copy A C; propose A; copy A D",  # each follower has a different log
+    # Two candidates of the same term have different logs.
+    *(
+        f"elect B A; propose B; campaign C; campaign C; ask C A B; campaign A; campaign B; {votes}"
+        for votes in ("ask A C; ask B C", "ask B A; ask A C")
+    ),
+    # A lagging candidate asks a server that it once led, or that once voted for it.
+    "elect A B; send A B; elect B C; propose B; copy B C; elect A B",
+    "campaign A; ask A B; elect C D E; propose C; copy C B D; elect A B E",
+    # A server may cache what its log ends with. A's log shrinks, a heartbeat matches before A's stale entries, and an
+    # old request reaches A again.
+    "elect A C; propose A; fill A 6; elect B C; propose B; copy B C A; propose B; copy B C",
+    "elect A C; propose A; fill A 3; elect B C; resend B A 0; propose B; copy B C",
+    "elect C B; propose C; copy C B; propose C; fill C 4; elect B A; copy B A; propose B; copy B A; repeat B A",
+    # A leader that resigns must keep its term, and the entries that it doesn't know to be committed.
+    "elect B C; propose B; elect A C; propose A; copy A C; neglect A; beat B; copy B A",
+    "elect B A; propose B; copy B A; elect A B; neglect A",
+    *SCRIPTS["a lagging candidate"],
+    *SCRIPTS["a delayed AppendEntries"],
+    *FIGURE_8,
+    LATE_FIGURE_8[0],
+    "elect A B; propose A; elect C B; propose C; elect A B; copy A B; elect C B",
+    "elect A B; propose A; elect C B; propose C; elect A B; send A B; propose A; resend A B -2; elect C B",
+    f"{_OLD_ENTRY}; copy A B C; elect E B D",
+    f"elect A B C; propose A; copy A B C D E; {_OLD_ENTRY}; copy A B C; elect E B D",
+    f"{_OLD_ENTRY}; resend A B 0; repeat A B; repeat B A; copy A C D; elect E B D",
+    "elect A B C; propose A; copy A B; send A B; repeat B A; elect E C D",
+    "elect A B C; propose A; copy A B C; sync A B C; crash A; elect E D B; crash B",
+)
+
+# Task 4: restarts
+
+RESTARTS = (
+    "reboot A; reboot B; reboot C",
+    *SCRIPTS["a restarted voter"],
+    "campaign A; campaign B; ask A C; reboot A; ask B A",
+    "elect A C; elect B C; reboot C; ask A C; elect A C",
+    "elect A C; elect B C; propose B; copy B C; reboot C; propose A; send A C",
+    "elect A B; reboot A; repeat B A; propose A",
+    "elect C B; propose C; elect A B; propose A; copy A B; reboot A; copy C A",  # A learned its term from nobody
+    "elect A B C; propose A; fill A 4; copy A B; elect C D E; propose C; copy C A; reboot A",  # A's log has shrunk
+    f"{_STORED}; reboot A; elect B A",
+    f"{_STORED}; reboot C; resend A C 0",
+    f"{_STORED}; reboot A; propose A; reboot C; crash B",
+    f"{_STORED}; sync A B C; sync A B C; reboot A; reboot B; reboot C",
+    "elect A B; propose A; elect C B; propose C; reboot A; elect A B; copy A B; reboot C; elect C B",
+)
+
+# The calls from which `generate_script` picks. One that is listed more often is picked more often.
+
+ELECTION_CALLS = (
+    "campaign {a}", "campaign {leader}", "ask {a} {b}", "ask {leader} {a}", "send {leader} {a}",
+    "repeat {a} {leader}", "repeat {a} {b}", "repeat {leader} {a} {position}", "neglect {leader}",
+)  # fmt: skip
+LOG_CALLS = (
+    *["propose {leader}", "copy {leader} {a}"] * 3, "propose {a}", "sync {leader} {a}", "send {leader} {a}",
+    "resend {leader} {a} {position}", "send {a} {b}", "repeat {a} {leader}", "repeat {leader} {a} {position}",
+)  # fmt: skip
+RESTART_CALLS = (
+    *LOG_CALLS, "reboot {a}", "reboot {a}", "reboot {leader}", "campaign {a}", "ask {a} {b}", "neglect {leader}",
+)  # fmt: skip
