@@ -15,6 +15,9 @@ from typing import Any, Generic, TypedDict, TypeVar, cast
 import anywidget
 import traitlets
 
+# Importing these two registers the requests that a kernel answers for every widget.
+import consensus_lab.widgets.graph_requests
+import consensus_lab.widgets.stage_requests  # noqa: F401
 from consensus_lab.model.errors import ProtocolError
 from consensus_lab.model.properties import Property
 from consensus_lab.viz.figures.picture import Picture
@@ -85,8 +88,9 @@ class BaseWidget(anywidget.AnyWidget, Generic[PayloadT]):
         raise NotImplementedError(f"{type(self).__name__} has no transcript")
 
     def _repr_mimebundle_(self, **options: Any) -> tuple[dict[str, Any], dict[str, Any]]:
-        bundle = super()._repr_mimebundle_(**options) or {}
-        data, metadata = bundle if isinstance(bundle, tuple) else (bundle, {})
+        """Add the static representations to anywidget's, which refers to the live widget."""
+        live = super()._repr_mimebundle_(**options) or {}
+        data, metadata = live if isinstance(live, tuple) else (live, {})
         html = self.render_html(self.static_payload)
         return {**data, "text/plain": repr(self), "text/html": html, **self.extra_mime_data}, metadata
 
@@ -128,8 +132,10 @@ class BaseWidget(anywidget.AnyWidget, Generic[PayloadT]):
     @property
     def fallback_html(self) -> str:
         """The HTML shown in print and when JavaScript is unavailable. Any ``<details>`` element must come last."""
-        transcript = f"<summary>{self.heading}</summary><pre>{escape(self.transcript)}</pre>"
-        return f"<figure>{self.picture.themed_image}</figure><details>{transcript}</details>"
+        return f"<figure>{self.picture.themed_image}</figure>{self._render_transcript()}"
+
+    def _render_transcript(self) -> str:
+        return f"<details><summary>{self.heading}</summary><pre>{escape(self.transcript)}</pre></details>"
 
     @property
     def extra_mime_data(self) -> dict[str, str]:
@@ -167,8 +173,11 @@ class BaseWidget(anywidget.AnyWidget, Generic[PayloadT]):
 
 def find_bundles() -> dict[str, Path]:
     """Return the path of every bundled JavaScript and CSS file, by file name."""
-    paths = sorted(path for folder in BUNDLE_FOLDERS for pattern in ("*.js", "*.css") for path in folder.glob(pattern))
-    return {path.name: path for path in paths}
+    paths = []
+    for folder in BUNDLE_FOLDERS:
+        paths += folder.glob("*.js")
+        paths += folder.glob("*.css")
+    return {path.name: path for path in sorted(paths)}
 
 
 def read_bundle(file: str) -> str:

@@ -1,37 +1,52 @@
-"""Present counterexamples on a stage, with the step at which each went wrong."""
+"""Prepare counterexamples for a stage, with an *annotation* that says where each went wrong.
 
-from typing import Any
+For a violation, the annotation marks the step after which it was inevitable. For a run that can repeat forever, it
+marks the cycle, and says why the cycle is fair. `Stage` uses this module for a `Report`, and the book's editor for a
+failed Check.
+"""
+
+from collections.abc import Sequence
+from typing import NamedTuple
 
 from consensus_lab.checker.results import Report
 from consensus_lab.checker.root_cause import find_inevitable_step
-from consensus_lab.model.events import Deliver
+from consensus_lab.model.events import Deliver, Event
 from consensus_lab.model.fairness import describe_fair_cycle, is_repeat
 from consensus_lab.model.properties import Property, Termination
 from consensus_lab.model.run import Run
 from consensus_lab.model.text import capitalize, join_words
 from consensus_lab.simulation import simulate
-from consensus_lab.viz._types import JsonObject
 from consensus_lab.viz.scene.scene import build_scene, default_properties
-from consensus_lab.widgets.payloads import build_entry
+from consensus_lab.viz.scene.types import Annotation, Scene, StepLabel
+from consensus_lab.widgets.payloads import Entry, build_entry
 
+MAX_SAMPLE_EVENTS = 150
 MAX_EXPLAINED_EVENTS = 150  # the analysis is slow on long runs
 
 
-def build_report_entries(report: Report) -> dict[str, tuple[Run, dict[str, Any]]]:
-    """Map a title for each of a report's counterexamples to its run and stage entry, falling back to a sample run."""
-    entries = {}
+class ReportEntry(NamedTuple):
+    """A run from a report, and the entry that shows it on a stage."""
+
+    run: Run
+    entry: Entry
+
+
+def build_report_entries(report: Report) -> list[ReportEntry]:
+    """Return an entry for each of a report's counterexamples or, if it has none, for a sample run."""
+    if not report.counterexamples:
+        run = simulate(report.system, seed=1, max_events=MAX_SAMPLE_EVENTS)
+        return [ReportEntry(run, build_entry("run", "One run of many", [build_scene(run)], f"{report.headline}."))]
+    entries = []
     for number, (name, run) in enumerate(report.counterexamples.items(), 1):
         title = f"{name} is violated"
         properties = {prop.name: prop for prop in (*default_properties(run), *run.properties)}
         scene = explain_run(run, title, tuple(properties.values()))
-        entries[title] = run, build_entry(f"finding-{number}", title, [scene], f"{capitalize(report[name].reason)}.")
-    if entries:
-        return entries
-    run, title = simulate(report.system, seed=1, max_events=MAX_EXPLAINED_EVENTS), "One run of many"
-    return {title: (run, build_entry("run", title, [build_scene(run)], f"{report.headline}."))}
+        about = f"{capitalize(report[name].reason)}."
+        entries.append(ReportEntry(run, build_entry(f"finding-{number}", title, [scene], about)))
+    return entries
 
 
-def explain_run(run: Run, title: str, properties: tuple[Property, ...]) -> JsonObject:
+def explain_run(run: Run, title: str, properties: tuple[Property, ...]) -> Scene:
     """Build a run's scene, with an annotation that says where it went wrong if that can be found."""
     scene = build_scene(run, title, properties=properties)
     annotation = _annotate(run, properties)
@@ -40,7 +55,7 @@ def explain_run(run: Run, title: str, properties: tuple[Property, ...]) -> JsonO
     return scene
 
 
-def _annotate(run: Run, properties: tuple[Property, ...]) -> JsonObject | None:
+def _annotate(run: Run, properties: tuple[Property, ...]) -> Annotation | None:
     if run.system.halt_on_error:  # the exception already says what went wrong
         return None
     if len(run) > MAX_EXPLAINED_EVENTS:
@@ -58,11 +73,11 @@ def _annotate(run: Run, properties: tuple[Property, ...]) -> JsonObject | None:
 def _is_explainable(prop: Property, run: Run) -> bool:
     """Return whether a single configuration shows a violation of the property, as `find_inevitable_step` requires."""
     if isinstance(prop, Termination):
-        return bool(prop.check(run.last))  # The run is stuck, as opposed to going round a cycle.
+        return bool(prop.check(run.last))  # The run is stuck, as opposed to going around a cycle.
     return type(prop).violation is Property.violation
 
 
-def _annotate_violation(run: Run, prop: Property, violated: int) -> JsonObject | None:
+def _annotate_violation(run: Run, prop: Property, violated: int) -> Annotation | None:
     """Mark the step after which the violation at step `violated` is inevitable."""
     inevitable = find_inevitable_step(run, prop)
     if inevitable is None:
@@ -73,27 +88,30 @@ def _annotate_violation(run: Run, prop: Property, violated: int) -> JsonObject |
         caption = "It was avoidable until the last step."
     else:
         caption = f"After step {inevitable} the violation is inevitable."
-    return {"caption": caption, "marks": [[inevitable, "too late"]]}
+    return {"caption": caption, "marks": [StepLabel(inevitable, "too late")]}
 
 
-def _annotate_cycle(run: Run) -> JsonObject:
-    """Mark the shortest fair cycle at the end of a run."""
-    repeats = (k for k in reversed(range(len(run))) if is_repeat(run.configurations[k], run.last))
-    begin = next(k for k in repeats if describe_fair_cycle(run, k))
-    return {"caption": _describe_fairness(run, begin), "cycle": [begin, len(run)]}
+def _annotate_cycle(run: Run) -> Annotation:
+    """Mark the shortest fair cycle at the end of a run, which must have one."""
+    repeats = (step for step in reversed(range(len(run))) if is_repeat(run.configurations[step], run.last))
+    begin = next(step for step in repeats if describe_fair_cycle(run, step))
+    cycle = run.events[begin:]
+    caption = f"{_describe_deliveries(run, cycle)} and {_describe_activity(run, cycle)}, so the schedule is fair."
+    return {"caption": caption, "cycle": (begin, len(run))}
 
 
-def _describe_fairness(run: Run, begin: int) -> str:
-    """Explain why the cycle that starts at step `begin` is fair."""
-    last, names = run.last, run.system.names
-    events = run.events[begin:]
-    delivered = {event.envelope for event in events if isinstance(event, Deliver)}
-    pending = [envelope for envelope in last.in_flight if envelope.receiver not in last.crashed]
-    messages = "every message of this round was delivered"
-    if not delivered.issuperset(pending):  # a lossy network retains delivered messages
-        messages = "every message that is resent and can still change something was delivered"
-    idle = [i for i in run.system.nodes if i not in last.crashed | {event.node for event in events}]
-    steps = "every live node took a step"
+def _describe_deliveries(run: Run, cycle: Sequence[Event]) -> str:
+    delivered = {event.envelope for event in cycle if isinstance(event, Deliver)}
+    pending = [envelope for envelope in run.last.in_flight if envelope.receiver not in run.last.crashed]
+    if delivered.issuperset(pending):
+        return "Every message of this round was delivered"
+    # A lossy network retains the messages that it has delivered.
+    return "Every message that is resent and can still change something was delivered"
+
+
+def _describe_activity(run: Run, cycle: Sequence[Event]) -> str:
+    active = {event.node for event in cycle}
+    idle = [run.system.names[node] for node in run.system.nodes if node not in active | run.last.crashed]
     if idle:
-        steps = f"every live node took a step except {join_words(names[i] for i in idle)}, which had nothing to do"
-    return f"{capitalize(messages)} and {steps}, so the schedule is fair."
+        return f"every live node took a step except {join_words(idle)}, which had nothing to do"
+    return "every live node took a step"

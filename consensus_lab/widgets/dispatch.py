@@ -4,9 +4,11 @@ A *request* is a JSON object from the browser, whose "type" names a handler. It 
 `BaseWidget`, or from the Pyodide worker of a page that has no kernel. The browser waits for a *reply*, so errors are
 turned into replies too.
 
-A handler is a function decorated with `handler`, which registers it when its module is imported. The library's own are
-in `stage_requests` and `graph_requests`, and in `base` for the one request that only a kernel answers. Handlers also
-run in Pyodide, so their modules must not import anywidget.
+A handler is a function decorated with `handler`, which registers it when its module is imported. So that module must be
+imported wherever requests arrive:
+
+- For a kernel, `base` imports the library's `stage_requests` and `graph_requests`. Any other widget imports its own.
+- For Pyodide, the worker's entry point imports them all. It has no anywidget, so they must not import `base`.
 """
 
 import json

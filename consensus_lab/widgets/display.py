@@ -1,4 +1,7 @@
-"""Rich display of systems, runs, reports and state graphs in notebooks."""
+"""Choose the widget that shows a system, run, report or state graph when it is the last value of a notebook's cell.
+
+Those classes lie below the widgets, so they reach `build_mime_bundle` through the hook in ``model/notebook.py``.
+"""
 
 from typing import Any
 
@@ -10,7 +13,9 @@ from consensus_lab.widgets.base import BaseWidget
 from consensus_lab.widgets.graph_view import GraphView
 from consensus_lab.widgets.stage import Stage
 
-MAX_EVENTS, MAX_CONFIGURATIONS = 1_000, 10_000  # larger objects are displayed as text
+# Larger objects are displayed as text.
+MAX_EVENTS = 1_000
+MAX_CONFIGURATIONS = 10_000
 
 
 def build_mime_bundle(value: object) -> tuple[dict[str, Any], dict[str, Any]] | None:
@@ -22,7 +27,7 @@ def build_mime_bundle(value: object) -> tuple[dict[str, Any], dict[str, Any]] | 
     return data | {"text/plain": repr(value)}, metadata
 
 
-def _create_widget(value: object) -> BaseWidget | None:
+def _create_widget(value: object) -> BaseWidget[Any] | None:
     match value:
         case StateGraph() if len(value) <= MAX_CONFIGURATIONS:
             return GraphView(value)

@@ -1,34 +1,35 @@
-"""A compact presentation of the stage: one view, one caption and a few key moments."""
+"""The figure: one view of a run, one caption, and a few key moments to play between.
+
+The constructor checks its options (`figure_options`), records each run as a scene, and locates the captions in the runs
+(`moments`). A figure has either two runs side by side, or one run with any number of narrated branches.
+"""
 
 from collections.abc import Mapping, Sequence
 from html import escape
 from pathlib import Path
-from typing import Any, Literal, get_args
 
 from consensus_lab.model.errors import ProtocolError, hide_library_frames
 from consensus_lab.model.properties import CONSENSUS, Property, Termination
 from consensus_lab.model.run import Run
-from consensus_lab.model.system import System
 from consensus_lab.viz.figures.spacetime import draw_scene
-from consensus_lab.viz.scene.scene import default_properties
+from consensus_lab.viz.scene.scene import build_scene, default_properties
+from consensus_lab.viz.scene.types import Phase, Scene
+from consensus_lab.widgets.conditions import Condition, find_steps
+from consensus_lab.widgets.figure_options import check_scene, check_view, find_observer, list_fields, list_roles
 from consensus_lab.widgets.moments import (
-    Condition,
-    Moment,
+    Moments,
+    check_lines,
     fill_captions,
-    find_steps,
     list_default_moments,
     locate_moments,
+    parse_moments,
 )
+from consensus_lab.widgets.payloads import FigureOptions, FigurePayload, KeyMoment, View, build_entry, get_main_scene
 from consensus_lab.widgets.recording import record_gif, record_png
-from consensus_lab.widgets.stage import Entries, Stage, count_shared_events
-
-View = Literal["cards", "ring", "logs", "cluster", "spacetime", "ballots"]
-Moments = Sequence[Moment | tuple[Any, ...]]
-MAX_CARDS = 5
-MAX_NODES_WITH_FIELDS = 12  # on the ring
+from consensus_lab.widgets.run_widget import RunGroup, RunWidget, build_stage_payload, group_runs, make_entry_ids
 
 
-class Figure(Stage):
+class Figure(RunWidget[FigurePayload]):
     """A run that fits on a screen, with captions. Its Explore button opens the full `Stage`.
 
     Parameters
@@ -123,43 +124,103 @@ class Figure(Stage):
         speed: float = 1,
         branches: Sequence[tuple[Run, Moments]] = (),
     ) -> None:
-        panes = dict(runs) if isinstance(runs, Mapping) else {title: runs}
-        if len(panes) not in (1, 2) or not all(isinstance(run, Run) for run in panes.values()):
+        sides = dict(runs) if isinstance(runs, Mapping) else {title: runs}
+        if len(sides) not in (1, 2) or not all(isinstance(run, Run) for run in sides.values()):
             raise ProtocolError(f"expected a Run or a mapping of two titles to runs, got {runs!r:.80}")
-        if branches and len(panes) > 1:
+        if branches and len(sides) > 1:
             raise ProtocolError("branches require a single run, got two")
-        systems = [run.system for run in panes.values()]
-        size = max(system.n for system in systems)
-        if view == "cards" and size > MAX_CARDS:
-            raise ProtocolError(f'cards show at most {MAX_CARDS} nodes, got {size}; use view="ring"')
-        if fields and size > MAX_NODES_WITH_FIELDS and view in (None, "ring", "cluster"):
-            raise ProtocolError(
-                f'a ring shows fields for at most {MAX_NODES_WITH_FIELDS} nodes, got {size}; use view="spacetime", or '
-                "omit fields and click a node to see them"
-            )
-        if view not in (None, *get_args(View)):
-            raise ProtocolError(f"view must be one of {', '.join(map(repr, get_args(View)))}, got {view!r}")
+        systems = [run.system for run in sides.values()]
+        check_view(view, fields, systems)
         if not speed > 0:
             raise ProtocolError(f"speed must be positive, got {speed!r}; use 1 for the usual pace")
-        narrations = [moments, *(narration for _, narration in branches)]
-        self._narrations = [_parse_moments(narration, len(panes)) for narration in narrations]
+
+        self._narrations = [parse_moments(moments, len(sides))]  # by branch
+        self._narrations += [parse_moments(narration, len(sides)) for _, narration in branches]
         self._phases = phases
-        self._show = [show] if isinstance(show, (str, Property)) else show
-        self._options: dict[str, Any] = {
+        self._shown_properties = [show] if isinstance(show, (str, Property)) else show
+        self._options: FigureOptions = {
             "about": about,
             "view": view,
-            "fields": _list_fields(fields, systems),
-            "roles": _list_by_node("roles", roles or {}, systems[0], ""),
-            "observer": _find_observer(observer, systems[0], self._narrations),
+            "fields": list_fields(fields, systems),
+            "roles": list_roles(roles, systems[0]),
+            "observer": find_observer(observer, systems[0], self._narrations),
             "code": code,
             "history": history,
-            "show": [prop if isinstance(prop, str) else prop.name for prop in self._show],
+            "show": [prop if isinstance(prop, str) else prop.name for prop in self._shown_properties],
             "outcomes": outcomes,
             "still": still,
             "autoplay": autoplay,
             "speed": speed,
         }
-        super().__init__({name: [run, *(fork for fork, _ in branches)] for name, run in panes.items()})
+        forks = [fork for fork, _ in branches]
+        groups = group_runs({name: [run, *forks] for name, run in sides.items()}, title="")
+        super().__init__(self._build_payload(groups), groups)
+
+    def _build_payload(self, groups: Sequence[RunGroup]) -> FigurePayload:
+        """Record and narrate the runs, and set `steps`. There is a group for each side, with a run for each branch."""
+        scenes = [self._record_branches(group) for group in groups]
+        moments = self._locate_narrations(groups, scenes)
+        main_moments, *_ = moments[0]
+        self.steps = [moment["k"] for moment in main_moments]
+
+        still = self._options["still"]
+        count = len(self.steps)
+        if type(still) is not int or not -count <= still < count:
+            raise ProtocolError(f"'still' must be the index of one of the {count} moments, got {still!r}")
+        entries = [
+            build_entry(entry_id, group.title, branches)
+            for entry_id, group, branches in zip(make_entry_ids(groups), groups, scenes)
+        ]
+        stage = build_stage_payload(groups, entries, self.steps[still])
+        return {**stage, **self._options, "still": still % count, "moments": moments}
+
+    def _record_branches(self, group: RunGroup) -> list[Scene]:
+        """Return the scenes of a side's run and of its branches."""
+        main, *forks = group.runs
+        main_scene = self._record_scene(main, group.title)
+        check_scene(main_scene, self._options)
+        for *conditions, label in self._phases:
+            first, last = find_steps(main, conditions, self._list_properties(main))
+            main_scene.setdefault("phases", []).append(Phase(first, last, label))
+        scenes = [main_scene]
+        for fork in forks:
+            scene = self._record_scene(fork, group.title)
+            scene["fork"] = {"branch": 0, "step": _find_fork_step(fork, main)}
+            scenes.append(scene)
+        return scenes
+
+    def _record_scene(self, run: Run, title: str) -> Scene:
+        """Build a scene that includes the enabled events, so that Explore can list them without Python."""
+        properties = self._list_properties(run)
+        return build_scene(run, title, properties=properties, valencies=self._options["outcomes"], moves=True)
+
+    def _locate_narrations(self, groups: Sequence[RunGroup], scenes: list[list[Scene]]) -> list[list[list[KeyMoment]]]:
+        """Return the key moments, which like `scenes` are listed by side and then by branch."""
+        moments: list[list[list[KeyMoment]]] = [[] for _ in groups]
+        for branch, narration in enumerate(self._narrations):
+            branch_scenes = [side_scenes[branch] for side_scenes in scenes]
+            if narration:
+                runs = [group.runs[branch] for group in groups]
+                located = locate_moments(runs, narration, self._list_properties)
+            else:
+                located = list_default_moments(branch_scenes)
+            fill_captions(located, branch_scenes)
+            check_lines(located, branch_scenes)
+            for side, key_moments in enumerate(located):
+                moments[side].append(key_moments)
+        return moments
+
+    def _list_properties(self, run: Run) -> Sequence[Property]:
+        """Return the properties to check on a run: the usual ones, the run's own, and any others that are shown."""
+        own = () if run.properties is CONSENSUS else run.properties
+        shown = [prop for prop in self._shown_properties if not isinstance(prop, str)]
+        properties = {prop.name: prop for prop in (*default_properties(run), *own, *shown)}
+        if Termination.name in self._options["show"]:
+            properties.setdefault(Termination.name, Termination())
+        for name in self._options["show"]:
+            if name not in properties:
+                raise ProtocolError(f"unknown property {name!r}; pass the property itself or one of {list(properties)}")
+        return list(properties.values())
 
     @hide_library_frames
     def save(self, path: str | Path, *, moment: int = -1) -> None:
@@ -222,120 +283,39 @@ class Figure(Stage):
     @property
     def properties(self) -> Sequence[Property]:
         """The properties that the figure shows."""
-        return [prop for prop in self._list_properties(self._initial[1]) if prop.name in self._options["show"]]
-
-    def _list_properties(self, run: Run) -> Sequence[Property]:
-        own = () if run.properties is CONSENSUS else run.properties
-        shown = [prop for prop in self._show if not isinstance(prop, str)]
-        properties = {prop.name: prop for prop in (*default_properties(run), *own, *shown)}
-        if Termination.name in self._options["show"]:
-            properties.setdefault(Termination.name, Termination())
-        for name in self._options["show"]:
-            if name not in properties:
-                raise ProtocolError(f"unknown property {name!r}; pass the property itself or one of {list(properties)}")
-        return list(properties.values())
-
-    def _record_seeds(self, title: str, runs: Sequence[Run]) -> list[list[dict[str, Any]]]:
-        main, *forks = runs
-        scenes = [self._record_scene(run, title, valencies=self._options["outcomes"]) for run in runs]
-        if self._options["history"] and "history" not in scenes[0]:
-            raise ProtocolError(f"history requires ballots, got a run of {scenes[0]['protocol']}, which has none")
-        if self._options["view"] == "ballots" and "history" not in scenes[0]:
-            raise ProtocolError(
-                f"this view requires ballots, got a run of {scenes[0]['protocol']} with none; "
-                "add a proposal, or choose another view"
-            )
-        if self._options["view"] in ("logs", "cluster") and "logs" not in scenes[0]:
-            raise ProtocolError(f"this view requires logs, got a run of {scenes[0]['protocol']}; choose another view")
-        for *ends, label in self._phases:
-            scenes[0].setdefault("phases", []).append([*find_steps(main, ends, self._list_properties(main)), label])
-        for fork, scene in zip(forks, scenes[1:]):
-            step = count_shared_events(fork, main)
-            if step == len(fork) or not fork.system.is_equivalent(main.system):
-                raise ProtocolError(f"a branch must have the same system as the run and diverge from it, got {fork!r}")
-            scene["fork"] = {"branch": 0, "step": step}
-        return [scenes]
-
-    def _build_payload(self, entries: Entries, step: int) -> dict[str, Any]:
-        payload = super()._build_payload(entries, step)
-        branches = zip(*(runs for _, runs in entries))
-        scenes = zip(*(entry["seeds"][0] for entry in payload["entries"]))
-        located = []
-        for runs, sides, narration in zip(branches, scenes, self._narrations):
-            if narration:
-                branch = locate_moments(runs, narration, self._list_properties)
-            else:
-                branch = list_default_moments(sides)
-            fill_captions(branch, sides)
-            located.append(branch)
-        moments = [list(side) for side in zip(*located)]
-        _validate_lines(moments, payload["entries"])
-        steps, still = [moment["k"] for moment in moments[0][0]], self._options["still"]
-        if type(still) is not int or not -len(steps) <= still < len(steps):
-            raise ProtocolError(f"'still' must be the index of one of the {len(steps)} moments, got {still!r}")
-        self.steps, payload["open"]["step"] = steps, steps[still]
-        return payload | self._options | {"still": still % len(steps), "moments": moments}
+        return [prop for prop in self._list_properties(self._first_run) if prop.name in self._options["show"]]
 
     @property
     def fallback_html(self) -> str:
         """The space-time diagram of each run, with the narration as a caption."""
-        images, payload = "", self.payload
-        for entry, (moments, *_) in zip(payload["entries"], payload["moments"]):
-            focus = {i for moment in moments for i in moment["focus"]["messages"]} if "focus" in moments[0] else None
-            fields = payload["fields"] if payload["view"] == "spacetime" else ()
-            images += draw_scene(entry["seeds"][0][0], fields, payload["roles"], focus).themed_image
-        captions = [moment["text"] for moment in payload["moments"][0][0] if self._narrations[0]]
-        caption = escape(" ".join(filter(None, [payload["about"], *captions])))
-        transcript = f"<summary>{self.heading}</summary><pre>{escape(self.transcript)}</pre>"
-        return f"<figure>{images}<figcaption>{caption}</figcaption></figure><details>{transcript}</details>"
+        payload = self.payload
+        fields = payload["fields"] if payload["view"] == "spacetime" else ()
+        main_moments = [moments for moments, *_branches in payload["moments"]]  # by side
+        images = ""
+        for entry, moments in zip(payload["entries"], main_moments):
+            picture = draw_scene(get_main_scene(entry), fields, payload["roles"], _list_focused_messages(moments))
+            images += picture.themed_image
+        sentences = [payload["about"]]
+        if self._narrations[0]:  # Automatic captions would only repeat the transcript.
+            sentences += [moment["text"] for moment in main_moments[0]]
+        caption = escape(" ".join(sentence for sentence in sentences if sentence))
+        return f"<figure>{images}<figcaption>{caption}</figcaption></figure>{self._render_transcript()}"
 
 
-def _parse_moments(moments: Moments, run_count: int) -> list[Moment]:
+def _find_fork_step(fork: Run, main: Run) -> int:
+    """Return how many events a branch shares with the main run, checking that it then goes its own way."""
+    if fork.system.is_equivalent(main.system):
+        for step in range(len(fork)):
+            if step == len(main) or fork.events[step] != main.events[step] or fork.times[step] != main.times[step]:
+                return step
+    raise ProtocolError(f"a branch must have the same system as the run and diverge from it, got {fork!r}")
+
+
+def _list_focused_messages(moments: Sequence[KeyMoment]) -> set[int] | None:
+    """Return the messages that any caption is about, or None if the moments have no focus."""
+    messages = set()
     for moment in moments:
-        is_tuple = isinstance(moment, (tuple, list)) and 2 <= len(moment) <= len(Moment._fields)
-        if not is_tuple or not isinstance(moment[1], str):
-            raise ProtocolError(f"a moment must be a Moment or a (condition, caption) pair, got {moment!r:.80}")
-        if isinstance(condition := moment[0], tuple) and len(condition) != run_count:
-            raise ProtocolError(f"expected one condition per run ({run_count}), got {moment[0]!r}")
-    return [moment if isinstance(moment, Moment) else Moment(*moment) for moment in moments]
-
-
-def _validate_lines(moments: list[list[Any]], entries: list[dict[str, Any]]) -> None:
-    """Check that each moment's `line` ran in one of the runs, unless their source is unavailable."""
-    for narrations, scenes in zip(zip(*moments), zip(*(entry["seeds"][0] for entry in entries))):
-        for sides in zip(*narrations):
-            ran = [
-                scene["code"][row][1].strip()
-                for moment, scene in zip(sides, scenes)
-                for row, *_ in (scene["steps"][moment["k"] - 1].get("lines", ()) if moment["k"] else ())
-            ]
-            line = sides[0].get("focus", {}).get("line")
-            if line and all("code" in scene for scene in scenes) and not any(line in text for text in ran):
-                choices = "".join(f"\n  {text}" for text in ran) or " none"
-                raise ProtocolError(f"line must be part of a line that ran, got {line!r}; that moment shows:{choices}")
-
-
-def _find_observer(name: str | None, system: System, narrations: Sequence[Sequence[Moment]]) -> int | None:
-    if name is None and not any(moment.observed for narration in narrations for moment in narration):
-        return None
-    if name not in system.names:
-        raise ProtocolError(f"observer must be one of the nodes {', '.join(system.names)}, got {name!r}")
-    return system.names.index(name)
-
-
-def _list_by_node(option: str, values: Mapping[str, Any], system: System, default: Any) -> list[Any]:
-    for name in values:
-        if name not in system.names:
-            raise ProtocolError(f"the keys of {option} must be among the nodes {', '.join(system.names)}, got {name!r}")
-    return [values.get(name, default) for name in system.names]
-
-
-def _list_fields(fields: Sequence[str] | Mapping[str, Sequence[str]] | None, systems: Sequence[System]) -> list[Any]:
-    """Return the names of the fields to show for each node, or None for its defaults."""
-    by_name = fields if isinstance(fields, Mapping) else dict.fromkeys(systems[0].names, fields)
-    rows = [[row] if isinstance(row, str) else row for row in _list_by_node("fields", by_name, systems[0], None)]
-    known = dict.fromkeys(name for system in systems for i in system.nodes for name in system.default_fields(i))
-    for name in (name for row in rows for name in row or ()):
-        if name not in known:
-            raise ProtocolError(f"fields must be among {', '.join(known)}, got {name!r}")
-    return [None if row is None else list(row) for row in rows]
+        if "focus" not in moment:
+            return None
+        messages.update(moment["focus"]["messages"])
+    return messages

@@ -1,7 +1,7 @@
 """Record a figure's page as an animated GIF or a PNG, by playing it in a headless browser.
 
 The page runs on a paused clock that advances one frame at a time, so the result doesn't depend on the machine's speed.
-Playwright and Pillow are optional, so they are imported only when they are needed.
+`Figure.save` calls it. Playwright and Pillow are optional, so they are imported only when they are needed.
 """
 
 from __future__ import annotations
@@ -33,7 +33,8 @@ BROWSERS = (
     "~/Applications/Google Chrome.app/Contents/MacOS/Google Chrome",
     "/Applications/Chromium.app/Contents/MacOS/Chromium",
 )
-WIDTH, HEIGHT = 760, 2_000  # of the window, in pixels; the figure plays only if all of it is in view
+WIDTH = 760  # of the window, in pixels
+HEIGHT = 2_000  # The figure plays only if it is in view.
 PNG_SCALE = 2  # sharp enough for a projector
 FRAME_MS = 40
 ENDING_MS = 4_000  # before the animation repeats
@@ -59,7 +60,10 @@ def find_chromium(playwright: Playwright) -> str | None:
     """Return the path of a system browser or of Playwright's own, or None if none of them starts."""
     for name in (*BROWSERS, playwright.chromium.executable_path):
         path = shutil.which(Path(name).expanduser())
-        if path and subprocess.run([path, "--version"], stdin=subprocess.DEVNULL, capture_output=True).returncode == 0:
+        if path is None:
+            continue
+        process = subprocess.run([path, "--version"], stdin=subprocess.DEVNULL, capture_output=True)
+        if process.returncode == 0:
             return path
     return None
 
@@ -120,7 +124,10 @@ def _iterate_in_thread(frames: Generator[Frame]) -> Generator[Frame]:
     """Yield the items of a generator that runs in another thread. Playwright can't run in a notebook's event loop."""
     with ThreadPoolExecutor(max_workers=1) as thread:
         try:
-            while frame := thread.submit(next, frames, None).result():
+            while True:
+                frame = thread.submit(next, frames, None).result()
+                if frame is None:
+                    return
                 yield frame
         finally:
             thread.submit(frames.close)
@@ -150,9 +157,11 @@ def _wait_for_layout(page: Page) -> None:
         page.clock.run_for(FRAME_MS)
     else:
         raise RuntimeError("the browser couldn't draw this figure; save it as .html, and open that to see why")
-    previous, current = None, figure.screenshot(animations="disabled")
+    previous = None
+    current = figure.screenshot(animations="disabled")
     while current != previous:
-        previous, current = current, figure.screenshot(animations="disabled")
+        previous = current
+        current = figure.screenshot(animations="disabled")
 
 
 def _capture_still(executable: str, html: str, scale: int) -> Generator[Frame]:
@@ -165,7 +174,8 @@ def _capture_frames(executable: str, html: str) -> Generator[Frame]:
         page.locator(".cl-fig[data-playing]").wait_for()
         figure = page.locator(".cl-fig")
         area = figure.bounding_box()
-        markup, png = "", b""
+        markup = ""
+        png = b""
         while True:
             state = figure.evaluate(READ_FIGURE)
             if state["markup"] != markup:  # Most of the time, a caption is being read and nothing moves.
@@ -181,7 +191,8 @@ def _encode_gif(screenshots: list[bytes]) -> bytes:
     """Encode the frames with a single palette, so that the file stores only the pixels that change."""
     from PIL.Image import Dither
 
-    pngs, durations = [], []
+    pngs = []
+    durations = []
     for png, copies in groupby(screenshots):
         pngs.append(png)
         durations.append(FRAME_MS * len(list(copies)))
@@ -194,6 +205,7 @@ def _encode_gif(screenshots: list[bytes]) -> bytes:
 
 
 def _build_palette(pngs: list[bytes]) -> Image:
+    """Choose the colors from a sample of the frames, pasted into one tall image."""
     import PIL.Image
 
     stride = ceil(len(pngs) / PALETTE_SAMPLES)

@@ -10,7 +10,7 @@ from tests.widgets.relay import Relay
 
 
 def find_annotation(cls, **options):
-    ((run, entry),) = build_report_entries(verdict(cls, **options)).values()
+    ((run, entry),) = build_report_entries(verdict(cls, **options))
     return run, entry["seeds"][0][0]["annotation"]
 
 
@@ -30,9 +30,9 @@ def test_cycle_is_described_as_fair(cls):
 
 def test_violation_marks_where_it_became_inevitable():
     _, annotation = find_annotation(MajorityVote, proposals={0: "red", 1: "blue"})
-    assert annotation == {"caption": "After step 5 the violation is inevitable.", "marks": [[5, "too late"]]}
+    assert annotation == {"caption": "After step 5 the violation is inevitable.", "marks": [(5, "too late")]}
 
 
 def test_correct_protocol_shows_sample_run():
-    ((run, entry),) = build_report_entries(verdict(Coordinator, crashes=0)).values()
+    ((run, entry),) = build_report_entries(verdict(Coordinator, crashes=0))
     assert entry["title"] == "One run of many" and run.decisions

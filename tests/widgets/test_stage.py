@@ -158,7 +158,7 @@ def test_only_widgets_import_other_packages():
 
 
 def test_exported_page_omits_the_protocols_source(tmp_path, monkeypatch):
-    monkeypatch.setattr("consensus_lab.widgets.stage.collect_source", lambda _: "class Private(Node): ...")
+    monkeypatch.setattr("consensus_lab.widgets.run_widget.collect_source", lambda _: "class Private(Node): ...")
     stage = Stage(simulate(System(MajorityVote, 2, {0: "red"}), seed=1))
     stage.to_html(tmp_path / "run.html")
     assert "Private" in stage.payload["source"]
