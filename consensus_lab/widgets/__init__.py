@@ -1,6 +1,15 @@
 """Interactive widgets for notebooks, each a thin Python class with an ES module.
 
-They are imported on first use, so that their request handlers can run in the browser without anywidget.
+Start with `base`, which all of them build on, and `dispatch`, which answers their requests. Then, by widget:
+
+- `stage` and `figure` share `run_widget` and `payloads`. `stage_requests` changes their runs, with `parsing`.
+- `stage` explains a report with `counterexamples`.
+- `figure` uses `figure_options` and `recording`, and narrates with `moments`, `conditions` and `focus`.
+- `experiment` uses `measurements`, `experiment_frames` and `precompute`.
+- `graph_view` has `graph_requests`.
+
+`display` chooses the widget for a cell's value. The widgets are imported on first use, so that the request handlers can
+run in the browser without anywidget.
 """
 
 from importlib import import_module

@@ -1,9 +1,13 @@
-"""A widget that draws a state graph, colored by valency."""
+"""A widget that draws a state graph, colored by valency.
+
+`GraphMap` lays the graph out, and this module packs it into a `GraphPayload`, whose docstring defines *point* and
+*vertex*. A graph has thousands of points but few distinct labels, so the payload has tables of those, and refers to
+them by index. It includes the scenes of a few runs; `graph_requests` replays the path to any other point.
+"""
 
 import json
-from typing import Any
+from typing import Any, Generic, TypeVar
 
-import consensus_lab.widgets.graph_requests  # noqa: F401  registers the widget's requests
 from consensus_lab.checker.state_graph import StateGraph
 from consensus_lab.model.errors import ProtocolError
 from consensus_lab.model.events import Event
@@ -16,13 +20,16 @@ from consensus_lab.viz.figures.graph_picture import draw_graph_map
 from consensus_lab.viz.figures.picture import Picture
 from consensus_lab.viz.scene.graph_map import Category, GraphMap, describe_category, label_category
 from consensus_lab.viz.scene.scene import build_scene
+from consensus_lab.viz.scene.types import GraphPayload, Kind, Recording, TwoWayPoint, ValueColor
 from consensus_lab.widgets.base import BaseWidget
 
 MAX_CONFIGURATIONS = 100_000
 MAX_RECORDED_RUNS = 6  # these play without Python
 
+T = TypeVar("T")
 
-class GraphView(BaseWidget):
+
+class GraphView(BaseWidget[GraphPayload]):
     """An interactive state graph, with configurations layered by their distance from the initial one.
 
     Up to 3,000 configurations are drawn individually. Larger graphs are grouped by layer and valency.
@@ -42,7 +49,8 @@ class GraphView(BaseWidget):
     GraphView('Coordinator': 18 configurations in 6 layers)
     """
 
-    kind, heading = "state_graph", "Text description"
+    kind = "state_graph"
+    heading = "Text description"
 
     def __init__(self, graph: StateGraph, title: str = "") -> None:
         if not isinstance(graph, StateGraph):
@@ -51,14 +59,16 @@ class GraphView(BaseWidget):
             raise ProtocolError(
                 f"{len(graph):,} configurations are too many to draw; the limit is {MAX_CONFIGURATIONS:,}"
             )
-        classes = self._classes = list(dict.fromkeys(graph.system.classes))
-        title = title or " and ".join(cls.__name__ for cls in classes)
+        self._classes = list(dict.fromkeys(graph.system.classes))
+        title = title or " and ".join(cls.__name__ for cls in self._classes)
         graph_map = GraphMap(graph)
         payload = _build_payload(graph_map, title)
-        source = collect_source(classes)
+        source = collect_source(self._classes)
+        if source:
+            payload["source"] = source
         size = f"{format_count(len(graph), 'configuration')} in {format_count(len(graph_map.layers), 'layer')}"
         self._repr = f"GraphView({title!r}: {size})"
-        super().__init__(payload=payload | ({"source": source} if source else {}))
+        super().__init__(payload=payload)
 
     def __repr__(self) -> str:
         return self._repr
@@ -71,13 +81,15 @@ class GraphView(BaseWidget):
     @property
     def transcript(self) -> str:
         """The number of configurations of each category in each layer."""
-        payload, lines, start = self.payload, [self.payload["caption"]], 0
+        payload = self.payload
+        lines = [payload["caption"]]
+        first_point = 0
         for depth, size in enumerate(payload["layers"]):
             counts = [0] * len(payload["kinds"])
-            for index in range(start, start + size):
-                counts[payload["kind"][index]] += payload["count"][index] if payload["count"] else 1
-            start += size
-            summary = ", ".join(f"{n:,} {kind['label']}" for n, kind in zip(counts, payload["kinds"]) if n)
+            for point in range(first_point, first_point + size):
+                counts[payload["kind"][point]] += payload["count"][point] if payload["count"] else 1
+            first_point += size
+            summary = ", ".join(f"{count:,} {kind['label']}" for count, kind in zip(counts, payload["kinds"]) if count)
             lines.append(f"After {format_count(depth, 'event')}: {summary}")
         return "\n".join(lines)
 
@@ -86,13 +98,15 @@ class GraphView(BaseWidget):
         return self._classes
 
 
-class _InternTable:
+class _InternTable(Generic[T]):
     """Assigns consecutive indices to distinct JSON values."""
 
     def __init__(self) -> None:
-        self.items, self._indices = [], {}
+        self.items: list[T] = []
+        self._indices: dict[str, int] = {}
 
-    def __call__(self, item: object) -> int:
+    def intern(self, item: T) -> int:
+        """Return the index of an item, adding it if it is new."""
         key = json.dumps(item)
         if key not in self._indices:
             self._indices[key] = len(self.items)
@@ -100,35 +114,48 @@ class _InternTable:
         return self._indices[key]
 
 
-def _build_payload(graph_map: GraphMap, title: str) -> dict[str, Any]:
-    """Convert a graph map to the JSON format described in viz/scene/README.md."""
-    system, representatives = graph_map.system, [numbers[0] for numbers in graph_map.points]
-    states, labels, rows = _InternTable(), _InternTable(), _InternTable()
-    nodes = [[states(label) for label in graph_map.vertices[number].node_labels] for number in representatives]
-    edges = [
-        [part for to, text in steps.items() for part in (to - index, labels(text))]
-        for index, steps in enumerate(graph_map.edges)
-    ]
-    recorded = _select_paths(graph_map)
-    paths = [*map(graph_map.find_path, representatives), *recorded]
-    tree = list(dict.fromkeys([*representatives, *(number for path in paths for number in path)]))
-    position = {number: index for index, number in enumerate(tree)}
+def _build_payload(graph_map: GraphMap, title: str) -> GraphPayload:
+    representatives = [numbers[0] for numbers in graph_map.points]  # the vertex that each point leads to
+    recorded_paths = _select_paths(graph_map)
+    tree = _list_tree_vertices(graph_map, representatives, recorded_paths)
+    position_in_tree = {number: position for position, number in enumerate(tree)}
+
+    states = _InternTable[str]()
+    nodes = []
+    for number in representatives:
+        nodes.append([states.intern(label) for label in graph_map.vertices[number].node_labels])
+
+    labels = _InternTable[str]()
+    edges = []
+    for point, labels_by_target in enumerate(graph_map.edges):
+        pairs = []
+        for target, label in labels_by_target.items():
+            pairs += [target - point, labels.intern(label)]
+        edges.append(pairs)
+
+    rows = _InternTable[list[Any]]()
     parent_links = [-1, -1]  # the root has no parent or event
     for number in tree[1:]:
         vertex = graph_map.vertices[number]
         assert vertex.parent is not None and vertex.event is not None
-        parent_links += [position[vertex.parent], rows(_encode_event(system, vertex.event))]
+        parent_links += [position_in_tree[vertex.parent], rows.intern(_encode_event(graph_map.system, vertex.event))]
+
+    recordings: list[Recording] = []
+    for path in recorded_paths:
+        passes = [position_in_tree[number] for number in path]
+        recordings.append({"passes": passes, "scene": build_scene(graph_map.build_run(path), title)})
+
     return {
         "version": 1,
         "title": title,
         "caption": graph_map.describe(),
-        "names": list(system.names),
-        "values": [[text, slot] for text, slot in graph_map.slots.items()],
-        "kinds": [_encode_category(graph_map, kind) for kind in graph_map.categories],
+        "names": list(graph_map.system.names),
+        "values": [ValueColor(text, slot) for text, slot in graph_map.slots.items()],
+        "kinds": [_encode_category(graph_map, category) for category in graph_map.categories],
         "layers": graph_map.layers,
-        "kind": [graph_map.categories.index(graph_map.get_category(index)) for index in range(len(representatives))],
+        "kind": [graph_map.categories.index(graph_map.get_category(point)) for point in range(len(representatives))],
         "count": [len(numbers) for numbers in graph_map.points] if graph_map.collapsed else None,
-        "two_way": [list(item) for item in graph_map.decision_captions.items()],
+        "two_way": [TwoWayPoint(point, caption) for point, caption in graph_map.decision_captions.items()],
         "states": states.items,
         "nodes": nodes,
         "labels": labels.items,
@@ -136,19 +163,32 @@ def _build_payload(graph_map: GraphMap, title: str) -> dict[str, Any]:
         "rows": rows.items,
         "tree": parent_links,
         "inside": [graph_map.point_of[number] for number in tree[len(representatives) :]],
-        "run": Run(system).to_object(),
-        "recorded": [
-            {"passes": [position[number] for number in path], "scene": build_scene(graph_map.build_run(path), title)}
-            for path in recorded
-        ],
+        "run": Run(graph_map.system).to_object(),
+        "recorded": recordings,
     }
 
 
-def _encode_category(graph_map: GraphMap, category: Category) -> dict[str, Any]:
+def _list_tree_vertices(graph_map: GraphMap, representatives: list[int], recorded_paths: list[list[int]]) -> list[int]:
+    """Return the representatives, followed by the other vertices on their paths or on a recorded one."""
+    numbers = list(representatives)
+    for representative in representatives:
+        numbers += graph_map.find_path(representative)
+    for path in recorded_paths:
+        numbers += path
+    return list(dict.fromkeys(numbers))
+
+
+def _encode_category(graph_map: GraphMap, category: Category) -> Kind:
+    if len(category.decided) > 1:
+        sign = "ne"
+    elif category.stuck:
+        sign = "none"
+    else:
+        sign = ""
     return {
         "valency": None if category.valency is None else list(category.valency),
         "decided": list(category.decided),
-        "sign": "ne" if len(category.decided) > 1 else "none" if category.stuck else "",
+        "sign": sign,
         "label": label_category(category),
         "caption": describe_category(category),
         "count": graph_map.count(category),
@@ -156,9 +196,10 @@ def _encode_category(graph_map: GraphMap, category: Category) -> dict[str, Any]:
 
 
 def _encode_event(system: System, event: Event) -> list[Any]:
-    """Serialize an event as in a saved run, but without its timestamp."""
-    ((kind, _, *rest),) = Run(system, [event]).to_object()["events"]
-    return [kind, *rest]
+    """Serialize an event as in a saved run, but without its time."""
+    [row] = Run(system, [event]).to_object()["events"]
+    kind, _time, *details = row
+    return [kind, *details]
 
 
 def _select_paths(graph_map: GraphMap) -> list[list[int]]:
@@ -167,6 +208,10 @@ def _select_paths(graph_map: GraphMap) -> list[list[int]]:
     for category in graph_map.categories:
         numbers = [number for number, vertex in enumerate(graph_map.vertices) if vertex.category == category]
         terminals = [number for number in numbers if not graph_map.vertices[number].successors]
-        paths.append(graph_map.find_path((terminals or numbers)[0]))
-    paths = [path for path in paths if not any(path == other[: len(path)] for other in paths if other is not path)]
-    return paths[:MAX_RECORDED_RUNS]
+        end = terminals[0] if terminals else numbers[0]
+        paths.append(graph_map.find_path(end))
+
+    def is_prefix_of_another(path: list[int]) -> bool:
+        return any(other is not path and other[: len(path)] == path for other in paths)
+
+    return [path for path in paths if not is_prefix_of_another(path)][:MAX_RECORDED_RUNS]
