@@ -63,7 +63,7 @@ class Moment(NamedTuple):
 Moments = Sequence[Moment | tuple[Any, ...]]  # a narration, as an author writes it
 
 
-def parse_moments(moments: Moments, side_count: int) -> list[Moment]:
+def parse_moments(moments: Iterable[Any], side_count: int) -> list[Moment]:
     """Validate a narration, and convert its plain tuples."""
     narration = []
     for items in moments:
