@@ -9,6 +9,7 @@ https://hdl.handle.net/1813/11512. Effort is counted in steps, not time, so the 
 import random
 from collections.abc import Sequence
 from functools import cached_property
+from typing import NamedTuple
 
 from consensus_lab.checker.reduction import CrashStopSpace
 from consensus_lab.checker.search import Search
@@ -28,8 +29,15 @@ from consensus_lab.model.script import Script
 from consensus_lab.model.transitions import Vector
 from consensus_lab.model.values import freeze, thaw, thaw_set
 
-# For each schedule that is sampled for a value: whether its proposers go first, and how often timers fire early.
-STRATEGIES = [(True, 0.0), (False, 0.0), (True, 0.3), (False, 0.3)] * 2
+
+class _Strategy(NamedTuple):
+    """How to sample a schedule in which some value might be decided."""
+
+    favors_proposers: bool  # whether the nodes that propose that value go first
+    timeout_rate: float  # how often timers may fire although something else could happen
+
+
+STRATEGIES = [_Strategy(True, 0.0), _Strategy(False, 0.0), _Strategy(True, 0.3), _Strategy(False, 0.3)] * 2
 MAX_SAMPLE_EVENTS = 160
 
 
@@ -42,8 +50,9 @@ def list_inputs(script: Script) -> list[Event]:
 
 def list_timeouts(script: Script) -> list[Event]:
     """Return the timeouts that a script could apply next."""
-    states = script.last.local_states if script.last.remaining_budgets.timeouts != 0 else []
-    return [event for local in states for event in local.timeouts]
+    if script.last.remaining_budgets.timeouts == 0:
+        return []
+    return [event for local in script.last.local_states for event in local.timeouts]
 
 
 class BoundedValency:
@@ -65,7 +74,8 @@ class BoundedValency:
     """
 
     def __init__(self, start: Configuration, max_states: int, max_events: int) -> None:
-        self.system, self.events_left = start.system, max_events
+        self.system = start.system
+        self.events_left = max_events
         self._search = Search(CrashStopSpace(self.system), start.vector)
         if max_states:
             self._search.expand(max_states)
@@ -110,8 +120,8 @@ class BoundedValency:
             others = [i for i in self.system.nodes if i not in proposers]
             rng.shuffle(others)
             order = [*rng.sample(proposers, len(proposers)), *others]
-            path = self._sample_path(config, target, order if favors_proposers else None, timeout_rate, rng)
-            self.record_sample(path)
+            priorities = order if favors_proposers else None
+            self.record_sample(self._sample_path(config, target, priorities, timeout_rate, rng))
         return self.has_witness(config, target)
 
     def record_sample(self, path: Sequence[Configuration]) -> None:
@@ -138,17 +148,23 @@ class BoundedValency:
 
         If there is an `order` of the nodes, whatever comes from an earlier one happens first.
         """
-        path, script, undecided = [config], Script(config), Termination().undecided
-        while len(path) <= MAX_SAMPLE_EVENTS and self.events_left and undecided(script.last):
+        path = [config]
+        script = Script(config)
+        termination = Termination()
+        while len(path) <= MAX_SAMPLE_EVENTS and self.events_left and termination.undecided(script.last):
             self.events_left -= 1
             events = list_inputs(script)
             if not events or rng.random() < timeout_rate:
                 events += list_timeouts(script)
             if not events:
                 break
-            event = rng.choice(events) if order is None else min(events, key=lambda e: order.index(_get_source(e)))
-            variants = self.system.expand_choices(script.last, event)
-            script.apply(rng.choice([variant for variant in variants if target in get_choices(variant)] or variants))
+            if order is None:
+                event = rng.choice(events)
+            else:
+                event = min(events, key=lambda event: order.index(_get_source(event)))
+            variants = self.system.expand_choices(script.last, event)  # one for each way that its coins can land
+            favorable = [variant for variant in variants if target in get_choices(variant)]
+            script.apply(rng.choice(favorable or variants))
             path.append(script.last)
         return path
 

@@ -1,11 +1,14 @@
-"""`explore`: exhaustive breadth-first model checking with shortest counterexamples."""
+"""`explore`: exhaustive breadth-first model checking with shortest counterexamples.
+
+This module validates the arguments. The search is in `model_checker`, and the object that it returns in `state_graph`.
+"""
 
 from collections.abc import Callable, Iterable
 from typing import Any
 
 from consensus_lab.checker.constraint import Constraint
 from consensus_lab.checker.limits import validate_limits
-from consensus_lab.checker.model_checker import Exploration
+from consensus_lab.checker.model_checker import ModelChecker
 from consensus_lab.checker.results import build_interrupt
 from consensus_lab.checker.state_graph import StateGraph, parse_progress
 from consensus_lab.model.conditions import Condition
@@ -91,14 +94,15 @@ def explore(
     Termination   VIOLATED in 6 steps: no more progress is possible, and A and B have not decided
     MajorityVote, 2 nodes, reliable network, no crashes; all 25 configurations explored
     """
-    properties, limit = require_properties(properties), validate_limits(seconds, max_states, DEFAULT_MAX_STATES)
+    properties = require_properties(properties)
+    limit = validate_limits(seconds, max_states, DEFAULT_MAX_STATES)
     _validate_system(system)
     require(type(reduce) is bool, "reduce must be True or False", reduce)
     require(type(stop_on_violation) is bool, "stop_on_violation must be True or False", stop_on_violation)
     start = Run(system) if after is None else _replay(system, after)
-    exploration = Exploration(start, properties, Constraint(system, bound, capacity), reduce, stop_on_violation)
-    exploration.run(limit, seconds, parse_progress(progress))
-    graph = StateGraph(exploration)
+    checker = ModelChecker(start, properties, Constraint(system, bound, capacity), reduce, stop_on_violation)
+    report = checker.run(limit, seconds, parse_progress(progress))
+    graph = StateGraph(checker, report)
     if graph.interrupted:
         raise build_interrupt(graph)
     return graph
@@ -119,6 +123,10 @@ def _replay(system: System, after: Any) -> Run:
     require(is_same, f"'after' must be a Run of the same system ({system})", after)
     made = after.last.vector[-1].proposals
     planned = made.intersection(after.last.space.planned.values())
-    if any(all(event.value != other.value for other in planned) for event in made - planned):
-        raise ProtocolError("'after' must contain only planned proposals; declare them with System(..., proposals=...)")
+    planned_values = [event.value for event in planned]
+    for event in made - planned:  # a value that was proposed as planned may be proposed again
+        if all(event.value != value for value in planned_values):
+            raise ProtocolError(
+                "'after' must contain only planned proposals; declare them with System(..., proposals=...)"
+            )
     return Run(system, after.events, after.times, properties=after.properties, outages=after.outages)

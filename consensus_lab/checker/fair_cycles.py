@@ -19,12 +19,16 @@ also sends it, so it is unfair. If A had sent Ping once and now only counts time
 
 from collections import defaultdict
 from collections.abc import Callable, Container, Mapping
+from functools import partial
+from typing import NamedTuple
 
 from consensus_lab.checker.deadline import Deadline
 from consensus_lab.checker.graphs import iter_components, iter_shortest_paths
 from consensus_lab.checker.search import Search, Step
 from consensus_lab.model.events import Deliver, Event, Timeout, without_choices
 from consensus_lab.model.fairness import get_fulfilled
+from consensus_lab.model.messages import Envelope
+from consensus_lab.model.states import LocalState, Reaction
 from consensus_lab.model.transitions import Move, StateSpace, Vector
 
 Graph = dict[Vector, list[Step]]  # part of a search: some configurations, and the steps between them
@@ -50,7 +54,9 @@ class Fairness:
     def __init__(
         self, search: Search, deadline: Deadline, excuses_timers: bool = False, excused_targets: Container[Vector] = ()
     ) -> None:
-        self._search, self._deadline, self._excused_targets = search, deadline, excused_targets
+        self._search = search
+        self._deadline = deadline
+        self._excused_targets = excused_targets
         self._excuses_timers = excuses_timers or search.space.system.budgets.timeouts is None
 
     def can_stop(self, vector: Vector) -> bool:
@@ -69,25 +75,28 @@ class Fairness:
             starved = self._find_starved(component)
             if not all(map(self._is_losable, starved)):  # every cycle in it is unfair
                 continue
-            quiet = {  # the component without the steps that send a starved message
-                vector: [(move, after) for move, after in steps if starved.isdisjoint(_list_sent(move))]
-                for vector, steps in component.items()
-            }
+            quiet = _omit_sending(component, starved)
             if quiet == component:  # it starves nothing that it sends, so it is fair
-                start = min(component, key=ranks.__getitem__)
+                start = min(component, key=lambda vector: ranks[vector])
                 return start, self._build_cycle(component, start)
             stack += self._split(quiet, ranks)  # a cycle that doesn't send those may still be fair
         return None
 
     def _split(self, graph: Graph, ranks: Mapping[Vector, int]) -> list[Graph]:
         """Return each strongly connected component that has a cycle, with the lowest rank last."""
-        components = iter_components(graph, lambda v: [to for _, to in graph[v] if to in graph], self._deadline)
-        parts = [
-            {vector: [step for step in graph[vector] if step[1] in members] for vector in members}
-            for members in map(dict.fromkeys, components)
-        ]
-        cyclic = [part for part in parts if any(part.values())]
-        return sorted(cyclic, key=lambda part: min(map(ranks.__getitem__, part)), reverse=True)
+
+        def list_targets(vector: Vector) -> list[Vector]:
+            return [after for _, after in graph[vector] if after in graph]
+
+        cyclic: list[Graph] = []
+        for component in iter_components(graph, list_targets, self._deadline):
+            members = set(component)
+            part: Graph = {}
+            for vector in component:
+                part[vector] = [(move, after) for move, after in graph[vector] if after in members]
+            if any(part.values()):
+                cyclic.append(part)
+        return sorted(cyclic, key=lambda part: min(ranks[vector] for vector in part), reverse=True)
 
     def _find_starved(self, component: Graph) -> set[Event]:
         """Return the obligations that are enabled throughout a component and never fulfilled in it."""
@@ -97,7 +106,8 @@ class Fairness:
                 break
             self._deadline.check()
             starved &= self._list_obligations(vector)
-            starved.difference_update(*(get_fulfilled(move.reaction) for move, _ in steps))
+            for move, _ in steps:
+                starved.difference_update(get_fulfilled(move.reaction))
         return starved
 
     def _build_cycle(self, component: Graph, start: Vector) -> list[Event]:
@@ -107,30 +117,39 @@ class Fairness:
         fulfills or disables one of those obligations, until none is left, and then walks back. Such a step exists, or
         else the component would starve that obligation.
         """
-        vector, events = start, list[Event]()
-        unmet, sent = self._list_obligations(start), set[Event]()
+        vector = start
+        events: list[Event] = []
+        unmet = self._list_obligations(start)
+        sent: set[Event] = set()
         while True:
             # A losable message is owed only once the cycle has sent it.
-            if owed := {event for event in unmet if event in sent or not self._is_losable(event)}:
-                path = _find_path(component, vector, lambda step, owed=owed: self._list_unmet(owed, step) != owed)
+            owed = {event for event in unmet if event in sent or not self._is_losable(event)}
+            if owed:
+                path = _find_path(component, vector, partial(self._meets_any, owed))
             elif vector != start or not events:
-                path = _find_path(component, vector, lambda step: step[1] == start)
+                path = _find_path(component, vector, lambda _, after: after == start)
             else:
                 return events
-            for move, vector in path:
-                unmet = self._list_unmet(unmet, (move, vector))
+            for move, after in path:
+                unmet = self._list_unmet(unmet, move, after)
                 sent |= _list_sent(move)
                 events.append(move.event)
+                vector = after
 
-    def _list_unmet(self, obligations: set[Event], step: Step) -> set[Event]:
+    def _meets_any(self, obligations: set[Event], move: Move, after: Vector) -> bool:
+        return self._list_unmet(obligations, move, after) != obligations
+
+    def _list_unmet(self, obligations: set[Event], move: Move, after: Vector) -> set[Event]:
         """Return the obligations that a step neither fulfills nor disables."""
-        move, after = step
         return (obligations & self._list_obligations(after)) - get_fulfilled(move.reaction)
 
     def _list_obligations(self, vector: Vector) -> set[Event]:
         steps = self._search.list_steps(vector, faults=False)
         events = {without_choices(move.event) for move, after in steps if after not in self._excused_targets}
-        return events if self._excuses_timers else events.union(*(site.local.timeouts for site in vector[:-1]))
+        if not self._excuses_timers:  # these have no step if the timeout budget is spent
+            for site in vector[:-1]:
+                events.update(site.local.timeouts)
+        return events
 
     def _is_losable(self, event: Event) -> bool:
         """Return whether an obligation is a message that the network may lose. One that a node sends itself is not."""
@@ -142,10 +161,25 @@ def _list_sent(move: Move) -> set[Event]:
     return {packet.delivery for packet in move.sent}
 
 
-def _find_path(graph: Graph, start: Vector, is_goal: Callable[[Step], bool]) -> list[Step]:
+def _omit_sending(graph: Graph, deliveries: set[Event]) -> Graph:
+    """Return `graph` without the steps that send the message of one of `deliveries`."""
+    result: Graph = {}
+    for vector, steps in graph.items():
+        result[vector] = [(move, after) for move, after in steps if deliveries.isdisjoint(_list_sent(move))]
+    return result
+
+
+def _find_path(graph: Graph, start: Vector, is_goal: Callable[[Move, Vector], bool]) -> list[Step]:
     """Return a shortest path from `start` whose last step satisfies `is_goal`. There must be one."""
-    paths = iter_shortest_paths(start, lambda vector: [(step, step[1]) for step in graph[vector]])
-    return next([*path, step] for end, path in paths for step in graph[end] if is_goal(step))
+
+    def list_edges(vector: Vector) -> list[tuple[Step, Vector]]:
+        return [((move, after), after) for move, after in graph[vector]]  # each edge is labeled with its whole step
+
+    for end, path in iter_shortest_paths(start, list_edges):
+        for move, after in graph[end]:
+            if is_goal(move, after):
+                return [*path, (move, after)]
+    raise AssertionError("a fair component has a step that meets each obligation")
 
 
 def find_cyclic_part(search: Search, vectors: Mapping[Vector, object], deadline: Deadline) -> Graph:
@@ -161,34 +195,50 @@ def find_cyclic_part(search: Search, vectors: Mapping[Vector, object], deadline:
     return graph
 
 
+class _Requirement(NamedTuple):
+    """What it takes for a reaction to happen again."""
+
+    before: LocalState  # the node must return to this state
+    consumed: Envelope | None  # and this message, if any, must be sent again
+
+
 def may_have_cycle(space: StateSpace, deadline: Deadline) -> bool:
     """Return False if the moves made so far can't form a fault-free cycle, which is much cheaper than searching.
 
     In a cycle, each node returns to its own state, and each message that is consumed is sent again. Discarding the
     steps that fail either test often leaves none.
     """
-    repeatable = (Deliver, Timeout) if space.system.budgets.timeouts is None else Deliver
-    # Map each reaction to the node's state before it and the message that it consumes. A lossy network consumes none.
-    steps = {
-        move.reaction: (site.local, None if space.network.faulty else getattr(move.event, "envelope", None))
-        for site in set(space.sites.values())
-        for moves in site.moves.values()
-        for move in moves
-        if isinstance(move.event, repeatable)
-    }
+    steps = _list_repeatable_steps(space)
     while steps:
-        targets = defaultdict(list)
-        for reaction, (before, _) in steps.items():
-            targets[before].append(reaction.local)
-        components = iter_components(list(targets), targets.__getitem__, deadline)
-        component_of = {local: number for number, members in enumerate(components) for local in members}
-        available = {None, *(envelope for reaction in steps for envelope in reaction.envelopes)}
-        kept = {
-            reaction: (before, consumed)
-            for reaction, (before, consumed) in steps.items()
-            if component_of[before] == component_of[reaction.local] and consumed in available
-        }
+        targets: dict[LocalState, list[LocalState]] = defaultdict(list)
+        for reaction, needs in steps.items():
+            targets[needs.before].append(reaction.local)
+        component_of: dict[LocalState, int] = {}
+        for number, members in enumerate(iter_components(list(targets), targets.__getitem__, deadline)):
+            component_of.update(dict.fromkeys(members, number))
+        sent = {envelope for reaction in steps for envelope in reaction.envelopes}
+
+        kept = {}
+        for reaction, needs in steps.items():
+            can_return = component_of[needs.before] == component_of[reaction.local]
+            if can_return and (needs.consumed is None or needs.consumed in sent):
+                kept[reaction] = needs
         if len(kept) == len(steps):
             return True
         steps = kept
     return False
+
+
+def _list_repeatable_steps(space: StateSpace) -> dict[Reaction, _Requirement]:
+    """Return the reactions so far to the events that no budget limits."""
+    repeatable = (Deliver, Timeout) if space.system.budgets.timeouts is None else (Deliver,)
+    consumes_messages = not space.network.faulty  # a lossy network can deliver a message any number of times
+    steps = {}
+    for site in set(space.sites.values()):
+        for moves in site.moves.values():
+            for move in moves:
+                event = move.event
+                if isinstance(event, repeatable):
+                    consumed = event.envelope if consumes_messages and isinstance(event, Deliver) else None
+                    steps[move.reaction] = _Requirement(site.local, consumed)
+    return steps

@@ -13,7 +13,12 @@ Label = TypeVar("Label")
 def iter_components(
     vertices: Iterable[Vertex], list_targets: Callable[[Vertex], list[Vertex]], deadline: Deadline
 ) -> Iterator[list[Vertex]]:
-    """Yield the strongly connected components of a graph (Tarjan 1972, https://doi.org/10.1137/0201010)."""
+    """Yield the strongly connected components of a graph: the largest sets of vertices that all lead to each other.
+
+    This is Tarjan's algorithm (1972, https://doi.org/10.1137/0201010). It is a depth-first search, with an explicit
+    `path` in place of recursion. Visited vertices wait on a stack. When the search is done with a vertex that leads to
+    no earlier one on the stack, that vertex and those above it are a component.
+    """
     index: dict[Vertex, int] = {}  # the order in which vertices are first visited
     low: dict[Vertex, int] = {}  # for a vertex on the stack, the lowest index that it is known to lead to
     stack: list[Vertex] = []
@@ -25,7 +30,9 @@ def iter_components(
         return vertex, iter(list_targets(vertex))
 
     for root in vertices:
-        path = [] if root in index else [visit(root)]
+        if root in index:
+            continue
+        path = [visit(root)]  # each vertex, with the targets that it has yet to try
         while path:
             vertex, targets = path[-1]
             for target in targets:
@@ -34,10 +41,10 @@ def iter_components(
                     break
                 if target in low:
                     low[vertex] = min(low[vertex], index[target])
-            else:
+            else:  # every target has been tried
                 path.pop()
                 if low[vertex] < index[vertex]:
-                    parent = path[-1][0]
+                    parent, _ = path[-1]
                     low[parent] = min(low[parent], low[vertex])
                     continue
                 component: list[Vertex] = []
@@ -62,11 +69,12 @@ def iter_shortest_paths(
     """
     seen = {start}
     queue: deque[tuple[Vertex, tuple[Label, ...]]] = deque([(start, ())])
-    yield queue[0]
+    yield start, ()
     while queue:
         source, path = queue.popleft()
         for label, target in edges(source):
             if target not in seen:
                 seen.add(target)
-                queue.append((target, (*path, label)))
-                yield queue[-1]
+                longer_path = (*path, label)
+                queue.append((target, longer_path))
+                yield target, longer_path

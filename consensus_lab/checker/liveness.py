@@ -11,18 +11,19 @@ bound on the messages assumes away.
 """
 
 from collections import Counter, defaultdict
-from collections.abc import Hashable
+from collections.abc import Callable, Hashable
 from functools import partial
 from heapq import heappop, heappush
 from itertools import count
 
 from consensus_lab.checker.deadline import Deadline
-from consensus_lab.checker.endings import _list_losses, drain
-from consensus_lab.checker.fair_cycles import Fairness, find_cyclic_part
+from consensus_lab.checker.endings import drain, list_losses
+from consensus_lab.checker.fair_cycles import Fairness, Graph, find_cyclic_part
 from consensus_lab.checker.predicates import Predicate, get_view
 from consensus_lab.checker.results import Result
 from consensus_lab.checker.search import Search
 from consensus_lab.model.conditions import LeadsTo
+from consensus_lab.model.configuration import Configuration
 from consensus_lab.model.events import Deliver, Event
 from consensus_lab.model.fairness import is_repeat
 from consensus_lab.model.properties import Property, evaluate
@@ -44,8 +45,12 @@ class LivenessCheck:
     """
 
     def __init__(self, search: Search, size: int, start: Run, prop: Property, deadline: Deadline) -> None:
-        self._search, self._start, self._prop, self._deadline = search, start, prop, deadline
+        self._search = search
+        self._start = start
+        self._prop = prop
+        self._deadline = deadline
         self.pending = self._find_pending(size)
+        # The configurations in which a run may end or loop, each with its place in the order of distance.
         self._ranks = {vector: rank for rank, vector in enumerate(self.pending)}
         self._fairness = Fairness(search, deadline)
 
@@ -55,60 +60,93 @@ class LivenessCheck:
         If there is neither, the property holds unless a waiting run is blocked by the timeout budget or by the bound.
         `bounds_messages` says whether the bound reads the messages in flight, in which case backlogs are excused.
         """
-        prop, system, search = self._prop, self._start.system, self._search
+        prop = self._prop
+        system = self._start.system
         if isinstance(prop, LeadsTo):  # other properties can judge an ending by itself, which the monitor has done
             if end := self._find_stop(self._fairness):
                 return Result.from_counterexample(prop, drain(self._run_to(end)))
-        cyclic = find_cyclic_part(search, self.pending, self._deadline)
+        cyclic = find_cyclic_part(self._search, self.pending, self._deadline)
         if cycle := self._fairness.find_cycle(cyclic, self._ranks):
             run = self._build_lasso(*cycle)
             if prop.violation(run):
                 return Result.from_counterexample(prop, run)
             return Result.from_obstacle(prop, system, "some fair runs never end; use leads_to")
+        return Result.from_obstacle(prop, system, self._find_obstacle(cyclic, bounds_messages))
 
-        def is_blocked(excused: Fairness) -> bool:
-            """Return whether a run stops or loops while it waits, once the events that can't happen are excused."""
-            return bool(self._find_stop(excused, unless=self._fairness) or excused.find_cycle(cyclic, self._ranks))
-
+    def _find_obstacle(self, cyclic: Graph, bounds_messages: bool) -> str:
+        """Say whether the timeout budget or the bound blocks a waiting run, or return "" if neither does."""
+        search = self._search
+        system = self._start.system
         can_run_out = system.budgets.timeouts is not None and has_timers(search)
-        if can_run_out and is_blocked(Fairness(search, self._deadline, excuses_timers=True)):
-            return Result.from_obstacle(prop, system, describe_blocked_timers(system))
-        if cut := set(filter(search.is_cut, self.pending)):
-            if bounds_messages:
-                for vector in self._find_backlogs():
-                    del self._ranks[vector]
-            within_bound = Fairness(search, self._deadline, excuses_timers=True, excused_targets=cut)
-            if len(cut) == len(self.pending) or is_blocked(within_bound):
-                return Result.from_obstacle(prop, system, LEAVES_BOUND)
-        return Result.from_obstacle(prop, system)
+        if can_run_out and self._is_blocked(cyclic, Fairness(search, self._deadline, excuses_timers=True)):
+            return describe_blocked_timers(system)
+        cut = set(filter(search.is_cut, self.pending))
+        if not cut:
+            return ""
+        if bounds_messages:
+            for vector in self._find_backlogs():
+                del self._ranks[vector]
+        within_bound = Fairness(search, self._deadline, excuses_timers=True, excused_targets=cut)
+        if len(cut) == len(self.pending) or self._is_blocked(cyclic, within_bound):
+            return LEAVES_BOUND
+        return ""
+
+    def _is_blocked(self, cyclic: Graph, excused: Fairness) -> bool:
+        """Return whether a run stops or loops while it waits, once the events that can't happen are excused."""
+        if self._find_stop(excused, unless=self._fairness):
+            return True
+        return excused.find_cycle(cyclic, self._ranks) is not None
 
     def _find_pending(self, size: int) -> dict[Vector, Vector | None]:
-        """Run Dijkstra's algorithm from every configuration in which the property starts waiting."""
-        search, prop = self._search, self._prop
-        create = partial(Predicate, prop, system=self._start.system, deadline=self._deadline)
-        depths: dict[Vector | None, int] = {None: -1}
-        for vector in search.queue[:size]:
-            depths[vector] = depths[search.parents[vector]] + 1
+        """Compute `pending` from the first `size` configurations of the search."""
+        prop = self._prop
+        vectors = self._search.queue[:size]
         if not isinstance(prop, LeadsTo):  # whether it waits doesn't depend on the path
-            return dict.fromkeys(filter(create(partial(evaluate, prop, prop.is_waiting)), search.queue[:size]))
+            is_waiting = self._create_test(partial(evaluate, prop, prop.is_waiting))
+            return dict.fromkeys(filter(is_waiting, vectors))
 
-        is_triggered, has_response = create(prop.is_triggered), create(prop.has_response)
-        root = search.queue[0] if prop.find_pending(self._start)[0] is not None else None  # triggered by the prefix
-        triggers = [v for v in search.queue[:size] if (is_triggered(v) or v is root) and not has_response(v)]
-        order, pending = count(), dict[Vector, Vector | None]()
-        heap: list[tuple[int, int, Vector, Vector | None]] = [(depths[v], next(order), v, None) for v in triggers]
+        is_triggered = self._create_test(prop.is_triggered)
+        has_response = self._create_test(prop.has_response)
+        trigger_step, _ = prop.find_pending(self._start)
+        triggered_root = None if trigger_step is None else self._search.queue[0]  # the run so far is already waiting
+        triggers = []
+        for vector in vectors:
+            if (is_triggered(vector) or vector is triggered_root) and not has_response(vector):
+                triggers.append(vector)
+        return self._follow_triggers(vectors, triggers, has_response)
+
+    def _follow_triggers(
+        self, vectors: list[Vector], triggers: list[Vector], has_response: Predicate
+    ) -> dict[Vector, Vector | None]:
+        """Find those of `vectors` that a trigger leads to without a response, each with its predecessor.
+
+        This is Dijkstra's algorithm, with each trigger starting at its own distance from the root.
+        """
+        depths: dict[Vector, int] = {}
+        for vector in vectors:
+            parent = self._search.parents[vector]
+            depths[vector] = 0 if parent is None else depths[parent] + 1
+        tiebreaker = count()
+        heap: list[tuple[int, int, Vector, Vector | None]] = [
+            (depths[vector], next(tiebreaker), vector, None) for vector in triggers
+        ]  # already in order
+        pending: dict[Vector, Vector | None] = {}
         while heap:
             depth, _, vector, previous = heappop(heap)
-            if vector not in pending:
-                self._deadline.check()
-                pending[vector] = previous
-                for _, after in search.list_steps(vector):
-                    if after not in pending and after in depths and not has_response(after):
-                        heappush(heap, (depth + 1, next(order), after, vector))
+            if vector in pending:
+                continue
+            self._deadline.check()
+            pending[vector] = previous
+            for _, after in self._search.list_steps(vector):
+                if after not in pending and after in depths and not has_response(after):
+                    heappush(heap, (depth + 1, next(tiebreaker), after, vector))
         return pending
 
+    def _create_test(self, function: Callable[[Configuration], object]) -> Predicate:
+        return Predicate(self._prop, function, self._start.system, self._deadline)
+
     def _find_stop(self, fairness: Fairness, unless: Fairness | None = None) -> Vector | None:
-        """Return the nearest configuration in which a run can end while it waits."""
+        """Return the nearest waiting configuration in which `fairness` lets a run end, and `unless` doesn't."""
         for vector in self._ranks:
             self._deadline.check()
             if fairness.can_stop(vector) and not (unless and unless.can_stop(vector)):
@@ -117,12 +155,18 @@ class LivenessCheck:
 
     def _find_backlogs(self) -> list[Vector]:
         """Return the configurations that can't stop waiting within the bound, but could with some messages removed."""
-        can_succeed = self._search.find_reachable(lambda v: () if v in self.pending else (True,), faults=False)
-        hopeful: dict[Hashable, list[Vector]] = defaultdict(list)
-        for vector in filter(can_succeed.__getitem__, self.pending):
-            hopeful[get_view(vector)].append(vector)
-        doomed = (vector for vector in self.pending if not can_succeed[vector])
-        return [v for v in doomed if any(has_fewer_messages(other, v) for other in hopeful[get_view(v)])]
+        can_succeed = self._search.find_sources(lambda vector: vector not in self.pending, faults=False)
+        hopeful_by_view: dict[Hashable, list[Vector]] = defaultdict(list)
+        for vector in self.pending:
+            if vector in can_succeed:
+                hopeful_by_view[get_view(vector)].append(vector)
+        backlogs = []
+        for vector in self.pending:
+            if vector not in can_succeed:
+                hopeful = hopeful_by_view[get_view(vector)]
+                if any(has_fewer_messages(other, vector) for other in hopeful):
+                    backlogs.append(vector)
+        return backlogs
 
     def _run_to(self, vector: Vector) -> Run:
         """Return a shortest run that reaches a configuration while the property is waiting."""
@@ -133,18 +177,21 @@ class LivenessCheck:
         return self._start.then(*self._search.list_events([*prefix, *reversed(path)]))
 
     def _build_lasso(self, vector: Vector, cycle: list[Event]) -> Run:
-        """Return a run that ends with a cycle, including the messages that are lost or that the search discards."""
+        """Return a *lasso*: a run to `vector` and once around the cycle, with the ignored or lost messages removed."""
         prefix = self._run_to(vector)
         if not prefix.system.network.faulty:
             kept = {packet.envelope for site in vector[:-1] for packet in site.inbox}
-            return drain(drain(prefix, kept).then(*cycle), kept)
+            prefix = drain(prefix, kept)
+            return drain(prefix.then(*cycle), kept)
         # Ignored messages stay in flight, so if the first lap sends new ones, only the second returns to its start.
         run = prefix.then(*cycle)
         if not is_repeat(prefix.last, run.last):
-            prefix, run = run, run.then(*cycle)
+            prefix = run
+            run = prefix.then(*cycle)
         used = {record.envelope for record in run.message_records if record.sent > len(prefix)}
         used |= {event.envelope for event in cycle if isinstance(event, Deliver)}
-        return prefix.then(*(loss for loss in _list_losses(prefix) if loss.envelope not in used), *cycle)
+        losses = [loss for loss in list_losses(prefix) if loss.envelope not in used]
+        return prefix.then(*losses, *cycle)
 
 
 def has_timers(search: Search) -> bool:
@@ -166,8 +213,12 @@ def has_fewer_messages(first: Vector, second: Vector) -> bool:
 
 def _number_messages(vector: Vector) -> set[Hashable]:
     """Return the messages in flight, each with its position in its FIFO channel or among its identical copies."""
-    is_fifo, lengths, numbered = vector[0].space.network.ordered, Counter[Hashable](), set[Hashable]()
-    for packet in (packet for site in vector[:-1] for packet in site.inbox):
-        lengths[queue := (packet.sender, packet.receiver) if is_fifo else packet] += 1
-        numbered.add((packet, lengths[queue]))
+    is_fifo = vector[0].space.network.ordered
+    lengths: Counter[Hashable] = Counter()
+    numbered: set[Hashable] = set()
+    for site in vector[:-1]:
+        for packet in site.inbox:
+            queue = (packet.sender, packet.receiver) if is_fifo else packet
+            lengths[queue] += 1
+            numbered.add((packet, lengths[queue]))
     return numbered

@@ -1,10 +1,14 @@
-"""Run an exhaustive search to a limit, and start it over whenever one of its guesses turns out to be wrong.
+"""Drive an exhaustive search: expand it, check the properties, and start over if a guess turns out to be wrong.
 
-A search is optimistic. It guesses that an ignored message will never matter, either to its receiver or to a property,
-and that the order of a dict makes no difference. Each guess makes it smaller, and each is checked on the way.
+`explore` and `verdict` each create a `ModelChecker`. It makes two guesses, which keep the search small:
 
-It goes in rounds, each four times as large as the last, so that a wrong guess wastes little work. After each round it
-verifies what it has discarded, and stops if it already has a counterexample for every property.
+1. A message that its receiver ignores will never matter, so it can be discarded; see `reduction`. This is wrong if the
+   receiver reacts to it later (`_DiscardedByMistake`), or if a property reads the messages (`ReadsMessages`).
+2. The order of a dict makes no difference, so dicts can be sorted. The model raises `OrderMatters` if it does.
+
+The search goes in *rounds*, each four times as large as the last, so that a wrong guess wastes little work. After each
+round it verifies what it has discarded, and stops if it already has a counterexample for every property. Within a
+round, it alternates between expanding a *chunk* of configurations and checking the properties on them.
 """
 
 from collections.abc import Callable, Generator
@@ -14,7 +18,7 @@ from math import inf
 from consensus_lab.checker.conclusions import build_report
 from consensus_lab.checker.constraint import Constraint
 from consensus_lab.checker.deadline import Deadline, OutOfTime
-from consensus_lab.checker.evidence import Analysis, StopReason
+from consensus_lab.checker.evidence import Evidence, StopReason
 from consensus_lab.checker.limits import GRACE_FACTOR, collect_less_garbage
 from consensus_lab.checker.predicates import ReadsMessages
 from consensus_lab.checker.reduction import ReducedSpace, can_discard_messages
@@ -31,7 +35,9 @@ from consensus_lab.model.transitions import StateSpace
 Progress = Callable[[int, int], object]  # receives the numbers of found and of unexpanded configurations
 Runners = dict[bool, Runner]  # by whether they sort dicts; searches of the same classes and network can share them
 
-FIRST_ROUND, ROUND_FACTOR = 750, 4  # configurations
+FIRST_ROUND = 750  # configurations
+ROUND_FACTOR = 4
+CHUNKS_PER_ROUND = 100
 MAX_CHUNK = 1_000  # configurations that are expanded before the properties are checked
 PROGRESS_INTERVAL = 10_000  # configurations
 MIN_REACTIONS = 1_000  # outcomes that one event may have, however small max_states is
@@ -41,18 +47,14 @@ class _DiscardedByMistake(Exception):
     """Raised when some discarded messages have an effect later."""
 
 
-class Exploration:
-    """A resumable search of the runs that extend `start`, and what it has established. See `explore` for the options.
+class ModelChecker:
+    """A resumable search of the runs that extend `start`. See `explore` for the options.
 
     Attributes
     ----------
-    analysis : Analysis
-        The current attempt, which holds the search itself.
-    report : Report
-        The results of the last call of `run`.
+    evidence : Evidence
+        What the search has found since it last started over.
     """
-
-    report: Report
 
     def __init__(
         self,
@@ -64,36 +66,41 @@ class Exploration:
         runners: Runners | None = None,
     ) -> None:
         _reject_history_properties(properties)
-        self._start, self._properties, self._constraint = _halt_if_needed(start), properties, constraint
-        self._reduce, self._stop_on_violation = reduce, stop_on_violation
+        self._start = _halt_if_needed(start)
+        self._properties = properties
+        self._constraint = constraint
+        self._reduce = reduce
+        self._stop_on_violation = stop_on_violation
         self._runners = {} if runners is None else runners
         if failure := check_property(constraint, self._start.last):
-            raise ProtocolError(f"the search must start within its bound ({constraint}); {failure[1]}")
+            _, advice = failure
+            raise ProtocolError(f"the search must start within its bound ({constraint}); {advice}")
         self._code = SharedState([*start.system.classes, *properties, constraint.bound])
         require_one_version(self._code.classes)
         self._deadline = Deadline()
-        # The guesses.
-        self._sorts_dicts, self._discards = True, reduce and can_discard_messages(start.system)
-        self.analysis = self._create_analysis(self._create_space())
+        # The two guesses.
+        self._discards = reduce and can_discard_messages(start.system)
+        self._sorts_dicts = True
+        self.evidence = self._create_evidence(self._create_space())
 
-    def run(self, max_states: float, seconds: float | None = None, progress: Progress | None = None) -> None:
+    def run(self, max_states: float, seconds: float | None = None, progress: Progress | None = None) -> Report:
         """Search until there are `max_states` configurations, time runs out or every result is known."""
-        max_states = max(max_states, len(self.analysis.search))  # what has been found is kept
+        max_states = max(max_states, len(self.evidence.search))  # what has been found is kept
         # A search that is resumed after it stopped early continues to its limit.
-        may_stop_early = self.analysis.stop_reason not in ("violation", "settled")
+        may_stop_early = self.evidence.stop_reason not in ("violation", "settled")
         end = Deadline(seconds).end
+        grace = 0 if seconds is None else (GRACE_FACTOR - 1) * seconds
         with self.unedited_code() as edited, collect_less_garbage():
             if edited:
                 raise ProtocolError(f"resuming requires the same code, but {edited[0]} has changed; call explore again")
             while True:
                 try:
                     self._deadline.end = end
-                    self.analysis.stop_reason = self._search(max_states, may_stop_early, progress)
-                    self._deadline.end = end + (GRACE_FACTOR - 1) * (seconds or 0)
-                    self.report = self._build_report()
-                    return
+                    self.evidence.stop_reason = self._run_rounds(max_states, may_stop_early, progress)
+                    self._deadline.end = end + grace
+                    return self._build_report()
                 except _DiscardedByMistake:
-                    space = self.analysis.space
+                    space = self.evidence.space  # which has been told to keep those messages
                 except ReadsMessages:
                     self._discards = False
                     space = self._create_space()
@@ -105,7 +112,9 @@ class Exploration:
                     space = self._create_space()
                 finally:
                     self._deadline.end = inf  # for later queries
-                self.analysis, may_stop_early = self._create_analysis(space), True
+                # A guess was wrong, so start over.
+                self.evidence = self._create_evidence(space)
+                may_stop_early = True
 
     @contextmanager
     def unedited_code(self) -> Generator[list[str]]:
@@ -120,16 +129,17 @@ class Exploration:
         runner = self._runners[self._sorts_dicts]
         return ReducedSpace(system, runner) if self._discards else StateSpace(system, runner)
 
-    def _create_analysis(self, space: StateSpace) -> Analysis:
-        return Analysis(space, self._start, self._properties, self._constraint, self._deadline)
+    def _create_evidence(self, space: StateSpace) -> Evidence:
+        return Evidence(space, self._start, self._properties, self._constraint, self._deadline)
 
-    def _search(self, max_states: float, may_stop_early: bool, progress: Progress | None) -> StopReason:
+    def _run_rounds(self, max_states: float, may_stop_early: bool, progress: Progress | None) -> StopReason:
         """Run rounds, and return why they stopped early, or None if the search finished or reached its size limit."""
-        analysis, limit = self.analysis, FIRST_ROUND if self._reduce else inf
-        analysis.space.runner.max_reactions = None if max_states == inf else int(max(max_states, MIN_REACTIONS))
+        evidence = self.evidence
+        evidence.space.runner.max_reactions = None if max_states == inf else int(max(max_states, MIN_REACTIONS))
+        limit = FIRST_ROUND if self._reduce else inf
         try:
-            search = analysis.begin()
-            while limit <= len(search):
+            search = evidence.begin()
+            while limit <= len(search):  # a resumed search skips the rounds that it has done
                 limit *= ROUND_FACTOR
             while True:
                 has_violation = self._run_round(min(limit, max_states), may_stop_early, progress)
@@ -138,7 +148,7 @@ class Exploration:
                     return "violation"
                 if search.is_finished or limit >= max_states:
                     return None
-                if may_stop_early and analysis.is_settled():
+                if may_stop_early and evidence.is_settled():
                     return "settled"
                 limit *= ROUND_FACTOR
         except TooManyChoices:  # like reaching max_states
@@ -150,42 +160,52 @@ class Exploration:
 
     def _run_round(self, limit: float, may_stop_early: bool, progress: Progress | None) -> bool:
         """Search until there are `limit` configurations. Return True if a violation ends the round sooner."""
-        analysis, search = self.analysis, self.analysis.search
-        chunk = int(min(MAX_CHUNK, 1 + limit / 100))
+        evidence = self.evidence
+        search = evidence.search
+        chunk_size = int(min(MAX_CHUNK, 1 + limit / CHUNKS_PER_ROUND))
         level_end = 0  # where the configurations of the current depth end in the queue; a chunk stops there too
-        has_room = True
-        stops_for = None if self._stop_on_violation else Assertion.name  # any property, or only a failed handler
+        is_full = False
         while True:
-            analysis.monitor.catch_up()
-            if not analysis.has_discarded:  # there is nothing to verify
-                analysis.covered = search.expanded
-            if may_stop_early and analysis.has_violation(stops_for):
+            evidence.monitor.catch_up()
+            if not evidence.has_discarded:  # there is nothing to verify
+                evidence.covered = search.expanded
+            if may_stop_early and self._should_stop_at_violation():
                 return True
-            if search.is_finished or not has_room:
+            if search.is_finished or is_full:
                 return False
+
             if search.expanded >= level_end:
                 level_end = len(search)
-            size, end = len(search), min(search.expanded + chunk, level_end)
-            search.expand(limit, end - search.expanded, self._deadline)
-            has_room = search.expanded == end
-            if progress and len(search) // PROGRESS_INTERVAL > size // PROGRESS_INTERVAL:
+            chunk_end = min(search.expanded + chunk_size, level_end)
+            old_size = len(search)
+            search.expand(limit, chunk_end - search.expanded, self._deadline)
+            is_full = search.expanded != chunk_end  # only the limit stops a chunk short
+            if progress and len(search) // PROGRESS_INTERVAL > old_size // PROGRESS_INTERVAL:
                 progress(len(search), len(search) - search.expanded)
+
+    def _should_stop_at_violation(self) -> bool:
+        """Return whether a handler has failed, or with `stop_on_violation`, whether any property is violated."""
+        violated = self.evidence.list_violated()
+        return bool(violated) if self._stop_on_violation else Assertion.name in violated
 
     def _verify(self) -> None:
         """Check what has been discarded. Only then does the part that was expanded count as `covered`."""
-        space = self.analysis.space
-        if isinstance(space, ReducedSpace) and (mistakes := space.find_mistakes(self._deadline)):
-            space.keep(mistakes)
-            raise _DiscardedByMistake
-        self.analysis.covered = self.analysis.search.expanded
+        space = self.evidence.space
+        if isinstance(space, ReducedSpace):
+            mistakes = space.find_mistakes(self._deadline)
+            if mistakes:
+                space.keep(mistakes)
+                raise _DiscardedByMistake
+        self.evidence.covered = self.evidence.search.expanded
 
     def _build_report(self) -> Report:
         """Build the report now, so that editing the code for the next search can't change it."""
         try:
-            return build_report(self.analysis)
+            return build_report(self.evidence)
         except KeyboardInterrupt:
-            self.analysis.stop_reason, self._deadline.end = "interrupted", -inf
-            return build_report(self.analysis)
+            self.evidence.stop_reason = "interrupted"
+            self._deadline.end = -inf  # report only what takes no more work
+            return build_report(self.evidence)
 
 
 def _reject_history_properties(properties: tuple[Property, ...]) -> None:

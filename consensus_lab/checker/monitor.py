@@ -1,14 +1,18 @@
-"""Evaluate properties on the configurations that a search finds, as seldom as possible.
+"""Check the properties on whatever a search has found, and remember the first configuration that settles each.
 
-Most configurations differ only in their messages, and most properties look only at the nodes. So a property is called
-once per *view*, which is a configuration without its messages. To be sure that this is enough, it gets a configuration
-that raises `ReadsMessages` if they are read. From then on, that property is called on every configuration.
+There are three kinds of test:
+
+- A *state test* looks at one configuration, for a violated invariant or the witness of a `sometimes`.
+- A *step test* looks at both ends of a step, for `every_step`.
+- An *ending test* looks at an *idle* configuration, in which nothing more is sure to happen, for a property such as
+  Termination. Runs that loop forever, and `leads_to`, are left to `liveness`.
+
+The search is breadth-first, so the first configuration that a test finds is one of the nearest.
 """
 
 from __future__ import annotations
 
 from collections.abc import Hashable
-from contextlib import suppress
 
 from consensus_lab.checker.deadline import Deadline
 from consensus_lab.checker.predicates import Predicate, ReadsMessages, Summarizer, create_test, get_view
@@ -32,7 +36,8 @@ def is_idle(vector: Vector, timers: bool = True) -> bool:
         expects_delivery = not state.started if space.network.faulty else site.inbox
         if (timers and state.timers) or (state.up and expects_delivery):
             return False
-    return all(event in vector[-1].proposals or not vector[node].local.up for node, event in space.planned.items())
+    made = vector[-1].proposals
+    return all(proposal in made or not vector[node].local.up for node, proposal in space.planned.items())
 
 
 class Monitor:
@@ -48,32 +53,48 @@ class Monitor:
 
     def __init__(self, search: Search, system: System, properties: list[Property], deadline: Deadline) -> None:
         tests = [create_test(prop, system, deadline) for prop in properties if not isinstance(prop, LeadsTo)]
-        self._search, self._ending_tests = search, [test for test in tests if test.prop.eventual]
+        self._search = search
+        self._ending_tests = [test for test in tests if test.prop.eventual]
         self._step_tests = [test for test in tests if isinstance(test.prop, EveryStep)]
         self._state_tests = [test for test in tests if test not in self._ending_tests + self._step_tests]
-        self._states_checked = self._steps_checked = 0
+        # The positions in the queue up to which configurations, and the steps from them, have been checked.
+        self._states_checked = 0
+        self._steps_checked = 0
         self.found: dict[str, list[Vector]] = {}
         self.stuck: dict[str, dict[Vector, None]] = {test.prop.name: {} for test in self._ending_tests}
-        # The first configuration with each view, and with each *outcome*: the environment, and each node's decisions,
-        # failure and whether it is up. A test that reads no fields, such as Agreement, needs only one call per outcome.
+        # The first configuration with each *view* (everything but the messages), and with each *outcome* (the
+        # environment, and each node's decisions, failure and whether it is up). Most tests need only one call per view,
+        # and one that reads no fields, such as Agreement, only one per outcome.
         self._views: dict[Hashable, Vector] = {}
         self._outcomes: dict[Hashable, Vector] = {}
         self._get_outcome = Summarizer(()).summarize
 
     def catch_up(self) -> None:
         """Check whatever the search has found since the last call."""
-        queue, is_lossy = self._search.queue, self._search.space.network.faulty
+        self._check_new_states()
+        self._check_new_steps()
+
+    def _check_new_states(self) -> None:
+        """Run the state tests on the configurations that were found. This loop is hot, so it calls few functions."""
+        is_lossy = self._search.space.network.faulty
         field_tests = [test for test in self._state_tests if test.fields != ()]
-        for vector in queue[self._states_checked :]:
+        for vector in self._search.queue[self._states_checked :]:
+            # Unlike a test of membership, `setdefault` gives the same answer if an interrupted pass is repeated.
             is_new_view = self._views.setdefault(get_view(vector), vector) is vector
             is_new_outcome = is_new_view and self._outcomes.setdefault(self._get_outcome(vector), vector) is vector
-            for test in self._state_tests if is_new_outcome else field_tests:
-                if (is_new_view or test.reads_messages) and test.prop.name not in self.found and test(vector):
+            tests = self._state_tests if is_new_outcome else field_tests
+            for test in tests:
+                may_differ = is_new_view or test.reads_messages
+                if may_differ and test.prop.name not in self.found and test(vector):
                     self.found[test.prop.name] = [vector]
-            if is_new_view and is_lossy:
+            if is_new_view and is_lossy:  # every message may be lost, so being idle depends only on the view
                 self._check_ending(vector)
             self._states_checked += 1
-        for vector in queue[self._steps_checked : self._search.expanded]:
+
+    def _check_new_steps(self) -> None:
+        """Run the step tests and the ending tests on the configurations that were expanded."""
+        is_lossy = self._search.space.network.faulty
+        for vector in self._search.queue[self._steps_checked : self._search.expanded]:
             for test in self._step_tests:
                 if test.prop.name not in self.found:
                     self._check_steps(test, vector)
@@ -98,6 +119,7 @@ class Monitor:
 
 def _allows_stuttering(test: Predicate, vector: Vector) -> bool:
     """Return whether a property of steps allows one that changes only the messages in flight."""
-    with suppress(ProtocolError):
+    try:
         return not test(vector, vector)
-    return False
+    except ProtocolError:
+        return False

@@ -30,12 +30,16 @@ class ReadsMessages(BaseException):  # not an Exception, so that the property ca
 
 
 class _HiddenMessages(Configuration):
+    """A configuration whose messages can't be read. Every method that reads them goes through `vector`."""
+
     @property
     def vector(self) -> Vector:
         raise ReadsMessages
 
 
 class _Ending(_HiddenMessages):
+    """Such a configuration in which nothing more is sure to happen."""
+
     def is_quiescent(self) -> bool:
         return True  # the search has established that, so the property needn't look
 
@@ -55,13 +59,15 @@ class Summarizer:
 
     def summarize(self, vector: Vector) -> Hashable:
         """Return the environment of a configuration, and a number that stands for each node."""
-        known = self._by_state
+        known = self._by_state  # this runs for every configuration, so the lookup is inline; numbers start at 1
         return *[known.get(site.local) or self._number(site.local) for site in vector[:-1]], vector[-1]
 
     def _number(self, local: LocalState) -> int:
         state = local.snapshot
-        contents = state.decisions, state.failure, state.up, *map(local.fields.get, self._fields)
-        number = self._by_state[local] = self._by_contents.setdefault(contents, len(self._by_contents) + 1)
+        values = [local.fields.get(name) for name in self._fields]
+        contents = state.decisions, state.failure, state.up, *values
+        number = self._by_contents.setdefault(contents, len(self._by_contents) + 1)
+        self._by_state[local] = number
         return number
 
 
@@ -92,8 +98,13 @@ class Predicate:
     def __init__(
         self, prop: Property, function: Callable[..., Any], system: System, deadline: Deadline, at_endings: bool = False
     ) -> None:
-        self.prop, self.reads_messages = prop, False
-        self._function, self._system, self._deadline, self._at_endings = function, system, deadline, at_endings
+        self.prop = prop
+        self.reads_messages = False
+        self._function = function
+        self._system = system
+        self._deadline = deadline
+        self._at_endings = at_endings
+        # A subclass may read more fields, so it doesn't inherit this declaration.
         self.fields: tuple[str, ...] | None = vars(type(prop)).get("_fields_read")
         self._summarize = get_view if self.fields is None else Summarizer(self.fields).summarize
         self._results: dict[Hashable, bool] = {}
@@ -102,24 +113,31 @@ class Predicate:
         """Return whether the function's result is true."""
         key = vectors if self.reads_messages else tuple(map(self._summarize, vectors))
         result = self._results.get(key)
-        if result is None:
-            self._deadline.check()
-            try:
-                result = self._results[key] = bool(self._function(*map(self._present, vectors)))
-            except ReadsMessages:
-                if self._system.network.faulty and not self._at_endings:  # an ending has lost its messages
-                    raise ProtocolError(f"{self.prop.name}: {LOSSY_MESSAGES}") from None
-                if isinstance(vectors[0][0].space, ReducedSpace):
-                    raise
-                self.reads_messages = True
-                return self(*vectors)
+        if result is not None:
+            return result
+        self._deadline.check()
+        try:
+            result = bool(self._function(*map(self._to_configuration, vectors)))
+        except ReadsMessages:
+            if self._system.network.faulty and not self._at_endings:  # an ending has lost its messages
+                raise ProtocolError(f"{self.prop.name}: {LOSSY_MESSAGES}") from None
+            first_site = vectors[0][0]
+            if isinstance(first_site.space, ReducedSpace):
+                raise  # some messages are missing, so the search must start over
+            self.reads_messages = True
+            return self(*vectors)
+        self._results[key] = result
         return result
 
-    def _present(self, vector: Vector) -> Configuration:
-        if not self.reads_messages:
-            return (_Ending if self._at_endings else _HiddenMessages)(self._system, vector)
-        configuration = Configuration(self._system, vector)
-        return configuration.with_messages(()) if self._at_endings and self._system.network.faulty else configuration
+    def _to_configuration(self, vector: Vector) -> Configuration:
+        """Return the configuration that the function gets to see."""
+        if self.reads_messages:
+            configuration = Configuration(self._system, vector)
+            has_lost_messages = self._at_endings and self._system.network.faulty
+            return configuration.with_messages(()) if has_lost_messages else configuration
+        if self._at_endings:
+            return _Ending(self._system, vector)
+        return _HiddenMessages(self._system, vector)
 
 
 def create_test(prop: Property, system: System, deadline: Deadline) -> Predicate:

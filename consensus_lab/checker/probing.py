@@ -21,22 +21,21 @@ MAX_PROBE_STEPS = 10_000  # loop iterations and function calls in a protocol's c
 
 
 def probe(runner: Runner, local: LocalState, event: Event) -> tuple[Reaction, ...] | None:
-    """Return the reactions to an event that may be impossible in a state, or None if they can't be determined.
-
-    A correct handler may raise or loop forever in a state that no schedule reaches. So a probe reports nothing, and
-    gives up after a fixed number of steps, which unlike a time limit gives the same result on every machine.
-    """
+    """Return the reactions to an event that may be impossible in a state, or None if they can't be determined."""
     if known := local.reactions.get(event):
         return known
-    saved = runner.invoke, runner.max_reactions
-    runner.invoke, runner.max_reactions = _StepLimit().invoke, MAX_PROBE_REACTIONS
+    saved_invoke = runner.invoke
+    saved_max_reactions = runner.max_reactions
+    runner.invoke = _StepLimit().invoke
+    runner.max_reactions = MAX_PROBE_REACTIONS
     try:
         with ignore_breakpoints():
             return runner.react(local, event)
     except (ProtocolError, TooManyChoices):  # which includes too many steps
         return None
     finally:
-        runner.invoke, runner.max_reactions = saved
+        runner.invoke = saved_invoke
+        runner.max_reactions = saved_max_reactions
 
 
 class _TooManySteps(BaseException):  # not an Exception, so that a handler is unlikely to catch it
@@ -59,8 +58,8 @@ class _StepLimit:
 
     def _trace_call(self, frame: FrameType, event: str, _: object) -> Any:
         if str(frame.f_globals.get("__name__")).startswith("consensus_lab.model."):
-            return None
-        position = -1
+            return None  # the library's own code doesn't count
+        position = -1  # of the last instruction that began a line
 
         def trace_line(frame: FrameType, event: str, _: object) -> Any:
             nonlocal position

@@ -16,10 +16,10 @@ from collections import defaultdict
 
 from consensus_lab.checker.deadline import Deadline
 from consensus_lab.checker.probing import probe
-from consensus_lab.model.events import Event, Restart
+from consensus_lab.model.events import Restart
 from consensus_lab.model.parameters import Parameters
 from consensus_lab.model.runner import Runner
-from consensus_lab.model.states import LocalState, Reaction
+from consensus_lab.model.states import LocalState
 from consensus_lab.model.transitions import Packet, Site, StateSpace, Vector
 
 
@@ -41,7 +41,7 @@ class ReducedSpace(StateSpace):
 
     def __init__(self, system: Parameters, runner: Runner) -> None:
         super().__init__(system, runner)
-        self._kept = set[Packet]()
+        self._kept: set[Packet] = set()
         self._ignored: dict[tuple[LocalState, Packet], bool] = {}
         self.discarded: dict[LocalState, set[Packet]] = defaultdict(set)
 
@@ -62,23 +62,29 @@ class ReducedSpace(StateSpace):
             return set()
         later: dict[LocalState, set[LocalState]] = defaultdict(set)
         for site in set(self.sites.values()):
-            later[site.local].update([move.site.local for moves in site.moves.values() for move in moves])
+            for moves in site.moves.values():
+                later[site.local].update([move.site.local for move in moves])
         # Pass each state's discarded messages on to its successors, testing them there, until nothing changes.
-        mistakes, stack = set[Packet](), [*self.discarded]
+        mistakes: set[Packet] = set()
+        stack = list(self.discarded)
         while stack:
             local = stack.pop()
             for successor in later[local]:
-                if untested := self.discarded[local] - self.discarded[successor] - mistakes:
-                    deadline.check()
-                    mistakes |= {packet for packet in untested if not self._ignores(successor, packet, False)}
-                    self.discarded[successor] |= untested - mistakes
-                    stack.append(successor)
+                untested = self.discarded[local] - self.discarded[successor] - mistakes
+                if not untested:
+                    continue
+                deadline.check()
+                ignored = {packet for packet in untested if self._ignores(successor, packet, is_reachable=False)}
+                mistakes |= untested - ignored
+                self.discarded[successor] |= ignored
+                stack.append(successor)
         return mistakes
 
     def keep(self, packets: set[Packet]) -> None:
         """Stop discarding some messages. That changes the sites, so a search must then start over."""
         self._kept |= packets
-        self.sites, self.discarded = {}, defaultdict(set)
+        self.sites = {}
+        self.discarded = defaultdict(set)
 
     def omit_discarded(self, local: LocalState, inbox: tuple[Packet, ...]) -> tuple[Packet, ...]:
         """Return an inbox without the messages that the search has accounted for, calling no handler."""
@@ -93,17 +99,26 @@ class ReducedSpace(StateSpace):
         is_ignored = self._ignored.get((local, packet))
         if is_ignored is None:
             if local.up:
-                react = self.runner.react if is_reachable else self._probe
-                reactions = react(local, packet.delivery)
-                is_ignored = reactions is not None and all(reaction.is_ignored for reaction in reactions)
+                is_ignored = self._ignores_now(local, packet, is_reachable)
             else:
-                restarts = () if self.system.budgets.restarts == 0 else self._probe(local, Restart(local.node))
-                is_ignored = restarts is not None and all(self._ignores(r.local, packet, False) for r in restarts)
+                is_ignored = self._ignores_after_restart(local, packet)
             self._ignored[local, packet] = is_ignored
         return is_ignored
 
-    def _probe(self, local: LocalState, event: Event) -> tuple[Reaction, ...] | None:
-        return probe(self.runner, local, event)
+    def _ignores_now(self, local: LocalState, packet: Packet, is_reachable: bool) -> bool:
+        if is_reachable:
+            reactions = self.runner.react(local, packet.delivery)
+        else:
+            reactions = probe(self.runner, local, packet.delivery)
+        return reactions is not None and all(reaction.is_ignored for reaction in reactions)
+
+    def _ignores_after_restart(self, local: LocalState, packet: Packet) -> bool:
+        if self.system.budgets.restarts == 0:
+            return True
+        restarts = probe(self.runner, local, Restart(local.node))
+        if restarts is None:
+            return False
+        return all(self._ignores(restart.local, packet, is_reachable=False) for restart in restarts)
 
 
 class CrashStopSpace(StateSpace):
@@ -119,7 +134,8 @@ def find_vector(space: StateSpace, vector: Vector) -> Vector:
     sites: list[Site | None] = []
     for site in vector[:-1]:
         local, inbox = space.translate(site)
-        inbox = space.omit_discarded(local, inbox) if isinstance(space, ReducedSpace) else inbox
-        sites.append(space.sites.get((local, inbox)))
+        if isinstance(space, ReducedSpace):
+            inbox = space.omit_discarded(local, inbox)
+        sites.append(space.sites.get((local, inbox)))  # None if the search never saw it
     environment = vector[-1]
     return *sites, space.get_environment(environment.budgets, environment.proposals, environment.lossy_senders)

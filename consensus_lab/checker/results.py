@@ -8,7 +8,6 @@ from __future__ import annotations
 
 from collections.abc import Iterable, Iterator
 from dataclasses import dataclass, replace
-from importlib import import_module
 from typing import Any, Literal
 
 from consensus_lab.model.errors import REPLAY_HINT
@@ -80,9 +79,9 @@ class Result:
     @property
     def summary(self) -> str:
         """The status and reason, such as "VIOLATED in 7 steps: A decided red, B decided blue"."""
-        status = self.status
-        if status == "violated":
-            status = "VIOLATED" + (f" in {format_count(len(self.run), 'step')}" if self.run else "")
+        status = "VIOLATED" if self.status == "violated" else self.status
+        if self.status == "violated" and self.run:
+            status += f" in {format_count(len(self.run), 'step')}"
         return f"{status}: {self.reason}" if self.reason else status
 
     def __bool__(self) -> bool:
@@ -96,10 +95,12 @@ class ReportDisplayMixin(RichDisplayMixin):
     """Mixin for objects that a notebook displays as their report, followed by their widget if they have one."""
 
     def _ipython_display_(self: Any) -> None:
-        display = import_module("IPython.display").display  # only IPython calls this method
+        from IPython.display import display  # only IPython calls this method
+
         display({"text/plain": str(self.results)}, raw=True)
         if bundle := self._repr_mimebundle_():
-            display(bundle[0], metadata=bundle[1], raw=True)
+            data, metadata = bundle
+            display(data, metadata=metadata, raw=True)
 
 
 @dataclass(frozen=True)
@@ -138,9 +139,10 @@ class Report(ReportDisplayMixin):
     bound: str = ""
 
     def __post_init__(self) -> None:
+        rows = self.rows
         if Assertion.name in self.counterexamples:
-            object.__setattr__(self, "rows", tuple(map(_mark_inconclusive_after_failure, self)))
-        object.__setattr__(self, "rows", tuple(replace(result, bound=self.bound) for result in self))
+            rows = [_mark_inconclusive_after_failure(result) for result in rows]
+        object.__setattr__(self, "rows", tuple(replace(result, bound=self.bound) for result in rows))  # it is frozen
 
     @property
     def results(self) -> Report:
@@ -188,12 +190,8 @@ class Report(ReportDisplayMixin):
         runs: list[Run] = []
         for run in self.counterexamples.values():
             for i, other in enumerate(runs):
-                short, long = sorted((other, run), key=len)
-                # A safety violation still shows in a longer run, but a stuck run must end where it does.
-                can_extend = len(short) == len(long) or not any(prop.eventual for prop in short.properties)
-                if can_extend and long.events[: len(short)] == short.events and long.system.is_equivalent(short.system):
-                    properties = tuple({prop.name: prop for prop in (*short.properties, *long.properties)}.values())
-                    runs[i] = long.derive(long.trace, properties=properties)
+                if merged := _merge_counterexamples(other, run):
+                    runs[i] = merged
                     break
             else:
                 runs.append(run)
@@ -217,9 +215,21 @@ class Report(ReportDisplayMixin):
         return "\n".join([*rows, self.scope, *self.notes])
 
 
+def _merge_counterexamples(first: Run, second: Run) -> Run | None:
+    """Return one run that shows the violations of both, if one of them begins with the other."""
+    short, long = sorted((first, second), key=len)
+    # A safety violation still shows in a longer run, but a stuck run must end where it does.
+    if len(short) < len(long) and any(prop.eventual for prop in short.properties):
+        return None
+    if long.events[: len(short)] != short.events or not long.system.is_equivalent(short.system):
+        return None
+    properties = {prop.name: prop for prop in (*short.properties, *long.properties)}
+    return long.derive(long.trace, properties=tuple(properties.values()))
+
+
 def _mark_inconclusive_after_failure(result: Result) -> Result:
     """Make a result inconclusive unless it has a run in which no handler fails."""
-    if result.name == Assertion.name or result.run and not Assertion().check(result.run.last):
+    if result.name == Assertion.name or (result.run and not Assertion().check(result.run.last)):
         return result
     return Result(result.name, "inconclusive", result.system, "a handler raises an exception; fix that first")
 
@@ -237,12 +247,17 @@ def build_interrupt(result: Any) -> KeyboardInterrupt:
 def describe_scope(system: System, bound: str = "") -> str:
     """Describe a system's nodes, network and fault budgets, followed by a search's bound."""
     nouns = {"crashes": "crash", "restarts": "restart", "timeouts": "timeout", "losses": "loss"}
-    budgets = [
-        f"unlimited {name}" if count is None else f"up to {format_count(count, nouns[name], name)}"
-        for name, count in system.budgets._asdict().items()
-        if count != 0 and (name != "timeouts" or any(cls.timeout is not Node.timeout for cls in system.classes))
-    ]
+    has_timeout_handler = any(cls.timeout is not Node.timeout for cls in system.classes)
+    parts = [str(system)]
     if system.budgets.crashes == 0:
-        budgets.insert(0, "no crashes")
-    scope = ", ".join([str(system), *budgets])
-    return f"{scope}, {bound}" if bound else scope
+        parts.append("no crashes")
+    for name, count in system.budgets._asdict().items():
+        if count == 0 or (name == "timeouts" and not has_timeout_handler):
+            continue
+        if count is None:
+            parts.append(f"unlimited {name}")
+        else:
+            parts.append(f"up to {format_count(count, nouns[name], name)}")
+    if bound:
+        parts.append(bound)
+    return ", ".join(parts)

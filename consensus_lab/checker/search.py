@@ -2,7 +2,9 @@
 
 This is the loop that "How the book is checked" builds: take the next configuration from a queue, apply every enabled
 event, and queue whatever is new. It visits configurations in order of distance, so the path to each is a shortest one.
-It knows nothing about properties. `consensus_lab.checker.exploration` runs it in rounds and checks what it finds.
+It knows nothing about properties. `ModelChecker` runs it in rounds and checks what it finds.
+
+A configuration is held as a *state vector*, and an event as a *move*; see `consensus_lab.model.transitions`.
 """
 
 from __future__ import annotations
@@ -44,7 +46,8 @@ class Search:
     """
 
     def __init__(self, space: StateSpace, root: Vector, is_cut: Callable[[Vector], bool] | None = None) -> None:
-        self.space, self._is_cut = space, is_cut
+        self.space = space
+        self._is_cut = is_cut
         self.queue: list[Vector] = []
         self.parents: dict[Vector, Vector | None] = {}
         self.expanded = 0
@@ -55,7 +58,9 @@ class Search:
 
         To *expand* a configuration is to apply each of its moves and queue the results that are new.
         """
-        queue, parents, end = self.queue, self.parents, self.expanded + count
+        queue = self.queue
+        parents = self.parents
+        end = self.expanded + count
         if len(queue) < len(parents):  # Ctrl-C came between the two statements that record a new configuration
             queue.append(next(reversed(parents)))
         while self.expanded < len(queue) and self.expanded < end:
@@ -116,7 +121,10 @@ class Search:
 
     def list_events(self, path: list[Vector]) -> list[Event]:
         """Return a schedule that follows a path."""
-        return [next(move.event for move, to in self.list_steps(a) if to == b) for a, b in pairwise(path)]
+        events = []
+        for source, target in pairwise(path):
+            events.append(next(move.event for move, after in self.list_steps(source) if after == target))
+        return events
 
     def find_reachable(
         self, list_items: Callable[[Vector], Iterable[Item]], faults: bool = True
@@ -125,11 +133,12 @@ class Search:
 
         For example, if the items are the decided values, this computes valencies.
         """
-        sources: dict[Vector, list[Vector]] = defaultdict(list)
+        sources: dict[Vector, list[Vector]] = defaultdict(list)  # the edges, reversed
         for vector in self.queue[: self.expanded]:
             for _, after in self.list_steps(vector, faults):
                 sources[after].append(vector)
         reachable = {vector: frozenset(list_items(vector)) for vector in self.queue}
+        # Pass the items backward along the edges until nothing changes.
         stack = [vector for vector, items in reachable.items() if items]
         while stack:
             vector = stack.pop()
@@ -139,3 +148,8 @@ class Search:
                     reachable[source] |= items
                     stack.append(source)
         return reachable
+
+    def find_sources(self, is_goal: Callable[[Vector], bool], faults: bool = True) -> set[Vector]:
+        """Return the configurations that satisfy `is_goal`, or are known to lead to one that does."""
+        reachable = self.find_reachable(lambda vector: ["goal"] if is_goal(vector) else [], faults)
+        return {vector for vector, goals in reachable.items() if goals}

@@ -1,16 +1,24 @@
-"""The result of an exhaustive search: counterexamples, stuck runs, valencies and shortest runs."""
+"""What `explore` returns: the report of a search, and queries about the configurations that it visited.
+
+The queries read the breadth-first `Search`. It holds each configuration as a *state vector*, the model's internal
+tuple, so they convert to and from the public `Configuration`. It stores no edges, so a query that needs them applies
+the events again, with the code as it was during the search. An unfinished search is reliable only in the *covered*
+part of its queue; see `evidence`.
+"""
 
 from __future__ import annotations
 
 import sys
-from collections.abc import Iterator
+from collections.abc import Hashable, Iterator
 from functools import cached_property
 from math import inf
-from typing import TYPE_CHECKING, Any
+from typing import TYPE_CHECKING, Any, NamedTuple
 
 from consensus_lab.checker.decision_steps import TwoWayStep, find_two_way_steps
+from consensus_lab.checker.endings import drain
 from consensus_lab.checker.limits import validate_limits
-from consensus_lab.checker.model_checker import Exploration, Progress
+from consensus_lab.checker.model_checker import ModelChecker, Progress
+from consensus_lab.checker.predicates import get_view
 from consensus_lab.checker.reduction import find_vector
 from consensus_lab.checker.results import Report, ReportDisplayMixin, build_interrupt
 from consensus_lab.checker.search import Step
@@ -28,6 +36,15 @@ if TYPE_CHECKING:
     import networkx
 
 
+class TreeEntry(NamedTuple):
+    """A configuration and its place in the breadth-first spanning tree; see `StateGraph.spanning_tree`."""
+
+    parent: int | None
+    event: Event | None
+    configuration: Configuration
+    successors: dict[int, Event] | None
+
+
 class StateGraph(ReportDisplayMixin):
     """The configurations that `explore` visited and the events between them.
 
@@ -38,7 +55,7 @@ class StateGraph(ReportDisplayMixin):
 
     Parameters
     ----------
-    exploration : Exploration
+    checker, results
         Internal. Use `explore` to create a graph.
 
     Attributes
@@ -55,12 +72,22 @@ class StateGraph(ReportDisplayMixin):
         Whether Ctrl-C stopped the search.
     """
 
-    def __init__(self, exploration: Exploration) -> None:
-        analysis = exploration.analysis
-        self._exploration, self._analysis, self._search = exploration, analysis, analysis.search
-        self.system, self.properties = analysis.system, analysis.properties
-        self.results: Report = exploration.report
-        self.complete, self.interrupted = analysis.is_complete, analysis.stop_reason == "interrupted"
+    def __init__(self, checker: ModelChecker, results: Report) -> None:
+        self._checker = checker
+        self._update(results)
+
+    def _update(self, results: Report) -> None:
+        """Take on what the checker has found, and forget whatever was computed from an earlier search."""
+        self._evidence = self._checker.evidence
+        self._search = self._evidence.search
+        self.system = self._evidence.system
+        self.properties = self._evidence.properties
+        self.results = results
+        self.complete = self._evidence.is_complete
+        self.interrupted = self._evidence.stop_reason == "interrupted"
+        for name, attribute in vars(StateGraph).items():
+            if isinstance(attribute, cached_property):
+                vars(self).pop(name, None)
 
     def __len__(self) -> int:
         return len(self._search)
@@ -77,7 +104,9 @@ class StateGraph(ReportDisplayMixin):
         return find_vector(self._search.space, configuration.vector) in self._search.parents
 
     def __repr__(self) -> str:
-        size = f"{len(self):,} configurations{'' if self.complete else ', incomplete'}"
+        size = f"{len(self):,} configurations"
+        if not self.complete:
+            size += ", incomplete"
         return f"<state graph: {size}. {self.results.headline}>"  # what pytest shows for a failed assert
 
     def __str__(self) -> str:
@@ -118,8 +147,8 @@ class StateGraph(ReportDisplayMixin):
         >>> len(graph), len(graph.resume()), graph.complete
         (100, 633, True)
         """
-        self._exploration.run(validate_limits(seconds, max_states, inf), seconds, parse_progress(progress))
-        self.__dict__ = vars(StateGraph(self._exploration))  # which also discards the cached properties
+        limit = validate_limits(seconds, max_states, default=inf)
+        self._update(self._checker.run(limit, seconds, parse_progress(progress)))
         if self.interrupted:
             raise build_interrupt(self)
         return self
@@ -132,8 +161,17 @@ class StateGraph(ReportDisplayMixin):
         the messages that have no effect, or loses the rest if the network is lossy. Unless the graph is `complete`,
         some may be missing.
         """
-        with self._exploration.unedited_code():
-            return tuple(self._analysis.list_stuck_runs())
+        evidence = self._evidence
+        endings: set[Vector] = set()
+        for name in evidence.monitor.stuck:
+            endings.update(evidence.list_endings(name))
+        nearest_by_view: dict[Hashable, Vector] = {}
+        for vector in self._search.queue:
+            if vector in endings:
+                nearest_by_view.setdefault(get_view(vector), vector)
+        with self._checker.unedited_code():
+            runs = [drain(evidence.run_to(vector)) for vector in nearest_by_view.values()]
+        return tuple(sorted(runs, key=len))
 
     @cached_property
     def violations(self) -> dict[str, Run]:
@@ -142,22 +180,27 @@ class StateGraph(ReportDisplayMixin):
         For a `sometimes` property that never happens, the counterexample is the empty run. A property that is missing
         here may still be inconclusive; see `results`.
         """
-        start, by_name = self._analysis.start, {prop.name: prop for prop in self.properties}
-        return {
-            result.name: result.run or start.derive(start.trace, properties=(by_name[result.name],))
-            for result in self.results
-            if result.status == "violated"
-        }
+        start = self._evidence.start
+        properties = {prop.name: prop for prop in self.properties}
+        violations = {}
+        for result in self.results:
+            if result.status != "violated":
+                continue
+            if result.run:
+                violations[result.name] = result.run
+            else:
+                violations[result.name] = start.derive(start.trace, properties=(properties[result.name],))
+        return violations
 
     @cached_property
     def witnesses(self) -> dict[str, Run]:
         """A shortest run that satisfies each `sometimes` property, keyed by property name."""
-        return {result.name: result.run for result in self.results if result and result.run}
+        return {result.name: result.run for result in self.results if result.status == "holds" and result.run}
 
     @property
     def explored_depth(self) -> int | None:
         """The number of events up to which all schedules were checked, or None if the search is complete."""
-        return None if self.complete else self._analysis.explored_depth
+        return None if self.complete else self._evidence.explored_depth
 
     def valency(self, configuration: Configuration) -> frozenset[Value]:
         """Return the values that can still be decided from a configuration.
@@ -184,7 +227,8 @@ class StateGraph(ReportDisplayMixin):
         proposed = set(map(freeze, self.system.proposals.values()))
         # UNKNOWN marks a path into unexplored configurations. Assuming Validity, they add nothing to a valency that
         # already has every proposed value.
-        if UNKNOWN in possible and not (proposed and proposed <= possible):
+        has_every_proposal = bool(proposed) and proposed <= possible
+        if UNKNOWN in possible and not has_every_proposal:
             raise ProtocolError(f"valency unknown: {self._explain_missing()}")
         return thaw_set(possible - {UNKNOWN})
 
@@ -196,8 +240,8 @@ class StateGraph(ReportDisplayMixin):
         tuple of TwoWayStep
             At most one per configuration and node, in breadth-first order.
         """
-        covered = self._search.queue[: self._analysis.covered]
-        with self._exploration.unedited_code():
+        covered = self._search.queue[: self._evidence.covered]
+        with self._checker.unedited_code():
             return find_two_way_steps(self._search, covered, self._valencies, self.system, self.run_to)
 
     def find_blocked_run(self, prop: Property) -> Run | None:
@@ -213,8 +257,8 @@ class StateGraph(ReportDisplayMixin):
         Run or None
             A run at whose end `prop` is still waiting and only a timer could help, or None if there is none.
         """
-        with self._exploration.unedited_code():
-            return self._analysis.find_blocked_run(prop)
+        with self._checker.unedited_code():
+            return self._evidence.find_blocked_run(prop)
 
     def run_to(self, configuration: Configuration) -> Run:
         """Return a shortest run to a configuration.
@@ -229,10 +273,10 @@ class StateGraph(ReportDisplayMixin):
         Run
             A run that ends in `configuration`, apart from messages that can no longer have an effect.
         """
-        with self._exploration.unedited_code():
-            return self._analysis.run_to(self._require_vector(configuration))
+        with self._checker.unedited_code():
+            return self._evidence.run_to(self._require_vector(configuration))
 
-    def spanning_tree(self) -> Iterator[tuple[int | None, Event | None, Configuration, dict[int, Event] | None]]:
+    def spanning_tree(self) -> Iterator[TreeEntry]:
         """Iterate over the breadth-first spanning tree, in which every path is a valid run.
 
         Yields
@@ -249,16 +293,20 @@ class StateGraph(ReportDisplayMixin):
         """
         search = self._search
         indices = {vector: index for index, vector in enumerate(search.queue)}
-        edges: list[dict[int, Event]] = []
+        edges: list[dict[int, Event]] = []  # the successors of each configuration so far
         for index, vector in enumerate(search.queue):
-            parent_vector = search.parents[vector]
-            parent = None if parent_vector is None else indices[parent_vector]
-            edges.append({})
+            successors: dict[int, Event] = {}
             for move, after in self._list_known_steps(index):
-                edges[index].setdefault(indices[after], move.event)
-            is_expanded = edges[index] or index < self._analysis.covered and not search.is_cut(vector)
-            event = None if parent is None else edges[parent][index]
-            yield parent, event, Configuration(self.system, vector), edges[index] if is_expanded else None
+                successors.setdefault(indices[after], move.event)
+            edges.append(successors)
+
+            parent = event = None
+            parent_vector = search.parents[vector]
+            if parent_vector is not None:
+                parent = indices[parent_vector]
+                event = edges[parent][index]
+            is_expanded = bool(successors) or (index < self._evidence.covered and not search.is_cut(vector))
+            yield TreeEntry(parent, event, Configuration(self.system, vector), successors if is_expanded else None)
 
     def to_networkx(self, text: bool = False) -> networkx.MultiDiGraph:
         """Convert to a networkx graph with nodes numbered in breadth-first order and one edge per event.
@@ -276,18 +324,25 @@ class StateGraph(ReportDisplayMixin):
         """
         import networkx
 
-        graph, indices = networkx.MultiDiGraph(), {vector: index for index, vector in enumerate(self._search.queue)}
-        for index, config in enumerate(self):
-            graph.add_node(index, label=str(config), **({} if text else {"configuration": config}))
+        graph = networkx.MultiDiGraph()
+        for index, configuration in enumerate(self):
+            graph.add_node(index, label=str(configuration))
+            if not text:
+                graph.nodes[index]["configuration"] = configuration
+
+        indices = {vector: index for index, vector in enumerate(self._search.queue)}
         whole = StateSpace(self.system, self._search.space.runner)  # the same handlers, without discarding
-        for index, vector in enumerate(self._search.queue[: self._analysis.covered]):
+        for index, vector in enumerate(self._search.queue[: self._evidence.covered]):
             source = whole.adopt(vector)
             results = {move.event: advance(source, move) for move in list_moves(source)}
             for move, after in self._list_known_steps(index):
-                label, exact = describe(move.event, self.system.names), results[move.event] == whole.adopt(after)
-                graph.add_edge(
-                    index, indices[after], label=label, exact=exact, **({} if text else {"event": move.event})
-                )
+                attributes: dict[str, object] = {
+                    "label": describe(move.event, self.system.names),
+                    "exact": results[move.event] == whole.adopt(after),
+                }
+                if not text:
+                    attributes["event"] = move.event
+                graph.add_edge(index, indices[after], **attributes)
         return graph
 
     def _list_known_steps(self, index: int) -> list[Step]:
@@ -297,27 +352,29 @@ class StateGraph(ReportDisplayMixin):
         of the last in the queue.
         """
         search = self._search
-        has_children = index < search.expanded or search.parents[search.queue[-1]] is search.queue[index]
-        steps = search.list_steps(search.queue[index]) if has_children else []
-        return [(move, after) for move, after in steps if after in search.parents]
+        vector = search.queue[index]
+        if index >= search.expanded and search.parents[search.queue[-1]] is not vector:
+            return []
+        return [(move, after) for move, after in search.list_steps(vector) if after in search.parents]
 
     @cached_property
     def _valencies(self) -> dict[Vector, frozenset[Snapshot]]:
-        return find_valencies(self._search, self._analysis.covered)
+        return find_valencies(self._search, self._evidence.covered)
 
     def _explain_missing(self) -> str:
         """Explain why the graph may lack a reachable configuration, and what to do about it."""
         if self.complete:
             return "the search was bounded; loosen the bound"
-        advice = "raise max_states" if self._analysis.stop_reason is None else "call resume() to continue"
+        advice = "raise max_states" if self._evidence.stop_reason is None else "call resume() to continue"
         return f"search stopped at {len(self):,} configurations; {advice}"
 
     def _require_vector(self, configuration: Any) -> Vector:
+        """Return the search's version of a configuration, or raise ProtocolError if it has none."""
         fix = "use graph.system.initial() or run.last"
         require(isinstance(configuration, Configuration), "expected Configuration", configuration, fix)
         vector = find_vector(self._search.space, configuration.vector)
         if vector not in self._search.parents:
-            is_unreachable = self.complete and not self._analysis.has_cut
+            is_unreachable = self.complete and not self._evidence.has_cut
             reason = "no schedule leads to it" if is_unreachable else self._explain_missing()
             raise ProtocolError(f"{configuration!r} is not in the graph: {reason}")
         return vector
@@ -327,7 +384,9 @@ def parse_progress(progress: bool | Progress) -> Progress | None:
     """Validate the `progress` argument of a search, and return the function to call, if any."""
     is_valid = isinstance(progress, bool) or callable(progress)
     require(is_valid, "progress must be a bool or a function of (found, remaining)", progress)
-    return _print_progress if progress is True else progress or None
+    if isinstance(progress, bool):
+        return _print_progress if progress else None
+    return progress
 
 
 def _print_progress(found: int, remaining: int) -> None:

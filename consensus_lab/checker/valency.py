@@ -1,12 +1,10 @@
-"""Compute valencies: exactly for a finished search, and otherwise with bounded effort.
+"""Compute valencies from a search, by passing each decision back to the configurations that lead to it.
 
-The valency of a configuration is the set of values decided in the configurations reachable from it (Fischer, Lynch and
-Paterson, 1985, section 3, https://doi.org/10.1145/3149.214121).
+The *valency* of a configuration is the set of values decided in the configurations reachable from it (Fischer, Lynch
+and Paterson, 1985, section 3, https://doi.org/10.1145/3149.214121). It is *bivalent* if there are two, and *univalent*
+if there is one. Values are held as the model's hashable snapshots.
 
-If few configurations are reachable, all are visited and the answers are exact. Otherwise a value counts once a schedule
-that decides it has been found, so two witnesses prove bivalence. This follows the constructive adversary of Constable,
-"Effectively Nonblocking Consensus Procedures Can Execute Forever" (2008), https://hdl.handle.net/1813/11512. Effort is
-counted in steps, not time, so the result is the same on every machine.
+`StateGraph` uses these functions directly. For systems that are too large to search, see `bounded_valency`.
 """
 
 from consensus_lab.checker.search import Search

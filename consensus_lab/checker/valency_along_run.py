@@ -7,6 +7,7 @@ that some schedule was seen to decide) meets an upper bound (the values that no 
 from collections import deque
 from collections.abc import Callable, Iterable, Sequence
 from contextlib import suppress
+from dataclasses import dataclass
 from functools import cache
 
 from consensus_lab.checker.bounded_valency import BoundedValency
@@ -31,6 +32,24 @@ RUN_REACTIONS = 1_100  # handler calls for the upper bound
 RUN_EVENTS = 1_000  # events in sampled schedules
 LONG_RUN_EVENTS = 240  # these budgets shrink to a tenth as a run approaches this length
 TIMEOUTS_ONLY = Budgets(crashes=0, restarts=0, timeouts=None)
+
+
+@dataclass
+class _Bounds:
+    """What is known about the valency of one configuration."""
+
+    lower: Values  # these can be decided
+    upper: Values | None  # no others can; None if unknown
+
+    @property
+    def uncertain(self) -> Values:
+        """The values that have been neither seen nor ruled out."""
+        return frozenset() if self.upper is None else self.upper - self.lower
+
+    @property
+    def valency(self) -> frozenset[Value] | None:
+        """The valency, or None unless the bounds meet."""
+        return None if self.upper is None or self.uncertain else thaw_set(self.lower)
 
 
 def compute_valencies(run: Run) -> tuple[frozenset[Value] | None, ...]:
@@ -64,48 +83,61 @@ def compute_valencies(run: Run) -> tuple[frozenset[Value] | None, ...]:
         *sites, environment = space.adopt(run.configurations[step].vector)
         return Configuration(system, (*sites, space.get_environment(TIMEOUTS_ONLY, environment.proposals, frozenset())))
 
-    lower, upper = _compute_bounds(get_config, len(run), scale)
-    gaps = [(high or frozenset()) - low for low, high in zip(lower, upper)]
-    sampler = BoundedValency(get_config(len(run)), 0, int(RUN_EVENTS * scale))
-    for value in sort_canonically(map(thaw, frozenset().union(*gaps))):
-        uncertain = [step for step, gap in enumerate(gaps) if freeze(value) in gap]
-        for step in uncertain[: _count_witnessed(sampler, value, get_config, uncertain)]:
-            lower[step] |= {freeze(value)}
-    return tuple(thaw_set(low) if high is not None and low >= high else None for low, high in zip(lower, upper))
+    bounds = _compute_bounds(get_config, len(run), scale)
+    sampler = BoundedValency(get_config(len(run)), max_states=0, max_events=int(RUN_EVENTS * scale))
+    _raise_lower_bounds(bounds, sampler, get_config)
+    return tuple(bound.valency for bound in bounds)
 
 
-def _compute_bounds(
-    get_config: Callable[[int], Configuration], last: int, scale: float
-) -> tuple[list[Values], list[Values | None]]:
-    """Return lower and upper bounds on the valency of each configuration of a run. An unknown upper bound is None."""
-    end = get_config(last)
-    search, bound = Search(end.space, end.vector), _UpperBound(end.space, int(RUN_REACTIONS * scale))
-    proposed, seen, is_exact = get_proposals(end), get_decided(end.vector), True
-    lower, upper = list[Values](), list[Values | None]()
-    for step in range(last, -1, -1):
-        has_seen_all_proposals = bool(proposed) and proposed <= seen
-        if is_exact and not has_seen_all_proposals:
+def _compute_bounds(get_config: Callable[[int], Configuration], last_step: int, scale: float) -> list[_Bounds]:
+    """Return the bounds for each configuration of a run, working backward with one growing search."""
+    end = get_config(last_step)
+    search = Search(end.space, end.vector)
+    upper_bound = _UpperBound(end.space, int(RUN_REACTIONS * scale))
+    proposed = get_proposals(end)
+    seen = get_decided(end.vector)
+    is_exact = True  # until the search first fails to finish
+    bounds = []
+    for step in range(last_step, -1, -1):
+        if proposed and proposed <= seen:  # assuming Validity, there is nothing more to find
+            bounds.append(_Bounds(seen, proposed))
+            continue
+        if is_exact:
             search.add_root(get_config(step).vector)
             with suppress(ProtocolError):  # a handler raises, which leaves the search unfinished
                 search.expand(int(RUN_STATES * scale))
-            seen, is_exact = seen | get_all_decided(search), search.is_finished
-        lower.append(seen)
-        if has_seen_all_proposals:
-            upper.append(proposed)
-        elif is_exact:
-            upper.append(seen)
-        elif bound.budget > 0 and (possible := bound.widen(get_config(step))) is not None:
-            upper.append(possible)
-        else:
-            upper.append(proposed or None)  # assume Validity
-    return lower[::-1], upper[::-1]
+            seen |= get_all_decided(search)
+            is_exact = search.is_finished
+        upper = None
+        if is_exact:
+            upper = seen
+        elif upper_bound.budget > 0:
+            upper = upper_bound.widen(get_config(step))
+        if upper is None and proposed:
+            upper = proposed  # assume Validity
+        bounds.append(_Bounds(seen, upper))
+    return bounds[::-1]
+
+
+def _raise_lower_bounds(
+    bounds: list[_Bounds], sampler: BoundedValency, get_config: Callable[[int], Configuration]
+) -> None:
+    """Sample schedules for the values that are uncertain, and add those that are decided to the lower bounds."""
+    uncertain = [bound.uncertain for bound in bounds]
+    for value in sort_canonically(map(thaw, frozenset().union(*uncertain))):
+        snapshot = freeze(value)
+        steps = [step for step, values in enumerate(uncertain) if snapshot in values]
+        for step in steps[: _count_witnessed(sampler, value, get_config, steps)]:
+            bounds[step].lower |= {snapshot}
 
 
 def _count_witnessed(
     valency: BoundedValency, value: Value, get_config: Callable[[int], Configuration], steps: Sequence[int]
 ) -> int:
     """Return the length of the prefix of `steps` from which sampling shows that `value` can be decided."""
-    low, high, middle = 0, len(steps), 0  # binary search, starting at the front
+    low = 0
+    high = len(steps)
+    middle = 0  # a binary search, except that it tries the front first
     with suppress(ProtocolError):  # a handler raises
         while low < high:
             if valency.find_witness(get_config(steps[middle]), value):
@@ -124,10 +156,13 @@ class _UpperBound:
     """
 
     def __init__(self, space: StateSpace, budget: int) -> None:
-        self._runner, self.budget, self._values = space.runner, budget, set[Snapshot]()
+        self._runner = space.runner
+        self.budget = budget  # the number of probes left
+        self._values: set[Snapshot] = set()
+        # For each node, the states and the inputs so far, as ordered sets. Each input is tried in each state.
         self._states: list[dict[LocalState, None]] = [{} for _ in space.system.nodes]
         self._inputs: list[dict[Event, None]] = [{} for _ in space.system.nodes]
-        self._worklist = deque[tuple[LocalState, Event]]()
+        self._worklist: deque[tuple[LocalState, Event]] = deque()
 
     def widen(self, config: Configuration) -> Values | None:
         """Extend the bound to cover `config` and return it, or return None once the budget is exhausted."""
@@ -135,9 +170,13 @@ class _UpperBound:
         for local in config.local_states:
             self._add_state(local)
         while self._worklist and self.budget > 0:
-            reactions = probe(self._runner, *self._worklist.popleft())
-            self.budget = 0 if reactions is None else self.budget - 1
-            for reaction in reactions or ():
+            local, event = self._worklist.popleft()
+            reactions = probe(self._runner, local, event)
+            if reactions is None:  # the handler might do anything
+                self.budget = 0
+                break
+            self.budget -= 1
+            for reaction in reactions:
                 self._add_state(reaction.local)
                 self._add_inputs(map(Deliver, reaction.envelopes))
         return frozenset(self._values) if self.budget > 0 else None

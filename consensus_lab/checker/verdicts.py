@@ -1,4 +1,9 @@
-"""Check a consensus protocol under every assignment of proposals to nodes."""
+"""`verdict`: check a consensus protocol under every assignment of proposals to nodes.
+
+An *assignment* says which nodes propose, and what. Each one gives a `System`, which is searched exhaustively with its
+share of the limits. Those that don't finish are then fuzzed. Finally, the results for each property are combined into
+one: the shortest counterexample if there is any, and otherwise "holds" only if nothing was left out.
+"""
 
 import random
 from collections.abc import Iterable, Sequence
@@ -11,8 +16,8 @@ from consensus_lab.checker.conclusions import describe_unused_handlers, list_cal
 from consensus_lab.checker.constraint import Constraint
 from consensus_lab.checker.deadline import Deadline
 from consensus_lab.checker.fuzzing import fuzz
-from consensus_lab.checker.limits import MAX_SECONDS, validate_limits
-from consensus_lab.checker.model_checker import Exploration, Runners
+from consensus_lab.checker.limits import MAX_COUNT, MAX_SECONDS, validate_limits
+from consensus_lab.checker.model_checker import ModelChecker, Runners
 from consensus_lab.checker.results import Report, Result, build_interrupt
 from consensus_lab.model.conditions import Condition
 from consensus_lab.model.errors import ProtocolError, hide_library_frames
@@ -34,8 +39,9 @@ from consensus_lab.model.values import copy_value, freeze
 
 DEFAULT_MAX_STATES = 100_000
 MAX_ASSIGNMENTS = 80  # enough for four proposers and two values
-QUICK_SCHEDULES = 25
+QUICK_SCHEDULES = 25  # for each unfinished assignment but the two most promising
 INTERRUPTED = "search interrupted"
+SAMPLED = "some proposal assignments were skipped; choose one with proposals"
 EXPLORE_TIME_SHARE = 0.6  # the rest of a time limit is for fuzzing
 
 
@@ -110,84 +116,114 @@ def verdict(
     'All properties hold'
     """
     limit = validate_limits(seconds, max_states, DEFAULT_MAX_STATES)
-    if type(schedules) is not int or not 1 <= schedules <= 2**62:
+    if type(schedules) is not int or not 1 <= schedules <= MAX_COUNT:
         raise ProtocolError(f"schedules must be a positive integer of at most 2**62, got {short_repr(schedules)}")
-    n = len(protocol) if isinstance(protocol, (list, tuple)) else n
+    if isinstance(protocol, (list, tuple)):
+        n = len(protocol)
     base = System(protocol, n, crashes=crashes, timeouts=timeouts, **options)
-    required, constraint = _list_properties(base, properties), Constraint(base, bound, capacity)
-    # `decides = False` only exempts a node from Termination. If it decides anyway, the decision must be safe.
-    optional = tuple(prop for prop in (Agreement(), Validity()) if prop.name not in [other.name for other in required])
+    required = _list_properties(base, properties)
+    constraint = Constraint(base, bound, capacity)
     assignments, total = _list_assignments(base, _validate_values(values))
     systems = [base.with_proposals(proposals) for proposals in assignments]
 
-    checks, deadline = _Checks((*required, *optional)), Deadline(seconds)
-    skipped = "some proposal assignments were skipped; choose one with proposals" if len(systems) < total else ""
+    checks = _Checks(systems, required, constraint)
+    deadline = Deadline(seconds)
+    explore_deadline = Deadline(None if seconds is None else EXPLORE_TIME_SHARE * seconds)
+    skipped = SAMPLED if len(systems) < total else ""
     try:
-        checks.explore(systems, constraint, limit, Deadline(seconds and EXPLORE_TIME_SHARE * seconds))
+        checks.explore(limit, explore_deadline)
         checks.fuzz(schedules, deadline)
     except KeyboardInterrupt:
         skipped = INTERRUPTED
-
-    has_failed = any(result.name == Assertion.name for result in checks.results)
-    properties = add_assertion(base.replace(halt_on_error=True), checks.properties) if has_failed else checks.properties
-    rows = [(prop, _combine(prop, checks.results, systems[-1], skipped)) for prop in properties]
-    shown = tuple(row for prop, row in rows if row.status != "inconclusive" or prop not in optional)
-    is_complete = not (skipped or checks.unfinished or any(row.name == Assertion.name and not row for row in shown))
-    notes = describe_unused_handlers(base, checks.called) if is_complete else ()
-    report = Report(shown, systems[-1], checks.describe_coverage(total), notes, str(constraint))
+    report = checks.build_report(base, total, skipped)
     if skipped == INTERRUPTED:
         raise build_interrupt(report)
     return report
 
 
 class _Checks:
-    """The searches of one verdict, and their `results` so far."""
+    """The searches of one verdict, with one of the `systems` for each assignment, and their results so far."""
 
-    def __init__(self, properties: tuple[Property, ...]) -> None:
-        self.properties, self.results, self.unfinished = properties, list[Result](), list[System]()
-        self.called: set[object] = set()  # the handlers that have run
-        self._finished = self._states = self._schedules = 0
+    def __init__(self, systems: list[System], required: tuple[Property, ...], constraint: Constraint) -> None:
+        self._systems = systems
+        self._constraint = constraint
+        # `decides = False` only exempts a node from Termination. If it decides anyway, the decision must be safe.
+        required_names = {prop.name for prop in required}
+        self._optional = tuple(prop for prop in (Agreement(), Validity()) if prop.name not in required_names)
+        self._properties = (*required, *self._optional)
+        self._results: list[Result] = []
+        self._unfinished: list[System] = []
+        self._called_handlers: set[object] = set()
+        self._finished_count = 0
+        self._state_count = 0
+        self._schedule_count = 0
 
-    def explore(self, systems: list[System], constraint: Constraint, max_states: float, deadline: Deadline) -> None:
+    def explore(self, max_states: float, deadline: Deadline) -> None:
         """Search each system. The smallest come first, so that what they leave of the limits goes to the larger."""
         runners: Runners = {}  # the systems have most handler calls in common
-        for index, system in enumerate(systems):
-            shares, seconds = len(systems) - index, deadline.remaining
-            limit = max_states if max_states == inf else max(1, (max_states - self._states) // shares)
-            exploration = Exploration(Run(system), self.properties, constraint, runners=runners)
-            exploration.run(limit, seconds and seconds / shares)
-            self.results += exploration.report
-            if (analysis := exploration.analysis).stop_reason == "interrupted":
+        for index, system in enumerate(self._systems):
+            systems_left = len(self._systems) - index
+            time_left = deadline.remaining
+            seconds = None if time_left is None else time_left / systems_left
+            limit = inf if max_states == inf else max(1, (max_states - self._state_count) // systems_left)
+            checker = ModelChecker(Run(system), self._properties, self._constraint, runners=runners)
+            self._results += checker.run(limit, seconds)
+
+            evidence = checker.evidence
+            if evidence.stop_reason == "interrupted":
                 raise KeyboardInterrupt
-            self.called |= list_called_handlers(analysis.space)
-            self._states += len(analysis.search)
-            self._finished += analysis.is_complete
-            if not analysis.is_complete:
-                self.unfinished.append(system)
+            self._called_handlers |= list_called_handlers(evidence.space)
+            self._state_count += len(evidence.search)
+            if evidence.is_complete:
+                self._finished_count += 1
+            else:
+                self._unfinished.append(system)
 
     def fuzz(self, schedules: int, deadline: Deadline) -> None:
         """Fuzz the systems whose search didn't finish, until no more properties are violated."""
-        plan = _plan_fuzzing(self.unfinished, schedules)
-        for index, (system, limit) in enumerate(plan):
-            while unviolated := _list_unviolated(self.properties, self.results):
+        plan = _plan_fuzzing(self._unfinished, schedules)
+        schedules_left = sum(count for _, count in plan)
+        for index, (system, count) in enumerate(plan):
+            while unviolated := _list_unviolated(self._properties, self._results):
                 time_left = MAX_SECONDS if deadline.remaining is None else deadline.remaining
-                share = time_left * (limit / sum(count for _, count in plan[index:]))
+                seconds = time_left * (count / schedules_left)
                 try:
-                    found = fuzz(system, properties=unviolated, schedules=limit, seconds=share, seed=index)
+                    found = fuzz(system, properties=unviolated, schedules=count, seconds=seconds, seed=index)
                 except KeyboardInterrupt as interrupt:
-                    self.results += getattr(getattr(interrupt, "result", None), "results", ())
+                    partial_result = getattr(interrupt, "result", None)
+                    if partial_result is not None:
+                        self._results += partial_result.results
                     raise
                 violations = [result for result in found.results if result.status == "violated"]
-                self.results += violations
-                self._schedules += found.schedules
+                self._results += violations
+                self._schedule_count += found.schedules
                 if not violations:
                     break
+            schedules_left -= count
 
-    def describe_coverage(self, total: int) -> str:
-        """Say how much of `total` assignments was searched."""
-        coverage = f"{self._finished} of {format_count(total, 'proposal assignment')} explored completely"
-        coverage += f" ({format_count(self._states, 'configuration')})"
-        return coverage + (f", plus {format_count(self._schedules, 'random schedule')}" if self._schedules else "")
+    def build_report(self, base: System, total: int, skipped: str) -> Report:
+        """Combine the results. `skipped` says why some of the `total` assignments are missing, if any are."""
+        system = self._systems[-1]
+        properties = self._properties
+        if any(result.name == Assertion.name for result in self._results):  # a handler may have failed
+            properties = add_assertion(base.replace(halt_on_error=True), properties)
+        rows = []
+        for prop in properties:
+            row = _combine(prop, self._results, system, skipped)
+            if row.status != "inconclusive" or prop not in self._optional:
+                rows.append(row)
+
+        may_have_halted = any(row.name == Assertion.name and row.status != "holds" for row in rows)
+        is_complete = not (skipped or self._unfinished or may_have_halted)
+        notes = describe_unused_handlers(base, self._called_handlers) if is_complete else ()
+        return Report(tuple(rows), system, self._describe_coverage(total), notes, str(self._constraint))
+
+    def _describe_coverage(self, total: int) -> str:
+        coverage = f"{self._finished_count} of {format_count(total, 'proposal assignment')} explored completely"
+        coverage += f" ({format_count(self._state_count, 'configuration')})"
+        if self._schedule_count:
+            coverage += f", plus {format_count(self._schedule_count, 'random schedule')}"
+        return coverage
 
 
 def _list_properties(system: System, extra: Iterable[Property]) -> tuple[Property, ...]:
@@ -214,39 +250,68 @@ def _list_assignments(system: System, values: Sequence[Value]) -> tuple[list[dic
     nodes = [i for i, cls in enumerate(system.classes) if cls.handles_proposals]
     if system.proposals or not nodes:
         return [system.proposals], 1
-    total, rng = (len(values) + 1) ** len(nodes) - 1, random.Random(0)
+    total = (len(values) + 1) ** len(nodes) - 1  # each node proposes a value or nothing, but not all nothing
     if total <= MAX_ASSIGNMENTS:
-        rows = product((*values, None), repeat=len(nodes))
-        chosen = [[(i, value) for i, value in zip(nodes, row) if value is not None] for row in rows]
-        chosen.pop()  # None stands for no proposal, so in the last row nobody proposes
-    else:  # the most revealing cases are a lone proposer, a pair of rivals, and everyone at once
-        sizes = (min(rng.choice((1, 2, len(nodes))), len(nodes)) for _ in range(MAX_ASSIGNMENTS))
-        chosen = [[(i, rng.choice(values)) for i in sorted(rng.sample(nodes, size))] for size in sizes]
-    return sorted({freeze(pairs): dict(pairs) for pairs in chosen}.values(), key=len), total
+        assignments = _list_all_assignments(nodes, values)
+    else:
+        assignments = _sample_assignments(nodes, values)
+    distinct = {freeze(list(assignment.items())): assignment for assignment in assignments}
+    return sorted(distinct.values(), key=len), total
+
+
+def _list_all_assignments(nodes: list[int], values: Sequence[Value]) -> list[dict[int, Value]]:
+    assignments = []
+    for choices in product((*values, None), repeat=len(nodes)):  # None stands for no proposal
+        assignment = {node: value for node, value in zip(nodes, choices) if value is not None}
+        if assignment:
+            assignments.append(assignment)
+    return assignments
+
+
+def _sample_assignments(nodes: list[int], values: Sequence[Value]) -> list[dict[int, Value]]:
+    """Draw assignments of the most revealing kinds: a lone proposer, a pair of rivals, and everyone at once."""
+    rng = random.Random(0)
+    assignments = []
+    for _ in range(MAX_ASSIGNMENTS):
+        size = min(rng.choice((1, 2, len(nodes))), len(nodes))
+        proposers = sorted(rng.sample(nodes, size))
+        assignments.append({node: rng.choice(values) for node in proposers})
+    return assignments
 
 
 def _plan_fuzzing(systems: Sequence[System], schedules: int) -> list[tuple[System, int]]:
     """Pair systems with numbers of schedules. Most go to two systems in which the proposals conflict."""
-    conflicting = [system for system in systems if len(set(map(freeze, system.proposals.values()))) > 1] or [*systems]
-    deep = dict.fromkeys(conflicting[:1] + conflicting[-1:], schedules)
-    return [*((system, min(schedules, QUICK_SCHEDULES)) for system in systems if system not in deep), *deep.items()]
+    if not systems:
+        return []
+    conflicting = [system for system in systems if len(set(map(freeze, system.proposals.values()))) > 1]
+    candidates = conflicting or systems
+    promising = dict.fromkeys([candidates[0], candidates[-1]])  # with the fewest and the most proposers
+    plan = [(system, min(schedules, QUICK_SCHEDULES)) for system in systems if system not in promising]
+    plan += [(system, schedules) for system in promising]
+    return plan
 
 
 def _list_unviolated(properties: Sequence[Property], results: Sequence[Result]) -> list[Property]:
     """Return the properties that are still worth fuzzing."""
     settled = {result.name for result in results if result.status == "violated"}
+    if Assertion.name in settled:  # a failed handler makes every other result inconclusive
+        return []
     if Agreement.name in settled:  # no other failure of consensus is as serious
         settled |= {prop.name for prop in CONSENSUS}
-    return [prop for prop in properties if not (prop.sometimes or settled & {prop.name, Assertion.name})]
+    return [prop for prop in properties if not prop.sometimes and prop.name not in settled]
 
 
 def _combine(prop: Property, results: Sequence[Result], system: System, skipped: str) -> Result:
     """Combine the results of all searches for `prop`. `skipped` says why assignments are missing, if any are."""
     results = [result for result in results if result.name == prop.name]
-    if with_runs := [(len(result.run), index) for index, result in enumerate(results) if result.run]:
-        return results[min(with_runs)[1]]  # a counterexample, or a witness for a `sometimes` property
+    with_runs = [result for result in results if result.run]  # counterexamples, or witnesses of a `sometimes`
+    if with_runs:
+        return min(with_runs, key=lambda result: len(result.run or ()))
+    if skipped:
+        return Result(prop.name, "inconclusive", system, skipped)
+    # An assignment in which the property's premise never occurs counts only if they are all like that.
     exercised = [result for result in results if result.reason != prop.vacuous_reason] or results
-    reason = next((result.reason for result in exercised if result.status == "inconclusive"), "")
-    if skipped or reason:
-        return Result(prop.name, "inconclusive", system, skipped or reason)
+    obstacle = next((result.reason for result in exercised if result.status == "inconclusive"), "")
+    if obstacle:
+        return Result(prop.name, "inconclusive", system, obstacle)
     return exercised[-1]
