@@ -1,6 +1,9 @@
 """Run a protocol on real processes that can be killed and restarted.
 
 `Cluster` starts one `consensus_lab.runtime.host` process per node, and controls it through a `NodeProcess`.
+
+The cluster itself keeps whatever must outlive a process: each node's listening socket, so that its address stays
+reserved while it is down, and the number of saves that it has reported, so that it can't restart from a stale disk.
 """
 
 import secrets
@@ -21,7 +24,7 @@ from consensus_lab.model.json_values import decode_value, encode_arguments, enco
 from consensus_lab.model.node import Node, split_arguments
 from consensus_lab.model.ordering import Value
 from consensus_lab.model.system import System
-from consensus_lab.runtime.node_process import NodeProcess
+from consensus_lab.runtime.node_process import HostSettings, NodeProcess
 from consensus_lab.runtime.registry import ClassRegistry, get_import_path
 from consensus_lab.runtime.write_once import WriteOnceProvider, require_service
 
@@ -79,21 +82,23 @@ class Cluster(WriteOnceProvider):
             if not (isinstance(seconds, (int, float)) and 0 < seconds < inf):
                 raise ProtocolError(f"{name} must be a positive number of seconds, got {seconds!r}")
         self.system = require_service(System(protocol, n))
-        self._configuration: dict[str, Any] = {  # what every process is told
-            "classes": [get_import_path(split_arguments(cls)[0]) for cls in self.system.classes],
-            "arguments": [encode_arguments(cls) for cls in self.system.classes],
-            "imports": [],  # the classes of the values proposed so far
-            "token": secrets.token_hex(16),
-            "tick": tick,
-        }
-        self._result_timeout, self._reply_timeout, self._directory = result_timeout, reply_timeout, directory
-        self._registry, self._name = ClassRegistry(self.system.classes), secrets.token_hex(8)
-        self._resources, self._is_closed = ExitStack(), False
+        self._class_paths = [get_import_path(_strip_arguments(cls)) for cls in self.system.classes]
+        self._class_arguments = [encode_arguments(cls) for cls in self.system.classes]
+        self._imports: list[tuple[str, str]] = []  # the classes of the values proposed so far
+        self._registry = ClassRegistry(self.system.classes)
+        self._token = secrets.token_hex(16)
+        self._name = secrets.token_hex(8)  # tells this cluster's databases from another's
+        self._tick = tick
+        self._result_timeout = result_timeout
+        self._reply_timeout = reply_timeout
+        self._directory = directory
+        self._resources = ExitStack()
+        self._is_closed = False
         self._lock = threading.Lock()  # held while launching a process or changing the imports
         self._sockets: list[socket.socket] = []
         self._processes: dict[int, NodeProcess] = {}
         self._saves = [0 for _ in self.system.nodes]  # per node: how many saves its database must contain
-        self._futures = [Future() for _ in self.system.nodes]
+        self._futures = [Future() for _ in self.system.nodes]  # per node: its decision
         self._answers = [{} for _ in self.system.nodes]  # per client: serial -> future
 
     def __repr__(self) -> str:
@@ -104,7 +109,8 @@ class Cluster(WriteOnceProvider):
             raise ProtocolError("a cluster can only be started once; create a new one")
         keep = self._resources.enter_context
         try:
-            self._folder = Path(self._directory or keep(tempfile.TemporaryDirectory(prefix="consensus-lab-")))
+            directory = self._directory or keep(tempfile.TemporaryDirectory(prefix="consensus-lab-"))
+            self._folder = Path(directory)
             if any(self._folder.glob("node-*.sqlite")):
                 raise ProtocolError(f"{self._folder} contains files from an earlier cluster; use an empty directory")
             self._folder.mkdir(parents=True, exist_ok=True)
@@ -154,9 +160,11 @@ class Cluster(WriteOnceProvider):
         Future
             The response to the last command.
         """
-        if not self.system.classes[self.system.validate_node_id(node)].client:
+        cls = self.system.classes[self.system.validate_node_id(node)]
+        if not cls.client:
             raise ProtocolError(f"node {node} is not a Client; list clients last, e.g. [Raft, Raft, Raft, Client]")
-        return self._answers[node].setdefault(self._propose(node, command), Future())
+        serial = self._propose(node, command)
+        return self._answers[node].setdefault(serial, Future())  # the answer may have arrived already
 
     @property
     def decisions(self) -> dict[int, Value]:
@@ -240,19 +248,25 @@ class Cluster(WriteOnceProvider):
         for process in processes:
             process.request("ping", timeout=max(START_TIMEOUT, self._reply_timeout))
 
-    def _launch(self, node: int) -> "NodeProcess":
-        configuration = self._configuration | {
-            "node_id": node,
-            "sockets": [listener.fileno() for listener in self._sockets],
-            "path": str(self._folder / f"node-{node}.sqlite"),
-            "owner": f"{self._name}, node {node}",
-            "min_saves": self._saves[node],
-        }
-        log, on_report = self._folder / f"node-{node}.log", partial(self._handle_report, node)
-        self._processes[node] = NodeProcess(self.system.names[node], configuration, log, on_report, self._reply_timeout)
+    def _launch(self, node: int) -> NodeProcess:
+        settings = HostSettings(
+            node_id=node,
+            classes=self._class_paths,
+            arguments=self._class_arguments,
+            imports=self._imports,
+            token=self._token,
+            tick=self._tick,
+            sockets=[listener.fileno() for listener in self._sockets],
+            path=str(self._folder / f"node-{node}.sqlite"),
+            owner=f"{self._name}, node {node}",
+            min_saves=self._saves[node],
+        )
+        log = self._folder / f"node-{node}.log"
+        on_report = partial(self._handle_report, node)
+        self._processes[node] = NodeProcess(self.system.names[node], settings, log, on_report, self._reply_timeout)
         return self._processes[node]
 
-    def _get_process(self, node: int) -> "NodeProcess":
+    def _get_process(self, node: int) -> NodeProcess:
         if self._is_closed:
             raise ProtocolError("the cluster is closed; create a new one")
         if not self._processes:
@@ -271,7 +285,7 @@ class Cluster(WriteOnceProvider):
                 except ProtocolError:
                     if process.is_alive:
                         raise
-            self._configuration["imports"].append(path)
+            self._imports.append(path)
             self._registry.register(cls)
 
     def _handle_report(self, node: int, kind: str, data: Any, serial: int | None = None) -> None:
@@ -290,6 +304,7 @@ class Cluster(WriteOnceProvider):
     # WriteOnceProvider implementation
 
     def _propose(self, node: int, value: Value) -> int | None:
+        """Propose `value` at `node`. For a client, return the serial number of the last command."""
         process = self._get_process(node)
         self.system.validate_proposal(node, value)
         for cls in find_named_classes(value):
@@ -301,7 +316,13 @@ class Cluster(WriteOnceProvider):
         wait_for([self._futures[node]], self._result_timeout)
         return self._futures[node]
 
-    def _execute(self, node: int, command: Value) -> Sequence[tuple[int | None, Value, Value]]:
+    def _execute(self, node: int, command: Value) -> list[Value]:
         answer = self.ask(node, command)
         wait_for([answer], self._result_timeout)
-        return [(None, command, answer.result())] if answer.done() else []
+        return [answer.result()] if answer.done() else []
+
+
+def _strip_arguments(cls: type[Node]) -> type[Node]:
+    """Return the class as its module defines it, without any arguments that were bound to it."""
+    base, _ = split_arguments(cls)
+    return base

@@ -3,8 +3,8 @@
 Each event goes through the model's `StandaloneNode`, so handlers behave exactly as they do in the model. Their messages
 are held back until the durable fields are on disk. A burst of events shares one disk sync (group commit).
 
-The parent writes JSON lines to standard input: a configuration, and then requests. The process writes replies and
-reports to standard output. It exits when its input closes, which means that the parent is gone.
+The parent writes JSON lines to standard input: the settings, and then requests. The process writes replies and
+reports to standard output; `node_process` lists them. It exits when its input closes, since the parent is then gone.
 """
 
 import asyncio
@@ -22,9 +22,11 @@ from consensus_lab.model.errors import ProtocolError
 from consensus_lab.model.events import Deliver, Propose, Timeout
 from consensus_lab.model.json_values import bind_arguments, decode_value, encode_value
 from consensus_lab.model.messages import Envelope
+from consensus_lab.model.ordering import Value
 from consensus_lab.model.standalone import StandaloneNode
 from consensus_lab.model.states import Reaction
 from consensus_lab.model.system import System
+from consensus_lab.runtime.node_process import HostSettings
 from consensus_lab.runtime.registry import ClassRegistry, import_class
 from consensus_lab.runtime.storage import Storage
 from consensus_lab.runtime.transport import MAX_BUFFER_BYTES, Link, Listener
@@ -48,18 +50,28 @@ class Host:
         send: Callable[[int, bytes], object],
         report: Callable[..., object],
     ) -> None:
-        self._node, self._node_id, self._class = StandaloneNode(system, node_id), node_id, system.classes[node_id]
-        self._registry, self._storage, self._tick = registry, storage, tick
-        self._loop, self._send, self._report = loop, send, report
+        self._node = StandaloneNode(system, node_id)
+        self._node_id = node_id
+        self._class = system.classes[node_id]
+        self._registry = registry
+        self._storage = storage
+        self._tick = tick
+        self._loop = loop
+        self._send = send
+        self._report = report
         self._timers: dict[Timeout, asyncio.TimerHandle] = {}
         self._effects: list[Callable[[], object]] = []  # what to do after the next save
-        self._is_flush_scheduled = self._is_decision_reported = False
+        self._is_flush_scheduled = False
+        self._is_decision_reported = False
         self._answers_reported = 0
 
     def start(self) -> None:
         """Start the node, or restart it from its saved fields."""
         saved = self._storage.fields
-        self._apply(self._node.restart(saved, saved["decided"]) if saved else self._node.start())
+        if saved:
+            self._apply(self._node.restart(saved, saved["decided"]))
+        else:
+            self._apply(self._node.start())
 
     def receive(self, sender: int, line: bytes) -> None:
         """Handle a message from an authenticated peer."""
@@ -67,15 +79,12 @@ class Host:
         self._apply(self._node.handle(Deliver(Envelope(sender, self._node_id, message))))
 
     def answer(self, request_id: int, action: str, argument: Any) -> None:
-        """Carry out a request from the parent, and reply after the next save."""
+        """Carry out a request from the parent, and reply after the next save. A "ping" only gets the reply."""
         result = error = None
         if action == "propose":
-            self._apply(self._node.handle(Propose(self._node_id, decode_value(argument, self._registry))))
-            if self._class.client:  # reply with the serial number of the last command
-                result = len(self._node.fields["answers"]) + len(self._node.fields["queue"])
+            result = self._propose(decode_value(argument, self._registry))
         elif action == "state":
-            state = self._node.fields | {"decided": next(iter(self._node.decisions), None)}
-            result = {name: encode_value(value) for name, value in state.items() if name in argument or not argument}
+            result = self._encode_fields(argument)
         elif action == "import":
             try:
                 self._registry.register(import_class(*argument))
@@ -84,7 +93,20 @@ class Host:
         self._effects.append(partial(self._report, "reply", request_id, result, error))
         self._schedule_flush()
 
+    def _propose(self, value: Value) -> int | None:
+        """Handle a proposal. If this node is a client, return the serial number of its last command."""
+        self._apply(self._node.handle(Propose(self._node_id, value)))
+        if not self._class.client:
+            return None
+        return len(self._node.fields["answers"]) + len(self._node.fields["queue"])
+
+    def _encode_fields(self, names: list[str]) -> dict[str, object]:
+        """Return the named fields, or all of them if there are no names."""
+        fields = self._node.fields | {"decided": next(iter(self._node.decisions), None)}
+        return {name: encode_value(value) for name, value in fields.items() if not names or name in names}
+
     def _apply(self, reaction: Reaction) -> None:
+        """Update the timers as a handler asked, and queue its messages until the next save."""
         print(reaction.output, end="", file=sys.stderr)
         for name, after in reaction.timer_updates:
             timeout = Timeout(self._node_id, name)
@@ -93,7 +115,8 @@ class Host:
             if after is not None:
                 self._timers[timeout] = self._loop.call_later(after * self._tick, self._expire, timeout)
         for to, message in reaction.sent:
-            self._effects.append(partial(self._send, to, json.dumps(encode_value(message)).encode() + b"\n"))
+            line = json.dumps(encode_value(message)).encode() + b"\n"
+            self._effects.append(partial(self._send, to, line))
         self._schedule_flush()
 
     def _expire(self, timeout: Timeout) -> None:
@@ -107,8 +130,11 @@ class Host:
 
     def flush(self) -> None:
         """Save the durable fields, and only then let the outside world learn of them."""
-        fields, decisions = self._node.fields, self._node.decisions
-        if self._storage.save({name: fields[name] for name in self._class.durable} | {"decided": decisions}):
+        fields = self._node.fields
+        decisions = self._node.decisions
+        durable = {name: fields[name] for name in self._class.durable}
+        has_written = self._storage.save(durable | {"decided": decisions})
+        if has_written:
             self._report("saved", self._storage.saves)
         if decisions and not self._is_decision_reported:
             self._is_decision_reported = True
@@ -119,24 +145,29 @@ class Host:
             self._answers_reported = len(fields["answers"])
         for effect in self._effects:
             effect()
-        self._effects, self._is_flush_scheduled = [], False
+        self._effects = []
+        self._is_flush_scheduled = False
 
 
-async def serve(configuration: dict[str, Any], report: Callable[..., None]) -> None:
-    """Run the node that the parent's configuration describes."""
-    node_id, token = configuration["node_id"], configuration["token"]
-    classes = [import_class(*path) for path in configuration["classes"]]
+async def serve(settings: HostSettings, report: Callable[..., None]) -> None:
+    """Run the node that the parent's settings describe."""
+    node_id = settings["node_id"]
+    token = settings["token"]
+    classes = [import_class(*path) for path in settings["classes"]]
     registry = ClassRegistry(classes)
-    for path in configuration["imports"]:
+    for path in settings["imports"]:
         registry.register(import_class(*path))
-    system = System([bind_arguments(cls, data, registry) for cls, data in zip(classes, configuration["arguments"])])
-    storage = Storage(configuration["path"], configuration["owner"], configuration["min_saves"], registry)
-    sockets = [socket.socket(fileno=descriptor) for descriptor in configuration["sockets"]]
+    system = System([bind_arguments(cls, data, registry) for cls, data in zip(classes, settings["arguments"])])
+    storage = Storage(settings["path"], settings["owner"], settings["min_saves"], registry)
+    sockets = [socket.socket(fileno=descriptor) for descriptor in settings["sockets"]]
     links = {to: Link(token, node_id, to, sockets[to].getsockname()) for to in system.nodes if to != node_id}
 
-    loop, tick = asyncio.get_running_loop(), configuration["tick"]
+    def send(to: int, line: bytes) -> None:
+        links[to].send(line)
+
+    loop = asyncio.get_running_loop()
     loop.set_exception_handler(lambda _, context: _fail(context.get("exception") or context["message"], report))
-    host = Host(system, node_id, registry, storage, tick, loop, lambda to, line: links[to].send(line), report)
+    host = Host(system, node_id, registry, storage, settings["tick"], loop, send, report)
     host.start()
     threading.Thread(target=_read_requests, args=(loop, host), daemon=True).start()
     listener = Listener(token, node_id, partial(loop.call_soon, host.receive))
@@ -165,8 +196,9 @@ def _fail(error: object, report: Callable[..., None]) -> NoReturn:
 
 def main() -> None:
     """Run until standard input closes or something fails."""
-    reports = open(os.dup(1), "w", buffering=1)
-    os.dup2(2, 1)  # keep anything that an imported module prints out of the reports
+    # Keep the real standard output for reports, and send whatever an imported module prints to standard error.
+    reports = open(os.dup(sys.stdout.fileno()), "w", buffering=1)
+    os.dup2(sys.stderr.fileno(), sys.stdout.fileno())
 
     def report(*fields: object) -> None:
         reports.write(json.dumps(fields) + "\n")

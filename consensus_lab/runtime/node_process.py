@@ -19,16 +19,31 @@ from concurrent.futures import Future
 from contextlib import suppress
 from itertools import count
 from pathlib import Path
-from typing import Any
+from typing import Any, TypedDict
 
 from consensus_lab.model.errors import ProtocolError
+
+
+class HostSettings(TypedDict):
+    """What a node's process is told when it starts."""
+
+    node_id: int
+    classes: list[tuple[str, str]]  # the import path of each node's class
+    arguments: list[Any]  # the encoded arguments of each node's class
+    imports: list[tuple[str, str]]  # the import paths of the classes in the values proposed so far
+    token: str  # the secret that authenticates connections
+    tick: float  # seconds per unit of model time
+    sockets: list[int]  # the file descriptor of each node's listening socket
+    path: str  # the node's database
+    owner: str  # identifies the cluster and the node in that database
+    min_saves: int  # a database with fewer saves is stale
 
 
 class NodeProcess:
     """Starts a node's process, sends it requests, and reads its output in a background thread.
 
     That thread passes everything but the replies to `on_report`. The process writes its errors, and whatever its
-    handlers print, to the file `log`. The configuration holds the token, so it goes through a pipe.
+    handlers print, to the file `log`. The settings hold the token, so they go through a pipe.
 
     Attributes
     ----------
@@ -37,10 +52,14 @@ class NodeProcess:
     """
 
     def __init__(
-        self, name: str, configuration: dict[str, Any], log: Path, on_report: Callable[..., None], timeout: float
+        self, name: str, settings: HostSettings, log: Path, on_report: Callable[..., None], timeout: float
     ) -> None:
-        self._name, self._on_report, self._timeout = name, on_report, timeout
-        self._request_ids, self._exited, self._failure = count(), threading.Event(), ""
+        self._name = name
+        self._on_report = on_report
+        self._timeout = timeout
+        self._request_ids = count()
+        self._exited = threading.Event()
+        self._failure = ""  # why the process exited, if it failed
         self._lock = threading.Lock()  # held while writing a request or closing the pipe
         self._replies: dict[int, Future[Any]] = {}
         with open(log, "ab") as errors:
@@ -49,12 +68,12 @@ class NodeProcess:
                 stdin=subprocess.PIPE,
                 stdout=subprocess.PIPE,
                 stderr=errors,
-                pass_fds=configuration["sockets"],
+                pass_fds=settings["sockets"],
                 env=os.environ | {"PYTHONPATH": os.pathsep.join(path or os.getcwd() for path in sys.path)},
                 process_group=0,  # so that Ctrl-C in the parent does not reach the nodes
             )
         self.pid: int = self._process.pid
-        self._write(configuration)
+        self._write(settings)
         threading.Thread(target=self._read_output, daemon=True, name=f"output of node {name}").start()
 
     @property
@@ -73,7 +92,8 @@ class NodeProcess:
         with self._lock:
             self.require_alive()
             request_id = next(self._request_ids)
-            reply = self._replies[request_id] = Future()
+            reply = Future()
+            self._replies[request_id] = reply
             self._write([request_id, action, argument])
         try:
             return reply.result(timeout)

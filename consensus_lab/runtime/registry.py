@@ -7,7 +7,6 @@ peer or a file can refer to these, and to the messages and records in the protoc
 import importlib
 import sys
 from collections.abc import Sequence
-from functools import reduce
 from operator import attrgetter
 from typing import Any
 
@@ -23,8 +22,11 @@ IMPORT_HINT = "define it at the top level of a module, such as my_protocol.py, a
 
 def get_import_path(cls: type) -> tuple[str, str]:
     """Return the module and qualified name of a class; raise `ProtocolError` if another process can't import it."""
-    module, qualname = cls.__module__, cls.__qualname__
-    found = reduce(lambda owner, name: getattr(owner, name, None), qualname.split("."), sys.modules.get(module))
+    module = cls.__module__
+    qualname = cls.__qualname__
+    found = sys.modules.get(module)
+    for name in qualname.split("."):
+        found = getattr(found, name, None)
     if module == "__main__" or found is not cls:
         raise ProtocolError(
             f"the nodes cannot import {qualname}, which is defined in a notebook, script or function; {IMPORT_HINT}"
@@ -84,9 +86,17 @@ def _find_message_classes(cls: type[Node]) -> dict[str, type[Message]]:
     """Collect the message classes in the modules of `cls` and its bases. Subclasses take precedence."""
     by_name = {}
     for base in reversed(cls.__mro__):
-        for module in dict.fromkeys([*(type(value).__module__ for value in vars(base).values()), base.__module__]):
-            names = vars(sys.modules[module]) if module in sys.modules else {}
-            for value in list(names.values()):
-                if isinstance(value, type) and issubclass(value, Message) and value not in (Message, StartSignal):
-                    by_name[value.__name__] = value
+        # An attribute, such as a state machine, may come from another module that defines messages.
+        attribute_modules = [type(value).__module__ for value in vars(base).values()]
+        for module in dict.fromkeys([*attribute_modules, base.__module__]):
+            for message_class in _list_message_classes(module):
+                by_name[message_class.__name__] = message_class
     return by_name
+
+
+def _list_message_classes(module: str) -> list[type[Message]]:
+    """Return the message classes that a loaded module defines or imports."""
+    if module not in sys.modules:
+        return []
+    classes = [value for value in list(vars(sys.modules[module]).values()) if isinstance(value, type)]
+    return [cls for cls in classes if issubclass(cls, Message) and cls not in (Message, StartSignal)]

@@ -1,7 +1,6 @@
 """Provide write-once variables from a simulation, which advances only while the application waits for a value."""
 
 import threading
-from collections.abc import Sequence
 from concurrent.futures import Future
 from typing import Any
 
@@ -43,7 +42,8 @@ class SimulatedCluster(WriteOnceProvider):
     """
 
     def __init__(self, system: System, seed: int = 0, **options: Any) -> None:
-        self.system, self._simulation = require_service(system), Simulation(system, seed, **options)
+        self.system = require_service(system)
+        self._simulation = Simulation(system, seed, **options)
         self._lock = threading.Lock()
         self._futures = [Future() for _ in system.nodes]
 
@@ -82,7 +82,9 @@ class SimulatedCluster(WriteOnceProvider):
     def _await_decision(self, node: int) -> Future[Value]:
         with self._lock:
             for _ in range(MAX_WAIT_EVENTS):
-                if self._simulation.decided(node) is not None or not self._simulation.advance():
+                if self._simulation.decided(node) is not None:
+                    break
+                if not self._simulation.advance():
                     break
             for future, node_id in zip(self._futures, self._simulation.system.nodes):
                 value = self._simulation.decided(node_id)
@@ -90,12 +92,13 @@ class SimulatedCluster(WriteOnceProvider):
                     future.set_result(value)
             return self._futures[node]
 
-    def _execute(self, node: int, command: Value) -> Sequence[tuple[int | None, Value, Value]]:
+    def _execute(self, node: int, command: Value) -> list[Value]:
         with self._lock:
             simulation = self._simulation
             simulation.propose(node, command)
             deadline = simulation.time + MAX_WAIT_TIME
             simulation.run(until=simulation.time)
-            while simulation.state(node)["queue"] and simulation.time < deadline and simulation.advance():
-                pass
-            return simulation.state(node)["answers"]
+            while simulation.state(node)["queue"] and simulation.time < deadline:
+                if not simulation.advance():
+                    break
+            return [answer for _, asked, answer in simulation.state(node)["answers"] if asked == command]

@@ -2,6 +2,9 @@
 
 A node that forgets its promises is worse than one that is down. Each database therefore records its owner and counts
 its saves, and a node refuses to restart from one that is missing, corrupt, out of date or another node's.
+
+A list or tuple, such as a log, is stored with one row per item, so that appending to it writes only the new entries.
+Every field also has a *head* row, which holds an empty list or tuple to give the type, or else the whole value.
 """
 
 import json
@@ -19,7 +22,7 @@ SCHEMA = """
 CREATE TABLE marker (owner TEXT, saves INTEGER);
 CREATE TABLE durable (field TEXT, position INTEGER, value TEXT, PRIMARY KEY (field, position)) WITHOUT ROWID;
 """
-HEAD = -1  # the position of a field's first row. For a list or tuple it holds an empty one, and the items follow.
+HEAD = -1  # the position of a field's head row, before its items
 RESTORE_HINT = (
     "starting from it would make the node forget its promises. Restore the latest copy with its -wal file, or "
     "leave the node down and start a new cluster in an empty directory"
@@ -44,7 +47,8 @@ class Storage:
         self._path = Path(path).absolute()
         if min_saves and not self._path.exists():
             raise ProtocolError(f"{path} is missing; {RESTORE_HINT}")
-        self._db = db = sqlite3.connect(path, isolation_level=None)
+        db = sqlite3.connect(path, isolation_level=None)
+        self._db = db
         try:
             db.executescript("PRAGMA locking_mode = EXCLUSIVE; PRAGMA journal_mode = WAL; PRAGMA synchronous = FULL")
             if not min_saves:
@@ -89,7 +93,8 @@ class Storage:
     def _write(self, name: str, value: Value) -> None:
         """Write one field. Appending to a log writes only the new entries."""
         head, items = _split(value)
-        shared = _count_common_prefix(_split(self.fields.get(name))[1], items)
+        _, saved_items = _split(self.fields.get(name))
+        shared = _count_common_prefix(saved_items, items)
         rows = [(HEAD, head), *enumerate(items[shared:], shared)]
         self._db.execute("DELETE FROM durable WHERE field = ? AND position >= ?", (name, shared))
         self._db.executemany(
@@ -101,7 +106,7 @@ class Storage:
         rows: dict[str, list[Value]] = {}
         for name, text in self._db.execute("SELECT field, value FROM durable ORDER BY field, position"):
             rows.setdefault(name, []).append(decode_value(json.loads(text), classes))
-        return {name: type(head)(items) if items else head for name, (head, *items) in rows.items()}
+        return {name: _join(head, items) for name, (head, *items) in rows.items()}
 
 
 def _split(value: Value) -> tuple[Value, Sequence[Value]]:
@@ -113,15 +118,24 @@ def _split(value: Value) -> tuple[Value, Sequence[Value]]:
     return value, ()
 
 
+def _join(head: Value, items: list[Value]) -> Value:
+    """Undo `_split`."""
+    return type(head)(items) if items else head
+
+
 def _is_same(new: Value, old: Value) -> bool:
     """Like `strict_equal`, but fast for a long log, most of whose entries are the same objects."""
-    (new_head, new_items), (old_head, old_items) = _split(new), _split(old)
+    new_head, new_items = _split(new)
+    old_head, old_items = _split(old)
     has_same_items = len(new_items) == len(old_items) == _count_common_prefix(old_items, new_items)
     return has_same_items and strict_equal(new_head, old_head)
 
 
 def _count_common_prefix(old: Sequence[Value], new: Sequence[Value]) -> int:
     shortest = min(len(old), len(new))
-    if all(map(is_, old, new)):
+    if all(map(is_, old, new)):  # the usual case, and much faster than comparing
         return shortest
-    return next((k for k, pair in enumerate(zip(old, new)) if not strict_equal(*pair)), shortest)
+    for position in range(shortest):
+        if not strict_equal(old[position], new[position]):
+            return position
+    return shortest

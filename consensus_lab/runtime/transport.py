@@ -35,7 +35,9 @@ class Listener:
     """Authenticates the connections to node `node_id`, and passes each line to ``receive(sender, line)``."""
 
     def __init__(self, token: str, node_id: int, receive: Callable[[int, bytes], object]) -> None:
-        self._token, self._node_id, self._receive = token, node_id, receive
+        self._token = token
+        self._node_id = node_id
+        self._receive = receive
         self._unauthenticated: list[asyncio.StreamWriter] = []
 
     async def serve(self, reader: asyncio.StreamReader, writer: asyncio.StreamWriter) -> None:
@@ -67,7 +69,10 @@ class Link:
     """The connection from node `node_id` to node `peer`. It never blocks the sender, and may lose messages."""
 
     def __init__(self, token: str, node_id: int, peer: int, address: tuple[str, int]) -> None:
-        self._token, self._node_id, self._peer, self._address = token, node_id, peer, address
+        self._token = token
+        self._node_id = node_id
+        self._peer = peer
+        self._address = address
         self._writer: asyncio.StreamWriter | None = None  # set while the connection is authenticated
         self._backlog: deque[bytes] = deque(maxlen=MAX_BACKLOG)
 
@@ -96,4 +101,4 @@ class Link:
             writer.write(b"".join(self._backlog))
             self._backlog.clear()
             self._writer = writer
-            await reader.read(1)
+            await reader.read(1)  # the peer sends nothing more, so this returns when it closes

@@ -1,11 +1,13 @@
-"""The write-once variable, and a simulated cluster that provides it.
+"""The write-once variable, through which an application uses a consensus protocol.
 
 A write-once variable is a consensus object. Herlihy, "Wait-Free Synchronization" (1991),
 https://doi.org/10.1145/114005.102808, shows that any other concurrent object can be built from such objects.
+
+A variable is backed either by one node's decision (`NodeWriteOnce`), or by one key of a replicated map, through a
+client (`KeyWriteOnce`). Both work with any `WriteOnceProvider`: a `SimulatedCluster`, or a `Cluster` of processes.
 """
 
 from abc import ABC, abstractmethod
-from collections.abc import Sequence
 from concurrent.futures import Future
 
 from consensus_lab.model.errors import ProtocolError
@@ -82,15 +84,16 @@ class WriteOnceProvider(ABC):
         """Wait a limited time for the node to decide, and return the future of its decision."""
 
     @abstractmethod
-    def _execute(self, node: int, command: Value) -> Sequence[tuple[int | None, Value, Value]]:
-        """Submit a client's command, wait a limited time, and return its (serial, command, answer) responses."""
+    def _execute(self, node: int, command: Value) -> list[Value]:
+        """Submit a client's command, wait a limited time, and return the answers to it, or to equal earlier ones."""
 
 
 class NodeWriteOnce(WriteOnce):
     """A node's decision as a write-once variable. Created by `WriteOnceProvider.write_once`."""
 
     def __init__(self, provider: WriteOnceProvider, node: int) -> None:
-        self._provider, self._node = provider, node
+        self._provider = provider
+        self._node = node
 
     def try_initialize(self, value: Value) -> None:
         self._provider._propose(self._node, value)
@@ -103,7 +106,9 @@ class KeyWriteOnce(WriteOnce):
     """One key of a replicated map as a write-once variable. Created by `WriteOnceProvider.write_once`."""
 
     def __init__(self, provider: WriteOnceProvider, node: int, key: str) -> None:
-        self._provider, self._node, self._key = provider, node, key
+        self._provider = provider
+        self._node = node
+        self._key = key
         self._future = Future()
 
     def try_initialize(self, value: Value) -> None:
@@ -111,9 +116,8 @@ class KeyWriteOnce(WriteOnce):
 
     def final_value(self) -> Future[Value]:
         if not self._future.done():
-            query = Get(self._key)
-            answers = self._provider._execute(self._node, query)
-            values = [answer for _, command, answer in answers if command == query and answer is not None]
+            answers = self._provider._execute(self._node, Get(self._key))
+            values = [answer for answer in answers if answer is not None]  # None means that the key has no value yet
             if values:
                 self._future.set_result(values[0])
         return self._future

@@ -33,7 +33,7 @@ def read_until_closed(connection):
 def send_forged_decision(cluster, connection, **changes):
     """Answer node 0's challenge as node 1, with `changes` to what is signed, and send a message at once."""
     challenge = connection.recv(CHALLENGE_BYTES)
-    fields = {"token": cluster._configuration["token"], "challenge": challenge, "caller": 1, "listener": 0}
+    fields = {"token": cluster._token, "challenge": challenge, "caller": 1, "listener": 0}
     connection.sendall(RESPONSE.pack(1, sign(**fields | changes)) + FORGED)
 
 
@@ -118,7 +118,7 @@ def test_token_does_not_leak_to_files_or_process_list(tmp_path):
     with Cluster(FailsOnBoo, n=2, directory=tmp_path) as cluster:
         with pytest.raises(ProtocolError, match="handler failed"):
             cluster.propose(0, "boo")
-        token, process = cluster._configuration["token"], psutil.Process(cluster.processes[1])
+        token, process = cluster._token, psutil.Process(cluster.processes[1])
         assert token not in repr([process.cmdline(), process.environ()])
     paths = list(tmp_path.iterdir())
     assert any(b"handler failed" in path.read_bytes() for path in paths)  # the log is among the files searched
