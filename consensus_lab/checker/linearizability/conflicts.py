@@ -5,48 +5,65 @@ a subset is tested generously: the machine may start in any state that it could 
 operation may take effect or not. If even then there is no order, the subset is to blame.
 """
 
-from collections.abc import Sequence
 from math import inf
 
 from consensus_lab.checker.linearizability.history import Operation, Specification
 from consensus_lab.checker.linearizability.wing_gong import LinearizationSearch
 
 MAX_SHRINK_STATES = 50_000  # in total, for all attempts to shrink a conflict
+SHRINK_STATES_PER_OPERATION = 20  # added to that, since a long history has more starting states to try
+ATTEMPT_SHARE = 4  # one attempt may use a quarter of what is left
+CHUNK_DIVISOR = 8  # each pass removes chunks that are this many times smaller than the last
 
 
-def find_minimal_conflict(
-    operations: Sequence[Operation], machine: Specification, search: LinearizationSearch
-) -> list[Operation]:
-    """Return a set of operations that contradict each other, given a failed `search`.
+def find_minimal_conflict(failed: LinearizationSearch, machine: Specification) -> list[Operation]:
+    """Return a set of operations that contradict each other, given a `failed` search.
 
-    They have no linearization from any state that the machine could have reached, even if all other operations are
-    treated as optional. The set is minimal unless the budget of `MAX_SHRINK_STATES` runs out.
+    The set is minimal unless the budget of `MAX_SHRINK_STATES` runs out.
     """
-    assert search.blocked is not None
-    end = _get_end(search.blocked)
-    before = sorted((op for op in operations if _get_end(op) <= end), key=_get_end, reverse=True)
-    states, first_call = search.states, min(op.invoked for op in operations)
-    budget = MAX_SHRINK_STATES + 20 * len(operations)  # a long history has more starting states to try
+    tester = _ConflictTester(failed, machine)
+    suspects = [op for op in failed.operations if _get_end(op) <= failed.blocked_at]
+    suspects.sort(key=_get_end, reverse=True)
 
-    def is_conflict(subset: list[Operation]) -> bool:
-        nonlocal budget
-        start, end, ids = min(op.invoked for op in subset), max(map(_get_end, subset)), set(map(id, subset))
-        others = [op for op in operations if id(op) not in ids and _overlaps(op, start, end)]
-        starts = [machine.initial] if start == first_call else states
-        attempt = LinearizationSearch(subset, machine, others, starts, len(starts) + budget // 4)
-        budget -= attempt.cost
-        return attempt.blocked is not None
-
-    size = 1  # take ever more of the operations that returned last, until they conflict
-    while size < len(before) and not (budget > 0 and is_conflict(before[:size])):
+    # Take ever more of the operations that returned last, until they conflict.
+    size = 1
+    while size < len(suspects) and not tester.is_conflict(suspects[:size]):
         size *= 2
-    subset = before[:size]
-    while size > 1:  # remove ever smaller chunks, earliest first
-        size = max(1, min(size, len(subset)) // 8)
-        for k in reversed(range(0, len(subset), size)):
-            if budget > 0 and (smaller := subset[:k] + subset[k + size :]) and is_conflict(smaller):
-                subset = smaller
-    return sorted(subset, key=lambda op: op.invoked)
+    conflict = suspects[:size]
+
+    # Remove ever smaller chunks, earliest first.
+    while size > 1:
+        size = max(1, min(size, len(conflict)) // CHUNK_DIVISOR)
+        for start in reversed(range(0, len(conflict), size)):
+            smaller = conflict[:start] + conflict[start + size :]
+            if smaller and tester.is_conflict(smaller):
+                conflict = smaller
+    return sorted(conflict, key=lambda op: op.invoked)
+
+
+class _ConflictTester:
+    """Tests subsets of the operations of a `failed` search, within one budget for all tests."""
+
+    def __init__(self, failed: LinearizationSearch, machine: Specification) -> None:
+        self._operations = failed.operations
+        self._machine = machine
+        self._reachable_states = failed.states
+        self._first_call = min(op.invoked for op in failed.operations)
+        self._budget = MAX_SHRINK_STATES + SHRINK_STATES_PER_OPERATION * len(failed.operations)
+
+    def is_conflict(self, subset: list[Operation]) -> bool:
+        """Return whether `subset` is known to have no order, whichever other operations take effect."""
+        if self._budget <= 0:
+            return False
+        start = min(op.invoked for op in subset)
+        end = max(map(_get_end, subset))
+        chosen = set(map(id, subset))  # two operations may be equal
+        others = [op for op in self._operations if id(op) not in chosen and _overlaps(op, start, end)]
+        starts = [self._machine.initial] if start == self._first_call else self._reachable_states
+        max_states = len(starts) + self._budget // ATTEMPT_SHARE
+        attempt = LinearizationSearch(subset, self._machine, others, starts, max_states)
+        self._budget -= attempt.cost
+        return attempt.blocked is not None
 
 
 def _overlaps(op: Operation, start: float, end: float) -> bool:

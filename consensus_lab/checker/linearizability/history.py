@@ -6,10 +6,9 @@ those fields from step to step to learn when each record appeared, and pairs eac
 
 from collections.abc import Hashable, Iterator
 from dataclasses import dataclass
-from typing import Any, Protocol
+from typing import Any, NamedTuple, Protocol
 
 from consensus_lab.model.errors import ProtocolError
-from consensus_lab.model.recording_node import Record
 from consensus_lab.model.run import Run
 from consensus_lab.model.text import show
 
@@ -70,6 +69,15 @@ class Operation:
         return f"{self.client}: {show(self.command)} → {show(self.answer)}, from {self.invoked} to {self.returned}"
 
 
+class _NodeRecord(NamedTuple):
+    """A call or a return that a node has recorded."""
+
+    node: int
+    kind: str  # "call" or "return"
+    number: int  # each node numbers its own calls
+    value: object  # the command or the response
+
+
 def extract_history(run: Run) -> tuple[Operation, ...]:
     """Extract the client operations from a run.
 
@@ -89,18 +97,21 @@ def extract_history(run: Run) -> tuple[Operation, ...]:
     ProtocolError
         If no node records operations.
     """
-    calls, returns = {}, {}
-    for time, node, (kind, number, value) in _iter_records(run):
-        (calls if kind == "call" else returns)[node, number] = value, time
+    calls: dict[tuple[int, int], tuple[object, float]] = {}  # (node, call number) -> the command and its time
+    responses: dict[tuple[int, int], tuple[object, float]] = {}
+    for step, records in enumerate(_iter_records_by_step(run)):
+        for time, record in zip(_assign_times(step, records), records):
+            table = calls if record.kind == "call" else responses
+            table[record.node, record.number] = record.value, time
     history = []
     for (node, number), (command, invoked) in calls.items():
-        answer, returned = returns.get((node, number), (None, None))  # a pending call has neither
+        answer, returned = responses.get((node, number), (None, None))  # a pending call has neither
         history.append(Operation(run.system.names[node], command, answer, invoked, returned))
     return tuple(history)
 
 
-def _iter_records(run: Run) -> Iterator[tuple[float, int, Record]]:
-    """Yield (time, node, record) for each call and return in a run."""
+def _iter_records_by_step(run: Run) -> Iterator[list[_NodeRecord]]:
+    """For each step of a run, starting with 0, yield the records that appeared in it."""
     system = run.system
     recorders: dict[int, Any] = {i: cls for i, cls in enumerate(system.classes) if hasattr(cls, "diff_records")}
     if not recorders:
@@ -109,17 +120,31 @@ def _iter_records(run: Run) -> Iterator[tuple[float, int, Record]]:
             "RecordingNode and call self.record_call(command) and self.record_return(result), or use the built-in "
             "Client"
         )
-    states = {i: run.configurations[0].space.runner.get_blank(i) for i in recorders}
-    for step, configuration in enumerate(run.configurations):
+    runner = run.configurations[0].space.runner
+    states = {node: runner.get_blank(node) for node in recorders}  # as they are before `start`
+    for configuration in run.configurations:
         records = []
-        for i, cls in recorders.items():
-            if (after := configuration.vector[i].local) is not states[i]:
-                records += [(i, record) for record in cls.diff_records(states[i].copy_fields(), after.copy_fields())]
-                states[i] = after
-        time, has_call = step, False
-        for index, (i, record) in enumerate(records):
-            if has_call and record[0] == "return":  # at equal times, returns would precede calls
-                digits = len(str(len(records)))  # enough decimal places to keep the time below step + 1
-                time = step + index / 10**digits
-            has_call |= record[0] == "call"
-            yield time, i, record
+        for node, cls in recorders.items():
+            before = states[node]
+            after = configuration.vector[node].local
+            if after is not before:
+                for record in cls.diff_records(before.copy_fields(), after.copy_fields()):
+                    records.append(_NodeRecord(node, *record))
+                states[node] = after
+        yield records
+
+
+def _assign_times(step: int, records: list[_NodeRecord]) -> Iterator[float]:
+    """Yield a time for each record of one step.
+
+    At equal times, returns count as preceding calls. So a return that follows a call gets a slightly later time.
+    """
+    time: float = step
+    has_call = False
+    for index, record in enumerate(records):
+        if record.kind == "call":
+            has_call = True
+        elif has_call:
+            digits = len(str(len(records)))  # enough decimal places to keep the time below step + 1
+            time = step + index / 10**digits
+        yield time

@@ -68,16 +68,16 @@ class Linearizable(Property):
             return None
         clients = {run.system.names.index(op.client) for op in result.conflict}
         answers = "; ".join(map(str, result.conflict))
-        return Violation(
-            int(max(op.returned for op in result.conflict)), tuple(sorted(clients)), f"no order explains {answers}"
-        )
+        last_step = int(max(op.returned for op in result.conflict))
+        return Violation(last_step, tuple(sorted(clients)), f"no order explains {answers}")
 
 
 class _HashableSpecification:
     """Adapts a specification whose state may be mutable, by giving the search snapshots of it."""
 
     def __init__(self, machine: Any) -> None:
-        self._machine, self.initial = machine, freeze(machine.initial)
+        self._machine = machine
+        self.initial = freeze(machine.initial)
 
     def apply(self, state: Any, command: Any) -> tuple[Any, Any]:
         """Return a snapshot of the next state, and the response."""
@@ -94,7 +94,7 @@ class _HashableSpecification:
 
 
 class _Answer:
-    """A response that also equals its copies if it is a plain object."""
+    """The machine's response. A client has only a copy, so objects without `__eq__` are compared by contents."""
 
     def __init__(self, value: Any) -> None:
         self._value = value

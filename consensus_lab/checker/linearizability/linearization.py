@@ -1,9 +1,11 @@
-"""Check that every operation appears to take effect at a single point between its call and its return.
+"""`linearize`, which checks a whole history, and the `Linearization` that it returns.
 
-See Herlihy and Wing, "Linearizability: A Correctness Condition for Concurrent Objects" (1990),
-https://doi.org/10.1145/78969.78972. A history lists the clients' calls and responses with their times. It is
-linearizable if the operations can be ordered so that a sequential state machine gives the same responses, and any
-operation that returned before another was called comes first.
+A history is linearizable if and only if each object's part of it is (Herlihy and Wing, 1990, section 3), and those
+parts are far cheaper to search. So `linearize` splits the history by key, runs a `LinearizationSearch` on each object,
+and merges the orders that they find.
+
+Merging uses *deadlines*. An operation's deadline is the earliest return among it and those after it in its order: it
+must have taken effect by then. Sorting by deadline keeps each object's order, and agrees with real time.
 """
 
 from collections import defaultdict
@@ -14,7 +16,7 @@ from heapq import merge
 from itertools import accumulate
 from math import inf
 from operator import itemgetter
-from typing import Any
+from typing import Any, NamedTuple
 
 from consensus_lab.checker.linearizability.conflicts import find_minimal_conflict
 from consensus_lab.checker.linearizability.history import Operation, Specification
@@ -23,6 +25,7 @@ from consensus_lab.checker.results import Result
 from consensus_lab.model.text import format_count
 
 MAX_STATES = 1_000_000  # per object, before the search gives up
+QUICK_STATES = 10_000  # per object, in a first attempt
 MAX_PRINTED = 20  # operations of a conflict
 
 
@@ -70,25 +73,30 @@ class Linearization(Result):
 
         Points that share an interval are spaced evenly.
         """
-        deadlines = [time for (time, _), _ in _attach_deadlines(self.order or ())]
-        calls = list(accumulate((op.invoked for op in self.order or ()), max))
+        order = self.order or ()
+        earliest = list(accumulate((op.invoked for op in order), max))  # each follows the calls of those before it
         end = max((op.returned or op.invoked for op in self.history), default=0) + 1
-        points, point = [], -inf
-        for k, (call, deadline) in enumerate(zip(calls, deadlines)):
-            point, deadline = max(point, call), min(deadline, end)
-            competing = next((j for j in range(k + 1, len(calls)) if calls[j] >= deadline), len(calls)) - k
-            point += (deadline - point) / (competing + 1)
+        points = []
+        point = -inf
+        for index, deadline in enumerate(_list_deadlines(order)):
+            point = max(point, earliest[index])
+            latest = min(deadline.time, end)
+            sharing = 1  # this operation, and the next ones that could also take effect before `latest`
+            while index + sharing < len(order) and earliest[index + sharing] < latest:
+                sharing += 1
+            point += (latest - point) / (sharing + 1)
             points.append(point)
         return tuple(points)
 
     def __repr__(self) -> str:
-        if self.status != "violated":
-            return f"linearizable: {self.scope}" if self else self.summary
-        summary = (
-            f"{len(self.conflict)} of {self.scope} contradict each other"
-            if len(self.conflict) > 1
-            else "no order explains this response"
-        )
+        if self.status == "holds":
+            return f"linearizable: {self.scope}"
+        if self.status == "inconclusive":
+            return self.summary
+        if len(self.conflict) > 1:
+            summary = f"{len(self.conflict)} of {self.scope} contradict each other"
+        else:
+            summary = "no order explains this response"
         if len(self.conflict) > MAX_PRINTED:
             summary += f"; these are the last {MAX_PRINTED}"
         return "\n".join([f"not linearizable: {summary}", *map(str, self.conflict[-MAX_PRINTED:])])
@@ -113,31 +121,16 @@ def linearize(history: Iterable[Operation], machine: Specification) -> Lineariza
         A valid order, or a minimal set of conflicting operations.
     """
     history = tuple(history)
-    unchecked, orders = _partition_by_key(history, machine), []
-    for limit in (MAX_STATES // 100, MAX_STATES):  # a cheap first pass over all objects finds most violations
-        earliest: Any = None
-        unresolved = []
-        for operations in unchecked:
-            if unresolved and limit == MAX_STATES:
-                break
-            search = LinearizationSearch(operations, machine, max_states=limit)
-            if search.order is not None:
-                orders.append(_attach_deadlines(search.order))
-            elif search.blocked is None:  # reached the limit
-                unresolved.append(operations)
-            elif earliest is None or search.blocked.returned < earliest[1].blocked.returned:
-                earliest = operations, search
-        if earliest:
-            operations, search = earliest
-            find_conflict = partial(find_minimal_conflict, operations, machine, search)
-            reason = f"no order explains {search.blocked}"
-            return Linearization(status="violated", reason=reason, history=history, _find_conflict=find_conflict)
-        unchecked = unresolved
-    if unchecked:
-        count = format_count(len(history), "operation")
-        reason = f"gave up on {count} after {MAX_STATES:,} states; check a shorter history"
+    found = _search_objects(_partition_by_key(history, machine), machine)
+    if found.failure is not None:
+        find_conflict = partial(find_minimal_conflict, found.failure, machine)
+        reason = f"no order explains {found.failure.blocked}"
+        return Linearization(status="violated", reason=reason, history=history, _find_conflict=find_conflict)
+    if found.unfinished:
+        size = format_count(len(history), "operation")
+        reason = f"gave up on {size} after {MAX_STATES:,} states; check a shorter history"
         return Linearization(status="inconclusive", reason=reason, history=history)
-    order = tuple(op for _, op in merge(*orders, key=itemgetter(0)))
+    order = _merge_orders(found.orders)
     if all(op.returned is None for op in history):
         reason = "no operation completed successfully, so there is nothing to check"
         return Linearization(status="inconclusive", reason=reason, history=history, order=order)
@@ -154,14 +147,58 @@ def _partition_by_key(history: Sequence[Operation], machine: Specification) -> l
     return [history] if None in objects else list(objects.values())
 
 
-def _attach_deadlines(order: Sequence[Operation]) -> list[tuple[tuple[float, bool], Operation]]:
-    """Pair each operation with the earliest return among it and all later operations.
+@dataclass
+class _SearchResults:
+    """What the searches of several objects have found."""
 
-    A deadline is ``(time, is_instant)``, so instantaneous operations sort after others that return at the same time.
-    """
-    deadline, pairs = (inf, False), []
+    orders: list[list[Operation]] = field(default_factory=list)  # of the objects that are linearizable
+    failure: LinearizationSearch | None = None  # of those that aren't, the one that fails at the earliest return
+    unfinished: list[Sequence[Operation]] = field(default_factory=list)  # the objects whose search gave up
+
+    def add(self, search: LinearizationSearch) -> None:
+        if search.order is not None:
+            self.orders.append(search.order)
+        elif search.blocked is None:
+            self.unfinished.append(search.operations)
+        elif self.failure is None or search.blocked_at < self.failure.blocked_at:
+            self.failure = search
+
+
+def _search_objects(objects: list[Sequence[Operation]], machine: Specification) -> _SearchResults:
+    """Search each object briefly, so that a hard one can't hide an easy violation, and then the hard ones in full."""
+    results = _SearchResults()
+    for operations in objects:
+        results.add(LinearizationSearch(operations, machine, max_states=QUICK_STATES))
+    if results.failure is not None:
+        return results
+    hard_objects = results.unfinished
+    results.unfinished = []
+    for operations in hard_objects:
+        results.add(LinearizationSearch(operations, machine, max_states=MAX_STATES))
+        if results.unfinished:  # giving up takes long enough once
+            break
+    return results
+
+
+class _Deadline(NamedTuple):
+    """The time by which an operation must have taken effect."""
+
+    time: float
+    is_instant: bool  # instantaneous operations sort after others that return at the same time
+
+
+def _list_deadlines(order: Sequence[Operation]) -> list[_Deadline]:
+    """Return, for each operation, the earliest return among it and all later operations."""
+    deadline = _Deadline(inf, False)
+    deadlines = []
     for op in reversed(order):
         if op.returned is not None:
-            deadline = min(deadline, (op.returned, op.is_instant))
-        pairs.append((deadline, op))
-    return pairs[::-1]
+            deadline = min(deadline, _Deadline(op.returned, op.is_instant))
+        deadlines.append(deadline)
+    return deadlines[::-1]
+
+
+def _merge_orders(orders: list[list[Operation]]) -> tuple[Operation, ...]:
+    """Merge the orders of independent objects into one that agrees with real time."""
+    timed_orders = [zip(_list_deadlines(order), order) for order in orders]
+    return tuple(op for _, op in merge(*timed_orders, key=itemgetter(0)))
