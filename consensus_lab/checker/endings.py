@@ -28,8 +28,8 @@ def drain(run: Run, kept: Container[Envelope] = ()) -> Run:
     last = run.last
     while delivery := _find_ignored_delivery(system, last, kept):
         first_variant = system.expand_choices(last, delivery)[0]  # it is ignored whatever the handler chooses
-        reaction, last = system.react(last, first_variant)
-        trace.append((reaction, last))
+        trace.append(system.react(last, first_variant))
+        _, last = trace[-1]
     return run.derive(trace)
 
 

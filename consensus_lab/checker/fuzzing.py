@@ -2,22 +2,23 @@
 
 Prefer `explore` whenever it can finish. `fuzz` samples schedules that tend to expose bugs and shrinks the first one
 that violates a property. Its counterexamples are ordinary runs, but finding none proves nothing.
+
+Schedules are numbered, and each is determined by the seed and its number. They are checked in *batches*, which an
+executor can run in parallel. Checking one batch is the job of `batches`, drawing a schedule that of `schedulers`, and
+making a counterexample shorter that of `shrinking`.
 """
 
-import random
-from collections import deque
-from collections.abc import Iterable, Iterator, Sequence
+from collections.abc import Iterable
 from dataclasses import dataclass, field
+from functools import partial
 from typing import TYPE_CHECKING
 
+from consensus_lab.checker.batches import Batch, check_batch, generate_batches, run_in_executor, run_serially
 from consensus_lab.checker.conclusions import describe_missing_crash
 from consensus_lab.checker.deadline import Deadline
-from consensus_lab.checker.endings import stall
 from consensus_lab.checker.limits import GRACE_FACTOR, collect_less_garbage
-from consensus_lab.checker.predicates import Predicate, create_test
 from consensus_lab.checker.results import Report, ReportDisplayMixin, Result, build_interrupt
-from consensus_lab.checker.schedulers import MAX_EVENTS, LeaderScheduler, RandomScheduler
-from consensus_lab.checker.shrinking import is_state_property, shrink
+from consensus_lab.checker.shrinking import shrink
 from consensus_lab.model.errors import HandlerError, ProtocolError, as_tuple, hide_library_frames, require, require_seed
 from consensus_lab.model.events import Event
 from consensus_lab.model.node import Node
@@ -29,14 +30,8 @@ from consensus_lab.model.text import format_count
 if TYPE_CHECKING:
     from concurrent.futures import Executor
 
-BATCH_SIZE = 25  # schedules per executor task
 SHORTENING_ATTEMPTS = 300  # extra schedules drawn in search of a shorter counterexample
 MIN_SHRINK_SECONDS = 1  # even a very short search gets time to shrink what it finds
-MAX_PENDING_BATCHES = 16
-
-Batch = tuple[System, Sequence[Property], int, range]  # the arguments of check_schedules
-Counterexample = tuple[str, list[Event]]  # the name of the violated property, and the schedule
-BatchResult = tuple[Counterexample | None, int, int]  # the integers count the schedules and the events checked
 
 
 @dataclass(frozen=True)
@@ -102,18 +97,22 @@ class FuzzResult(ReportDisplayMixin):
         }
         coverage = f"{format_count(self.schedules, 'random schedule')} ({self.events:,} events, seed {self.seed})"
         for prop in self.properties:
-            if self.run and (violation := prop.violation(self.run)):  # the run may violate several
+            violation = prop.violation(self.run) if self.run else None  # the run may violate several
+            if self.run and violation:
                 run = self.run if prop.name == self.property else self.run.rewind(violation.step)
                 results[prop.name] = Result.from_counterexample(prop, run)
-        notes = tuple(
-            f"The {handler} handler never ran ({handler}s=0)"
-            for handler in ("timeout", "restart")
-            if getattr(self.system.budgets, f"{handler}s") == 0
-            and any(getattr(cls, handler) is not getattr(Node, handler) for cls in self.system.classes)
-        )
         if self.interrupted:
             coverage = f"interrupted after {coverage}"
-        return Report(tuple(results.values()), self.system, coverage, notes)
+        return Report(tuple(results.values()), self.system, coverage, self._describe_unused_handlers())
+
+    def _describe_unused_handlers(self) -> tuple[str, ...]:
+        budgets = self.system.budgets
+        notes = []
+        for handler, budget in ("timeout", budgets.timeouts), ("restart", budgets.restarts):
+            is_defined = any(getattr(cls, handler) is not getattr(Node, handler) for cls in self.system.classes)
+            if is_defined and budget == 0:
+                notes.append(f"The {handler} handler never ran ({handler}s=0)")
+        return tuple(notes)
 
     def _explain_inconclusive(self, prop: Property) -> str:
         if obstacle := describe_missing_crash(Run(self.system)):
@@ -176,15 +175,16 @@ def fuzz(
     properties = _validate_arguments(system, properties, seed, seconds, schedules)
     is_executor = executor is None or hasattr(executor, "submit")
     require(is_executor, "executor must be a concurrent.futures.Executor or None", executor)
-    options = seconds, seed, schedules, executor
+    search = partial(_search, seconds=seconds, seed=seed, schedules=schedules, executor=executor)
     try:
         with system.memoize():
-            return _search(system, properties, *options)
+            return search(system, properties)
     except HandlerError:  # repeat the search, this time reporting a failed handler as a violation of Assertion
         system = system.replace(halt_on_error=True)
         with system.memoize():
-            if (result := _search(system, add_assertion(system, properties), *options)).run:
-                return result
+            result = search(system, add_assertion(system, properties))
+        if result.run:
+            return result
         raise
 
 
@@ -197,30 +197,42 @@ def _search(
     executor: "Executor | None",
 ) -> FuzzResult:
     """Run `fuzz` with validated arguments."""
-    deadline, grace = Deadline(seconds), Deadline(max(MIN_SHRINK_SECONDS, GRACE_FACTOR * seconds))
-    batches = _generate_batches(system, properties, seed, schedules)
-    total, events, violation = 0, 0, None
-    results = _run_serially(batches, deadline) if executor is None else _run_in_executor(batches, deadline, executor)
+    deadline = Deadline(seconds)
+    shrink_deadline = Deadline(max(MIN_SHRINK_SECONDS, GRACE_FACTOR * seconds))
+    batches = generate_batches(system, properties, seed, schedules)
+    results = run_serially(batches, deadline) if executor is None else run_in_executor(batches, deadline, executor)
+    create_result = partial(FuzzResult, seed=seed, system=system, properties=properties)
+
+    checked = 0
+    events = 0
+    found = None
     try:
-        for violation, count, length in results:
-            total, events = total + count, events + length
-            if violation is not None:
+        for batch_result in results:
+            checked += batch_result.schedules
+            events += batch_result.events
+            found = batch_result.counterexample
+            if found is not None:
                 break
     except KeyboardInterrupt:
-        result = FuzzResult(None, None, total, events, seed, interrupted=True, system=system, properties=properties)
-        raise build_interrupt(result) from None
-    if violation is None:
-        reached = {"seconds": deadline.remaining == 0, "schedules": total == schedules}
-        limits = tuple(name for name in reached if reached[name])
-        return FuzzResult(None, None, total, events, seed, system=system, properties=properties, limits=limits)
-    name, schedule = violation
-    prop = next(prop for prop in properties if prop.name == name)
-    shortest, interrupted = _minimize(system, schedule, prop, seed, grace)
+        raise build_interrupt(create_result(None, None, checked, events, interrupted=True)) from None
+
+    if found is None:
+        limits = []
+        if deadline.remaining == 0:
+            limits.append("seconds")
+        if checked == schedules:
+            limits.append("schedules")
+        return create_result(None, None, checked, events, limits=tuple(limits))
+
+    prop = next(prop for prop in properties if prop.name == found.property_name)
+    shortest, interrupted = _minimize(system, found.schedule, prop, seed, shrink_deadline)
     run = Run(system, shortest, properties=(prop,))
-    found = FuzzResult(run, name, total, events, seed, len(schedule), interrupted, system=system, properties=properties)
+    result = create_result(
+        run, prop.name, checked, events, original_length=len(found.schedule), interrupted=interrupted
+    )
     if interrupted:
-        raise build_interrupt(found)
-    return found
+        raise build_interrupt(result)
+    return result
 
 
 def _validate_arguments(
@@ -230,49 +242,16 @@ def _validate_arguments(
     require(isinstance(system, System), "system must be a System", system)
     require_seed(seed)
     require(type(seconds) in (int, float) and seconds >= 0, "seconds must be a non-negative number", seconds)
-    is_count = schedules is None or type(schedules) is int and schedules > 0
+    is_count = schedules is None or (type(schedules) is int and schedules > 0)
     require(is_count, "schedules must be a positive integer or None", schedules)
     listed = (properties,) if isinstance(properties, Property) else as_tuple(properties, "properties must be a list")
     for prop in listed:
         is_valid = isinstance(prop, Property) and not prop.sometimes
         require(is_valid, "properties must be Property instances that a single run can violate", prop)
-    if listed := add_assertion(system, require_properties(listed)):
-        return listed
-    raise ProtocolError("properties must contain at least one Property, such as Agreement()")
-
-
-def _generate_batches(
-    system: System, properties: Sequence[Property], seed: int, schedules: int | None
-) -> Iterator[Batch]:
-    first = 0
-    while schedules is None or first < schedules:
-        count = BATCH_SIZE if schedules is None else min(BATCH_SIZE, schedules - first)
-        yield system, properties, seed, range(first, first + count)
-        first += count
-
-
-def _run_serially(batches: Iterable[Batch], deadline: Deadline) -> Iterator[BatchResult]:
-    for batch in batches:
-        if deadline.remaining == 0:
-            return
-        yield check_schedules(*batch, deadline=deadline)
-
-
-def _run_in_executor(batches: Iterable[Batch], deadline: Deadline, executor: "Executor") -> Iterator[BatchResult]:
-    """Yield results in submission order, so that the first counterexample is deterministic."""
-    pending = deque()
-    try:
-        for batch in batches:
-            if deadline.remaining == 0:
-                break
-            pending.append(executor.submit(check_schedules, *batch))
-            if len(pending) == MAX_PENDING_BATCHES:
-                yield pending.popleft().result()
-        while pending:
-            yield pending.popleft().result()
-    finally:
-        for future in pending:
-            future.cancel()
+    listed = add_assertion(system, require_properties(listed))
+    if not listed:
+        raise ProtocolError("properties must contain at least one Property, such as Agreement()")
+    return listed
 
 
 def _minimize(
@@ -288,60 +267,11 @@ def _minimize(
         for index in range(SHORTENING_ATTEMPTS):
             if not best or deadline.remaining == 0:
                 break
-            indices = range(index, index + 1)
-            violation, _, _ = check_schedules(system, (prop,), f"{seed}, shorter", indices, len(best) - 1, epochs=False)
-            if violation:
-                best = min(best, shrink(system, violation[1], prop, deadline), key=len)
+            numbers = range(index, index + 1)
+            batch = Batch(system, (prop,), f"{seed}, shorter", numbers, max_events=len(best) - 1, uses_leaders=False)
+            found = check_batch(batch).counterexample
+            if found is not None:
+                best = min(best, shrink(system, found.schedule, prop, deadline), key=len)
     except KeyboardInterrupt:
         return best, True
     return best, False
-
-
-def check_schedules(
-    system: System,
-    properties: Sequence[Property],
-    seed: int | str,
-    indices: range,
-    max_events: int = MAX_EVENTS,
-    epochs: bool = True,
-    deadline: Deadline | None = None,
-) -> BatchResult:
-    """Generate the schedules with the given indices, stopping at the first violation or at the deadline.
-
-    Return ``(property name, events)`` or None, then the number of schedules and of events checked. With `epochs`, every
-    third schedule comes from `LeaderScheduler`, which rarely produces short counterexamples.
-    """
-    tests = [create_test(prop, system, Deadline()) for prop in properties if is_state_property(prop, system)]
-    run_properties = [prop for prop in properties if all(test.prop is not prop for test in tests)]
-    events = 0
-    for count, index in enumerate(indices, 1):
-        scheduler_class = LeaderScheduler if epochs and index % 3 == 0 else RandomScheduler
-        rng = random.Random(f"{seed}/{index}")  # reproducible across machines
-        scheduler = scheduler_class(system, rng, max_events)
-        name = _check_each_step(scheduler, tests)
-        violation = (name, scheduler.events) if name else _check_whole_run(scheduler, run_properties)
-        events += len(scheduler.events)
-        if violation:
-            return violation, count, events
-        if deadline and deadline.remaining == 0:
-            return None, count, events
-    return None, len(indices), events
-
-
-def _check_each_step(scheduler: RandomScheduler, tests: Sequence[Predicate]) -> str | None:
-    """Run the scheduler, and return the name of the first property violated along the way."""
-    while True:
-        for test in tests:
-            if test(scheduler.last.vector):
-                return test.prop.name
-        if not scheduler.step():
-            return None
-
-
-def _check_whole_run(scheduler: RandomScheduler, properties: Sequence[Property]) -> Counterexample | None:
-    """Return the first property that the finished run violates, with the schedule."""
-    if not properties:
-        return None
-    run = Run(scheduler.system).derive(scheduler.trace)
-    run = stall(run) if any(prop.eventual for prop in properties) else run
-    return next(((prop.name, list(run.events)) for prop in properties if prop.violation(run)), None)

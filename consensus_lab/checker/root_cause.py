@@ -67,7 +67,8 @@ def _sample_endings(start: Configuration) -> Iterator[Configuration]:
                 events += list_timeouts(script)
             if not events:
                 break
-            script.apply(rng.choice(start.system.expand_choices(script.last, rng.choice(events))))
+            variants = start.system.expand_choices(script.last, rng.choice(events))
+            script.apply(rng.choice(variants))
         if len(script.events) < MAX_SAMPLE_EVENTS and script.last.is_quiescent():
             yield script.last
 
@@ -89,7 +90,8 @@ class _Continuations:
         while self.first_step and self._fits(run.configurations[self.first_step - 1], max_states):
             self.first_step -= 1
         steps = range(self.first_step, len(run) + 1)
-        self._search = Search(CrashStopSpace(run.system), run.configurations[min(self.first_step, len(run))].vector)
+        first = run.configurations[min(self.first_step, len(run))]
+        self._search = Search(CrashStopSpace(run.system), first.vector)
         self._roots = {step: self._search.add_root(run.configurations[step].vector) for step in steps}
         self._doomed: set[Vector] = set()
         if steps:
@@ -105,14 +107,13 @@ class _Continuations:
         """Return the configurations from which every schedule violates the property."""
         search = self._search
         if self.prop.eventual:
-            can_succeed = search.find_reachable(lambda vector: (True,) if self._is_fulfilled(vector) else ())
-            return {vector for vector in search.queue if not can_succeed[vector]}
-        stack = [vector for vector in search.queue if check_property(self.prop, self._present(vector))]
+            return set(search.queue) - search.find_sources(self._is_fulfilled)
+        stack = [vector for vector in search.queue if check_property(self.prop, self._to_configuration(vector))]
         # Work backward from the violations. A configuration is doomed once all of its steps lead to doomed ones, and
         # `open_steps` counts those that are not yet known to.
         doomed = set(stack)
         sources: dict[Vector, list[Vector]] = defaultdict(list)
-        open_steps = Counter[Vector]()
+        open_steps: Counter[Vector] = Counter()
         for vector in search.queue:
             for _, after in search.list_steps(vector):
                 sources[after].append(vector)
@@ -127,23 +128,21 @@ class _Continuations:
 
     def _is_fulfilled(self, vector: Vector) -> bool:
         """Return whether the liveness property can no longer be violated from a configuration."""
-        config = self._present(vector)
+        config = self._to_configuration(vector)
         if self.prop.is_satisfied(config):
             return True
         return not self._search.list_moves(vector) and not check_property(self.prop, config)
 
-    def _present(self, vector: Vector) -> Configuration:
+    def _to_configuration(self, vector: Vector) -> Configuration:
         return Configuration(self.run.system, vector)
 
     def find_first_doomed_step(self) -> int | None:
         """Return the first step after which every schedule violates the property, or None if unknown."""
-        doomed = [k for k, root in self._roots.items() if root in self._doomed]
-        if not doomed:
-            return None
-        if doomed[0] > self.first_step or doomed[0] == 0:
-            return doomed[0]
+        step = next((step for step, root in self._roots.items() if root in self._doomed), None)
+        if step is None or step == 0 or step > self.first_step:
+            return step
         # The earliest step that was searched is already doomed, so an even earlier one may be too.
-        return self._bisect_doomed_step(doomed[0]) if self.prop.eventual else None
+        return self._bisect_doomed_step(step) if self.prop.eventual else None
 
     def _bisect_doomed_step(self, step: int) -> int | None:
         """Find the first doomed step up to `step` by bisection. A doomed run stays doomed."""

@@ -14,10 +14,13 @@ A `RandomScheduler` uses one of four strategies to pick the next event:
 
 Each schedule also draws its own `SchedulerParams`: rates of timeouts, losses and duplicates, and crash times. Crashes
 tend to come early, while the outcome is still open.
+
+A scheduler keeps its own list of *pending* proposals and deliveries, oldest first. To lose a message on a lossy network
+it simply forgets it. Every random draw affects the later ones, so adding or reordering any changes what a seed finds.
 """
 
 import random
-from collections.abc import Callable, Iterable
+from collections.abc import Callable, Hashable, Iterable
 from dataclasses import dataclass
 
 from consensus_lab.model.events import Crash, Deliver, Drop, Event, Propose, Restart, Timeout, is_start_signal
@@ -29,6 +32,18 @@ from consensus_lab.model.system import System
 MAX_EVENTS = 200  # per schedule
 LENGTHS = (20, 30, 50, 80, 120, MAX_EVENTS)  # most bugs need few events, but some need many
 STRATEGIES = ("turns", "turns", "turns", "random", "priorities", "delays")
+MAX_CRASHES = 4  # scheduled in advance
+MAX_CHANGE_POINTS = 4
+MAX_EMPTY_TURNS = 8  # turns in a row without an event, after which any event is taken
+
+# Probabilities.
+HAS_CRASHES = 0.6  # that a schedule has any crashes scheduled
+CRASH_LAST_ACTOR = 0.5  # that a crash hits the node that took the last step
+LOSE_PARTIAL_BROADCAST = 0.5  # that a crashed node's message is lost, if broadcasts aren't atomic
+PROPOSE_FIRST = 0.1  # that a proposal goes ahead of the messages in a turn
+LEADER_PROPOSES = 0.8  # that a leader with no messages to handle makes its proposal
+LEADER_TIMES_OUT = 0.6  # that it otherwise times out, instead of ending its epoch
+PROPOSER_LEADS = 0.8  # that the next leader is chosen among the nodes with a proposal
 
 
 @dataclass(frozen=True)
@@ -53,17 +68,20 @@ class SchedulerParams:
 def draw_params(system: System, rng: random.Random) -> SchedulerParams:
     """Draw random scheduler parameters within the system's fault budgets."""
     horizon = rng.choice((12, 30, 80))  # scheduled faults occur before this step
-    steps = [rng.randrange(horizon) for _ in range(8)]
-    budget, faulty = system.budgets.crashes, system.network.faulty
+    crash_steps = [rng.randrange(horizon) for _ in range(MAX_CRASHES)]
+    if system.budgets.crashes is not None:
+        crash_steps = crash_steps[: system.budgets.crashes]
+    change_points = [rng.randrange(horizon) for _ in range(MAX_CHANGE_POINTS)]
+    faulty = system.network.faulty
     return SchedulerParams(
         strategy=rng.choice(STRATEGIES),
         length=rng.choice(LENGTHS),
         timeout_rate=rng.choice((0.02, 0.1, 0.3)),
         loss_rate=rng.choice((0.0, 0.1, 0.3)) if faulty else 0.0,
         duplicate_rate=rng.choice((0.0, 0.1)) if faulty else 0.0,
-        crash_steps=frozenset(steps[: min(4, 4 if budget is None else budget)]) if rng.random() < 0.6 else frozenset(),
+        crash_steps=frozenset(crash_steps) if rng.random() < HAS_CRASHES else frozenset(),
         downtime=rng.choice((0, 0, 3, 20)),
-        change_points=frozenset(steps[4 : 4 + rng.randrange(1, 4)]),
+        change_points=frozenset(change_points[: rng.randrange(1, MAX_CHANGE_POINTS)]),
         loss_steps=frozenset(rng.randrange(horizon) for _ in range(system.budgets.losses or 0)),
         turn_end_rate=rng.choice((0.05, 0.1, 0.2)),
         carryover_rate=rng.choice((0.0, 0.0, 0.0, 0.5, 1.0)) if faulty else 1.0,
@@ -86,15 +104,16 @@ class RandomScheduler:
     """
 
     def __init__(self, system: System, rng: random.Random, max_events: int) -> None:
-        self.system, self._rng = system, rng
+        self.system = system
+        self._rng = rng
         self._params = draw_params(system, rng)
         self._max_events = min(max_events, self._params.length)
         self.last = system.initial()
         self.events: list[Event] = []
         self.trace: Trace = [(None, self.last)]
         self._pending: list[Propose | Deliver] = [*self.last.pending_events, *map(Deliver, self.last.in_flight)]
-        self._restart_steps = {}  # crashed node -> the step at which it may restart
-        self._ranks = {}  # channel -> rank; the lowest goes first
+        self._restart_steps: dict[int, int] = {}  # crashed node -> the step at which it may restart
+        self._ranks: dict[Hashable, float] = {}  # channel -> rank; the lowest goes first
         self._group = frozenset(system.nodes)  # the nodes that may communicate in this turn
         self._leader = -1  # the node that may time out in this turn; none until a turn starts
         self._eager_nodes = [i for i in system.nodes if i in self._params.eager_nodes]
@@ -105,7 +124,7 @@ class RandomScheduler:
         """Apply one more event. Return False at the length limit or if there is nothing to schedule."""
         if len(self.events) >= self._max_events:
             return False
-        event = self._pick_fault() or self._pick_event()
+        event = self._pick_restart() or self._pick_crash() or self._pick_event()
         if event is None:
             return False
         reaction, self.last = self.system.sample(self.last, event, self._pick_option)
@@ -119,24 +138,29 @@ class RandomScheduler:
     def _pick_option(self, options: Options) -> int:
         return self._rng.randrange(len(options))
 
-    def _pick_fault(self) -> Crash | Restart | None:
-        """Return a crash or restart if one is due."""
-        c, step = self.last, len(self.events)
-        if c.remaining_budgets.restarts != 0:
+    def _pick_restart(self) -> Restart | None:
+        """Return a restart if one is due."""
+        if self._restart_steps and self.last.remaining_budgets.restarts != 0:
             for node, due in self._restart_steps.items():
-                if due <= step:
+                if due <= len(self.events):
                     del self._restart_steps[node]
                     return Restart(node)
+        return None
+
+    def _pick_crash(self) -> Crash | None:
+        """Return a crash if one is due."""
+        step = len(self.events)
         uses_turns = self._params.strategy == "turns"
-        due = self._rng.random() < self._params.crash_rate if uses_turns else step in self._params.crash_steps
-        if not due or c.remaining_budgets.crashes == 0:
+        is_due = self._rng.random() < self._params.crash_rate if uses_turns else step in self._params.crash_steps
+        if not is_due or self.last.remaining_budgets.crashes == 0:
             return None
-        live = [i for i, local in enumerate(c.local_states) if local.up]
+        live = [i for i, local in enumerate(self.last.local_states) if local.up]
         if len(live) < 2:  # never crash the last live node
             return None
         node = self._rng.choice(live)
-        if self.events and self.events[-1].node in live and (uses_turns or self._rng.random() < 0.5):
-            node = self.events[-1].node  # just as other nodes start to rely on its last step
+        last_actor = self.events[-1].node if self.events else None
+        if last_actor in live and (uses_turns or self._rng.random() < CRASH_LAST_ACTOR):
+            node = last_actor  # just as other nodes start to rely on its last step
         self._restart_steps[node] = step + self._params.downtime
         return Crash(node)
 
@@ -151,84 +175,97 @@ class RandomScheduler:
         timers = self._list_timeouts(self.system.nodes)
         if timers and self._rng.random() < self._params.timeout_rate:
             return self._rng.choice(timers)
-        event = self._take(self._pick_by_strategy)
-        if event is None:
-            return self._rng.choice(timers) if timers else self._restart_early()
-        return event
+        return self._take(self._pick_by_strategy) or self._pick_when_idle(timers)
+
+    def _pick_when_idle(self, timers: list[Timeout]) -> Timeout | Restart | None:
+        """Fire one of `timers`, or if there are none, restart a node ahead of schedule."""
+        if timers:
+            return self._rng.choice(timers)
+        if self._restart_steps and self.last.remaining_budgets.restarts != 0:
+            node = min(self._restart_steps, key=lambda i: (self._restart_steps[i], i))
+            del self._restart_steps[node]
+            return Restart(node)
+        return None
 
     def _pick_within_group(self) -> Event | None:
-        """Pick the oldest message within the active group, falling back to a proposal or a timeout of the leader."""
-        for turn in range(8):
-            if turn or self._rng.random() < self._params.turn_end_rate:
+        """Pick the next event of this turn, and start another turn whenever there is none."""
+        for attempt in range(MAX_EMPTY_TURNS):
+            if attempt > 0 or self._rng.random() < self._params.turn_end_rate:
                 self._start_turn()
-            proposals = [event for event in self._pending if isinstance(event, Propose) and self._has_effect(event)]
-            propose_first = proposals and self._rng.random() < 0.1
-            event = None if propose_first else self._take(lambda candidates: candidates[0], Deliver)
-            if event is not None:
-                return event
-            options = [self._list_timeouts((self._leader,)), proposals, []]  # choosing an empty list ends the turn
-            events = proposals if propose_first else self._rng.choice(options)
-            if events:
-                event = self._rng.choice(events)
-                if isinstance(event, Propose):
-                    self._pending.remove(event)
+            if event := self._pick_in_turn():
                 return event
         return self._pick_fallback()
 
+    def _pick_in_turn(self) -> Event | None:
+        """Pick the oldest message within the active group, falling back to a proposal or a timeout of the leader."""
+        proposals = [event for event in self._pending if isinstance(event, Propose) and self._has_effect(event)]
+        if proposals and self._rng.random() < PROPOSE_FIRST:
+            events = proposals
+        elif delivery := self._take(_pick_oldest, Deliver):
+            return delivery
+        else:
+            timers = self._list_timeouts((self._leader,))
+            events = self._rng.choice([timers, proposals, []])  # choosing an empty list ends the turn
+        if not events:
+            return None
+        event = self._rng.choice(events)
+        if isinstance(event, Propose):
+            self._pending.remove(event)
+        return event
+
     def _pick_fallback(self) -> Event | None:
         """Pick any available event after several turns have produced none."""
-        event = self._take(self._rng.choice)
-        timers = self._list_timeouts(self.system.nodes)
-        return event or (self._rng.choice(timers) if timers else self._restart_early())
+        return self._take(self._rng.choice) or self._pick_when_idle(self._list_timeouts(self.system.nodes))
 
     def _start_turn(self) -> None:
         """Choose a new active group and its leader."""
         nodes = list(self.system.nodes)
         group = self._rng.sample(nodes, self._rng.randint(min(2, len(nodes)), len(nodes)))
-        self._group, self._leader = frozenset(group), group[0]
+        self._group = frozenset(group)
+        self._leader = group[0]
         self._discard_messages()
 
     def _discard_messages(self) -> None:
         """Discard the in-flight messages that do not survive the end of a turn."""
         if self._params.carryover_rate < 1:
-            self._pending = [
-                event for event in self._pending
-                if isinstance(event, Propose) or is_start_signal(event)
-                or self._rng.random() < self._params.carryover_rate
-            ]  # fmt: skip
+            self._pending = [event for event in self._pending if self._survives_turn(event)]
+
+    def _survives_turn(self, event: Propose | Deliver) -> bool:
+        if isinstance(event, Propose) or is_start_signal(event):
+            return True
+        return self._rng.random() < self._params.carryover_rate
 
     def _take(self, pick: Callable[[list[Propose | Deliver]], Propose | Deliver], kind: type = object) -> Event | None:
         """Use `pick` to take an enabled pending event of type `kind`. A delivery may turn into a drop."""
         candidates = [event for event in self._pending if isinstance(event, kind) and self._is_active(event)]
         while candidates:
             event = pick(candidates)
-            if self.last.is_deliverable(event):
-                if isinstance(event, Deliver) and event.envelope.sender != event.node and self._is_lost(event):
-                    self._pending.remove(event)
-                    return Drop(event.envelope)
-                if isinstance(event, Propose) or self._rng.random() >= self._params.duplicate_rate:
-                    self._pending.remove(event)
-                return event
-            candidates.remove(event)
+            if not self.last.is_deliverable(event):
+                candidates.remove(event)
+                continue
+            if isinstance(event, Deliver) and self._is_lost(event):
+                self._pending.remove(event)
+                return Drop(event.envelope)
+            will_repeat = isinstance(event, Deliver) and self._rng.random() < self._params.duplicate_rate
+            if not will_repeat:
+                self._pending.remove(event)
+            return event
         return None
 
     def _is_lost(self, event: Deliver) -> bool:
-        is_partial_broadcast = event.envelope.sender in self.last.vector[-1].lossy_senders
-        return len(self.events) in self._params.loss_steps or is_partial_broadcast and self._rng.random() < 0.5
+        sender = event.envelope.sender
+        if sender == event.node:
+            return False
+        if len(self.events) in self._params.loss_steps:
+            return True
+        environment = self.last.vector[-1]
+        return sender in environment.lossy_senders and self._rng.random() < LOSE_PARTIAL_BROADCAST
 
     def _list_timeouts(self, nodes: Iterable[int]) -> list[Timeout]:
-        c = self.last
-        if c.remaining_budgets.timeouts == 0:
+        if self.last.remaining_budgets.timeouts == 0:
             return []
-        return [event for i in nodes for event in c.vector[i].local.timeouts]
-
-    def _restart_early(self) -> Restart | None:
-        """Restart a node ahead of schedule when no other event is available."""
-        if self._restart_steps and self.last.remaining_budgets.restarts != 0:
-            node = min(self._restart_steps, key=lambda i: (self._restart_steps[i], i))
-            del self._restart_steps[node]
-            return Restart(node)
-        return None
+        vector = self.last.vector
+        return [event for i in nodes for event in vector[i].local.timeouts]
 
     def _is_active(self, event: Propose | Deliver) -> bool:
         """Return whether the event's node is up and every node involved is in the active group."""
@@ -252,7 +289,7 @@ class RandomScheduler:
             return candidates[1] if skips_oldest else candidates[0]
         first = min(candidates, key=self._get_rank)
         if is_change_point:
-            self._ranks[self._get_channel(first)] = 1.0 + len(self.events)
+            self._ranks[self._get_channel(first)] = 1.0 + len(self.events)  # behind every other channel
             first = min(candidates, key=self._get_rank)
         return first
 
@@ -262,6 +299,10 @@ class RandomScheduler:
     @staticmethod
     def _get_channel(event: Propose | Deliver) -> int | tuple[int, int]:
         return event.node if isinstance(event, Propose) else (event.envelope.sender, event.envelope.receiver)
+
+
+def _pick_oldest(candidates: list[Propose | Deliver]) -> Propose | Deliver:
+    return candidates[0]
 
 
 class LeaderScheduler(RandomScheduler):
@@ -281,7 +322,8 @@ class LeaderScheduler(RandomScheduler):
     def step(self) -> bool:
         if not super().step():
             return False
-        event, (reaction, _) = self.events[-1], self.trace[-1]
+        event = self.events[-1]
+        reaction, _ = self.trace[-1]
         receivers = {envelope.receiver for envelope in reaction.envelopes} if reaction else ()
         if isinstance(event, Deliver) and event.node == self._leader and len(receivers) > 1:
             self._draw_audience(allow_minority=True)
@@ -292,17 +334,17 @@ class LeaderScheduler(RandomScheduler):
 
         If there is none, pick the leader's proposal or timeout, or start a new epoch.
         """
-        for _ in range(8):
-            event = self._take(lambda candidates: candidates[0], Deliver)
+        for _ in range(MAX_EMPTY_TURNS):
+            event = self._take(_pick_oldest, Deliver)
             if event is not None:
                 return event
             proposals = [event for event in self._pending if isinstance(event, Propose) and event.node == self._leader]
             proposal = next(filter(self._has_effect, proposals), None)
-            if proposal and self._rng.random() < 0.8:
+            if proposal and self._rng.random() < LEADER_PROPOSES:
                 self._pending.remove(proposal)
                 return proposal
             timers = self._list_timeouts((self._leader,))
-            if timers and self._rng.random() < 0.6:  # otherwise the epoch ends
+            if timers and self._rng.random() < LEADER_TIMES_OUT:
                 return self._rng.choice(timers)
             self._start_turn()
         return self._pick_fallback()
@@ -310,8 +352,9 @@ class LeaderScheduler(RandomScheduler):
     def _start_turn(self) -> None:
         """Switch to another leader, preferring nodes with a proposal."""
         proposers = list(self.system.proposals)
-        candidates = proposers if self._rng.random() < 0.8 else self.system.nodes
-        self._leader = self._rng.choice([i for i in candidates if i != self._leader] or self.system.nodes)
+        candidates = proposers if self._rng.random() < PROPOSER_LEADS else self.system.nodes
+        others = [i for i in candidates if i != self._leader]
+        self._leader = self._rng.choice(others or self.system.nodes)
         self._draw_audience()
         self._discard_messages()
 
@@ -321,7 +364,8 @@ class LeaderScheduler(RandomScheduler):
         sizes = [(len(others) + 1) // 2, len(others)]
         if allow_minority:
             sizes += [0, min(1, len(others))]
-        self._group = frozenset([self._leader, *self._rng.sample(others, self._rng.choice(sizes))])
+        audience = self._rng.sample(others, self._rng.choice(sizes))
+        self._group = frozenset([self._leader, *audience])
 
     def _is_active(self, event: Propose | Deliver) -> bool:
         if isinstance(event, Deliver) and self._leader not in (event.node, event.envelope.sender):

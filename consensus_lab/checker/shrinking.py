@@ -72,9 +72,10 @@ def delta_debug(
                 return events
             candidate = replay(events[:start] + events[start + size :])
             if candidate is not None and len(candidate) < len(events):
-                events, chunks = candidate, max(2, chunks - 1)
+                events = candidate
+                chunks = max(2, chunks - 1)
                 break
-        else:
+        else:  # no chunk can be removed, so try smaller ones
             if size == 1:
                 break
             chunks = min(len(events), 2 * chunks)
@@ -100,7 +101,9 @@ def _reorder(system: System, events: Sequence[Event], prop: Property, deadline: 
             with suppress(ProtocolError):  # not enabled yet
                 yield event, system.step(config, event)
 
-    for config, path in islice(iter_shortest_paths(system.initial(), iter_steps), 1, MAX_REORDER_STATES + 1):
+    paths = iter_shortest_paths(system.initial(), iter_steps)
+    next(paths)  # skip the empty schedule
+    for config, path in islice(paths, MAX_REORDER_STATES):
         if len(path) >= len(events) or deadline.remaining == 0:
             break
         if prop.check(config):  # it returns a reason if the property is violated
