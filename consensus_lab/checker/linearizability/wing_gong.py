@@ -39,8 +39,8 @@ class LinearizationSearch:
     """Depth-first search for an order of `operations` that explains their responses.
 
     Each `optional` operation may take effect once during its interval or not at all, whatever its response. The machine
-    begins in any of `starts`, by default its initial state. If the search exceeds `max_states`, it stops and leaves both
-    `order` and `blocked` None.
+    begins in any of `starts`, by default its initial state. If the search exceeds `max_states`, it stops and leaves
+    both `order` and `blocked` None.
 
     Attributes
     ----------
