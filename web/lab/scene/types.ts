@@ -1,4 +1,11 @@
-/* The scene JSON that Python sends (see viz/scene/README.md), and the data derived from it. */
+/*
+ * The scene JSON that Python sends, and the data derived from it.
+ *
+ * A scene is everything needed to draw one run: the nodes' first states, and then what each step
+ * changed. consensus_lab/viz/scene/types.py has the same types, and the README beside it describes
+ * the format. Nodes and messages are identified by their indexes. Steps are numbered from 1, so
+ * step k is `steps[k - 1]`, and step 0 is the start.
+ */
 
 /** The place of a value in the palette. */
 export type Slot = number | "none";
@@ -171,10 +178,13 @@ export interface Scene {
   run: RunJson;
 }
 
+/** One direction of the connection between two nodes. */
+export type Link = [from: number, to: number];
+
 /** A serialized run. JavaScript reads only its network and its events. */
 export interface RunJson {
-  system?: { n: number; proposals?: unknown[]; links?: number[][] };
-  outages?: [start: number, end: number | null, links: number[][]][];
+  system?: { n: number; proposals?: unknown[]; links?: Link[] };
+  outages?: [start: number, end: number | null, links: Link[]][];
   events?: [unknown, number][];
   [name: string]: unknown;
 }
@@ -193,13 +203,13 @@ export interface Move {
   value?: string;
 }
 
-/** Something that is visible from step `a` to step `b`, inclusive. */
+/** Something that is visible from step `first` to step `last`, inclusive. */
 export interface Span {
-  a: number;
-  b: number;
+  first: number;
+  last: number;
 }
 
-/** A message that travels from display time `u0` to `u1`. */
+/** A `MessageRow` with names, and with what follows from the rest of the scene. */
 export interface Message extends Span {
   id: number;
   from: number;
@@ -216,8 +226,6 @@ export interface Message extends Span {
   fields: Field[];
   /** What follows the name on the message's pill. */
   content: Chips;
-  u0: number;
-  u1: number | null;
 }
 
 /** What a picture emphasizes. Events and changes after step `since` are marked. */
@@ -234,6 +242,7 @@ export interface Focus {
 
 /** A step at which a figure pauses. */
 export interface KeyMoment {
+  /** The number of steps that have happened. */
   k: number;
   text?: string;
   focus?: Focus;
@@ -243,6 +252,7 @@ export interface KeyMoment {
 
 /** A key moment at its time on screen. */
 export interface Stop extends KeyMoment {
+  /** In seconds from the start of playback or, on a diagram, in the time of its axis. */
   u: number;
   /** How long the way from the previous stop takes. */
   seconds: number;

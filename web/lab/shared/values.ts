@@ -3,12 +3,19 @@
 export const clamp = (x: number, low: number, high: number) => Math.max(low, Math.min(high, x));
 
 /** Return how far x is from `start` to `end`, from 0 to 1. */
-export const ramp = (x: number, start: number, end: number) =>
-  x >= end ? 1 : x <= start ? 0 : (x - start) / (end - start);
+export function ramp(x: number, start: number, end: number) {
+  if (x >= end) return 1;
+  if (x <= start) return 0;
+  return (x - start) / (end - start);
+}
+
+/** Map a time from 0 to 1 onto a motion from 0 to 1 that slows to a halt. */
+export const easeOut = (time: number) => time * (2 - time);
 
 /** Round to one decimal place. */
 export const round = (x: number) => Math.round(x * 10) / 10;
 
+/** Return false for null, undefined, false and "". Unlike a test for truth, this keeps 0. */
 export const isPresent = <T>(x: T): x is Exclude<T, null | undefined | false | ""> =>
   x !== null && x !== undefined && x !== false && x !== "";
 

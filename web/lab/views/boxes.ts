@@ -1,7 +1,12 @@
-/* Finds room for a box among others. */
+/*
+ * Rectangles, and searches for a place to put one among others.
+ *
+ * Labels are placed by trial: list some candidate places, give each a cost for what it would
+ * cover and how far it is from the ideal, and take the cheapest. All lengths are in pixels.
+ */
 
 import { clamp } from "../shared/values.ts";
-import { pointAt, type Curve, type Point } from "./curves.ts";
+import { getDistance, pointAt, type Curve, type Point } from "./curves.ts";
 
 export interface Size {
   width: number;
@@ -11,31 +16,55 @@ export interface Size {
 /** `x` and `y` are its center. */
 export interface Box extends Point, Size {}
 
-/** A place for a box: at or near the fraction `f` of a curve. */
+/** A place for a box, at or near a fraction of a curve. */
 export interface Spot {
   box: Box;
-  f: number;
+  fraction: number;
   /** The area of the obstacles under the box. */
   covered: number;
 }
 
-const EDGE = 10; // pixels between a spot and the edge of the picture
-const SLIDES = [0, -0.2, 0.2, -0.4, 0.4]; // sideways, as fractions of a box's width
-const LIFTS = [0, -12, 12, -26, 26, -40, 40, -54]; // pixels
-const SAMPLES = Array.from({ length: 19 }, (_, i) => (i + 1) / 20); // fractions of a curve
+/** What is already in a picture. */
+interface Surroundings {
+  picture: Size;
+  /** These must stay uncovered. */
+  obstacles: Box[];
+  /** As little of these as possible should be covered. */
+  otherCurves: Curve[];
+}
+
+/** The least room between a spot and an obstacle. */
+export const CLEARANCE = 3;
+const COMFORTABLE_CLEARANCE = 10;
+const EDGE = 10; // between a spot and the edge of the picture
+
+// The candidates for a spot are every combination of these three.
+const FRACTIONS = Array.from({ length: 19 }, (_, i) => (i + 1) / 20); // along the curve
+const SLIDES = [0, -0.2, 0.2, -0.4, 0.4]; // sideways, as fractions of the box's width
+const LIFTS = [0, -12, 12, -26, 26, -40, 40, -54]; // up or down
+
+/** What a spot costs. `tip` and `crowding` are per square pixel, and a pixel of a line costs 1. */
+const COST = { obstacle: 1e4, tip: 3, crowding: 0.15, fraction: 200, slide: 60, lift: 5 };
+const ACCEPTABLE_COST = 40;
 
 export const square = ({ x, y }: Point, size = 1): Box => ({ x, y, width: size, height: size });
 
-export const overlapArea = (a: Box, b: Box, padding = 0) =>
-  clamp((a.width + b.width) / 2 + padding - Math.abs(a.x - b.x), 0, Math.min(a.width, b.width)) *
-  clamp((a.height + b.height) / 2 + padding - Math.abs(a.y - b.y), 0, Math.min(a.height, b.height));
+/** Return the area that two boxes share, counting boxes less than `padding` apart as touching. */
+export function overlapArea(a: Box, b: Box, padding = 0) {
+  const width = (a.width + b.width) / 2 + padding - Math.abs(a.x - b.x);
+  const height = (a.height + b.height) / 2 + padding - Math.abs(a.y - b.y);
+  return (
+    clamp(width, 0, Math.min(a.width, b.width)) * clamp(height, 0, Math.min(a.height, b.height))
+  );
+}
 
+/** Return the total area of the obstacles under a box. It is 0 if the box is in the clear. */
 export const coveredArea = (box: Box, obstacles: Box[], padding = 0) =>
   obstacles.reduce((sum, other) => sum + overlapArea(box, other, padding), 0);
 
 /** Return the first of the candidates with the lowest cost. */
-export const cheapest = <T extends { cost: number }>(candidates: T[]) =>
-  candidates.reduce((a, b) => (b.cost < a.cost ? b : a));
+export const cheapest = <Candidate extends { cost: number }>(candidates: Candidate[]) =>
+  candidates.reduce((best, other) => (other.cost < best.cost ? other : best));
 
 /** Return the smallest box around others, grown by a padding. */
 export function enclose(boxes: Box[], padding = 0): Box {
@@ -55,48 +84,59 @@ export function enclose(boxes: Box[], padding = 0): Box {
  * Return the spot on a curve, near the fraction `ideal`, where a box covers no obstacle and the
  * least of the other curves. The box leaves its curve only if there is no room on it.
  */
-export function findSpot(
-  curve: Curve,
-  { width, height }: Size,
-  ideal: number,
-  obstacles: Box[],
-  others: Curve[],
-  picture: Size,
-): Spot {
-  const tips = [curve, ...others].map((line) => square(pointAt(line, 1), 20));
-  const lines = others.flatMap((line) => SAMPLES.map((f) => square(pointAt(line, f), 4)));
+export function findSpot(curve: Curve, size: Size, ideal: number, around: Surroundings): Spot {
+  const { picture, obstacles, otherCurves } = around;
+  const { width, height } = size;
+  // Small squares stand for the arrow tips and for the lines.
+  const tips = [curve, ...otherCurves].map((line) => square(pointAt(line, 1), 20));
+  const lines = otherCurves.flatMap((line) =>
+    FRACTIONS.map((fraction) => square(pointAt(line, fraction), 4)),
+  );
+
+  function trySpot(fraction: number, slide: number, lift: number) {
+    const point = pointAt(curve, fraction);
+    const x = clamp(point.x + slide * width, width / 2 + EDGE, picture.width - width / 2 - EDGE);
+    const y = clamp(point.y + lift, height / 2 + EDGE, picture.height - height / 2 - EDGE);
+    const box = { x, y, width, height };
+    const covered = coveredArea(box, obstacles, CLEARANCE);
+    const hiding = covered
+      ? COST.obstacle + covered
+      : COST.tip * coveredArea(box, tips) + coveredArea(box, lines);
+    const straying =
+      COST.fraction * Math.abs(fraction - ideal) +
+      COST.slide * Math.abs(slide) +
+      COST.lift * Math.abs(lift);
+    const crowding = COST.crowding * coveredArea(box, obstacles, COMFORTABLE_CLEARANCE);
+    return { box, fraction, covered, cost: hiding + straying + crowding };
+  }
+
   const candidates = [];
   for (const lift of LIFTS) {
-    for (const f of SAMPLES)
-      for (const slide of SLIDES) {
-        const point = pointAt(curve, f);
-        const x = clamp(
-          point.x + slide * width,
-          width / 2 + EDGE,
-          picture.width - width / 2 - EDGE,
-        );
-        const y = clamp(point.y + lift, height / 2 + EDGE, picture.height - height / 2 - EDGE);
-        const box = { x, y, width, height };
-        const covered = coveredArea(box, obstacles, 3);
-        const hidden = covered
-          ? 1e4 + covered
-          : 3 * coveredArea(box, tips) + coveredArea(box, lines);
-        const strain = 200 * Math.abs(f - ideal) + 60 * Math.abs(slide) + 5 * Math.abs(lift);
-        const cost = hidden + strain + 0.15 * coveredArea(box, obstacles, 10);
-        candidates.push({ box, f, covered, cost });
-      }
-    if (cheapest(candidates).cost < 40) break;
+    for (const fraction of FRACTIONS)
+      for (const slide of SLIDES) candidates.push(trySpot(fraction, slide, lift));
+    if (cheapest(candidates).cost < ACCEPTABLE_COST) break;
   }
   return cheapest(candidates);
 }
 
-/** Return the free place in a picture that is nearest to a box. */
-export function findRoom(box: Box, obstacles: Box[], { width, height }: Size): Box {
-  let best = { ...box, cost: Infinity };
-  for (let x = box.width / 2 + EDGE; x < width - box.width / 2 - 5; x += 8)
-    for (let y = box.height / 2 + 6; y < height - box.height / 2 - 5; y += 4) {
-      const place = { ...box, x, y, cost: Math.hypot(x - box.x, y - box.y) };
-      if (place.cost < best.cost && !coveredArea(place, obstacles, 5)) best = place;
+/** Scan a whole picture for the free place nearest to a box. If there is none, the box stays. */
+export function findRoom(box: Box, obstacles: Box[], picture: Size): Box {
+  const padding = 5;
+  const min = { x: box.width / 2 + EDGE, y: box.height / 2 + 6 };
+  const max = {
+    x: picture.width - box.width / 2 - padding,
+    y: picture.height - box.height / 2 - padding,
+  };
+  let best = box;
+  let bestDistance = Infinity;
+  for (let x = min.x; x < max.x; x += 8)
+    for (let y = min.y; y < max.y; y += 4) {
+      const place = { ...box, x, y };
+      const distance = getDistance(box, place);
+      if (distance < bestDistance && !coveredArea(place, obstacles, padding)) {
+        best = place;
+        bestDistance = distance;
+      }
     }
   return best;
 }

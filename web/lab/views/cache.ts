@@ -4,8 +4,10 @@
 export function createCache<Result = void>() {
   let last: { keys: unknown[]; result: Result } | undefined;
   return (keys: unknown[], update: () => Result) => {
-    if (keys.length !== last?.keys.length || keys.some((key, i) => key !== last!.keys[i]))
-      last = { keys, result: update() };
+    if (!last || !areIdentical(keys, last.keys)) last = { keys, result: update() };
     return last.result;
   };
 }
+
+const areIdentical = (a: unknown[], b: unknown[]) =>
+  a.length === b.length && a.every((item, i) => item === b[i]);

@@ -1,4 +1,7 @@
-/* Quadratic Bezier curves, along which messages travel. */
+/*
+ * Points and quadratic Bezier curves. A message travels along a curve, and a place on the way is
+ * a fraction: 0 at the start and 1 at the end.
+ */
 
 import { round } from "../shared/values.ts";
 
@@ -7,52 +10,88 @@ export interface Point {
   y: number;
 }
 
-/** The x and y of the start, of the control point and of the end. */
-export type Curve = number[];
+/** A curve runs from `start` to `end`, and bends toward `control` without reaching it. */
+export interface Curve {
+  start: Point;
+  control: Point;
+  end: Point;
+}
 
-/** Return the point at a fraction f of the way. */
-export const pointAt = (p: Curve, f: number): Point => ({
-  x: (1 - f) ** 2 * p[0] + 2 * f * (1 - f) * p[2] + f * f * p[4],
-  y: (1 - f) ** 2 * p[1] + 2 * f * (1 - f) * p[3] + f * f * p[5],
+/** Return the number at a fraction of the way from a to b. */
+export const mix = (a: number, b: number, fraction: number) => a + (b - a) * fraction;
+
+/** Return the point at a fraction of the way from a to b. */
+export const mixPoints = (a: Point, b: Point, fraction: number): Point => ({
+  x: mix(a.x, b.x, fraction),
+  y: mix(a.y, b.y, fraction),
 });
 
-/** Return the direction at a fraction f of the way, in degrees. */
-export function getDirection(p: Curve, f: number) {
-  const [dx, dy] = [0, 1].map((i) => (1 - f) * (p[2 + i] - p[i]) + f * (p[4 + i] - p[2 + i]));
-  return toDegrees(Math.atan2(dy, dx));
-}
-
-/** Return the part of a curve between two fractions. */
-export function sliceCurve(p: Curve, from: number, to: number): Curve {
-  const [a, middle, b] = [from, (from + to) / 2, to].map((f) => pointAt(p, f));
-  return [a.x, a.y, 2 * middle.x - (a.x + b.x) / 2, 2 * middle.y - (a.y + b.y) / 2, b.x, b.y];
-}
-
-/** Return whether a curve turns by more than a right angle. */
-export const isHairpin = (p: Curve) =>
-  (p[2] - p[0]) * (p[4] - p[2]) + (p[3] - p[1]) * (p[5] - p[3]) < 0;
-
-/** Move a curve down by `dy`. */
-export const lowerCurve = (p: Curve, dy: number): Curve =>
-  p.map((value, i) => value + (i % 2) * dy);
-
-/** Return a curve that runs parallel to another, at a distance to its right. */
-export function offsetCurve(p: Curve, distance: number): Curve {
-  const [a, b] = [0, 2].map((i) => {
-    const [dx, dy] = [p[i + 2] - p[i], p[i + 3] - p[i + 1]];
-    const length = Math.hypot(dx, dy) || 1;
-    return [-dy / length, dx / length];
-  });
-  const miter = 1 + a[0] * b[0] + a[1] * b[1];
-  const normals = [...a, (a[0] + b[0]) / miter, (a[1] + b[1]) / miter, ...b];
-  return p.map((value, i) => value + distance * normals[i]);
-}
-
-export const curveToPath = (p: Curve) =>
-  `M${round(p[0])} ${round(p[1])}Q${round(p[2])} ${round(p[3])} ${round(p[4])} ${round(p[5])}`;
+export const getDistance = (a: Point, b: Point) => Math.hypot(b.x - a.x, b.y - a.y);
 
 /** Convert from radians, and round to one decimal place. */
 export const toDegrees = (angle: number) => round((angle * 180) / Math.PI);
 
-/** Return the number at a fraction t of the way from a to b. */
-export const mix = (a: number, b: number, t: number) => a + (b - a) * t;
+/** Return the point at a fraction t of a curve. */
+export const pointAt = ({ start, control, end }: Curve, t: number): Point => ({
+  x: (1 - t) ** 2 * start.x + 2 * t * (1 - t) * control.x + t * t * end.x,
+  y: (1 - t) ** 2 * start.y + 2 * t * (1 - t) * control.y + t * t * end.y,
+});
+
+/** Return the direction at a fraction t of a curve, in degrees. */
+export function getDirection({ start, control, end }: Curve, t: number) {
+  const dx = (1 - t) * (control.x - start.x) + t * (end.x - control.x);
+  const dy = (1 - t) * (control.y - start.y) + t * (end.y - control.y);
+  return toDegrees(Math.atan2(dy, dx));
+}
+
+/** Return the part of a curve between two fractions. */
+export function sliceCurve(curve: Curve, from: number, to: number): Curve {
+  const start = pointAt(curve, from);
+  const middle = pointAt(curve, (from + to) / 2);
+  const end = pointAt(curve, to);
+  // A control point is twice as far from the chord as the middle of its curve.
+  const control = {
+    x: 2 * middle.x - (start.x + end.x) / 2,
+    y: 2 * middle.y - (start.y + end.y) / 2,
+  };
+  return { start, control, end };
+}
+
+/** Return whether a curve turns by more than a right angle. */
+export function isHairpin({ start, control, end }: Curve) {
+  const dotProduct =
+    (control.x - start.x) * (end.x - control.x) + (control.y - start.y) * (end.y - control.y);
+  return dotProduct < 0;
+}
+
+/** Move a curve right by `dx` and down by `dy`. */
+export function shiftCurve({ start, control, end }: Curve, dx: number, dy: number): Curve {
+  const shift = ({ x, y }: Point) => ({ x: x + dx, y: y + dy });
+  return { start: shift(start), control: shift(control), end: shift(end) };
+}
+
+/** Return a curve that runs parallel to another, at a distance to its right. */
+export function offsetCurve({ start, control, end }: Curve, distance: number): Curve {
+  const first = getNormal(start, control);
+  const second = getNormal(control, end);
+  // The control point moves to where the two shifted tangents meet, as in a miter joint.
+  const miter = 1 + first.x * second.x + first.y * second.y;
+  const joint = { x: (first.x + second.x) / miter, y: (first.y + second.y) / miter };
+  const shift = (point: Point, direction: Point) => ({
+    x: point.x + distance * direction.x,
+    y: point.y + distance * direction.y,
+  });
+  return { start: shift(start, first), control: shift(control, joint), end: shift(end, second) };
+}
+
+/** Return the unit vector that points to the right of the way from a to b. */
+export function getNormal(a: Point, b: Point): Point {
+  const length = getDistance(a, b) || 1;
+  return { x: -(b.y - a.y) / length, y: (b.x - a.x) / length };
+}
+
+/** Return the SVG path data of a curve. */
+export function curveToPath({ start, control, end }: Curve) {
+  const format = ({ x, y }: Point) => `${round(x)} ${round(y)}`;
+  return `M${format(start)}Q${format(control)} ${format(end)}`;
+}

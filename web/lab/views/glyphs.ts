@@ -1,10 +1,16 @@
-/* The small shapes that stand for values, node states and violations. */
+/*
+ * The small shapes that stand for values, node states and violations.
+ *
+ * Each value in a run has a slot in the palette (ui/colors.css). Besides a color, a slot has its
+ * own arrow tip and hatch pattern, so that values never differ by color alone.
+ */
 
+import { SHARED_SLOT } from "../scene/run.ts";
 import type { Slot } from "../scene/types.ts";
 import { round } from "../shared/values.ts";
 import { attrs, circle, g, path, s, type Child } from "./svg.ts";
 
-/** Each palette slot has its own arrow tip and hatch pattern, so values never differ by color alone. */
+/** Path data, by slot. */
 const ARROW_TIPS = [
   "M-7.5-4.2 0 0-7.5 4.2Z",
   "M-6-5 0 0-6 5",
@@ -13,26 +19,39 @@ const ARROW_TIPS = [
   "M-7-2.8 0 0-7 2.8Z", // shared by all further values
 ];
 
-export const getArrowTip = (slot: Slot) => ARROW_TIPS[slot === "none" ? 4 : slot];
+export const getArrowTip = (slot: Slot) => ARROW_TIPS[slot === "none" ? SHARED_SLOT : slot];
 
-/** Return the selector suffix for a hatch pattern that is made of dots. */
-export const getDotsClass = (slot: Slot) => (slot === 2 ? ".dots" : "");
+/** By slot. The shared slot has no pattern. */
+const HATCH_PATTERNS = ["vertical", "horizontal", "dots", "diagonal"];
 
-/** Return the path data of a slot's hatch pattern: three strokes or five dots. */
-export function hatchPath(slot: Slot, gap: number, length: number, outer = 0.72 * length) {
+const getPattern = (slot: Slot) => (slot === "none" ? undefined : HATCH_PATTERNS[slot]);
+
+export const hasDots = (slot: Slot) => getPattern(slot) === "dots";
+
+/**
+ * Return the path data of a slot's hatch pattern: three strokes or five dots, `gap` apart. The
+ * middle stroke extends `reach` each way from its center, and the other two `outerReach`.
+ */
+export function hatchPath(slot: Slot, gap: number, reach: number, outerReach = 0.72 * reach) {
   const dot = (x: number, y: number) => `M${round(x * gap)} ${round(y * gap)}h.01`;
   const stroke = (x: number, y: number, dx: number, dy: number) =>
     `M${round(x - dx)} ${round(y - dy)}l${round(2 * dx)} ${round(2 * dy)}`;
   const drawThree = (draw: (offset: number, half: number) => string) =>
-    draw(-gap, outer) + draw(0, length) + draw(gap, outer);
-  const q = Math.SQRT1_2;
+    draw(-gap, outerReach) + draw(0, reach) + draw(gap, outerReach);
+  const cos45 = Math.SQRT1_2;
 
-  if (slot === 0) return drawThree((offset, half) => stroke(offset, 0, 0, half));
-  if (slot === 1) return drawThree((offset, half) => stroke(0, offset, half, 0));
-  if (slot === 2) return dot(0, 0) + dot(-1, -1) + dot(1, -1) + dot(-1, 1) + dot(1, 1);
-  if (slot === 3)
-    return drawThree((offset, half) => stroke(offset * q, offset * q, half * q, -half * q));
-  return "";
+  switch (getPattern(slot)) {
+    case "vertical":
+      return drawThree((offset, half) => stroke(offset, 0, 0, half));
+    case "horizontal":
+      return drawThree((offset, half) => stroke(0, offset, half, 0));
+    case "diagonal":
+      return drawThree((offset, half) => stroke(offset * cos45, offset * cos45, half * cos45, -half * cos45));
+    case "dots":
+      return dot(0, 0) + dot(-1, -1) + dot(1, -1) + dot(-1, 1) + dot(1, 1);
+    default:
+      return "";
+  }
 }
 
 /** Symbols for property violations, centered on the origin. */
@@ -43,6 +62,7 @@ export const SIGNS: Record<string, string> = {
   none: "M-4.2 0A4.2 4.2 0 1 0 4.2 0A4.2 4.2 0 1 0-4.2 0M-3 3 3-3",
 };
 
+/** Draw one of `SIGNS` on a disc of radius r. */
 export const signDisc = (sign: string, r: number) =>
   s(
     "g.sign",
@@ -57,7 +77,7 @@ export const crossPath = (d: number) => `M${-d} ${-d} ${d} ${d}M${d} ${-d} ${-d}
 export function nodeGlyph(shape: string, slot: Slot, r = 5) {
   const disc = (radius: number) => [
     circle("fill", radius),
-    path(`bars${getDotsClass(slot)}`, hatchPath(slot, r * 0.42, r * 0.62)),
+    path(hasDots(slot) ? "bars.dots" : "bars", hatchPath(slot, r * 0.42, r * 0.62)),
   ];
   const shapes: Record<string, () => Child> = {
     voted: () => disc(r),

@@ -1,14 +1,31 @@
-/* The parts of a node that the cards and the ring share. */
+/*
+ * Reads a node's fields and what a focus says about it, and makes a drawn node selectable.
+ */
 
+import type { Run } from "../scene/run.ts";
 import type { Chips, Focus, Message, NodeState } from "../scene/types.ts";
 import { attrs, updateAttributes } from "./svg.ts";
 import type { Frame } from "./view.ts";
 
-export const getField = ({ fields }: NodeState | Message, name: string): Chips =>
-  fields.find((field) => field[0] === name)?.[1] ?? [];
+/** Return the printed value of a field, which is empty if there is no such field. */
+export function getField({ fields }: NodeState | Message, name: string): Chips {
+  for (const [field, value] of fields) if (field === name) return value;
+  return [];
+}
+
+/** Return every state that a node is ever in. Steps that don't change it share one object. */
+export const listDistinctStates = (run: Run, node: number) => [
+  ...new Set(run.states.map((states) => states[node])),
+];
 
 /** Return the words that a key moment attaches to a node. */
-export const getTag = ({ tags }: Focus, node: number) => tags?.find(([i]) => i === node)?.[1];
+export function getTag({ tags }: Focus, node: number) {
+  for (const [tagged, text] of tags ?? []) if (tagged === node) return text;
+}
+
+/** Return whether a node's field is among those that a key moment names. */
+export const isFieldNamed = (named: Focus["fields"], node: number, name: string) =>
+  named.some(([owner, field]) => owner === node && field === name);
 
 /** Return the attributes of a node that can be selected. */
 export const nodeButton = (node: number) =>

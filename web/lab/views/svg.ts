@@ -1,6 +1,11 @@
 /*
- * Creates and updates SVG elements. Only the result of `attrs` becomes attributes. Data never does:
- * strings become text nodes, and other objects are rejected.
+ * Creates and updates the SVG elements that views are made of.
+ *
+ *     svg("text.name", attrs({ x: 4 }), "A")   makes   <text class="name" x="4">A</text>
+ *
+ * Only the result of `attrs` becomes attributes. A run's data never does: strings become text
+ * nodes, and other objects are rejected. The `update` functions skip writes that would change
+ * nothing, since views call them on every animation frame.
  */
 
 import { isPresent, round } from "../shared/values.ts";
@@ -34,18 +39,23 @@ function setAttribute(element: Element, name: string, value: Value) {
 
 function append(element: Element, child: Child) {
   if (!isPresent(child)) return;
-  if (Array.isArray(child)) for (const item of child) append(element, item);
-  else if (child instanceof Attributes) child.applyTo(element);
-  else if (child instanceof Node) element.append(child);
-  else if (typeof child !== "object") element.append(String(child));
-  else
+  if (Array.isArray(child)) {
+    for (const item of child) append(element, item);
+  } else if (child instanceof Attributes) {
+    child.applyTo(element);
+  } else if (child instanceof Node) {
+    element.append(child);
+  } else if (typeof child !== "object") {
+    element.append(String(child));
+  } else {
     throw new TypeError(
       "A child must be text or a node, got an object; use attrs() for attributes.",
     );
+  }
 }
 
-/** Create an element, as in `s("text.name", attrs({ x: 4 }), "A")`. Absent children are skipped. */
-export function s<Result extends SVGElement = SVGElement>(selector: string, ...children: Child[]) {
+/** Create an element from a selector such as "text.name". Absent children are skipped. */
+export function svg<Result extends SVGElement = SVGElement>(selector: string, ...children: Child[]) {
   const [tag, ...classes] = selector.split(".");
   const element = document.createElementNS("http://www.w3.org/2000/svg", tag) as Result;
   if (classes.length) element.setAttribute("class", classes.join(" "));
@@ -53,7 +63,9 @@ export function s<Result extends SVGElement = SVGElement>(selector: string, ...c
   return element;
 }
 
-export const g = (...children: Child[]) => s<SVGGElement>("g", ...children);
+export const s = svg;
+
+export const g = (...children: Child[]) => svg<SVGGElement>("g", ...children);
 
 export const path = (classes: string, d?: string, attributes?: AttributeValues) =>
   s(classes ? `path.${classes}` : "path", attrs({ d, ...attributes }));
@@ -68,7 +80,10 @@ const lastValues = new WeakMap<Element, AttributeValues>();
 /** Set an attribute, skipping the DOM write if the value is unchanged. */
 export function updateAttribute(element: Element, name: string, value: Value) {
   let values = lastValues.get(element);
-  if (!values) lastValues.set(element, (values = {}));
+  if (!values) {
+    values = {};
+    lastValues.set(element, values);
+  }
   if (values[name] === value) return;
   setAttribute(element, name, value);
   values[name] = value;

@@ -1,8 +1,14 @@
-/* The interface of a view: an SVG picture of one run, at one size, that can show any moment. */
+/*
+ * The interface of a view: an SVG picture of one run, at one size, that can show any moment.
+ *
+ * `createView` in views.ts builds one from a `Context`. The `Picture` component then calls its
+ * `draw` with a `Frame` whenever the time or the selection changes. Throughout the views, `k` is a
+ * number of steps and `u` is a time on screen, and a stop is a step at which playback rests.
+ */
 
 import type { Run } from "../scene/run.ts";
 import type { Timing } from "../scene/timing.ts";
-import type { Focus, Stop } from "../scene/types.ts";
+import type { Focus, Link, Stop } from "../scene/types.ts";
 import type { Ruler } from "../shared/text.ts";
 
 /** Pictures narrower than this, in pixels, are laid out for a phone. */
@@ -51,7 +57,7 @@ export interface Frame {
   /** Overrides the focus that follows from the step and the stops. */
   focus?: Focus;
   /** Overrides the links that are down in the run. */
-  cuts?: number[][];
+  cuts?: Link[];
 }
 
 /**

@@ -1,4 +1,9 @@
-/* Chooses and creates the view of a run. */
+/*
+ * Chooses and creates the view of a run.
+ *
+ * There are two kinds. The space-time diagram has a time axis. The network view shows one moment,
+ * with messages moving between nodes that a "board" arranges: as cards, on a ring, or as logs.
+ */
 
 import type { Run } from "../scene/run.ts";
 import { createCards } from "./cards/cards.ts";
@@ -10,11 +15,14 @@ import { SpacetimeView } from "./spacetime/spacetime.ts";
 import type { Context, View } from "./view.ts";
 
 const MAX_CARDS = 5;
+const MAX_VOTERS_AS_CARDS = 3;
 const BOARDS = { cards: createCards, ring: createRing, logs: createLogs, cluster: createCluster };
 
-function chooseBoard({ logs, n, nodes }: Run) {
-  if (logs) return "logs";
-  return n > MAX_CARDS || (n > 3 && "vote" in nodes[0]) ? "ring" : "cards";
+function chooseBoard(run: Run) {
+  if (run.logs) return "logs";
+  const countsVotes = "vote" in run.nodes[0];
+  if (run.n > MAX_CARDS || (countsVotes && run.n > MAX_VOTERS_AS_CARDS)) return "ring";
+  return "cards";
 }
 
 /** Create the view that the context asks for, or else the one that suits its run. */

@@ -1,4 +1,9 @@
-/* A node drawn as a card of its own variables. */
+/*
+ * A node drawn as a card: a header with its name and status, and a row for each of its fields.
+ *
+ * While the node is in focus (see scene/focus.ts), the card marks the fields that its latest step
+ * read or changed, and a tag on its top edge names that step. contents.ts decides its size.
+ */
 
 import { chipsText } from "../../scene/chips.ts";
 import type { Focus, NodeState, Step } from "../../scene/types.ts";
@@ -6,136 +11,158 @@ import { classes } from "../../shared/values.ts";
 import type { Box } from "../boxes.ts";
 import { createCache } from "../cache.ts";
 import { CHIP_HEIGHT, drawChips, LINE_HEIGHT } from "../chips.ts";
-import { getField, getTag, nodeButton, updateNodeButton } from "../nodes.ts";
-import { attrs, g, s, translate, updateAttributes } from "../svg.ts";
+import { getField, getTag, isFieldNamed, nodeButton, updateNodeButton } from "../nodes.ts";
+import { attrs, g, svg, translate, updateAttributes } from "../svg.ts";
 import type { Context, Frame } from "../view.ts";
-import { getBadgeWidth, getIndent, getStatus } from "./contents.ts";
-import { layOutHeader, PADDING, type CardSize, type Row } from "./contents.ts";
+import { getBadgeWidth, getIndent, getStatus, HEADER_HEIGHT, layOutHeader, PADDING, type CardSize, type Row } from "./contents.ts";
 import { drawDisk } from "./disk.ts";
 
-const MIN_TAG_ROOM = 150; // a tag may be wider than a narrow card
+export const CORNER_RADIUS = 10;
+const MIN_TAG_ROOM = 150; // A tag may be wider than a narrow card.
+
+const printField = (state: NodeState, name: string) => chipsText(getField(state, name));
 
 export class Card {
   readonly el: SVGElement;
   readonly #context: Context;
   readonly #node: number;
-  readonly #box: Box & CardSize;
+  readonly #size: CardSize;
+  /** The parts that change from step to step. */
   readonly #content = g();
   readonly #cacheContent = createCache();
 
   constructor(context: Context, node: number, box: Box & CardSize) {
     this.#context = context;
     this.#node = node;
-    this.#box = box;
-    const { x, y, width, height } = box;
+    this.#size = box;
+    const { x, y, width, height, rows } = box;
+    const headerHeight = rows.length ? HEADER_HEIGHT - 2 : HEADER_HEIGHT;
     const badgeWidth = getBadgeWidth(context, node);
     const name = context.ruler.truncate(context.run.names[node], 80, 15, 650);
     this.el = g(
       nodeButton(node),
       attrs({ transform: translate(x - width / 2, y - height / 2) }),
-      s("rect.card-frame", attrs({ width, height, rx: 10 })),
-      s("rect.card-header", attrs({ width, height: box.rows.length ? 36 : 38, rx: 10 })),
-      s("rect.card-badge", attrs({ x: 8, y: 6, width: badgeWidth, height: 26, rx: 13 })),
-      s("text.card-name", attrs({ x: 8 + badgeWidth / 2, y: 24.3 }), name),
+      svg("rect.card-frame", attrs({ width, height, rx: CORNER_RADIUS })),
+      svg("rect.card-header", attrs({ width, height: headerHeight, rx: CORNER_RADIUS })),
+      svg("rect.card-badge", attrs({ x: 8, y: 6, width: badgeWidth, height: 26, rx: 13 })),
+      svg("text.card-name", attrs({ x: 8 + badgeWidth / 2, y: 24.3 }), name),
       this.#content,
     );
   }
 
   /** Show the node after step k. If it is in focus, mark what it read and changed. */
   showStep(k: number, focus: Focus) {
-    const [context, node, { rows }] = [this.#context, this.#node, this.#box];
-    const { run } = context;
-    const state = run.states[k][node];
-    const isInFocus = focus.nodes.includes(node);
-    const steps = isInFocus ? run.steps.slice(focus.since, k) : [];
-    const last = steps.findLastIndex((step) => step.node === node);
-    const step: Step | undefined = steps[last];
-    const before = step ? run.states[focus.since + last][node] : state;
+    const context = this.#context;
+    const node = this.#node;
+    const { rows } = this.#size;
+    const state = context.run.states[k][node];
+    const { step, before } = this.#findLatestStep(k, focus);
 
-    const print = (from: NodeState, name: string) => chipsText(getField(from, name));
-    const isRead = (name: string) =>
-      step?.read?.includes(name) || focus.fields.some(([i, field]) => i === node && field === name);
-    const marks = rows.map(({ name }) =>
-      classes(print(before, name) !== print(state, name) && "changed", isRead(name) && "read"),
-    );
-    const hasNewStatus = getStatus(context, node, before) !== getStatus(context, node, state);
-    const event = getTag(focus, node) ?? (step && describeEvent(step));
-    const values = rows.map(({ name }) => `. ${name}: ${print(state, name)}`).join("");
-
-    updateAttributes(this.el, {
-      class: classes(
-        "node card-node",
-        isInFocus && "focus",
-        run.clients?.includes(node) && "client",
-        state.status === "leader" && "leader",
-      ),
-      "data-state": state.state,
-      "aria-label": `${run.names[node]}: ${state.status}${values}`,
+    const rowClasses = rows.map(({ name }) => {
+      const hasChanged = printField(before, name) !== printField(state, name);
+      const isRead = step?.read?.includes(name) || isFieldNamed(focus.fields, node, name);
+      return classes(hasChanged && "changed", isRead && "read");
     });
-    this.#cacheContent([state, hasNewStatus, event, ...marks], () =>
+    const hasNewStatus = getStatus(context, node, before) !== getStatus(context, node, state);
+    const tag = getTag(focus, node) ?? describeEvent(step);
+
+    this.#describe(state, focus);
+    this.#cacheContent([state, hasNewStatus, tag, ...rowClasses], () => {
       this.#content.replaceChildren(
         this.#drawHeader(state, hasNewStatus),
-        ...rows.map((row, i) => this.#drawRow(state, row, marks[i])),
-        ...(event ? [this.#drawEvent(event)] : []),
-      ),
-    );
+        ...rows.map((row, i) => this.#drawRow(state, row, rowClasses[i])),
+      );
+      if (tag) this.#content.append(this.#drawTag(tag));
+    });
   }
 
   draw(frame: Frame) {
     updateNodeButton(this.el, this.#node, frame);
   }
 
-  #drawHeader(state: NodeState, isNew: boolean) {
-    const [context, { width }] = [this.#context, this.#box];
-    const { chips, term, taken } = layOutHeader(context, this.#node, state);
-    const transform = translate(getBadgeWidth(context, this.#node) + 13, 9);
-    const words = drawChips(context, chips, width - taken);
-    const termChip = drawChips(context, term);
-    return g(
-      g(attrs({ class: classes("card-status", isNew && "changed"), transform }), words.el),
-      s(
-        "g.card-status",
-        attrs({ transform: translate(width - 9 - termChip.width, 9) }),
-        termChip.el,
+  /** Return the node's latest step in focus and its state before that, or else its current state. */
+  #findLatestStep(k: number, focus: Focus): { step?: Step; before: NodeState } {
+    const { steps, states } = this.#context.run;
+    const node = this.#node;
+    if (focus.nodes.includes(node)) {
+      for (let i = k - 1; i >= focus.since; i--)
+        if (steps[i].node === node) return { step: steps[i], before: states[i][node] };
+    }
+    return { before: states[k][node] };
+  }
+
+  /** Set the attributes that the stylesheet and screen readers use. */
+  #describe(state: NodeState, focus: Focus) {
+    const { run } = this.#context;
+    const node = this.#node;
+    const values = this.#size.rows.map(({ name }) => `${name}: ${printField(state, name)}`);
+    updateAttributes(this.el, {
+      class: classes(
+        "node card-node",
+        focus.nodes.includes(node) && "focus",
+        run.clients?.includes(node) && "client",
+        state.status === "leader" && "leader",
       ),
+      "data-state": state.state,
+      "aria-label": [`${run.names[node]}: ${state.status}`, ...values].join(". "),
+    });
+  }
+
+  #drawHeader(state: NodeState, hasNewStatus: boolean) {
+    const context = this.#context;
+    const { width } = this.#size;
+    const header = layOutHeader(context, this.#node, state);
+    const status = drawChips(context, header.status, width - header.takenWidth);
+    const statusClass = classes("card-status", hasNewStatus && "changed");
+    const statusLeft = getBadgeWidth(context, this.#node) + 13;
+    const term = drawChips(context, header.term);
+    const termLeft = width - 9 - term.width;
+    return g(
+      g(attrs({ class: statusClass, transform: translate(statusLeft, 9) }), status.el),
+      svg("g.card-status", attrs({ transform: translate(termLeft, 9) }), term.el),
     );
   }
 
-  #drawRow(state: NodeState, row: Row, marks: string) {
-    const [{ run }, { width }, { name, top, height }] = [this.#context, this.#box, row];
-    const [value, initial] = [state, run.nodes[this.#node]].map((from) => getField(from, name));
-    const isVolatile = !run.durable[this.#node].includes(name);
-    const isErased =
-      state.state === "crashed" && isVolatile && chipsText(value) !== chipsText(initial);
-    const options = { indent: getIndent(row), alignRight: true };
-    const shown = isErased ? [{ word: "erased" }] : value;
-    const chips = drawChips(this.#context, shown, width - 2 * PADDING, options);
-    const style = classes("field", marks, isErased && "erased");
+  #drawRow(state: NodeState, { name, top, height, isOnDisk }: Row, rowClass: string) {
+    const { width } = this.#size;
+    const isErased = this.#isErased(state, name);
+    const value = isErased ? [{ word: "erased" }] : getField(state, name);
+    const options = { indent: getIndent(name), alignRight: true };
+    const chips = drawChips(this.#context, value, width - 2 * PADDING, options);
+    const className = classes("field", rowClass, isErased && "erased");
     return g(
-      attrs({ class: style, "data-field": name, transform: translate(0, top) }),
-      s("rect", attrs({ x: 5, width: width - 10, height, rx: 6 })),
-      s("text.field-name", attrs({ x: PADDING, y: 17 }), name),
-      row.isOnDisk && g(attrs({ transform: translate(0, 12.5) }), drawDisk()),
+      attrs({ class: className, "data-field": name, transform: translate(0, top) }),
+      svg("rect", attrs({ x: 5, width: width - 10, height, rx: 6 })),
+      svg("text.field-name", attrs({ x: PADDING, y: 17 }), name),
+      isOnDisk && g(attrs({ transform: translate(0, 12.5) }), drawDisk()),
       g(attrs({ transform: translate(PADDING, (LINE_HEIGHT + 1 - CHIP_HEIGHT) / 2) }), chips.el),
     );
   }
 
-  #drawEvent(event: string) {
-    const [{ ruler }, { width }] = [this.#context, this.#box];
-    const text = ruler.truncate(event, Math.max(width - 20, MIN_TAG_ROOM), 12, 650);
+  /** Return whether a crash has lost a field's value, which a restart will reset. */
+  #isErased(state: NodeState, name: string) {
+    const { durable, nodes: initialStates } = this.#context.run;
+    if (state.state !== "crashed" || durable[this.#node].includes(name)) return false;
+    return printField(state, name) !== printField(initialStates[this.#node], name);
+  }
+
+  #drawTag(tag: string) {
+    const { ruler } = this.#context;
+    const { width } = this.#size;
+    const text = ruler.truncate(tag, Math.max(width - 20, MIN_TAG_ROOM), 12, 650);
     const tagWidth = ruler.width(text, 12, 650) + 18;
-    return s(
+    return svg(
       "g.card-event",
       attrs({ transform: translate(Math.max(0, width - 6 - tagWidth), -13) }),
-      s("rect", attrs({ width: tagWidth, height: 18, rx: 9 })),
-      s("text", attrs({ x: 9, y: 13.2 }), text),
+      svg("rect", attrs({ width: tagWidth, height: 18, rx: 9 })),
+      svg("text", attrs({ x: 9, y: 13.2 }), text),
     );
   }
 }
 
 /** Describe a step that doesn't involve a message. */
-function describeEvent({ kind, value, printed, name }: Step) {
-  if (kind === "propose") return `proposes ${printed ?? value}`;
-  if (kind === "timeout") return `${name} timeout`;
-  if (kind === "restart") return "restarts";
+function describeEvent(step?: Step) {
+  if (step?.kind === "propose") return `proposes ${step.printed ?? step.value}`;
+  if (step?.kind === "timeout") return `${step.name} timeout`;
+  if (step?.kind === "restart") return "restarts";
 }

@@ -1,15 +1,23 @@
-/* Decides what a node's card says, and how large it must be. */
+/*
+ * Decides what a node's card says, and how large it must be.
+ *
+ * A card has a header, with the node's name on a badge, its status and its term, and then a row
+ * for each field. It is measured in every state that the node is ever in, so that it keeps its
+ * size throughout the run. All lengths are in pixels.
+ */
 
 import { chipsText } from "../../scene/chips.ts";
 import type { Chips, NodeState } from "../../scene/types.ts";
 import { clamp } from "../../shared/values.ts";
 import type { Size } from "../boxes.ts";
 import { LINE_HEIGHT, measureChips, wrapChips } from "../chips.ts";
-import { getField } from "../nodes.ts";
+import { getField, listDistinctStates } from "../nodes.ts";
 import { NARROW_WIDTH, type Context } from "../view.ts";
 
 export const PADDING = 11;
-const HEADER_HEIGHT = 38;
+export const HEADER_HEIGHT = 38;
+const HEADER_SPACING = 22; // the total, around the badge and the status
+const BOTTOM_PADDING = 5;
 const NAME_CHARACTER_WIDTH = 7.6; // of the monospaced font in cards.css
 
 /** The place of a field on its card. */
@@ -26,7 +34,7 @@ export interface CardSize extends Size {
 }
 
 /** Return the width that a field's name takes. */
-export const getIndent = ({ name }: { name: string }) => name.length * NAME_CHARACTER_WIDTH + 6;
+export const getIndent = (name: string) => name.length * NAME_CHARACTER_WIDTH + 6;
 
 export const getBadgeWidth = ({ run, ruler }: Context, node: number) =>
   clamp(ruler.width(run.names[node], 15, 650) + 14, 26, 92);
@@ -35,70 +43,75 @@ export const getBadgeWidth = ({ run, ruler }: Context, node: number) =>
 export function getStatus({ run, roles, isBrief }: Context, node: number, state: NodeState) {
   if (isBrief) return "";
   if (state.state === "crashed" || state.state === "decided") return state.status;
-  const role = state.status === "leader" ? state.status : chipsText(getField(state, "role"));
-  return (
-    roles?.[node] || (role === "none" ? "" : role) || (run.clients?.includes(node) ? "client" : "")
-  );
+  if (roles?.[node]) return roles[node];
+  if (state.status === "leader") return state.status;
+  const role = chipsText(getField(state, "role"));
+  if (role && role !== "none") return role;
+  return run.clients?.includes(node) ? "client" : "";
 }
 
-/** Return the chips in a card's header, and the width of everything else in it. */
+/** Return the chips in a card's header, and the width that everything but the status takes. */
 export function layOutHeader(context: Context, node: number, state: NodeState) {
-  const status = getStatus(context, node, state);
-  const [, verb, value] = status.match(/^(decided) (.*)/s) ?? [];
-  const chips: Chips = verb ? [{ word: verb }, value] : [{ word: status }];
-  const hasRow = listFields(context, node).some(({ name }) => name === "current_term");
-  const terms = hasRow ? [] : getField(state, "current_term");
-  const term = terms.map((term) => ({
-    word: (context.width < NARROW_WIDTH ? "T" : "term ") + term,
-  }));
-  const termWidth = term.length && measureChips(context.ruler, term) + 8;
-  return { chips, term, taken: getBadgeWidth(context, node) + 22 + termWidth };
+  const words = getStatus(context, node, state);
+  const decision = words.match(/^decided (?<value>.*)/s)?.groups?.value;
+  const status: Chips = decision === undefined ? [{ word: words }] : [{ word: "decided" }, decision];
+  const term = getTermChips(context, node, state);
+  const termWidth = term.length ? measureChips(context.ruler, term) + 8 : 0;
+  return { status, term, takenWidth: getBadgeWidth(context, node) + HEADER_SPACING + termWidth };
 }
 
-const listStates = ({ run }: Context, node: number) =>
-  new Set(run.states.map((states) => states[node]));
+/** Return the header's words for a node's term, unless the term has a row of its own. */
+function getTermChips(context: Context, node: number, state: NodeState): Chips {
+  if (listFields(context, node).includes("current_term")) return [];
+  const prefix = context.width < NARROW_WIDTH ? "T" : "term ";
+  return getField(state, "current_term").map((term) => ({ word: prefix + term }));
+}
 
-const getMaximum = (context: Context, node: number, measure: (state: NodeState) => number) =>
-  Math.max(...[...listStates(context, node)].map(measure));
-
-const listFields = ({ run, fields }: Context, node: number) =>
-  (fields?.[node] ?? run.shown[node])
-    .filter((name) => name !== "role") // it is in the header
-    .filter((name) => run.nodes[node].fields.some((field) => field[0] === name))
-    .map((name) => ({ name, isOnDisk: run.hasCrashes && run.durable[node].includes(name) }));
+/** Return the names of the fields that get a row. The role doesn't, since it is in the header. */
+function listFields({ run, fields }: Context, node: number) {
+  const chosen = fields?.[node] ?? run.shown[node];
+  const exists = (name: string) => run.nodes[node].fields.some(([field]) => field === name);
+  return chosen.filter((name) => name !== "role" && exists(name));
+}
 
 /** Return the width that a node's card needs for nothing to wrap at any step. */
-export function measureRow(context: Context, node: number) {
-  const [{ ruler }, fields] = [context, listFields(context, node)];
-  const widest = getMaximum(context, node, (state) => {
-    const { chips, taken } = layOutHeader(context, node, state);
-    const rows = fields.map((row) =>
-      measureChips(ruler, getField(state, row.name), getIndent(row)),
-    );
-    return Math.max(
-      taken + measureChips(ruler, chips) + 2,
-      ...rows.map((row) => row + 2 * PADDING),
-    );
-  });
+export function measureNaturalWidth(context: Context, node: number) {
+  const { run, ruler } = context;
+  const names = listFields(context, node);
+  let widest = 0;
+  for (const state of listDistinctStates(run, node)) {
+    const { status, takenWidth } = layOutHeader(context, node, state);
+    widest = Math.max(widest, takenWidth + measureChips(ruler, status) + 2);
+    for (const name of names) {
+      const rowWidth = measureChips(ruler, getField(state, name), getIndent(name));
+      widest = Math.max(widest, rowWidth + 2 * PADDING);
+    }
+  }
   return Math.ceil(widest);
 }
 
-/** Return the size that a node's card needs at every step of the run, and the place of each field. */
-export function measureCard(context: Context, node: number, min: number, max: number): CardSize {
-  const { ruler } = context;
-  const width = Math.min(max, Math.max(min, measureRow(context, node)));
-  const headerLines = getMaximum(context, node, (state) => {
-    const { chips, taken } = layOutHeader(context, node, state);
-    return wrapChips(ruler, chips, width - taken).length;
-  });
-  const rows: Row[] = [];
+/** Return the size that a node's card needs at every step, and the place of each field. */
+export function measureCard(context: Context, node: number, minWidth: number, maxWidth: number): CardSize {
+  const { run, ruler } = context;
+  const width = Math.min(maxWidth, Math.max(minWidth, measureNaturalWidth(context, node)));
+  const states = listDistinctStates(run, node);
+
+  function countHeaderLines(state: NodeState) {
+    const { status, takenWidth } = layOutHeader(context, node, state);
+    return wrapChips(ruler, status, width - takenWidth).length;
+  }
+  const countRowLines = (state: NodeState, name: string) =>
+    wrapChips(ruler, getField(state, name), width - 2 * PADDING, getIndent(name)).length;
+
+  const headerLines = Math.max(...states.map(countHeaderLines));
   let top = HEADER_HEIGHT + (headerLines - 1) * LINE_HEIGHT;
-  for (const field of listFields(context, node)) {
-    const wrap = (state: NodeState) =>
-      wrapChips(ruler, getField(state, field.name), width - 2 * PADDING, getIndent(field));
-    const height = getMaximum(context, node, (state) => wrap(state).length) * LINE_HEIGHT + 1;
-    rows.push({ ...field, top, height });
+  const rows: Row[] = [];
+  for (const name of listFields(context, node)) {
+    const lines = Math.max(...states.map((state) => countRowLines(state, name)));
+    const height = lines * LINE_HEIGHT + 1;
+    const isOnDisk = run.hasCrashes && run.durable[node].includes(name);
+    rows.push({ name, top, height, isOnDisk });
     top += height + 1;
   }
-  return { width, height: top + (rows.length ? 5 : 0), rows };
+  return { width, height: rows.length ? top + BOTTOM_PADDING : top, rows };
 }

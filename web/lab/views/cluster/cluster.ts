@@ -1,10 +1,14 @@
-/* The board for a cluster: the servers on a ring, beside their logs or, on a phone, above them. */
+/*
+ * The board (see network/board.ts) for a Raft cluster: the servers on a ring, beside their logs
+ * or, on a phone, above them. It joins a ring and a log panel, and shortens the messages' labels.
+ */
 
 import { chipsText, isWord } from "../../scene/chips.ts";
 import type { Message, NodeState } from "../../scene/types.ts";
 import { clamp } from "../../shared/values.ts";
-import { drawKey } from "../logs/logs.ts";
+import { drawKey } from "../logs/key.ts";
 import { createLogPanel, NAME_WIDTH } from "../logs/panel.ts";
+import { findLastIndex } from "../logs/table.ts";
 import type { Board, PillText } from "../network/board.ts";
 import { getField } from "../nodes.ts";
 import { createRing, WIDE_WIDTH } from "../ring/ring.ts";
@@ -22,8 +26,7 @@ const MAX_COLUMNS = 8;
 
 export function createCluster(context: Context): Board {
   const { run, width, maxHeight } = context;
-  const longest = run.logs!.changes.reduce((most, [, , index]) => Math.max(most, index), 0);
-  const maxColumns = clamp(longest, MIN_COLUMNS, MAX_COLUMNS);
+  const maxColumns = clamp(findLastIndex(run.logs!.changes), MIN_COLUMNS, MAX_COLUMNS);
   const roomBeside = width - WIDE_WIDTH - MARGIN;
   const isBeside = roomBeside >= NAME_WIDTH + maxColumns * PITCH.min;
   const room = isBeside ? roomBeside : width - 2 * MARGIN;
@@ -70,16 +73,17 @@ export function createCluster(context: Context): Board {
 }
 
 /** Reduce a message to the entries that it carries, or else to its answer, or else to its name. */
-function abbreviate(m: Message): PillText {
-  const term = m.value ? [m.value] : [];
-  const entries = getField(m, "entries");
-  if (entries.every(isWord) && entries.length) return { label: "heartbeat", content: term };
+function abbreviate(message: Message): PillText {
+  const term = message.value ? [m.value] : [];
+  const entries = getField(message, "entries");
+  const isEmptyList = entries.length > 0 && entries.every(isWord); // It prints as a word.
+  if (isEmptyList) return { label: "heartbeat", content: term };
   if (entries.length) return { label: "", content: entries };
-  const [vote] = getField(m, "vote_granted");
+  const [vote] = getField(message, "vote_granted");
   if (vote) return { label: vote === "True" ? "vote" : "no vote", content: term };
-  const [success] = getField(m, "success");
+  const [success] = getField(message, "success");
   if (success) return { label: success === "True" ? "yes" : "no", content: term };
-  return { label: m.label, content: term };
+  return { label: message.label, content: term };
 }
 
 /** A server has the color of its term, like the entries of that term. */

@@ -1,90 +1,77 @@
-/* The board for replicated logs: a row for each server, with the entries aligned by index. */
+/*
+ * The board (see network/board.ts) for replicated logs: a row for each node, with the entries
+ * aligned by index.
+ *
+ * From left to right, a row has the node's card, its log, and a margin in which messages arc from
+ * row to row. If the margin is too narrow for the messages' pills, they are listed in a "dock"
+ * under the table. All lengths are in pixels.
+ */
 
 import { clamp } from "../../shared/values.ts";
-import { Card } from "../cards/card.ts";
-import { measureCard, measureRow } from "../cards/contents.ts";
-import { drawDisk } from "../cards/disk.ts";
+import type { Size } from "../boxes.ts";
+import { Card, CORNER_RADIUS } from "../cards/card.ts";
+import { measureCard, measureNaturalWidth } from "../cards/contents.ts";
+import { shiftCurve, type Curve } from "../curves.ts";
 import type { Board } from "../network/board.ts";
-import { attrs, g, s, translate } from "../svg.ts";
+import { g } from "../svg.ts";
 import type { Context } from "../view.ts";
-import { createTable } from "./table.ts";
+import { drawKey } from "./key.ts";
+import { createTable, findLastIndex } from "./table.ts";
 
 const WIDE_WIDTH = 560;
-const HEADING_HEIGHT = 48;
+const HEADING_HEIGHT = 48; // for the key and the indexes
 const LABEL_HEIGHT = 38; // under the table, for an outline's label
+const BOTTOM_MARGIN = 8;
 const MAX_DOCK_HEIGHT = 72; // for two pills, besides the label
-const MIN_GAP = 11; // between rows
+const ROW_GAP = { cramped: 6, min: 11, maxForMany: 16, maxForFew: 26 };
 const MIN_CARD_WIDTH = 132;
-const PILL_ROOM = 190; // the narrowest margin that has pills in it
-const ARC_ROOM = 26; // the narrowest margin
-const CELL = { height: 38, min: 16, max: 104, ideal: 86 }; // widths include the gap
-const MAX_COLUMNS = 16; // as in logs.py
+const MAX_CARD_SHARE = 0.47; // of the picture's width
+const MARGIN_WIDTH = { forArcs: 26, forPills: 190 }; // the least
+const MAX_ARC_REACH = 170;
+const ENTRY_HEIGHT = 38;
+/** The width of a column, including the gap to the next. */
+const PITCH = { min: 16, legible: 30, comfortable: 48, ideal: 86, max: 104 };
+const COLUMNS = { min: 2, max: 16 }; // as in logs.py
 /** A row shows these fields in its own way. */
 const BUILT_IN_FIELDS = ["log", "accepted", "current_term", "commit_index"];
 
 export function createLogs(context: Context): Board {
-  const { run, width, maxHeight } = context;
-  const { servers } = run.logs!;
-  const edge = width < WIDE_WIDTH ? 6 : 16;
-  const fields = run.shown.map((shown, node) =>
-    (context.fields?.[node] ?? (servers.includes(node) ? [] : shown)).filter(
-      (name) => !BUILT_IN_FIELDS.includes(name),
-    ),
-  );
-  const layOut = (isBrief: boolean) => {
-    const cardContext = { ...context, fields, isBrief };
-    const widest = Math.max(...run.names.map((_, i) => measureRow(cardContext, i)));
-    const cardWidth = Math.min(Math.max(widest, isBrief ? 0 : MIN_CARD_WIDTH), 0.47 * width);
-    const left = edge + cardWidth + edge / 2 + 6;
-    return { cardContext, cardWidth, left, ...fitColumns(context, width - left) };
-  };
-  // The entries matter more than the words on the cards.
-  const full = layOut(false);
-  const { cardContext, cardWidth, left, columns, pitch, isDocked } =
-    full.isTight && width < WIDE_WIDTH ? layOut(true) : full;
-  const sizes = run.names.map((_, node) => measureCard(cardContext, node, cardWidth, cardWidth));
+  const { run, width } = context;
+  const fields = listCardFields(context);
+  const { cardContext, edge, cardWidth, left, columns, pitch, isDocked } = divideWidth({ ...context, fields });
   const right = left + columns * pitch;
+  const sizes = run.names.map((_, node) => measureCard(cardContext, node, cardWidth, cardWidth));
+  const { top, gap, dockHeight, hasKey } = divideHeight(context, sizes, isDocked);
 
-  const rows = sizes.reduce((sum, { height }) => sum + height, LABEL_HEIGHT + 8);
-  // If two tables share a phone's screen, they do without the key and the room for more pills.
-  const spare = maxHeight - rows - HEADING_HEIGHT - MIN_GAP * (run.n - 1);
-  const isCramped = spare < 0;
-  const top = isCramped ? HEADING_HEIGHT / 2 : HEADING_HEIGHT;
-  const dock = isDocked ? clamp(spare, 0, MAX_DOCK_HEIGHT) : 0;
-  const gap = isCramped ? 6 : Math.min(MIN_GAP + (spare - dock) / run.n, run.n > 3 ? 16 : 26);
   let bottom = top - gap;
-  const boxes = sizes.map((size) => {
+  const boxes = [];
+  for (const size of sizes) {
     bottom += gap + size.height;
-    return { ...size, x: edge + cardWidth / 2, y: bottom - size.height / 2 };
-  });
+    boxes.push({ ...size, x: edge + cardWidth / 2, y: bottom - size.height / 2 });
+  }
   const cards = boxes.map((box, node) => new Card(cardContext, node, box));
-  const getRowY = (node: number) => boxes[node].y - boxes[node].height / 2 + CELL.height / 2;
-
-  const table = createTable(context, { left, top, columns, pitch, height: CELL.height, getRowY });
+  const rowYs = boxes.map(({ y, height }) => y - height / 2 + ENTRY_HEIGHT / 2);
+  const getRowY = (node: number) => rowYs[node];
+  const table = createTable(context, { left, top, columns, pitch, height: ENTRY_HEIGHT, getRowY });
   const entries = g();
-  const height = bottom + LABEL_HEIGHT + 8 + dock;
+
   return {
     name: "cl-logs",
-    el: g(!isCramped && drawKey(context, edge, run.hasCrashes), cards.map(({ el }) => el), entries), // prettier-ignore
+    el: g(
+      hasKey && drawKey(context, edge, { mentionsDisk: run.hasCrashes }),
+      cards.map((card) => card.el),
+      entries,
+    ),
     width,
-    height,
+    height: bottom + LABEL_HEIGHT + BOTTOM_MARGIN + dockHeight,
     scale: 1,
     boxes,
-    radius: 10,
+    radius: CORNER_RADIUS,
     fields: fields.map((names) => [...names, ...BUILT_IN_FIELDS]),
     obstacles: [{ x: right / 2, y: bottom / 2, width: right + 16, height: bottom }],
     maxCopies: 1,
     maxPillWidth: isDocked ? width - 12 : width - right - 24,
-    getRoute(from, to) {
-      // Messages down the table take the inner lane, and those that go up the outer one.
-      const [y0, y1, down] = [getRowY(from), getRowY(to), Math.sign(to - from)];
-      const reach =
-        (0.5 + 0.1 * Math.min(Math.abs(to - from), 4) - 0.1 * down) * (width - right - 12);
-      const x = right + 4;
-      return [x, y0 + 7 * down, x + 2 * Math.min(reach, 170), (y0 + y1) / 2, x, y1 - 7 * down].map(
-        (value, i) => value + (i % 2) * 4 * down,
-      );
-    },
+    getRoute: (from, to) => planArc(from, to, rowYs, { left: right, right: width }),
     labelY: bottom + LABEL_HEIGHT / 2 + 6,
     table: { getCell: table.getCell, dockTop: isDocked ? bottom + 12 : undefined },
     showStep(k, focus) {
@@ -95,37 +82,72 @@ export function createLogs(context: Context): Board {
   };
 }
 
-/** Choose how many columns to show and how wide, and whether that leaves room for pills beside them. */
-function fitColumns({ run: { logs }, ruler }: Context, space: number) {
-  const longest = logs!.changes.reduce((most, [, , index]) => Math.max(most, index), 2);
-  const columns = Math.min(longest, MAX_COLUMNS, Math.floor((space - ARC_ROOM) / CELL.min));
-  const widest = Math.max(
-    0,
-    ...logs!.changes.map(([, , , , text = ""]) => ruler.width(text, 13, 650)),
-  );
-  const isDocked = columns * clamp(widest + 14, 48, CELL.max) + PILL_ROOM > space;
-  const room = space - (isDocked ? ARC_ROOM : PILL_ROOM);
-  const pitch = Math.min(clamp(widest + 18, CELL.ideal, CELL.max), room / columns);
-  return { columns, pitch, isDocked, isTight: pitch < Math.max(widest + 6, 30) };
+/** Return the fields on each node's card. A server has none, unless the author asks for some. */
+function listCardFields({ run, fields }: Context) {
+  return run.shown.map((shown, node) => {
+    const defaults = run.logs!.servers.includes(node) ? [] : shown;
+    return (fields?.[node] ?? defaults).filter((name) => !BUILT_IN_FIELDS.includes(name));
+  });
 }
 
-/** Say what solid and pale entries mean and, with `showsDisk`, whether the logs are on disk. */
-export function drawKey({ run: { logs, durable }, ruler }: Context, x: number, showsDisk = false) {
-  const { servers, words } = logs!;
-  const swatch = (style: string) =>
-    g(
-      attrs({ class: style, "data-slot": 1 }),
-      s("rect", attrs({ x: -6, y: -6, width: 12, height: 12, rx: 3 })),
-    );
-  const items: [Element, string][] = [
-    [swatch("swatch committed"), words[1]],
-    [swatch("swatch"), "not known yet"],
-  ];
-  if (showsDisk && durable[servers[0]].includes("log"))
-    items.push([drawDisk(), "logs are on disk"]);
-  return items.map(([sign, text]) => {
-    const transform = translate(x + 8, 14);
-    x += ruler.width(text, 12) + 30;
-    return s("g.key", attrs({ transform }), sign, s("text", attrs({ x: 11, y: 4.5 }), text));
-  });
+/** Share the width among the cards, the entries and the margin. */
+function divideWidth(context: Context) {
+  const { run, width } = context;
+  const isNarrow = width < WIDE_WIDTH;
+  const edge = isNarrow ? 6 : 16;
+
+  function tryCards(cardContext: Context, minWidth: number) {
+    const widest = Math.max(...run.names.map((_, node) => measureNaturalWidth(cardContext, node)));
+    const cardWidth = Math.min(Math.max(widest, minWidth), MAX_CARD_SHARE * width);
+    const left = edge + cardWidth + edge / 2 + 6;
+    return { cardContext, edge, cardWidth, left, ...fitColumns(context, width - left) };
+  }
+  const withStatus = tryCards({ ...context, isBrief: false }, MIN_CARD_WIDTH);
+  // The entries matter more than the words on the cards.
+  if (isNarrow && withStatus.isTight) return tryCards({ ...context, isBrief: true }, 0);
+  return withStatus;
+}
+
+/** Choose the number and width of the columns, and whether that leaves pills to the dock. */
+function fitColumns({ run, ruler }: Context, space: number) {
+  const { changes } = run.logs!;
+  const needed = Math.max(findLastIndex(changes), COLUMNS.min);
+  const fitting = Math.floor((space - MARGIN_WIDTH.forArcs) / PITCH.min);
+  const columns = Math.min(needed, COLUMNS.max, fitting);
+  const commands = changes.map(([_step, _node, _index, _stamp, command = ""]) => command);
+  const textWidth = Math.max(0, ...commands.map((command) => ruler.width(command, 13, 650)));
+
+  const comfortablePitch = clamp(textWidth + 14, PITCH.comfortable, PITCH.max);
+  const isDocked = columns * comfortablePitch + MARGIN_WIDTH.forPills > space;
+  const room = space - (isDocked ? MARGIN_WIDTH.forArcs : MARGIN_WIDTH.forPills);
+  const pitch = Math.min(clamp(textWidth + 18, PITCH.ideal, PITCH.max), room / columns);
+  return { columns, pitch, isDocked, isTight: pitch < Math.max(textWidth + 6, PITCH.legible) };
+}
+
+/** Share the height that the cards leave among the heading, the dock and the gaps between rows. */
+function divideHeight({ maxHeight }: Context, cards: Size[], isDocked: boolean) {
+  const taken = cards.reduce((sum, { height }) => sum + height, LABEL_HEIGHT + BOTTOM_MARGIN);
+  const spare = maxHeight - taken - HEADING_HEIGHT - ROW_GAP.min * (cards.length - 1);
+  // If two tables share a phone's screen, they do without the key and the room for more pills.
+  if (spare < 0) return { top: HEADING_HEIGHT / 2, gap: ROW_GAP.cramped, dockHeight: 0, hasKey: false };
+
+  const dockHeight = isDocked ? Math.min(spare, MAX_DOCK_HEIGHT) : 0;
+  const maxGap = cards.length > 3 ? ROW_GAP.maxForMany : ROW_GAP.maxForFew;
+  const gap = Math.min(ROW_GAP.min + (spare - dockHeight) / cards.length, maxGap);
+  return { top: HEADING_HEIGHT, gap, dockHeight, hasKey: true };
+}
+
+/** Return the arc from one row to another, through the margin to the right of the table. */
+function planArc(from: number, to: number, rowYs: number[], margin: { left: number; right: number }): Curve {
+  const direction = Math.sign(to - from); // 1 is down
+  // Longer trips swing out farther, and those that go up take the outer lane.
+  const share = 0.5 + 0.1 * Math.min(Math.abs(to - from), 4) - 0.1 * direction;
+  const reach = Math.min(share * (margin.right - margin.left - 12), MAX_ARC_REACH);
+  const x = margin.left + 4;
+  const arc = {
+    start: { x, y: rowYs[from] + 7 * direction },
+    control: { x: x + 2 * reach, y: (rowYs[from] + rowYs[to]) / 2 },
+    end: { x, y: rowYs[to] - 7 * direction },
+  };
+  return shiftCurve(arc, 0, 4 * direction); // so that a reply doesn't start where its request ends
 }

@@ -1,107 +1,149 @@
-/* The entries of replicated logs, aligned by index. */
+/*
+ * Draws the entries of replicated logs as a table: a row for each server and a column for each
+ * index. If the logs are too long for it, the table shows the latest indexes.
+ *
+ * A scene lists the changes to the logs, and the table replays them up to the step that it draws.
+ * logs.ts and panel.ts decide where the table goes. All lengths are in pixels.
+ */
 
 import { findSlot } from "../../scene/chips.ts";
 import type { Focus, LogChange } from "../../scene/types.ts";
 import { classes } from "../../shared/values.ts";
 import { enclose, type Box } from "../boxes.ts";
-import { attrs, g, s, translate } from "../svg.ts";
+import { isFieldNamed } from "../nodes.ts";
+import { attrs, g, svg, translate } from "../svg.ts";
 import type { Context } from "../view.ts";
+
+/** The least width of a column that has each of these. */
+const MIN_PITCH = { forWord: 56, forWideGap: 30, forTwoDigits: 19 };
+/** The least width of an entry that has each of these. */
+const MIN_WIDTH = { forLargeFont: 56, forTruncatedCommand: 42, forTermPrefix: 22 };
+const LINE_HEIGHT = 16;
 
 type TableContext = Pick<Context, "run" | "ruler">;
 
-/** In pixels. `pitch` is the width of a column, and `height` that of an entry. */
 interface Grid {
   left: number;
   top: number;
   columns: number;
+  /** The width of a column. */
   pitch: number;
+  /** The height of an entry. */
   height: number;
   getRowY(node: number): number;
 }
 
-const isSnapshot = (change?: LogChange) => change?.[4] === "snapshot" && !change[3];
-
-/** Create a table that shows the latest entries. */
-export function createTable(context: TableContext, grid: Grid) {
-  const { servers, words, changes } = context.run.logs!;
-  const { left, top, columns, pitch, height, getRowY } = grid;
-
-  /** Return the first index in view after step k. */
-  const findFirst = (k: number) =>
-    changes.reduce((most, [step, , i]) => (step <= k ? Math.max(most, i - columns + 1) : most), 1);
-  const getCell = (node: number, column: number): Box => ({
-    x: left + (column + 0.5) * pitch,
-    y: getRowY(node),
-    width: pitch - (pitch < 30 ? 2 : 7),
-    height: height,
-  });
-
-  /** Draw the entries after step k, and outline those that are named. */
-  function draw(k: number, named: Focus["fields"] = []) {
-    const first = findFirst(k);
-    const entries = new Map<string, LogChange>();
-    for (const change of changes)
-      if (change[0] <= k) entries.set(`${change[1]} ${change[2]}`, change);
-    return Array.from({ length: columns }, (_, column) => {
-      const index = first + column;
-      const heading = column || pitch < 56 ? index : `${words[0]} ${index}`;
-      const cells = servers.map((node) => {
-        const isNamed = named.some(([i, name]) => i === node && name === `log[${index}]`);
-        const [change, next] = [index, index + 1].map((i) => entries.get(`${node} ${i}`));
-        if (!isSnapshot(change)) return drawEntry(context, getCell(node, column), change, isNamed);
-        // One bar covers all the entries that a snapshot has replaced.
-        const bar = enclose([getCell(node, 0), getCell(node, column)]);
-        return !isSnapshot(next) && drawEntry(context, bar, change, isNamed);
-      });
-      const isNumbered = pitch > 19 || index < 10 || index % 2;
-      return g(
-        isNumbered && s("text.index", attrs({ x: getCell(0, column).x, y: top - 8 }), heading),
-        cells,
-      );
-    });
-  }
-
-  return {
-    draw,
-    getCell(node: number, index: number, k: number) {
-      const column = index - findFirst(k);
-      return column >= 0 && column < columns ? getCell(node, column) : undefined;
-    },
-  };
+/** What a server has at an index. Without a `command`, the entry has been removed. */
+interface Entry {
+  node: number;
+  index: number;
+  /** Its term or ballot, such as "T2". */
+  stamp: string;
+  command?: string;
+  isCommitted?: boolean;
 }
 
-/** Draw an entry, or the empty place for one. A narrow entry shows only its term. */
-function drawEntry(
-  { run, ruler }: TableContext,
-  box: Box,
-  change: LogChange | undefined,
-  isNamed: boolean,
-) {
-  const [, node = 0, index, stamp = "", command, isCommitted] = change ?? [];
+const isSnapshot = (entry?: Entry) => entry?.command === "snapshot" && !entry.stamp;
+
+/** Return the highest index that any log has had, up to step k. */
+export function findLastIndex(changes: LogChange[], k = Infinity) {
+  let last = 0;
+  for (const [step, _node, index] of changes) if (step <= k) last = Math.max(last, index);
+  return last;
+}
+
+/** Return a function that looks up an entry as it is after step k. */
+function replayChanges(changes: LogChange[], k: number) {
+  const entries = new Map<string, Entry>();
+  for (const [step, node, index, stamp = "", command, isCommitted] of changes)
+    if (step <= k) entries.set(`${node} ${index}`, { node, index, stamp, command, isCommitted });
+  return (node: number, index: number) => entries.get(`${node} ${index}`);
+}
+
+export function createTable(context: TableContext, grid: Grid) {
+  const { servers, words, changes } = context.run.logs!;
+  const [indexWord] = words;
+  const { left, top, columns, pitch, height, getRowY } = grid;
+
+  const findFirstVisibleIndex = (k: number) => Math.max(findLastIndex(changes, k) - columns + 1, 1);
+  const getColumnX = (column: number) => left + (column + 0.5) * pitch;
+
+  function getBox(node: number, column: number): Box {
+    const gap = pitch < MIN_PITCH.forWideGap ? 2 : 7;
+    return { x: getColumnX(column), y: getRowY(node), width: pitch - gap, height };
+  }
+
+  function drawHeading(column: number, index: number) {
+    const isSkipped = pitch <= MIN_PITCH.forTwoDigits && index >= 10 && index % 2 === 0;
+    if (isSkipped) return null;
+    const text = column === 0 && pitch >= MIN_PITCH.forWord ? `${indexWord} ${index}` : index;
+    return svg("text.index", attrs({ x: getColumnX(column), y: top - 8 }), text);
+  }
+
+  /** Draw the columns after step k, and outline the entries that a caption names. */
+  function draw(k: number, namedFields: Focus["fields"] = []) {
+    const getEntry = replayChanges(changes, k);
+    const firstIndex = findFirstVisibleIndex(k);
+
+    function drawCell(node: number, column: number) {
+      const index = firstIndex + column;
+      const entry = getEntry(node, index);
+      const isNamed = isFieldNamed(namedFields, node, `log[${index}]`);
+      if (!isSnapshot(entry)) return drawEntry(context, getBox(node, column), entry, isNamed);
+      // One bar covers all the entries that a snapshot has replaced. The last of them draws it.
+      if (isSnapshot(getEntry(node, index + 1))) return null;
+      return drawEntry(context, enclose([getBox(node, 0), getBox(node, column)]), entry, isNamed);
+    }
+    return Array.from({ length: columns }, (_, column) =>
+      g(drawHeading(column, firstIndex + column), servers.map((node) => drawCell(node, column))),
+    );
+  }
+
+  /** Return the box of an entry after step k, if its column is in view. */
+  function getCell(node: number, index: number, k: number) {
+    const column = index - findFirstVisibleIndex(k);
+    return column >= 0 && column < columns ? getBox(node, column) : undefined;
+  }
+
+  return { draw, getCell };
+}
+
+/** Draw an entry, or the empty place for one. */
+function drawEntry(context: TableContext, box: Box, entry: Entry | undefined, isNamed: boolean) {
+  const { run } = context;
   const { width, height } = box;
-  const hasEntry = command !== undefined;
-  const size = width < 56 ? 12 : 13;
-  const isNarrow = width < 42 && ruler.width(command ?? "", size, 650) > width - 3;
-  const brief = stamp && width < 22 ? stamp.replace(/^T/, "") : stamp;
-  const lines = isNarrow ? [brief] : [brief, ruler.truncate(command ?? "", width - 3, size, 650)];
-  const shown = lines.filter(Boolean);
-  const description = `${stamp} ${command}, ${isCommitted ? "committed" : "not known to be committed"}`;
+  const { stamp = "", command, isCommitted } = entry ?? {};
+  const isEmpty = command === undefined;
+  const fontSize = width < MIN_WIDTH.forLargeFont ? 12 : 13;
+  const lines = fitText(context, stamp, command ?? "", width, fontSize);
+
+  function drawLine(line: string, row: number) {
+    const y = 4.5 + LINE_HEIGHT * row - (LINE_HEIGHT / 2) * (lines.length - 1);
+    return svg(row === 0 && stamp ? "text.stamp" : "text", attrs({ y }), line);
+  }
   return g(
     attrs({
-      class: classes("entry", !hasEntry && "empty", isCommitted && "committed", isNamed && "named"),
-      "data-slot": hasEntry ? findSlot(run, [stamp, command]) : null,
-      "font-size": size,
+      class: classes("entry", isEmpty && "empty", isCommitted && "committed", isNamed && "named"),
+      "data-slot": isEmpty ? null : findSlot(run, [stamp, command]),
+      "font-size": fontSize,
       transform: translate(box.x, box.y),
     }),
-    hasEntry &&
-      attrs({ role: "img", "aria-label": `${run.names[node]}, index ${index}: ${description}` }),
-    s("rect", attrs({ x: -width / 2, y: -height / 2, width, height, rx: Math.min(6, width / 4) })),
-    shown.map((line, row) =>
-      s(
-        row === 0 && stamp ? "text.stamp" : "text",
-        attrs({ y: 4.5 + 16 * row - 8 * (shown.length - 1) }),
-        line,
-      ),
-    ),
+    !isEmpty && attrs({ role: "img", "aria-label": describeEntry(run.names, entry!) }),
+    svg("rect", attrs({ x: -width / 2, y: -height / 2, width, height, rx: Math.min(6, width / 4) })),
+    lines.map(drawLine),
   );
+}
+
+/** Return the lines of text in an entry. A narrow one shows only its term. */
+function fitText({ ruler }: TableContext, stamp: string, command: string, width: number, fontSize: number) {
+  const room = width - 3;
+  const lines = [width < MIN_WIDTH.forTermPrefix ? stamp.replace(/^T/, "") : stamp];
+  if (width >= MIN_WIDTH.forTruncatedCommand || ruler.width(command, fontSize, 650) <= room)
+    lines.push(ruler.truncate(command, room, fontSize, 650));
+  return lines.filter(Boolean);
+}
+
+function describeEntry(names: string[], { node, index, stamp, command, isCommitted }: Entry) {
+  const status = isCommitted ? "committed" : "not known to be committed";
+  return `${names[node]}, index ${index}: ${stamp} ${command}, ${status}`;
 }

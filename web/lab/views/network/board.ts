@@ -1,4 +1,10 @@
-/* A board arranges and draws the nodes. The network view adds the messages and the outlines. */
+/*
+ * The interface of a board: the part of the network view that arranges and draws the nodes.
+ *
+ * There are four: cards, a ring, a table of logs, and a cluster. A board tells the network view
+ * where the nodes are and where there is room, and the view adds the rest: messages, each with a
+ * "pill" that labels it, and outlines around groups of nodes. All lengths are in pixels.
+ */
 
 import type { Focus, Message } from "../../scene/types.ts";
 import type { Box, Size } from "../boxes.ts";
@@ -34,13 +40,14 @@ export interface Board extends Size {
   getBorder?(group: number[]): Curve | undefined;
   maxPillWidth: number;
   /** Return a shorter text for a pill, if the board has no room for whole messages. */
-  abbreviate?(m: Message): PillText;
+  abbreviate?(message: Message): PillText;
   /** A broadcast to more nodes than this has one pill. */
   maxCopies: number;
   /** Present if the nodes are the rows of a table. */
   table?: Table;
   /** Show the nodes after step k. */
   showStep(k: number, focus: Focus): void;
+  /** Update what can change between steps, such as which node is selected. */
   draw(frame: Frame): void;
 }
 

@@ -1,9 +1,12 @@
-/* Leads the eye to a node: a ring that runs down before its timer fires, and a ripple when it changes. */
+/*
+ * Leads the eye to a node: a ring that runs down before its timer fires, and a ripple when it
+ * changes. Both are redrawn on every frame, for the time on screen `u`, which is during step `k`.
+ */
 
 import type { Run } from "../../scene/run.ts";
 import { hasClock, RUN_DOWN, SETTLE, type Timing } from "../../scene/timing.ts";
-import type { Field, NodeState } from "../../scene/types.ts";
-import { classes, isMotionAllowed, ramp, round } from "../../shared/values.ts";
+import type { NodeState, Timer } from "../../scene/types.ts";
+import { classes, easeOut, isMotionAllowed, ramp, round } from "../../shared/values.ts";
 import type { Box } from "../boxes.ts";
 import { mix } from "../curves.ts";
 import { attrs, g, path, setChildren, updateAttributes } from "../svg.ts";
@@ -11,78 +14,112 @@ import type { Context } from "../view.ts";
 import type { Board } from "./board.ts";
 import type { Leg } from "./trips.ts";
 
-const RIPPLE_REACH = 14; // pixels
+// In pixels from a node.
+const RING_GAP = { row: 3, other: 4.5 };
+const RIPPLE = { start: 2, reach: 14 };
 
 /** Return a rounded outline at a distance from a box, which starts at the top and runs clockwise. */
 function surround({ x, y, width, height }: Box, radius: number, gap: number) {
-  const [w, h] = [width / 2 - radius, height - 2 * radius].map(round);
+  const halfTop = round(width / 2 - radius);
+  const side = round(height - 2 * radius);
   const r = round(radius + gap);
   const turn = (dx: number, dy: number) => `a${r} ${r} 0 0 1 ${dx * r} ${dy * r}`;
-  const right = `h${w}${turn(1, 1)}v${h}${turn(-1, 1)}`;
-  const left = `h${-2 * w}${turn(-1, -1)}v${-h}${turn(1, -1)}`;
-  return `M${round(x)} ${round(y - height / 2 - gap)}${right}${left}Z`;
-}
-
-/** Unless detailed, timers matter only if one fires, and until a decision. A script of a log has too many. */
-const isTimerRelevant = ({ run, isDetailed }: Context, { state }: NodeState) =>
-  isDetailed || (run.hasTimeouts && !(run.logs && run.seed === null) && state !== "decided");
-
-/** Return the simulated time at time u, which is during step k. It stands still around a stop. */
-function getClock({ T }: Run, { U }: Timing, { a, b }: Leg, k: number, u: number) {
-  return k < b.k ? mix(T[k], T[k + 1], ramp(u, Math.max(U[k], a.u), U[k + 1])) : T[k];
+  const down = `h${halfTop}${turn(1, 1)}v${side}${turn(-1, 1)}`;
+  const back = `h${-2 * halfTop}${turn(-1, -1)}v${-side}${turn(1, -1)}`;
+  return `M${round(x)} ${round(y - height / 2 - gap)}${down}${back}Z`;
 }
 
 /** Create a ring around each node. All of them run down at the same rate. */
 export function createTimers(context: Context, board: Board) {
   const { run, timing } = context;
-  const { U, longestTimeout } = timing;
   const rings = board.boxes.map((box, node) => {
-    const d = surround(box, board.radius, board.table ? 3 : 4.5);
-    const arc = path("left", d, { pathLength: 1 });
-    return { el: g(attrs({ "data-timer": node }), path("spent", d), arc), arc };
+    const outline = surround(box, board.radius, board.table ? RING_GAP.row : RING_GAP.other);
+    const arc = path("left", outline, { pathLength: 1 });
+    return { el: g(attrs({ "data-timer": node }), path("spent", outline), arc), arc };
   });
   const el = g();
 
-  function draw(leg: Leg, k: number, u: number) {
-    const now = getClock(run, timing, leg, k, u);
-    // The seconds that each node has left, if its timer fires soon and before the next stop.
-    const countdowns: number[] = [];
-    for (let j = k + 1; j <= leg.b.k && U[j] - u < RUN_DOWN - 1e-6; j++)
-      if (run.steps[j - 1].kind === "timeout") countdowns[run.steps[j - 1].node] ??= U[j] - u;
+  /** Return how much of the ring a timer has left, from 0 to 1. */
+  function getRemainder(timer: Timer, now: number, countdown = RUN_DOWN) {
+    if (!hasClock(run, timer)) return countdown / RUN_DOWN;
+    const [_name, _set, due] = timer;
+    return ramp(due - now, 0, timing.longestTimeout);
+  }
 
-    const shown = run.states[k].flatMap((state, node) => {
-      const [{ timers = [] }, { el, arc }, seconds] = [state, rings[node], countdowns[node]];
-      if (!timers.length || !(seconds || isTimerRelevant(context, state))) return [];
-      const left = timers.map((timer) =>
-        hasClock(run, timer)
-          ? ramp(timer[2] - now, 0, longestTimeout)
-          : (seconds ?? RUN_DOWN) / RUN_DOWN,
-      );
-      const isIdle = !timers.some((timer) => hasClock(run, timer));
-      updateAttributes(el, { class: classes("timer", seconds ? "due" : isIdle && "idle") });
-      updateAttributes(arc, { "stroke-dasharray": `${Math.min(...left).toFixed(3)} 2` });
-      return [el];
-    });
+  function draw(leg: Leg, k: number, u: number) {
+    const now = getSimulatedTime(run, timing, leg, k, u);
+    const countdowns = findCountdowns(run, timing, leg, k, u);
+    const shown = [];
+    for (const [node, state] of run.states[k].entries()) {
+      const { timers = [] } = state;
+      const countdown = countdowns.get(node);
+      if (!timers.length) continue;
+      if (!countdown && !isTimerRelevant(context, state)) continue;
+      const isIdle = !countdown && !timers.some((timer) => hasClock(run, timer));
+      const remainder = Math.min(...timers.map((timer) => getRemainder(timer, now, countdown)));
+      const ring = rings[node];
+      updateAttributes(ring.el, { class: classes("timer", !!countdown && "due", isIdle && "idle") });
+      updateAttributes(ring.arc, { "stroke-dasharray": `${remainder.toFixed(3)} 2` });
+      shown.push(ring.el);
+    }
     setChildren(el, shown);
   }
   return { el, draw };
 }
 
+/** Return whether to show a node's timer even while it isn't about to fire. */
+function isTimerRelevant({ run, isDetailed }: Context, { state }: NodeState) {
+  if (isDetailed) return true;
+  const isScriptedLog = run.logs && run.seed === null; // It would have too many.
+  return run.hasTimeouts && !isScriptedLog && state !== "decided";
+}
+
+/** Return the simulated time at time u. It stands still around a stop. */
+function getSimulatedTime(run: Run, timing: Timing, leg: Leg, k: number, u: number) {
+  if (k >= leg.to.k) return run.T[k];
+  const elapsed = ramp(u, Math.max(timing.U[k], leg.from.u), timing.U[k + 1]);
+  return mix(run.T[k], run.T[k + 1], elapsed);
+}
+
+/** Return the seconds that each node has left, if its timer fires soon and before the next stop. */
+function findCountdowns(run: Run, timing: Timing, leg: Leg, k: number, u: number) {
+  const countdowns = new Map<number, number>();
+  for (let later = k + 1; later <= leg.to.k; later++) {
+    const seconds = timing.U[later] - u;
+    if (seconds >= RUN_DOWN - 1e-6) break;
+    const { kind, node } = run.steps[later - 1];
+    if (kind === "timeout" && !countdowns.has(node)) countdowns.set(node, seconds);
+  }
+  return countdowns;
+}
+
 /** Draw a ripple around each node that has just changed in a way that the picture shows. */
-export function drawRipples(context: Context, board: Board, leg: Leg, k: number, u: number) {
-  const [{ run }, { U }] = [context, context.timing];
+export function drawRipples({ run, timing }: Context, board: Board, leg: Leg, k: number, u: number) {
   const ripples = [];
-  for (let j = k; j > leg.a.k && u - U[j] < SETTLE && isMotionAllowed(); j--) {
-    const { node, set, msg = -1 } = run.steps[j - 1];
-    const [before, after] = [run.states[j - 1][node], run.states[j][node]];
-    const isNamed = leg.to.get(run.messages[msg])?.isInFocus;
-    const isShown = ([name]: Field) => isNamed || board.fields[node].includes(name);
-    const hasChanged = before.status !== after.status || set?.[node]?.fields.some(isShown);
-    const t = ramp(u, U[j], Math.min(U[j] + SETTLE, leg.b.u));
-    if (!hasChanged || t === 1) continue;
-    const d = surround(board.boxes[node], board.radius, 2 + RIPPLE_REACH * t * (2 - t));
-    const style = { "data-state": after.state, "data-slot": run.slot(after.value) };
-    ripples.push(path("ripple", d, { opacity: (0.7 * (1 - t)).toFixed(2), ...style }));
+  for (let recent = k; recent > leg.from.k; recent--) {
+    const start = timing.U[recent];
+    if (u - start >= SETTLE || !isMotionAllowed()) break;
+    const elapsed = ramp(u, start, Math.min(start + SETTLE, leg.to.u));
+    if (elapsed === 1 || !makesVisibleChange(run, board, leg, recent)) continue;
+    const { node } = run.steps[recent - 1];
+    const { state, value } = run.states[recent][node];
+    const gap = RIPPLE.start + RIPPLE.reach * easeOut(elapsed);
+    ripples.push(
+      path("ripple", surround(board.boxes[node], board.radius, gap), {
+        opacity: (0.7 * (1 - elapsed)).toFixed(2),
+        "data-state": state,
+        "data-slot": run.slot(value),
+      }),
+    );
   }
   return ripples;
+}
+
+/** Return whether step k changes a status or a field in view. A message in focus may change any. */
+function makesVisibleChange(run: Run, board: Board, leg: Leg, k: number) {
+  const { node, set, msg } = run.steps[k - 1];
+  if (run.states[k - 1][node].status !== run.states[k][node].status) return true;
+  const isInFocus = msg !== undefined && leg.toPoses.get(run.messages[msg])?.isInFocus;
+  const changed = set?.[node]?.fields ?? [];
+  return changed.some(([name]) => isInFocus || board.fields[node].includes(name));
 }

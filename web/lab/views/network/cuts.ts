@@ -1,9 +1,11 @@
-/* Draws the links that are down. */
+/*
+ * Draws the links that are down, which are called cuts, and ends a lost message's route at its cut.
+ */
 
 import { findCuts, findCutStep } from "../../scene/network.ts";
 import type { Run } from "../../scene/run.ts";
-import type { Message } from "../../scene/types.ts";
-import { coveredArea, square } from "../boxes.ts";
+import type { Link, Message } from "../../scene/types.ts";
+import { coveredArea, square, type Box } from "../boxes.ts";
 import { curveToPath, pointAt, sliceCurve } from "../curves.ts";
 import { crossPath } from "../glyphs.ts";
 import { attrs, path, s, translate } from "../svg.ts";
@@ -13,24 +15,41 @@ import { findCrossing, findFence, type Fence } from "./fences.ts";
 const MAX_CROSSES = 3;
 const CROSS_PLACE = 0.5; // of a route
 
-/** Fence off a partition, or cross out each link that is down. If most are, draw those that are up. */
-export function drawCuts(links: number[][], board: Board) {
+/** What to draw, and the boxes that messages' labels must avoid. */
+interface Drawing {
+  elements: SVGElement[];
+  boxes: Box[];
+}
+
+/** Fence off a partition, or cross out each link that is down. If most are, draw the others. */
+export function drawCuts(links: Link[], board: Board): Drawing {
   const fence = findFence(links, board);
   if (fence) return drawFence(fence, board);
-  const { boxes, getRoute, table } = board;
-  const cut = new Set(links.map(String));
-  const severed = links.filter(([from, to]) => from < to || !cut.has(`${to},${from}`));
-  const pairs = boxes.flatMap((_, i) => boxes.slice(0, i).map((_, j) => [j, i]));
-  const live = pairs.filter(([a, b]) => !cut.has(`${a},${b}`) && !cut.has(`${b},${a}`));
-  if (!table && severed.length > MAX_CROSSES && severed.length >= live.length) {
-    const wires = live.map(([a, b]) =>
-      path("live-wire", `M${boxes[a].x} ${boxes[a].y}L${boxes[b].x} ${boxes[b].y}`),
-    );
-    return { elements: wires, boxes: [] };
-  }
-  const crosses = severed.map(([from, to]) => square(pointAt(getRoute(from, to), CROSS_PLACE), 14));
-  const elements = severed.map(([from, to], i) =>
-    s(
+
+  const keys = new Set(links.map(String));
+  const isDown = (from: number, to: number) => keys.has(`${from},${to}`);
+  // A link that is down in both directions gets one cross.
+  const severed = links.filter(([from, to]) => from < to || !isDown(to, from));
+  const live: Link[] = [];
+  for (const to of board.boxes.keys())
+    for (let from = 0; from < to; from++)
+      if (!isDown(from, to) && !isDown(to, from)) live.push([from, to]);
+
+  const areMostDown = severed.length > MAX_CROSSES && severed.length >= live.length;
+  return areMostDown && !board.table ? drawWires(live, board) : drawCrosses(severed, board);
+}
+
+function drawWires(links: Link[], { boxes }: Board): Drawing {
+  const elements = links.map(([from, to]) =>
+    path("live-wire", `M${boxes[from].x} ${boxes[from].y}L${boxes[to].x} ${boxes[to].y}`),
+  );
+  return { elements, boxes: [] };
+}
+
+function drawCrosses(links: Link[], { getRoute, table }: Board): Drawing {
+  const crosses = links.map(([from, to]) => square(pointAt(getRoute(from, to), CROSS_PLACE), 14));
+  const elements = links.map(([from, to], i) =>
+    svg(
       "g.severed",
       attrs({ "data-link": `${from} ${to}` }),
       path("wire", curveToPath(getRoute(from, to))),
@@ -40,7 +59,7 @@ export function drawCuts(links: number[][], board: Board) {
   return { elements, boxes: table ? [] : crosses };
 }
 
-function drawFence(fence: Fence, { obstacles }: Board) {
+function drawFence(fence: Fence, { obstacles }: Board): Drawing {
   const labels = fence.labelSpots.map(({ x, y }) => ({ x, y, width: 64, height: 16 }));
   const label = labels.find((box) => !coveredArea(box, obstacles));
   if (!label) return { elements: [s("g.fence", fence.draw())], boxes: [] };
@@ -56,9 +75,9 @@ function drawFence(fence: Fence, { obstacles }: Board) {
 export function createRouteFinder(run: Run, board: Board) {
   const fences = new Map<string, Fence | undefined>(); // by the links that are down
 
-  return function findRoute(m: Message) {
-    const route = board.getRoute(m.from, m.to);
-    const step = findCutStep(run, m);
+  return function findRoute(message: Message) {
+    const route = board.getRoute(message.from, message.to);
+    const step = findCutStep(run, message);
     if (step === undefined) return route;
     const links = findCuts(run, step);
     const key = String(links);

@@ -1,5 +1,11 @@
-/* Finds the line that separates the two sides of a partition, and where a route runs into it. */
+/*
+ * Finds the line that separates the two sides of a partition, and where a route runs into it.
+ *
+ * A fence is a curve through the ring, or else a box around one side. It is used only if the links
+ * that are down are exactly those that cross it. Otherwise cuts.ts marks them one by one.
+ */
 
+import type { Link } from "../../scene/types.ts";
 import { coveredArea, enclose, type Box } from "../boxes.ts";
 import { curveToPath, pointAt, type Curve, type Point } from "../curves.ts";
 import { attrs, path, s } from "../svg.ts";
@@ -17,7 +23,7 @@ export interface Fence {
 }
 
 /** Return a fence that is in the way of exactly the links that are down, if there is one. */
-export function findFence(links: number[][], board: Board): Fence | undefined {
+export function findFence(links: Link[], board: Board): Fence | undefined {
   const nodes = [...board.boxes.keys()];
   for (const inside of listSides(links, board)) {
     const outside = nodes.filter((node) => !inside.includes(node));
@@ -29,18 +35,19 @@ export function findFence(links: number[][], board: Board): Fence | undefined {
 
 /** Return the fraction of a route at which it first meets a fence, if it does. */
 export function findCrossing(route: Curve, { points }: Fence) {
-  const stops = sample(route);
-  for (let i = 1; i < stops.length; i++)
+  const samples = sample(route);
+  for (let i = 1; i < samples.length; i++)
     for (let j = 1; j < points.length; j++) {
-      const share = intersect(stops[i - 1], stops[i], points[j - 1], points[j]);
+      const share = intersect(samples[i - 1], samples[i], points[j - 1], points[j]);
       if (share !== undefined) return (i - 1 + share) / SEGMENTS;
     }
 }
 
 /** If exactly the links between two groups are down, return both, the more compact one first. */
-function listSides(links: number[][], { boxes }: Board) {
+function listSides(links: Link[], { boxes }: Board) {
   const cut = new Set(links.map(String));
   const nodes = [...boxes.keys()];
+  // The near side is that of node 0.
   const near = nodes.filter((node) => !cut.has(`0,${node}`));
   const far = nodes.filter((node) => cut.has(`0,${node}`));
   const isSplit = near.every((i) => far.every((j) => cut.has(`${i},${j}`) && cut.has(`${j},${i}`)));
@@ -97,7 +104,7 @@ function planBox(inside: number[], outside: number[], { boxes, table }: Board): 
 const sample = (curve: Curve) =>
   Array.from({ length: SEGMENTS + 1 }, (_, i) => pointAt(curve, i / SEGMENTS));
 
-/** Return the fraction of the way from a to b at which that segment meets the one from c to d. */
+/** If the segment from a to b meets the one from c to d, return the fraction of the way to b. */
 function intersect(a: Point, b: Point, c: Point, d: Point) {
   const determinant = (b.x - a.x) * (d.y - c.y) - (b.y - a.y) * (d.x - c.x);
   const first = ((c.x - a.x) * (d.y - c.y) - (c.y - a.y) * (d.x - c.x)) / determinant;

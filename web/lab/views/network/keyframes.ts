@@ -1,25 +1,35 @@
-/* Decides which messages a stop shows, and where. Each is a dot, with a pill if there is room. */
+/*
+ * Decides which messages the picture shows while it rests at a stop, and where.
+ *
+ * The result is a keyframe: a pose for each of those messages. A message is a dot at some fraction
+ * of its route. The ones in focus, which the caption is about, also get a pill with their name and
+ * contents, and so do the others if there are few. planner.ts asks for a keyframe for each stop,
+ * and trips.ts moves the dots from one to the next.
+ */
 
-import { findCutStep, isBlocked } from "../../scene/network.ts";
+import { isBlocked, isLostAtRandom } from "../../scene/network.ts";
 import { formatMessage, getOutcome, isInFlight, isStopped, type Run } from "../../scene/run.ts";
 import type { Focus, Message, Stop } from "../../scene/types.ts";
 import { clamp } from "../../shared/values.ts";
-import { coveredArea, findRoom, findSpot, square, type Box, type Size } from "../boxes.ts";
-import { isHairpin, lowerCurve, mix, pointAt, type Curve } from "../curves.ts";
+import type { Box, Size } from "../boxes.ts";
+import { mix, type Curve } from "../curves.ts";
 import type { Context } from "../view.ts";
 import type { Board } from "./board.ts";
+import { PillPlacer, type Pill } from "./pills.ts";
 
-export const NOTE_HEIGHT = 17;
 const MAX_PER_LINK = 3; // the latest of the messages that aren't in focus
-const MAX_BACKGROUND_PILLS = 3; // with more messages than this, they are all dots
-/** Fractions of a route. */
-const PLACES = { blocked: 0.2, waiting: 0.42, ended: 0.6 };
+const MAX_BACKGROUND_PILLS = 3; // With more messages than this out of focus, they are all dots.
+const GOLDEN_RATIO = 0.618034;
+
+// Fractions of a route.
+const PILL_PLACE = { blocked: 0.2, waiting: 0.42, ended: 0.6 };
+const DOT_PLACE = { min: 0.1, max: 0.8 };
+const LOSS_PLACE = { pastPill: 0.25, max: 0.9 };
 
 export interface Pose {
-  /** The fraction of its route that the message has covered. */
-  f: number;
-  /** Its pill, which is at or near the fraction `f` of the route. */
-  pill?: Box & { f: number };
+  /** How much of its route the message has covered. */
+  fraction: number;
+  pill?: Pill;
   /** What became of it, if it had no effect. */
   note: string;
   isInFocus: boolean;
@@ -27,7 +37,8 @@ export interface Pose {
 
 export type Keyframe = Map<Message, Pose>;
 
-export interface Scenery {
+/** The picture to which a keyframe adds messages, and what was shown before. */
+export interface Setting {
   board: Board;
   obstacles: Box[];
   focus: Focus;
@@ -36,126 +47,160 @@ export interface Scenery {
   /** The poses whose pills stay where they are, unless that leaves no room for the others. */
   previous?: Keyframe;
   /** Return how far a message has already come, if it has set out. */
-  getProgress(m: Message): number | undefined;
-  getShape(m: Message): { curve: Curve; pill: Size };
+  getProgress(message: Message): number | undefined;
+  /** Return a message's route and the size of its pill. */
+  getShape(message: Message): { curve: Curve; pill: Size };
 }
 
 /** Return a number from 0 to 1 that differs widely between messages with nearby IDs. */
-export const scatter = ({ id }: Message) => (id * 0.618034) % 1;
+export const scatter = ({ id }: Message) => (id * GOLDEN_RATIO) % 1;
 
 /** Return where a dot waits, such that the dots on one link don't hide each other. */
-export const findWaitingPlace = (m: Message) => mix(0.25, 0.6, scatter(m));
+export const findWaitingPlace = (message: Message) => mix(0.25, 0.6, scatter(message));
 
-/** Return a pill's box, with room for a note under it. */
-export const addNote = <T extends Box>(pill: T, note: string): T =>
-  note ? { ...pill, y: pill.y + NOTE_HEIGHT / 2, height: pill.height + NOTE_HEIGHT } : pill;
-
-/** Place the messages of a stop. Those in focus choose first. */
-export function buildKeyframe(context: Context, scenery: Scenery, stop: Stop): Keyframe {
-  const { run, isFixed, isDetailed } = context;
-  const { board, focus, previous, getProgress, getShape } = scenery;
-  const { k } = stop;
-  const focused = focus.messages.map((id) => run.messages[id]);
-  // A story shows only what it names, but then keeps it in view until it arrives.
-  const waiting = stop.focus
-    ? [...(previous?.keys() ?? [])].filter((m) => isInFlight(m, k))
-    : listWaiting(run, k);
-  const others = isFixed ? [] : waiting.filter((m) => !focused.includes(m));
-  // A counterexample's last picture is about the conflict, and not about what is still in flight.
-  const isEnding =
-    !isFixed && !isDetailed && !stop.focus && run.conflicts.some(({ violated }) => violated === k);
-  const messages = [...focused, ...others]
-    .filter((m) => m.from !== m.to) // not a start signal
-    .filter((m) => !isEnding || m.end === k);
-  const lines = focused.flatMap((m) => (m.from === m.to ? [] : [getShape(m).curve]));
-  const bottoms = scenery.obstacles.map(({ y, height }) => y + height / 2 + 5);
-  const dockTop = board.table?.dockTop && Math.max(board.table.dockTop, ...bottoms);
-  let obstacles: Box[];
-  let dockY: number | undefined;
-
-  /** Return a free place for a pill, on its route or else in the dock. */
-  function place(m: Message, note: string, ideal: number, mayStray: boolean): Pose["pill"] {
-    const { curve, pill } = getShape(m);
-    const { width, height } = pill;
-    const below = note ? NOTE_HEIGHT : 0;
-    if (dockY !== undefined) {
-      if (dockY + height + below > board.height) return;
-      const y = dockY + height / 2;
-      dockY += height + below + 4;
-      return { x: board.width / 2, y, width, height, f: ideal };
-    }
-    const size = { width, height: height + below };
-    const avoided = lines.filter((line) => line !== curve);
-    const f = isHairpin(curve) ? 0.5 : ideal; // a pill hides the sharp turn
-    const spot = findSpot(lowerCurve(curve, below / 2), size, f, obstacles, avoided, board);
-    const box = spot.covered && mayStray ? findRoom(spot.box, obstacles, board) : spot.box;
-    if (coveredArea(box, obstacles, 3)) return;
-    obstacles.push(box, square(pointAt(curve, 1), 8));
-    return { x: box.x, y: box.y - below / 2, width, height, f: spot.f };
-  }
-  function keep(m: Message, note: string) {
-    const pill = previous?.get(m)?.pill;
-    if (!pill || dockY !== undefined || coveredArea(addNote(pill, note), obstacles)) return;
-    obstacles.push(addNote(pill, note));
-    return pill;
-  }
-
-  const notes = new Map(messages.map((m) => [m, getNote(run, m, k)]));
-  const pills = new Map<Message, Pose["pill"]>();
-  const getLabel = (m: Message) => `${m.from} ${formatMessage(m)} ${notes.get(m)}`;
-  function needsPill(m: Message) {
-    if (m.id === scenery.selected) return true;
-    if (!focused.includes(m)) return !stop.focus && others.length <= MAX_BACKGROUND_PILLS;
-    const copies = focused.filter((other) => getLabel(other) === getLabel(m));
-    return isFixed || copies.length <= board.maxCopies || !copies.some((copy) => pills.get(copy));
-  }
-  function getIdeal(m: Message) {
-    if (getOutcome(run, m, k)) return PLACES.ended;
-    const f = getProgress(m) ?? PLACES.waiting;
-    return notes.get(m) ? PLACES.blocked : clamp(f, PLACES.waiting, PLACES.ended);
-  }
-  /** Place the pills, and return whether all that are in focus have found room. */
-  function placeAll(keepsPrevious: boolean) {
-    [obstacles, dockY] = [[...scenery.obstacles], dockTop];
-    pills.clear();
-    for (const [m, note] of notes) if (keepsPrevious && needsPill(m)) pills.set(m, keep(m, note));
-    for (const [m, note] of notes)
-      if (!pills.get(m) && needsPill(m)) {
-        // Leaving its route is a pill's last resort, unless it names its receiver.
-        const mayStray = isFixed || (!keepsPrevious && focused.includes(m));
-        pills.set(m, place(m, note, getIdeal(m), mayStray));
-      }
-    return focused.every((m) => !notes.has(m) || pills.get(m) || !needsPill(m));
-  }
-  if (!placeAll(true) && !isFixed) placeAll(false);
-
-  const keyframe: Keyframe = new Map();
-  for (const [m, note] of notes) {
-    const [pill, isInFocus, outcome] = [pills.get(m), focused.includes(m), getOutcome(run, m, k)];
-    const home = pill?.f ?? (isInFocus ? getIdeal(m) : findWaitingPlace(m));
-    const reached = getProgress(m);
-    const isLostAtRandom = outcome === "lost" && findCutStep(run, m) === undefined;
-    let f = 1;
-    if (!outcome) f = reached ?? clamp(home, 0.1, 0.8);
-    else if (isLostAtRandom) f = Math.max(Math.min(home + 0.25, 0.9), reached ?? 0);
-    keyframe.set(m, { f, pill, note, isInFocus });
-  }
-  return keyframe;
-}
-
-/** Return the messages that are on their way after step k. */
-function listWaiting(run: Run, k: number) {
-  const counts = new Map<string, number>();
-  const waiting = run.visibleMessages(k, k).filter((m) => isInFlight(m, k) && !getNote(run, m, k));
-  return waiting.reverse().filter(({ from, to }) => {
-    const link = `${from} ${to}`;
-    return counts.set(link, (counts.get(link) ?? 0) + 1).get(link)! <= MAX_PER_LINK;
-  });
-}
-
-export function getNote(run: Run, m: Message, k: number) {
-  const outcome = getOutcome(run, m, k);
+/** Return the word under a message's pill after step k, such as "lost" or "blocked", or "". */
+export function getNote(run: Run, message: Message, k: number) {
+  const outcome = getOutcome(run, message, k);
   if (outcome) return isStopped(outcome) ? outcome : "";
-  const getsThrough = m.fate === "deliver" && isBlocked(run, m, m.end ?? k);
-  return isBlocked(run, m, k) && !getsThrough ? "blocked" : "";
+  const getsThrough = message.fate === "deliver" && isBlocked(run, message, message.end ?? k);
+  return isBlocked(run, message, k) && !getsThrough ? "blocked" : "";
+}
+
+export const buildKeyframe = (context: Context, setting: Setting, stop: Stop): Keyframe =>
+  new KeyframeBuilder(context, setting, stop).build();
+
+class KeyframeBuilder {
+  readonly #context: Context;
+  readonly #setting: Setting;
+  readonly #stop: Stop;
+  readonly #focused: Message[];
+  readonly #background: Message[];
+  /** The note of each message to show. Those in focus are first, and so get the best places. */
+  readonly #notes: Map<Message, string>;
+  readonly #pills = new Map<Message, Pill>();
+
+  constructor(context: Context, setting: Setting, stop: Stop) {
+    const { run } = context;
+    this.#context = context;
+    this.#setting = setting;
+    this.#stop = stop;
+    this.#focused = setting.focus.messages.map((id) => run.messages[id]);
+    this.#background = this.#listWaiting().filter((message) => !this.#focused.includes(message));
+    const shown = this.#listShown();
+    this.#notes = new Map(shown.map((message) => [message, getNote(run, message, stop.k)]));
+  }
+
+  build(): Keyframe {
+    this.#placePills({ keepsPrevious: true });
+    const lacksRoom = this.#focused.some((message) => this.#notes.has(message) && this.#lacksPill(message));
+    if (lacksRoom && !this.#context.isFixed) this.#placePills({ keepsPrevious: false });
+
+    const keyframe: Keyframe = new Map();
+    for (const [message, note] of this.#notes)
+      keyframe.set(message, {
+        fraction: this.#placeDot(message),
+        pill: this.#pills.get(message),
+        note,
+        isInFocus: this.#focused.includes(message),
+      });
+    return keyframe;
+  }
+
+  /** Return the messages in flight that are shown even if they aren't in focus. */
+  #listWaiting() {
+    const { k, focus: narratedFocus } = this.#stop;
+    if (this.#context.isFixed) return [];
+    if (!narratedFocus) return listLatestInFlight(this.#context.run, k);
+    // Narration shows only what it names, but then keeps it in view until it arrives.
+    const shownBefore = [...(this.#setting.previous?.keys() ?? [])];
+    return shownBefore.filter((message) => isInFlight(message, k));
+  }
+
+  #listShown() {
+    const { run, isFixed, isDetailed } = this.#context;
+    const { k, focus: narratedFocus } = this.#stop;
+    const messages = [...this.#focused, ...this.#background].filter(travels);
+    // A counterexample's last picture is about the conflict, and not about what is still in flight.
+    const isConflict = run.conflicts.some(({ violated }) => violated === k);
+    if (isConflict && !isFixed && !isDetailed && !narratedFocus)
+      return messages.filter(({ end }) => end === k);
+    return messages;
+  }
+
+  /** Place all the pills afresh. With `keepsPrevious`, those already in view hold their places. */
+  #placePills({ keepsPrevious }: { keepsPrevious: boolean }) {
+    const { board, obstacles, previous, getShape } = this.#setting;
+    const routes = this.#focused.filter(travels).map((message) => getShape(message).curve);
+    const placer = new PillPlacer(board, obstacles, routes);
+    this.#pills.clear();
+
+    if (keepsPrevious) {
+      for (const [message, note] of this.#notes) {
+        const pill = previous?.get(message)?.pill;
+        if (!pill || !this.#lacksPill(message)) continue;
+        if (placer.keep(pill, note)) this.#pills.set(message, pill);
+      }
+    }
+    for (const [message, note] of this.#notes) {
+      if (!this.#lacksPill(message)) continue;
+      const { curve: route, pill: size } = getShape(message);
+      // Leaving its route is a pill's last resort, except in a game, where it names its receiver.
+      const mayStray = this.#context.isFixed || (!keepsPrevious && this.#focused.includes(message));
+      const pill = placer.place({ route, size, note, ideal: this.#getIdealPlace(message), mayStray });
+      if (pill) this.#pills.set(message, pill);
+    }
+  }
+
+  /** Return whether a message should have a pill, and has none yet. */
+  #lacksPill(message: Message) {
+    if (this.#pills.has(message)) return false;
+    if (message.id === this.#setting.selected) return true;
+    if (!this.#focused.includes(message))
+      return !this.#stop.focus && this.#background.length <= MAX_BACKGROUND_PILLS;
+    if (this.#context.isFixed) return true;
+    // One pill is enough for a large broadcast.
+    const describe = (copy: Message) => `${copy.from} ${formatMessage(copy)} ${this.#notes.get(copy)}`;
+    const copies = this.#focused.filter((other) => describe(other) === describe(message));
+    return copies.length <= this.#setting.board.maxCopies || !copies.some((copy) => this.#pills.has(copy));
+  }
+
+  /** Return the fraction of its route at which a message's pill would be best. */
+  #getIdealPlace(message: Message) {
+    if (getOutcome(this.#context.run, message, this.#stop.k)) return PILL_PLACE.ended;
+    if (this.#notes.get(message)) return PILL_PLACE.blocked;
+    const progress = this.#setting.getProgress(message) ?? PILL_PLACE.waiting;
+    return clamp(progress, PILL_PLACE.waiting, PILL_PLACE.ended);
+  }
+
+  /** Return the fraction of its route at which a message's dot rests. It never moves backward. */
+  #placeDot(message: Message) {
+    const { run } = this.#context;
+    const outcome = getOutcome(run, message, this.#stop.k);
+    // The route of a message that is lost on a cut link already ends at the cut.
+    if (outcome && !isLostAtRandom(run, message)) return 1;
+
+    const isInFocus = this.#focused.includes(message);
+    const fallback = isInFocus ? this.#getIdealPlace(message) : findWaitingPlace(message);
+    const home = this.#pills.get(message)?.fraction ?? fallback;
+    const progress = this.#setting.getProgress(message);
+    if (!outcome) return progress ?? clamp(home, DOT_PLACE.min, DOT_PLACE.max);
+    return Math.max(Math.min(home + LOSS_PLACE.pastPill, LOSS_PLACE.max), progress ?? 0);
+  }
+}
+
+/** Return whether a message has a route. One that a node sends to itself isn't drawn. */
+export const travels = ({ from, to }: Message) => from !== to;
+
+/** Return the latest few messages on each link that are on their way after step k, latest first. */
+function listLatestInFlight(run: Run, k: number) {
+  const counts = new Map<string, number>();
+  const latest = [];
+  for (const message of run.visibleMessages(k, k).reverse()) {
+    if (!isInFlight(message, k) || getNote(run, message, k)) continue;
+    const link = `${message.from} ${message.to}`;
+    const count = counts.get(link) ?? 0;
+    if (count < MAX_PER_LINK) latest.push(message);
+    counts.set(link, count + 1);
+  }
+  return latest;
 }

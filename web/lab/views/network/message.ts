@@ -1,134 +1,128 @@
-/* A message: a dot that travels along its route, and a pill that rests on the route and names it. */
+/*
+ * Draws one message of the network view: a dot that travels along an arrow, and a pill that rests
+ * on the arrow and names it.
+ *
+ * The elements are created once, and each frame only updates their attributes. trips.ts says where
+ * the dot is, and fades.ts what is visible.
+ */
 
 import { formatMessage, getOutcome, isStopped, type Outcome } from "../../scene/run.ts";
 import type { Message } from "../../scene/types.ts";
-import { clamp, classes, ramp } from "../../shared/values.ts";
-import { coveredArea } from "../boxes.ts";
+import { classes } from "../../shared/values.ts";
 import { drawPill } from "../chips.ts";
 import { curveToPath, getDirection, mix, pointAt, sliceCurve, type Curve } from "../curves.ts";
 import { crossPath } from "../glyphs.ts";
-import { attrs, circle, g, move, path, s, setText, translate, updateAttributes } from "../svg.ts";
+import { attrs, circle, g, move, path, setText, svg, translate, updateAttributes } from "../svg.ts";
 import type { Context, Frame } from "../view.ts";
-import type { Board } from "./board.ts";
-import { addNote, getNote } from "./keyframes.ts";
-import { endsIn, getPassingTime, getProgress, type Leg, type Trip } from "./trips.ts";
+import type { Board, PillText } from "./board.ts";
+import { getOpacity, getPillState, isInFocusAt } from "./fades.ts";
+import { getNote } from "./keyframes.ts";
+import { getProgress, type Leg, type Trip } from "./trips.ts";
 
-const FADE = 0.25; // seconds
 const TRAIL = 0.14; // of a route, behind a dot
-const TIPS = { arrow: "M-8 -5.5L0 0L-8 5.5", bar: "M0 -11V11", cross: crossPath(5) };
-
-const getFade = ({ a, b }: Leg) => Math.min(FADE, (b.u - a.u) / 2);
-
-/** Return how visible a message is at time u, from 0 to 1. It shows when it leaves its sender. */
-export function getOpacity(leg: Leg, m: Message, trip: Trip, u: number) {
-  const [{ a, b, from, to }, fade] = [leg, getFade(leg)];
-  const entry = Math.max(trip.start, a.u);
-  const exit = Math.min(endsIn(leg, m) ? trip.end : a.u, b.u - fade);
-  const shown = from.has(m) ? 1 : ramp(u, entry, Math.min(entry + fade / (trip.f0 ? 1 : 4), b.u));
-  return to.has(m) ? shown : shown * (1 - ramp(u, exit, exit + fade));
-}
-
-/**
- * Return the pose whose pill to show at time u, and how much of it. A pill never moves, and the old
- * ones make way before the new ones appear, so no two ever overlap.
- */
-function getPill(leg: Leg, m: Message, trip: Trip, u: number) {
-  const [{ a, b }, fade] = [leg, getFade(leg)];
-  const [from, to] = [leg.from.get(m), leg.to.get(m)];
-  if (from?.pill && from.pill.x === to?.pill?.x && from.pill.y === to.pill.y)
-    return { pose: u < trip.end && to.note ? from : to, share: 1 };
-  if (to?.pill && u >= a.u + fade) {
-    // It grows as its dot comes to rest there, or else in the dot's wake, so as not to hide it.
-    const time = trip.isWaiting ? trip.end - fade : getPassingTime(trip, to.pill.f);
-    const entry = clamp(time, a.u + fade, b.u - fade);
-    return { pose: to, share: ramp(u, entry, entry + fade) };
-  }
-  if (!from?.pill) return { share: 0 };
-  const later = [...leg.to.values()].flatMap(({ pill, note }) => (pill ? addNote(pill, note) : []));
-  const stays = !to && !coveredArea(addNote(from.pill, from.note), later);
-  return { pose: from, share: stays ? 1 : 1 - ramp(u, a.u, a.u + fade) };
-}
+const DOT_RADIUS = { prominent: 7.5, other: 5 };
+const MIN_PILL_SCALE = 0.6; // A pill grows from this as it fades in.
 
 export type MessageShape = ReturnType<typeof createMessage>;
 
-export function createMessage(context: Context, board: Board, m: Message, curve: Curve) {
+export function createMessage(context: Context, board: Board, message: Message, curve: Curve) {
   const { run } = context;
-  const link = `${run.names[m.from]} to ${run.names[m.to]}`;
-  const content = context.isFixed ? [...m.content, { word: `→ ${run.names[m.to]}` }] : m.content;
-  const pill = drawPill(context, board.abbreviate?.(m) ?? { ...m, content }, board.maxPillWidth);
-  const note = s("text.pill-note", attrs({ y: pill.height / 2 + 13 }));
-  const label = s("g.as-pill", pill.el, note);
-  const route = createRoute(curve, m);
+  const { id, slot, symbol } = message;
+  const pill = drawPill(context, getPillText(context, board, message), board.maxPillWidth);
+  const note = svg("text.pill-note", attrs({ y: pill.height / 2 + 13 }));
+  const label = svg("g.as-pill", pill.el, note);
+  const arrow = createArrow(curve, message);
+  const link = `${run.names[message.from]} to ${run.names[message.to]}`;
+  // The part that the reader can click, which is at the pill or else at the dot.
   const el = g(
-    attrs({ role: "button", "aria-label": `Message ${formatMessage(m)}, ${link}`, "data-m": m.id }),
+    attrs({ role: "button", "aria-label": `Message ${formatMessage(message)}, ${link}`, "data-m": id }),
     label,
-    s(
+    svg(
       "g.as-dot",
-      attrs({ "data-slot": m.slot }),
+      attrs({ "data-slot": slot }),
       circle("hit", 13),
-      m.symbol && circle("coin", 9),
-      m.symbol && s("text", attrs({ y: 4.5, "data-symbol": m.symbol }), m.symbol),
+      symbol && circle("coin", 9),
+      symbol && svg("text", attrs({ y: 4.5, "data-symbol": symbol }), symbol),
     ),
   );
 
-  /** Draw the message during step k. */
+  /** Draw the message in a frame, which is during step k. */
   function draw(frame: Frame, k: number, leg: Leg, trip: Trip) {
     const { u } = frame;
-    const f = getProgress(trip, u);
-    const { pose, share } = getPill(leg, m, trip, u);
-    const isPill = share > 0;
-    const { x, y } = isPill ? pose!.pill! : pointAt(curve, f);
-    const [from, to] = [leg.from.get(m), leg.to.get(m)];
-    const isInFocus = (u < leg.a.u + getFade(leg) ? (from ?? to) : (to ?? from))?.isInFocus;
-    const outcome = getOutcome(run, m, k);
-    const style = classes(
+    const fraction = getProgress(trip, u);
+    const { pose, visibility } = getPillState(leg, message, trip, u);
+    const hasPill = visibility > 0;
+    const isInFocus = isInFocusAt(leg, message, u);
+    const outcome = getOutcome(run, message, k);
+    const opacity = getOpacity(leg, message, trip, u).toFixed(2);
+    const stateClasses = classes(
       isInFocus && "focus",
-      !isPill && "bare",
+      !hasPill && "bare",
       isStopped(outcome) && "stopped",
-      m.id === frame.hovered?.msg && "hovered",
+      id === frame.hovered?.msg && "hovered",
     );
-    const opacity = getOpacity(leg, m, trip, u).toFixed(2);
+
+    const { x, y } = hasPill ? pose!.pill! : pointAt(curve, fraction);
     move(el, x, y);
-    updateAttributes(label, {
-      opacity: share.toFixed(2),
-      transform: `scale(${mix(0.6, 1, share).toFixed(2)})`,
-    });
-    updateAttributes(route.el, { class: `route ${style}`, opacity });
     updateAttributes(el, {
-      class: `msg ${style}`,
+      class: `msg ${stateClasses}`,
       opacity,
-      "aria-pressed": frame.selected?.msg === m.id,
+      "aria-pressed": frame.selected?.msg === id,
       tabindex: frame.isPlaying ? -1 : 0,
     });
-    setText(note, pose?.note && pose.note === getNote(run, m, k) ? pose.note : "");
-    route.draw(f, outcome, isInFocus || isPill);
+    updateAttributes(label, {
+      opacity: visibility.toFixed(2),
+      transform: `scale(${mix(MIN_PILL_SCALE, 1, visibility).toFixed(2)})`,
+    });
+    // A note appears only once it is true.
+    setText(note, pose?.note && pose.note === getNote(run, message, k) ? pose.note : "");
+    updateAttributes(arrow.el, { class: `route ${stateClasses}`, opacity });
+    arrow.draw(fraction, outcome, isInFocus || hasPill);
   }
 
-  return { el, route: route.el, curve, pill, draw };
+  return { el, route: arrow.el, curve, pill, draw };
+}
+
+function getPillText({ run, isFixed }: Context, board: Board, message: Message): PillText {
+  if (board.abbreviate) return board.abbreviate(message);
+  if (!isFixed) return message;
+  // In a game, a pill may be far from its route, so it names its receiver.
+  const receiver = { word: `→ ${run.names[message.to]}` };
+  return { label: message.label, content: [...message.content, receiver] };
 }
 
 /** Create a message's arrow: solid where it has been, and dotted where it is going. */
-function createRoute(curve: Curve, m: Message) {
-  const [track, ahead, behind, end] = ["track", "ahead", "behind", "end"].map((name) => path(name));
+function createArrow(curve: Curve, { slot, symbol }: Message) {
+  const track = path("track");
+  const ahead = path("ahead");
+  const behind = path("behind");
+  const end = path("end");
   const dot = circle("dot");
 
-  /** Show the message at the fraction f of the way. Unless `isWhole`, it has only a short trail. */
-  function draw(f: number, outcome: Outcome | null, isWhole: boolean) {
-    const tip = isWhole && !outcome ? 1 : f;
-    const [here, there] = [f, tip].map((f) => pointAt(curve, f));
-    const mark = outcome === "lost" ? TIPS.cross : isStopped(outcome) ? TIPS.bar : TIPS.arrow;
-    const start = isWhole ? 0 : Math.max(0, f - TRAIL);
-    updateAttributes(track, { d: isWhole ? "" : curveToPath(curve) });
-    updateAttributes(behind, { d: curveToPath(sliceCurve(curve, start, f)) });
-    updateAttributes(ahead, { d: tip > f ? curveToPath(sliceCurve(curve, f, tip)) : "" });
+  /** Show the message at a fraction of the way. Unless it is prominent, it has only a short trail. */
+  function draw(fraction: number, outcome: Outcome | null, isProminent: boolean) {
+    const tail = isProminent ? 0 : Math.max(0, fraction - TRAIL);
+    const tip = isProminent && !outcome ? 1 : fraction;
+    updateAttributes(track, { d: isProminent ? "" : curveToPath(curve) });
+    updateAttributes(behind, { d: curveToPath(sliceCurve(curve, tail, fraction)) });
+    updateAttributes(ahead, { d: tip > fraction ? curveToPath(sliceCurve(curve, fraction, tip)) : "" });
+
+    const tipPoint = pointAt(curve, tip);
     updateAttributes(end, {
-      d: isWhole || outcome ? mark : "",
-      transform: `${translate(there.x, there.y)}rotate(${getDirection(curve, tip)})`,
+      d: isProminent || outcome ? getTipPath(outcome) : "",
+      transform: `${translate(tipPoint.x, tipPoint.y)}rotate(${getDirection(curve, tip)})`,
     });
-    updateAttributes(dot, {
-      r: outcome || m.symbol ? 0 : isWhole ? 7.5 : 5,
-      transform: translate(here.x, here.y),
-    });
+
+    const dotPoint = pointAt(curve, fraction);
+    const radius = isProminent ? DOT_RADIUS.prominent : DOT_RADIUS.other;
+    updateAttributes(dot, { r: outcome || symbol ? 0 : radius, transform: translate(dotPoint.x, dotPoint.y) });
   }
-  return { el: g(attrs({ "data-slot": m.slot }), track, ahead, behind, end, dot), draw };
+  return { el: g(attrs({ "data-slot": slot }), track, ahead, behind, end, dot), draw };
+}
+
+/** Return the path data of a cross, a bar or an arrowhead. */
+function getTipPath(outcome: Outcome | null) {
+  if (outcome === "lost") return crossPath(5);
+  if (isStopped(outcome)) return "M0 -11V11";
+  return "M-8 -5.5L0 0L-8 5.5";
 }

@@ -1,8 +1,9 @@
 /*
- * The view of the nodes and the messages between them, on any board.
+ * The view of the nodes and the messages between them at one moment.
  *
- * Every stop has a keyframe, which says where its messages wait and gives their pills a free spot.
- * On the way to the next stop, each message travels from the time it is sent to the time it arrives.
+ * A board (board.ts) draws the nodes. This view adds the layers around them: messages, timers,
+ * links that are down, and outlines around majorities. Playback rests at stops, and the way from one
+ * to the next is a leg. planner.ts says where each message is during a leg.
  */
 
 import { getStep } from "../../scene/timing.ts";
@@ -13,8 +14,9 @@ import type { Context, Frame, View } from "../view.ts";
 import type { Board } from "./board.ts";
 import { createTimers, drawRipples } from "./cues.ts";
 import { createRouteFinder } from "./cuts.ts";
-import { createMessage, getOpacity, type MessageShape } from "./message.ts";
-import { drawScenery, Planner } from "./planner.ts";
+import { getOpacity } from "./fades.ts";
+import { createMessage, type MessageShape } from "./message.ts";
+import { drawScenery, Planner, type Plan } from "./planner.ts";
 
 const MAX_DOTS = 160; // A larger crowd is sampled evenly.
 
@@ -30,12 +32,12 @@ export class NetworkView implements View {
   /** The messages that are in view, or have just been laid out. */
   #shapes = new Map<Message, MessageShape>();
   readonly #cacheStep = createCache();
-  readonly #cachePlan = createCache<ReturnType<Planner["plan"]>>();
+  readonly #cachePlan = createCache<Plan>();
 
   constructor(context: Context, board: Board) {
     const { hulls, cuts, routes, ripples, labels } = this.#layers;
     const { width, height } = board;
-    // A figure grows instead, so that its text stays legible.
+    // A detailed picture shrinks to fit. A figure overflows instead, so that its text stays legible.
     const scale = Math.min(board.scale, context.isDetailed ? context.maxHeight / height : 1);
     this.#context = context;
     this.#board = board;
@@ -54,23 +56,27 @@ export class NetworkView implements View {
     const { u, stops = [], focus, cuts, selected } = frame;
     const k = getStep(this.#context.timing, u);
     const whole = this.#planner.findLeg(u);
-    const a = stops[0] ?? whole.a;
-    const b = u === a.u ? a : (stops[1] ?? whole.b); // At rest, the next stop can wait.
-    const { leg, trips } = this.#cachePlan([a.u, b.u, selected?.msg], () =>
-      this.#planner.plan(whole, a, b, selected?.msg),
+    // If the reader goes step by step, the frame's stops are inside that leg.
+    const [from = whole.from, next = whole.to] = stops;
+    const to = u === from.u ? from : next; // At rest, the next stop can wait.
+    const plan = this.#cachePlan([from.u, to.u, selected?.msg], () =>
+      this.#planner.plan(whole, from, to, selected?.msg),
     );
     this.#cacheStep([k, JSON.stringify([focus, cuts]), ...stops], () => this.#showStep(k, frame));
     this.#board.draw(frame);
     this.#timers.draw(whole, k, u);
-    this.#layers.ripples.replaceChildren(...drawRipples(this.#context, this.#board, leg, k, u));
+    this.#layers.ripples.replaceChildren(...drawRipples(this.#context, this.#board, plan.leg, k, u));
+    this.#drawMessages(frame, k, plan);
+  }
 
-    const visible = trips.filter(([m, trip]) => getOpacity(leg, m, trip, u) > 0);
+  #drawMessages(frame: Frame, k: number, { leg, trips }: Plan) {
+    const visible = trips.filter(({ message, trip }) => getOpacity(leg, message, trip, frame.u) > 0);
     const shown = visible.slice(0, MAX_DOTS).reverse(); // Those in focus go on top.
-    const shapes = shown.map(([m]) => this.#getShape(m));
-    this.#shapes = new Map(shown.map(([m], i) => [m, shapes[i]]));
-    setChildren(this.#layers.routes, shapes.map(({ route }) => route)); // prettier-ignore
-    setChildren(this.#messages, shapes.map(({ el }) => el)); // prettier-ignore
-    shown.forEach(([, trip], i) => shapes[i].draw(frame, k, leg, trip));
+    this.#shapes = new Map(shown.map(({ message }) => [message, this.#getShape(message)]));
+    const shapes = [...this.#shapes.values()];
+    setChildren(this.#layers.routes, shapes.map(({ route }) => route));
+    setChildren(this.#messages, shapes.map(({ el }) => el));
+    for (const { message, trip } of shown) this.#getShape(message).draw(frame, k, leg, trip);
   }
 
   #showStep(k: number, frame: Frame) {
@@ -81,9 +87,9 @@ export class NetworkView implements View {
     this.#layers.labels.replaceChildren(...outlines.inFront);
   }
 
-  readonly #getShape = (m: Message) => {
-    if (!this.#shapes.has(m))
-      this.#shapes.set(m, createMessage(this.#context, this.#board, m, this.#findRoute(m)));
-    return this.#shapes.get(m)!;
+  readonly #getShape = (message: Message) => {
+    if (!this.#shapes.has(message))
+      this.#shapes.set(message, createMessage(this.#context, this.#board, message, this.#findRoute(message)));
+    return this.#shapes.get(message)!;
   };
 }

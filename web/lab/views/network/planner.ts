@@ -1,4 +1,11 @@
-/* Lays out the stops of a run, and plans the trip of each message from one stop to the next. */
+/*
+ * Plans the motion of the network view's messages.
+ *
+ * Playback rests at stops. Each stop has a keyframe, which says where its messages are
+ * (keyframes.ts). The way from one stop to the next is a leg, in which each message makes a trip
+ * (trips.ts). A keyframe builds on the one before, so they are always computed in order, and the
+ * picture at a time is the same however the reader got there.
+ */
 
 import { getFocus, getFullFocus } from "../../scene/focus.ts";
 import { findCuts } from "../../scene/network.ts";
@@ -6,9 +13,15 @@ import type { Message, Stop } from "../../scene/types.ts";
 import type { Context, Frame } from "../view.ts";
 import type { Board } from "./board.ts";
 import { drawCuts } from "./cuts.ts";
-import { buildKeyframe, scatter, type Keyframe, type Scenery } from "./keyframes.ts";
+import { buildKeyframe, scatter, travels, type Keyframe, type Setting } from "./keyframes.ts";
 import { drawOutlines } from "./outlines.ts";
 import { endsIn, getProgress, planTrip, type Leg, type Trip } from "./trips.ts";
+
+export interface Plan {
+  leg: Leg;
+  /** The most important come first. */
+  trips: { message: Message; trip: Trip }[];
+}
 
 /** Draw what lies between the nodes after step k, other than messages. */
 export function drawScenery(context: Context, board: Board, k: number, frame: Omit<Frame, "u">) {
@@ -21,77 +34,107 @@ export function drawScenery(context: Context, board: Board, k: number, frame: Om
 export class Planner {
   readonly #context: Context;
   readonly #board: Board;
-  readonly #getShape: Scenery["getShape"];
-  /** The keyframes of the timing's stops so far, each of which builds on those before. */
+  readonly #getShape: Setting["getShape"];
+  /** The keyframes of the timing's stops, as far as they have been needed. */
   readonly #keyframes: Keyframe[] = [];
 
-  constructor(context: Context, board: Board, getShape: Scenery["getShape"]) {
+  constructor(context: Context, board: Board, getShape: Setting["getShape"]) {
     this.#context = context;
     this.#board = board;
     this.#getShape = getShape;
   }
 
-  /** Return the leg that includes time u. At a stop, that is only the stop. A live run is one endless leg. */
+  /** Return the leg that includes time u. At a stop, it goes from that stop to itself. */
   findLeg(u: number): Leg {
-    const [{ run, timing }, keyframes] = [this.#context, this.#keyframes];
+    const { run, timing } = this.#context;
     const { stops } = timing;
     if (!stops.length) {
-      const a = { k: 0, u: -Infinity, seconds: 0 };
-      return { a, b: { ...a, k: run.N, u: Infinity }, from: new Map(), to: new Map() };
+      // A live run is one endless leg.
+      return {
+        from: { k: 0, u: -Infinity, seconds: 0 },
+        to: { k: run.N, u: Infinity, seconds: 0 },
+        fromPoses: new Map(),
+        toPoses: new Map(),
+      };
     }
-    const i = stops.findLastIndex((stop) => stop.u <= u);
-    const j = u > stops[i].u ? i + 1 : i;
-    for (let next = keyframes.length; next <= j; next++)
-      keyframes[next] = this.#layOut(stops[next], {
-        previous: keyframes[next - 1],
-        getProgress: (m) => this.#findLastSeen(m, stops[next - 1]),
-      });
-    return { a: stops[i], b: stops[j], from: keyframes[i], to: keyframes[j] };
+    const first = stops.findLastIndex((stop) => stop.u <= u);
+    const last = u > stops[first].u ? first + 1 : first;
+    while (this.#keyframes.length <= last) this.#addKeyframe();
+    return { from: stops[first], to: stops[last], fromPoses: this.#keyframes[first], toPoses: this.#keyframes[last] };
   }
 
   /**
-   * Plan the part of a leg from a to b, which is all of it unless the reader goes step by step. The
-   * dots are the same either way, and only the pills differ. The most important trips come first.
+   * Plan a part of a leg, which is all of it unless the reader goes step by step. The dots are the
+   * same either way, and only the pills differ. `selected` is the ID of a message to give a pill.
    */
-  plan(whole: Leg, a: Stop, b: Stop, selected?: number) {
-    const { run, timing } = this.#context;
-    const getTrip = (m: Message) => planTrip(run, timing, whole, m, this.#findLastSeen(m, whole.a));
-    const getKeyframe = (stop: Stop) => {
-      const known = stop.u === whole.a.u ? whole.from : stop.u === whole.b.u ? whole.to : undefined;
-      if (known && selected === undefined) return known;
-      return this.#layOut(stop, {
-        selected,
-        previous: known ?? new Map([...whole.from, ...whole.to]),
-        getProgress: (m) => getProgress(getTrip(m), stop.u),
-      });
-    };
-    const from = getKeyframe(a);
-    const to = a === b ? from : getKeyframe(b);
-    const leg = { a, b, from, to };
-    // A story leaves out the lost messages that it doesn't name.
-    const passing = run
-      .visibleMessages(a.k, b.k)
-      .filter((m) => m.from !== m.to && endsIn(leg, m) && !(b.focus && m.fate === "drop"));
-    const isNamed = (m: Message) =>
-      [from.get(m), to.get(m)].some((pose) => pose?.isInFocus || pose?.pill);
-    const rank = (m: Message) => (isNamed(m) ? -1 : scatter(m));
-    const trips = [...new Set([...to.keys(), ...from.keys(), ...passing])]
-      .sort((m, n) => rank(m) - rank(n))
-      .map((m): [Message, Trip] => [m, getTrip(m)]);
+  plan(whole: Leg, from: Stop, to: Stop, selected?: number): Plan {
+    const fromPoses = this.#getPoses(whole, from, selected);
+    const toPoses = from === to ? fromPoses : this.#getPoses(whole, to, selected);
+    const leg = { from, to, fromPoses, toPoses };
+    const trips = this.#listMessages(leg).map((message) => ({ message, trip: this.#planTrip(whole, message) }));
     return { leg, trips };
   }
 
-  /** Return how far a message had come when it was last shown, at a stop or before it. */
-  #findLastSeen(m: Message, stop: Stop) {
+  #addKeyframe() {
     const { stops } = this.#context.timing;
-    for (let i = stops.indexOf(stop); i >= 0 && stops[i].k >= m.sent; i--)
-      if (this.#keyframes[i].has(m)) return this.#keyframes[i].get(m)!.f;
+    const index = this.#keyframes.length;
+    const keyframe = this.#layOut(stops[index], {
+      previous: this.#keyframes[index - 1],
+      getProgress: (message) => this.#findLastSeen(message, stops[index - 1]),
+    });
+    this.#keyframes.push(keyframe);
   }
 
-  #layOut(stop: Stop, history: Pick<Scenery, "previous" | "selected" | "getProgress">) {
-    const [context, board, getShape] = [this.#context, this.#board, this.#getShape];
-    const { cuts, focus, outlines } = drawScenery(context, board, stop.k, { stops: [stop] });
+  /** Return the keyframe of a stop that is at either end of a leg, or inside it. */
+  #getPoses(whole: Leg, stop: Stop, selected?: number) {
+    let known: Keyframe | undefined;
+    if (stop.u === whole.from.u) known = whole.fromPoses;
+    else if (stop.u === whole.to.u) known = whole.toPoses;
+    if (known && selected === undefined) return known;
+    return this.#layOut(stop, {
+      selected,
+      previous: known ?? new Map([...whole.fromPoses, ...whole.toPoses]),
+      getProgress: (message) => getProgress(this.#planTrip(whole, message), stop.u),
+    });
+  }
+
+  /** Return the messages that either stop shows or that pass between them, most important first. */
+  #listMessages(leg: Leg) {
+    const { from, to, fromPoses, toPoses } = leg;
+    function isPassing(message: Message) {
+      // Narration leaves out the lost messages that it doesn't name.
+      if (to.focus && message.fate === "drop") return false;
+      return travels(message) && endsIn(leg, message);
+    }
+    // Named messages go first. The rest are shuffled, so that any number of them is a fair sample.
+    function rank(message: Message) {
+      const poses = [fromPoses.get(message), toPoses.get(message)];
+      return poses.some((pose) => pose?.isInFocus || pose?.pill) ? -1 : scatter(message);
+    }
+    const passing = this.#context.run.visibleMessages(from.k, to.k).filter(isPassing);
+    const messages = new Set([...toPoses.keys(), ...fromPoses.keys(), ...passing]);
+    return [...messages].sort((a, b) => rank(a) - rank(b));
+  }
+
+  #planTrip(whole: Leg, message: Message) {
+    const { run, timing } = this.#context;
+    return planTrip(run, timing, whole, message, this.#findLastSeen(message, whole.from));
+  }
+
+  /** Return how far a message had come when it was last shown, at a stop or before it. */
+  #findLastSeen(message: Message, stop: Stop) {
+    const { stops } = this.#context.timing;
+    for (let i = stops.indexOf(stop); i >= 0 && stops[i].k >= message.sent; i--) {
+      const pose = this.#keyframes[i].get(message);
+      if (pose) return pose.fraction;
+    }
+  }
+
+  #layOut(stop: Stop, history: Pick<Setting, "previous" | "selected" | "getProgress">) {
+    const board = this.#board;
+    const { cuts, focus, outlines } = drawScenery(this.#context, board, stop.k, { stops: [stop] });
     const obstacles = [...board.obstacles, ...cuts.boxes, ...outlines.boxes];
-    return buildKeyframe(context, { board, obstacles, focus, getShape, ...history }, stop);
+    const setting = { board, obstacles, focus, getShape: this.#getShape, ...history };
+    return buildKeyframe(this.#context, setting, stop);
   }
 }

@@ -1,58 +1,78 @@
-/* Draws a message as an arrow from one lifeline to another. */
+/*
+ * Draws a message in the space-time diagram, as an arrow from its sender's lifeline to its
+ * receiver's. Its end says what became of it: a tip if it was received, a bar if it had no effect,
+ * a cross if it was lost, and a ring if the run ends first.
+ */
 
-import { DROP_PROGRESS, getOutcome, type Run } from "../../scene/run.ts";
+import { getOutcome, type Outcome, type Run } from "../../scene/run.ts";
 import type { Message } from "../../scene/types.ts";
-import { round } from "../../shared/values.ts";
-import { toDegrees } from "../curves.ts";
+import { classes, round } from "../../shared/values.ts";
+import { getDistance, mixPoints, toDegrees, type Point } from "../curves.ts";
 import { crossPath, getArrowTip } from "../glyphs.ts";
 import { attrs, circle, g, path, translate } from "../svg.ts";
 import type { Layout } from "./layout.ts";
 
 const UNDELIVERED_DURATION = 0.95; // in display time
-const UNDELIVERED_PROGRESS = 0.72;
+/** The fraction of the way that an arrow covers, if its message doesn't arrive. */
+const REACH = { undelivered: 0.72, lost: 0.58 };
+/** The pixels between the end of an arrow and its receiver's lifeline, if it does. */
+const GAP = { received: 5, stopped: 11 };
 
-export type Segment = Record<"x0" | "y0" | "x1" | "y1", number>;
+interface Segment {
+  start: Point;
+  end: Point;
+}
 
 /** Return the display time at which a message's arrow would reach its receiver. */
-export const getArrival = (run: Run, m: Message) =>
-  m.u1 ?? Math.min(m.u0 + UNDELIVERED_DURATION, run.uEnd);
+export function getArrival(run: Run, { sent, end }: Message) {
+  if (end !== null) return run.U[end];
+  return Math.min(run.U[sent] + UNDELIVERED_DURATION, run.uEnd);
+}
 
-/** Return the ends of a message's arrow, which stops short unless the receiver acts on it. */
-export function traceArrow(run: Run, { toX, toY }: Layout, m: Message): Segment {
-  const [x0, y0] = [toX(m.u0), toY(m.from)];
-  const [dx, dy] = [toX(getArrival(run, m)) - x0, toY(m.to) - y0];
-  const outcome = getOutcome(run, m);
-  const gap = (outcome === "received" ? 5 : 11) / (Math.hypot(dx, dy) || 1);
-  const f = !outcome ? UNDELIVERED_PROGRESS : outcome === "lost" ? DROP_PROGRESS : 1 - gap;
-  return { x0, y0, x1: round(x0 + dx * f), y1: round(y0 + dy * f) };
+/** Return the ends of a message's arrow. */
+export function traceArrow(run: Run, { toX, toY }: Layout, message: Message): Segment {
+  const start = { x: toX(run.U[message.sent]), y: toY(message.from) };
+  const target = { x: toX(getArrival(run, message)), y: toY(message.to) };
+  const reach = getReach(getOutcome(run, message), getDistance(start, target) || 1);
+  const { x, y } = mixPoints(start, target, reach);
+  return { start, end: { x: round(x), y: round(y) } };
+}
+
+function getReach(outcome: Outcome | null, length: number) {
+  if (!outcome) return REACH.undelivered;
+  if (outcome === "lost") return REACH.lost;
+  const gap = outcome === "received" ? GAP.received : GAP.stopped;
+  return 1 - gap / length;
 }
 
 /** Draw only the line of an arrow, which is dashed if the message never arrives. */
-export function drawShaft(run: Run, layout: Layout, m: Message) {
-  const d = toPath(traceArrow(run, layout, m));
-  return path(m.fate ? "arrow" : "arrow.open", d, { "data-slot": m.slot });
+export function drawShaft(run: Run, layout: Layout, message: Message) {
+  const line = toPath(traceArrow(run, layout, message));
+  return path(message.fate ? "arrow" : "arrow.open", line, { "data-slot": message.slot });
 }
 
-/** `isAhead` leaves out what will become of the message. */
-export function drawArrow(run: Run, layout: Layout, m: Message, isAhead = false) {
-  const segment = traceArrow(run, layout, m);
-  const { x0, y0, x1, y1 } = segment;
-  const transform = translate(x1, y1);
-  const angle = toDegrees(Math.atan2(y1 - y0, x1 - x0));
+/** Draw a whole arrow. With `isAhead`, it doesn't give away what will become of the message. */
+export function drawArrow(run: Run, layout: Layout, message: Message, { isAhead = false } = {}) {
+  const segment = traceArrow(run, layout, message);
+  const { start, end } = segment;
+  const transform = translate(end.x, end.y);
+  const angle = toDegrees(Math.atan2(end.y - start.y, end.x - start.x));
   const turned = { transform: `${transform}rotate(${angle})scale(.92)` };
 
   function drawEnd() {
-    const outcome = getOutcome(run, m);
-    if (isAhead || outcome === "received") return path("tip", getArrowTip(m.slot), turned);
+    const outcome = getOutcome(run, message);
+    if (isAhead || outcome === "received") return path("tip", getArrowTip(message.slot), turned);
     if (outcome === "lost") return path("drop-mark", crossPath(3.5), { transform });
-    return outcome ? path("stop-bar", "M0-7V7", turned) : circle("ring", 3, { transform });
+    if (outcome) return path("stop-bar", "M0-7V7", turned);
+    return circle("ring", 3, { transform });
   }
+  const style = classes("arr", !run.isCausal(message.end) && "dimmed");
   return g(
-    attrs({ class: "arr", "data-m": m.id, "data-slot": m.slot }),
-    path(m.fate ? "arrow" : "arrow.open", toPath(segment)),
+    attrs({ class: style, "data-m": message.id, "data-slot": message.slot }),
+    path(message.fate ? "arrow" : "arrow.open", toPath(segment)),
     drawEnd(),
-    path("grab", toPath(segment)),
+    path("grab", toPath(segment)), // wide and invisible, for the pointer
   );
 }
 
-const toPath = ({ x0, y0, x1, y1 }: Segment) => `M${x0} ${y0}L${x1} ${y1}`;
+const toPath = ({ start, end }: Segment) => `M${start.x} ${start.y}L${end.x} ${end.y}`;

@@ -1,4 +1,8 @@
-/* Draws each node's ballots as bars on its lifeline. They replace the arrows, which are too many. */
+/*
+ * The "ballots" variant of the space-time diagram, for Paxos runs with too many arrows to read.
+ * Each ballot that a node leads is a bar on its lifeline, which takes the color of the proposed
+ * value in phase 2. It is read from the node's `ballot` and `proposal` fields.
+ */
 
 import { chipsText } from "../../scene/chips.ts";
 import type { Run } from "../../scene/run.ts";
@@ -6,7 +10,7 @@ import type { NodeState, Span } from "../../scene/types.ts";
 import { crossPath, nodeGlyph } from "../glyphs.ts";
 import { attrs, g, path, s, translate } from "../svg.ts";
 import type { Context } from "../view.ts";
-import type { Item } from "./items.ts";
+import { createMark, type Item } from "./item.ts";
 import type { Layout } from "./layout.ts";
 
 // In pixels.
@@ -16,7 +20,7 @@ const FONT_SIZE = 12;
 const KEY_Y = 20;
 const KEY_SPACING = 80;
 
-/** A ballot that a node starts in step `a` and leaves in step `b`, which may be past the end. */
+/** A ballot that a node starts in step `first` and leaves in step `last`, which may be past the end. */
 interface Ballot extends Span {
   name: string;
   /** The step at which phase 2 begins, and the value that it proposes. */
@@ -28,18 +32,19 @@ function readField({ state, fields }: NodeState, name: string) {
   return state === "crashed" || text === "none" ? "" : text;
 }
 
-function findBallots({ states, N }: Run, node: number) {
+function findBallots(run: Run, node: number) {
   const ballots: Ballot[] = [];
   let current: Ballot | undefined;
-  for (const [k, { [node]: state }] of states.entries()) {
+  for (const [k, states] of run.states.entries()) {
+    const state = states[node];
     const name = readField(state, "ballot");
     if (current && current.name !== name) {
-      current.b = k;
+      current.last = k;
       current = undefined;
     }
     if (!name) continue;
     if (!current) {
-      current = { name, a: k, b: N + 1 };
+      current = { name, first: k, last: run.N + 1 };
       ballots.push(current);
     }
     const value = readField(state, "proposal");
@@ -48,11 +53,11 @@ function findBallots({ states, N }: Run, node: number) {
   return ballots;
 }
 
-const drawBar = (x0: number, x1: number, y: number) =>
+const drawBar = (left: number, right: number, y: number) =>
   s(
     "rect.bar",
-    attrs({ x: x0, y: y - BAR_HEIGHT / 2, rx: 3 }),
-    attrs({ width: Math.max(x1 - x0, 1), height: BAR_HEIGHT }),
+    attrs({ x: left, y: y - BAR_HEIGHT / 2, rx: 3 }),
+    attrs({ width: Math.max(right - left, 1), height: BAR_HEIGHT }),
   );
 
 const drawCross = (x: number, y: number) =>
@@ -62,11 +67,11 @@ const drawCross = (x: number, y: number) =>
 export function listBallots({ run, ruler }: Context, { toX, toY }: Layout, node: number) {
   const items: Item[] = [];
   const y = toY(node);
-  let free = 0; // the x from which there is room for a name
-  for (const { a, b, name, proposal } of findBallots(run, node)) {
-    const start = toX(run.U[a]);
-    const end = toX(run.U[b] ?? run.uEnd) - BAR_GAP;
-    const hasFailed = b <= run.N && run.states[b][node].state !== "decided";
+  let freeFrom = 0; // the x from which there is room for a name
+  for (const { first, last, name, proposal } of findBallots(run, node)) {
+    const start = toX(run.U[first]);
+    const end = toX(run.U[last] ?? run.uEnd) - BAR_GAP;
+    const hasFailed = last <= run.N && run.states[last][node].state !== "decided";
     const draw = () =>
       s(
         "g.ballot",
@@ -78,13 +83,13 @@ export function listBallots({ run, ruler }: Context, { toX, toY }: Layout, node:
           ),
         hasFailed && drawCross(end - BAR_HEIGHT / 2, y),
       );
-    items.push({ a, b: a, layer: "arrows", draw });
+    items.push({ first, last: first, layer: "arrows", draw });
 
     const nameEnd = start + ruler.width(name, FONT_SIZE, 400) + BAR_GAP;
-    if (start < free || nameEnd > toX(run.uEnd)) continue;
-    free = nameEnd;
+    if (start < freeFrom || nameEnd > toX(run.uEnd)) continue;
+    freeFrom = nameEnd;
     const drawName = () => s("text.ballot-name", attrs({ x: start, y: y - BAR_HEIGHT + 1 }), name);
-    items.push({ a, b: a, step: a, layer: "marks", draw: drawName });
+    items.push(createMark(first, drawName));
   }
   return items;
 }

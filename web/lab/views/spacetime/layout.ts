@@ -1,97 +1,170 @@
-/* Decides the size of the space-time diagram, and maps times and nodes to its coordinates. */
+/*
+ * Decides the size of the space-time diagram, and maps times and nodes to its coordinates.
+ *
+ * Each node has a horizontal lifeline, with its name and fields in the left margin. The x axis is
+ * display time, `u` (see scene/timeline.ts). A long run doesn't fit, so the diagram shows a window
+ * onto it that slides as time passes. All lengths are in pixels.
+ */
 
+import { chipsText } from "../../scene/chips.ts";
 import type { Run } from "../../scene/run.ts";
 import { TAIL } from "../../scene/timeline.ts";
+import type { Chips, Focus, NodeState } from "../../scene/types.ts";
 import { clamp, round } from "../../shared/values.ts";
 import { LINE_HEIGHT, wrapChips } from "../chips.ts";
-import { NARROW_WIDTH, type Context } from "../view.ts";
-import { listFields } from "./margins.ts";
+import { listDistinctStates } from "../nodes.ts";
+import { NARROW_WIDTH, type Context, type Display } from "../view.ts";
 
 /** The number of steps that a long run shows at a time. */
 const WINDOW_STEPS = { min: 32, max: 80 };
 const PIXELS_PER_STEP = 10; // in a detailed diagram
-const MAX_SQUEEZE = 1.375; // a run that is only this much longer than the window is shown whole
+const MAX_SQUEEZE = 1.375; // A run that is only this much longer than the window is shown whole.
 const ROW_HEIGHT = { min: 20, max: 156, maxDetailed: 104, maxBallots: 52 };
+const WIDE_MARGIN = { edge: 20, fieldWidth: 124, gap: 18 };
+const NARROW_MARGIN = { edge: 12, fieldWidth: 84, gap: 12 };
+/** The height of a line of text for each of a counterexample's decisive steps. */
+export const ANNOTATION_HEIGHT = 16;
 
-export type Layout = ReturnType<typeof layOutDiagram>;
+export interface Layout {
+  width: number;
+  height: number;
+  /** The nodes' names, truncated to fit. */
+  names: string[];
+  /** The most width that a field under a name may take. */
+  fieldWidth: number;
+  /** The x at which the names start. */
+  edge: number;
+  /** The lifelines run from `left` to `right`. */
+  left: number;
+  right: number;
+  /** The y of the time axis. */
+  axis: number;
+  /** How far marks may extend to the left of `left`. */
+  bleed: number;
+  /** Whether only a part of the run is visible. */
+  isWindowed: boolean;
+  /** The display time that is visible at once. */
+  span: number;
+  pixelsPerUnit: number;
+  /** Return the earliest display time that is visible when the cursor is at u. */
+  getWindowStart(u: number): number;
+  /** Return the distance from the start of the run to a display time. */
+  toX(u: number): number;
+  toY(node: number): number;
+}
 
-/** The node names start at `edge`, and the lifelines run from `left` to `right`. */
-export function layOutDiagram(context: Context) {
-  const { run, ruler, width, maxHeight, isDetailed } = context;
-  const isNarrow = width < NARROW_WIDTH;
-  const names = run.names.map((name) => ruler.truncate(name, 92, 15, 650));
-  const fieldWidth = isNarrow ? 84 : 124;
-  // The lines of text under each node's name, in each state that it is ever in.
-  const margins = names.map((_, i) =>
-    [...new Set(run.states.map((nodes) => nodes[i]))].map((state) =>
-      listFields(context, i, state).flatMap(({ chips }) => wrapChips(ruler, chips, fieldWidth)),
-    ),
-  );
-  const widths = [
-    ...names.map((name) => ruler.width(name, 15, 650)),
-    ...new Set(margins.flat(2).map((line) => line.width)),
-  ];
-  const edge = isNarrow ? 12 : 20;
-  const left = edge + Math.ceil(Math.max(...widths)) + (isNarrow ? 12 : 18);
+/** The diagram after step k, of which the part from `left` to `right` is visible. */
+export interface Viewport extends Context {
+  layout: Layout;
+  k: number;
+  focus: Focus;
+  left: number;
+  right: number;
+}
+
+export function layOutDiagram(context: Context): Layout {
+  const { run, width } = context;
+  const { names, fieldWidth, edge, left, lastNodeLines } = layOutMargin(context);
   const right = width - edge;
+  const { top, rowHeight, axis, height } = layOutRows(context, lastNodeLines);
 
-  const hasBallots = context.view === "ballots";
-  const top = hasBallots || run.phases || run.annotation?.cycle ? 80 : 40; // the first lifeline
-  const drop = (isDetailed ? 20 : 42) + 16 * (run.annotation?.marks?.length ?? 0); // to the axis
-  const lastRows = Math.max(...new Set(margins[run.n - 1].map(({ length }) => length)));
-  const bottom = Math.max(drop + 26, 16 + LINE_HEIGHT * lastRows);
-  let maxRowHeight = isDetailed ? ROW_HEIGHT.maxDetailed : ROW_HEIGHT.max;
-  if (hasBallots) maxRowHeight = ROW_HEIGHT.maxBallots;
-  const rowHeight = clamp(
-    Math.floor((maxHeight - top - bottom) / (run.n - 1)),
-    ROW_HEIGHT.min,
-    maxRowHeight,
-  );
-
-  const { min, max } = WINDOW_STEPS;
-  const windowSteps = isDetailed ? clamp(Math.round(width / PIXELS_PER_STEP), min, max) : max;
-  const isWindowed = !hasBallots && run.N > MAX_SQUEEZE * windowSteps;
-  const span = isWindowed ? medianSpan(run, windowSteps) : run.uEnd - run.uStart;
+  const windowSteps = countWindowSteps(context);
+  const isWindowed = context.view !== "ballots" && run.N > MAX_SQUEEZE * windowSteps;
+  const span = isWindowed ? findMedianSpan(run, windowSteps) : run.uEnd - run.uStart;
   const pixelsPerUnit = (right - left) / span;
-  // Each phase is stretched or squeezed to their mean length, so that a quick one stays legible.
-  const phases = (isWindowed ? [] : (run.phases ?? [])).map(([a, b]) => [
-    run.U[a],
-    run.U[b] - run.U[a],
-  ]);
-  const mean = phases.reduce((sum, [, length]) => sum + length / phases.length, 0);
-  const stretch = (u: number) =>
-    phases.reduce(
-      (v, [start, length]) => v + clamp((u - start) / (length || 1), 0, 1) * (mean - length),
-      u,
-    );
+  const warp = isWindowed ? (u: number) => u : equalizePhases(run);
   return {
     width,
-    height: top + rowHeight * (run.n - 1) + bottom,
+    height,
     names,
     fieldWidth,
-    /** The height at which the time axis runs. */
-    axis: top + rowHeight * (run.n - 1) + drop,
     edge,
     left,
     right,
-    /** How far marks may extend to the left of `left`. */
+    axis,
     bleed: isWindowed ? 3 : 8,
-    /** Whether only a part of the run is visible, which slides as time passes. */
     isWindowed,
-    /** The display time that is visible at once. */
     span,
     pixelsPerUnit,
-    /** Return the earliest display time that is visible when the cursor is at u. */
-    getWindowStart: (u: number) => clamp(u - span / 2, run.uStart, run.uEnd - span),
-    /** Return the distance from the start of the run to a display time. */
-    toX: (u: number) => round((stretch(u) - run.uStart) * pixelsPerUnit),
-    toY: (node: number) => top + rowHeight * node,
+    getWindowStart: (u) => clamp(u - span / 2, run.uStart, run.uEnd - span),
+    toX: (u) => round((warp(u) - run.uStart) * pixelsPerUnit),
+    toY: (node) => top + rowHeight * node,
   };
 }
 
+/** Return the rows under a node's name. */
+export function listFields({ fields, roles }: Display, node: number, state: NodeState) {
+  const rows: { name: string; chips: Chips }[] = [];
+  if (roles?.[node]) rows.push({ name: "", chips: [{ word: roles[node] }] });
+  const values = new Map(state.fields);
+  for (const name of fields?.[node] ?? []) {
+    const value = values.get(name);
+    if (!value || chipsText(value) === "none") continue;
+    // A role speaks for itself, so it has no label.
+    const chips = name === "role" ? [{ word: chipsText(value) }] : [{ word: name }, ...value];
+    rows.push({ name, chips });
+  }
+  return rows;
+}
+
+/** Make the left margin wide enough for every name, and for the fields in every state. */
+function layOutMargin(context: Context) {
+  const { run, ruler, width } = context;
+  const { edge, fieldWidth, gap } = width < NARROW_WIDTH ? NARROW_MARGIN : WIDE_MARGIN;
+  const names = run.names.map((name) => ruler.truncate(name, 92, 15, 650));
+  let widest = Math.max(...names.map((name) => ruler.width(name, 15, 650)));
+  let lastNodeLines = 0; // They need room above the bottom of the picture.
+  for (const node of names.keys())
+    for (const state of listDistinctStates(run, node)) {
+      const lines = listFields(context, node, state).flatMap(({ chips }) => wrapChips(ruler, chips, fieldWidth));
+      widest = Math.max(widest, ...lines.map((line) => line.width));
+      if (node === run.n - 1) lastNodeLines = Math.max(lastNodeLines, lines.length);
+    }
+  return { names, fieldWidth, edge, left: edge + Math.ceil(widest) + gap, lastNodeLines };
+}
+
+/** Spread the lifelines over the height. `top` is the y of the first. */
+function layOutRows(context: Context, lastNodeLines: number) {
+  const { run, view, maxHeight, isDetailed } = context;
+  const hasHeading = view === "ballots" || run.phases || run.annotation?.cycle;
+  const top = hasHeading ? 80 : 40;
+  const annotationCount = run.annotation?.marks?.length ?? 0;
+  const gapToAxis = (isDetailed ? 20 : 42) + ANNOTATION_HEIGHT * annotationCount;
+  const bottom = Math.max(gapToAxis + 26, 16 + LINE_HEIGHT * lastNodeLines);
+  const available = Math.floor((maxHeight - top - bottom) / (run.n - 1));
+  const rowHeight = clamp(available, ROW_HEIGHT.min, getMaxRowHeight(context));
+  const lastY = top + rowHeight * (run.n - 1);
+  return { top, rowHeight, axis: lastY + gapToAxis, height: lastY + bottom };
+}
+
+function getMaxRowHeight({ view, isDetailed }: Context) {
+  if (view === "ballots") return ROW_HEIGHT.maxBallots;
+  return isDetailed ? ROW_HEIGHT.maxDetailed : ROW_HEIGHT.max;
+}
+
+function countWindowSteps({ width, isDetailed }: Context) {
+  if (!isDetailed) return WINDOW_STEPS.max;
+  return clamp(Math.round(width / PIXELS_PER_STEP), WINDOW_STEPS.min, WINDOW_STEPS.max);
+}
+
 /** Return the median display time covered by a number of consecutive steps. */
-function medianSpan({ U, uStart, uEnd }: Run, steps: number) {
-  const spans = U.slice(0, -steps).map((u, k) => U[k + steps] - u);
-  const median = spans.sort((a, b) => a - b)[spans.length >> 1];
-  return clamp(median, TAIL, uEnd - uStart); // On a linear axis, they may all be simultaneous.
+function findMedianSpan(run: Run, stepCount: number) {
+  const spans = run.U.slice(0, -stepCount).map((start, k) => run.U[k + stepCount] - start);
+  spans.sort((a, b) => a - b);
+  const median = spans[Math.floor(spans.length / 2)];
+  return clamp(median, TAIL, run.uEnd - run.uStart); // On a linear axis, it may be 0.
+}
+
+/** Return a map of display time that makes the phases equally long, so a quick one stays legible. */
+function equalizePhases(run: Run) {
+  const phases = (run.phases ?? []).map(([first, last]) => ({ start: run.U[first], length: run.U[last] - run.U[first] }));
+  const meanLength = phases.reduce((sum, { length }) => sum + length / phases.length, 0);
+  return (u: number) => {
+    let warped = u;
+    for (const { start, length } of phases) {
+      const elapsed = clamp((u - start) / (length || 1), 0, 1);
+      warped += elapsed * (meanLength - length);
+    }
+    return warped;
+  };
 }

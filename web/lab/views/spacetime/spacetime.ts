@@ -1,4 +1,10 @@
-/* The space-time diagram: one lifeline per node, an arrow per message, and a cursor at the present. */
+/*
+ * The space-time diagram: one lifeline per node, an arrow per message, and a cursor at the present.
+ *
+ * The diagram itself is still. A frame only moves the cursor, a veil that hides the future to its
+ * right, and the window if the run is too long to fit. layout.ts maps times and nodes to pixels,
+ * items.ts lists what to draw, and labels.ts names what is in focus.
+ */
 
 import { getFocus } from "../../scene/focus.ts";
 import { createSpanIndex } from "../../scene/timeline.ts";
@@ -7,7 +13,8 @@ import { createCache } from "../cache.ts";
 import { attrs, g, move, path, s, setChildren, translate } from "../svg.ts";
 import type { Context, Frame, View } from "../view.ts";
 import { drawKey } from "./ballots.ts";
-import { listItems, type Item } from "./items.ts";
+import type { Item } from "./item.ts";
+import { listItems } from "./items.ts";
 import { drawChoice, drawLabels } from "./labels.ts";
 import { layOutDiagram, type Layout } from "./layout.ts";
 import { drawFields, drawTicks } from "./margins.ts";
@@ -19,7 +26,7 @@ export class SpacetimeView implements View {
   readonly el: SVGSVGElement;
   readonly #context: Context;
   readonly #layout: Layout;
-  readonly #findItems: (a: number, b: number) => Item[];
+  readonly #findItems: (first: number, last: number) => Item[];
   /** These slide with the window. */
   readonly #layers = { lifelines: g(), timers: g(), arrows: g(), marks: g(), labels: g() };
   readonly #fields = g();
@@ -27,25 +34,27 @@ export class SpacetimeView implements View {
   readonly #cursor: SVGElement;
   readonly #cacheStep = createCache();
   readonly #cacheHighlights = createCache();
+  /** The items that are in the DOM. */
   #items = new Map<Item, SVGElement>();
 
   constructor(context: Context) {
-    const layout = (this.#layout = layOutDiagram(context));
+    const layout = layOutDiagram(context);
     const { width, height, names, edge, left, right, axis, toY } = layout;
     const { lifelines, timers, arrows, marks, labels } = this.#layers;
     this.#context = context;
+    this.#layout = layout;
     this.#findItems = createSpanIndex(listItems(context, layout), context.run.N);
     this.#veil = s("rect.veil", attrs({ y: MARGIN, width, height: height - MARGIN }));
     this.#cursor = g(
-      !context.isDetailed && names.map((_, i) => path("guide", `M10 ${toY(i)}H${width}`)),
+      !context.isDetailed && names.map((_, node) => path("guide", `M10 ${toY(node)}H${width}`)),
       path("cursor", `M0 ${toY(0) - 12}V${axis}`),
     );
     this.el = s(
       "svg.cl-time",
       attrs({ viewBox: `0 0 ${width} ${height}`, height }),
       attrs({ role: "group", "aria-label": DESCRIPTION }),
-      names.map((name, i) =>
-        s("text.node-label", attrs({ x: edge, y: toY(i) + 5, "data-at": i }), name),
+      names.map((name, node) =>
+        s("text.node-label", attrs({ x: edge, y: toY(node) + 5, "data-at": node }), name),
       ),
       this.#fields,
       clip(layout, lifelines, timers, arrows),
@@ -84,16 +93,17 @@ export class SpacetimeView implements View {
 
   /** Keep only the items in the DOM that can be visible between step k and the next. */
   #showItems(k: number) {
-    const { U, N, uEnd, stepAt } = this.#context.run;
+    const { run } = this.#context;
     const { span, getWindowStart } = this.#layout;
-    const first = stepAt(getWindowStart(U[k])) - 1;
-    const last = stepAt(getWindowStart(U[k + 1] ?? uEnd) + span) + 1;
-    const items = this.#findItems(Math.max(first, 0), Math.min(last, N));
-    this.#items = new Map(items.map((item) => [item, this.#items.get(item) ?? item.draw()]));
-    for (const [{ step = 0 }, el] of this.#items) el.classList.toggle("future", step > k);
-    for (const [name, elements] of Object.entries(this.#layers)) {
-      const children = items.flatMap((item) => (item.layer === name ? this.#items.get(item)! : []));
-      setChildren(elements, children);
+    const first = run.stepAt(getWindowStart(run.U[k])) - 1;
+    const last = run.stepAt(getWindowStart(run.U[k + 1] ?? run.uEnd) + span) + 1;
+    const items = this.#findItems(Math.max(first, 0), Math.min(last, run.N));
+    const drawn = this.#items;
+    this.#items = new Map(items.map((item) => [item, drawn.get(item) ?? item.draw()]));
+    for (const [{ revealedAt = 0 }, el] of this.#items) el.classList.toggle("future", revealedAt > k);
+    for (const [name, layer] of Object.entries(this.#layers)) {
+      const inLayer = items.filter((item) => item.layer === name);
+      setChildren(layer, inLayer.map((item) => this.#items.get(item)!));
     }
   }
 
@@ -102,23 +112,26 @@ export class SpacetimeView implements View {
     const layout = this.#layout;
     const focus = frame.focus ?? getFocus(run, stops, k);
     // Lay them out for the window at the stop, or at the step, so that they hold still within a step.
-    const x = layout.toX(layout.getWindowStart(stops.find((stop) => stop.k === k)?.u ?? run.U[k]));
-    const [left, right] = [x + 2 - layout.bleed, x + layout.right - layout.left + 6];
-    const sheet = { ...this.#context, layout, k, focus, left, right };
-    const labels = drawTicks(sheet);
-    if (sheet.view === "ballots") labels.push(...drawChoice(sheet));
-    else if (!isDetailed) labels.push(...drawLabels(sheet));
+    const time = stops.find((stop) => stop.k === k)?.u ?? run.U[k];
+    const windowX = layout.toX(layout.getWindowStart(time));
+    const left = windowX + 2 - layout.bleed;
+    const right = windowX + layout.right - layout.left + 6;
+    const viewport = { ...this.#context, layout, k, focus, left, right };
+    const labels = drawTicks(viewport);
+    if (viewport.view === "ballots") labels.push(...drawChoice(viewport));
+    else if (!isDetailed) labels.push(...drawLabels(viewport));
     setChildren(this.#layers.labels, labels);
     setChildren(
       this.#fields,
-      run.names.flatMap((_, node) => drawFields(sheet, node)),
+      run.names.flatMap((_, node) => drawFields(viewport, node)),
     );
   }
 }
 
 /** Show layers to the right of the node names, with their x = 0 at the start of the lifelines. */
 function clip({ left, right, width, height, bleed, isWindowed }: Layout, ...layers: Element[]) {
-  const [x, end] = [left - bleed, isWindowed ? right + 10 : width];
+  const x = left - bleed;
+  const end = isWindowed ? right + 10 : width;
   return s(
     "svg",
     attrs({ x, y: MARGIN, width: end - x, height: height - MARGIN }),
@@ -126,6 +139,7 @@ function clip({ left, right, width, height, bleed, isWindowed }: Layout, ...laye
   );
 }
 
+/** Fade out both sides of a sliding window. */
 function drawEdgeFades({ left, right, height, bleed }: Layout) {
   const id = createId();
   const stop = (offset: number) => s("stop", attrs({ offset, "stop-opacity": 1 - offset }));

@@ -1,16 +1,27 @@
-/* Divides a node's history into ranges of steps. */
+/*
+ * Divides a node's history into ranges of steps, for the space-time diagram: those in which its
+ * lifeline looks the same, and those in which a timer is set.
+ */
 
 import type { Run } from "../../scene/run.ts";
 import type { NodeState, Span } from "../../scene/types.ts";
 
-/** Return the ranges in which a node's state and value are constant. Step `b` begins the next. */
-export function lifelineSpans({ states, N }: Run, node: number) {
-  const spans: (Span & { state: NodeState })[] = [];
-  for (const [k, { [node]: state }] of states.entries()) {
-    const last = spans.at(-1);
-    if (last?.state.state === state.state && last.state.value === state.value) continue;
-    if (last) last.b = k;
-    spans.push({ a: k, b: N + 1, state });
+export interface LifelineSpan extends Span {
+  state: NodeState;
+}
+
+/**
+ * Return the ranges in which a node's state and value are constant. A range's `last` step begins
+ * the next one, so that of the final range is past the end of the run.
+ */
+export function lifelineSpans(run: Run, node: number) {
+  const spans: LifelineSpan[] = [];
+  for (const [k, states] of run.states.entries()) {
+    const state = states[node];
+    const current = spans.at(-1);
+    if (current?.state.state === state.state && current.state.value === state.value) continue;
+    if (current) current.last = k;
+    spans.push({ first: k, last: run.N + 1, state });
   }
   return spans;
 }
@@ -22,20 +33,23 @@ export interface TimerSpan extends Span {
   level: number;
 }
 
-/** Return the range in which each of a node's timers is set. */
-export function timerSpans({ states, N }: Run, node: number) {
-  const armed = new Map<string, TimerSpan>();
+/** Return the range in which each of a node's timers is set. Resetting one starts a new range. */
+export function timerSpans(run: Run, node: number) {
+  const running = new Map<string, TimerSpan>();
   const ended: TimerSpan[] = [];
-  for (const [k, { [node]: state }] of states.entries()) {
-    if (state === states[k - 1]?.[node]) continue;
-    const timers = new Map(state.timers?.map(([name, from, due]) => [`${name} ${from}`, due]));
-    for (const [key, span] of armed)
-      if (!timers.has(key)) {
-        ended.push({ ...span, b: k, hasEnded: true });
-        armed.delete(key);
-      }
-    for (const [key, due] of timers)
-      if (!armed.has(key)) armed.set(key, { a: k, b: N, due, hasEnded: false, level: armed.size });
+  for (const [k, states] of run.states.entries()) {
+    const state = states[node];
+    if (k > 0 && state === run.states[k - 1][node]) continue;
+    const dueTimes = new Map(state.timers?.map(([name, setAt, due]) => [`${name} ${setAt}`, due]));
+    for (const [key, span] of running) {
+      if (dueTimes.has(key)) continue;
+      ended.push({ ...span, last: k, hasEnded: true });
+      running.delete(key);
+    }
+    for (const [key, due] of dueTimes) {
+      if (running.has(key)) continue;
+      running.set(key, { first: k, last: run.N, due, hasEnded: false, level: running.size });
+    }
   }
-  return [...ended, ...armed.values()];
+  return [...ended, ...running.values()];
 }

@@ -1,0 +1,94 @@
+/*
+ * Finds room for the pills that label messages, one at a time, so that none overlap.
+ *
+ * A pill goes on its message's route. On a board that has no room there, pills are listed in a
+ * "dock" under the nodes. keyframes.ts decides which messages get one, and in what order.
+ */
+
+import { CLEARANCE, coveredArea, findRoom, findSpot, square, type Box, type Size } from "../boxes.ts";
+import { isHairpin, pointAt, shiftCurve, type Curve } from "../curves.ts";
+import type { Board } from "./board.ts";
+
+// In pixels.
+const NOTE_HEIGHT = 17;
+const DOCK_GAP = 4;
+const TIP_SIZE = 8;
+
+/** The box of a pill, which is at or near a fraction of its route. */
+export interface Pill extends Box {
+  fraction: number;
+}
+
+export interface PillRequest {
+  route: Curve;
+  size: Size;
+  /** A word to go under the pill, such as "lost", or "". */
+  note: string;
+  /** The fraction of the route at which the pill would be best. */
+  ideal: number;
+  /** Whether it may go anywhere in the picture, if there is no room near its route. */
+  mayStray: boolean;
+}
+
+/** Return a pill's box, with room for a note under it. */
+export function addNote(pill: Box, note: string): Box {
+  if (!note) return pill;
+  return { ...pill, y: pill.y + NOTE_HEIGHT / 2, height: pill.height + NOTE_HEIGHT };
+}
+
+export class PillPlacer {
+  readonly #board: Board;
+  /** What a new pill must not cover, including the pills so far. */
+  readonly #obstacles: Box[];
+  /** The routes of which pills should cover as little as possible. */
+  readonly #routes: Curve[];
+  /** The top of the free part of the dock, if there is a dock. */
+  #dockY?: number;
+
+  constructor(board: Board, obstacles: Box[], routes: Curve[]) {
+    this.#board = board;
+    this.#obstacles = [...obstacles];
+    this.#routes = routes;
+    if (board.table?.dockTop) {
+      const bottoms = obstacles.map(({ y, height }) => y + height / 2 + 5);
+      this.#dockY = Math.max(board.table.dockTop, ...bottoms);
+    }
+  }
+
+  /** Claim the place that a pill had before, and return whether it was still free. */
+  keep(pill: Pill, note: string) {
+    const box = addNote(pill, note);
+    if (this.#dockY !== undefined || coveredArea(box, this.#obstacles)) return false;
+    this.#obstacles.push(box);
+    return true;
+  }
+
+  /** Claim a free place for a pill, if there is one. */
+  place(request: PillRequest): Pill | undefined {
+    if (this.#dockY === undefined) return this.#placeOnRoute(request);
+    return this.#placeInDock(request, this.#dockY);
+  }
+
+  #placeInDock({ size: { width, height }, note, ideal }: PillRequest, top: number) {
+    const noteHeight = note ? NOTE_HEIGHT : 0;
+    if (top + height + noteHeight > this.#board.height) return;
+    this.#dockY = top + (height + noteHeight + DOCK_GAP);
+    return { x: this.#board.width / 2, y: top + height / 2, width, height, fraction: ideal };
+  }
+
+  #placeOnRoute({ route, size: { width, height }, note, ideal, mayStray }: PillRequest) {
+    const obstacles = this.#obstacles;
+    const noteHeight = note ? NOTE_HEIGHT : 0;
+    // The search is for one box around the pill and its note, whose center is below the route.
+    const spot = findSpot(
+      shiftCurve(route, 0, noteHeight / 2),
+      { width, height: height + noteHeight },
+      isHairpin(route) ? 0.5 : ideal, // There, the pill hides the sharp turn.
+      { picture: this.#board, obstacles, otherCurves: this.#routes.filter((other) => other !== route) },
+    );
+    const box = spot.covered && mayStray ? findRoom(spot.box, obstacles, this.#board) : spot.box;
+    if (coveredArea(box, obstacles, CLEARANCE)) return;
+    obstacles.push(box, square(pointAt(route, 1), TIP_SIZE));
+    return { x: box.x, y: box.y - noteHeight / 2, width, height, fraction: spot.fraction };
+  }
+}

@@ -1,0 +1,22 @@
+/* A part of the space-time diagram, which is drawn only when its steps slide into view. */
+
+import type { Span } from "../../scene/types.ts";
+
+/** From back to front. The veil that hides the future lies below the marks, so it never cuts one. */
+export type Layer = "lifelines" | "timers" | "arrows" | "marks";
+
+export interface Item extends Span {
+  layer: Layer;
+  draw(): SVGElement;
+  /** The step before which the item has the class `future`. */
+  revealedAt?: number;
+}
+
+/** Return an item that belongs to step k, and stays hidden until then. */
+export const createMark = (k: number, draw: Item["draw"]): Item => ({
+  first: k,
+  last: k,
+  revealedAt: k,
+  layer: "marks",
+  draw,
+});
