@@ -9,7 +9,7 @@ import {
 } from "../lab/scene/run.ts";
 import { lifelineSpans, timerSpans } from "../lab/views/spacetime/spans.ts";
 
-const view = (state, value = null, extra = {}) => ({
+const nodeState = (state, value = null, extra = {}) => ({
   state,
   value,
   status: state,
@@ -23,23 +23,23 @@ const scene = {
     ["red", 0],
     ["blue", 1],
   ],
-  nodes: [view("undecided"), view("undecided")],
+  nodes: [nodeState("undecided"), nodeState("undecided")],
   steps: [
     {
       t: 0,
       kind: "propose",
       node: 0,
       value: "red",
-      set: { 0: view("voted", "red", { timers: [["tie", 0, 3]] }) },
+      set: { 0: nodeState("voted", "red", { timers: [["tie", 0, 3]] }) },
     },
-    { t: 1, kind: "crash", node: 1, set: { 1: view("crashed") } },
-    { t: 2, kind: "restart", node: 1, set: { 1: view("undecided") } },
+    { t: 1, kind: "crash", node: 1, set: { 1: nodeState("crashed") } },
+    { t: 2, kind: "restart", node: 1, set: { 1: nodeState("undecided") } },
     {
       t: 3,
       kind: "deliver",
       node: 1,
       msg: 0,
-      set: { 1: { ...view("decided", "red"), fields: [["heard", "A"]] } },
+      set: { 1: { ...nodeState("decided", "red"), fields: [["heard", "A"]] } },
     },
     { t: 4, kind: "drop", node: 1, msg: 1, set: {} },
   ],
@@ -106,7 +106,7 @@ test("a message is in flight from the step that sends it until the one that ends
 });
 
 test("getOutcome tells what has become of a message", () => {
-  const getOutcomes = (k) => run.messages.map((m) => getOutcome(run, m, k));
+  const getOutcomes = (k) => run.messages.map((message) => getOutcome(run, message, k));
   assert.deepEqual(getOutcomes(3), [null, null, null]);
   assert.deepEqual(getOutcomes(4), ["received", null, null]);
   assert.deepEqual(getOutcomes(), ["received", "lost", null]);
@@ -117,11 +117,11 @@ test("a timer that is reset stays on the same level", () => {
     t,
     kind: "timeout",
     node: 0,
-    set: { 0: view("voted", "red", { timers: [["tie", t, t + 3]] }) },
+    set: { 0: nodeState("voted", "red", { timers: [["tie", t, t + 3]] }) },
   });
   const reset = indexScene({ ...scene, steps: [setTimer(0), setTimer(1)], messages: [] });
   assert.deepEqual(
-    timerSpans(reset, 0).map(({ a, b, level }) => [a, b, level]),
+    timerSpans(reset, 0).map(({ first, last, level }) => [first, last, level]),
     [
       [1, 2, 0],
       [2, 2, 0],
@@ -131,7 +131,7 @@ test("a timer that is reset stays on the same level", () => {
 
 test("lifelineSpans and timerSpans return step ranges", () => {
   assert.deepEqual(
-    lifelineSpans(run, 1).map(({ a, b, state }) => [a, b, state.state]),
+    lifelineSpans(run, 1).map(({ first, last, state }) => [first, last, state.state]),
     [
       [0, 2, "undecided"],
       [2, 3, "crashed"],
@@ -139,7 +139,7 @@ test("lifelineSpans and timerSpans return step ranges", () => {
       [4, 6, "decided"],
     ],
   );
-  assert.deepEqual(timerSpans(run, 0), [{ a: 1, b: 5, due: 3, hasEnded: false, level: 0 }]);
+  assert.deepEqual(timerSpans(run, 0), [{ first: 1, last: 5, due: 3, hasEnded: false, level: 0 }]);
 });
 
 test("remainingBudget counts down and supports unlimited budgets", () => {

@@ -1,6 +1,6 @@
 import assert from "node:assert/strict";
 import test from "node:test";
-import { attrs, circle, g, path, s, updateAttribute } from "../lab/views/svg.ts";
+import { attrs, circle, g, path, svg, updateAttribute } from "../lab/views/svg.ts";
 
 globalThis.Node = class {
   attributes = {};
@@ -14,12 +14,12 @@ globalThis.Node = class {
 };
 globalThis.document = { createElementNS: () => new Node() };
 
-const FACTORIES = [(...children) => s("text", ...children), g];
+const FACTORIES = [(...children) => svg("text", ...children), g];
 
 test("an element gets its classes, attributes and children", () => {
   const child = g();
   const attributes = attrs({ id: "x", x: 0, title: null, transform: false });
-  const element = s("text.one.two", attributes, "text", null, false, [0, [child]]);
+  const element = svg("text.one.two", attributes, "text", null, false, [0, [child]]);
   assert.deepEqual(element.attributes, { class: "one two", id: "x", x: "0" });
   assert.deepEqual(element.children, ["text", "0", child]);
 });

@@ -32,19 +32,22 @@ test("bisect finds the last element <= x", () => {
 });
 
 test("the span index matches a linear scan", () => {
-  const N = 200;
+  const stepCount = 200;
   let seed = 7;
-  const random = (n) => (seed = (seed * 48271) % 2147483647) % n;
+  function random(limit) {
+    seed = (seed * 48271) % 2147483647; // a Lehmer generator, so that the test is repeatable
+    return seed % limit;
+  }
   const items = Array.from({ length: 300 }, () => {
-    const a = random(N);
-    return { a, b: Math.min(N, a + random(90)) };
+    const first = random(stepCount);
+    return { first, last: Math.min(stepCount, first + random(90)) };
   });
-  const findItems = createSpanIndex(items, N);
+  const findItems = createSpanIndex(items, stepCount);
   for (let i = 0; i < 50; i++) {
-    const a = random(N);
-    const b = Math.min(N, a + random(60));
-    const expected = items.filter((item) => item.a <= b && item.b >= a);
-    const actual = findItems(a, b);
+    const first = random(stepCount);
+    const last = Math.min(stepCount, first + random(60));
+    const expected = items.filter((item) => item.first <= last && item.last >= first);
+    const actual = findItems(first, last);
     assert.equal(actual.length, expected.length);
     assert.deepEqual(new Set(actual), new Set(expected));
   }

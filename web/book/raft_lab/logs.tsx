@@ -7,7 +7,7 @@ import type { NodeState } from "#lab/scene/types.ts";
 import { useSize } from "#lab/ui/hooks.ts";
 import { createLogPanel } from "#lab/views/logs/panel.ts";
 import { getField } from "#lab/views/nodes.ts";
-import { attrs, s } from "#lab/views/svg.ts";
+import { attrs, svg } from "#lab/views/svg.ts";
 import type { LiveRun } from "./live_run.ts";
 
 const ROW_PITCH = 37; // pixels
@@ -52,7 +52,7 @@ export function Logs({ live }: { live: LiveRun }) {
     const ruler = getRuler(ref.current!);
     const { height, draw } = createLogPanel({ run, ruler }, { width, rowPitch: ROW_PITCH });
     ref.current!.replaceChildren(
-      s(
+      svg(
         "svg.cl-network.cl-logs",
         attrs({ viewBox: `0 0 ${width} ${height}`, height, role: "group", "aria-label": "Logs" }),
         draw(k),

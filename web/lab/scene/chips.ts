@@ -1,18 +1,32 @@
-/* Reads printed values, which are lists of chips. See viz/scene/README.md for the format. */
+/*
+ * Reads printed values. Python prints a field or a message's contents as a list of chips:
+ *
+ *     "red"             a box
+ *     ["T2", "x=1"]     a box with several parts
+ *     { word: "from" }  plain text between boxes
+ *
+ * A box has the color of the value that it names. See consensus_lab/viz/scene/README.md.
+ */
 
 import type { Chip, Chips, Scene, Slot } from "./types.ts";
 
 export const isWord = (chip: Chip): chip is { word: string } =>
   typeof chip === "object" && "word" in chip;
 
-export const chipText = (chip: Chip) => (isWord(chip) ? chip.word : [chip].flat().join(" "));
+export function chipText(chip: Chip) {
+  if (isWord(chip)) return chip.word;
+  return Array.isArray(chip) ? chip.join(" ") : chip;
+}
 
-export const chipsText = (chips: Chips) =>
-  chips.map(chipText).join(chips.some(Array.isArray) && !chips.some(isWord) ? ", " : " ");
+/** Return chips as plain text. Boxes with several parts need commas, unless words separate them. */
+export function chipsText(chips: Chips) {
+  const needsCommas = chips.some(Array.isArray) && !chips.some(isWord);
+  return chips.map(chipText).join(needsCommas ? ", " : " ");
+}
 
 /** Return the palette slot of a value that a chip names, preferring a color to the shared gray. */
 export function findSlot({ values }: Pick<Scene, "values">, chip: Chip): Slot {
-  const texts = [chip, chipText(chip)].flat();
-  const slots = values.flatMap(([value, slot]) => (texts.includes(value) ? [slot] : []));
+  const texts = Array.isArray(chip) ? [...chip, chipText(chip)] : [chipText(chip)];
+  const slots = values.filter(([value]) => texts.includes(value)).map(([_value, slot]) => slot);
   return slots.length ? Math.min(...slots) : "none";
 }

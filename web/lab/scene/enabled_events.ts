@@ -1,4 +1,9 @@
-/* Decodes the events enabled at a step from the step ranges stored in a scene. */
+/*
+ * Lists the events that the reader can choose after a step, without asking Python.
+ *
+ * A recorded scene's `next` says, for each kind of event, in what range of steps each one is
+ * enabled. To keep that small, it leaves out what follows from the messages in flight.
+ */
 
 import { isInFlight, type Run } from "./run.ts";
 import type { Message, Move, MoveRow, Moves } from "./types.ts";
@@ -9,35 +14,39 @@ export interface EnabledEvent {
   group?: string;
 }
 
-function toMove(kind: string, [id, , , text]: MoveRow): Move {
+function toMove(kind: string, [id, _first, _last, text]: MoveRow): Move {
   if (kind === "drop") return { kind, msg: id };
   if (kind === "propose") return { kind, node: id, value: text };
-  return kind === "timeout" ? { kind, node: id, name: text } : { kind, node: id };
+  if (kind === "timeout") return { kind, node: id, name: text };
+  return { kind, node: id };
 }
 
 /** Return the events enabled after k steps. */
 export function getEnabledEvents(run: Run, next: Moves, k: number): EnabledEvent[] {
-  const isEnabled = ([, first, last]: MoveRow) => first <= k && k <= (last ?? run.N);
-  const isPending = (m: Message) => isInFlight(m, k);
-  const decode = (kind: string, group?: string) =>
+  const isEnabled = ([_id, first, last]: MoveRow) => first <= k && k <= (last ?? run.N);
+  const isPending = (message: Message) => isInFlight(message, k);
+  const fromRows = (kind: string, group?: string) =>
     (next[kind] ?? []).filter(isEnabled).map((row) => ({ move: toMove(kind, row), group }));
-  const offer = (kind: string, messages: Message[], group?: string) =>
+  const fromMessages = (kind: string, messages: Message[], group?: string) =>
     messages.map(({ id }) => ({ move: { kind, msg: id }, group }));
 
   // A message that has no rows of its own can be delivered whenever it is in flight.
   const listed = new Set(next.deliver?.map(([id]) => id));
   const enabled = new Set(next.deliver?.filter(isEnabled).map(([id]) => id));
-  const deliverable = run.messages.filter((m) =>
-    listed.has(m.id) ? enabled.has(m.id) : isPending(m),
+  const deliverable = run.messages.filter((message) =>
+    listed.has(message.id) ? enabled.has(message.id) : isPending(message),
   );
-  const repeatable = deliverable.filter((m) => !isPending(m));
-  const droppable = run.network === "lossy" ? run.messages.filter(isPending) : [];
+  const repeatable = deliverable.filter((message) => !isPending(message));
+  const unreliable = run.network === "lossy" ? run.messages.filter(isPending) : [];
   return [
-    ...decode("propose"),
-    ...offer("deliver", deliverable.filter(isPending)),
-    ...decode("timeout"),
-    ...offer("deliver", repeatable, "again"),
-    ...["drop", "duplicate"].flatMap((kind) => offer(kind, droppable, kind)),
-    ...["drop", "crash", "restart"].flatMap((kind) => decode(kind, kind)),
+    ...fromRows("propose"),
+    ...fromMessages("deliver", deliverable.filter(isPending)),
+    ...fromRows("timeout"),
+    ...fromMessages("deliver", repeatable, "again"),
+    ...fromMessages("drop", unreliable, "drop"),
+    ...fromMessages("duplicate", unreliable, "duplicate"),
+    ...fromRows("drop", "drop"),
+    ...fromRows("crash", "crash"),
+    ...fromRows("restart", "restart"),
   ];
 }

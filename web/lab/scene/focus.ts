@@ -1,37 +1,44 @@
-/* Decides which nodes, fields and messages a picture emphasizes. */
+/*
+ * Decides which nodes, fields and messages a picture emphasizes. That is its focus.
+ *
+ * Playback rests at stops. In a narrated figure, the author gives each stop a focus that matches
+ * its caption. Everywhere else, the focus follows from the latest steps.
+ */
 
 import { isInFlight, type Run } from "./run.ts";
-import type { Focus, KeyMoment } from "./types.ts";
+import type { Focus, KeyMoment, Message } from "./types.ts";
 
-const RECENT_STEPS = 6; // Their nodes stay in focus, which would otherwise flicker.
+const RECENT_STEPS = 6; // Between stops, their nodes stay in focus, which would otherwise flicker.
 
-/**
- * Return the focus at step k: that of the key moment at k, if there is one, or else the node that
- * took the step and the messages that it handled. Between stops, earlier nodes stay in focus too.
- *
- * `stops` holds the stop at or before k and the next one, or nothing.
- */
+/** Return the focus after k steps. `stops` has the stop at or before k and the next, or is empty. */
 export function getFocus(run: Run, stops: KeyMoment[], k: number): Focus {
-  const stop = stops.find((moment) => moment.k === k);
-  if (stop?.focus) return stop.focus;
-  const step = run.steps[k - 1];
-  const since = Math.max(stop || !stops.length ? k - 1 : stops[0].k, k - RECENT_STEPS, 0);
-  const events = run.steps
-    .slice(since, k)
-    .filter(({ kind }) => !["drop", "duplicate"].includes(kind));
-  const sent = () => run.visibleMessages(k, k).flatMap((m) => (m.sent === k ? [m.id] : []));
-  return {
-    nodes: [...new Set(events.map(({ node }) => node))],
-    messages: stops[1]?.focus?.messages ?? (step?.msg === undefined ? sent() : [step.msg]),
-    fields: [],
-    since,
-  };
+  const [previous, next] = stops;
+  const current = stops.find((stop) => stop.k === k);
+  if (current?.focus) return current.focus;
+
+  const isBetweenStops = previous && !current;
+  const since = Math.max(isBetweenStops ? previous.k : k - 1, k - RECENT_STEPS, 0);
+  const nodes = new Set<number>();
+  for (const { kind, node } of run.steps.slice(since, k))
+    if (kind !== "drop" && kind !== "duplicate") nodes.add(node);
+  const messages = next?.focus?.messages ?? listMessagesOfStep(run, k);
+  return { nodes: [...nodes], messages, fields: [], since };
 }
 
-/** Return the focus at step k, widened to every message on its way to a node that is up. */
-export const getFullFocus = (run: Run, k: number): Focus => ({
-  ...getFocus(run, [], k),
-  messages: run.messages
-    .filter((m) => isInFlight(m, k) && run.states[k][m.to].state !== "crashed")
-    .map(({ id }) => id),
-});
+/** Return the ID of the message that step k handles, or else of those that it sends. */
+function listMessagesOfStep(run: Run, k: number) {
+  const handled = run.steps[k - 1]?.msg;
+  if (handled !== undefined) return [handled];
+  const sent = run.visibleMessages(k, k).filter((message) => message.sent === k);
+  return sent.map(({ id }) => id);
+}
+
+/** Return the focus after k steps, widened to every message on its way to a node that is up. */
+export function getFullFocus(run: Run, k: number): Focus {
+  const isDeliverable = (message: Message) =>
+    isInFlight(message, k) && run.states[k][message.to].state !== "crashed";
+  return {
+    ...getFocus(run, [], k),
+    messages: run.messages.filter(isDeliverable).map(({ id }) => id),
+  };
+}

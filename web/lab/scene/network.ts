@@ -1,58 +1,79 @@
-/* Finds the links that are down. A link is a [sender, receiver] pair. */
+/*
+ * Finds the links that are down, so that a view can draw them.
+ *
+ * A link is missing if the system never has it, and blocked during an outage, such as a partition.
+ * Either is a "cut". Both are read from the serialized run that a scene carries.
+ */
 
 import type { Run } from "./run.ts";
-import type { Message, RunJson } from "./types.ts";
+import type { Link, Message, RunJson } from "./types.ts";
 
-type Period = [start: number, end: number];
-
-const indexes = new WeakMap<RunJson, Map<string, Period[]>>();
-
-/** Return the periods in which a partition blocks each link, by "sender,receiver". */
-function indexOutages(run: RunJson | undefined): Map<string, Period[]> {
-  if (!run?.outages) return new Map();
-  if (!indexes.has(run)) {
-    const index = new Map<string, Period[]>();
-    for (const [start, end, links] of run.outages)
-      for (const link of links.map(String)) {
-        if (!index.has(link)) index.set(link, []);
-        index.get(link)!.push([start, end ?? Infinity]);
-      }
-    indexes.set(run, index);
-  }
-  return indexes.get(run)!;
+/** The periods of simulated time in which a link is blocked. */
+interface Outages {
+  link: Link;
+  periods: { start: number; end: number }[];
 }
 
-const isDuring = (time: number, periods: Period[] = []) =>
-  periods.some(([start, end]) => start <= time && time < end);
+const toKey = (from: number, to: number) => `${from},${to}`;
 
-/** Return the links that a partition blocks at a simulated time. */
-export const findBlockedLinks = (run: RunJson | undefined, time: number) =>
-  [...indexOutages(run)].flatMap(([link, periods]) =>
-    isDuring(time, periods) ? [link.split(",").map(Number)] : [],
-  );
+const indexes = new WeakMap<RunJson, Map<string, Outages>>();
+
+/** Return the outages of each link that has any, by its key. */
+function indexOutages(json: RunJson | undefined): Map<string, Outages> {
+  if (!json?.outages) return new Map();
+  const known = indexes.get(json);
+  if (known) return known;
+
+  const index = new Map<string, Outages>();
+  for (const [start, end, links] of json.outages)
+    for (const link of links) {
+      const key = toKey(...link);
+      if (!index.has(key)) index.set(key, { link, periods: [] });
+      index.get(key)!.periods.push({ start, end: end ?? Infinity });
+    }
+  indexes.set(json, index);
+  return index;
+}
+
+const isDuring = (time: number, { periods }: Outages) =>
+  periods.some(({ start, end }) => start <= time && time < end);
+
+/** Return the links that are blocked at a simulated time. */
+export function findBlockedLinks(json: RunJson | undefined, time: number) {
+  const blocked = [...indexOutages(json).values()].filter((outages) => isDuring(time, outages));
+  return blocked.map(({ link }) => link);
+}
 
 /** Return the links that the system never has. */
-export function findMissingLinks(run: RunJson | undefined) {
-  if (!run?.system?.links) return [];
-  const present = new Set(run.system.links.map(String));
-  const nodes = [...Array(run.system.n).keys()];
-  return nodes.flatMap((i) =>
-    nodes.filter((j) => i !== j && !present.has(`${i},${j}`)).map((j) => [i, j]),
-  );
+export function findMissingLinks(json: RunJson | undefined) {
+  if (!json?.system?.links) return [];
+  const { n: nodeCount, links } = json.system;
+  const present = new Set(links.map((link) => toKey(...link)));
+  const missing: Link[] = [];
+  for (let from = 0; from < nodeCount; from++)
+    for (let to = 0; to < nodeCount; to++)
+      if (from !== to && !present.has(toKey(from, to))) missing.push([from, to]);
+  return missing;
 }
 
 /** Return the links that are missing or blocked after k steps. */
-export const findCuts = ({ run, T }: Run, k: number) => [
-  ...findMissingLinks(run),
-  ...findBlockedLinks(run, T[k]),
+export const findCuts = (run: Run, k: number) => [
+  ...findMissingLinks(run.run),
+  ...findBlockedLinks(run.run, run.T[k]),
 ];
 
-/** Return whether a partition blocks a message's link after k steps. */
-export const isBlocked = ({ run, T }: Run, m: Message, k: number) =>
-  isDuring(T[k], indexOutages(run).get(`${m.from},${m.to}`));
-
-/** If a message is lost on a link that is down, return a step at which it is down. */
-export function findCutStep(run: Run, m: Message) {
-  if (m.fate !== "drop") return;
-  return [m.sent, m.end!].find((k) => isBlocked(run, m, k));
+/** Return whether a message's link is blocked after k steps. */
+export function isBlocked(run: Run, { from, to }: Message, k: number) {
+  const outages = indexOutages(run.run).get(toKey(from, to));
+  return outages !== undefined && isDuring(run.T[k], outages);
 }
+
+/** If a message is lost on a blocked link, return a step at which the link is blocked. */
+export function findCutStep(run: Run, message: Message) {
+  if (message.fate !== "drop") return;
+  return [message.sent, message.end!].find((k) => isBlocked(run, message, k));
+}
+
+/** Return whether a message is lost although its link is up. */
+export const isLostAtRandom = (run: Run, message: Message) =>
+  message.fate === "drop" && findCutStep(run, message) === undefined;

@@ -1,21 +1,30 @@
-/* Expands a scene into the node states at each step and the timing of each message. */
+/*
+ * Turns a scene, which lists what each step changed, into a `Run`, which can look up any step.
+ *
+ * Views and panels read only the `Run`. In all of them, `k` is a number of steps, so that 0 is the
+ * start, and `u` is a display time (see timeline.ts).
+ */
 
 import { clamp, isPresent } from "../shared/values.ts";
 import { chipsText } from "./chips.ts";
-import { bisect, buildTimeline, createSpanIndex, TAIL, type StepTimes } from "./timeline.ts";
+import {
+  bisect,
+  buildTimeline,
+  createSpanIndex,
+  EPSILON,
+  TAIL,
+  type StepTimes,
+} from "./timeline.ts";
 import type { Field, Message, NodeState, Property, Scene, Slot, Violation } from "./types.ts";
 
-/** How far along its path a message is dropped. */
-export const DROP_PROGRESS = 0.58;
 /** The slot shared by the values that have no color of their own. */
-const SHARED_SLOT = 4;
+export const SHARED_SLOT = 4;
 
-/** A scene, indexed for drawing. It is never modified. `k` counts steps and `u` is a display time. */
+/** A scene, indexed for drawing. It is never modified. */
 export interface Run extends Omit<Scene, "messages" | "valency">, StepTimes {
-  /** The number of steps. */
   N: number;
-  /** The number of nodes. */
   n: number;
+  /** The display times at which the run's axis starts and ends. */
   uStart: number;
   uEnd: number;
   hasTimeouts: boolean;
@@ -29,45 +38,50 @@ export interface Run extends Omit<Scene, "messages" | "valency">, StepTimes {
   violations: Violation[];
   /** The violations that are between particular nodes. */
   conflicts: Violation[];
+  /** Return the number of steps that have happened at a display time. */
   stepAt(u: number): number;
-  /** Convert a simulated time. */
-  toDisplayTime(t: number): number;
+  toDisplayTime(simulatedTime: number): number;
+  /** Return a value's place in the palette. */
   slot(value: string | null | undefined): Slot;
-  /** Return the messages that are visible at any step from `a` to `b`. */
-  visibleMessages(a: number, b: number): Message[];
+  /** Return the messages that are visible at any step from `first` to `last`. */
+  visibleMessages(first: number, last: number): Message[];
 }
 
-export function indexScene(scene: Scene, { T, U }: StepTimes = buildTimeline(scene.steps)): Run {
-  const { steps, names } = scene;
+export function indexScene(scene: Scene, times: StepTimes = buildTimeline(scene.steps)): Run {
+  const { T, U } = times;
+  const { steps } = scene;
   const N = steps.length;
   const slots = new Map(scene.values);
-  const violations = scene.properties.filter(isViolation).sort((p, q) => p.violated - q.violated);
-  const base = {
-    N,
-    U,
-    states: listStates(scene),
-    stepAt: (u: number) => bisect(U, u + 1e-9),
-    slot: (value?: string | null): Slot =>
-      isPresent(value) ? (slots.get(value) ?? SHARED_SLOT) : "none",
-  };
-  const messages = listMessages(scene, base);
+  const violations = scene.properties.filter(isViolation).sort((a, b) => a.violated - b.violated);
+  const messages = listMessages(scene, slot);
+
+  function slot(value?: string | null): Slot {
+    if (!isPresent(value)) return "none";
+    return slots.get(value) ?? SHARED_SLOT;
+  }
+  function toDisplayTime(simulatedTime: number) {
+    const k = bisect(T, simulatedTime);
+    const gapToNext = k < N ? U[k + 1] - U[k] : Infinity;
+    return U[k] + clamp(simulatedTime - T[k], 0, gapToNext);
+  }
   return {
     ...scene,
-    ...base,
-    n: names.length,
+    N,
+    n: scene.names.length,
     T,
+    U,
     uStart: U[0],
     uEnd: U[N] + TAIL,
     hasTimeouts: steps.some(({ kind }) => kind === "timeout"),
     hasCrashes: steps.some(({ kind }) => kind === "crash"),
+    states: listStates(scene),
     valency: listValencies(scene),
     messages,
     violations,
     conflicts: violations.filter(({ between }) => between.length),
-    toDisplayTime(t) {
-      const k = bisect(T, t);
-      return U[k] + clamp(t - T[k], 0, k < N ? U[k + 1] - U[k] : Infinity);
-    },
+    stepAt: (u) => bisect(U, u + EPSILON),
+    toDisplayTime,
+    slot,
     visibleMessages: createSpanIndex(messages, N),
   };
 }
@@ -79,13 +93,16 @@ export const mergeFields = (fields: Field[], changed: Field[]): Field[] => [
   ...new Map([...fields, ...changed]),
 ];
 
+/** Replay the steps. Whatever a step leaves unchanged is the same object as before. */
 function listStates({ nodes, steps }: Scene) {
   const states = [nodes];
-  for (const { set = {} } of steps) {
-    const change = (node: NodeState, i: number) =>
-      set[i] ? { ...set[i], fields: mergeFields(node.fields, set[i].fields) } : node;
+  for (const { set: changes = {} } of steps) {
+    function applyChange(state: NodeState, node: number) {
+      const change = changes[node];
+      return change ? { ...change, fields: mergeFields(state.fields, change.fields) } : state;
+    }
     const previous = states.at(-1)!;
-    states.push(Object.keys(set).length ? previous.map(change) : previous);
+    states.push(Object.keys(changes).length ? previous.map(applyChange) : previous);
   }
   return states;
 }
@@ -93,15 +110,17 @@ function listStates({ nodes, steps }: Scene) {
 function listValencies({ valency, steps }: Scene) {
   const changes = new Map(valency ?? []);
   const valencies: Run["valency"] = [];
-  for (let k = 0; k <= steps.length; k++)
-    valencies.push((changes.has(k) ? changes.get(k) : valencies[k - 1]) ?? null);
+  let current: string[] | null = null;
+  for (let k = 0; k <= steps.length; k++) {
+    if (changes.has(k)) current = changes.get(k) ?? null;
+    valencies.push(current);
+  }
   return valencies;
 }
 
-function listMessages(scene: Scene, { N, U, slot }: Pick<Run, "N" | "U" | "slot">) {
+function listMessages(scene: Scene, getSlot: Run["slot"]) {
   return scene.messages.map((row, id): Message => {
     const [from, to, label, value, sent, end = null, fate, fields, content] = row;
-    const [u0, u1] = [U[sent], end === null ? null : U[end]];
     return {
       id,
       from,
@@ -109,34 +128,37 @@ function listMessages(scene: Scene, { N, U, slot }: Pick<Run, "N" | "U" | "slot"
       label,
       symbol: scene.symbols?.[id],
       value: value ?? null,
-      slot: slot(value),
+      slot: getSlot(value),
       sent,
       end,
       fate,
       fields: fields ?? [],
       content: content ?? [],
-      u0,
-      u1,
-      a: sent,
-      b: end ?? N,
+      first: sent,
+      last: end ?? scene.steps.length,
     };
   });
 }
 
 /** Return how many more events of a kind are allowed after k steps, or Infinity if unlimited. */
-export const remainingBudget = ({ budgets = {}, steps }: Run, k: number, kind: string) =>
-  (budgets[kind] ?? Infinity) - steps.slice(0, k).filter((step) => step.kind === kind).length;
+export function remainingBudget({ budgets = {}, steps }: Run, k: number, kind: string) {
+  const spent = steps.slice(0, k).filter((step) => step.kind === kind).length;
+  return (budgets[kind] ?? Infinity) - spent;
+}
 
-export const formatMessage = (m: Message) => `${m.label} ${chipsText(m.content)}`.trim();
+export const formatMessage = ({ label, content }: Message) =>
+  `${label} ${chipsText(content)}`.trim();
 
-export const isInFlight = (m: Message, k: number) => k >= m.sent && k < (m.end ?? Infinity);
+/** Return whether a message has been sent after k steps, and neither delivered nor lost. */
+export const isInFlight = ({ sent, end }: Message, k: number) => sent <= k && k < (end ?? Infinity);
 
 export type Outcome = "received" | "ignored" | "rejected" | "lost";
 
 /** Return what has become of a message after k steps, or null if it hasn't ended. */
 export function getOutcome({ steps }: Run, { end, fate }: Message, k = Infinity): Outcome | null {
   if (end === null || end > k) return null;
-  return fate === "drop" ? "lost" : (steps[end - 1].stopped ?? "received");
+  if (fate === "drop") return "lost";
+  return steps[end - 1].stopped ?? "received";
 }
 
 /** Return whether a message ended without any effect. */

@@ -1,17 +1,17 @@
 /*
- * Decides when each step of a run happens on screen.
+ * Decides when each step of a run happens on screen, in the network view.
  *
  * A figure rests at its stops, and the way from one stop to the next is a leg. Within a leg, each
  * step gets the earliest time that keeps the order of events and lets its message fly or its timer
- * run down. So a broadcast fans out together, and a race is two things moving.
+ * run down. So a broadcast fans out together, and a race is two things moving. A time on screen is
+ * called `u`, and is in seconds.
  */
 
 import { clamp } from "../shared/values.ts";
 import type { Run } from "./run.ts";
-import { bisect } from "./timeline.ts";
+import { bisect, EPSILON } from "./timeline.ts";
 import type { KeyMoment, Stop, Timer } from "./types.ts";
 
-// All in seconds.
 /** How long a message flies. One that its caption doesn't name is quicker. */
 const FLIGHT = { named: 1, other: 0.7 };
 /** How long a whole timer takes to run down, at least. */
@@ -28,55 +28,78 @@ export interface Timing {
   U: number[];
   /** A live run has none. */
   stops: Stop[];
-  /** The simulated time that a whole ring stands for. */
+  /** The simulated time that a timer's whole ring stands for. */
   longestTimeout: number;
 }
 
 /** Return whether a timer fires at its due time. In a script, it may fire at any time. */
-export const hasClock = ({ seed }: Run, timer: Timer): timer is [string, number, number] =>
-  seed !== null && timer[2] !== null;
+export function hasClock(run: Run, timer: Timer): timer is [string, number, number] {
+  const [_name, _set, due] = timer;
+  return run.seed !== null && due !== null;
+}
 
-export const getStep = ({ U }: Pick<Timing, "U">, u: number) => bisect(U, u + 1e-9);
+/** Return the number of steps that have happened at time u. */
+export const getStep = (timing: Pick<Timing, "U">, u: number) => bisect(timing.U, u + EPSILON);
 
 /** Time a run that stops at these moments. Steps after the last one never happen. */
-export function planTiming(run: Run, moments: KeyMoment[]): Timing {
-  const { steps, messages, states, T } = run;
-  const longestTimeout = findLongestTimeout(run);
-  const U = Array<number>(moments[0].k + 1).fill(0);
-  const stops: Stop[] = [{ ...moments[0], u: 0, seconds: 0 }];
+export function planTiming(run: Run, [opening, ...moments]: KeyMoment[]): Timing {
+  const timing: Timing = {
+    U: Array<number>(opening.k + 1).fill(0),
+    stops: [{ ...opening, u: 0, seconds: 0 }],
+    longestTimeout: findLongestTimeout(run),
+  };
+  for (const moment of moments) addLeg(run, timing, moment);
+  return timing;
+}
 
-  for (const moment of moments.slice(1)) {
-    const { k: first, u: start, focus: earlier } = stops.at(-1)!;
-    const named = moment.focus && [...moment.focus.messages, ...(earlier?.messages ?? [])];
-    const tick = named ? TICK.min : clamp(TICK.total / (moment.k - first), TICK.min, TICK.max);
-    const noticed: number[] = []; // the time of each node's last event that the reader should notice
-    const armed: number[] = []; // the time at which each node last set a timer
-    let time = start;
-    for (let k = first + 1; k <= moment.k; k++) {
-      const { kind, node, msg = -1 } = steps[k - 1];
-      const m = kind === "duplicate" ? undefined : messages[msg];
-      const isNoticed = !m || !!named?.includes(msg);
-      const elapsed = longestTimeout && Math.min((T[k] - T[k - 1]) / longestTimeout, 1);
-      const limits = [time + Math.max(tick, RUN_DOWN * elapsed)];
-      if (isNoticed) limits.push((noticed[node] ?? start) + BEAT);
-      if (kind === "timeout") limits.push((armed[node] ?? start) + RUN_DOWN);
-      // A crash must not hide behind the event before it.
-      if (kind === "crash" || kind === "restart") limits.push(time + BEAT);
-      if (m && m.from !== m.to && (kind === "deliver" || isNoticed || !named))
-        limits.push(Math.max(start, U[m.sent]) + FLIGHT[isNoticed || !named ? "named" : "other"]);
-      U[k] = time = Math.max(...limits);
-      if (isNoticed) noticed[node] = time;
-      if (!states[k - 1][node].timers || kind === "timeout") armed[node] = time;
+/** Extend a timing from its last stop to a moment. */
+function addLeg(run: Run, timing: Timing, moment: KeyMoment) {
+  const { longestTimeout } = timing;
+  const previous = timing.stops.at(-1)!;
+  const start = previous.u;
+  const isNarrated = !!moment.focus;
+  const named = moment.focus ? [...moment.focus.messages, ...(previous.focus?.messages ?? [])] : [];
+  const tick = isNarrated
+    ? TICK.min
+    : clamp(TICK.total / (moment.k - previous.k), TICK.min, TICK.max);
+  // By node, the time of its last event that the reader should notice, and of its last new timer.
+  const lastNoticed = run.names.map(() => start);
+  const lastArmed = run.names.map(() => start);
+
+  let time = start;
+  for (let k = previous.k + 1; k <= moment.k; k++) {
+    const { kind, node, msg } = run.steps[k - 1];
+    const message = kind === "deliver" || kind === "drop" ? run.messages[msg] : undefined;
+    const isNoticed = !message || named.includes(message.id);
+
+    // The step happens as soon as all of these times have passed.
+    const timerShare = longestTimeout ? Math.min((run.T[k] - run.T[k - 1]) / longestTimeout, 1) : 0;
+    const limits = [time + Math.max(tick, RUN_DOWN * timerShare)];
+    if (isNoticed) limits.push(lastNoticed[node] + BEAT);
+    if (kind === "timeout") limits.push(lastArmed[node] + RUN_DOWN);
+    // A crash must not hide behind the event before it.
+    if (kind === "crash" || kind === "restart") limits.push(time + BEAT);
+    if (message && message.from !== message.to) {
+      const departure = Math.max(start, timing.U[message.sent]);
+      if (isNoticed || !isNarrated) limits.push(departure + FLIGHT.named);
+      else if (kind === "deliver") limits.push(departure + FLIGHT.other);
     }
-    stops.push({ ...moment, u: time + SETTLE, seconds: time + SETTLE - start });
+
+    time = Math.max(...limits);
+    timing.U[k] = time;
+    if (isNoticed) lastNoticed[node] = time;
+    if (kind === "timeout" || !run.states[k - 1][node].timers) lastArmed[node] = time;
   }
-  return { U, stops, longestTimeout };
+  timing.stops.push({ ...moment, u: time + SETTLE, seconds: time + SETTLE - start });
 }
 
 function findLongestTimeout(run: Run) {
   let longest = 0;
   for (const { timers = [] } of new Set(run.states.flat()))
-    for (const timer of timers)
-      if (hasClock(run, timer)) longest = Math.max(longest, timer[2] - timer[1]);
+    for (const timer of timers) {
+      if (!hasClock(run, timer)) continue;
+      const [_name, set, due] = timer;
+      longest = Math.max(longest, due - set);
+    }
   return longest;
 }

@@ -8,7 +8,7 @@
 import { SHARED_SLOT } from "../scene/run.ts";
 import type { Slot } from "../scene/types.ts";
 import { round } from "../shared/values.ts";
-import { attrs, circle, g, path, s, type Child } from "./svg.ts";
+import { attrs, circle, g, path, svg, type Child } from "./svg.ts";
 
 /** Path data, by slot. */
 const ARROW_TIPS = [
@@ -46,7 +46,9 @@ export function hatchPath(slot: Slot, gap: number, reach: number, outerReach = 0
     case "horizontal":
       return drawThree((offset, half) => stroke(0, offset, half, 0));
     case "diagonal":
-      return drawThree((offset, half) => stroke(offset * cos45, offset * cos45, half * cos45, -half * cos45));
+      return drawThree((offset, half) =>
+        stroke(offset * cos45, offset * cos45, half * cos45, -half * cos45),
+      );
     case "dots":
       return dot(0, 0) + dot(-1, -1) + dot(1, -1) + dot(-1, 1) + dot(1, 1);
     default:
@@ -64,9 +66,9 @@ export const SIGNS: Record<string, string> = {
 
 /** Draw one of `SIGNS` on a disc of radius r. */
 export const signDisc = (sign: string, r: number) =>
-  s(
+  svg(
     "g.sign",
-    s("circle", attrs({ r, "stroke-width": r > 12 ? 3 : 0 })),
+    svg("circle", attrs({ r, "stroke-width": r > 12 ? 3 : 0 })),
     path("", SIGNS[sign] ?? SIGNS.bang, { transform: `scale(${round(r / 9)})` }),
   );
 

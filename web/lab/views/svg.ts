@@ -55,7 +55,10 @@ function append(element: Element, child: Child) {
 }
 
 /** Create an element from a selector such as "text.name". Absent children are skipped. */
-export function svg<Result extends SVGElement = SVGElement>(selector: string, ...children: Child[]) {
+export function svg<Result extends SVGElement = SVGElement>(
+  selector: string,
+  ...children: Child[]
+) {
   const [tag, ...classes] = selector.split(".");
   const element = document.createElementNS("http://www.w3.org/2000/svg", tag) as Result;
   if (classes.length) element.setAttribute("class", classes.join(" "));
@@ -63,15 +66,13 @@ export function svg<Result extends SVGElement = SVGElement>(selector: string, ..
   return element;
 }
 
-export const s = svg;
-
 export const g = (...children: Child[]) => svg<SVGGElement>("g", ...children);
 
 export const path = (classes: string, d?: string, attributes?: AttributeValues) =>
-  s(classes ? `path.${classes}` : "path", attrs({ d, ...attributes }));
+  svg(classes ? `path.${classes}` : "path", attrs({ d, ...attributes }));
 
 export const circle = (classes: string, r?: number, attributes?: AttributeValues) =>
-  s(`circle.${classes}`, attrs({ r, ...attributes }));
+  svg(`circle.${classes}`, attrs({ r, ...attributes }));
 
 export const translate = (x: number, y: number) => `translate(${round(x)} ${round(y)})`;
 

@@ -65,12 +65,18 @@ export function arrangeCards(context: Context, scale: number): Arrangement {
   const takenHeight = rowHeights.reduce((sum, height) => sum + height, margins);
   const gapCount = Math.max(rowCount - 1, 1); // A single row has half a gap on each side.
   const { least, ideal } = getGapLimits(run, isWide, rowCount);
-  const gap = clamp((maxHeight / scale - takenHeight) / gapCount, least, isFixed ? Infinity : ideal);
+  const gap = clamp(
+    (maxHeight / scale - takenHeight) / gapCount,
+    least,
+    isFixed ? Infinity : ideal,
+  );
 
   const boxes = sizes.map((size, node) => {
     const { across, row } = places[node];
     // Neighbors with the same number of fields are equally tall.
-    const height = getTallest(getSizesInRow(row).filter(({ rows }) => rows.length === size.rows.length));
+    const height = getTallest(
+      getSizesInRow(row).filter(({ rows }) => rows.length === size.rows.length),
+    );
     const rowTop = rowHeights.slice(0, row).reduce((sum, above) => sum + above + gap, MARGIN.y);
     // A short card is at the top of the first row, and at the bottom of the last.
     const slack = rowCount === 1 ? gap / 2 : (rowHeights[row] - height) * (row / gapCount);

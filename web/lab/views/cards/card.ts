@@ -14,7 +14,16 @@ import { CHIP_HEIGHT, drawChips, LINE_HEIGHT } from "../chips.ts";
 import { getField, getTag, isFieldNamed, nodeButton, updateNodeButton } from "../nodes.ts";
 import { attrs, g, svg, translate, updateAttributes } from "../svg.ts";
 import type { Context, Frame } from "../view.ts";
-import { getBadgeWidth, getIndent, getStatus, HEADER_HEIGHT, layOutHeader, PADDING, type CardSize, type Row } from "./contents.ts";
+import {
+  getBadgeWidth,
+  getIndent,
+  getStatus,
+  HEADER_HEIGHT,
+  layOutHeader,
+  PADDING,
+  type CardSize,
+  type Row,
+} from "./contents.ts";
 import { drawDisk } from "./disk.ts";
 
 export const CORNER_RADIUS = 10;

@@ -54,7 +54,8 @@ export function getStatus({ run, roles, isBrief }: Context, node: number, state:
 export function layOutHeader(context: Context, node: number, state: NodeState) {
   const words = getStatus(context, node, state);
   const decision = words.match(/^decided (?<value>.*)/s)?.groups?.value;
-  const status: Chips = decision === undefined ? [{ word: words }] : [{ word: "decided" }, decision];
+  const status: Chips =
+    decision === undefined ? [{ word: words }] : [{ word: "decided" }, decision];
   const term = getTermChips(context, node, state);
   const termWidth = term.length ? measureChips(context.ruler, term) + 8 : 0;
   return { status, term, takenWidth: getBadgeWidth(context, node) + HEADER_SPACING + termWidth };
@@ -91,7 +92,12 @@ export function measureNaturalWidth(context: Context, node: number) {
 }
 
 /** Return the size that a node's card needs at every step, and the place of each field. */
-export function measureCard(context: Context, node: number, minWidth: number, maxWidth: number): CardSize {
+export function measureCard(
+  context: Context,
+  node: number,
+  minWidth: number,
+  maxWidth: number,
+): CardSize {
   const { run, ruler } = context;
   const width = Math.min(maxWidth, Math.max(minWidth, measureNaturalWidth(context, node)));
   const states = listDistinctStates(run, node);

@@ -10,7 +10,15 @@ import { chipsText } from "../../scene/chips.ts";
 import type { Message } from "../../scene/types.ts";
 import { clamp } from "../../shared/values.ts";
 import { cheapest, coveredArea, overlapArea, square, type Box, type Size } from "../boxes.ts";
-import { getDistance, isHairpin, offsetCurve, pointAt, shiftCurve, sliceCurve, type Curve } from "../curves.ts";
+import {
+  getDistance,
+  isHairpin,
+  offsetCurve,
+  pointAt,
+  shiftCurve,
+  sliceCurve,
+  type Curve,
+} from "../curves.ts";
 import type { Router } from "../network/board.ts";
 
 export const MAX_PILL_WIDTH = 420;
@@ -70,10 +78,14 @@ function tryLane(area: Area, sender: Box, receiver: Box, bend: number, pillWidth
 
   // Cut off the ends, which are under the two cards.
   const target = { ...receiver, y: receiver.y - TAG_ROOM / 2, height: receiver.height + TAG_ROOM };
-  const samples = FRACTIONS.map((fraction) => ({ fraction, point: square(pointAt(lane, fraction)) }));
+  const samples = FRACTIONS.map((fraction) => ({
+    fraction,
+    point: square(pointAt(lane, fraction)),
+  }));
   const visible = samples.filter(
     ({ point }) =>
-      !overlapArea(point, sender, CLEARANCE.sender) && !overlapArea(point, target, CLEARANCE.receiver),
+      !overlapArea(point, sender, CLEARANCE.sender) &&
+      !overlapArea(point, target, CLEARANCE.receiver),
   );
   if (!visible.length) return { curve: lane, cost: Infinity };
   const curve = sliceCurve(lane, visible[0].fraction, visible.at(-1)!.fraction);

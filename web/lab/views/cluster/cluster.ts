@@ -74,7 +74,7 @@ export function createCluster(context: Context): Board {
 
 /** Reduce a message to the entries that it carries, or else to its answer, or else to its name. */
 function abbreviate(message: Message): PillText {
-  const term = message.value ? [m.value] : [];
+  const term = message.value ? [message.value] : [];
   const entries = getField(message, "entries");
   const isEmptyList = entries.length > 0 && entries.every(isWord); // It prints as a word.
   if (isEmptyList) return { label: "heartbeat", content: term };

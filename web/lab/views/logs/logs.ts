@@ -38,7 +38,10 @@ const BUILT_IN_FIELDS = ["log", "accepted", "current_term", "commit_index"];
 export function createLogs(context: Context): Board {
   const { run, width } = context;
   const fields = listCardFields(context);
-  const { cardContext, edge, cardWidth, left, columns, pitch, isDocked } = divideWidth({ ...context, fields });
+  const { cardContext, edge, cardWidth, left, columns, pitch, isDocked } = divideWidth({
+    ...context,
+    fields,
+  });
   const right = left + columns * pitch;
   const sizes = run.names.map((_, node) => measureCard(cardContext, node, cardWidth, cardWidth));
   const { top, gap, dockHeight, hasKey } = divideHeight(context, sizes, isDocked);
@@ -129,7 +132,8 @@ function divideHeight({ maxHeight }: Context, cards: Size[], isDocked: boolean) 
   const taken = cards.reduce((sum, { height }) => sum + height, LABEL_HEIGHT + BOTTOM_MARGIN);
   const spare = maxHeight - taken - HEADING_HEIGHT - ROW_GAP.min * (cards.length - 1);
   // If two tables share a phone's screen, they do without the key and the room for more pills.
-  if (spare < 0) return { top: HEADING_HEIGHT / 2, gap: ROW_GAP.cramped, dockHeight: 0, hasKey: false };
+  if (spare < 0)
+    return { top: HEADING_HEIGHT / 2, gap: ROW_GAP.cramped, dockHeight: 0, hasKey: false };
 
   const dockHeight = isDocked ? Math.min(spare, MAX_DOCK_HEIGHT) : 0;
   const maxGap = cards.length > 3 ? ROW_GAP.maxForMany : ROW_GAP.maxForFew;
@@ -138,7 +142,12 @@ function divideHeight({ maxHeight }: Context, cards: Size[], isDocked: boolean) 
 }
 
 /** Return the arc from one row to another, through the margin to the right of the table. */
-function planArc(from: number, to: number, rowYs: number[], margin: { left: number; right: number }): Curve {
+function planArc(
+  from: number,
+  to: number,
+  rowYs: number[],
+  margin: { left: number; right: number },
+): Curve {
   const direction = Math.sign(to - from); // 1 is down
   // Longer trips swing out farther, and those that go up take the outer lane.
   const share = 0.5 + 0.1 * Math.min(Math.abs(to - from), 4) - 0.1 * direction;

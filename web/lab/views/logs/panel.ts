@@ -1,7 +1,7 @@
 /* The logs by themselves, with a name before each row, for a picture that draws the servers elsewhere. */
 
 import type { Focus } from "../../scene/types.ts";
-import { attrs, g, s } from "../svg.ts";
+import { attrs, g, svg } from "../svg.ts";
 import type { Context } from "../view.ts";
 import { createTable } from "./table.ts";
 
@@ -33,7 +33,7 @@ export function createLogPanel(context: Pick<Context, "run" | "ruler">, size: Si
 
   function drawName(node: number) {
     const name = ruler.truncate(run.names[node], NAME_WIDTH - 2, 15, 650);
-    return s("text.owner", attrs({ x: NAME_WIDTH / 2, y: getRowY(node) + 5 }), name);
+    return svg("text.owner", attrs({ x: NAME_WIDTH / 2, y: getRowY(node) + 5 }), name);
   }
   return {
     height: HEADING_HEIGHT + servers.length * rowPitch,

@@ -95,7 +95,10 @@ export function createTable(context: TableContext, grid: Grid) {
       return drawEntry(context, enclose([getBox(node, 0), getBox(node, column)]), entry, isNamed);
     }
     return Array.from({ length: columns }, (_, column) =>
-      g(drawHeading(column, firstIndex + column), servers.map((node) => drawCell(node, column))),
+      g(
+        drawHeading(column, firstIndex + column),
+        servers.map((node) => drawCell(node, column)),
+      ),
     );
   }
 
@@ -129,13 +132,22 @@ function drawEntry(context: TableContext, box: Box, entry: Entry | undefined, is
       transform: translate(box.x, box.y),
     }),
     !isEmpty && attrs({ role: "img", "aria-label": describeEntry(run.names, entry!) }),
-    svg("rect", attrs({ x: -width / 2, y: -height / 2, width, height, rx: Math.min(6, width / 4) })),
+    svg(
+      "rect",
+      attrs({ x: -width / 2, y: -height / 2, width, height, rx: Math.min(6, width / 4) }),
+    ),
     lines.map(drawLine),
   );
 }
 
 /** Return the lines of text in an entry. A narrow one shows only its term. */
-function fitText({ ruler }: TableContext, stamp: string, command: string, width: number, fontSize: number) {
+function fitText(
+  { ruler }: TableContext,
+  stamp: string,
+  command: string,
+  width: number,
+  fontSize: number,
+) {
   const room = width - 3;
   const lines = [width < MIN_WIDTH.forTermPrefix ? stamp.replace(/^T/, "") : stamp];
   if (width >= MIN_WIDTH.forTruncatedCommand || ruler.width(command, fontSize, 650) <= room)

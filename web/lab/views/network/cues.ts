@@ -58,7 +58,9 @@ export function createTimers(context: Context, board: Board) {
       const isIdle = !countdown && !timers.some((timer) => hasClock(run, timer));
       const remainder = Math.min(...timers.map((timer) => getRemainder(timer, now, countdown)));
       const ring = rings[node];
-      updateAttributes(ring.el, { class: classes("timer", !!countdown && "due", isIdle && "idle") });
+      updateAttributes(ring.el, {
+        class: classes("timer", !!countdown && "due", isIdle && "idle"),
+      });
       updateAttributes(ring.arc, { "stroke-dasharray": `${remainder.toFixed(3)} 2` });
       shown.push(ring.el);
     }
@@ -94,7 +96,13 @@ function findCountdowns(run: Run, timing: Timing, leg: Leg, k: number, u: number
 }
 
 /** Draw a ripple around each node that has just changed in a way that the picture shows. */
-export function drawRipples({ run, timing }: Context, board: Board, leg: Leg, k: number, u: number) {
+export function drawRipples(
+  { run, timing }: Context,
+  board: Board,
+  leg: Leg,
+  k: number,
+  u: number,
+) {
   const ripples = [];
   for (let recent = k; recent > leg.from.k; recent--) {
     const start = timing.U[recent];

@@ -8,7 +8,7 @@ import type { Link, Message } from "../../scene/types.ts";
 import { coveredArea, square, type Box } from "../boxes.ts";
 import { curveToPath, pointAt, sliceCurve } from "../curves.ts";
 import { crossPath } from "../glyphs.ts";
-import { attrs, path, s, translate } from "../svg.ts";
+import { attrs, path, svg, translate } from "../svg.ts";
 import type { Board } from "./board.ts";
 import { findCrossing, findFence, type Fence } from "./fences.ts";
 
@@ -62,13 +62,13 @@ function drawCrosses(links: Link[], { getRoute, table }: Board): Drawing {
 function drawFence(fence: Fence, { obstacles }: Board): Drawing {
   const labels = fence.labelSpots.map(({ x, y }) => ({ x, y, width: 64, height: 16 }));
   const label = labels.find((box) => !coveredArea(box, obstacles));
-  if (!label) return { elements: [s("g.fence", fence.draw())], boxes: [] };
-  const text = s(
+  if (!label) return { elements: [svg("g.fence", fence.draw())], boxes: [] };
+  const text = svg(
     "text",
     attrs({ x: label.x, y: label.y + 7, "text-anchor": "middle" }),
     "partition",
   );
-  return { elements: [s("g.fence", fence.draw(), text)], boxes: [label] };
+  return { elements: [svg("g.fence", fence.draw(), text)], boxes: [label] };
 }
 
 /** Return a function that gives the route of a message. That of a lost one ends where its link is cut. */

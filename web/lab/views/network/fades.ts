@@ -45,12 +45,22 @@ export function isInFocusAt(leg: Leg, message: Message, u: number) {
  * Return the pose whose pill to show at time u, and how visible the pill is, from 0 to 1. A pill
  * never moves, and the old ones make way before the new ones appear, so no two ever overlap.
  */
-export function getPillState(leg: Leg, message: Message, trip: Trip, u: number): { pose?: Pose; visibility: number } {
+export function getPillState(
+  leg: Leg,
+  message: Message,
+  trip: Trip,
+  u: number,
+): { pose?: Pose; visibility: number } {
   const fade = getFadeDuration(leg);
   const before = leg.fromPoses.get(message);
   const after = leg.toPoses.get(message);
 
-  if (before?.pill && after?.pill && before.pill.x === after.pill.x && before.pill.y === after.pill.y) {
+  if (
+    before?.pill &&
+    after?.pill &&
+    before.pill.x === after.pill.x &&
+    before.pill.y === after.pill.y
+  ) {
     const awaitsNote = after.note && u < trip.endTime;
     return { pose: awaitsNote ? before : after, visibility: 1 };
   }

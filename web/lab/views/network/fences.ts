@@ -8,7 +8,7 @@
 import type { Link } from "../../scene/types.ts";
 import { coveredArea, enclose, type Box } from "../boxes.ts";
 import { curveToPath, pointAt, type Curve, type Point } from "../curves.ts";
-import { attrs, path, s } from "../svg.ts";
+import { attrs, path, svg } from "../svg.ts";
 import type { Board } from "./board.ts";
 
 const SEGMENTS = 16; // straight lines that stand for a curve
@@ -97,7 +97,7 @@ function planBox(inside: number[], outside: number[], { boxes, table }: Board): 
       { x: left, y: top },
     ],
     labelSpots: table ? [] : [{ x: box.x, y: bottom }],
-    draw: () => s("rect", attrs({ x: left, y: top, width, height, rx: 14 })),
+    draw: () => svg("rect", attrs({ x: left, y: top, width, height, rx: 14 })),
   };
 }
 

@@ -92,7 +92,9 @@ class KeyframeBuilder {
 
   build(): Keyframe {
     this.#placePills({ keepsPrevious: true });
-    const lacksRoom = this.#focused.some((message) => this.#notes.has(message) && this.#lacksPill(message));
+    const lacksRoom = this.#focused.some(
+      (message) => this.#notes.has(message) && this.#lacksPill(message),
+    );
     if (lacksRoom && !this.#context.isFixed) this.#placePills({ keepsPrevious: false });
 
     const keyframe: Keyframe = new Map();
@@ -146,7 +148,13 @@ class KeyframeBuilder {
       const { curve: route, pill: size } = getShape(message);
       // Leaving its route is a pill's last resort, except in a game, where it names its receiver.
       const mayStray = this.#context.isFixed || (!keepsPrevious && this.#focused.includes(message));
-      const pill = placer.place({ route, size, note, ideal: this.#getIdealPlace(message), mayStray });
+      const pill = placer.place({
+        route,
+        size,
+        note,
+        ideal: this.#getIdealPlace(message),
+        mayStray,
+      });
       if (pill) this.#pills.set(message, pill);
     }
   }
@@ -159,9 +167,13 @@ class KeyframeBuilder {
       return !this.#stop.focus && this.#background.length <= MAX_BACKGROUND_PILLS;
     if (this.#context.isFixed) return true;
     // One pill is enough for a large broadcast.
-    const describe = (copy: Message) => `${copy.from} ${formatMessage(copy)} ${this.#notes.get(copy)}`;
+    const describe = (copy: Message) =>
+      `${copy.from} ${formatMessage(copy)} ${this.#notes.get(copy)}`;
     const copies = this.#focused.filter((other) => describe(other) === describe(message));
-    return copies.length <= this.#setting.board.maxCopies || !copies.some((copy) => this.#pills.has(copy));
+    return (
+      copies.length <= this.#setting.board.maxCopies ||
+      !copies.some((copy) => this.#pills.has(copy))
+    );
   }
 
   /** Return the fraction of its route at which a message's pill would be best. */

@@ -35,7 +35,11 @@ export function createMessage(context: Context, board: Board, message: Message, 
   const link = `${run.names[message.from]} to ${run.names[message.to]}`;
   // The part that the reader can click, which is at the pill or else at the dot.
   const el = g(
-    attrs({ role: "button", "aria-label": `Message ${formatMessage(message)}, ${link}`, "data-m": id }),
+    attrs({
+      role: "button",
+      "aria-label": `Message ${formatMessage(message)}, ${link}`,
+      "data-m": id,
+    }),
     label,
     svg(
       "g.as-dot",
@@ -105,7 +109,9 @@ function createArrow(curve: Curve, { slot, symbol }: Message) {
     const tip = isProminent && !outcome ? 1 : fraction;
     updateAttributes(track, { d: isProminent ? "" : curveToPath(curve) });
     updateAttributes(behind, { d: curveToPath(sliceCurve(curve, tail, fraction)) });
-    updateAttributes(ahead, { d: tip > fraction ? curveToPath(sliceCurve(curve, fraction, tip)) : "" });
+    updateAttributes(ahead, {
+      d: tip > fraction ? curveToPath(sliceCurve(curve, fraction, tip)) : "",
+    });
 
     const tipPoint = pointAt(curve, tip);
     updateAttributes(end, {
@@ -115,7 +121,10 @@ function createArrow(curve: Curve, { slot, symbol }: Message) {
 
     const dotPoint = pointAt(curve, fraction);
     const radius = isProminent ? DOT_RADIUS.prominent : DOT_RADIUS.other;
-    updateAttributes(dot, { r: outcome || symbol ? 0 : radius, transform: translate(dotPoint.x, dotPoint.y) });
+    updateAttributes(dot, {
+      r: outcome || symbol ? 0 : radius,
+      transform: translate(dotPoint.x, dotPoint.y),
+    });
   }
   return { el: g(attrs({ "data-slot": slot }), track, ahead, behind, end, dot), draw };
 }

@@ -9,7 +9,7 @@
 import { getStep } from "../../scene/timing.ts";
 import type { Message } from "../../scene/types.ts";
 import { createCache } from "../cache.ts";
-import { attrs, g, s, setChildren } from "../svg.ts";
+import { attrs, g, svg, setChildren } from "../svg.ts";
 import type { Context, Frame, View } from "../view.ts";
 import type { Board } from "./board.ts";
 import { createTimers, drawRipples } from "./cues.ts";
@@ -28,7 +28,7 @@ export class NetworkView implements View {
   readonly #findRoute: ReturnType<typeof createRouteFinder>;
   readonly #timers: ReturnType<typeof createTimers>;
   readonly #layers = { hulls: g(), cuts: g(), routes: g(), ripples: g(), labels: g() };
-  readonly #messages = s("g.msgs");
+  readonly #messages = svg("g.msgs");
   /** The messages that are in view, or have just been laid out. */
   #shapes = new Map<Message, MessageShape>();
   readonly #cacheStep = createCache();
@@ -44,7 +44,7 @@ export class NetworkView implements View {
     this.#planner = new Planner(context, board, this.#getShape);
     this.#findRoute = createRouteFinder(context.run, board);
     this.#timers = createTimers(context, board);
-    this.el = s(
+    this.el = svg(
       `svg.cl-network.${board.name}`,
       attrs({ viewBox: `0 0 ${width} ${height}`, height: Math.ceil(height * scale) }),
       attrs({ role: "group", "aria-label": "Nodes and messages in flight" }),
@@ -65,17 +65,27 @@ export class NetworkView implements View {
     this.#cacheStep([k, JSON.stringify([focus, cuts]), ...stops], () => this.#showStep(k, frame));
     this.#board.draw(frame);
     this.#timers.draw(whole, k, u);
-    this.#layers.ripples.replaceChildren(...drawRipples(this.#context, this.#board, plan.leg, k, u));
+    this.#layers.ripples.replaceChildren(
+      ...drawRipples(this.#context, this.#board, plan.leg, k, u),
+    );
     this.#drawMessages(frame, k, plan);
   }
 
   #drawMessages(frame: Frame, k: number, { leg, trips }: Plan) {
-    const visible = trips.filter(({ message, trip }) => getOpacity(leg, message, trip, frame.u) > 0);
+    const visible = trips.filter(
+      ({ message, trip }) => getOpacity(leg, message, trip, frame.u) > 0,
+    );
     const shown = visible.slice(0, MAX_DOTS).reverse(); // Those in focus go on top.
     this.#shapes = new Map(shown.map(({ message }) => [message, this.#getShape(message)]));
     const shapes = [...this.#shapes.values()];
-    setChildren(this.#layers.routes, shapes.map(({ route }) => route));
-    setChildren(this.#messages, shapes.map(({ el }) => el));
+    setChildren(
+      this.#layers.routes,
+      shapes.map(({ route }) => route),
+    );
+    setChildren(
+      this.#messages,
+      shapes.map(({ el }) => el),
+    );
     for (const { message, trip } of shown) this.#getShape(message).draw(frame, k, leg, trip);
   }
 
@@ -89,7 +99,10 @@ export class NetworkView implements View {
 
   readonly #getShape = (message: Message) => {
     if (!this.#shapes.has(message))
-      this.#shapes.set(message, createMessage(this.#context, this.#board, message, this.#findRoute(message)));
+      this.#shapes.set(
+        message,
+        createMessage(this.#context, this.#board, message, this.#findRoute(message)),
+      );
     return this.#shapes.get(message)!;
   };
 }

@@ -17,7 +17,12 @@ const LABEL = { fontSize: 13, weight: 650, padding: 9, signWidth: 21, lineHeight
 export const FRACTIONS = Array.from({ length: 9 }, (_, i) => (i + 1) / 10);
 
 /** Draw a rounded rectangle that is larger than a box by `margin` on each side. */
-export const drawFrame = (className: string, { x, y, width, height }: Box, margin: number, radius: number) =>
+export const drawFrame = (
+  className: string,
+  { x, y, width, height }: Box,
+  margin: number,
+  radius: number,
+) =>
   svg(
     "rect",
     attrs({ class: className, x: x - width / 2 - margin, y: y - height / 2 - margin, rx: radius }),
@@ -28,15 +33,21 @@ export const drawFrame = (className: string, { x, y, width, height }: Box, margi
 export function drawShade(members: Box[], { boxes, radius }: Board) {
   const outsiders = boxes.filter((box) => !members.includes(box));
   const isClearBetween = (a: Box, b: Box) =>
-    FRACTIONS.every((fraction) => !coveredArea(square(mixPoints(a, b, fraction)), outsiders, radius));
+    FRACTIONS.every(
+      (fraction) => !coveredArea(square(mixPoints(a, b, fraction)), outsiders, radius),
+    );
   // Each member is also paired with itself, so that it is shaded even if it joins no other.
   const pairs = members.flatMap((a, i) => members.slice(i).map((b) => [a, b]));
   const clearPairs = pairs.filter(([a, b]) => isClearBetween(a, b));
   const groups = clearPairs.length < pairs.length ? clearPairs : [members];
 
   // A wide stroke around the hull of the nodes' inner corners gives it round corners.
-  const hulls = groups.map((group) => findConvexHull(group.flatMap((box) => listInnerCorners(box, radius))));
-  return path("hull", hulls.map(polygonToPath).join(""), { "stroke-width": 2 * (radius + HULL_PADDING) });
+  const hulls = groups.map((group) =>
+    findConvexHull(group.flatMap((box) => listInnerCorners(box, radius))),
+  );
+  return path("hull", hulls.map(polygonToPath).join(""), {
+    "stroke-width": 2 * (radius + HULL_PADDING),
+  });
 }
 
 /** Return the centers of a box's rounded corners. */
@@ -102,7 +113,9 @@ export function drawLabel(ruler: Ruler, text: string, { sign, maxWidth, zoom = 1
     if (measure(longer) > room && wrapped.length < maxLines) wrapped.push(word);
     else wrapped[wrapped.length - 1] = longer.trim();
   }
-  const lines = wrapped.map((line) => ruler.truncate(line, room - indent - padding, fontSize, weight));
+  const lines = wrapped.map((line) =>
+    ruler.truncate(line, room - indent - padding, fontSize, weight),
+  );
 
   const width = Math.max(...lines.map(measure));
   const height = 10 + lineHeight * lines.length;

@@ -47,7 +47,9 @@ export function drawOutlines(context: Context, board: Board, k: number, focus: F
   const { run, ruler } = context;
   const outlines = listOutlines(context, k, focus).map((outline) => locate(outline, board, k));
   // The labels divide the width evenly, in the order of their outlines from left to right.
-  const labeled = outlines.filter(({ text }) => text).sort((a, b) => (a.area?.x ?? 0) - (b.area?.x ?? 0));
+  const labeled = outlines
+    .filter(({ text }) => text)
+    .sort((a, b) => (a.area?.x ?? 0) - (b.area?.x ?? 0));
   const columnWidth = (board.width - 4) / labeled.length;
 
   const behind: Element[] = [];
@@ -61,7 +63,11 @@ export function drawOutlines(context: Context, board: Board, k: number, focus: F
     if (!text) continue;
 
     const words = !sign && columnWidth < MIN_WIDTH_FOR_COUNT ? text.replace(/:[^:]*$/, "") : text;
-    const label = drawLabel(ruler, words, { sign, maxWidth: columnWidth - 8, zoom: board.labelZoom });
+    const label = drawLabel(ruler, words, {
+      sign,
+      maxWidth: columnWidth - 8,
+      zoom: board.labelZoom,
+    });
     const column = { left: 2 + columnWidth * labeled.indexOf(outline), width: columnWidth };
     const fit = (point: Point) => fitLabel(label, point, column, board);
     const obstacles = [...board.obstacles, ...reserveRoutes(run, board, focus, outline)];
@@ -87,13 +93,16 @@ function listOutlines(context: Context, k: number, focus: Focus): Outline[] {
   const past = run.majorities?.filter(({ step }) => step <= k) ?? [];
   // A value stays chosen. Only the latest matters, unless the run ends in a conflict.
   const byValue = new Map<string, Majority>();
-  for (const majority of past) if (majority.value !== undefined) byValue.set(majority.value, majority);
+  for (const majority of past)
+    if (majority.value !== undefined) byValue.set(majority.value, majority);
   const chosen = [...byValue.values()].slice(run.conflicts.length ? -2 : -1);
 
   const violation = findViolation(context, k);
   if (violation) {
     const { between: nodes, headline: text, sign, index } = violation;
-    const majorities = nodes.length ? chosen.map((majority) => ({ ...majority, text: "" })) : chosen;
+    const majorities = nodes.length
+      ? chosen.map((majority) => ({ ...majority, text: "" }))
+      : chosen;
     return [...majorities, { nodes, text, sign, index }];
   }
   if (chosen.length) return chosen;
@@ -125,7 +134,10 @@ function locate(outline: Outline, board: Board, k: number): LocatedOutline {
 }
 
 /** Return an outline's shape, and the home of its label. */
-function drawShape({ nodes, members, area, sign }: LocatedOutline, board: Board): { shape?: Child; home?: Point } {
+function drawShape(
+  { nodes, members, area, sign }: LocatedOutline,
+  board: Board,
+): { shape?: Child; home?: Point } {
   if (!area) return { home: board.center };
   if (board.table) {
     const home = { x: area.x + area.width / 2 + 3, y: board.labelY };
@@ -175,7 +187,8 @@ function reserveRoutes(run: Run, board: Board, focus: Focus, { nodes, sign }: Ou
     const message = run.messages[id];
     if (!needsRoom(message)) continue;
     const route = board.getRoute(message.from, message.to);
-    for (const fraction of FRACTIONS) boxes.push({ ...pointAt(route, fraction), width: PILL_ROOM, height: 1 });
+    for (const fraction of FRACTIONS)
+      boxes.push({ ...pointAt(route, fraction), width: PILL_ROOM, height: 1 });
   }
   return boxes;
 }

@@ -5,7 +5,15 @@
  * "dock" under the nodes. keyframes.ts decides which messages get one, and in what order.
  */
 
-import { CLEARANCE, coveredArea, findRoom, findSpot, square, type Box, type Size } from "../boxes.ts";
+import {
+  CLEARANCE,
+  coveredArea,
+  findRoom,
+  findSpot,
+  square,
+  type Box,
+  type Size,
+} from "../boxes.ts";
 import { isHairpin, pointAt, shiftCurve, type Curve } from "../curves.ts";
 import type { Board } from "./board.ts";
 
@@ -84,7 +92,11 @@ export class PillPlacer {
       shiftCurve(route, 0, noteHeight / 2),
       { width, height: height + noteHeight },
       isHairpin(route) ? 0.5 : ideal, // There, the pill hides the sharp turn.
-      { picture: this.#board, obstacles, otherCurves: this.#routes.filter((other) => other !== route) },
+      {
+        picture: this.#board,
+        obstacles,
+        otherCurves: this.#routes.filter((other) => other !== route),
+      },
     );
     const box = spot.covered && mayStray ? findRoom(spot.box, obstacles, this.#board) : spot.box;
     if (coveredArea(box, obstacles, CLEARANCE)) return;

@@ -60,7 +60,12 @@ export class Planner {
     const first = stops.findLastIndex((stop) => stop.u <= u);
     const last = u > stops[first].u ? first + 1 : first;
     while (this.#keyframes.length <= last) this.#addKeyframe();
-    return { from: stops[first], to: stops[last], fromPoses: this.#keyframes[first], toPoses: this.#keyframes[last] };
+    return {
+      from: stops[first],
+      to: stops[last],
+      fromPoses: this.#keyframes[first],
+      toPoses: this.#keyframes[last],
+    };
   }
 
   /**
@@ -71,7 +76,10 @@ export class Planner {
     const fromPoses = this.#getPoses(whole, from, selected);
     const toPoses = from === to ? fromPoses : this.#getPoses(whole, to, selected);
     const leg = { from, to, fromPoses, toPoses };
-    const trips = this.#listMessages(leg).map((message) => ({ message, trip: this.#planTrip(whole, message) }));
+    const trips = this.#listMessages(leg).map((message) => ({
+      message,
+      trip: this.#planTrip(whole, message),
+    }));
     return { leg, trips };
   }
 

@@ -38,7 +38,13 @@ export const endsIn = (leg: Leg, { end }: Message) =>
   end !== null && leg.from.k < end && end <= leg.to.k;
 
 /** Plan a message's part of a leg. `lastSeen` is how far it had come when a stop last showed it. */
-export function planTrip(run: Run, timing: Timing, leg: Leg, message: Message, lastSeen?: number): Trip {
+export function planTrip(
+  run: Run,
+  timing: Timing,
+  leg: Leg,
+  message: Message,
+  lastSeen?: number,
+): Trip {
   const isWaiting = message.end === null || message.end > leg.to.k;
   const startTime = Math.max(timing.U[message.sent], leg.from.u);
   const endTime = isWaiting ? startTime + SETTLE : timing.U[message.end!];
@@ -57,7 +63,13 @@ export function planTrip(run: Run, timing: Timing, leg: Leg, message: Message, l
     return Math.min(startFraction + (endTime - startTime) * LOST.speed, LOST.limit);
   }
   const endFraction = findEndFraction();
-  return { startTime, endTime, startFraction: Math.min(startFraction, endFraction), endFraction, isWaiting };
+  return {
+    startTime,
+    endTime,
+    startFraction: Math.min(startFraction, endFraction),
+    endFraction,
+    isWaiting,
+  };
 }
 
 /** Return the fraction that a message has reached at time u. One that has to wait slows down. */
@@ -67,7 +79,10 @@ export function getProgress(trip: Trip, u: number) {
 }
 
 /** Return when a message that doesn't wait passes a fraction of its route. */
-export function getPassingTime({ startTime, endTime, startFraction, endFraction }: Trip, fraction: number) {
+export function getPassingTime(
+  { startTime, endTime, startFraction, endFraction }: Trip,
+  fraction: number,
+) {
   if (endFraction <= startFraction) return startTime;
   return mix(startTime, endTime, ramp(fraction, startFraction, endFraction));
 }

@@ -72,7 +72,10 @@ export function createRing(context: Context, { getTint, heights = HEIGHTS }: Opt
 
   return {
     name: "cl-ring",
-    el: g(tallyLayer, nodes.map((node) => node.el)),
+    el: g(
+      tallyLayer,
+      nodes.map((node) => node.el),
+    ),
     width,
     height,
     scale: 1,
@@ -120,8 +123,16 @@ function placeNodes({ nodeCount, radius, labelSize, isWide }: Ring, area: Size) 
   const sideMargin = isWide ? radius + labelSize.width + 26 : 52;
   const halfWidth = Math.min(area.width / 2 - sideMargin, MAX_HALF_WIDTH);
 
-  const xs = stretch(directions.map(({ x }) => x), area.width / 2 - halfWidth, area.width / 2 + halfWidth);
-  const ys = stretch(directions.map(({ y }) => y), top, bottom);
+  const xs = stretch(
+    directions.map(({ x }) => x),
+    area.width / 2 - halfWidth,
+    area.width / 2 + halfWidth,
+  );
+  const ys = stretch(
+    directions.map(({ y }) => y),
+    top,
+    bottom,
+  );
   const boxes = directions.map((_, node) => square({ x: xs[node], y: ys[node] }, 2 * radius));
   const labels = boxes.map(({ x, y }, node): Box => {
     const direction = directions[node];

@@ -62,7 +62,10 @@ export function listPhases({ run, ruler }: Context, { toX, axis }: Layout) {
       const getY = (row: number) => baseline - lineHeight * (lines.length - 1 - row);
       return svg(
         index % 2 ? "g.phase.alternate" : "g.phase",
-        svg("rect", attrs({ x: left, y: top, width: Math.max(right - left, 0), height: axis - top })),
+        svg(
+          "rect",
+          attrs({ x: left, y: top, width: Math.max(right - left, 0), height: axis - top }),
+        ),
         path("", `M${left} ${bottom}V${top}H${right}V${bottom}`),
         lines.map((line, row) => svg("text", attrs({ x: (left + right) / 2, y: getY(row) }), line)),
       );

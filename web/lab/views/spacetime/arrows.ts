@@ -6,7 +6,7 @@
 
 import { getOutcome, type Outcome, type Run } from "../../scene/run.ts";
 import type { Message } from "../../scene/types.ts";
-import { classes, round } from "../../shared/values.ts";
+import { round } from "../../shared/values.ts";
 import { getDistance, mixPoints, toDegrees, type Point } from "../curves.ts";
 import { crossPath, getArrowTip } from "../glyphs.ts";
 import { attrs, circle, g, path, translate } from "../svg.ts";
@@ -66,9 +66,8 @@ export function drawArrow(run: Run, layout: Layout, message: Message, { isAhead 
     if (outcome) return path("stop-bar", "M0-7V7", turned);
     return circle("ring", 3, { transform });
   }
-  const style = classes("arr", !run.isCausal(message.end) && "dimmed");
   return g(
-    attrs({ class: style, "data-m": message.id, "data-slot": message.slot }),
+    attrs({ class: "arr", "data-m": message.id, "data-slot": message.slot }),
     path(message.fate ? "arrow" : "arrow.open", toPath(segment)),
     drawEnd(),
     path("grab", toPath(segment)), // wide and invisible, for the pointer

@@ -8,7 +8,7 @@ import { chipsText } from "../../scene/chips.ts";
 import type { Run } from "../../scene/run.ts";
 import type { NodeState, Span } from "../../scene/types.ts";
 import { crossPath, nodeGlyph } from "../glyphs.ts";
-import { attrs, g, path, s, translate } from "../svg.ts";
+import { attrs, g, path, svg, translate } from "../svg.ts";
 import type { Context } from "../view.ts";
 import { createMark, type Item } from "./item.ts";
 import type { Layout } from "./layout.ts";
@@ -54,7 +54,7 @@ function findBallots(run: Run, node: number) {
 }
 
 const drawBar = (left: number, right: number, y: number) =>
-  s(
+  svg(
     "rect.bar",
     attrs({ x: left, y: y - BAR_HEIGHT / 2, rx: 3 }),
     attrs({ width: Math.max(right - left, 1), height: BAR_HEIGHT }),
@@ -73,7 +73,7 @@ export function listBallots({ run, ruler }: Context, { toX, toY }: Layout, node:
     const end = toX(run.U[last] ?? run.uEnd) - BAR_GAP;
     const hasFailed = last <= run.N && run.states[last][node].state !== "decided";
     const draw = () =>
-      s(
+      svg(
         "g.ballot",
         drawBar(start, end, y),
         proposal &&
@@ -88,7 +88,8 @@ export function listBallots({ run, ruler }: Context, { toX, toY }: Layout, node:
     const nameEnd = start + ruler.width(name, FONT_SIZE, 400) + BAR_GAP;
     if (start < freeFrom || nameEnd > toX(run.uEnd)) continue;
     freeFrom = nameEnd;
-    const drawName = () => s("text.ballot-name", attrs({ x: start, y: y - BAR_HEIGHT + 1 }), name);
+    const drawName = () =>
+      svg("text.ballot-name", attrs({ x: start, y: y - BAR_HEIGHT + 1 }), name);
     items.push(createMark(first, drawName));
   }
   return items;
@@ -109,7 +110,7 @@ export function drawKey({ edge }: Layout) {
     g(
       attrs({ transform: translate(edge + KEY_SPACING * i, KEY_Y) }),
       sample,
-      s("text.ballot-name", attrs({ x: 25, y: 4 }), text),
+      svg("text.ballot-name", attrs({ x: 25, y: 4 }), text),
     ),
   );
 }

@@ -87,15 +87,14 @@ const listTimers = (run: Run, { toX, toY }: Layout, node: number) =>
 
 function listArrows({ run, isDetailed }: Context, layout: Layout, draw: typeof drawShaft) {
   // Only a detailed diagram has the stubs of messages that are on their way when the run ends.
-  const isShown = ({ fate, to }: Message) => isDetailed || fate || run.states[run.N][to].state === "crashed";
-  return run.messages.filter(isShown).map(
-    (message): Item => ({
-      first: message.sent,
-      last: message.end ?? run.stepAt(getArrival(run, message)),
-      layer: "arrows",
-      draw: () => draw(run, layout, message),
-    }),
-  );
+  const isShown = ({ fate, to }: Message) =>
+    isDetailed || fate || run.states[run.N][to].state === "crashed";
+  return run.messages.filter(isShown).map((message): Item => ({
+    first: message.sent,
+    last: message.end ?? run.stepAt(getArrival(run, message)),
+    layer: "arrows",
+    draw: () => draw(run, layout, message),
+  }));
 }
 
 function listMarks(run: Run, layout: Layout, isMarked: (step: Step) => boolean) {

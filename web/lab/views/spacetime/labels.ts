@@ -44,11 +44,18 @@ export function drawLabels(viewport: Viewport) {
   for (const message of messages) {
     if (message.sent > k) continue;
     const isAhead = !getOutcome(run, message, k);
-    elements.push(svg(isAhead ? "g.focused.ahead" : "g.focused", drawArrow(run, layout, message, { isAhead })));
+    elements.push(
+      svg(isAhead ? "g.focused.ahead" : "g.focused", drawArrow(run, layout, message, { isAhead })),
+    );
   }
 
   // A label never covers a lifeline, the tip of an arrow, or another label.
-  const lifelines = run.names.map((_, node) => ({ x: 0, y: layout.toY(node), width: 1e9, height: 8 }));
+  const lifelines = run.names.map((_, node) => ({
+    x: 0,
+    y: layout.toY(node),
+    width: 1e9,
+    height: 8,
+  }));
   const tips = messages.map((message) => square(sampleArrow(viewport, message).at(-1)!, 2));
   const taken = [...lifelines, ...tips];
   for (const label of listLabels(viewport, messages)) {
@@ -78,7 +85,8 @@ export function drawChoice(viewport: Viewport) {
 function listLabels(viewport: Viewport, messages: Message[]) {
   const { run, k, focus } = viewport;
   const broadcasts = new Map<string, Message>(); // The copies of a message share a label.
-  for (const message of messages) broadcasts.set(`${message.sent} ${formatMessage(message)}`, message);
+  for (const message of messages)
+    broadcasts.set(`${message.sent} ${formatMessage(message)}`, message);
   const labels = [...broadcasts.values()].map((message) => labelMessage(viewport, message));
 
   const majority = run.majorities?.findLast(({ step }) => focus.since < step && step <= k);
@@ -92,9 +100,16 @@ function listLabels(viewport: Viewport, messages: Message[]) {
 }
 
 /** Return the free place, if any, at which a label covers the least of some messages' arrows. */
-function choosePlace(viewport: Viewport, { width, height, places }: Label, taken: Box[], messages: Message[]) {
+function choosePlace(
+  viewport: Viewport,
+  { width, height, places }: Label,
+  taken: Box[],
+  messages: Message[],
+) {
   const { left, right } = viewport;
-  const arrows = messages.flatMap((message) => sampleArrow(viewport, message)).map((point) => square(point, 4));
+  const arrows = messages
+    .flatMap((message) => sampleArrow(viewport, message))
+    .map((point) => square(point, 4));
   const candidates = places
     .map(({ x, y }) => ({ x: clamp(x, left + width / 2, right - width / 2), y, width, height }))
     .filter((box) => !coveredArea(box, taken, CLEARANCE))
@@ -152,7 +167,11 @@ function labelMessage(viewport: Viewport, message: Message): Label {
   const { run, layout, k, width, left, right } = viewport;
   const values = message.content.filter((chip) => findSlot(run, chip) !== "none");
   const isFilled = width < NARROW_WIDTH && values.length === 1;
-  const pill = drawPill(viewport, { label: message.label, content: isFilled ? [] : values }, right - left);
+  const pill = drawPill(
+    viewport,
+    { label: message.label, content: isFilled ? [] : values },
+    right - left,
+  );
   const el = g(
     attrs({
       class: classes(isStopped(getOutcome(run, message, k)) && "stopped", isFilled && "filled"),

@@ -116,7 +116,9 @@ function layOutMargin(context: Context) {
   let lastNodeLines = 0; // They need room above the bottom of the picture.
   for (const node of names.keys())
     for (const state of listDistinctStates(run, node)) {
-      const lines = listFields(context, node, state).flatMap(({ chips }) => wrapChips(ruler, chips, fieldWidth));
+      const lines = listFields(context, node, state).flatMap(({ chips }) =>
+        wrapChips(ruler, chips, fieldWidth),
+      );
       widest = Math.max(widest, ...lines.map((line) => line.width));
       if (node === run.n - 1) lastNodeLines = Math.max(lastNodeLines, lines.length);
     }
@@ -157,7 +159,10 @@ function findMedianSpan(run: Run, stepCount: number) {
 
 /** Return a map of display time that makes the phases equally long, so a quick one stays legible. */
 function equalizePhases(run: Run) {
-  const phases = (run.phases ?? []).map(([first, last]) => ({ start: run.U[first], length: run.U[last] - run.U[first] }));
+  const phases = (run.phases ?? []).map(([first, last]) => ({
+    start: run.U[first],
+    length: run.U[last] - run.U[first],
+  }));
   const meanLength = phases.reduce((sum, { length }) => sum + length / phases.length, 0);
   return (u: number) => {
     let warped = u;

@@ -25,8 +25,12 @@ export function drawFields(viewport: Viewport, node: number) {
     const isNamed = isFieldNamed(focus.fields, node, name);
     elements.push(
       g(
-        attrs({ class: classes("field", isNamed && "named"), transform: translate(layout.edge - 1, y) }),
-        isNamed && svg("rect", attrs({ x: -4, y: -2, width: width + 7, height: height + 4, rx: 7 })),
+        attrs({
+          class: classes("field", isNamed && "named"),
+          transform: translate(layout.edge - 1, y),
+        }),
+        isNamed &&
+          svg("rect", attrs({ x: -4, y: -2, width: width + 7, height: height + 4, rx: 7 })),
         el,
       ),
     );

@@ -10,7 +10,7 @@ import { getFocus } from "../../scene/focus.ts";
 import { createSpanIndex } from "../../scene/timeline.ts";
 import { createId } from "../../shared/values.ts";
 import { createCache } from "../cache.ts";
-import { attrs, g, move, path, s, setChildren, translate } from "../svg.ts";
+import { attrs, g, move, path, svg, setChildren, translate } from "../svg.ts";
 import type { Context, Frame, View } from "../view.ts";
 import { drawKey } from "./ballots.ts";
 import type { Item } from "./item.ts";
@@ -44,26 +44,26 @@ export class SpacetimeView implements View {
     this.#context = context;
     this.#layout = layout;
     this.#findItems = createSpanIndex(listItems(context, layout), context.run.N);
-    this.#veil = s("rect.veil", attrs({ y: MARGIN, width, height: height - MARGIN }));
+    this.#veil = svg("rect.veil", attrs({ y: MARGIN, width, height: height - MARGIN }));
     this.#cursor = g(
       !context.isDetailed && names.map((_, node) => path("guide", `M10 ${toY(node)}H${width}`)),
       path("cursor", `M0 ${toY(0) - 12}V${axis}`),
     );
-    this.el = s(
+    this.el = svg(
       "svg.cl-time",
       attrs({ viewBox: `0 0 ${width} ${height}`, height }),
       attrs({ role: "group", "aria-label": DESCRIPTION }),
       names.map((name, node) =>
-        s("text.node-label", attrs({ x: edge, y: toY(node) + 5, "data-at": node }), name),
+        svg("text.node-label", attrs({ x: edge, y: toY(node) + 5, "data-at": node }), name),
       ),
       this.#fields,
       clip(layout, lifelines, timers, arrows),
       this.#veil,
       clip(layout, marks),
       layout.isWindowed && drawEdgeFades(layout),
-      s("svg", attrs({ width: right + 1 }), this.#cursor),
+      svg("svg", attrs({ width: right + 1 }), this.#cursor),
       path("axis", `M${left} ${axis}H${right}m-6 -3.5l6 3.5l-6 3.5`),
-      s("text.axis-name", attrs({ x: right, y: axis + 17 }), "time"),
+      svg("text.axis-name", attrs({ x: right, y: axis + 17 }), "time"),
       clip(layout, labels),
       context.view === "ballots" && drawKey(layout),
     );
@@ -100,10 +100,14 @@ export class SpacetimeView implements View {
     const items = this.#findItems(Math.max(first, 0), Math.min(last, run.N));
     const drawn = this.#items;
     this.#items = new Map(items.map((item) => [item, drawn.get(item) ?? item.draw()]));
-    for (const [{ revealedAt = 0 }, el] of this.#items) el.classList.toggle("future", revealedAt > k);
+    for (const [{ revealedAt = 0 }, el] of this.#items)
+      el.classList.toggle("future", revealedAt > k);
     for (const [name, layer] of Object.entries(this.#layers)) {
       const inLayer = items.filter((item) => item.layer === name);
-      setChildren(layer, inLayer.map((item) => this.#items.get(item)!));
+      setChildren(
+        layer,
+        inLayer.map((item) => this.#items.get(item)!),
+      );
     }
   }
 
@@ -132,7 +136,7 @@ export class SpacetimeView implements View {
 function clip({ left, right, width, height, bleed, isWindowed }: Layout, ...layers: Element[]) {
   const x = left - bleed;
   const end = isWindowed ? right + 10 : width;
-  return s(
+  return svg(
     "svg",
     attrs({ x, y: MARGIN, width: end - x, height: height - MARGIN }),
     g(attrs({ transform: translate(bleed, -MARGIN) }), layers),
@@ -142,11 +146,11 @@ function clip({ left, right, width, height, bleed, isWindowed }: Layout, ...laye
 /** Fade out both sides of a sliding window. */
 function drawEdgeFades({ left, right, height, bleed }: Layout) {
   const id = createId();
-  const stop = (offset: number) => s("stop", attrs({ offset, "stop-opacity": 1 - offset }));
+  const stop = (offset: number) => svg("stop", attrs({ offset, "stop-opacity": 1 - offset }));
   const side = (transform: string) =>
-    s("rect", attrs({ fill: `url(#${id})`, width: 16, height: height - MARGIN, transform }));
+    svg("rect", attrs({ fill: `url(#${id})`, width: 16, height: height - MARGIN, transform }));
   return [
-    s("linearGradient", attrs({ id }), stop(0), stop(1)),
+    svg("linearGradient", attrs({ id }), stop(0), stop(1)),
     side(translate(left - bleed, MARGIN)),
     side(`${translate(right + 10, MARGIN)}scale(-1 1)`),
   ];
