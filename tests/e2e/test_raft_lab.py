@@ -7,9 +7,9 @@ from statistics import median
 import pytest
 from playwright.sync_api import expect
 
-from consensus_book.chapters.replication.raft_lab.excerpt import simulate_actions
 from consensus_book.chapters.replication.raft_lab.widget import OPENING, RECORDED_UNTIL
 from consensus_book.widgets import RaftLab
+from tests.book_package.chapters.raft_specs import simulate_spec
 from tests.browser import load_page
 from tests.e2e.figures import PAGE_HEADER
 from tests.e2e.film import FPS, follow_messages, record
@@ -215,7 +215,7 @@ def test_display_matches_run_after_random_actions(open_lab, seed):
             OPENING,
         )
         history.append((spec["actions"][-1]["time"], crashed, isolated, blocked))
-        run, networks, _ = simulate_actions(spec, now + 0.0005)  # displayed times are rounded
+        run, networks, _ = simulate_spec(spec, now + 0.0005)  # displayed times are rounded
         cut = blocked | {(a, b) for a, b in permutations(range(5), 2) if len({a, b} & isolated) == 1}
         assert networks[-1].cut_links(5) == cut
         if page.locator(".fence").count():

@@ -9,8 +9,7 @@ from functools import cache
 
 import consensus_book.chapters.flp.game_requests
 import consensus_book.chapters.paxos.derive_requests
-import consensus_book.chapters.replication.raft_lab.excerpt
-import consensus_book.chapters.replication.raft_lab.variants
+import consensus_book.chapters.replication.raft_lab.playground_requests
 import consensus_book.editor_requests
 import consensus_book.protocols
 import consensus_lab.widgets.graph_requests

@@ -7,13 +7,10 @@ from itertools import dropwhile
 
 import pytest
 
-from consensus_book.chapters.replication.raft_lab.excerpt import (
-    LINK_ACTIONS,
-    NODE_ACTIONS,
-    build_excerpt,
-    simulate_actions,
-)
+from consensus_book.chapters.replication.raft_lab.excerpt import build_excerpt
 from consensus_book.chapters.replication.raft_lab.narration import narrate
+from consensus_book.chapters.replication.raft_lab.servers import BookServers
+from consensus_book.chapters.replication.raft_lab.spec import LINK_ACTIONS, NODE_ACTIONS
 from consensus_book.chapters.replication.raft_lab.variants import VARIANTS
 from consensus_book.chapters.replication.raft_lab.widget import OPENING
 from consensus_book.widgets import RaftLab
@@ -21,7 +18,7 @@ from consensus_lab import Deliver, Drop, Timeout
 from consensus_lab.viz.scene.scene import build_scene
 from consensus_lab.widgets.dispatch import handle_request
 from tests.book.variables import read_cells
-from tests.book_package.chapters.raft_specs import make_spec
+from tests.book_package.chapters.raft_specs import make_spec, simulate_spec
 
 A, B, C, D, E = range(5)
 CORRECT, *RULES = VARIANTS
@@ -35,11 +32,11 @@ def lab():
 
 
 def play(*actions, until=80, **settings):
-    return simulate_actions(make_spec(*actions, **settings), until)[0]
+    return simulate_spec(make_spec(*actions, **settings), until).run
 
 
 def get_missions(run):
-    return {note.mission for note in narrate(run)} - {None}
+    return {note["mission"] for note in narrate(run)} - {None}
 
 
 def test_static_output(lab):
@@ -49,7 +46,7 @@ def test_static_output(lab):
 @pytest.mark.ci
 @pytest.mark.parametrize("rule", RULES)
 def test_every_rule_runs_and_has_a_counterexample(rule):
-    scene = build_excerpt(make_spec(rule=rule), 0, 15)["scene"]
+    scene = build_excerpt(BookServers(), make_spec(rule=rule), 0, 15)["scene"]
     assert scene["protocol"].startswith(VARIANTS[rule].protocol.__name__) and len(scene["names"]) == 5
     ((example,),) = handle_request({"type": "raft_example", "rule": rule})["stage"]["entries"][0]["seeds"]
     assert any(prop["violated"] for prop in example["properties"])
@@ -57,12 +54,12 @@ def test_every_rule_runs_and_has_a_counterexample(rule):
 
 
 def test_election_needs_randomized_timeouts():
-    assert not any("elected" in note.text for note in narrate(play(randomized=False)))
+    assert not any("elected" in note["text"] for note in narrate(play(randomized=False)))
 
 
 @pytest.mark.parametrize("seed", range(5))
 def test_leader_is_replaced_in_one_election(seed):
-    first, second = (note.time for note in narrate(play((30, "crash", A), seed=seed)) if "elected" in note.text)
+    first, second = (note["time"] for note in narrate(play((30, "crash", A), seed=seed)) if "elected" in note["text"])
     assert first < 13 and second - 30 < 17
 
 
@@ -92,7 +89,7 @@ def test_random_actions_preserve_the_past_and_respect_cuts(seed):
         if kind in ("crash", "restart"):
             is_down[node] = kind == "crash"
         actions.append((time, kind, node, to))
-    run, networks, _ = simulate_actions(make_spec(*actions), 130)
+    run, networks, _ = simulate_spec(make_spec(*actions), 130)
     past = play(*actions[:12], until=actions[12][0] - 0.001)
     assert run.rewind(len(past)) == past and "lost" not in get_missions(run)
     for time, event in zip(run.times, run.events):
@@ -104,10 +101,10 @@ def test_random_actions_preserve_the_past_and_respect_cuts(seed):
 @pytest.mark.parametrize("seed", range(5))
 def test_three_candidates_split_the_vote_until_a_later_term(seed):
     run = play((20, "crash", A), *((20 + node / 100, "timeout", node) for node in (B, C, D)), seed=seed, until=120)
-    split, *later = dropwhile(lambda note: note.mission != "split-vote", narrate(run))
-    votes = [server.voted_for for server in run.rewind(bisect_right(run.times, split.time + 0.001)).last[1:]]
-    assert f"B has {votes.count(B)}, C has {votes.count(C)} and D has {votes.count(D)}, but it takes 3" in split.text
-    assert "term 3" in later[0].text and any("is elected" in note.text for note in later)
+    split, *later = dropwhile(lambda note: note["mission"] != "split-vote", narrate(run))
+    votes = [server.voted_for for server in run.rewind(bisect_right(run.times, split["time"] + 0.001)).last[1:]]
+    assert f"B has {votes.count(B)}, C has {votes.count(C)} and D has {votes.count(D)}, but it takes 3" in split["text"]
+    assert "term 3" in later[0]["text"] and any("is elected" in note["text"] for note in later)
 
 
 @pytest.mark.parametrize("seed", range(10))
@@ -140,7 +137,7 @@ def test_late_excerpt_is_short_and_labels_old_terms():
 def test_crashed_server_looks_the_same_in_every_excerpt(rule):
     spec = make_spec((17, "command"), (30, "crash", A), rule=rule)
     for start in 30, 70, 200:
-        changes = build_excerpt(spec, start, start + 10)["scene"]["logs"]["changes"]
+        changes = build_excerpt(BookServers(), spec, start, start + 10)["scene"]["logs"]["changes"]
         entries = [entry for _, node, *entry in changes if node == A]
         assert entries[-1] == [1, "T1", "x=1", True]
 

@@ -1,11 +1,12 @@
 """Narrate the notable events of a Raft run, and recognize the playground's missions among them.
 
+A *note* is one sentence under the picture. A *mission* is a goal for the reader, which is done once a note names it.
 The notes have to be true of a reader's Raft too, so they rely only on the four messages and the four given fields.
 """
 
 from collections import Counter
 from collections.abc import Iterator
-from typing import Any, NamedTuple
+from typing import Any, NamedTuple, TypedDict
 
 from consensus_book.chapters.replication.raft_lab.votes import Votes
 from consensus_lab import Crash, Propose, Restart, Run, Timeout
@@ -14,7 +15,21 @@ from consensus_lab.protocols import Raft
 from consensus_lab.protocols.raft import RequestVote, RequestVoteReply
 from consensus_lab.protocols.raft.messages import NoOp
 
-MISSIONS = [
+State = dict[str, Any]  # a server's fields
+Item = tuple[int, Any]  # a log's (term, entry)
+
+BLANK = {"role": "follower", "current_term": 0, "log": (), "commit_index": 0}  # A crash removes what `start` created.
+
+
+class Mission(TypedDict):
+    """Something for the reader to bring about."""
+
+    id: str
+    title: str
+    hint: str
+
+
+MISSIONS: list[Mission] = [
     {
         "id": "split-vote",
         "title": "Split a vote",
@@ -40,18 +55,20 @@ MISSIONS = [
     },
 ]
 
-BLANK = {"role": "follower", "current_term": 0, "log": (), "commit_index": 0}  # A crash removes what `start` created.
 
-State = dict[str, Any]
-Item = tuple[int, Any]  # a log's (term, entry)
-
-
-class Note(NamedTuple):
-    """A sentence about an event, and the ID of the mission that the event completes, if any."""
+class Note(TypedDict):
+    """A sentence about an event."""
 
     time: float
     text: str
-    mission: str | None
+    mission: str | None  # the ID of the mission that the event completes
+
+
+class _Sentence(NamedTuple):
+    """A note without its time."""
+
+    text: str
+    mission: str | None = None
 
 
 def read_state(run: Run, step: int, node: int) -> State:
@@ -61,91 +78,148 @@ def read_state(run: Run, step: int, node: int) -> State:
 
 def narrate(run: Run) -> Iterator[Note]:
     """Yield a note for each election, split vote, command, commit, crash, restart and overwritten or lost entry."""
-    names, states = run.system.names, [read_state(run, 0, i) for i in run.system.nodes]
-    committed: dict[int, Item] = {}
-    closings, votes = _find_closings(run), Votes(run)
-    for step, (event, time) in enumerate(zip(run.events, run.times), 1):
-        i, (earlier, later) = event.node, run.configurations[step - 1 : step + 1]
-        if later.has_same_state(earlier, i) and step not in closings and not isinstance(event, Propose):
-            continue
-        before, states[i] = states[i], read_state(run, step, i)
-        for text, mission in (
-            *_describe_server(run, step, before, states),
-            *(_describe_split(step, closings[step], names, states, votes) if step in closings else ()),
-            *_describe_log(names[i], before, states[i]),
-            *_update_committed(committed, names[i], before, states[i], states),
-        ):
-            yield Note(round(time, 3), text, mission)
+    narrator = _Narrator(run)
+    for step, time in enumerate(run.times, 1):
+        for text, mission in narrator.describe(step):
+            yield {"time": round(time, 3), "text": text, "mission": mission}
 
 
-def _find_closings(run: Run) -> dict[int, int]:
+class _Narrator:
+    """Describes the steps of a run, which it must be given in order."""
+
+    def __init__(self, run: Run) -> None:
+        self.run = run
+        self.names = run.system.names
+        self.votes = Votes(run)
+        self.election_ends = _find_election_ends(run)
+        self.servers = [read_state(run, 0, node) for node in run.system.nodes]  # after the latest step
+        self.committed: dict[int, Item] = {}  # by index, what any server has committed
+
+    def describe(self, step: int) -> Iterator[_Sentence]:
+        """Yield what there is to say about a step."""
+        event = self.run.events[step - 1]
+        node = event.node
+        is_unchanged = self.run.configurations[step].has_same_state(self.run.configurations[step - 1], node)
+        if is_unchanged and step not in self.election_ends and not isinstance(event, Propose):
+            return
+        before = self.servers[node]
+        after = read_state(self.run, step, node)
+        self.servers[node] = after
+        yield from self._describe_event(step, before, after)
+        if step in self.election_ends:
+            yield from self._describe_split_vote(step, self.election_ends[step])
+        yield from _describe_overwrites(self.names[node], before, after)
+        yield from self._track_commits(self.names[node], before, after)
+        yield from self._track_losses(before)
+
+    def _describe_event(self, step: int, before: State, after: State) -> Iterator[_Sentence]:
+        event = self.run.events[step - 1]
+        name = self.names[event.node]
+        term = after["current_term"]
+        was_leader = before["role"] == "leader"
+        is_leader = after["role"] == "leader"
+        if isinstance(event, Crash):
+            yield _Sentence(f"{name} crashes.")
+        elif isinstance(event, Restart):
+            yield _Sentence(f"{name} restarts.")
+        elif isinstance(event, Propose):
+            yield self._describe_command(event, after)
+        elif isinstance(event, Timeout) and self._asks_for_votes(step):
+            yield _Sentence(f"{name} times out and asks for votes in term {term}.")
+        elif is_leader and not was_leader:
+            yield self._describe_new_leader(step, event.node, term)
+        elif was_leader and not is_leader:
+            if term > before["current_term"] and not isinstance(event, Timeout):
+                yield _Sentence(f"{name} hears of term {term} and steps down.")
+            else:
+                yield _Sentence(f"{name} steps down.")
+
+    def _asks_for_votes(self, step: int) -> bool:
+        return any(isinstance(message, RequestVote) for _, message in self.run.reaction(step).sent)
+
+    def _describe_command(self, event: Propose, after: State) -> _Sentence:
+        command = show(event.value)
+        receives = f"{self.names[event.node]} receives {command}"
+        if any(_format(item) == command for item in after["log"]):
+            return _Sentence(f"{receives} and appends it to its log.")
+        if after["role"] == "leader":
+            return _Sentence(f"{receives}.")
+        if issubclass(self.run.system.classes[event.node], Raft):
+            return _Sentence(f"{receives} and will pass it on to a leader.")
+        return _Sentence(f"{receives}, but isn't the leader.")
+
+    def _describe_new_leader(self, step: int, leader: int, term: int) -> _Sentence:
+        elected = f"{self.names[leader]} is elected leader of term {term}"
+        crashed = self.run.configurations[step].crashed
+        for node, server in enumerate(self.servers):
+            if node != leader and server["role"] == "leader" and node not in crashed:
+                rival = f"{self.names[node]} still leads term {server['current_term']}"
+                return _Sentence(f"{elected}, but {rival}.", "two-leaders")
+        return _Sentence(f"{elected}.")
+
+    def _describe_split_vote(self, step: int, term: int) -> Iterator[_Sentence]:
+        """Describe an election that has ended, if several candidates shared the votes and none has a majority."""
+        for server in self.servers:
+            has_won = server["current_term"] == term and server["role"] == "leader"
+            if has_won or server["current_term"] > term:
+                return
+        counts = Counter[int]()
+        for voter in self.run.system.nodes:
+            counts.update(self.votes.list_candidates(step, voter, term))
+        majority = len(self.servers) // 2 + 1
+        if len(counts) > 1 and max(counts.values()) < majority:
+            tally = join_words(f"{self.names[candidate]} has {count}" for candidate, count in sorted(counts.items()))
+            text = f"Split vote: {tally}, but it takes {majority}. The next timer to run out starts over."
+            yield _Sentence(text, "split-vote")
+
+    def _track_commits(self, name: str, before: State, after: State) -> Iterator[_Sentence]:
+        """Record the entries that a server commits. One that takes another's place means that the other is lost."""
+        start = before["commit_index"]
+        for index, item in enumerate(after["log"][start : after["commit_index"]], start + 1):
+            earlier = self.committed.get(index)
+            self.committed[index] = item
+            if earlier is None:
+                yield _Sentence(f"{name} commits {_format(item)} at index {index}.")
+            elif earlier != item:
+                text = f"{_format(earlier)} was committed, but it's lost: {name} commits {_format(item)} in its place."
+                yield _Sentence(text, "lost")
+
+    def _track_losses(self, before: State) -> Iterator[_Sentence]:
+        """Forget each committed entry of which a server has just dropped the last copy."""
+        for index, item in enumerate(before["log"], 1):
+            if self.committed.get(index) == item and not any(_has_entry(other, index, item) for other in self.servers):
+                del self.committed[index]
+                yield _Sentence(f"{_format(item)} was committed, but it's lost: no log has it now.", "lost")
+
+
+def _find_election_ends(run: Run) -> dict[int, int]:
     """Map the step at which an election's last message arrives or is lost to that election's term."""
-    ends: dict[int, list[int | None]] = {}
+    last_steps: dict[int, int] = {}  # by term
+    unfinished = set()
     for record in run.message_records:
-        if isinstance(message := record.envelope.message, (RequestVote, RequestVoteReply)):
-            ends.setdefault(message.term, []).append(record.end)
-    return {max(filter(None, steps)): term for term, steps in ends.items() if all(steps)}
+        message = record.envelope.message
+        if not isinstance(message, (RequestVote, RequestVoteReply)):
+            continue
+        if record.end is None:
+            unfinished.add(message.term)
+        else:
+            last_steps[message.term] = max(record.end, last_steps.get(message.term, 0))
+    return {step: term for term, step in last_steps.items() if term not in unfinished}
 
 
-def _describe_split(
-    step: int, term: int, names: tuple[str, ...], states: list[State], votes: Votes
-) -> Iterator[tuple[str, str | None]]:
-    """Describe an election that has closed, if several candidates shared the votes and none has a majority."""
-    counts = Counter(vote for i in range(len(states)) for vote in votes.list_candidates(step, i, term))
-    majority = len(states) // 2 + 1
-    is_open = all((state["current_term"], state["role"] == "leader") < (term, True) for state in states)
-    if is_open and len(counts) > 1 and max(counts.values()) < majority:
-        text = join_words(f"{names[i]} has {count}" for i, count in sorted(counts.items()))
-        yield f"Split vote: {text}, but it takes {majority}. The next timer to run out starts over.", "split-vote"
-
-
-def _describe_server(run: Run, step: int, before: State, states: list[State]) -> Iterator[tuple[str, str | None]]:
-    event, names = run.events[step - 1], run.system.names
-    name, after = names[event.node], states[event.node]
-    role, term = after["role"], after["current_term"]
-    if isinstance(event, (Crash, Restart)):
-        yield f"{name} {'crashes' if isinstance(event, Crash) else 'restarts'}.", None
-    elif isinstance(event, Propose):
-        is_appended = any(_format(item) == show(event.value) for item in after["log"])
-        forwards = issubclass(run.system.classes[event.node], Raft)
-        otherwise = " and will pass it on to a leader" if forwards else ", but isn't the leader"
-        outcome = " and appends it to its log" if is_appended else otherwise * (role != "leader")
-        yield f"{name} receives {show(event.value)}{outcome}.", None
-    elif isinstance(event, Timeout) and any(isinstance(sent, RequestVote) for _, sent in run.reaction(step).sent):
-        yield f"{name} times out and asks for votes in term {term}.", None
-    elif role == "leader" != before["role"]:
-        rivals = [i for i, state in enumerate(states) if i != event.node and state["role"] == "leader"]
-        rivals = [i for i in rivals if i not in run.configurations[step].crashed]
-        but = f", but {names[rivals[0]]} still leads term {states[rivals[0]]['current_term']}" if rivals else ""
-        yield f"{name} is elected leader of term {term}{but}.", "two-leaders" if rivals else None
-    elif before["role"] == "leader" != role:
-        reason = f"hears of term {term} and " * (term > before["current_term"] and not isinstance(event, Timeout))
-        yield f"{name} {reason}steps down.", None
-
-
-def _describe_log(name: str, before: State, after: State) -> Iterator[tuple[str, str | None]]:
+def _describe_overwrites(name: str, before: State, after: State) -> Iterator[_Sentence]:
     for index, (old, new) in enumerate(zip(before["log"], after["log"]), 1):
         if old != new:
-            yield f"{name} overwrites {_format(old)} with {_format(new)} at index {index}.", "overwritten"
+            yield _Sentence(f"{name} overwrites {_format(old)} with {_format(new)} at index {index}.", "overwritten")
 
 
-def _update_committed(
-    committed: dict[int, Item], name: str, before: State, after: State, states: list[State]
-) -> Iterator[tuple[str, str | None]]:
-    """Track commits. An entry is lost once another is committed in its place, or no log has it."""
-    start = before["commit_index"]
-    for index, item in enumerate(after["log"][start : after["commit_index"]], start + 1):
-        old, committed[index] = committed.get(index), item
-        if old is None:
-            yield f"{name} commits {_format(item)} at index {index}.", None
-        elif old != item:
-            yield f"{_format(old)} was committed, but it's lost: {name} commits {_format(item)} in its place.", "lost"
-    for index, item in enumerate(before["log"], 1):
-        if committed.get(index) == item and not any(item in state["log"][index - 1 : index] for state in states):
-            del committed[index]
-            yield f"{_format(item)} was committed, but it's lost: no log has it now.", "lost"
+def _has_entry(server: State, index: int, item: Item) -> bool:
+    log = server["log"]
+    return index <= len(log) and log[index - 1] == item
 
 
 def _format(item: Item) -> str:
     _, entry = item
-    return "a no-op" if entry is None or isinstance(entry, NoOp) else show(getattr(entry, "command", entry))
+    if entry is None or isinstance(entry, NoOp):
+        return "a no-op"
+    return show(getattr(entry, "command", entry))  # The book's Raft wraps a command in an entry.

@@ -1,19 +1,10 @@
-"""The rules that the Raft playground can turn off, and counterexamples that show why each is needed."""
+"""The menu of rules that the Raft playground can turn off. Each item runs one of the classes in `raft_bugs`."""
 
 from typing import NamedTuple
 
-from consensus_book.challenges.raft.contract import draw_any, with_contract
 from consensus_book.chapters.replication import raft_bugs as bugs
-from consensus_book.chapters.replication.raft_scenarios import SCENARIOS
-from consensus_book.grading.adversary import FAULTS
-from consensus_lab import Node, ProtocolError, System
+from consensus_lab import ProtocolError
 from consensus_lab.protocols import Raft
-from consensus_lab.protocols.raft.raft import with_fixed_timeout
-from consensus_lab.viz._types import JsonObject
-from consensus_lab.viz.scene.scene import build_scene
-from consensus_lab.widgets.dispatch import Context, handler
-from consensus_lab.widgets.parsing import read_int
-from consensus_lab.widgets.payloads import build_entry
 
 
 class Variant(NamedTuple):
@@ -24,7 +15,6 @@ class Variant(NamedTuple):
     failure: str  # a description of its scripted counterexample
 
 
-CLUSTER_SIZES = (3, 5)
 # By the label of the switch.
 VARIANTS = {
     "None (correct Raft)": Variant("", Raft, ""),
@@ -81,33 +71,8 @@ VARIANTS = {
 }
 
 
-def read_system(request: JsonObject, own: type[Node] | None = None) -> System:
-    """Build the requested cluster, with a lossy network and unlimited faults. `own` is a reader's server to run."""
-    servers = read_int(request, "servers")
-    if servers not in CLUSTER_SIZES:
-        raise ProtocolError(f"'servers' must be {' or '.join(map(str, CLUSTER_SIZES))}, got {servers!r}")
-    if own:
-        return System(with_contract(own, draw_any), servers, halt_on_error=True, **FAULTS)
-    protocol = _read_variant(request).protocol
-    if not request.get("randomized"):
-        protocol = with_fixed_timeout(protocol)
-    return System(protocol, servers, **FAULTS)
-
-
-@handler("raft_example")
-def handle_example(request: JsonObject, _context: Context) -> JsonObject:
-    """Return the scripted counterexample for the rule that is turned off."""
-    variant = _read_variant(request)
-    if variant.protocol is Raft:
-        raise ProtocolError("Turn off a rule first. Correct Raft has no known failure.")
-    run = SCENARIOS[variant.protocol](variant.protocol)
-    title = "A known failure"
-    entry = build_entry("raft", title, [build_scene(run, title)], variant.failure)
-    return {"stage": {"version": 1, "entries": [entry]}}
-
-
-def _read_variant(request: JsonObject) -> Variant:
-    rule = request.get("rule")
+def get_variant(rule: object) -> Variant:
+    """Return the variant for the rule that a request names, or raise `ProtocolError`."""
     if not isinstance(rule, str) or rule not in VARIANTS:
         raise ProtocolError(f"no such rule: {rule!r:.80}; use one from the playground's menu")
     return VARIANTS[rule]

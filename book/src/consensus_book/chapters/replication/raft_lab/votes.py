@@ -3,7 +3,7 @@
 from collections import defaultdict
 from math import inf
 
-from consensus_lab import Deliver, Envelope, Run
+from consensus_lab import Envelope, Run
 from consensus_lab.protocols.raft import AppendEntries, RequestVote, RequestVoteReply
 
 
@@ -23,18 +23,22 @@ class Votes:
     def __init__(self, run: Run) -> None:
         # By server and term:
         self._votes: dict[tuple[int, int], list[tuple[int, int]]] = defaultdict(list)  # steps and candidates
-        self._heard: dict[tuple[int, int], float] = defaultdict(lambda: inf)
-        for envelope, sent, end, _ in run.message_records:
+        self._first_heard: dict[tuple[int, int], float] = defaultdict(lambda: inf)  # a step
+        for record in run.message_records:
+            envelope = record.envelope
             term = getattr(envelope.message, "term", 0)
-            if (candidate := get_candidate(envelope)) is not None:
-                self._votes[envelope.sender, term].append((sent, candidate))
-            elif isinstance(envelope.message, AppendEntries) and end and isinstance(run.events[end - 1], Deliver):
-                self._heard[envelope.receiver, term] = min(end, self._heard[envelope.receiver, term])
+            candidate = get_candidate(envelope)
+            if candidate is not None:
+                self._votes[envelope.sender, term].append((record.sent, candidate))
+            elif isinstance(envelope.message, AppendEntries) and record.end and record.outcome == "deliver":
+                key = envelope.receiver, term
+                self._first_heard[key] = min(record.end, self._first_heard[key])
 
     def list_candidates(self, step: int, node: int, term: int) -> list[int]:
         """Return whom a server has voted for in a term, as of a step. Only a buggy one has more than one."""
-        return [*dict.fromkeys(candidate for sent, candidate in self._votes[node, term] if sent <= step)]
+        candidates = [candidate for sent, candidate in self._votes[node, term] if sent <= step]
+        return list(dict.fromkeys(candidates))
 
     def has_heard_from_leader(self, step: int, node: int, term: int) -> bool:
         """Return whether a server has received an AppendEntries of a term, as of a step."""
-        return self._heard[node, term] <= step
+        return self._first_heard[node, term] <= step

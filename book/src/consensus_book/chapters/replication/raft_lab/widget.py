@@ -1,12 +1,18 @@
 """A widget for injecting crashes, partitions and bugs into a running Raft simulation."""
 
+from typing import TypedDict
+
+import consensus_book.chapters.replication.raft_lab.playground_requests  # noqa: F401  registers the requests
 from consensus_book.challenges.raft import tasks
-from consensus_book.chapters.replication.raft_lab.excerpt import build_excerpt, simulate_actions
+from consensus_book.chapters.replication.raft_lab.excerpt import Excerpt, build_excerpt
+from consensus_book.chapters.replication.raft_lab.servers import BookServers
+from consensus_book.chapters.replication.raft_lab.simulation import simulate_actions
+from consensus_book.chapters.replication.raft_lab.spec import Spec
 from consensus_book.chapters.replication.raft_lab.variants import VARIANTS
 from consensus_lab.viz import Picture, draw_run
 from consensus_lab.widgets.base import BaseWidget
 
-OPENING = {
+OPENING: Spec = {
     "rule": next(iter(VARIANTS)),
     "servers": 5,
     "randomized": True,
@@ -17,7 +23,15 @@ RECORDED_UNTIL = 80  # virtual time that plays without Python
 PICTURED_UNTIL = 23  # by now, every server has applied the first command
 
 
-class RaftLab(BaseWidget):
+class RaftLabPayload(TypedDict):
+    """The payload of a `RaftLab`."""
+
+    version: int
+    drafts: list[str]  # the challenges whose drafts it can run, latest first
+    excerpt: Excerpt
+
+
+class RaftLab(BaseWidget[RaftLabPayload]):
     """A running Raft cluster in which the reader can crash servers, cut links, send commands and turn off rules.
 
     If the browser has a draft of one of the Raft challenges, it can run that instead.
@@ -28,15 +42,16 @@ class RaftLab(BaseWidget):
     RaftLab(Raft, and 10 ways to break it)
     """
 
-    kind, heading = "raft_lab", "Transcript"
+    kind = "raft_lab"
+    heading = "Transcript"
     bundle = "book"
 
     def __init__(self) -> None:
-        self._run = simulate_actions(OPENING, PICTURED_UNTIL).run
-        drafts = [
-            task.name for task in (tasks.write_raft, tasks.raft_commit, tasks.raft_replication, tasks.raft_election)
-        ]
-        super().__init__(payload={"version": 1, "drafts": drafts, "excerpt": build_excerpt(OPENING, 0, RECORDED_UNTIL)})
+        servers = BookServers()
+        self._run = simulate_actions(servers.create_system(OPENING), OPENING, PICTURED_UNTIL).run
+        drafts = [task.name for task in reversed(tasks.EXERCISES)]
+        excerpt = build_excerpt(servers, OPENING, 0, RECORDED_UNTIL)
+        super().__init__(payload={"version": 1, "drafts": drafts, "excerpt": excerpt})
 
     def __repr__(self) -> str:
         return f"RaftLab(Raft, and {len(VARIANTS) - 1} ways to break it)"
