@@ -1,7 +1,7 @@
 """Grade every Python file in a folder: ``python -m consensus_book.grade EXERCISE FOLDER``.
 
-Each file's text goes to the editor's own grader, in a new process with a time limit. The results are a table, a CSV
-file, and a page with the hint and replay of each failure.
+Each file's text goes to the editor's own grader, in a new process with a time limit: `grade_file` starts the process,
+and `run_worker` runs in it. The results are a table, a CSV file, and a page with the hint and replay of each failure.
 
 This runs the students' code with your permissions. There is no sandbox.
 """
@@ -19,16 +19,18 @@ from contextlib import suppress
 from html import escape
 from pathlib import Path
 from tempfile import TemporaryDirectory
-from typing import Any
+from typing import Literal, NamedTuple, TypedDict
 
 import consensus_book.widgets  # noqa: F401  registers the bundle that draws a result
 from consensus_book.catalog import CATALOG
+from consensus_book.grading.editor.payload import CheckResult
 from consensus_book.worker import handle_request_json
 from consensus_lab.widgets.base import BaseWidget
 
 MAX_MEMORY = 4 * 2**30  # bytes per process
 WORKER = "import sys; from consensus_book.grade import run_worker; run_worker(*sys.argv[1:])"
-COLUMNS = "file", "verdict", "headline", "why", "hint", "page"
+MAX_DEFAULT_JOBS = 4
+MAX_TIMEOUT = 1e6  # seconds
 # By the kind of result. The editor has the first five.
 VERDICTS = {
     "passed": "passed",
@@ -41,17 +43,39 @@ VERDICTS = {
     "unreadable": "unreadable",
 }
 
-Result = dict[str, Any]  # a ``CheckResult`` of the editor's payload.ts
+
+class NoResult(TypedDict):
+    """Why a file has no `CheckResult`. The result panel can show this too."""
+
+    kind: Literal["timeout", "crash", "unreadable"]
+    headline: str
+    why: str
+
+
+Result = CheckResult | NoResult
+
+
+class Grade(NamedTuple):
+    """A row of the CSV file."""
+
+    file: str
+    verdict: str
+    headline: str
+    why: str
+    hint: str
+    page: str  # its path within the output folder, or "" for a pass
 
 
 class ResultPage(BaseWidget):
     """The editor's result panel, for a result that came from another process."""
 
-    kind, bundle = "outcome", "book"
+    kind = "outcome"
+    bundle = "book"
 
     def __init__(self, title: str, result: Result) -> None:
-        self._title, self._result = title, result
-        super().__init__(payload={"result": result | {"can_resume": False}})
+        self._title = title
+        self._result = result
+        super().__init__(payload={"result": {**result, "can_resume": False}})
 
     def __repr__(self) -> str:
         return self._title
@@ -59,7 +83,8 @@ class ResultPage(BaseWidget):
     @property
     def fallback_html(self) -> str:
         """The verdict and the hint, as text."""
-        return "".join(f"<p>{escape(self._result.get(key, ''))}</p>" for key in ("headline", "why", "hint"))
+        paragraphs = self._result["headline"], self._result["why"], self._result.get("hint", "")
+        return "".join(f"<p>{escape(text)}</p>" for text in paragraphs)
 
 
 def run_worker(exercise: str, path: str, result_path: str) -> None:
@@ -67,18 +92,24 @@ def run_worker(exercise: str, path: str, result_path: str) -> None:
     signal.signal(signal.SIGINT, signal.SIG_DFL)  # Ctrl-C then ends even a loop inside a builtin.
     with suppress(ValueError):  # macOS doesn't support this limit.
         resource.setrlimit(resource.RLIMIT_AS, (MAX_MEMORY, MAX_MEMORY))
-    try:
-        code = Path(path).read_text(encoding="utf-8-sig")
-    except UnicodeDecodeError as error:
-        why = f"The file must be UTF-8 text, but byte {error.start} isn't. Download it from the editor again."
-        result = {"kind": "unreadable", "headline": "Not UTF-8", "why": why}
-    except OSError as error:
-        result = {"kind": "unreadable", "headline": "The file can't be opened", "why": f"{error.strerror}."}
-    else:
-        reply = json.loads(handle_request_json(json.dumps({"type": "check", "exercise": exercise, "code": code})))
-        result = reply.get("check") or {"kind": "crash", "headline": "The check stopped", "why": reply["error"]}
+    result = _check_file(exercise, Path(path))
     Path(result_path).write_text(json.dumps(result, ensure_ascii=False), encoding="utf-8", errors="replace")
     os._exit(0)
+
+
+def _check_file(exercise: str, path: Path) -> Result:
+    try:
+        code = path.read_text(encoding="utf-8-sig")
+    except UnicodeDecodeError as error:
+        why = f"The file must be UTF-8 text, but byte {error.start} isn't. Download it from the editor again."
+        return NoResult(kind="unreadable", headline="Not UTF-8", why=why)
+    except OSError as error:
+        return NoResult(kind="unreadable", headline="The file can't be opened", why=f"{error.strerror}.")
+    request = json.dumps({"type": "check", "exercise": exercise, "code": code})
+    reply = json.loads(handle_request_json(request))
+    if "error" in reply:
+        return NoResult(kind="crash", headline="The check stopped", why=reply["error"])
+    return reply["check"]
 
 
 def grade_file(exercise: str, path: Path, seconds: float) -> Result:
@@ -94,12 +125,12 @@ def grade_file(exercise: str, path: Path, seconds: float) -> Result:
             )
         except subprocess.TimeoutExpired:
             why = "The code may loop forever, or it may be right but slow. To allow more time, use --timeout."
-            return {"kind": "timeout", "headline": f"No verdict within {seconds:g} seconds", "why": why}
+            return NoResult(kind="timeout", headline=f"No verdict within {seconds:g} seconds", why=why)
         try:
             return json.loads(result_path.read_bytes())
         except (OSError, ValueError):
             why = f"Python exited with status {process.returncode} before the check had a verdict."
-            return {"kind": "crash", "headline": "Python exited", "why": why}
+            return NoResult(kind="crash", headline="Python exited", why=why)
 
 
 def grade_files(exercise: str, paths: list[Path], seconds: float, jobs: int) -> list[Result]:
@@ -133,6 +164,35 @@ def to_cell(text: str) -> str:
     return f"'{text}" if text.startswith(("=", "+", "-", "@")) else text
 
 
+def build_grade(name: Path, result: Result, page: str) -> Grade:
+    """Return the row for a submission."""
+    return Grade(
+        file=to_cell(name.as_posix()),
+        verdict=VERDICTS[result["kind"]],
+        headline=to_cell(result["headline"]),
+        why=to_cell(result["why"]),
+        hint=to_cell(result.get("hint", "")),
+        page=to_cell(page),
+    )
+
+
+def write_csv(path: Path, grades: list[Grade]) -> None:
+    """Save the grades, under a row of headings."""
+    with path.open("w", encoding="utf-8-sig", newline="") as file:  # Excel needs the signature.
+        writer = csv.writer(file)
+        writer.writerow(Grade._fields)
+        writer.writerows(grades)
+
+
+def print_grades(grades: list[Grade], csv_path: Path) -> None:
+    """Print a line for each submission, and a summary."""
+    width = max(len(grade.file) for grade in grades)
+    for grade in grades:
+        print(f"{grade.file:{width}}  {grade.verdict:10}  {grade.headline}")
+    passed = [grade for grade in grades if grade.verdict == "passed"]
+    print(f"\n{len(passed)} of {len(grades)} passed. The grades are in {csv_path}, beside a page for each failure.")
+
+
 def parse_arguments() -> argparse.Namespace:
     """Read and validate the command line."""
     parser = argparse.ArgumentParser(
@@ -144,14 +204,15 @@ def parse_arguments() -> argparse.Namespace:
     parser.add_argument("folder", type=Path, help="the folder of submissions")
     parser.add_argument("--output", type=Path, help="the folder for the results (default: grades/EXERCISE)")
     parser.add_argument("--timeout", type=float, default=120, help="seconds for each file (default: %(default)s)")
-    jobs = min(os.cpu_count() or 1, 4)
+    jobs = min(os.cpu_count() or 1, MAX_DEFAULT_JOBS)
     parser.add_argument("--jobs", type=int, default=jobs, help="files to check at once (default: %(default)s)")
     arguments = parser.parse_args()
     if not arguments.folder.is_dir():
         parser.error(f"folder must be an existing folder, got {str(arguments.folder)!r}; put the .py files in one")
-    if not (0 < arguments.timeout < 1e6 and arguments.jobs > 0):
+    if not (0 < arguments.timeout < MAX_TIMEOUT and arguments.jobs > 0):
         parser.error(f"--timeout and --jobs must be positive, got {arguments.timeout:g} and {arguments.jobs}")
-    arguments.output = arguments.output or Path("grades", arguments.exercise)
+    if arguments.output is None:
+        arguments.output = Path("grades", arguments.exercise)
     return arguments
 
 
@@ -174,7 +235,8 @@ def list_submissions(folder: Path) -> list[Path]:
 def main() -> None:
     """Grade the folder that the command line names."""
     arguments = parse_arguments()
-    folder, output = arguments.folder, arguments.output
+    folder = arguments.folder
+    output = arguments.output
     names = list_submissions(folder)
     if not names:
         sys.exit(f"The folder must contain a .py file, but {folder} has none. Students get one by pressing Download.")
@@ -187,23 +249,13 @@ def main() -> None:
     print("This runs the students' code with your permissions. There is no sandbox.", file=sys.stderr)
     results = grade_files(arguments.exercise, [folder / name for name in names], arguments.timeout, arguments.jobs)
 
-    rows = []
+    grades = []
     for name, result in zip(names, results):
-        row = {key: result.get(key, "") for key in ("headline", "why", "hint")}
-        row |= {"file": name.as_posix(), "verdict": VERDICTS[result["kind"]], "page": save_page(output, name, result)}
-        rows.append({key: to_cell(text) for key, text in row.items()})
-    with (output / "grades.csv").open("w", encoding="utf-8-sig", newline="") as file:  # Excel needs the signature.
-        writer = csv.DictWriter(file, COLUMNS)
-        writer.writeheader()
-        writer.writerows(rows)
-
-    width = max(len(row["file"]) for row in rows)
-    for row in rows:
-        print(f"{row['file']:{width}}  {row['verdict']:10}  {row['headline']}")
-    passes = sum(row["verdict"] == "passed" for row in rows)
-    print(
-        f"\n{passes} of {len(rows)} passed. The grades are in {output / 'grades.csv'}, beside a page for each failure."
-    )
+        page = save_page(output, name, result)
+        grades.append(build_grade(name, result, page))
+    csv_path = output / "grades.csv"
+    write_csv(csv_path, grades)
+    print_grades(grades, csv_path)
 
 
 if __name__ == "__main__":

@@ -1,8 +1,11 @@
-"""Load every protocol and request handler that a page can use.
+"""Answer the requests of a page that has no kernel.
 
-This is the entry point of the Pyodide worker, so nothing that it imports may need anywidget.
+``web/book/hosts/worker.ts`` runs Pyodide in a web worker, and passes each request to `handle_request_json`. Importing
+this module registers every request handler and protocol that a page can use, which a kernel needs too. Pyodide has no
+anywidget, so nothing that is imported here may need it.
 """
 
+# Some modules are imported only to register their handlers and protocols.
 # ruff: noqa: F401
 
 from functools import cache
@@ -32,7 +35,8 @@ def handle_request_json(text: str, source: str = "") -> str:
 
 @cache
 def _load_chapter_protocols(source: str) -> tuple[type[Node], ...] | None:
-    return tuple(filter(is_protocol, load_source(source).values())) or None
+    protocols = tuple(value for value in load_source(source).values() if is_protocol(value))
+    return protocols or None
 
 
 # Saved runs name their classes, and a reader's class of the same name must not take the place of one of these.

@@ -1,7 +1,11 @@
 """Test a protocol with selected schedules, in systems that are too large to search.
 
-A script is a list of calls to an `Adversary`, such as ``"elect A B; reboot A"``. It can't assume that the submitted
-code behaves in any particular way, so an event that isn't enabled is skipped.
+An `Adversary` builds one schedule, and checks the safety properties after every event. Its subclasses add calls such as
+"elect" for one protocol, and a *script* is a list of such calls, as in ``"elect A B; reboot A"``. A script can't assume
+that the submitted code behaves in any particular way, so an event that isn't enabled is skipped.
+
+A schedule fails if it violates a property, or if it *stalls*: the script expected progress, and there was none.
+`Schedules` is the requirement that none of a fixed sample of schedules fails.
 """
 
 import re
@@ -64,8 +68,12 @@ class Adversary(Script):
                 continue
             before = self.last
             sent += super().apply(without_choices(event))
-            if not self.last.has_same_state(before):
-                self.violated = next((prop for prop in (Assertion(), *self.properties) if prop.check(self.last)), None)
+            if self.last.has_same_state(before):
+                continue
+            for prop in (Assertion(), *self.properties):
+                if prop.check(self.last):  # It returns the reason for a violation.
+                    self.violated = prop
+                    break
         return sent
 
     def play(self, script: str) -> Self:
@@ -73,8 +81,12 @@ class Adversary(Script):
 
         Return this adversary, unless it violates nothing and has found an exchange that doesn't end.
         """
-        for name, *words in filter(None, map(str.split, script.split(";"))):
-            getattr(self, name)(*map(_parse_word, words))
+        for call in script.split(";"):
+            if not call.strip():
+                continue
+            method, *words = call.split()
+            arguments = [_parse_word(word) for word in words]
+            getattr(self, method)(*arguments)
         if self._endless and not self.violated:
             return self._endless
         return self
@@ -82,10 +94,10 @@ class Adversary(Script):
     def settle(self, queue: list[Envelope], nodes: Collection[int]) -> None:  # pyright: ignore[reportIncompatibleMethodOverride]
         """Deliver only `queue` and what it causes, only to `nodes`, and no duplicates. The rest stays in flight."""
         start = len(self.events)
-        first = [*queue]
+        initial_queue = list(queue)
         delivered = set()
         held = []
-        for envelope in queue:
+        for envelope in queue:  # which grows as the nodes answer
             if envelope.receiver not in nodes:
                 continue
             if envelope in delivered or len(delivered) == MAX_DELIVERIES:
@@ -94,13 +106,14 @@ class Adversary(Script):
                 delivered.add(envelope)
                 queue += self.apply(Deliver(envelope))
         if held and self.requires_silence and not self._endless and self._is_endless(held, nodes):
-            self._endless = self._show_exchange(start, first, nodes)
+            self._endless = self._show_exchange(start, initial_queue, nodes)
 
     def _is_endless(self, envelopes: list[Envelope], nodes: Collection[int]) -> bool:
         """Return whether delivering some messages among `nodes`, then the answers, and so on, would go on forever."""
         trial = Script(self.last, strict=False)
         for _ in range(MAX_HOPS):
-            sent = trial.apply(*map(Deliver, dict.fromkeys(envelopes)))
+            distinct = dict.fromkeys(envelopes)
+            sent = trial.apply(*map(Deliver, distinct))
             envelopes = [envelope for envelope in sent if envelope.receiver in nodes]
             if not envelopes:
                 return False
@@ -124,7 +137,10 @@ class Adversary(Script):
         return other
 
     def _replay(self, prop: Property, events: list[Event]) -> list[Event] | None:
-        """Return the events up to the first violation, or None unless it is of `prop`, which also fails at the end."""
+        """Try out a shorter schedule, for shrinking a counterexample to `prop`.
+
+        Return its events up to the first violation, or None unless that is of `prop`, which also fails at the end.
+        """
         unchecked = Script(self.system, strict=False)
         unchecked.apply(*events)
         if prop.needs_history:
@@ -134,28 +150,42 @@ class Adversary(Script):
             return None
         other = type(self)(self.system)
         other.apply(*events)
-        return other.events if other.violated and other.violated.name == prop.name else None
+        if other.violated and other.violated.name == prop.name:
+            return other.events
+        return None
 
     def explain(self, protocol: type[Node]) -> Outcome:
         """Return the outcome of this schedule, as a run of `protocol`, which the system may have subclassed."""
-        events = delta_debug(self.events, partial(self._replay, self.violated)) if self.violated else self.events
+        events = self.events
+        if self.violated:
+            events = delta_debug(events, partial(self._replay, self.violated))
         has_raised = isinstance(self.violated, Assertion)
         system = self.system.replace(protocol=[protocol] * self.system.n, halt_on_error=has_raised)
         run = Run(system, events, properties=self.properties)
         results = tuple(Result(prop.name, "inconclusive", system, "no violation found") for prop in self.properties)
         report = Report(results, system, "some schedules checked")
-        outcome = Outcome("passed", "Passed", "", report, self.properties, {"A run of this code": run}, step=0)
         if self.violated:
-            name, violation = next(iter(run.violations.items()))
-            words = re.sub("(?<=[a-z])(?=[A-Z])", " ", name)  # as in "Log Matching"
-            headline, why = f"{words} is violated", f"{capitalize(violation.reason)}."
-            report = report.with_violations([Result(name, "violated", system, violation.reason, run)])
-            outcome = Outcome("violated", headline, why, report, self.properties, {headline: run}, step=violation.step)
-            return explain_handler_error(outcome)
+            return self._explain_violation(run, report)
+        runs = {"A run of this code": run}
         if self.stall:
             step, why = self.stall
-            return replace(outcome, kind="unreachable", headline=self.stall_headline, why=why, step=step)
-        return outcome
+            return Outcome("unreachable", self.stall_headline, why, report, self.properties, runs, step=step)
+        return Outcome("passed", "Passed", "", report, self.properties, runs, step=0)
+
+    def _explain_violation(self, run: Run, report: Report) -> Outcome:
+        name, violation = next(iter(run.violations.items()))
+        spaced_name = re.sub("(?<=[a-z])(?=[A-Z])", " ", name)  # as in "Log Matching"
+        headline = f"{spaced_name} is violated"
+        outcome = Outcome(
+            kind="violated",
+            headline=headline,
+            why=f"{capitalize(violation.reason)}.",
+            results=report.with_violations([Result(name, "violated", run.system, violation.reason, run)]),
+            properties=self.properties,
+            runs={headline: run},
+            step=violation.step,
+        )
+        return explain_handler_error(outcome)
 
 
 @dataclass(frozen=True)
@@ -197,23 +227,31 @@ class Schedules:
         callable
             Returns the outcome of the first schedule that fails, or else of the one with a note, or else of the first.
         """
+        return lambda seconds, fuzz_only: self._check(protocol)
 
-        def check(seconds: float | None, fuzz_only: bool) -> Outcome:
-            shown, note = None, None
-            for adversary in self.play(protocol):
-                shown = shown or adversary
-                if adversary.violated or adversary.stall:
-                    return replace(adversary.explain(protocol), lines=[("violated", self.about)])
-                if self.review and (found := self.review(adversary.run)) and (not note or found < note):
-                    shown, note = adversary, found
-            assert shown, "play must yield at least one schedule"
-            outcome = replace(shown.explain(protocol), lines=[("holds", self.about)])
-            if note:
-                _, outcome.step, outcome.note = note
+    def _check(self, protocol: type[Node]) -> Outcome:
+        shown = None
+        best_note = None
+        for adversary in self.play(protocol):
+            if adversary.violated or adversary.stall:
+                return replace(adversary.explain(protocol), lines=[("violated", self.about)])
+            if shown is None:
+                shown = adversary
+            note = self.review(adversary.run) if self.review else None
+            if note and (best_note is None or note < best_note):
+                shown = adversary
+                best_note = note
+        assert shown, "play must yield at least one schedule"
+        outcome = replace(shown.explain(protocol), lines=[("holds", self.about)])
+        if best_note is None:
             return outcome
-
-        return check
+        _, step, text = best_note
+        return replace(outcome, step=step, note=text)
 
 
 def _parse_word(word: str) -> int | str:
-    return NAMES.index(word) if word in tuple(NAMES) else int(word) if word.lstrip("-").isdecimal() else word
+    if len(word) == 1 and word in NAMES:
+        return NAMES.index(word)
+    if word.lstrip("-").isdecimal():
+        return int(word)
+    return word

@@ -1,4 +1,8 @@
-"""Exercises and the cases they are graded on."""
+"""Exercises and the cases they are graded on.
+
+An `Exercise` is a task, its starter code and a list of requirements. The usual requirement is a `Case`: a small system
+in which `search` tries every schedule. Each chapter defines its exercises in its own ``exercises.py``.
+"""
 
 import re
 import sys
@@ -96,7 +100,10 @@ class Case:
     @property
     def about(self) -> str:
         """The properties and the system, in plain words."""
-        return self.describe([prop.name for prop in self.properties] + ["progress"] * bool(self.sometimes))
+        names = [prop.name for prop in self.properties]
+        if self.sometimes:
+            names.append("progress")
+        return self.describe(names)
 
     def describe(self, names: Sequence[str]) -> str:
         """Return the names of some properties, followed by the system in plain words."""
@@ -121,11 +128,14 @@ class Case:
         return CaseSearch(self, system, stop_on_violation=True, after=self._find_start(system)).check
 
     def _find_start(self, system: System) -> Run | None:
-        with suppress(ProtocolError):  # the search will report it
-            for candidate in self.shortcut(system) if self.shortcut else ():
-                if (run := Run(system, candidate.events)).check(self.properties):
-                    return run
-        return self.opening and self.opening(system)
+        """Return the run to search on from: a shortcut that is a real counterexample, or else the opening."""
+        if self.shortcut:
+            with suppress(ProtocolError):  # the search will report it
+                for candidate in self.shortcut(system):
+                    run = Run(system, candidate.events)
+                    if run.check(self.properties):
+                        return run
+        return self.opening(system) if self.opening else None
 
     def system(self, protocol: type[Node], namespace: Mapping[str, Any] | None = None) -> System:
         """Build the system for this case.
@@ -142,30 +152,37 @@ class Case:
         System
             The system to check.
         """
+        classes = []
+        for name in self.classes:
+            if namespace is None or name not in namespace:
+                raise ProtocolError(f"the check requires a class named {name}, got none; copy it from the starter code")
+            classes.append(namespace[name])
         options = {name: getattr(self, name) for name in SYSTEM_OPTIONS}
-        if missing := [name for name in self.classes if name not in (namespace or {})]:
-            raise ProtocolError(
-                f"the check requires a class named {missing[0]}, got none; copy it from the starter code"
-            )
-        classes = [(namespace or {})[name] for name in self.classes] or protocol
-        return System(classes, self.n, dict(self.proposals), **options)
+        return System(classes or protocol, self.n, dict(self.proposals), **options)
 
     def __str__(self) -> str:
         names = self.names or "ABCDEFGHIJ"
-        proposals = [f"{names[node]} proposes {show(value)}" for node, value in self.proposals]
-        counts = self.crashes, self.restarts, self.timeouts, self.losses
-        budgets = [
-            f"at most {NUMBER_WORDS[count]} {word}{'s' * (count > 1)}"
-            for word, count in zip(("crash", "restart", "timeout", "lost message"), counts)
-            if count
-        ]
+        parts = [format_count(self.n, "node"), f"{self.network} network"]
+        topology = Links(self.n, self.links).describe(names)
+        if topology:
+            parts.append(topology)
+        parts += [f"{names[node]} proposes {show(value)}" for node, value in self.proposals]
+        parts += self._describe_budgets()
+        return ", ".join(parts)
+
+    def _describe_budgets(self) -> list[str]:
+        budgets = []
+        for count, singular, plural in (
+            (self.crashes, "crash", "crashes"),
+            (self.restarts, "restart", "restarts"),
+            (self.timeouts, "timeout", "timeouts"),
+            (self.losses, "lost message", "lost messages"),
+        ):
+            if count:
+                budgets.append(f"at most {NUMBER_WORDS[count]} {singular if count == 1 else plural}")
         if self.timeouts is None:
             budgets.append("unlimited timeouts")
-        links = [topology] if (topology := Links(self.n, self.links).describe(names)) else []
-        text = ", ".join(
-            [format_count(self.n, "node"), f"{self.network} network", *links, *proposals, *(budgets or ["no faults"])]
-        )
-        return text.replace("crashs", "crashes")
+        return budgets or ["no faults"]
 
 
 @dataclass(frozen=True)
@@ -226,10 +243,20 @@ class Exercise:
     def _add_hint(self, outcome: Outcome, _outcomes: Sequence[Outcome]) -> Outcome:
         if outcome.passed:
             return outcome
-        hint = outcome.hint or (self.diagnose(outcome) if self.diagnose and outcome.has_failed else "")
-        hint = hint or self.hints.get(next(iter(sort_counterexamples(outcome.results)), outcome.kind), "")
+        hint = self._choose_hint(outcome)
         cause = re.match(r"At step (\d+)", hint)  # usually well before the violation
         return replace(outcome, hint=hint, step=int(cause[1]) if cause else outcome.step)
+
+    def _choose_hint(self, outcome: Outcome) -> str:
+        """Return the requirement's own hint, or else a diagnosis, or else the hint for the shortest counterexample."""
+        if outcome.hint:
+            return outcome.hint
+        if self.diagnose and outcome.has_failed:
+            diagnosis = self.diagnose(outcome)
+            if diagnosis:
+                return diagnosis
+        violated = list(sort_counterexamples(outcome.results))
+        return self.hints.get(violated[0] if violated else outcome.kind, "")
 
     def create_grader(self, protocol: type[Node], namespace: Mapping[str, Any] | None = None) -> Grader:
         """Create a resumable grader for a submission.

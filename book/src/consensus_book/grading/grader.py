@@ -1,4 +1,9 @@
-"""Check a protocol against a list of requirements. Exercises, listings and the playground all do."""
+"""Check a protocol against a list of requirements. Exercises, listings and the playground all do.
+
+The grader takes the requirements in order, and stops at the first *new* failure. A *known* failure is one that a
+listing's printed code has on purpose, such as the split vote; those requirements are always checked, to see what became
+of them. A search that runs out of time is kept, and the next call of `Grader.grade` continues it.
+"""
 
 from collections.abc import Callable, Iterator, Mapping, Sequence
 from dataclasses import replace
@@ -13,11 +18,22 @@ SAMPLE = "try a sample of schedules, so they are evidence and not a proof."
 
 
 class Grader:
-    """A check of requirements, in order, up to the first unexpected failure. Its unfinished searches can resume.
+    """A resumable check of one protocol.
 
-    `annotate` receives the outcome to show and those of all the requirements checked, and returns the final outcome.
-    `evidence` replaces the sentences on what a pass is evidence of. With `is_sequential`, a check without an answer
-    holds up the later ones.
+    Parameters
+    ----------
+    requirements : sequence of Requirement
+        What to check, in order.
+    protocol : type[Node]
+        The submitted protocol.
+    namespace : mapping
+        The globals of its code.
+    annotate : callable, optional
+        Given the outcome to show and those of all the requirements checked, returns the final outcome.
+    evidence : str, optional
+        Replaces the sentences on what a pass is evidence of.
+    is_sequential : bool, optional
+        Whether a check without an answer holds up the later ones.
     """
 
     def __init__(
@@ -29,8 +45,13 @@ class Grader:
         evidence: str = "",
         is_sequential: bool = False,
     ) -> None:
-        self._requirements, self._protocol, self._namespace = requirements, protocol, namespace
-        self._annotate, self._evidence, self._is_sequential = annotate, evidence, is_sequential
+        self._requirements = requirements
+        self._protocol = protocol
+        self._namespace = namespace
+        self._annotate = annotate
+        self._evidence = evidence
+        self._is_sequential = is_sequential
+        # Both are by the index of the requirement.
         self._outcomes: dict[int, Outcome] = {}
         self._unfinished: dict[int, Check] = {}
 
@@ -43,40 +64,54 @@ class Grader:
     def check_each(self, seconds: float | None = None, fuzz_only: bool = False) -> Iterator[str]:
         """Do the work of `grade`, pausing before each check to say what it is."""
         has_failed = False
-        for i, requirement in enumerate(self._requirements):
-            failure = getattr(requirement, "failure", "")
-            if has_failed and not failure:  # The known failures are still checked, to see what became of them.
+        for index, requirement in enumerate(self._requirements):
+            if has_failed and not _get_known_failure(requirement):
                 continue
-            if i not in self._outcomes or i in self._unfinished:
-                yield f"Check {i + 1} of {len(self._requirements)}: {requirement.about}"
-                check = self._unfinished.pop(i, None) or requirement.start(self._protocol, self._namespace)
-                outcome = check(seconds, fuzz_only)
-                has_raised = Assertion.name in outcome.results.counterexamples  # which is never the known failure
-                self._outcomes[i] = replace(outcome, failure="" if has_raised else failure)
-                if outcome.can_resume:
-                    self._unfinished[i] = check
-            outcome = self._outcomes[i]
-            if outcome.kind == "error" or (self._is_sequential and not outcome):
+            if index not in self._outcomes or index in self._unfinished:
+                yield f"Check {index + 1} of {len(self._requirements)}: {requirement.about}"
+                self._check(index, seconds, fuzz_only)
+            outcome = self._outcomes[index]
+            if outcome.kind == "error" or (self._is_sequential and not outcome.passed):
                 return
-            has_failed |= outcome.is_new_failure
+            if outcome.is_new_failure:
+                has_failed = True
             if seconds and (has_failed or outcome.can_resume):
                 seconds = min(seconds, BRIEF_SECONDS)
+
+    def _check(self, index: int, seconds: float | None, fuzz_only: bool) -> None:
+        """Start or continue the check of one requirement, and record its outcome."""
+        requirement = self._requirements[index]
+        check = self._unfinished.pop(index, None)
+        if check is None:
+            check = requirement.start(self._protocol, self._namespace)
+        outcome = check(seconds, fuzz_only)
+        has_raised = Assertion.name in outcome.results.counterexamples  # which is never the known failure
+        self._outcomes[index] = replace(outcome, failure="" if has_raised else _get_known_failure(requirement))
+        if outcome.can_resume:
+            self._unfinished[index] = check
 
     def conclude(self) -> Outcome:
         """Return the most serious outcome so far, with a line for each requirement that was checked."""
         outcomes = list(self._outcomes.values())
-        shown = max(outcomes, key=_rank)
+        shown = max(outcomes, key=_rank_seriousness)
         if shown.passed:
-            shown = replace(shown, why=f"{shown.why} {self._evidence or _describe_evidence(outcomes)}".lstrip())
-        lines = [] if shown.kind == "error" else [line for outcome in outcomes for line in outcome.lines]
+            evidence = self._evidence or _describe_evidence(outcomes)
+            shown = replace(shown, why=f"{shown.why} {evidence}".lstrip())
+        lines = []
+        if shown.kind != "error":
+            for outcome in outcomes:
+                lines += outcome.lines
         can_resume = bool(self._unfinished) and not any(outcome.is_new_failure for outcome in outcomes)
-        return self._annotate(
-            replace(shown, lines=lines, resume=self.grade if can_resume else None, can_resume=can_resume), outcomes
-        )
+        shown = replace(shown, lines=lines, can_resume=can_resume, resume=self.grade if can_resume else None)
+        return self._annotate(shown, outcomes)
 
 
-def _rank(outcome: Outcome) -> tuple[bool, ...]:
-    """Return a key that is highest for the outcome that the reader should see first."""
+def _get_known_failure(requirement: Requirement) -> str:
+    return getattr(requirement, "failure", "")
+
+
+def _rank_seriousness(outcome: Outcome) -> tuple[bool, ...]:
+    """Return a key that is highest for the outcome that the reader should see first. Earlier items count for more."""
     is_unsafe = any(prop.name in outcome.results.counterexamples and not prop.eventual for prop in outcome.properties)
     return (
         outcome.kind == "error",
@@ -93,4 +128,6 @@ def _describe_evidence(outcomes: Sequence[Outcome]) -> str:
     is_complete = [bool(outcome.results) for outcome in outcomes]  # In a report, only a complete search holds.
     if not any(is_complete):
         return f"The checks below {SAMPLE}"
-    return PROOF if all(is_complete) else f"{PROOF} The other checks {SAMPLE}"
+    if all(is_complete):
+        return PROOF
+    return f"{PROOF} The other checks {SAMPLE}"

@@ -1,4 +1,9 @@
-"""Tell a mistake in the submitted code from a failed ``assert``. The checker reports both as violating `Assertion`."""
+"""Tell a mistake in the submitted code from a failed ``assert``.
+
+When a handler raises an exception, its node halts, and the checker reports a violation of `Assertion` either way. But a
+failed ``assert`` is a property that the reader wrote, while a `NameError` is a bug to fix before anything else. This
+module replays the run to get the exception and its traceback, and finds the line to mark in the editor.
+"""
 
 import linecache
 from collections.abc import Iterable
@@ -18,7 +23,10 @@ def explain_handler_error(outcome: Outcome) -> Outcome:
     An error hides the other violations, since a node that has halted may cause them.
     """
     run = outcome.results.counterexamples.get("Assertion")
-    if run is None or (error := find_error(run)) is None:
+    if run is None:
+        return outcome
+    error = find_error(run)
+    if error is None:
         return outcome
     file = _find_submitted_file(run.system.classes)
     mistake = to_submission_error(error, "".join(linecache.getlines(file)), file)
@@ -31,7 +39,7 @@ def explain_handler_error(outcome: Outcome) -> Outcome:
 def find_error(run: Run) -> ProtocolError | None:
     """Raise again, and return with its traceback, the exception that halted a node."""
     try:
-        _ = Run(run.system.replace(halt_on_error=False), run.events).last
+        _ = Run(run.system.replace(halt_on_error=False), run.events).last  # Reading it takes the steps.
     except ProtocolError as error:
         return error
     return None
@@ -39,7 +47,17 @@ def find_error(run: Run) -> ProtocolError | None:
 
 def _find_submitted_file(classes: Iterable[type]) -> str:
     """Return the file or notebook cell that defines the submitted methods."""
-    bases = (base for cls in classes for base in cls.__mro__ if base.__module__.partition(".")[0] not in PACKAGES)
-    methods = (member for base in bases for member in vars(base).values() if isinstance(member, FunctionType))
-    files = [method.__code__.co_filename for method in methods if method.__code__.co_filename != STARTER_FILE]
-    return files[0] if files and SUBMISSION_FILE not in files else SUBMISSION_FILE
+    files = []
+    for cls in classes:
+        for base in cls.__mro__:
+            package, _, _ = base.__module__.partition(".")
+            if package not in PACKAGES:
+                files += _list_method_files(base)
+    files = [file for file in files if file != STARTER_FILE]
+    if not files or SUBMISSION_FILE in files:
+        return SUBMISSION_FILE
+    return files[0]
+
+
+def _list_method_files(cls: type) -> list[str]:
+    return [member.__code__.co_filename for member in vars(cls).values() if isinstance(member, FunctionType)]

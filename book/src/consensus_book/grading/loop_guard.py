@@ -1,4 +1,15 @@
-"""Detect infinite loops by counting iterations, because Python can't be interrupted in the browser."""
+"""Detect infinite loops by counting iterations, because Python can't be interrupted in the browser.
+
+`add_loop_guards` rewrites the reader's syntax tree before it is compiled::
+
+    for x in items:     ->    for x in __compress__(items, __count_iterations__()):
+
+    while test:         ->    __iterations_7__ = __count_iterations__()
+                              while __iterations_7__.__next__() and test:
+
+``__count_iterations__()`` is an iterator of true values, so neither changes what the loop does, until it has run for
+too long and the iterator raises `InfiniteLoopError`. Comprehensions are treated as ``for`` loops are.
+"""
 
 import ast
 from collections.abc import Iterator
@@ -17,7 +28,11 @@ class InfiniteLoopError(BaseException):  # not an Exception, so that the code ca
 
 def _count_iterations() -> Iterator[int]:
     """Return true values until the clock has advanced by the limit, and then raise InfiniteLoopError."""
-    return chain(takewhile((_tick() + MAX_ITERATIONS).__ge__, iter(_tick, None)), iter(_stop_loop, None))
+    # Every loop of the reader's runs this, so it is made of C functions instead of being a generator.
+    # `iter(function, None)` calls the function for each item.
+    deadline = _tick() + MAX_ITERATIONS
+    ticks_until_deadline = takewhile(deadline.__ge__, iter(_tick, None))
+    return chain(ticks_until_deadline, iter(_stop_loop, None))
 
 
 def _stop_loop() -> NoReturn:
@@ -30,32 +45,43 @@ GUARD_GLOBALS: dict[str, Any] = {"__count_iterations__": _count_iterations, "__c
 
 def add_loop_guards(tree: ast.Module) -> ast.Module:
     """Limit every loop and comprehension, in place. The result needs `GUARD_GLOBALS` among its globals."""
-    for node in [*ast.walk(tree)]:
-        if isinstance(node, ast.For) or isinstance(node, ast.comprehension) and not node.is_async:
-            node.iter = _call("__compress__", node.iter, node.iter, _call("__count_iterations__", node.iter))
-        for _, block in ast.iter_fields(node):
-            if isinstance(block, list) and any(isinstance(part, ast.While) for part in block):
-                block[:] = [part for statement in block for part in _guard_while(statement)]
+    for node in list(ast.walk(tree)):
+        if isinstance(node, ast.For) or (isinstance(node, ast.comprehension) and not node.is_async):
+            counter = _build_call("__count_iterations__", [], location=node.iter)
+            node.iter = _build_call("__compress__", [node.iter, counter], location=node.iter)
+        for _, children in ast.iter_fields(node):
+            if isinstance(children, list):
+                _guard_while_loops(children)
     return ast.fix_missing_locations(tree)
 
 
-def _guard_while(statement: ast.stmt) -> list[ast.stmt]:
-    """Make the test of a ``while`` loop count its iterations; return other statements unchanged."""
-    if not isinstance(statement, ast.While):
-        return [statement]
-    name, test = f"__iterations_{statement.lineno}__", statement.test
-    start = ast.Assign([ast.Name(name, ast.Store())], _call("__count_iterations__", test))
+def _guard_while_loops(block: list[Any]) -> None:
+    """Guard each ``while`` loop in a list of statements, in place."""
+    guarded = []
+    for statement in block:
+        if isinstance(statement, ast.While):
+            guarded.append(_guard_while(statement))
+        guarded.append(statement)
+    block[:] = guarded
+
+
+def _guard_while(loop: ast.While) -> ast.stmt:
+    """Make the test of a loop advance a counter, and return the statement that creates the counter."""
+    name = f"__iterations_{loop.lineno}__"
+    test = loop.test
     advance = ast.Call(ast.Attribute(ast.Name(name, ast.Load()), "__next__", ast.Load()), [], [])
-    statement.test = ast.copy_location(ast.BoolOp(ast.And(), [_place(advance, statement), test]), test)
-    return [_place(start, statement), statement]
+    _locate_at_start(advance, loop)
+    loop.test = ast.copy_location(ast.BoolOp(ast.And(), [advance, test]), test)
+
+    assignment = ast.Assign([ast.Name(name, ast.Store())], _build_call("__count_iterations__", [], location=test))
+    _locate_at_start(assignment, loop)
+    return assignment
 
 
-def _call(function: str, location: ast.expr, *arguments: ast.expr) -> ast.expr:
-    return ast.copy_location(ast.Call(ast.Name(function, ast.Load()), [*arguments], []), location)
+def _build_call(function: str, arguments: list[ast.expr], location: ast.expr) -> ast.expr:
+    return ast.copy_location(ast.Call(ast.Name(function, ast.Load()), arguments, []), location)
 
 
-def _place(node: Any, statement: ast.stmt) -> Any:
-    """Locate a node at the start of a statement."""
+def _locate_at_start(node: ast.expr | ast.stmt, statement: ast.stmt) -> None:
     node.lineno = node.end_lineno = statement.lineno
     node.col_offset = node.end_col_offset = statement.col_offset
-    return node

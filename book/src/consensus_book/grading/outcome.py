@@ -1,8 +1,13 @@
-"""The result of grading a submission."""
+"""What a grader checks, and what it returns.
+
+A `Requirement` is one thing to verify, such as Agreement in a system of three nodes. Starting it gives a `Check`, a
+function that can be called again to continue a search. Each call returns an `Outcome`: the verdict, its explanation and
+the runs to replay. The `Grader` combines the outcomes of all the requirements into the one that the reader sees.
+"""
 
 from collections.abc import Callable, Mapping
 from dataclasses import dataclass, field
-from typing import Any, Literal, Protocol
+from typing import Any, Literal, Protocol, TypedDict
 
 from consensus_lab import Node, Property, Report, Run
 from consensus_lab.checker.results import Status
@@ -13,6 +18,13 @@ SYMBOLS = {"holds": "✓", "violated": "✗", "inconclusive": "?"}
 # Headlines of an "unreachable" outcome.
 NO_PROGRESS = "Not enough progress"
 ENDLESS = "The messages never stop"
+
+
+class Cards(TypedDict, total=False):
+    """What each node's card shows in a replay. Both lists have an item for every node."""
+
+    fields: list[list[str] | None]  # None stands for the default fields
+    roles: list[str]
 
 
 @dataclass
@@ -50,7 +62,7 @@ class Outcome:
         The innermost line of the submitted code that was running when a handler failed.
     comparison : str
         For an edit of a protocol that was already broken, whether it fixed, kept or changed the failure.
-    cards : mapping of str to list
+    cards : dict
         The "fields" and "roles" to show on each node's card, as in the payload of a `Figure`.
     failure : str
         The name of the requirement's known failure, if it has one.
@@ -68,7 +80,7 @@ class Outcome:
     can_resume: bool = False
     line: int | None = None
     comparison: str = ""
-    cards: Mapping[str, list[Any]] = field(default_factory=dict)
+    cards: Cards = field(default_factory=Cards)
     failure: str = ""
     note: str = ""
     resume: Callable[[float], "Outcome"] | None = field(default=None, compare=False)
@@ -89,17 +101,28 @@ class Outcome:
         return self.has_failed and not self.failure
 
     @property
+    def first_run(self) -> Run | None:
+        """The run that is shown first, if there is one."""
+        return next(iter(self.runs.values()), None)
+
+    @property
     def summary(self) -> str:
         """The headline, continued by the note if there is one."""
-        return f"{self.headline}, but {self.note.replace('At step', 'at step', 1)}" if self.note else self.headline
+        if not self.note:
+            return self.headline
+        note = self.note.replace("At step", "at step", 1)
+        return f"{self.headline}, but {note}"
 
     def __bool__(self) -> bool:
         return self.passed
 
     def __repr__(self) -> str:
-        lines = [self.summary, self.why, *(f"{SYMBOLS[status]} {line}" for status, line in self.lines)]
-        lines += [f"Hint: {self.hint}"] if self.hint else []
-        lines += [] if self.passed else [f"\n{title}:\n{run}" for title, run in self.runs.items()]
+        lines = [self.summary, self.why]
+        lines += [f"{SYMBOLS[status]} {line}" for status, line in self.lines]
+        if self.hint:
+            lines.append(f"Hint: {self.hint}")
+        if not self.passed:
+            lines += [f"\n{title}:\n{run}" for title, run in self.runs.items()]
         return "\n".join(lines)
 
     def _repr_mimebundle_(self, **options: Any) -> object:

@@ -1,12 +1,18 @@
-"""The playground: check any protocol in a system that the reader configures."""
+"""The playground: check any protocol in a system that the reader configures.
+
+The reader picks a *template* to start from (a file in ``templates/``) and fills in a form of *settings*, which
+`case_from_settings` turns into a `Case`. The grader then has two requirements: `ChosenSystem` searches exactly that
+system, and `OtherProposals` looks briefly for a violation with other proposals, which catches a protocol that always
+decides red.
+"""
 
 import ast
 import re
-from collections.abc import Iterable, Mapping, Sequence
+from collections.abc import Callable, Iterable, Mapping, Sequence
 from dataclasses import dataclass, replace
 from importlib.resources import files
 from itertools import permutations
-from typing import Any, TypedDict
+from typing import Any, NamedTuple, TypedDict
 
 from consensus_book.grading.exercise import SYSTEM_OPTIONS, Case
 from consensus_book.grading.grader import Grader
@@ -22,14 +28,25 @@ from consensus_lab.model.text import join_words, show
 
 MAX_VERDICT_STATES = 20_000  # keeps the verdict from dominating the running time
 VERDICT_TIME_FRACTION = 0.3  # of the time limit, on top of it
+MIN_VERDICT_SECONDS = 1
 EVIDENCE = "This pass is a proof for this small system, but not for more nodes, other proposals or other faults."
-TOPOLOGIES = {  # name -> (label, predicate for whether node i can send to node j)
-    "all": ("fully connected", None),
-    "apart": ("no link between A and B", lambda i, j: {i, j} != {0, 1}),
-    "one way": ("B can reach A, but A can't reach B", lambda i, j: (i, j) != (0, 1)),
-    "line": ("line: neighbors only", lambda i, j: abs(i - j) == 1),
-    "star": ("star with A at the center", lambda i, j: 0 in (i, j)),
+
+
+class Topology(NamedTuple):
+    """A choice of which nodes are connected."""
+
+    label: str
+    can_send: Callable[[int, int], bool] | None  # from one node to another; None if all of them can
+
+
+TOPOLOGIES = {
+    "all": Topology("fully connected", None),
+    "apart": Topology("no link between A and B", lambda i, j: {i, j} != {0, 1}),
+    "one way": Topology("B can reach A, but A can't reach B", lambda i, j: (i, j) != (0, 1)),
+    "line": Topology("line: neighbors only", lambda i, j: abs(i - j) == 1),
+    "star": Topology("star with A at the center", lambda i, j: 0 in (i, j)),
 }
+# What the first nodes propose, by the setting "Who proposes".
 PROPOSALS = {"two": ("red", "blue"), "one": ("red",), "all": ("red", "blue", "red", "blue", "red")}
 
 
@@ -53,7 +70,7 @@ SETTINGS = (
     _define_setting("n", "Nodes", range(1, 6), 3),
     _define_setting("proposals", "Who proposes", {"one": "only A", "two": "A and B", "all": "everybody"}, "two"),
     _define_setting("network", "Network", {name: name for name in NETWORKS}, "reliable"),
-    _define_setting("links", "Topology", {name: text for name, (text, _) in TOPOLOGIES.items()}, "all"),
+    _define_setting("links", "Topology", {name: topology.label for name, topology in TOPOLOGIES.items()}, "all"),
     _define_setting("crashes", "Crashes", range(3), 0),
     _define_setting("restarts", "Restarts", range(3), 0),
     _define_setting("timeouts", "Timeouts", range(4), 0),
@@ -80,35 +97,62 @@ def describe_template(name: str) -> str | None:
 
 def case_from_settings(overrides: object) -> Case:
     """Build a case from the reader's settings, raising ProtocolError if any is invalid."""
-    settings: dict[str, Any] = {setting["name"]: setting["default"] for setting in SETTINGS}
-    settings |= overrides if isinstance(overrides, dict) else {}
+    settings = _read_settings(overrides)
+    n = settings["n"]
+    values = PROPOSALS[settings["proposals"]][:n]
+    can_send = TOPOLOGIES[settings["links"]].can_send
+    links = None
+    if can_send:
+        links = frozenset(pair for pair in permutations(range(n), 2) if can_send(*pair))
+    return Case(
+        n=n,
+        proposals=tuple(enumerate(values)),
+        network=settings["network"],
+        crashes=settings["crashes"],
+        restarts=settings["restarts"],
+        timeouts=settings["timeouts"],
+        losses=settings["losses"],
+        links=links,
+        sometimes=(),
+    )
+
+
+def _read_settings(overrides: object) -> dict[str, Any]:
+    """Return the value of every setting by name, given those in a request."""
+    given = overrides if isinstance(overrides, dict) else {}
+    values = {}
     for setting in SETTINGS:
-        name, choices = setting["name"], setting["choices"]
-        if isinstance(settings[name], bool) or settings[name] not in choices:
-            raise ProtocolError(f"{name} must be one of {', '.join(map(str, choices))}, got {settings[name]!r}")
-    if len(settings) > len(SETTINGS):
-        raise ProtocolError(f"unknown setting; valid settings are {', '.join(setting['name'] for setting in SETTINGS)}")
-    values = PROPOSALS[settings.pop("proposals")][: settings["n"]]
-    _, is_linked = TOPOLOGIES[settings.pop("links")]
-    links = is_linked and frozenset(pair for pair in permutations(range(settings["n"]), 2) if is_linked(*pair))
-    return Case(proposals=tuple(enumerate(values)), sometimes=(), links=links, **settings)
+        name = setting["name"]
+        value = given.get(name, setting["default"])
+        if isinstance(value, bool) or value not in setting["choices"]:  # True would pass for 1.
+            choices = ", ".join(map(str, setting["choices"]))
+            raise ProtocolError(f"{name} must be one of {choices}, got {value!r}")
+        values[name] = value
+    if any(name not in values for name in given):
+        raise ProtocolError(f"unknown setting; valid settings are {', '.join(values)}")
+    return values
 
 
 def create_grader(protocol: type[Node], case: Case, user_properties: Sequence[Property] = ()) -> Grader:
     """Create a grader for the reader's properties in one system, plus the consensus properties if the nodes decide."""
-    names = {prop.name for prop in user_properties}
-    consensus = tuple(prop for prop in CONSENSUS if protocol.decides and prop.name not in names)
-    case = replace(case, proposals=case.proposals if protocol.handles_proposals else ())
-    requirements: list[Requirement] = [ChosenSystem(case, (*consensus, *user_properties))]
+    properties = tuple(user_properties)
+    if protocol.decides:
+        taken_names = {prop.name for prop in user_properties}
+        properties = tuple(prop for prop in CONSENSUS if prop.name not in taken_names) + properties
+    if not protocol.handles_proposals:
+        case = replace(case, proposals=())
+    requirements: list[Requirement] = [ChosenSystem(case, properties)]
     if protocol.decides and case.proposals:
-        requirements.append(OtherProposals(case, tuple(p for p in (*consensus, *user_properties) if p in CONSENSUS)))
+        requirements.append(OtherProposals(case, tuple(prop for prop in properties if prop in CONSENSUS)))
     return Grader(requirements, protocol, {}, _drop_refuted_lines, evidence=EVIDENCE)
 
 
-def _drop_refuted_lines(shown: Outcome, outcomes: Sequence[Outcome]) -> Outcome:
+def _drop_refuted_lines(shown: Outcome, _outcomes: Sequence[Outcome]) -> Outcome:
     """Don't say that a property holds next to a run with other proposals that violates it."""
     refuted = tuple(f"{name}:" for name in shown.results.counterexamples)
-    lines = [line for line in shown.lines if line[0] == "violated" or not line[1].startswith(refuted)]
+    lines: list[tuple[Status, str]] = [
+        (status, text) for status, text in shown.lines if status == "violated" or not text.startswith(refuted)
+    ]
     return replace(shown, lines=lines)
 
 
@@ -121,23 +165,33 @@ class ChosenSystem:
     about = "The system that you chose"
 
     def start(self, protocol: type[Node], namespace: Mapping[str, Any]) -> Check:
-        system = self.case.system(protocol).replace(timeouts=self.case.timeouts or ...)  # 0 is just the form's default
+        timeouts = self.case.timeouts or ...  # 0 is just the form's default, so leave the choice to `System`
+        system = self.case.system(protocol).replace(timeouts=timeouts)
         search = CaseSearch(replace(self.case, properties=self.properties), system)
 
         def check(seconds: float | None, fuzz_only: bool) -> Outcome:
             search.resume(seconds, fuzz_only)
-            graph, report = search.graph, search.results
-            why = f"{self.case}. {search.describe_coverage()}"
-            if graph.complete:
-                why = f"{self.case}; {report.coverage}.{_describe_decisions(graph) if protocol.decides else ''}"
-            if search.fuzz_violations:
-                why += search.describe_discovery(min(report.counterexamples.values(), key=len))
+            report = search.results
+            why = self._describe_search(search, protocol)
             lines: list[tuple[Status, str]] = [(row.status, f"{row.name}: {row.summary}") for row in report]
             lines.extend(("inconclusive", note) for note in report.notes)
             outcome = _explain(report, why, self.properties, lines)
-            return replace(outcome, can_resume=outcome.kind == "inconclusive" and not graph.complete)
+            return replace(outcome, can_resume=outcome.kind == "inconclusive" and not search.graph.complete)
 
         return check
+
+    def _describe_search(self, search: CaseSearch, protocol: type[Node]) -> str:
+        """Say what the system is, how much of it was searched, and what it can decide."""
+        if search.graph.complete:
+            text = f"{self.case}; {search.results.coverage}."
+            if protocol.decides:
+                text += _describe_decisions(search.graph)
+        else:
+            text = f"{self.case}. {search.describe_coverage()}"
+        if search.fuzz_violations:
+            shortest = min(search.results.counterexamples.values(), key=len)
+            text += search.describe_discovery(shortest)
+        return text
 
 
 @dataclass(frozen=True)
@@ -154,23 +208,27 @@ class OtherProposals:
         names = ["Assertion", *(prop.name for prop in self.properties)]
 
         def check(seconds: float | None, fuzz_only: bool) -> Outcome:
-            seconds = seconds and max(VERDICT_TIME_FRACTION * seconds, 1)
+            if seconds:
+                seconds = max(VERDICT_TIME_FRACTION * seconds, MIN_VERDICT_SECONDS)
             report = verdict(protocol, seconds=seconds, max_states=MAX_VERDICT_STATES, **options)
             report = replace(report, rows=tuple(result for result in report if result.name in names))
-            for name, run in sort_counterexamples(report).items():
-                proposals = [f"{run.system.names[i]} proposes {show(v)}" for i, v in run.system.proposals.items()]
-                why = f"If {join_words(proposals)}: {report[name].reason}."
-                return _explain(report, why, self.properties, [("violated", f"{self.about}: {report.headline}")])
-            return Outcome("passed", "Passed", "", report, self.properties)  # no line, since it is rarely complete
+            if not report.counterexamples:
+                return Outcome("passed", "Passed", "", report, self.properties)  # no line, since it is rarely complete
+            name, run = next(iter(sort_counterexamples(report).items()))
+            system = run.system
+            proposals = [f"{system.names[node]} proposes {show(value)}" for node, value in system.proposals.items()]
+            why = f"If {join_words(proposals)}: {report[name].reason}."
+            return _explain(report, why, self.properties, [("violated", f"{self.about}: {report.headline}")])
 
         return check
 
 
 def _explain(report: Report, why: str, properties: Sequence[Property], lines: list[tuple[Status, str]]) -> Outcome:
     """Return the outcome that has the same verdict and headline as a report."""
-    kind = "passed" if report else "inconclusive"
     if report.status == "violated":
         kind = "violated" if report.counterexamples else "unreachable"
+    else:
+        kind = "passed" if report else "inconclusive"
     if "Assertion" in report.counterexamples:  # The editor shows this next to the failing line.
         why = f"{report['Assertion'].reason}."
     shown = tuple(prop for prop in properties if not prop.sometimes)
@@ -190,8 +248,11 @@ class TerminationGivenProposers(Termination):
 
 
 def _describe_decisions(graph: StateGraph) -> str:
-    """Describe which values can be decided from the initial configuration."""
-    values = [show(value) for value in graph.system.proposals.values()]
+    """Say, after a space, which values can be decided. The proposed ones come first."""
+    proposed = [show(value) for value in graph.system.proposals.values()]
     possible = {show(value) for value in graph.valency(graph.system.initial())}
-    ordered = [value for value in dict.fromkeys([*values, *sorted(possible)]) if value in possible]
-    return f" It can decide {' or '.join(ordered)}." if ordered else " No schedule decides anything."
+    if not possible:
+        return " No schedule decides anything."
+    ordered = [value for value in dict.fromkeys(proposed) if value in possible]
+    ordered += sorted(possible.difference(proposed))
+    return f" It can decide {' or '.join(ordered)}."

@@ -1,7 +1,14 @@
-"""Search every schedule of a `Case`, and explain what the search found."""
+"""Search every schedule of a `Case`, and explain what the search found.
+
+A search in the editor has a time limit. It first explores breadth-first, which finds the shortest counterexample and,
+if it finishes, proves that there is none. If it doesn't finish, the rest of the time goes to fuzzing, which reaches
+deeper. The state graph is kept, so "Search further" continues where the search stopped.
+
+A *stall* is a lack of progress that a complete search shows: a `sometimes` condition that no schedule meets, or a run
+that can only go on with more timeouts than the case allows.
+"""
 
 from collections.abc import Sequence
-from dataclasses import replace
 from math import inf
 from typing import Any, Protocol
 
@@ -23,10 +30,12 @@ from consensus_lab import (
     simulate,
 )
 from consensus_lab.checker.deadline import Deadline
+from consensus_lab.checker.results import Status
 from consensus_lab.model.conditions import LeadsTo
 from consensus_lab.model.text import capitalize, format_count
 
-MAX_STATES, MAX_SCHEDULES = 200_000, 300  # for searches without a time limit
+MAX_STATES = 200_000  # for searches without a time limit
+MAX_SCHEDULES = 300  # for fuzzing without a time limit
 MAX_STATES_TIMED = 5_000_000  # caps memory for searches with a time limit
 MAX_EVENTS = 500  # in a simulated run
 SEARCH_TIME_FRACTION = 0.6  # the rest is for building counterexamples and fuzzing
@@ -55,10 +64,14 @@ class CaseSearch:
     """
 
     def __init__(self, case: SearchGoals, system: System, **options: Any) -> None:
-        self.case, self.system, self._options = case, system, options
-        self._graph: StateGraph | None = None
+        self.case = case
+        self.system = system
         self.fuzz_violations: list[Result] = []
-        self.fuzzed_schedules, self.seconds, self._seed = 0, 0.0, 0
+        self.fuzzed_schedules = 0
+        self.seconds = 0.0  # the sum of the time limits so far
+        self._options = options
+        self._graph: StateGraph | None = None
+        self._fuzz_seed = 0
 
     @property
     def graph(self) -> StateGraph:
@@ -74,14 +87,21 @@ class CaseSearch:
     def resume(self, seconds: float | None, fuzz_only: bool = False) -> None:
         """Start or continue the search for about `seconds`. With `fuzz_only`, don't extend an existing graph."""
         deadline = Deadline(seconds)
-        if not (fuzz_only and self._graph is not None):
+        if self._graph is None or not fuzz_only:
             try:
                 self._explore(seconds)
             except ProtocolError as error:
-                if isinstance(error.__cause__, InfiniteLoopError) or not self._search_for_error(seconds):
+                if isinstance(error.__cause__, InfiniteLoopError):
                     raise
-        if not (self.graph.complete or self.results.counterexamples):
-            self._fuzz(None if seconds is None else max(deadline.remaining or 0, MIN_FUZZ_FRACTION * seconds))
+                self._search_for_error(seconds)
+                if not self.results.counterexamples:
+                    raise
+        if self.graph.complete or self.results.counterexamples:
+            return
+        if seconds is None:
+            self._fuzz(seconds=inf, schedules=MAX_SCHEDULES)
+        else:
+            self._fuzz(seconds=max(deadline.remaining or 0, MIN_FUZZ_FRACTION * seconds), schedules=None)
 
     def _explore(self, seconds: float | None) -> None:
         time_limit = None if seconds is None else SEARCH_TIME_FRACTION * seconds
@@ -95,23 +115,22 @@ class CaseSearch:
             self.graph.resume(seconds=time_limit, max_states=max_states)
         self.seconds += seconds or 0
 
-    def _search_for_error(self, seconds: float | None) -> bool:
-        """Look for a run in which a handler breaks a rule of the model, and return whether there is one."""
+    def _search_for_error(self, seconds: float | None) -> None:
+        """Start over, and look for a run in which a handler breaks a rule of the model, so that it can be replayed."""
         system = self.system.replace(halt_on_error=True)
-        options = {"seconds": seconds, "max_states": MAX_STATES, "stop_on_violation": True}
-        if after := self._options.get("after"):
-            options["after"] = Run(system, after.events)
-        self._graph = explore(system, properties=[Assertion()], **self._options | options)
-        return bool(self.results.counterexamples)
+        options = self._options | {"seconds": seconds, "max_states": MAX_STATES, "stop_on_violation": True}
+        opening = self._options.get("after")
+        if opening:
+            options["after"] = Run(system, opening.events)
+        self._graph = explore(system, properties=[Assertion()], **options)
 
-    def _fuzz(self, seconds: float | None) -> None:
-        """Fuzz with a new seed, for `seconds` or else for a fixed number of schedules."""
+    def _fuzz(self, seconds: float, schedules: int | None) -> None:
+        """Try random schedules, with a new seed each time."""
         properties = [prop for prop in self.case.properties if not (prop.sometimes or isinstance(prop, LeadsTo))]
         if not properties:
             return
-        seconds, schedules = (inf, MAX_SCHEDULES) if seconds is None else (seconds, None)
-        found = fuzz(self.system, seconds=seconds, schedules=schedules, seed=self._seed, properties=properties)
-        self._seed += 1
+        found = fuzz(self.system, seconds=seconds, schedules=schedules, seed=self._fuzz_seed, properties=properties)
+        self._fuzz_seed += 1
         self.fuzzed_schedules += found.schedules
         self.fuzz_violations = [result for result in found.results if result.status == "violated"]
 
@@ -119,10 +138,14 @@ class CaseSearch:
         """Describe how much an incomplete search has covered."""
         count = len(self.graph)
         size = f"{count / 1e6:.1f} million configurations" if count >= 1e6 else format_count(count, "configuration")
-        text = f"Searched {size}" + (f" in {round(self.seconds, 1):g} s" if self.seconds else "")
+        text = f"Searched {size}"
+        if self.seconds:
+            text += f" in {round(self.seconds, 1):g} s"
         if self.graph.explored_depth is not None:
             text += f", covering all schedules of up to {format_count(self.graph.explored_depth, 'event')}"
-        return text + (f", plus {self.fuzzed_schedules:,} random schedules." if self.fuzzed_schedules else ".")
+        if self.fuzzed_schedules:
+            text += f", plus {self.fuzzed_schedules:,} random schedules"
+        return f"{text}."
 
     def check(self, seconds: float | None = None, fuzz_only: bool = False) -> Outcome:
         """Search for about `seconds`, and explain the result. Only a complete search can pass."""
@@ -131,35 +154,74 @@ class CaseSearch:
 
     def explain(self) -> Outcome:
         """Explain the most serious problem found so far, if there is one."""
-        case, report, size = self.case, self.results, format_count(len(self.graph), "configuration")
-        outcome = Outcome("inconclusive", report.headline, "", report, case.properties)
-        if runs := sort_counterexamples(report):
-            name = next(iter(runs))
-            outcome.why = f"{capitalize(report[name].reason)}.{self.describe_discovery(runs[name])}"
-            outcome.lines = [("violated", case.describe([*report.counterexamples]))]
-            return replace(outcome, kind="violated", headline=f"{name} is violated", runs=select_runs(report))
+        report = self.results
+        if report.counterexamples:
+            return self._explain_violation(report)
         if not self.graph.complete:
-            outcome.why = f"No violation found so far, but the search hit its limit. {self.describe_coverage()}"
-            outcome.why += " Does one of your fields, such as a counter or a set, grow without bound?"
-            outcome.lines = [("inconclusive", f"{case.about} (search incomplete after {size})")]
-            return replace(outcome, headline="Search incomplete: too many configurations", can_resume=True)
-        if stall := self._find_stall():
-            run, outcome.why = stall
-            outcome.lines = [("violated", case.describe(["Progress"]))]
-            return replace(outcome, kind="unreachable", headline=NO_PROGRESS, runs={"A run that stalls": run})
-        outcome.why = " ".join(f"{result.name}: {result.summary}." for result in report if not result)
-        outcome.lines = [(report.status, f"{case.about} (complete search of {size})")]
-        return replace(outcome, kind="passed", headline="Passed", runs=select_runs(report)) if report else outcome
+            return self._explain_incomplete(report)
+        stall = self._explain_stall(report)
+        if stall is not None:
+            return stall
+        why = " ".join(f"{result.name}: {result.summary}." for result in report if not result)
+        size = format_count(len(self.graph), "configuration")
+        lines: list[tuple[Status, str]] = [(report.status, f"{self.case.about} (complete search of {size})")]
+        if not report:
+            return Outcome("inconclusive", report.headline, why, report, self.case.properties, lines=lines)
+        return Outcome("passed", "Passed", why, report, self.case.properties, select_runs(report), lines)
 
-    def _find_stall(self) -> tuple[Run, str] | None:
+    def _explain_violation(self, report: Report) -> Outcome:
+        name, shortest = next(iter(sort_counterexamples(report).items()))
+        return Outcome(
+            kind="violated",
+            headline=f"{name} is violated",
+            why=f"{capitalize(report[name].reason)}.{self.describe_discovery(shortest)}",
+            results=report,
+            properties=self.case.properties,
+            runs=select_runs(report),
+            lines=[("violated", self.case.describe(list(report.counterexamples)))],
+        )
+
+    def _explain_incomplete(self, report: Report) -> Outcome:
+        size = format_count(len(self.graph), "configuration")
+        return Outcome(
+            kind="inconclusive",
+            headline="Search incomplete: too many configurations",
+            why=f"No violation found so far, but the search hit its limit. {self.describe_coverage()} "
+            "Does one of your fields, such as a counter or a set, grow without bound?",
+            results=report,
+            properties=self.case.properties,
+            lines=[("inconclusive", f"{self.case.about} (search incomplete after {size})")],
+            can_resume=True,
+        )
+
+    def _explain_stall(self, report: Report) -> Outcome | None:
+        stall = self._find_stall(report)
+        if stall is None:
+            return None
+        run, why = stall
+        return Outcome(
+            kind="unreachable",
+            headline=NO_PROGRESS,
+            why=why,
+            results=report,
+            properties=self.case.properties,
+            runs={"A run that stalls": run},
+            lines=[("violated", self.case.describe(["Progress"]))],
+        )
+
+    def _find_stall(self, report: Report) -> tuple[Run, str] | None:
         """If a complete search shows a lack of progress, return a run that shows it and the reason."""
         for goal in self.case.sometimes:
             if goal.name in self.graph.violations:
                 run = simulate(self.system, seed=1, max_events=MAX_STALLED_EVENTS)
                 return run, f"There is no schedule in which {goal.name}."
         for prop in self.case.properties:
-            if not self.results[prop.name] and (run := self.graph.find_blocked_run(prop)) is not None:
-                budget = f"at most {format_count(n, 'timeout')}" if (n := self.case.timeouts) else "no timeouts"
+            if report[prop.name]:
+                continue
+            run = self.graph.find_blocked_run(prop)
+            if run is not None:
+                timeouts = self.case.timeouts
+                budget = f"at most {format_count(timeouts, 'timeout')}" if timeouts else "no timeouts"
                 why = f"This check requires {prop.name} with {budget}, but the run shown ends up waiting for a timer."
                 return run, why
         return None
@@ -179,7 +241,8 @@ class CaseSearch:
 
 def sort_counterexamples(report: Report) -> dict[str, Run]:
     """Return a report's counterexamples by property name, shortest first."""
-    return dict(sorted(report.counterexamples.items(), key=lambda item: len(item[1])))
+    runs = report.counterexamples
+    return {name: runs[name] for name in sorted(runs, key=lambda name: len(runs[name]))}
 
 
 def select_runs(report: Report) -> dict[str, Run]:

@@ -1,4 +1,9 @@
-"""Load submitted code and map errors back to its lines."""
+"""Execute the code in a reader's editor, and map errors back to its lines.
+
+The code becomes a module of its own, with a guard on every loop. It may use names from the *starter*, the code that the
+editor began with, even if the reader has deleted their definitions; the starter then runs first in the same namespace.
+Whatever goes wrong, while loading or later in a handler, becomes a `SubmissionError`: one sentence and a line to mark.
+"""
 
 import ast
 import hashlib
@@ -14,7 +19,9 @@ from consensus_lab import HandlerError, Node
 from consensus_lab.model.errors import Failure, describe_mistake
 from consensus_lab.user_code import LINE_END, find_error_line, find_protocols, list_calls, register_source
 
-SUBMISSION_FILE, STARTER_FILE = "<your code>", "<starter code>"
+# The file names that tracebacks show.
+SUBMISSION_FILE = "<your code>"
+STARTER_FILE = "<starter code>"
 MAX_CODE_LENGTH = 100_000  # characters
 SURROGATE = re.compile("[\ud800-\udfff]")  # JavaScript strings can contain unpaired UTF-16 surrogates
 
@@ -26,7 +33,9 @@ class SubmissionError(Exception):
 
     def __init__(self, why: str, line: int | None = None, headline: str = "Your code cannot be run yet") -> None:
         super().__init__(why)
-        self.why, self.line, self.headline = why, line, f"Error on line {line}" if line else headline
+        self.why = why
+        self.line = line
+        self.headline = f"Error on line {line}" if line else headline
 
 
 def load_submission(code: str | None, starter: str = "", needs_starter: bool = False) -> dict[str, Any]:
@@ -47,7 +56,8 @@ def load_submission(code: str | None, starter: str = "", needs_starter: bool = F
     """
     if not isinstance(code, str) or len(code) > MAX_CODE_LENGTH:
         raise SubmissionError(f"The code must be a string of at most {MAX_CODE_LENGTH:,} characters.")
-    if surrogate := SURROGATE.search(code):
+    surrogate = SURROGATE.search(code)
+    if surrogate:
         line = len(LINE_END.findall(code, 0, surrogate.start())) + 1
         raise SubmissionError("This line contains an invalid Unicode character. Please retype it.", line)
     module = _make_module_name(code)
@@ -59,14 +69,13 @@ def load_submission(code: str | None, starter: str = "", needs_starter: bool = F
             namespace["__name__"] = module
         _execute(code, SUBMISSION_FILE, namespace)
     except SyntaxError as error:
-        raise SubmissionError(
-            f"Syntax error: {error.msg}.", error.lineno if error.filename == SUBMISSION_FILE else None
-        ) from None
+        line = error.lineno if error.filename == SUBMISSION_FILE else None
+        raise SubmissionError(f"Syntax error: {error.msg}.", line) from None
     except KeyboardInterrupt:
         raise
     except BaseException as error:  # including SystemExit
         raise to_submission_error(error, code) from None
-    namespace["__name__"] = module
+    namespace["__name__"] = module  # The code may have changed it.
     return namespace
 
 
@@ -87,9 +96,10 @@ def _execute(code: str, file: str, namespace: dict[str, Any]) -> None:
 
 def _needs_starter(code: str, starter: str) -> bool:
     """Return whether the code uses a name that only the starter defines."""
-    names = (node for node in ast.walk(ast.parse(code, SUBMISSION_FILE)) if isinstance(node, ast.Name))
-    used = {name.id for name in names if isinstance(name.ctx, ast.Load)}
-    return bool((used - _find_bound_names(code, SUBMISSION_FILE)) & _find_bound_names(starter, STARTER_FILE))
+    tree = ast.parse(code, SUBMISSION_FILE)
+    used = {node.id for node in ast.walk(tree) if isinstance(node, ast.Name) and isinstance(node.ctx, ast.Load)}
+    undefined = used - _find_bound_names(code, SUBMISSION_FILE)
+    return not undefined.isdisjoint(_find_bound_names(starter, STARTER_FILE))
 
 
 def _find_bound_names(code: str, file: str) -> set[str]:
@@ -113,23 +123,29 @@ def find_last_protocol(namespace: Mapping[str, Any]) -> type[Node]:
 
 def add_callers(why: str, error: BaseException, file: str) -> str:
     """Add the lines of `file` that called the method in which `error` was raised, if there are any."""
-    calls = [call for call in reversed(list_calls(error, file)) if not call[1].startswith("<")]  # no comprehensions
+    # A comprehension's frame has a name such as "<listcomp>".
+    calls = [(line, name) for line, name in list_calls(error, file) if not name.startswith("<")]
     if len(calls) < 2:
         return why
-    callers = ", which was called from ".join(f"line {line} in {name}" for line, name in calls[1:])
+    _, method = calls.pop()
+    callers = ", which was called from ".join(f"line {line} in {name}" for line, name in reversed(calls))
     sentence = why if why.endswith((".", "?")) else f"{why}."
-    return f"{sentence} That is in {calls[0][1]}, which was called from {callers}."
+    return f"{sentence} That is in {method}, which was called from {callers}."
 
 
 def to_submission_error(error: BaseException, code: str, file: str = SUBMISSION_FILE) -> SubmissionError:
     """Convert an exception to a one-line error that points into `code`, which was compiled as `file`."""
-    line, cause = find_error_line(error, code, file), error.__cause__
-    if not (cause and isinstance(error, HandlerError) or isinstance(cause, InfiniteLoopError)):
+    line = find_error_line(error, code, file)
+    cause = error.__cause__
+    is_endless = isinstance(cause, InfiniteLoopError)
+    if cause is None or not (is_endless or isinstance(error, HandlerError)):
         return SubmissionError(describe_mistake(error), line)
+
+    # The library wrapped what a handler raised, so describe the cause. As text, a failure also says where that was.
     failure = Failure.from_exception(cause)._replace(description=describe_mistake(cause))
-    if line:
-        is_elsewhere = failure.file != file and not isinstance(cause, InfiniteLoopError)
-        why = str(failure) if is_elsewhere else failure.description
-        return SubmissionError(add_callers(why, error, file), line)
-    why = f"{failure}. None of your lines was running, so check the fields and messages that you gave this code."
-    return SubmissionError(why, headline="Error in the code that yours builds on")
+    if not line:
+        why = f"{failure}. None of your lines was running, so check the fields and messages that you gave this code."
+        return SubmissionError(why, headline="Error in the code that yours builds on")
+    is_elsewhere = failure.file != file and not is_endless
+    why = str(failure) if is_elsewhere else failure.description
+    return SubmissionError(add_callers(why, error, file), line)

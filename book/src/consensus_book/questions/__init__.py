@@ -1,1 +1,4 @@
-"""Prediction questions, and the widgets that ask them. Each chapter has its own `questions` module."""
+"""The kinds of question, and the widgets that ask them.
+
+The book's own questions are in each chapter's `questions` module, and `consensus_book.question_catalog` lists them.
+"""

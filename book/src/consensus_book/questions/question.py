@@ -1,4 +1,9 @@
-"""Question types, and the misconceptions that explain wrong answers."""
+"""The kinds of question that the book asks.
+
+A *prediction* (`Question` or `PointAndClickQuestion`) comes before a chapter shows what happens. Each wrong answer
+names the `Misconception` behind it, whose narrated run the reader then watches. A `QuizQuestion` is for the final quiz,
+and has no runs. The questions themselves are in each chapter's ``questions.py``, and in ``chapters/posttest.py``.
+"""
 
 from collections.abc import Callable, Sequence
 from dataclasses import dataclass, field
@@ -24,7 +29,8 @@ class Illustration:
     """
 
     def __init__(self, make_run: Callable[[], Run], moments: Sequence[tuple[Any, ...]], **options: Any) -> None:
-        self._make_run, self.options = make_run, {"moments": moments, "still": -1, "autoplay": False} | options
+        self._make_run = make_run
+        self.options = {"moments": moments, "still": -1, "autoplay": False} | options
 
     @cached_property
     def run(self) -> Run:
@@ -47,7 +53,8 @@ class Misconception(Illustration):
 
     def __init__(self, name: str, belief: str, *args: Any, **options: Any) -> None:
         super().__init__(*args, **options)
-        self.name, self.belief = name, belief
+        self.name = name
+        self.belief = belief
 
 
 @dataclass(frozen=True)

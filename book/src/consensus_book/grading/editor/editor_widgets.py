@@ -23,7 +23,7 @@ from consensus_lab.viz import Picture
 from consensus_lab.widgets.base import BaseWidget
 
 
-class EditorWidget(BaseWidget):
+class EditorWidget(BaseWidget[ExercisePayload]):
     """Base class for widgets with a code editor, a Check button and a result panel."""
 
     kind = "exercise"

@@ -6,14 +6,15 @@ from typing import Any
 
 from consensus_book.grading.editor.check_result import encode_outcome
 from consensus_book.grading.editor.checking import MAX_SECONDS
+from consensus_book.grading.editor.payload import OutcomePayload
 from consensus_book.grading.outcome import Outcome
 from consensus_lab import Property
 from consensus_lab.viz import draw_run
-from consensus_lab.viz._types import JsonObject
 from consensus_lab.widgets.base import BaseWidget
+from consensus_lab.widgets.dispatch import Reply
 
 
-class OutcomeView(BaseWidget):
+class OutcomeView(BaseWidget[OutcomePayload]):
     """The verdict, hint and replay of a check. A notebook displays an `Outcome` as one of these.
 
     Parameters
@@ -22,7 +23,8 @@ class OutcomeView(BaseWidget):
         The result of `consensus_book.exercises.Exercise.check`.
     """
 
-    kind, bundle = "outcome", "book"
+    kind = "outcome"
+    bundle = "book"
 
     def __init__(self, outcome: Outcome) -> None:
         self._outcome = outcome
@@ -31,7 +33,8 @@ class OutcomeView(BaseWidget):
     def __repr__(self) -> str:
         return repr(self._outcome)
 
-    def handle_request(self, message: Any) -> JsonObject:
+    def handle_request(self, message: Any) -> Reply:
+        """Handle "Search further" by replacing the payload, and any other request as usual."""
         if message == {"type": "resume"} and self._outcome.resume:
             self._outcome = self._outcome.resume(MAX_SECONDS)
             self.payload = {"result": encode_outcome(self._outcome)}
@@ -40,7 +43,10 @@ class OutcomeView(BaseWidget):
 
     @property
     def protocols(self) -> Sequence[type]:
-        return [cls for run in self._outcome.runs.values() for cls in run.system.classes]
+        classes = []
+        for run in self._outcome.runs.values():
+            classes += run.system.classes
+        return classes
 
     @property
     def properties(self) -> Sequence[Property]:
@@ -50,7 +56,8 @@ class OutcomeView(BaseWidget):
     def fallback_html(self) -> str:
         """The verdict and a diagram of the first run, which a saved notebook keeps."""
         outcome = self._outcome
-        image = "".join(draw_run(run).themed_image for run in [*outcome.runs.values()][:1])
+        run = outcome.first_run
+        image = "" if run is None else draw_run(run).themed_image
         summary = outcome.summary.removesuffix(".")
         caption = f"<figcaption><b>{escape(summary)}.</b> {escape(outcome.why)}</figcaption>"
         details = f"<details><summary>Full result</summary><pre>{escape(repr(outcome))}</pre></details>"

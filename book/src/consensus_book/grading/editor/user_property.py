@@ -1,4 +1,8 @@
-"""Parse the property expression that the user types in the playground."""
+"""Parse the playground's "Custom property" field.
+
+The field holds Python expressions such as ``never(lambda c: c.crashed)``. They are evaluated among the globals of the
+reader's code, with the same trust as that code.
+"""
 
 import linecache
 from typing import Any
@@ -24,18 +28,23 @@ def parse_properties(text: object, namespace: dict[str, Any]) -> tuple[Property,
     text = text.strip()
     if not text:
         return ()
-    linecache.cache[FILENAME] = len(text), None, [text], FILENAME  # properties are named after their source
+    value = _evaluate(text, namespace)
+    properties = value if isinstance(value, tuple) else (value,)
+    if not all(isinstance(prop, Property) for prop in properties):
+        raise SubmissionError(f"This is not a property. Use one of {', '.join(CONSTRUCTORS)}, such as {EXAMPLE}.")
+    return properties
+
+
+def _evaluate(text: str, namespace: dict[str, Any]) -> Any:
+    # A property is named after its source, so that has to be found. An entry is (size, mtime, lines, file name).
+    linecache.cache[FILENAME] = len(text), None, [text], FILENAME
     try:
-        result = eval(compile(text, FILENAME, "eval", dont_inherit=True), {**CONSTRUCTORS, **namespace})
+        expression = compile(text, FILENAME, "eval", dont_inherit=True)
+        return eval(expression, CONSTRUCTORS | namespace)
     except KeyboardInterrupt:
         raise
     except SyntaxError as error:
-        raise SubmissionError(
-            f"Your property is not valid Python: {error.msg}. Write something like {EXAMPLE}."
-        ) from None
+        why = f"Your property is not valid Python: {error.msg}. Write something like {EXAMPLE}."
+        raise SubmissionError(why) from None
     except BaseException as error:  # user code can raise anything
         raise SubmissionError(f"Your property: {format_error(error)}") from None
-    result = result if isinstance(result, tuple) else (result,)
-    if not all(isinstance(prop, Property) for prop in result):
-        raise SubmissionError(f"This is not a property. Use one of {', '.join(CONSTRUCTORS)}, such as {EXAMPLE}.")
-    return result
