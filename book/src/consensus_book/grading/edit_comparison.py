@@ -9,7 +9,7 @@ from collections.abc import Iterable, Mapping, Sequence
 from dataclasses import replace
 
 from consensus_book.grading.outcome import Outcome
-from consensus_lab import Configuration, Crash, Deliver, Drop, Duplicate, Envelope, Node, ProtocolError, Run
+from consensus_lab import Configuration, Crash, Deliver, Drop, Duplicate, Node, ProtocolError, Run
 from consensus_lab.model.events import Event
 from consensus_lab.model.text import stable_repr
 
@@ -78,7 +78,7 @@ def _translate(event: Event, configuration: Configuration) -> Event:
     return replace(event, envelope=envelopes.get(repr(event.envelope), event.envelope))
 
 
-def _describe_node(configuration: Configuration, node: int, fields: list[str], sent: Iterable[Envelope]) -> str:
+def _describe_node(configuration: Configuration, node: int, fields: list[str], sent: Iterable[object]) -> str:
     """Return, as text, some fields of a node after a step, what it sent and decided, and its timers."""
     values = [configuration.fields(node)[name] for name in fields]
     messages = sorted(map(repr, sent))

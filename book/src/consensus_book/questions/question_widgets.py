@@ -6,16 +6,16 @@ Neither sends requests. A payload has the answers and the runs that refute the w
 
 from collections.abc import Sequence
 from html import escape
-from typing import Any
 
 from consensus_book.questions import payload
 from consensus_book.questions.question import Choice, Illustration, PointAndClickQuestion, Question, QuizQuestion
 from consensus_lab.viz.scene.compression import pack
 from consensus_lab.widgets import Figure
-from consensus_lab.widgets.base import BaseWidget
+from consensus_lab.widgets.base import BaseWidget, PayloadT
+from consensus_lab.widgets.payloads import FigurePayload, get_main_scene
 
 
-class _TextWidget(BaseWidget):
+class _TextWidget(BaseWidget[PayloadT]):
     """A widget whose static fallback has no image."""
 
     bundle = "book"
@@ -26,7 +26,7 @@ class _TextWidget(BaseWidget):
         return {}
 
 
-class PredictionWidget(_TextWidget):
+class PredictionWidget(_TextWidget[payload.PredictPayload]):
     """A question whose answer is revealed after the reader guesses."""
 
     kind = "predict"
@@ -50,7 +50,7 @@ class PredictionWidget(_TextWidget):
         )
 
 
-class QuizWidget(_TextWidget):
+class QuizWidget(_TextWidget[payload.QuizPayload]):
     """A series of questions that is graded at the end."""
 
     kind = "quiz"
@@ -95,17 +95,16 @@ def _encode_prediction(question: Question | PointAndClickQuestion) -> payload.Pr
     return data
 
 
-def _encode_figure(illustration: Illustration, title: str) -> dict[str, Any]:
+def _encode_figure(illustration: Illustration, title: str) -> FigurePayload:
     figure = Figure(illustration.run, title, **illustration.options)
     figure.close()  # It's never displayed by itself.
     return figure.payload
 
 
-def _encode_selectable_figure(illustration: Illustration) -> dict[str, Any]:
+def _encode_selectable_figure(illustration: Illustration) -> FigurePayload:
     figure = _encode_figure(illustration, "Where is it?")
     (entry,) = figure["entries"]
-    ((scene, *_),) = entry["seeds"]
-    scene.pop("majorities", None)  # An outline would give the answer away.
+    get_main_scene(entry).pop("majorities", None)  # An outline would give the answer away.
     return figure
 
 

@@ -5,15 +5,14 @@ the fields to show on each node's card. These are chosen so that the first thing
 """
 
 import re
-from typing import Any
 
 from consensus_book.grading.editor.payload import CheckEntry, CheckResult, CheckRuns
 from consensus_book.grading.outcome import Outcome
 from consensus_book.grading.submission import SubmissionError
 from consensus_lab.viz.scene.scene import build_scene
+from consensus_lab.viz.scene.types import Scene, Step
 from consensus_lab.widgets.counterexamples import explain_run
-
-Scene = Step = dict[str, Any]
+from consensus_lab.widgets.payloads import build_entry
 
 
 def encode_error(error: SubmissionError) -> CheckResult:
@@ -51,9 +50,8 @@ def _encode_runs(outcome: Outcome, has_fixed_cards: bool) -> CheckRuns | None:
             scene = explain_run(run, title, outcome.properties)
             step = _find_first_mistake(scene)
         fields = outcome.cards.get("fields") if has_fixed_cards else _choose_fields(scene, step, outcome)
-        entries.append(
-            {"id": f"yours-{number}", "title": title, "about": "", "seeds": [[scene]], "step": step, "fields": fields}
-        )
+        entry = build_entry(f"yours-{number}", title, [scene])
+        entries.append({**entry, "step": step, "fields": fields})
     if not entries:
         return None
     return {"version": 1, "open": {"step": entries[0]["step"]}, "entries": entries, "roles": outcome.cards.get("roles")}
@@ -61,9 +59,10 @@ def _encode_runs(outcome: Outcome, has_fixed_cards: bool) -> CheckRuns | None:
 
 def _find_first_mistake(scene: Scene) -> int:
     """Return the step at which a violation happened or became inevitable, or 0 if there is none."""
-    too_late = [k for k, mark in scene.get("annotation", {}).get("marks", ()) if mark == "too late"]
-    violated = [prop["violated"] for prop in scene["properties"] if prop["violated"] is not None]
-    return min([*too_late, *violated], default=0)
+    steps = [prop["violated"] for prop in scene["properties"] if prop["violated"] is not None]
+    if "annotation" in scene:
+        steps += [step for step, label in scene["annotation"].get("marks", ()) if label == "too late"]
+    return min(steps, default=0)
 
 
 def _choose_fields(scene: Scene, opening_step: int, outcome: Outcome) -> list[list[str] | None]:
@@ -94,9 +93,10 @@ def _list_failing_steps(scene: Scene, opening_step: int, outcome: Outcome) -> li
 def _find_used_fields(scene: Scene, step: Step) -> set[str]:
     """Return the fields that a step changed, and the attributes of ``self`` in the lines that it ran."""
     names: set[str] = set()
+    code = scene.get("code", [])
     for row, *_ in step.get("lines", ()):
-        _, source = scene["code"][row][:2]
+        _, source = code[row]
         names.update(re.findall(r"\bself\.(\w+)", source))
-    for view in step.get("set", {}).values():
-        names.update(name for name, _ in view["fields"])
+    for state in step.get("set", {}).values():
+        names.update(name for name, _ in state["fields"])
     return names

@@ -1,35 +1,26 @@
 """The JSON that Python sends to the editor. ``web/book/editor/payload.ts`` has the same types, with the same names."""
 
 from collections.abc import Mapping, Sequence
-from typing import Any, Literal, NotRequired, TypedDict
+from typing import Literal, NotRequired, TypedDict
 
 from consensus_book.grading.outcome import OutcomeKind
 from consensus_book.grading.playground import Setting
 from consensus_lab.checker.results import Status
+from consensus_lab.widgets.payloads import Entry, Opening
 
 
-class CheckEntry(TypedDict):
+class CheckEntry(Entry):
     """One run of a result."""
 
-    id: str
-    title: str
-    about: str
-    seeds: list[list[Any]]
     step: int  # where the run went wrong
     fields: list[list[str] | None] | None  # on each node's card; None stands for the defaults
 
 
-class OpeningStep(TypedDict):
-    """The step that is shown first."""
-
-    step: int
-
-
 class CheckRuns(TypedDict):
-    """The runs that a result replays."""
+    """The runs that a result replays: a `StagePayload` with more keys."""
 
     version: int
-    open: OpeningStep
+    open: Opening
     entries: list[CheckEntry]
     roles: list[str] | None  # a word for each node
 
