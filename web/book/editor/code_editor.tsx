@@ -1,4 +1,9 @@
-/* The text box for a draft: CodeMirror, or a textarea while that is loading or unavailable. */
+/*
+ * The text box for a draft: CodeMirror, or a textarea while that is loading or unavailable.
+ *
+ * The draft is the source of truth. Either box saves each edit to it, and shows whatever else
+ * changes it, such as Reset or another tab.
+ */
 
 import { useEffect, useLayoutEffect, useMemo, useRef, useState } from "preact/hooks";
 import { clamp, classes, createId } from "#lab/shared/values.ts";
@@ -13,7 +18,9 @@ import { readInput } from "./spaces.ts";
 
 const PRELOAD_MARGIN = "600px"; // Load CodeMirror this close to the viewport.
 const TYPING_PAUSE_MS = 400;
-const CLICK_MS = 1000;
+const CLICK_MS = 1000; // long enough for a click to end
+const MIN_ROWS = 8;
+const MAX_ROWS = 40;
 
 type CodeMirror = { createEditor: typeof createEditor };
 
@@ -70,14 +77,19 @@ function useCodeMirror(element: ElementRef, tasks: Tasks) {
 
 const getLabel = ({ title }: ExercisePayload) => `Your code: ${title}`;
 
+/** CodeMirror, kept up to date with the draft, the result and the step that is shown. */
 function RichEditor({ model, hintId, createEditor }: ModelProps & CodeMirror & { hintId: string }) {
-  const [draft, checked, trace] = [model.draft.value, model.checked.value, model.trace.value];
-  const [text, starter] = [draft.text.value, draft.starter.value];
+  const draft = model.draft.value;
+  const checked = model.checked.value;
+  const trace = model.trace.value;
+  const text = draft.text.value;
+  const starter = draft.starter.value;
   const result = model.isStale.value ? null : checked;
   const parent = useRef<HTMLDivElement>(null);
   const editor = useRef<Editor>(null);
   const shownStarter = useRef(starter);
-  const [lateText, setLateText] = useState(text); // Showing it clears the marks, so they depend on it.
+  // The last text that was shown after a pause. Showing it clears the marks, so they depend on it.
+  const [lateText, setLateText] = useState(text);
 
   useLayoutEffect(() => {
     const created = createEditor(parent.current!, {
@@ -91,21 +103,30 @@ function RichEditor({ model, hintId, createEditor }: ModelProps & CodeMirror & {
     editor.current = created;
     return created.destroy;
   }, []);
+
+  // Show the draft's text.
   useLayoutEffect(() => {
-    function update(isUndoable: boolean) {
+    const isFollowingEarlierStep = text === starter && starter !== shownStarter.current;
+    if (!isFollowingEarlierStep) {
       shownStarter.current = starter;
-      editor.current!.setText(text, isUndoable);
-      if (!isUndoable) setLateText(text);
+      editor.current!.setText(text, { isUndoable: true });
+      return;
     }
-    if (text !== starter || starter === shownStarter.current) return update(true);
     // The reader is editing an earlier step. Following each keystroke would slow their typing.
-    const timer = setTimeout(() => update(false), TYPING_PAUSE_MS);
+    const timer = setTimeout(() => {
+      shownStarter.current = starter;
+      editor.current!.setText(text, { isUndoable: false });
+      setLateText(text);
+    }, TYPING_PAUSE_MS);
     return () => clearTimeout(timer);
   }, [text, starter]);
+
+  // Mark the line with an error, and the other lines that ran.
   useLayoutEffect(() => {
     editor.current!.mark(result?.line, result?.why);
     editor.current!.trace(result ? trace.filter(({ line }) => line !== result.line) : []);
   }, [result, trace, lateText]);
+
   // Scroll for a new result or step, but not for an edit that returns to the checked code.
   useLayoutEffect(() => {
     if (result?.line) editor.current!.scrollIntoView(result.line);
@@ -115,35 +136,36 @@ function RichEditor({ model, hintId, createEditor }: ModelProps & CodeMirror & {
     if (main && result && !result.line) editor.current!.reveal(main.line);
   }, [trace]);
 
-  // Here Escape lets Tab leave the editor, so it must not close a dialog.
-  return (
-    <div
-      ref={parent}
-      {...SUPPRESS_SHORTCUTS}
-      onKeyDown={(event) => event.key === "Escape" && event.preventDefault()}
-    />
-  );
+  /** Here Escape lets Tab leave the editor, so it must not close a dialog. */
+  function onKeyDown(event: KeyboardEvent) {
+    if (event.key === "Escape") event.preventDefault();
+  }
+  return <div ref={parent} {...SUPPRESS_SHORTCUTS} onKeyDown={onKeyDown} />;
 }
 
 function PlainEditor({ model, onFocusChange }: ModelProps & { onFocusChange(on: boolean): void }) {
-  const [draft, checked] = [model.draft.value, model.checked.value];
+  const draft = model.draft.value;
+  const checked = model.checked.value;
   const textarea = useRef<HTMLTextAreaElement>(null);
-  const selected = useRef(0); // how many characters the next input replaces
+  const selectionLength = useRef(0); // how many characters the next input replaces
   const lines = draft.text.value.split("\n");
 
+  // Select the line with an error.
   useLayoutEffect(() => {
-    const line = !model.isStale.peek() && checked?.line;
-    if (!line) return;
+    const line = checked?.line;
+    if (!line || model.isStale.peek()) return;
     const end = lines.slice(0, line).join("\n").length;
-    textarea.current!.setSelectionRange(end - (lines[line - 1] ?? "").length, end);
+    const start = end - (lines[line - 1] ?? "").length;
+    textarea.current!.setSelectionRange(start, end);
   }, [checked]);
 
   function onBeforeInput() {
-    selected.current = textarea.current!.selectionEnd - textarea.current!.selectionStart;
+    selectionLength.current = textarea.current!.selectionEnd - textarea.current!.selectionStart;
   }
   function onInput(event: InputEvent) {
     const code = readInput(textarea.current!, event);
-    draft.edit(code, Math.max(selected.current, draft.text.value.length - code.length));
+    const shrinkage = draft.text.value.length - code.length;
+    draft.edit(code, Math.max(selectionLength.current, shrinkage));
   }
   function onKeyDown(event: KeyboardEvent) {
     if (event.key !== "Enter" || !(event.ctrlKey || event.metaKey)) return;
@@ -162,7 +184,7 @@ function PlainEditor({ model, onFocusChange }: ModelProps & { onFocusChange(on: 
       spellcheck={false}
       autocapitalize="off"
       wrap="off"
-      rows={clamp(lines.length + 1, 8, 40)}
+      rows={clamp(lines.length + 1, MIN_ROWS, MAX_ROWS)}
       value={draft.text.value}
       onBeforeInput={onBeforeInput}
       onInput={onInput}

@@ -1,4 +1,9 @@
-/* The exercise editor: CodeMirror 6 with Python support. */
+/*
+ * CodeMirror 6 with Python support, behind the few methods that code_editor.tsx needs.
+ *
+ * This is the entry point of the `editor` bundle, which is large and so loads on demand. The rest
+ * of the editor may import only types from here and from decorations.ts.
+ */
 
 import {
   defaultKeymap,
@@ -17,20 +22,28 @@ import {
   LanguageSupport,
   syntaxHighlighting,
 } from "@codemirror/language";
-import { type Change, diff, presentableDiff } from "@codemirror/merge";
+import { diff, presentableDiff } from "@codemirror/merge";
 import { search, searchKeymap } from "@codemirror/search";
-import { EditorState, type Range, StateEffect, StateField, Transaction } from "@codemirror/state";
+import { EditorState, Transaction } from "@codemirror/state";
 import {
-  Decoration,
   drawSelection,
   EditorView,
   highlightSpecialChars,
   keymap,
   lineNumbers,
-  WidgetType,
 } from "@codemirror/view";
 import { tags } from "@lezer/highlight";
 import { clamp } from "#lab/shared/values.ts";
+import {
+  DIFF_OPTIONS,
+  errorMarks,
+  indentation,
+  markChanges,
+  markError,
+  markTrace,
+  type TracedLine,
+  traceMarks,
+} from "./decorations.ts";
 import { normalizeSpaces } from "./spaces.ts";
 
 export interface EditorOptions {
@@ -46,15 +59,6 @@ export interface EditorOptions {
   onSubmit(): void;
 }
 
-export interface TracedLine {
-  line: number;
-  renderValues: (() => HTMLElement) | null;
-  /** What it printed. */
-  output?: string;
-  /** Whether this line decided what the step did. */
-  isKey: boolean;
-}
-
 export type Editor = ReturnType<typeof createEditor>;
 
 const colors = HighlightStyle.define([
@@ -64,64 +68,8 @@ const colors = HighlightStyle.define([
   { tag: tags.comment, color: "var(--code-comment)" },
 ]);
 
-class ElementWidget extends WidgetType {
-  element: HTMLElement;
-  constructor(element: HTMLElement) {
-    super();
-    this.element = element;
-  }
-  toDOM() {
-    return this.element;
-  }
-}
-
-/** Return a block of text to show under a line. */
-function createBlock(tag: string, className: string, textContent?: string) {
-  const element = Object.assign(document.createElement(tag), { className, textContent });
-  return Decoration.widget({ widget: new ElementWidget(element), side: 1, block: true });
-}
-
-/** Define decorations that an effect replaces, and that last as long as the text stays the same. */
-function defineMarks() {
-  const effect = StateEffect.define<Range<Decoration>[]>();
-  const field = StateField.define({
-    create: () => Decoration.none,
-    update(marks, { startState, newDoc, effects }) {
-      const update = effects.find((other) => other.is(effect));
-      if (update) return Decoration.set(update.value, true);
-      return newDoc.eq(startState.doc) ? marks : Decoration.none;
-    },
-    provide: (field) => EditorView.decorations.from(field),
-  });
-  return { effect, field };
-}
-const errorMarks = defineMarks();
-const traceMarks = defineMarks();
-
-const DIFF_OPTIONS = { scanLimit: 500 };
-
-function markChanges(original: string) {
-  const changed = Decoration.mark({ class: "cl-changed" });
-  const markRange = ({ fromB: from, toB: to }: Change) => {
-    if (from < to) return changed.range(from, to);
-    const gap = Object.assign(document.createElement("span"), { className: "cl-changed" });
-    return Decoration.widget({ widget: new ElementWidget(gap), side: 1 }).range(from);
-  };
-  return EditorView.decorations.compute(["doc"], ({ doc }) =>
-    Decoration.set(presentableDiff(original, doc.toString(), DIFF_OPTIONS).map(markRange), true),
-  );
-}
-
-/** Expose each line's indentation to CSS, which narrows it on a phone and aligns wrapped lines. */
-const indentation = EditorView.decorations.compute(["doc"], ({ doc }) => {
-  const marks = Array.from({ length: doc.lines }, (_, i) => {
-    const { from, text } = doc.line(i + 1);
-    const width = text.length - text.trimStart().length;
-    const line = Decoration.line({ attributes: { style: `--indent: ${width}` } }).range(from);
-    return width ? [line, Decoration.mark({ class: "cl-indent" }).range(from, from + width)] : line;
-  });
-  return Decoration.set(marks.flat(), true);
-});
+/** A position counts as in view only within this fraction of the editor's height. */
+const VISIBLE_FRACTION = 0.8;
 
 const BASE_EXTENSIONS = [
   lineNumbers(),
@@ -149,15 +97,22 @@ const closedStates = new Map<string, unknown>();
 const KEPT_FIELDS = { history: historyField };
 
 function createState({ key, text, original, attributes, onChange, onSubmit }: EditorOptions) {
+  function submit() {
+    onSubmit();
+    return true; // The key was handled.
+  }
   const extensions = [
-    keymap.of([{ key: "Mod-Enter", run: () => (onSubmit(), true) }]),
+    keymap.of([{ key: "Mod-Enter", run: submit }]),
     BASE_EXTENSIONS,
     original ? markChanges(original) : [],
     EditorView.contentAttributes.of({ ...attributes, tabindex: "0" }),
     EditorView.updateListener.of(({ changes, state }) => {
+      if (changes.empty) return;
       let removed = 0;
-      changes.iterChangedRanges((from, to) => (removed += to - from));
-      if (!changes.empty) onChange(state.doc.toString(), removed);
+      changes.iterChangedRanges((from, to) => {
+        removed += to - from;
+      });
+      onChange(state.doc.toString(), removed);
     }),
   ];
   return closedStates.has(key)
@@ -172,19 +127,20 @@ function reveal(view: EditorView, position: number) {
     read: () => view.lineBlockAt(Math.min(position, view.state.doc.length)).top,
     write(top) {
       const { scrollTop, clientHeight } = view.scrollDOM;
-      const isInView = top >= scrollTop && top < scrollTop + 0.8 * clientHeight;
+      const isInView = top >= scrollTop && top < scrollTop + VISIBLE_FRACTION * clientHeight;
       if (!isInView) view.scrollDOM.scrollTop = top - clientHeight / 2;
     },
   });
 }
 
+/** Create an editor inside `parent`, scrolled to the first difference from the original. */
 export function createEditor(parent: HTMLElement, options: EditorOptions) {
   const { key, text, original = text } = options;
   const view = new EditorView({ parent, state: createState(options) });
   const getLine = (number: number) => view.state.doc.line(clamp(number, 1, view.state.doc.lines));
 
   /** Replace the text as an edit of its own. */
-  function setText(next: string, isUndoable = true) {
+  function setText(next: string, { isUndoable } = { isUndoable: true }) {
     const changes = diff(view.state.doc.toString(), next, DIFF_OPTIONS).map(
       ({ fromA, toA, fromB, toB }) => ({ from: fromA, to: toA, insert: next.slice(fromB, toB) }),
     );
@@ -192,30 +148,19 @@ export function createEditor(parent: HTMLElement, options: EditorOptions) {
     if (changes.length) view.dispatch({ changes, annotations });
   }
   setText(text); // The draft may have changed since its last editor was closed.
-  reveal(view, presentableDiff(original, text, DIFF_OPTIONS)[0]?.fromB ?? 0);
+  const [firstChange] = presentableDiff(original, text, DIFF_OPTIONS);
+  reveal(view, firstChange?.fromB ?? 0);
 
   return {
     setText,
     /** Show an error at a line until the next edit. Without a line, clear it. */
     mark(line?: number | null, message?: string) {
-      if (!line) return view.dispatch({ effects: errorMarks.effect.of([]) });
-      const { from, to } = getLine(line);
-      const marks = [
-        Decoration.line({ class: "cl-bad-line" }).range(from),
-        createBlock("div", "cl-line-error", message).range(to),
-      ];
+      const marks = line ? markError(getLine(line), message) : [];
       view.dispatch({ effects: errorMarks.effect.of(marks) });
     },
     /** Highlight the lines that ran, until the next edit. */
     trace(lines: TracedLine[]) {
-      const marks = lines.flatMap(({ line, renderValues, output }) => {
-        const { from, to } = getLine(line);
-        const values = renderValues?.();
-        const ran = Decoration.line({ class: "cl-ran" }).range(from);
-        const note = values && Decoration.widget({ widget: new ElementWidget(values), side: 1 });
-        const printed = output !== undefined && createBlock("samp", "cl-printed", output);
-        return [ran, ...[note, printed].flatMap((mark) => (mark ? [mark.range(to)] : []))];
-      });
+      const marks = lines.flatMap((traced) => markTrace(getLine(traced.line), traced));
       view.dispatch({ effects: traceMarks.effect.of(marks) });
     },
     /** Scroll the editor to a line, and the page too if necessary. */

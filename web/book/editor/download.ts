@@ -13,13 +13,17 @@ const BINDINGS = [
   /^(?:from +\S+ +)?import +(\([^)]*\)|.*)/gm,
   /^(\w[\w, ]*)(?::.*)?=/gm,
 ];
+/** The first part of `import x as y`, which binds only y. */
 const RENAMED = /[\w.]+ +as /g;
+
+const DOWNLOAD_START_MS = 1000; // The URL must last until the browser has read it.
 
 const stripText = (code: string) => code.replace(STRINGS_AND_COMMENTS, "");
 
 /** Return the words that aren't attributes. */
 const listNames = (code: string): string[] => code.match(/(?<![\w.])\w+/g) ?? [];
 
+/** Return the names that top-level statements bind. */
 function listDefinitions(code: string) {
   const statements = BINDINGS.flatMap((pattern) => [...code.matchAll(pattern)]);
   return statements.flatMap(([, targets]) => listNames(targets.replace(RENAMED, "")));
@@ -31,8 +35,9 @@ export function addContext(code: string, context: string) {
   const defined = listDefinitions(stripText(code));
   const isMissing = (name: string) => used.includes(name) && !defined.includes(name);
   if (!listDefinitions(stripText(context)).some(isMissing)) return code;
+  const futureImports = code.match(FUTURE_IMPORTS) ?? []; // Python allows these only at the top.
   return [
-    ...(code.match(FUTURE_IMPORTS) ?? []), // Python allows these only at the top.
+    ...futureImports,
     `# The book's code, which yours builds on.\n${context.trimEnd()}\n\n`,
     `# Your code.\n${code.replace(FUTURE_IMPORTS, "")}`,
   ].join("\n");
@@ -40,6 +45,9 @@ export function addContext(code: string, context: string) {
 
 export function download(name: string, code: string) {
   const href = URL.createObjectURL(new Blob([code], { type: "text/x-python" }));
-  Object.assign(document.createElement("a"), { href, download: name }).click();
-  setTimeout(() => URL.revokeObjectURL(href), 1000);
+  const link = document.createElement("a");
+  link.href = href;
+  link.download = name;
+  link.click();
+  setTimeout(() => URL.revokeObjectURL(href), DOWNLOAD_START_MS);
 }

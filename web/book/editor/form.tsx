@@ -9,9 +9,11 @@ import { readInput } from "./spaces.ts";
 
 const TIME_LIMITS = [5, 10, 20, 30]; // seconds
 
+/** The menu of templates or suggested edits, and the playground's custom property. */
 export function TemplateForm({ model }: ModelProps) {
   const { name, templates, original, example } = model.payload;
-  const [template, draft] = [model.template.value, model.draft.value];
+  const template = model.template.value;
+  const draft = model.draft.value;
   const menu = useRef<HTMLSelectElement>(null);
   useLayoutEffect(() => {
     if (original) menu.current!.focus(NO_SCROLL); // A listing's dialog has just opened.
@@ -39,7 +41,9 @@ export function TemplateForm({ model }: ModelProps) {
             placeholder={example}
             value={draft.property.value}
             onInput={(event) => draft.setProperty(readInput(event.currentTarget, event))}
-            onKeyDown={(event) => event.key === "Enter" && model.check()}
+            onKeyDown={(event) => {
+              if (event.key === "Enter") model.check();
+            }}
           />
         </label>
       )}
@@ -48,17 +52,18 @@ export function TemplateForm({ model }: ModelProps) {
   );
 }
 
+/** The playground's menus for the system and the time limit. */
 export function SystemForm({ model: { payload, system, seconds } }: ModelProps) {
   return (
     <div class="cl-settings" role="group" aria-label="The system">
-      {payload.budgets!.map((budget) => (
+      {payload.budgets!.map((setting) => (
         <label>
-          <span>{budget.label}</span>
+          <span>{setting.label}</span>
           <Select
-            choices={budget.choices}
-            format={(_, i) => budget.labels[i]}
-            value={system.value[budget.name]}
-            onChange={(value) => (system.value = { ...system.value, [budget.name]: value })}
+            choices={setting.choices}
+            format={(_, i) => setting.labels[i]}
+            value={system.value[setting.name]}
+            onChange={(value) => (system.value = { ...system.value, [setting.name]: value })}
           />
         </label>
       ))}

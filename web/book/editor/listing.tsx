@@ -10,7 +10,8 @@ import { createMount, type Handle, type WidgetProps } from "#lab/ui/mount.tsx";
 import { Notice } from "#lab/ui/notice.tsx";
 import { type Services, useServices } from "#lab/ui/services.ts";
 import { useTasks } from "#lab/ui/tasks.ts";
-import { isEdited, isStored, useDraftSync } from "./drafts.ts";
+import { useDraftSync } from "./draft_storage.ts";
+import { isEdited, isStored } from "./drafts.ts";
 import { ExerciseEditor } from "./exercise.tsx";
 import type { ExercisePayload } from "./payload.ts";
 
@@ -24,14 +25,19 @@ async function loadEditor(name: string, { load }: Services): Promise<ExercisePay
   return payload;
 }
 
+/** Start Python, so that it is ready by the first Check. */
+function warmUpPython({ load, request }: Services) {
+  if (!request) return;
+  load("python").then(
+    ({ warmUp }) => warmUp(request, {}),
+    () => {}, // Check reports failures.
+  );
+}
+
 /** Open a listing's editor in a dialog. `start` is the name of a suggested edit. */
 export async function openEditor(name: string, services: Services, start = "") {
   const { load, request } = services;
-  if (request && !start)
-    load("python").then(
-      ({ warmUp }) => warmUp(request, {}),
-      () => {},
-    );
+  if (!start) warmUpPython(services); // A suggested edit's result is recorded.
   const payload = await loadEditor(name, services);
   if (document.querySelector(".cl-listing-editor")) return; // after a double click
 
@@ -47,7 +53,8 @@ export async function openEditor(name: string, services: Services, start = "") {
       </div>
     </Dialog>
   );
-  const host = document.body.appendChild(document.createElement("div"));
+  const host = document.createElement("div");
+  document.body.append(host);
   const mount = createMount({ "listing-editor": EditorDialog });
   const dialog = mount(host, "listing-editor", null, { load, request });
   function close() {
@@ -63,6 +70,7 @@ interface ListingPayload {
   entries: { id: string; question: string }[];
 }
 
+/** An Edit button, and a button for each suggested edit. */
 export function Listing({
   payload,
   handle,
@@ -71,7 +79,7 @@ export function Listing({
   const services = useServices();
   const tasks = useTasks();
   const suggestions = entries.map(({ id, question }) => ({ name: id, title: question }));
-  const templates = [{ name: "", title: "" }, ...suggestions];
+  const templates = [{ name: "", title: "" }, ...suggestions]; // The first is the printed code.
   const open = (start: string) => tasks.run(start, "edit", () => openEditor(name, services, start));
   useImperativeHandle(handle ?? null, () => ({
     openLink: (query) => open(query.get("edit") ?? ""),

@@ -1,4 +1,9 @@
-/* The state of one editor: its template and draft, the system to check, and the latest result. */
+/*
+ * The state of one editor: its template and draft, the system to check, and the latest result.
+ *
+ * The state is in signals, so a component that reads one renders again when it changes. Every part
+ * of the editor receives this model, and only the model sends the "check" request.
+ */
 
 import { batch, computed, type ReadonlySignal, signal } from "@preact/signals";
 import { createRef } from "preact";
@@ -7,45 +12,61 @@ import { createStore } from "#lab/shared/store.ts";
 import type { Handle } from "#lab/ui/mount.tsx";
 import type { Request } from "#lab/ui/services.ts";
 import type { Ask, Tasks } from "#lab/ui/tasks.ts";
-import { openDraft, rescueDraft } from "./drafts.ts";
-import type { CheckResult, ExercisePayload, Template } from "./payload.ts";
+import { rescueDraft } from "./draft_storage.ts";
+import { openDraft } from "./drafts.ts";
+import type {
+  CheckReply,
+  CheckResult,
+  ExercisePayload,
+  ProgressReply,
+  Template,
+} from "./payload.ts";
 import { listTracedLines } from "./trace.tsx";
 
 /** "resume" continues the previous check, and "fuzz" continues it with random schedules only. */
-const MODES = { check: "Checking", resume: "Searching further", fuzz: "Fuzzing" };
-type Mode = keyof typeof MODES;
+const MODE_LABELS = { check: "Checking", resume: "Searching further", fuzz: "Fuzzing" };
+type Mode = keyof typeof MODE_LABELS;
+
+const PLAYGROUND_SECONDS = 10; // The form can change this.
+const EXERCISE_SECONDS = 30; // A correct solution must pass on slow machines too.
 
 /** A result, and the code that it is for. */
 export type Checked = CheckResult & { code: string };
 /** Step k of one of a result's runs. */
 type Position = { checked: Checked; run: Run; k: number };
-export type ModelProps = { model: ReturnType<typeof createModel> };
+type Model = ReturnType<typeof createModel>;
+export type ModelProps = { model: Model };
+
 /** The part of a model that a result needs. One that was checked in a notebook cell has no more. */
-export type ResultProps = {
-  model: ReturnType<typeof createReplayState> &
-    Pick<ModelProps["model"], "isStale" | "check" | "isPending"> & {
-      payload: Partial<ExercisePayload>;
-    };
-};
+interface ResultModel extends ReturnType<typeof createReplayState> {
+  payload: Partial<ExercisePayload>;
+  isStale: Model["isStale"];
+  check: Model["check"];
+  isPending: Model["isPending"];
+}
+export type ResultProps = { model: ResultModel };
 
 /** Return a handle for the figure that plays a result, and the step that it shows. */
 export function createReplayState(checked: ReadonlySignal<Checked | null>) {
   const reported = signal<Position | null>(null);
   return {
     figure: createRef<Handle>(),
+    /** Null until the figure of the current result has reported a step. */
     position: computed(() => (reported.value?.checked === checked.value ? reported.value : null)),
-    reportPosition: (shown: Position) => (reported.value = shown),
+    reportPosition(shown: Position) {
+      reported.value = shown;
+    },
   };
 }
 
 /** Python replies before each requirement, so that it can report its progress. */
 async function askStepwise(ask: Ask, request: Request, label: string): Promise<CheckResult> {
-  const reply = await ask<{ check: CheckResult; progress?: string }>(request, `${label}…`);
-  if (!reply.progress) return reply.check;
+  const reply = await ask<CheckReply | ProgressReply>(request, `${label}…`);
+  if ("check" in reply) return reply.check;
   return askStepwise(ask, { ...request, resume: true }, reply.progress);
 }
 
-/** It opens at the template named `start`, or else at the one that the reader chose last. */
+/** Create the model. It opens at the template named `start`, or else at the reader's last choice. */
 export function createModel(payload: ExercisePayload, tasks: Tasks, start?: string) {
   const { name, templates, follows, original, budgets } = payload;
   for (const retired of payload.retired_templates ?? []) rescueDraft(name, retired);
@@ -53,32 +74,39 @@ export function createModel(payload: ExercisePayload, tasks: Tasks, start?: stri
   const isExercise = !!payload.class_name; // Elsewhere, a pass completes no task.
   const template = signal(templates[0]);
   const draft = computed(() => openDraft(name, template.value, follows));
-  const system = signal(
-    Object.fromEntries(budgets?.map((item) => [item.name, item.default]) ?? []),
+  const defaultSettings = (budgets ?? []).map(
+    (setting) => [setting.name, setting.default] as const,
   );
-  const seconds = signal(budgets ? 10 : 30); // A correct solution must pass on slow machines too.
+  const system = signal(Object.fromEntries(defaultSettings));
+  const seconds = signal(budgets ? PLAYGROUND_SECONDS : EXERCISE_SECONDS);
   const checked = signal<Checked | null>(null);
   const replay = createReplayState(checked);
 
   function open(chosen: Template) {
-    const { result, code } = (template.value = chosen); // A suggested edit comes with its result.
-    checked.value = result && code === draft.peek().text.peek() ? { ...result, code } : null;
+    template.value = chosen;
+    // A suggested edit comes with its result, which holds until the reader changes the code.
+    const { result, code } = chosen;
+    const isUnchanged = code === draft.peek().text.peek();
+    checked.value = result && isUnchanged ? { ...result, code } : null;
     system.value = { ...system.peek(), ...chosen.system };
   }
   const firstName = start ?? lastChoice.read().name;
   open(templates.find(({ name }) => name === firstName) ?? templates[0]);
 
-  const createRequest = (mode: Mode) => ({
-    type: "check",
-    exercise: name,
-    original,
-    code: draft.value.text.value,
-    resume: mode !== "check",
-    fuzz_only: mode === "fuzz",
-    stepwise: true,
-    seconds: seconds.value,
-    ...(budgets && { system: system.value, property: draft.value.property.value }),
-  });
+  function createRequest(mode: Mode) {
+    const request = {
+      type: "check",
+      exercise: name,
+      original,
+      code: draft.value.text.value,
+      resume: mode !== "check",
+      fuzz_only: mode === "fuzz",
+      stepwise: true,
+      seconds: seconds.value,
+    };
+    if (!budgets) return request;
+    return { ...request, system: system.value, property: draft.value.property.value };
+  }
 
   return {
     payload,
@@ -88,6 +116,7 @@ export function createModel(payload: ExercisePayload, tasks: Tasks, start?: stri
     system,
     seconds,
     checked,
+    /** Whether the code has changed since it was checked. */
     isStale: computed(() => checked.value?.code !== draft.value.text.value),
     ...replay,
     /** The lines that ran in the step that is shown. */
@@ -95,6 +124,7 @@ export function createModel(payload: ExercisePayload, tasks: Tasks, start?: stri
       const shown = replay.position.value;
       return shown ? listTracedLines(shown.run, shown.k, shown.checked.code) : [];
     }),
+    /** Switch to another template and its draft. */
     choose(chosen: Template) {
       tasks.reset();
       batch(() => open(chosen));
@@ -106,7 +136,7 @@ export function createModel(payload: ExercisePayload, tasks: Tasks, start?: stri
       const key = JSON.stringify(request);
       tasks.run(key, "check your code", async (ask) => {
         try {
-          const result = await askStepwise(ask, request, MODES[mode]);
+          const result = await askStepwise(ask, request, MODE_LABELS[mode]);
           checked.value = { ...result, code: request.code };
           if (isExercise) draft.value.recordCheck(request.code, result.kind === "passed");
         } catch (error) {

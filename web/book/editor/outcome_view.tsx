@@ -11,6 +11,7 @@ import { Result } from "./result.tsx";
 export function OutcomeView({ payload }: { payload: { result: CheckResult } }) {
   const tasks = useTasks();
   const checked = useMemo(() => ({ ...payload.result, code: "" }), []);
+  // Only the part of an editor's model that a result needs.
   const model = useMemo(
     () => ({
       ...createReplayState(signal(checked)),

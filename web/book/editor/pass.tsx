@@ -32,13 +32,16 @@ export function showNextExercise(element: Element) {
   next.scrollIntoView({ behavior: "instant" });
 }
 
+/** The "Next challenge" button, and the ways to run the code. */
 export function PassActions({ model, onNext }: ModelProps & { onNext?(): void }) {
   const { name, how_to_run } = model.payload;
   const Offer = useContext(RunOfferContext);
   const element = useRef<HTMLDivElement>(null);
   const [hasNext, setHasNext] = useState(false);
   useLayoutEffect(() => {
-    const update = () => element.current && setHasNext(!!findNextExercise(element.current));
+    function update() {
+      if (element.current) setHasNext(findNextExercise(element.current) !== undefined);
+    }
     update();
     // Later exercises may still be loading, or their cells may not have run yet.
     const timer = setInterval(update, POLL_MS);

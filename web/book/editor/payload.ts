@@ -1,4 +1,7 @@
-/* What Python sends to the editor: its payload, and the result of a check. */
+/*
+ * What Python sends to the editor: its payload, and the result of a check.
+ * consensus_book/grading/editor/payload.py has the same types.
+ */
 
 import type { FigurePayload } from "#lab/figure/payload.ts";
 import type { StagePayload } from "#lab/player/session.ts";
@@ -12,7 +15,7 @@ export interface ExercisePayload {
   /** The names of templates that earlier editions had. */
   retired_templates?: string[];
   /** The title of a page to keep open, and its path without a suffix. */
-  reference?: [string, string];
+  reference?: [title: string, path: string];
   /** For a listing, its printed code, and the code that defines the names which it takes from earlier cells. */
   original?: string;
   context?: string;
@@ -27,7 +30,7 @@ export interface ExercisePayload {
   /** For an exercise, the class to complete. */
   class_name?: string;
   /** For the playground, the options of the system and an example of a custom property. */
-  budgets?: Budget[];
+  budgets?: Setting[];
   example?: string;
 }
 
@@ -44,7 +47,8 @@ export interface Template {
   result?: CheckResult;
 }
 
-interface Budget {
+/** A menu of the playground's form. */
+interface Setting {
   name: string;
   label: string;
   choices: unknown[];
@@ -60,8 +64,10 @@ export interface CheckResult {
   /** If the code passed but broke a rule, the headline says where, and this says the rest. */
   note?: string;
   why: string;
+  /** The line of the reader's code at which an error happened. */
   line?: number | null;
-  lines?: [Status, string][];
+  /** One for each requirement that was checked. */
+  lines?: [status: Status, text: string][];
   can_resume?: boolean;
   stage?: CheckRuns | null;
   hint?: string;
@@ -71,7 +77,25 @@ export interface CheckResult {
   output?: string;
 }
 
-interface CheckRuns extends Pick<FigurePayload, "roles"> {
-  /** `step` is where things went wrong. */
-  entries: (StagePayload["entries"][number] & Pick<FigurePayload, "fields"> & { step?: number })[];
+/** The runs that a result replays. */
+interface CheckRuns {
+  entries: CheckEntry[];
+  roles?: FigurePayload["roles"];
+}
+
+type Entry = StagePayload["entries"][number];
+
+interface CheckEntry extends Entry {
+  /** Where the run went wrong. */
+  step?: number;
+  fields?: FigurePayload["fields"];
+}
+
+export interface CheckReply {
+  check: CheckResult;
+}
+
+/** The reply to a stepwise check that has paused, such as "Check 2 of 7: ...". */
+export interface ProgressReply {
+  progress: string;
 }

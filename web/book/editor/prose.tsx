@@ -8,6 +8,9 @@ import { Icon } from "#lab/ui/icons.tsx";
 const CODE_BLOCK = /^```\w*\n([^]*?)\n```$/m;
 const INLINE_MARKUP = /(`[^`]+`|\*\*[^*]+\*\*|\*[^*]+\*|\[[^[\]]+\]\(https:[^)]+\))/;
 
+/** Splitting at a pattern with one group puts the matches at the odd indexes. */
+const isMatch = (index: number) => index % 2 === 1;
+
 function renderMarkup(token: string) {
   if (token.startsWith("`")) return <code>{token.slice(1, -1)}</code>;
   if (token.startsWith("**")) return <strong>{token.slice(2, -2)}</strong>;
@@ -21,19 +24,24 @@ function renderMarkup(token: string) {
 }
 
 const renderInline = (text: string) =>
-  text.split(INLINE_MARKUP).map((part, index) => (index % 2 ? renderMarkup(part) : part));
+  text.split(INLINE_MARKUP).map((part, index) => (isMatch(index) ? renderMarkup(part) : part));
 
 /** Render a paragraph, a list, or a paragraph followed by a list. */
 function renderBlock(text: string) {
   const [paragraph, ...items] = text.split(/^- /m);
   const list = items.map((item) => <li>{renderInline(item.trim())}</li>);
-  return [paragraph && <p>{renderInline(paragraph)}</p>, list.length > 0 && <ul>{list}</ul>];
+  return (
+    <>
+      {paragraph && <p>{renderInline(paragraph)}</p>}
+      {list.length > 0 && <ul>{list}</ul>}
+    </>
+  );
 }
 
 /** Paragraphs, lists and fenced code, with inline code, emphasis and HTTPS links. */
 export const Prose = ({ text }: { text: string }) =>
   text.split(CODE_BLOCK).map((part, index) => {
-    if (index % 2)
+    if (isMatch(index))
       return (
         <pre>
           <Lines source={part} />
@@ -42,6 +50,7 @@ export const Prose = ({ text }: { text: string }) =>
     return part.trim().split("\n\n").map(renderBlock);
   });
 
+/** A section that is collapsed until its label is clicked. */
 export const Disclosure = (props: {
   label: string;
   class?: string;

@@ -1,39 +1,64 @@
-/* Plays a checked run, and reports the step that it is at. */
+/*
+ * Plays a result's runs in a figure. It reports each step to the model, so that the editor can
+ * highlight the lines that ran, and sends the reader's code along with the figure's own requests.
+ */
 
 import { useMemo, useState } from "preact/hooks";
 import { Figure } from "#lab/figure/figure.tsx";
 import { createFigurePayload, stopAtEveryStep } from "#lab/figure/payload.ts";
-import type { Scene } from "#lab/scene/types.ts";
+import type { Scene, Step } from "#lab/scene/types.ts";
 import { type SendRequest, ServicesContext, useServices } from "#lab/ui/services.ts";
 import type { Checked, ResultProps } from "./model.ts";
 import { findOwnRows } from "./trace.tsx";
 
 /** Return a scene in which each step that ran an edited line is about that line. */
-function emphasizeEdits(scene: Scene, own: Set<number>, original: string): Scene {
-  const printed = new Set(original.split("\n").map((line) => line.trim()));
-  const isEdited = (row: number) => own.has(row) && !printed.has(scene.code![row][1].trim());
+function emphasizeEdits(scene: Scene, ownRows: Set<number>, original: string): Scene {
+  const printedLines = new Set(original.split("\n").map((line) => line.trim()));
+  function isEdited(row: number) {
+    if (!ownRows.has(row)) return false;
+    const [, text] = scene.code![row];
+    return !printedLines.has(text.trim());
+  }
   const steps = scene.steps.map((step) => ({
     ...step,
-    line: step.lines?.find(([row]) => isEdited(row))?.[0] ?? step.line,
+    line: listRows(step).find(isEdited) ?? step.line,
   }));
   return { ...scene, steps };
 }
 
+/** Return the rows of code that ran in a step. */
+const listRows = ({ lines = [] }: Step) => lines.map(([row]) => row);
+
+/** Return the payload of the figure for one of a result's runs. */
 function createPayload({ model, checked, isBesideCode }: ReplayProps, index: number) {
-  const [{ original }, runs, code] = [model.payload, checked.stage!, checked.code];
-  const { step = 0, fields, ...entry } = runs.entries[index];
-  const [[first, ...branches]] = entry.seeds;
-  const own = findOwnRows(first.code ?? [], code);
-  const scene = emphasizeEdits(first, own, original ?? code);
-  const isAllInEditor = scene.steps.every(({ lines = [] }) => lines.every(([row]) => own.has(row)));
+  const { code } = checked;
+  const { entries, roles } = checked.stage!;
+  const { step, fields, ...entry } = entries[index];
+  const [[mainScene, ...branches]] = entry.seeds;
+  const ownRows = findOwnRows(mainScene.code ?? [], code);
+  const scene = emphasizeEdits(mainScene, ownRows, model.payload.original ?? code);
+  const isAllInEditor = scene.steps.flatMap(listRows).every((row) => ownRows.has(row));
+  const defaultStep = checked.kind === "passed" ? 1 : scene.steps.length;
   return createFigurePayload(entry.id, scene, {
     entries: [{ ...entry, seeds: [[scene, ...branches]] }],
     fields,
-    roles: runs.roles,
+    roles,
     moments: stopAtEveryStep(scene),
     code: !(isBesideCode && isAllInEditor),
-    open: { step: step || (checked.kind === "passed" ? 1 : scene.steps.length) },
+    open: { step: step || defaultStep },
   });
+}
+
+/** Return services whose requests bring along the code that defines a run's protocols. */
+function useServicesWithCode(exercise: string | undefined, code: string) {
+  const { request, load } = useServices();
+  return useMemo(() => {
+    // A result from a notebook cell has no code, because the kernel has its classes.
+    if (!request || !code) return { request, load };
+    const requestWithCode: SendRequest = (nested, options) =>
+      request({ type: "with", exercise, code, request: nested }, options);
+    return { request: requestWithCode, load };
+  }, []);
 }
 
 export interface ReplayProps extends ResultProps {
@@ -46,18 +71,13 @@ export interface ReplayProps extends ResultProps {
 export function Replay(props: ReplayProps & { isTitled: boolean }) {
   const { model, checked, isBesideCode, isTitled } = props;
   const { figure } = model;
-  const [{ entries }, code, position] = [checked.stage!, checked.code, model.position.value];
+  const { entries } = checked.stage!;
+  const position = model.position.value;
   const [index, setIndex] = useState(0);
   const { step = 0 } = entries[index];
   const hasPassed = checked.kind === "passed";
   const payload = useMemo(() => createPayload(props, index), [index, isBesideCode]);
-
-  const { request, load } = useServices();
-  const services = useMemo(() => {
-    const requestWithCode: SendRequest = (inner, options) =>
-      request!({ type: "with", exercise: model.payload.name, code, request: inner }, options);
-    return { request: request && code ? requestWithCode : request, load }; // The kernel has a cell's.
-  }, []);
+  const services = useServicesWithCode(model.payload.name, checked.code);
 
   return (
     <div class="cl-scene">
@@ -94,6 +114,7 @@ export function Replay(props: ReplayProps & { isTitled: boolean }) {
   );
 }
 
+/** A button that shows a step of the result's run. */
 export function StepButton({ model, step, label }: ResultProps & { step: number; label: string }) {
   function show({ currentTarget }: { currentTarget: HTMLElement }) {
     model.figure.current?.pause();

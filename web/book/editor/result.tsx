@@ -28,8 +28,9 @@ export function Result(props: ReplayProps & { children?: ComponentChildren }) {
   const element = useRef<HTMLDivElement>(null);
 
   useEffect(() => {
+    // Show a new result only to a reader who is still here, waiting for it.
     const isWaiting = findFocused(element.current!.closest(".cl-task")) && !isStale;
-    if (!isWaiting || checked.line) return;
+    if (!isWaiting || checked.line) return; // For an error, the editor scrolls to its line instead.
     // The figure has its height by the next frame.
     requestAnimationFrame(() => element.current?.scrollIntoView({ block: "nearest" }));
   }, []);
@@ -37,8 +38,10 @@ export function Result(props: ReplayProps & { children?: ComponentChildren }) {
   /** Turn each "step 7" in a text into a button that shows that step. */
   const linkSteps = (text: string) =>
     text.split(/\b(step \d+)/).map((part, index) => {
-      const step = stage && index % 2 ? Number(part.slice(5)) : null;
-      return step === null ? part : <StepButton model={model} step={step} label={part} />;
+      const isMatch = index % 2 === 1; // `split` puts the matches between the other parts.
+      if (!isMatch || !stage) return part;
+      const [, number] = part.split(" ");
+      return <StepButton model={model} step={Number(number)} label={part} />;
     });
 
   return (
@@ -74,20 +77,23 @@ export function Result(props: ReplayProps & { children?: ComponentChildren }) {
       {checked.can_resume && <ResumeButtons model={model} />}
       {isStale && <p class="cl-stale">Your code has changed since this check.</p>}
       {stage && <Replay {...props} isTitled={status !== "violated"} />}
-      {lines.length > 0 && (
-        <ul class="cl-lines">
-          {lines.map(([status, text]) => (
-            <li class={status}>
-              <Icon name={ICONS[status]} />
-              <span>{text}</span>
-            </li>
-          ))}
-        </ul>
-      )}
+      {lines.length > 0 && <RequirementList lines={lines} />}
     </div>
   );
 }
 
+const RequirementList = ({ lines }: { lines: [Status, string][] }) => (
+  <ul class="cl-lines">
+    {lines.map(([status, text]) => (
+      <li class={status}>
+        <Icon name={ICONS[status]} />
+        <span>{text}</span>
+      </li>
+    ))}
+  </ul>
+);
+
+/** The ways to continue a search that ran out of time. Only the playground can fuzz. */
 function ResumeButtons({ model }: ResultProps) {
   const getProps = (mode: "resume" | "fuzz") => ({
     class: "cl-resume",

@@ -3,9 +3,9 @@
 /** A zero-width character is kept after a non-ASCII one, where it may be part of a word or emoji. */
 export const normalizeSpaces = (text: string) =>
   text
-    .replace(/\p{Zs}/gu, " ")
-    .replace(/[\u0085\u2028\u2029]/g, "\n")
-    .replace(/(^|\p{ASCII})\p{Cf}+/gu, "$1");
+    .replace(/\p{Zs}/gu, " ") // any kind of space
+    .replace(/[\u0085\u2028\u2029]/g, "\n") // any kind of line break
+    .replace(/(^|\p{ASCII})\p{Cf}+/gu, "$1"); // zero-width characters
 
 /** Convert whatever an input event has put in a text field, and return the field's value. */
 export function readInput(field: HTMLInputElement | HTMLTextAreaElement, event: InputEvent) {

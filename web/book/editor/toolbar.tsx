@@ -9,22 +9,28 @@ import { Icon } from "#lab/ui/icons.tsx";
 import { Notice } from "#lab/ui/notice.tsx";
 import { addContext, download } from "./download.ts";
 import type { ModelProps } from "./model.ts";
+import type { CheckResult } from "./payload.ts";
 
 const NOT_SAVED = "This browser can't save your code. Download it before you leave the page.";
 const RESTORE_TOOLTIP = "Bring back code that you reset or replaced. Press again for older code.";
+
+/** Return what a screen reader says when a check ends. */
+const summarize = ({ headline, note, comparison, why }: CheckResult) =>
+  [`${headline}.`, note ?? comparison, why].join(" ");
 
 /** `children` are more buttons. */
 export function Toolbar({ model, children }: ModelProps & { children?: ComponentChildren }) {
   const { tasks, payload } = model;
   const draft = model.draft.value;
   const isRunning = tasks.isPending();
-  const { headline, note, comparison, why } = model.checked.value ?? {};
+  const checked = model.checked.value;
   const restoreButton = useRef<HTMLButtonElement>(null);
   const afterRender = useAfterRender();
 
-  function save() {
+  function downloadCode() {
     const starter = payload.class_name ? payload.templates[0].code : "";
-    download(`${payload.name}.py`, addContext(draft.text.value, payload.context ?? starter));
+    const context = payload.context ?? starter; // The playground's code builds on nothing.
+    download(`${payload.name}.py`, addContext(draft.text.value, context));
   }
   function reset() {
     draft.reset();
@@ -53,11 +59,11 @@ export function Toolbar({ model, children }: ModelProps & { children?: Component
             onClick={draft.restore}
           />
         )}
-        <Button icon="save" text="Download" onClick={save} />
+        <Button icon="save" text="Download" onClick={downloadCode} />
         <Button icon="reset" text="Reset" disabled={!draft.canReset.value} onClick={reset} />
         {children}
         <span class="vh" role="status">
-          {headline && !isRunning && [`${headline}.`, note ?? comparison, why].join(" ")}
+          {checked && !isRunning && summarize(checked)}
         </span>
       </div>
     </>

@@ -1,0 +1,135 @@
+/*
+ * Keeps the reader's drafts in localStorage, without ever losing code.
+ *
+ * A slot is one storage key, with its value in a signal. Several tabs may have the same slot open.
+ * When two versions conflict, or one is about to be replaced, the loser becomes a backup, which
+ * "Restore my code" brings back. drafts.ts builds the editor's operations on this.
+ */
+
+import { signal } from "@preact/signals";
+import { useLayoutEffect } from "preact/hooks";
+import { createStore } from "#lab/shared/store.ts";
+import { useEvent } from "#lab/ui/hooks.ts";
+import type { Template } from "./payload.ts";
+
+/** In a notebook, each widget has its own copy of this module, so they stay in sync as tabs do. */
+const SAVE_EVENT = "consensus-lab-draft";
+/** Every keystroke saves a draft's backups too, and all drafts share about 5 MB. */
+const MAX_BACKUPS = 50;
+
+export type TemplateId = Pick<Template, "name" | "title">;
+
+interface Saved {
+  /** Null if the reader hasn't changed the code. */
+  text: string | null;
+  /** The playground's custom property. */
+  property: string;
+  /** Other versions. The last one is restored first. */
+  backups: string[];
+  /** The code that last passed the exercise. */
+  passed: string | null;
+}
+
+const sanitize = ({ text, property, backups, passed }: Record<string, unknown>): Saved => ({
+  text: typeof text === "string" ? text : null,
+  property: typeof property === "string" ? property : "",
+  backups: Array.isArray(backups) ? backups.filter((code) => typeof code === "string") : [],
+  passed: typeof passed === "string" ? passed : null,
+});
+
+const openStore = (key: string) => createStore("localStorage", key, sanitize);
+const isSame = (a: Saved, b: Saved) => JSON.stringify(a) === JSON.stringify(b);
+
+/** Add the code of `other`, which is about to be replaced, to the backups of `saved`. */
+export function backUp(saved: Saved, other: Saved): Saved {
+  const all = [...saved.backups, ...other.backups, other.text ?? ""];
+  const isLastCopy = (code: string, index: number) => index === all.lastIndexOf(code);
+  const backups = all.filter(isLastCopy).filter((code) => code !== "");
+  // The front holds the first version, or the code that a restore set aside, so drop from the middle.
+  const excess = backups.length - MAX_BACKUPS;
+  if (excess > 0) backups.splice(MAX_BACKUPS / 2, excess);
+  return { ...saved, backups };
+}
+
+/** One storage key, which other tabs may write too. */
+function createSlot(key: string) {
+  const store = openStore(key);
+  let stored = store.read(); // what this tab last saw in storage
+  const current = signal(stored);
+  const isSaved = signal(true); // false if storage is full or disabled
+  const confirmLeaving = (event: Event) => event.preventDefault();
+
+  /** Return what is stored, if another tab has changed it. */
+  function readChange() {
+    const previous = stored;
+    stored = store.read();
+    return isSame(stored, previous) ? null : stored;
+  }
+  /** Save some changes, and back up whatever another tab has stored since the last `sync`. */
+  function save(changes: Partial<Saved>) {
+    const own = { ...current.peek(), ...changes };
+    const other = readChange();
+    current.value = other ? backUp(own, other) : own;
+    store.write(current.peek());
+    stored = store.read();
+    isSaved.value = isSame(stored, current.peek());
+    // The editor's own warning may be off the screen, or belong to another template.
+    if (isSaved.peek()) removeEventListener("beforeunload", confirmLeaving);
+    else addEventListener("beforeunload", confirmLeaving);
+    dispatchEvent(new Event(SAVE_EVENT));
+  }
+  /** Adopt another tab's changes. */
+  function sync() {
+    const other = readChange();
+    if (!other) return;
+    // The other tab started from our text, unless we never saved it or storage was cleared.
+    const isLost = !isSaved.peek() || other.text === null;
+    current.value = isLost ? backUp(other, current.peek()) : other;
+  }
+  return { key, current, isSaved, save, sync };
+}
+
+/** Slots last as long as the page, so a draft that can't be saved outlives its editor. */
+const slots = new Map<string, ReturnType<typeof createSlot>>();
+
+/** Return the slot for a template of the exercise, listing or playground called `name`. */
+export function openSlot(name: string, template: TemplateId) {
+  const key = `exercise ${name} ${template.name}`.trim();
+  if (!slots.has(key)) {
+    // Earlier editions kept the draft of a suggested edit under its question.
+    if (template.title) moveDraft(`exercise ${name} ${template.title}`, key);
+    slots.set(key, createSlot(key));
+  }
+  return slots.get(key)!;
+}
+
+/** Move a stored draft to a key that has none. The original stays if the copy can't be saved. */
+function moveDraft(from: string, to: string) {
+  const source = openStore(from);
+  const target = openStore(to);
+  const empty = sanitize({});
+  const draft = source.read();
+  if (isSame(draft, empty) || !isSame(target.read(), empty)) return;
+  target.write(draft);
+  if (isSame(target.read(), draft)) source.write(empty);
+}
+
+/** Turn the draft of a template that is no longer offered into backups of the first template. */
+export function rescueDraft(name: string, retired: string) {
+  const source = openStore(`exercise ${name} ${retired}`);
+  const draft = source.read();
+  if (draft.text === null && !draft.backups.length) return;
+  const target = openSlot(name, { name: "" });
+  target.save(backUp(target.current.peek(), draft));
+  if (target.isSaved.peek()) source.write(sanitize({}));
+}
+
+const syncDrafts = () => slots.forEach((slot) => slot.sync());
+
+/** Keep the drafts up to date with other tabs and widgets. */
+export function useDraftSync() {
+  useLayoutEffect(syncDrafts, []);
+  useEvent(window, "storage", syncDrafts);
+  useEvent(window, SAVE_EVENT, syncDrafts);
+  useEvent(window, "pageshow", syncDrafts); // A page in the back/forward cache misses events.
+}

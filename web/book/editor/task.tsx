@@ -1,0 +1,34 @@
+/* An exercise's title and task, with the list of what Check verifies. */
+
+import { Icon } from "#lab/ui/icons.tsx";
+import type { ModelProps } from "./model.ts";
+import { Prose } from "./prose.tsx";
+
+export const BoundsList = ({ bounds = [] }: { bounds?: string[] }) => (
+  <ul>
+    {bounds.map((text) => (
+      <li>{text}</li>
+    ))}
+  </ul>
+);
+
+export const Task = ({ model: { payload, draft } }: ModelProps) => (
+  <>
+    <header class="cl-head">
+      <h3 class="cl-title">{payload.title}</h3>
+      {draft.value.hasPassed.value && (
+        <span class="cl-passed">
+          <Icon name="check" />
+          Passed
+        </span>
+      )}
+    </header>
+    <div class="cl-prose">
+      <Prose text={payload.task} />
+      <details class="cl-bounds">
+        <summary>What is checked</summary>
+        <BoundsList bounds={payload.bounds} />
+      </details>
+    </div>
+  </>
+);

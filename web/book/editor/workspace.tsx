@@ -1,0 +1,144 @@
+/*
+ * The workspace: the code with its toolbar, and the result of the last check. An exercise's
+ * workspace can also move into a dialog that fills the window.
+ */
+
+import type { ComponentChildren } from "preact";
+import { useRef, useState } from "preact/hooks";
+import { Button } from "#lab/ui/controls.tsx";
+import { Dialog } from "#lab/ui/dialog.tsx";
+import { NO_SCROLL, useAfterRender, useSize } from "#lab/ui/hooks.ts";
+import { useServices } from "#lab/ui/services.ts";
+import { Tabs } from "#lab/ui/tabs.tsx";
+import { CodeEditor } from "./code_editor.tsx";
+import type { ModelProps } from "./model.ts";
+import { PassActions, showNextExercise } from "./pass.tsx";
+import type { ExercisePayload } from "./payload.ts";
+import { Result } from "./result.tsx";
+import { BoundsList, Task } from "./task.tsx";
+import { Toolbar } from "./toolbar.tsx";
+
+interface WorkspaceProps extends ModelProps {
+  /** Whether the task shares the result's side, in a tab. */
+  hasTask?: boolean;
+  /** Go on to the next exercise. */
+  onNext?(): void;
+  /** More buttons for the toolbar. */
+  children?: ComponentChildren;
+}
+
+/** The code and its result, side by side if there is room. */
+export function Workspace({ model, hasTask, onNext, children }: WorkspaceProps) {
+  const { scope, bounds } = model.payload;
+  const checked = model.checked.value;
+  const { ref: element, width } = useSize();
+  // The stylesheet decides whether there is room.
+  const isWide = width > 0 && getComputedStyle(element.current!).display === "grid";
+  const actions = model.draft.value.hasPassed.value && (
+    <PassActions model={model} onNext={onNext} />
+  );
+  let result: ComponentChildren = null;
+  if (actions && model.isStale.value) {
+    result = (
+      <div class="cl-earlier-pass">
+        <p>This code has passed. Press Check to see its result again.</p>
+        {actions}
+      </div>
+    );
+  } else if (checked && width > 0) {
+    result = (
+      <Result key={checked} model={model} checked={checked} isBesideCode={isWide}>
+        {actions}
+      </Result>
+    );
+  }
+  const panels = {
+    Task: (
+      <div class="cl-brief" tabindex={0}>
+        <Task model={model} />
+      </div>
+    ),
+    Result: result,
+  };
+  return (
+    <div ref={element} class="cl-work">
+      <div class="cl-left">
+        <CodeEditor model={model} />
+        <Toolbar model={model}>{children}</Toolbar>
+        {scope && <p class="cl-scope">{scope}</p>}
+      </div>
+      {hasTask ? (
+        <Tabs key={checked} label="Task and result" panels={panels} initial="Result" />
+      ) : (
+        (result ?? <Placeholder bounds={bounds} />)
+      )}
+    </div>
+  );
+}
+
+const Placeholder = ({ bounds }: { bounds?: string[] }) => (
+  <div class="cl-placeholder">
+    {bounds ? "Press Check to test:" : "Press Check to see the result here."}
+    {bounds && <BoundsList bounds={bounds} />}
+  </div>
+);
+
+/** A workspace that can move to a dialog that fills the window. The page keeps its place meanwhile. */
+export function ExpandableWorkspace({ model }: ModelProps) {
+  const place = useRef<HTMLDivElement>(null);
+  const button = useRef<HTMLButtonElement>(null);
+  const afterRender = useAfterRender();
+  // The height to keep free on the page while the workspace is in the dialog, or else null.
+  const [reservedHeight, setReservedHeight] = useState<number | null>(null);
+  const isMovingOn = useRef(false); // whether "Next challenge" closed the dialog
+  const showNext = () => showNextExercise(place.current!);
+
+  function close() {
+    setReservedHeight(null);
+    // Leaving the dialog's history entry restores the scroll position, so wait for that.
+    if (isMovingOn.current) afterRender(() => requestAnimationFrame(showNext));
+    else afterRender(() => button.current?.focus(NO_SCROLL));
+    isMovingOn.current = false;
+  }
+  function closeAndShowNext() {
+    isMovingOn.current = true;
+    place.current!.querySelector("dialog")!.close();
+  }
+  return (
+    <div ref={place} style={{ minHeight: reservedHeight }}>
+      {reservedHeight === null ? (
+        <Workspace model={model} onNext={showNext}>
+          <Button
+            icon="full"
+            text="Full window"
+            ref={button}
+            onClick={() => setReservedHeight(place.current!.offsetHeight)}
+          />
+        </Workspace>
+      ) : (
+        <Dialog
+          class="cl-workspace"
+          label={model.payload.title}
+          backLabel="Back to the text"
+          barContent={<ReferenceLink {...model.payload} />}
+          onClose={close}
+        >
+          <Workspace model={model} onNext={closeAndShowNext} hasTask />
+        </Dialog>
+      )}
+    </div>
+  );
+}
+
+/** A link that opens in another tab. A notebook's files have addresses only if the notebook itself has one. */
+function ReferenceLink({ reference }: ExercisePayload) {
+  const { isNotebook } = useServices();
+  if (!reference || (isNotebook && !location.pathname.endsWith(".ipynb"))) return null;
+  const [title, path] = reference;
+  const suffix = isNotebook ? "md" : "html";
+  return (
+    <a class="cl-reference" href={`./${path}.${suffix}`} target="_blank">
+      {title}
+    </a>
+  );
+}
