@@ -9,18 +9,22 @@ import type { Scene } from "#lab/scene/types.ts";
 import { isMotionAllowed } from "#lab/shared/values.ts";
 import { Lines } from "#lab/ui/highlight.tsx";
 
-/** Source code or a unified diff. */
+const BLANK_CONTEXT_LINE = " ";
+const isHunkHeader = (line: string) => line.startsWith("@@");
+
+/** Source code, or a unified diff with an ellipsis between its hunks. */
 export function Code({ code, label }: { code: string; label: string }) {
-  const [first, ...rest] = code.split("\n");
-  // Blank context lines are omitted from diffs.
-  const lines = first.startsWith("@@") ? rest.filter((text) => text !== " ") : [first, ...rest];
+  let lines = code.split("\n");
+  if (isHunkHeader(lines[0])) lines = lines.slice(1).filter((line) => line !== BLANK_CONTEXT_LINE);
+  const source = lines.map((line) => (isHunkHeader(line) ? "  ⋯" : line)).join("\n");
   return (
     <pre class="cl-code" role="region" aria-label={label}>
-      <Lines source={lines.map((text) => (text.startsWith("@@") ? "  ⋯" : text)).join("\n")} />
+      <Lines source={source} />
     </pre>
   );
 }
 
+/** A figure of the run that breaks a draft, beside the lines that ran in its current step. */
 export function Counterexample(props: { scene: Scene; height: number; autoplay: boolean }) {
   const { scene, height, autoplay } = props;
   const [current, setCurrent] = useState<{ k: number; run: Run }>();

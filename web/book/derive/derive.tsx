@@ -2,6 +2,9 @@
  * Step-by-step derivation of the synod protocol. For each draft, the reader predicts the verdict,
  * watches the counterexample and picks a fix. Results are recorded, so Python is only needed to
  * rerun a search.
+ *
+ * One fix of each draft is right, and is the next draft. The others are wrong turns, which have
+ * counterexamples of their own. progress.ts keeps the state, and sections.tsx draws the parts.
  */
 
 import { useRef } from "preact/hooks";
@@ -31,12 +34,14 @@ export function Derive({ payload }: WidgetProps<DerivePayload>) {
   );
   const { at, draft, fix, next, answers, autoplay } = derivation;
   const guess = answers[draft.name];
+  // While the reader tries a fix, its code and verdict take the place of the draft's.
   const shown = fix ? derivation.find(fix) : draft;
   const details = useUnpacked<Record<string, DraftDetails>>(payload.packed)?.[shown.name];
   const isFixed = fix === next;
   const isRevealed = !!guess && !isFixed;
   const kind = isFixed ? "holds" : shown.found.kind;
-  const height = FIGURE_HEIGHT[width < NARROW_WIDTH && !fix ? "crowded" : "normal"];
+  const isCrowded = width < NARROW_WIDTH && !fix;
+  const height = isCrowded ? FIGURE_HEIGHT.crowded : FIGURE_HEIGHT.normal;
 
   return (
     <section ref={box} class="cl-derive-box" aria-label={payload.title}>
@@ -55,7 +60,7 @@ export function Derive({ payload }: WidgetProps<DerivePayload>) {
             {isFixed ? (
               <Success {...derivation} />
             ) : (
-              <Verdict draft={shown} guess={!fix && guess} />
+              <Verdict draft={shown} guess={fix ? null : guess} />
             )}
           </div>
         )}

@@ -7,9 +7,9 @@ import { Icon, SignIcon } from "#lab/ui/icons.tsx";
 import { Notice } from "#lab/ui/notice.tsx";
 import { useTasks } from "#lab/ui/tasks.ts";
 import { Code } from "./code.tsx";
-import { type Draft, type SearchResult, VERDICTS } from "./payload.ts";
+import { type DraftSummary, type SearchResult, VERDICTS } from "./payload.ts";
 
-export const Details = (props: { draft: Draft; code: string; isRevealed: boolean }) => (
+export const Details = (props: { draft: DraftSummary; code: string; isRevealed: boolean }) => (
   <details class="cl-details">
     <summary>{props.isRevealed ? "Code and search details" : "More code"}</summary>
     {props.isRevealed && <Search {...props.draft} />}
@@ -17,7 +17,7 @@ export const Details = (props: { draft: Draft; code: string; isRevealed: boolean
   </details>
 );
 
-function Search({ name, checked, found }: Draft) {
+function Search({ name, checked, found }: DraftSummary) {
   const tasks = useTasks();
   const [result, setResult] = useState("");
   const rerun = () =>
@@ -26,9 +26,10 @@ function Search({ name, checked, found }: Draft) {
       const start = performance.now();
       const { draft } = await ask<{ draft: SearchResult }>({ type: "draft", name });
       const seconds = ((performance.now() - start) / 1000).toFixed(1);
-      const isSame = (["configurations", "events", "kind"] as const).every(
-        (key) => draft[key] === found[key],
-      );
+      const isSame =
+        draft.kind === found.kind &&
+        draft.configurations === found.configurations &&
+        draft.events === found.events;
       const outcome = isSame ? "the same as recorded" : VERDICTS[draft.kind];
       setResult(`${pluralize(draft.configurations, "configuration")} in ${seconds} s: ${outcome}.`);
     });

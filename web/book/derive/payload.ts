@@ -1,4 +1,4 @@
-/* The payload that derive.py builds. */
+/* The payload that derive_widget.py builds. derive_requests.py describes the fields. */
 
 import type { Scene } from "#lab/scene/types.ts";
 
@@ -19,7 +19,7 @@ export interface SearchResult {
   breaks: string | null;
 }
 
-export interface Draft {
+export interface DraftSummary {
   name: string;
   title: string;
   idea: string;
@@ -39,7 +39,7 @@ export interface DerivePayload {
   title: string;
   /** The names of the drafts that lead to the synod. The other drafts are wrong turns. */
   steps: string[];
-  drafts: Draft[];
+  drafts: DraftSummary[];
   /** The details of each draft, by name. */
   packed: string;
 }

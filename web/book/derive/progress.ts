@@ -15,28 +15,31 @@ interface Progress {
   tried: Record<string, string[]>;
 }
 
+/** The part of the widget that shows an action's result, and so gets the focus. */
+type Section = "draft" | "verdict";
+
 export type Derivation = ReturnType<typeof useDerivation>;
 
 /** Return the derivation's state and actions. Each action names the section that shows its result. */
 export function useDerivation(
   { steps, drafts }: DerivePayload,
-  reveal: (section: "draft" | "verdict") => void,
+  reveal: (section: Section) => void,
 ) {
   const store = createStore("localStorage", "derive", (stored) => sanitize(stored, steps));
   const [progress, setProgress] = useState(store.read);
-  const [{ fix, autoplay }, setView] = useState({ fix: null as string | null, autoplay: false });
+  const [fix, setFix] = useState<string | null>(null);
+  const [autoplay, setAutoplay] = useState(false);
   const { at, reached, answers, tried } = progress;
-  const [current, next] = steps.slice(at);
+  const current = steps[at];
+  const next = steps.at(at + 1);
   const find = (name: string) => drafts.find((draft) => draft.name === name)!;
 
-  function change(
-    changes: Partial<Progress>,
-    section: "draft" | "verdict",
-    fix: string | null = null,
-  ) {
-    store.write({ ...progress, ...changes });
-    setProgress({ ...progress, ...changes });
-    setView({ fix, autoplay: section === "verdict" });
+  function change(changes: Partial<Progress>, section: Section, selectedFix: string | null = null) {
+    const updated = { ...progress, ...changes };
+    store.write(updated);
+    setProgress(updated);
+    setFix(selectedFix);
+    setAutoplay(section === "verdict");
     reveal(section);
   }
   return {
@@ -55,8 +58,9 @@ export function useDerivation(
     predict: (kind: VerdictKind) => change({ answers: { ...answers, [current]: kind } }, "verdict"),
     /** Try a fix, or return to the draft if the fix is already selected. */
     toggleFix(name: string) {
+      const triedFixes = new Set(tried[current]).add(name);
       const changes = {
-        tried: { ...tried, [current]: [...new Set(tried[current]).add(name)] },
+        tried: { ...tried, [current]: [...triedFixes] },
         reached: name === next ? Math.max(reached, at + 1) : reached,
       };
       change(changes, "verdict", fix === name ? null : name);
@@ -64,9 +68,13 @@ export function useDerivation(
   };
 }
 
+/** Return a stored index if it is between 0 and `max`, and otherwise 0. */
+function toIndex(stored: number, max: number) {
+  return Number.isInteger(stored) && stored >= 0 && stored <= max ? stored : 0;
+}
+
 /** Drop invalid or outdated entries. */
 function sanitize({ at, reached, answers, tried }: Record<string, any>, steps: string[]): Progress {
-  const toIndex = (x: number, max: number) => (Number.isInteger(x) && x >= 0 && x <= max ? x : 0);
   const furthest = toIndex(reached, steps.length - 1);
   return {
     at: toIndex(at, furthest),

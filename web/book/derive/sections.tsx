@@ -3,7 +3,7 @@
 import { pluralize } from "#lab/shared/text.ts";
 import { Button } from "#lab/ui/controls.tsx";
 import { Icon, SignIcon } from "#lab/ui/icons.tsx";
-import { type Draft, type VerdictKind, VERDICTS } from "./payload.ts";
+import { type DraftSummary, type VerdictKind, VERDICTS } from "./payload.ts";
 import type { Derivation } from "./progress.ts";
 
 const GUESSES: [VerdictKind, string][] = [
@@ -12,24 +12,29 @@ const GUESSES: [VerdictKind, string][] = [
   ["stuck", "It can get stuck"],
 ];
 
-const VerdictIcon = ({ kind }: { kind: VerdictKind }) =>
-  kind === "holds" ? <Icon name="check" /> : <SignIcon sign={kind === "stuck" ? "none" : "ne"} />;
+function VerdictIcon({ kind }: { kind: VerdictKind }) {
+  if (kind === "holds") return <Icon name="check" />;
+  return <SignIcon sign={kind === "stuck" ? "none" : "ne"} />;
+}
 
+/** The title, and a button for each draft. A draft that has been predicted shows its verdict. */
 export function Header(props: Derivation & { title: string }) {
   const { at, reached, answers } = props;
+  const hasStarted = reached > 0 || Object.keys(answers).length > 0;
   const items = props.steps.map(props.find).map(({ name, title, found }, i) => {
-    const label = `Draft ${i + 1}: ${i > reached ? "not reached yet" : title}`;
+    const isLocked = i > reached;
+    const label = `Draft ${i + 1}: ${isLocked ? "not reached yet" : title}`;
     return (
       <li>
         <button
           data-step={i}
-          disabled={i > reached}
+          disabled={isLocked}
           title={label}
           aria-label={label}
           aria-current={i === at && "step"}
           onClick={() => props.goTo(i)}
         >
-          {answers[name] && i <= reached ? <VerdictIcon kind={found.kind} /> : i + 1}
+          {answers[name] && !isLocked ? <VerdictIcon kind={found.kind} /> : i + 1}
         </button>
       </li>
     );
@@ -40,7 +45,7 @@ export function Header(props: Derivation & { title: string }) {
       <ol class="cl-steps" aria-label="Drafts">
         {items}
       </ol>
-      {(reached > 0 || Object.keys(answers).length > 0) && (
+      {hasStarted && (
         <Button icon="reset" text="Start over" class="cl-start-over" onClick={props.startOver} />
       )}
     </header>
@@ -62,7 +67,7 @@ export const Prediction = ({ draft, predict }: Derivation) => (
 );
 
 /** The verdict on a draft. Without a `guess` to compare it with, the draft is an attempted fix. */
-export function Verdict({ draft, guess }: { draft: Draft; guess: VerdictKind | false }) {
+export function Verdict({ draft, guess }: { draft: DraftSummary; guess: VerdictKind | null }) {
   const { kind, configurations, events, why } = draft.found;
   const comparison = guess === kind ? "as you predicted" : "not what you predicted";
   return (
@@ -81,6 +86,7 @@ export function Verdict({ draft, guess }: { draft: Draft; guess: VerdictKind | f
   );
 }
 
+/** What replaces the verdict once the reader has picked the right fix. */
 export const Success = ({ at, goTo }: Derivation) => (
   <>
     <h5>
@@ -95,6 +101,7 @@ export const Success = ({ at, goTo }: Derivation) => (
   </>
 );
 
+/** The ways to change a draft. Those that have been tried are marked right or wrong. */
 export const Fixes = ({ draft, next, fix, tried, find, toggleFix }: Derivation) => (
   <div class="cl-fixes">
     <h5>{next ? "How would you fix it?" : "Can you simplify it?"}</h5>

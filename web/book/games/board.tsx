@@ -1,9 +1,13 @@
-/* The picture of a game, whose messages and nodes are the controls. */
+/*
+ * The picture of a game, whose messages and nodes are the controls. Clicking one plays its
+ * move, or opens a menu if it has several.
+ */
 
 import { useMemo, useRef, useState } from "preact/hooks";
 import { findGlyph, Picture } from "#lab/panels/picture.tsx";
 import { describeMove, getMoveKey } from "#lab/player/branches.ts";
 import { getTime, listSteps } from "#lab/player/stops.ts";
+import type { Run } from "#lab/scene/run.ts";
 import { planTiming } from "#lab/scene/timing.ts";
 import type { Move } from "#lab/scene/types.ts";
 import { clamp } from "#lab/shared/values.ts";
@@ -19,18 +23,17 @@ export function Board({ game }: { game: GameModel }) {
   const ref = useRef<HTMLDivElement>(null);
   const [menu, setMenu] = useState<Target | null>(null);
   const [hovered, setHovered] = useState<Target | null>(null);
-  const [run, { status }] = [game.run.value, game.position.value];
-  const first = game.path[0].status.at;
-  const timing = useMemo(() => planTiming(run, listSteps(run.N, first)), [run, first]);
-  const position = clamp(player.position.value - first, 0, timing.stops.length - 1);
-  // Of several identical messages, only the oldest has a move.
-  const identify = (msg = -1) => {
-    const m = run.messages[msg];
-    return m && JSON.stringify([m.from, m.to, m.label, m.fields]);
-  };
+  const run = game.run.value;
+  const { status } = game.position.value;
+  const firstStep = game.path[0].status.at; // The opening proposals aren't played.
+  const timing = useMemo(() => planTiming(run, listSteps(run.N, firstStep)), [run, firstStep]);
+  const position = clamp(player.position.value - firstStep, 0, timing.stops.length - 1);
   const listMoves = ({ node, msg }: Target) =>
-    status.moves.filter((move) => move.node === node && identify(move.msg) === identify(msg));
-  const marked = status.moves.find((move) => tasks.isPending(getMoveKey(move)));
+    status.moves.filter(
+      (move) => move.node === node && identifyMessage(run, move.msg) === identifyMessage(run, msg),
+    );
+  const pendingMove = status.moves.find((move) => tasks.isPending(getMoveKey(move)));
+  const markedMove = pendingMove ?? game.hint.value?.move;
 
   function play(move: Move) {
     setMenu(null);
@@ -55,7 +58,7 @@ export function Board({ game }: { game: GameModel }) {
         frame={{
           u: getTime(timing.stops, position),
           hovered,
-          selected: menu ?? ((marked ?? game.hint.value?.move) as Target | undefined),
+          selected: menu ?? (markedMove as Target | undefined),
         }}
         display={{
           fields: game.level.value.fields,
@@ -82,4 +85,10 @@ export function Board({ game }: { game: GameModel }) {
       )}
     </div>
   );
+}
+
+/** Return a key that identical messages share. Only the oldest has a move, but any can be clicked. */
+function identifyMessage(run: Run, index: number | undefined) {
+  const message = index === undefined ? undefined : run.messages[index];
+  return message && JSON.stringify([message.from, message.to, message.label, message.fields]);
 }

@@ -1,4 +1,7 @@
-/* The adversary game: the reader plays the network, and Python judges each move. */
+/*
+ * The adversary game: the reader plays the network, and Python judges each move. This file has the
+ * score, the captions and the buttons. model.ts keeps the state, and board.tsx draws the run.
+ */
 
 import { useMemo, useRef } from "preact/hooks";
 import { useAnimation } from "#lab/player/player.ts";
@@ -10,23 +13,34 @@ import type { WidgetProps } from "#lab/ui/mount.tsx";
 import { Notice } from "#lab/ui/notice.tsx";
 import { useTasks } from "#lab/ui/tasks.ts";
 import { Board } from "./board.tsx";
-import { GameModel, type Level } from "./model.ts";
+import { GameModel } from "./model.ts";
+import type { GamePayload } from "./payload.ts";
 
 const NODE_ACTIONS = { timeout: "fire its timer", crash: "crash it", restart: "restart it" };
 
-export function Game({ payload }: WidgetProps<{ title: string; levels: Level[] }>) {
+export function Game({ payload }: WidgetProps<GamePayload>) {
   const { title, levels } = payload;
   const tasks = useTasks();
   const game = useMemo(() => new GameModel(tasks, levels[0]), []);
   const ref = useRef<HTMLElement>(null);
   useAnimation(ref, game.player);
-  const [level, run, position] = [game.level.value, game.run.value, game.position.value];
+  const level = game.level.value;
+  const run = game.run.value;
+  const position = game.position.value;
   const { at, outlook, score, moves, remark, ending } = position.status;
-  const [hint, isDemo] = [game.hint.value, game.player.playing.value];
+  const hint = game.hint.value;
+  const isDemo = game.player.playing.value;
   const caption = position === level.start ? level.goal : run.steps[at - 1]?.caption;
 
   function handleKey({ key, ctrlKey, metaKey }: KeyboardEvent) {
     if (key === "Backspace" || (key === "z" && (ctrlKey || metaKey))) game.undo();
+  }
+  function showHint() {
+    if (!ending) game.showHint();
+  }
+  function toggleDemo() {
+    if (isDemo) game.stop();
+    else game.playDemo();
   }
   function playAgain() {
     ref.current!.focus(NO_SCROLL); // The button is about to go.
@@ -84,10 +98,11 @@ export function Game({ payload }: WidgetProps<{ title: string; levels: Level[] }
             text="Hint"
             aria-disabled={!!ending}
             isBusy={tasks.isPending("hint")}
-            onClick={() => ending || game.showHint()}
+            onClick={showHint}
           />
-          <button class="cl-stack" onClick={() => (isDemo ? game.stop() : game.playDemo())}>
+          <button class="cl-stack" onClick={toggleDemo}>
             <span>{isDemo ? "Stop" : "Show me"}</span>
+            {/* A hidden copy of the longer label keeps the button's width. */}
             <span>Show me</span>
           </button>
         </div>
@@ -104,8 +119,9 @@ export function Game({ payload }: WidgetProps<{ title: string; levels: Level[] }
 }
 
 function describeControls(moves: Move[]) {
-  const actions = Object.entries(NODE_ACTIONS).flatMap(([kind, action]) =>
-    moves.some((move) => move.kind === kind) ? action : [],
-  );
-  return `Click a message to deliver it${actions.length ? `, or a node to ${actions.join(" or ")}` : ""}.`;
+  const actions = Object.entries(NODE_ACTIONS)
+    .filter(([kind]) => moves.some((move) => move.kind === kind))
+    .map(([, action]) => action);
+  if (!actions.length) return "Click a message to deliver it.";
+  return `Click a message to deliver it, or a node to ${actions.join(" or ")}.`;
 }

@@ -1,39 +1,19 @@
-/* The state of a game: the positions that the reader has reached. See hosts/requests.md. */
+/*
+ * The state of a game. Its *path* is the positions that the reader has reached, in order, and the
+ * player's target says which of them is current. Undo moves back along the path, and a move from
+ * there replaces the rest. The demonstration is a whole path, which the player plays.
+ */
 
 import { batch, computed, signal, type Signal } from "@preact/signals";
 import { describeMove, getMoveKey } from "#lab/player/branches.ts";
 import { Player } from "#lab/player/player.ts";
 import { indexScene } from "#lab/scene/run.ts";
-import type { Chips, Move, Scene } from "#lab/scene/types.ts";
+import type { Move, Scene } from "#lab/scene/types.ts";
 import type { Tasks } from "#lab/ui/tasks.ts";
+import type { Hint, HintReply, Level, Position } from "./payload.ts";
 
 const SECONDS_PER_MOVE = 0.9;
 const DEMO_REST_SECONDS = 0.9;
-
-export interface Status {
-  at: number;
-  outlook: Chips;
-  score: string[];
-  moves: Move[];
-  remark: string;
-  ending: { title: string; text: string; value: string | null } | null;
-}
-
-interface Position {
-  scene: Scene;
-  status: Status;
-  /** The position after each move, if it was recorded. */
-  next?: Position[];
-  hint?: { move: Move; text: string } | null;
-}
-
-export interface Level {
-  name: string;
-  goal: string;
-  fields: string[][];
-  start: Position;
-  demo: { scene: Scene; statuses: Status[] };
-}
 
 /** Moves are tasks, so each applies to the position that the earlier clicks have led to. */
 export class GameModel {
@@ -49,12 +29,11 @@ export class GameModel {
     getRest: () => DEMO_REST_SECONDS,
   }));
   /** The position that the reader acts on. The picture may still be on its way there. */
-  readonly position = computed(
-    () =>
-      this.path.findLast(({ status }) => status.at <= Math.ceil(this.player.target.value)) ??
-      this.path[0],
-  );
-  readonly hint = signal<Position["hint"]>(null);
+  readonly position = computed(() => {
+    const step = Math.ceil(this.player.target.value);
+    return this.path.findLast(({ status }) => status.at <= step) ?? this.path[0];
+  });
+  readonly hint = signal<Hint | null>(null);
 
   constructor(tasks: Tasks, level: Level) {
     this.tasks = tasks;
@@ -103,19 +82,24 @@ export class GameModel {
   }
   undo() {
     this.stop();
-    this.tasks.enqueue("undo", "undo", () =>
-      this.#goTo(this.path[Math.max(this.path.indexOf(this.position.value) - 1, 0)]),
-    );
+    this.tasks.enqueue("undo", "undo", () => {
+      const index = this.path.indexOf(this.position.value);
+      this.#goTo(this.path[Math.max(index - 1, 0)]);
+    });
   }
   showHint() {
     this.stop();
     this.tasks.run("hint", "give a hint", async (ask) => {
       const position = this.position.value;
-      position.hint ??= (await ask<Position>({ type: "hint", ...locate(position) })).hint;
+      if (!position.hint) {
+        const reply = await ask<HintReply>({ type: "hint", ...locate(position) });
+        position.hint = reply.hint;
+      }
       this.hint.value = position.hint;
     });
   }
 
+  /** Animate the way to a position on the path. A longer way is played faster. */
   #goTo({ status }: Position) {
     const steps = Math.abs(status.at - this.player.target.value);
     this.hint.value = null;
@@ -132,4 +116,5 @@ export class GameModel {
   }
 }
 
+/** Return the fields with which a request names a position. */
 const locate = ({ scene, status }: Position) => ({ run: scene.run, at: status.at });

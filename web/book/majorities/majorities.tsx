@@ -1,4 +1,8 @@
-/* The reader picks two groups of nodes, and sees which nodes are in both. */
+/*
+ * The reader picks two groups of nodes, and sees which nodes are in both. Each group has a row of
+ * toggles, one above the nodes and one below. All the words come from majorities.py, which
+ * describes the payload.
+ */
 
 import { useState } from "preact/hooks";
 import type { Slot } from "#lab/scene/types.ts";
@@ -11,64 +15,111 @@ interface Cluster {
   majority: number;
 }
 
-/** The words for one group. `Side` in majorities.py describes them. */
+type Toggle = [word: string, slot: Slot];
+
+/** The words for one group. */
 interface Side {
   score: string;
   action: string;
   unit: string;
-  toggles: [word: string, slot: Slot][];
+  toggles: [outside: Toggle, onlyHere: Toggle, inBoth: Toggle];
 }
 
-interface Payload {
+type Fill = Slot | "none" | "both";
+type Fills = [neither: Fill, first: Fill, second: Fill, both: Fill];
+
+interface Verdicts {
+  shared: string;
+  full: string;
+  open: string;
+}
+
+interface MajoritiesPayload {
   clusters: Cluster[];
   open: number;
   goal: string;
   sides: Side[];
-  /** A node's color if it is in neither group, the first, the second or both. */
-  fills: string[];
-  /** By whether each group is a majority (0 or 1), and then by how the groups lie. */
-  verdicts: Record<"shared" | "full" | "open", string>[][];
+  fills: Fills;
+  /** By whether the first group is a majority (0 or 1), and then the second. */
+  verdicts: Verdicts[][];
 }
 
-/** Return the members of each group at first. The first group starts out as a majority. */
-const createGroups = ({ names, majority }: Cluster): string[][] => [names.slice(0, majority), []];
+/** The names of the members of each side. */
+type Groups = string[][];
 
-export function Majorities({ payload }: WidgetProps<Payload>) {
-  const { clusters, sides, fills, verdicts } = payload;
+/** The first group starts out as a majority, and the second is empty. */
+const createGroups = ({ names, majority }: Cluster): Groups => [names.slice(0, majority), []];
+
+function getToggle({ toggles }: Side, isMember: boolean, isShared: boolean) {
+  const [outside, onlyHere, inBoth] = toggles;
+  if (isShared) return inBoth;
+  return isMember ? onlyHere : outside;
+}
+
+function getFill([neither, first, second, both]: Fills, groups: Groups, name: string) {
+  const [isInFirst, isInSecond] = groups.map((group) => group.includes(name));
+  if (isInFirst && isInSecond) return both;
+  if (isInFirst) return first;
+  if (isInSecond) return second;
+  return neither;
+}
+
+function listShared({ names }: Cluster, groups: Groups) {
+  return names.filter((name) => groups.every((group) => group.includes(name)));
+}
+
+/** Pick the sentence that fits the groups, and fill in its blanks. */
+function describeGroups(payload: MajoritiesPayload, cluster: Cluster, groups: Groups) {
+  const [first, second] = groups.map((group) => (group.length >= cluster.majority ? 1 : 0));
+  const verdicts = payload.verdicts[first][second];
+  const shared = listShared(cluster, groups);
+  const isFull = cluster.names.every((name) => groups.some((group) => group.includes(name)));
+
+  let sentence = verdicts.open;
+  if (shared.length) sentence = verdicts.shared.replace("{shared}", joinWords(shared));
+  else if (isFull) sentence = verdicts.full;
+  return sentence.replace(/{(\d)}/g, (_, side) => {
+    const missing = cluster.majority - groups[side].length;
+    return pluralize(missing, `more ${payload.sides[side].unit}`);
+  });
+}
+
+export function Majorities({ payload }: WidgetProps<MajoritiesPayload>) {
+  const { clusters, sides, fills } = payload;
   const [cluster, setCluster] = useState(clusters[payload.open]);
   const [groups, setGroups] = useState(createGroups(cluster));
   const { names, majority } = cluster;
-  const has = (side: number, name: string) => Number(groups[side].includes(name));
-  const shared = names.filter((name) => has(0, name) && has(1, name));
+  const shared = listShared(cluster, groups);
 
   function open(next: Cluster) {
     setCluster(next);
     setGroups(createGroups(next));
   }
   function toggle(side: number, name: string) {
-    const group = names.filter((other) => groups[side].includes(other) !== (other === name));
-    setGroups(groups.with(side, group));
+    const group = groups[side];
+    const without = group.filter((other) => other !== name);
+    setGroups(groups.with(side, group.includes(name) ? without : [...group, name]));
   }
 
-  const [first, second] = groups.map(({ length }) => Number(length >= majority));
-  const isFull = names.every((name) => has(0, name) || has(1, name));
-  const verdict = verdicts[first][second][shared.length ? "shared" : isFull ? "full" : "open"]
-    .replace("{shared}", joinWords(shared))
-    .replace(/{(\d)}/g, (_, i) => pluralize(majority - groups[i].length, `more ${sides[i].unit}`));
-  const scores = sides.map(({ toggles, score }, i) => (
-    <div class="cl-score" data-slot={toggles[0][1]}>
-      <b>{`${groups[i].length} ${score}`}</b>
-      {groups[i].length < majority ? `(needs ${majority})` : "(a majority)"}
-    </div>
-  ));
-  const rows = sides.map(({ action, toggles }, i) =>
+  const [firstScore, secondScore] = sides.map((side, i) => {
+    const [outside] = side.toggles;
+    const [, slot] = outside;
+    return (
+      <div class="cl-score" data-slot={slot}>
+        <b>{`${groups[i].length} ${side.score}`}</b>
+        {groups[i].length < majority ? `(needs ${majority})` : "(a majority)"}
+      </div>
+    );
+  });
+  const [firstToggles, secondToggles] = sides.map((side, i) =>
     names.map((name) => {
-      const [word, slot] = toggles[shared.includes(name) ? 2 : has(i, name)];
+      const isMember = groups[i].includes(name);
+      const [word, slot] = getToggle(side, isMember, shared.includes(name));
       return (
         <button
           data-slot={slot}
-          aria-label={`${name} ${action}`}
-          aria-pressed={!!has(i, name)}
+          aria-label={`${name} ${side.action}`}
+          aria-pressed={isMember}
           onClick={() => toggle(i, name)}
         >
           <span>{word}</span>
@@ -91,18 +142,18 @@ export function Majorities({ payload }: WidgetProps<Payload>) {
     </div>
   );
   return (
-    <Puzzle goal={payload.goal} variants={sizes} status={verdict}>
-      {scores[0]}
+    <Puzzle goal={payload.goal} variants={sizes} status={describeGroups(payload, cluster, groups)}>
+      {firstScore}
       <div class="cl-voters">
-        <div>{rows[0]}</div>
+        <div>{firstToggles}</div>
         <div>
           {names.map((name) => (
-            <span data-slot={fills[has(0, name) + 2 * has(1, name)]}>{name}</span>
+            <span data-slot={getFill(fills, groups, name)}>{name}</span>
           ))}
         </div>
-        <div>{rows[1]}</div>
+        <div>{secondToggles}</div>
       </div>
-      {scores[1]}
+      {secondScore}
     </Puzzle>
   );
 }

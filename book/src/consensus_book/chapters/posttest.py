@@ -1,4 +1,7 @@
-"""The final quiz, which applies ten ideas from the chapters to new situations."""
+"""The final quiz, which applies ten ideas from the chapters to new situations.
+
+Each `QuizQuestion` gives its ID, the idea, the page that teaches it, the prompt, the choices and an explanation.
+"""
 
 from consensus_book.questions.question import QuizChoice, QuizQuestion
 

@@ -1,29 +1,47 @@
 """Show the book's captions only on the runs that they were written for.
 
-``narration.json`` holds the words of every figure in the book, under a digest of its runs and their code.
-``make notebooks`` writes it. It deletes the file before it runs a notebook, so that an author's captions count as new.
+A reader who edits a chapter's code and runs it again gets other runs, of which the book's captions would be false. So
+``narration.json`` holds the words of every figure in the book, under a `digest` of its runs and their code. Words that
+are in that file are *printed*, and `ChapterFigure` drops them from a figure that they don't belong to.
+
+``make notebooks`` writes the file, from the metadata of each figure's output. It deletes the file before it runs a
+notebook, so that an author's captions count as new.
 """
 
-import ast
 import json
-import linecache
-import re
-from collections.abc import Iterable, Iterator, Mapping
+from collections.abc import Iterator, Mapping
 from copy import deepcopy
 from functools import cache
-from hashlib import sha256
 from pathlib import Path
-from types import FunctionType
-from typing import Any
+from typing import Any, NamedTuple, TypedDict
 
+from consensus_book.printed.digest import compute_digest
 from consensus_lab import Run
-from consensus_lab.model.text import stable_repr
 from consensus_lab.widgets import Figure
+from consensus_lab.widgets.payloads import FigurePayload, KeyMoment, get_main_scene
 
 NARRATION_FILE = Path(__file__).with_suffix(".json")
 METADATA_KEY = "narration"  # of a figure's output, from which ``make notebooks`` copies its entry
 RUN_CHANGED = "The run or its code has changed, so automatic captions replace the book's."
 MOMENT_MOVED = "A moment has moved to another step, so an automatic caption replaces the book's."
+
+Runs = Run | Mapping[str, Run]
+Options = dict[str, Any]  # the keyword arguments of a `Figure`, which it hasn't validated yet
+
+
+class PlacedCaption(NamedTuple):
+    """A caption, and where a figure shows it. In the file, this is ``[text, branch, *steps]``."""
+
+    text: str
+    branch: int
+    steps: list[int]  # in each of the runs that play side by side
+
+
+class Narration(TypedDict):
+    """The words of the figures that have one digest, as the file stores them."""
+
+    labels: list[str]  # titles, roles and phases
+    moments: list[list[Any]]  # see `PlacedCaption`
 
 
 class ChapterFigure(Figure):
@@ -41,120 +59,157 @@ class ChapterFigure(Figure):
         Passed to `consensus_lab.widgets.Figure`.
     """
 
-    def __init__(self, runs: Run | Mapping[str, Run], title: str = "", **options: Any) -> None:
+    def __init__(self, runs: Runs, title: str = "", **options: Any) -> None:
         captions = {_get_caption(moment) for moment in options.get("moments", ())}
-        self._digest = _compute_digest([*_list_runs(runs), *_list_forks(options)]) if captions else ""
-        own = _read_narration().get(self._digest, {}).get("moments", [])
-        if any(_is_printed(caption) for caption in captions - {caption for caption, *_ in own}):
-            runs, title, options = _drop_narration(runs, title, options)
+        self._digest = ""
+        if captions:
+            forks = [fork for fork, _ in options.get("branches", ())]
+            self._digest = compute_digest(_list_runs(runs) + [fork for fork in forks if isinstance(fork, Run)])
+        expected = _list_printed_captions(self._digest)
+        unexpected = captions - {caption.text for caption in expected}
+        if any(_is_printed(caption) for caption in unexpected):
+            options = _drop_printed_options(options, _list_runs(runs))
+            runs = _drop_printed_titles(runs)
+            title = "" if _is_printed(title) else title
         super().__init__(runs, title, **options)
-        self._drop_moved_captions(own)
+        self._drop_moved_captions(expected)
 
-    def _drop_moved_captions(self, own: list[list[Any]]) -> None:
+    def _drop_moved_captions(self, expected: list[PlacedCaption]) -> None:
         """Blank each of the book's captions that is now on another step or branch of the same runs."""
-        payload, captions = self.payload | {"moments": deepcopy(self.payload["moments"])}, {row[0] for row in own}
-        moved = [sides for row, sides in _iter_moments(payload) if row[0] in captions and row not in own]
-        for moment in (moment for sides in moved for moment in sides):
+        payload = self.payload.copy()
+        payload["moments"] = deepcopy(payload["moments"])
+        expected_texts = {caption.text for caption in expected}
+        moved: list[KeyMoment] = []
+        for caption, moments in _iter_captions(payload):
+            if caption.text in expected_texts and caption not in expected:
+                moved += moments
+        if not moved:
+            return
+        for moment in moved:
             moment["text"] = ""
-            moment.get("focus", {}).pop("tags", None)
-        if moved:
-            self.payload = payload | {"about": MOMENT_MOVED}
+            if "focus" in moment:
+                moment["focus"].pop("tags", None)
+        payload["about"] = MOMENT_MOVED
+        self.payload = payload
 
     def _repr_mimebundle_(self, **options: Any) -> tuple[dict[str, Any], dict[str, Any]]:
         data, metadata = super()._repr_mimebundle_(**options)
-        payload: dict[str, Any] = self.payload
-        entries = payload["entries"]
-        phases = [label for entry in entries for *_, label in entry["seeds"][0][0].get("phases", ())]
-        labels = [*(entry["title"] for entry in entries), *payload["roles"], *phases]
-        words = {
-            "labels": [*filter(None, dict.fromkeys(labels))],
-            "moments": [row for row, _ in _iter_moments(payload)],
-        }
-        return data, metadata | ({METADATA_KEY: {self._digest: words}} if self._digest else {})
+        if self._digest:
+            metadata = metadata | {METADATA_KEY: {self._digest: _collect_narration(self.payload)}}
+        return data, metadata
 
 
-def _iter_moments(payload: dict[str, Any]) -> Iterator[tuple[list[Any], tuple[dict[str, Any], ...]]]:
-    """Yield [caption, branch, step in each run] for each moment, along with the moment of each run."""
-    for branch, narrations in enumerate(zip(*payload["moments"])):
-        for sides in zip(*narrations):
-            yield [sides[0]["text"], branch, *(moment["k"] for moment in sides)], sides
+# The words of a figure
+
+
+def _collect_narration(payload: FigurePayload) -> Narration:
+    labels = [entry["title"] for entry in payload["entries"]] + payload["roles"]
+    for entry in payload["entries"]:
+        labels += [label for _first, _last, label in get_main_scene(entry).get("phases", ())]
+    return {
+        "labels": [label for label in dict.fromkeys(labels) if label],
+        "moments": [[caption.text, caption.branch, *caption.steps] for caption, _ in _iter_captions(payload)],
+    }
+
+
+def _iter_captions(payload: FigurePayload) -> Iterator[tuple[PlacedCaption, tuple[KeyMoment, ...]]]:
+    """Yield each caption of a figure, with its moment in each of the runs that play side by side."""
+    for branch, moments_by_run in enumerate(zip(*payload["moments"])):
+        for moments in zip(*moments_by_run):
+            yield PlacedCaption(moments[0]["text"], branch, [moment["k"] for moment in moments]), moments
+
+
+# The words of the book
 
 
 @cache
-def _read_narration() -> dict[str, dict[str, list[Any]]]:
-    return json.loads(NARRATION_FILE.read_text(encoding="utf-8")) if NARRATION_FILE.exists() else {}
+def _read_narration() -> dict[str, Narration]:
+    if not NARRATION_FILE.exists():
+        return {}
+    return json.loads(NARRATION_FILE.read_text(encoding="utf-8"))
 
 
-def _is_printed(text: object) -> bool:
+def _list_printed_captions(digest: str) -> list[PlacedCaption]:
+    """Return the captions that the book has for the runs with some digest."""
+    narration = _read_narration().get(digest)
+    if narration is None:
+        return []
+    return [PlacedCaption(text, branch, steps) for text, branch, *steps in narration["moments"]]
+
+
+def _is_printed(words: object) -> bool:
     """Return whether a caption, title, role or phase is one of the book's."""
-    entries = _read_narration().values()
-    return any(text in entry["labels"] or any(text == caption for caption, *_ in entry["moments"]) for entry in entries)
+    for narration in _read_narration().values():
+        if words in narration["labels"] or any(words == text for text, *_ in narration["moments"]):
+            return True
+    return False
 
 
-def _drop_narration(runs: Any, title: str, options: dict[str, Any]) -> tuple[Any, str, dict[str, Any]]:
-    """Return a figure's arguments without the book's words, and without the nodes and fields that no longer exist."""
-    systems = [run.system for run in _list_runs(runs) if isinstance(run, Run)]
-    names = systems[0].names if systems else ()
-    known = {name for system in systems for node in system.nodes for name in system.default_fields(node)}
+# The arguments of a figure. Any that are malformed are left for `Figure` to report.
 
-    def filter_fields(fields: Any) -> Any:
-        if isinstance(fields, Mapping):
-            return {name: filter_fields(row) for name, row in fields.items() if name in names}
-        return [name for name in fields if name in known] if isinstance(fields, list) else fields
 
-    moments = [moment for moment in options["moments"] if not _is_printed(_get_caption(moment))]
-    if moments:  # The figure plays from the first moment to the last.
-        start = [] if moments[0][0] in (0, "start") else [(0, "")]
-        moments = [*start, *moments, *([] if moments[-1][0] == "end" else [("end", "")])]
-    if isinstance(runs, Mapping):
-        runs = {f"Run {i}" if _is_printed(name) else name: run for i, (name, run) in enumerate(runs.items(), 1)}
-    changes = {
-        "about": RUN_CHANGED,
-        "moments": moments,
-        "still": 0,
-        "branches": (),
-        "fields": filter_fields(options.get("fields")),
-        "roles": {name: role for name, role in (options.get("roles") or {}).items() if not _is_printed(role)},
-        "phases": [phase for phase in options.get("phases", ()) if not _is_printed(phase[-1])],
-    }
-    return runs, "" if _is_printed(title) else title, options | changes
+def _list_runs(runs: Runs) -> list[Run]:
+    candidates = runs.values() if isinstance(runs, Mapping) else [runs]
+    return [run for run in candidates if isinstance(run, Run)]
 
 
 def _get_caption(moment: object) -> str | None:
-    """Return a moment's caption, or None if it is malformed, which `Figure` reports."""
     match moment:
         case [_, str(caption), *_]:
             return caption
     return None
 
 
-def _list_runs(runs: Any) -> list[Any]:
-    return [*runs.values()] if isinstance(runs, Mapping) else [runs]
+def _drop_printed_titles(runs: Runs) -> Runs:
+    if not isinstance(runs, Mapping):
+        return runs
+    renamed = {}
+    for number, (title, run) in enumerate(runs.items(), 1):
+        renamed[f"Run {number}" if _is_printed(title) else title] = run
+    return renamed
 
 
-def _list_forks(options: dict[str, Any]) -> list[Any]:
-    return [fork for fork, _ in options.get("branches", ())]
+def _drop_printed_options(options: Options, runs: list[Run]) -> Options:
+    """Return a figure's options without the book's words, and without the nodes and fields that no longer exist."""
+    roles = options.get("roles") or {}
+    return options | {
+        "about": RUN_CHANGED,
+        "moments": _drop_printed_moments(options["moments"]),
+        "still": 0,
+        "branches": (),
+        "fields": _drop_unknown_fields(options.get("fields"), runs),
+        "roles": {name: role for name, role in roles.items() if not _is_printed(role)},
+        "phases": [phase for phase in options.get("phases", ()) if not _is_printed(_get_label(phase))],
+    }
 
 
-def _compute_digest(runs: Iterable[object]) -> str:
-    """Hash what happens in some runs, and their code, which can change and leave a run as it was."""
-    parts = [
-        [run.transcript(), stable_repr(dict(run.system.proposals)), *_iter_source_lines(run.system.classes)]
-        for run in runs
-        if isinstance(run, Run)
-    ]
-    return sha256(json.dumps(parts).encode()).hexdigest()[:16]
+def _get_label(phase: tuple[Any, ...]) -> object:
+    *_, label = phase
+    return label
 
 
-def _iter_source_lines(classes: Iterable[type]) -> Iterator[str]:
-    """Yield the lines that define some classes and their parents outside the library, without comments."""
-    for cls in dict.fromkeys(base for protocol in classes for base in protocol.__mro__):
-        method = next((value for value in vars(cls).values() if isinstance(value, FunctionType)), None)
-        if method is None or cls.__module__.startswith("consensus_lab."):
-            continue
-        # `inspect` can't find a class in a notebook, but its methods know their cell.
-        lines = linecache.getlines(method.__code__.co_filename, method.__globals__)
-        for node in ast.walk(ast.parse("".join(lines))):
-            if isinstance(node, ast.ClassDef) and node.name == cls.__name__:
-                definition = lines[node.lineno - 1 : node.end_lineno]
-                yield from filter(None, (re.sub("#.*", "", line).rstrip() for line in definition))
+def _drop_printed_moments(moments: list[Any]) -> list[Any]:
+    """Keep the reader's own moments. A figure plays from its first moment to its last, so add the two ends."""
+    kept = [moment for moment in moments if not _is_printed(_get_caption(moment))]
+    if not kept:
+        return []
+    conditions = [condition for condition, *_ in kept]
+    if conditions[0] not in (0, "start"):
+        kept.insert(0, (0, ""))
+    if conditions[-1] != "end":
+        kept.append(("end", ""))
+    return kept
+
+
+def _drop_unknown_fields(fields: object, runs: list[Run]) -> object:
+    """Filter the option ``fields``, which is a list of field names, or a mapping from node names to such lists."""
+    if isinstance(fields, Mapping):
+        node_names = runs[0].system.names if runs else ()
+        return {node: _drop_unknown_fields(names, runs) for node, names in fields.items() if node in node_names}
+    if not isinstance(fields, list):
+        return fields
+    known = set()
+    for run in runs:
+        for node in run.system.nodes:
+            known.update(run.system.default_fields(node))
+    return [name for name in fields if name in known]

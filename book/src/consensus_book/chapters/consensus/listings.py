@@ -1,4 +1,7 @@
-"""The listings in the consensus chapter."""
+"""The listings in the consensus chapter: what Check verifies about a reader's edit of each, and which edits to suggest.
+
+A case with a ``failure`` is one that the printed code is known to fail, because the chapter is about that flaw.
+"""
 
 from functools import partial
 
@@ -8,7 +11,7 @@ from consensus_lab import Agreement, Validity
 
 CLICKS = (0, "shipped"), (1, "canceled")
 OUTCOMES = can_all_decide("shipped", "canceled")
-_create_case = partial(create_case, proposals=CLICKS, timeouts=None)
+_create_case = partial(create_case, proposals=CLICKS, timeouts=None)  # any number of timeouts
 
 COORDINATOR = Listing(
     name="Coordinator",

@@ -1,14 +1,20 @@
-"""Questions and misconceptions for the consensus chapter."""
+"""The questions in the consensus chapter, which ask the reader to predict what happens.
+
+Each wrong answer names a `Misconception`: a false belief, with a run that refutes it and the moments that narrate that
+run. The functions build those runs. `consensus_book.questions.question` describes the types.
+"""
 
 from consensus_book.chapters.voting import Failover
 from consensus_book.questions.question import Choice, Misconception, Question
 from consensus_lab import Run, Script, System, simulate
 from consensus_lab.protocols import Coordinator
+from consensus_lab.widgets import Moment
 
 A, B, C = range(3)
 CLICKS = {A: "shipped", B: "canceled"}
 COORDINATOR_SYSTEM = System(Coordinator, 3, CLICKS, crashes=1)
-FIELDS, ROLES = {"A": [], "B": [], "C": ["value"]}, {"A": "warehouse", "B": "customer", "C": "coordinator"}
+FIELDS = {"A": [], "B": [], "C": ["value"]}
+ROLES = {"A": "warehouse", "B": "customer", "C": "coordinator"}
 
 
 def _build_split_brain() -> Run:
@@ -18,30 +24,61 @@ def _build_split_brain() -> Run:
 
 
 timeout_proves_death = Misconception(
-    "timeout-proves-death", "A node that doesn’t answer in time has crashed.", _build_split_brain, [
-        ("start", "A asks to ship and B asks to cancel. Both requests are slow to reach C."),
-        ("B decides", "B’s timer fires. It takes over and decides to cancel.", ["B.value", "-> C Initialize"]),
-        ("C decides", "C was slow to answer, but it never crashed. It ships the order that B has already canceled.",
-         ["B.value", "C.value", "A -> C"]),
-    ], fields=FIELDS | {"B": ["value"]}, roles={"A": "client", "B": "backup", "C": "coordinator"}, show=["Agreement"],
-)  # fmt: skip
+    "timeout-proves-death",
+    "A node that doesn’t answer in time has crashed.",
+    make_run=_build_split_brain,
+    moments=[
+        Moment("start", "A asks to ship and B asks to cancel. Both requests are slow to reach C."),
+        Moment(
+            "B decides", "B’s timer fires. It takes over and decides to cancel.", focus=["B.value", "-> C Initialize"]
+        ),
+        Moment(
+            "C decides",
+            "C was slow to answer, but it never crashed. It ships the order that B has already canceled.",
+            focus=["B.value", "C.value", "A -> C"],
+        ),
+    ],
+    fields=FIELDS | {"B": ["value"]},
+    roles={"A": "client", "B": "backup", "C": "coordinator"},
+    show=["Agreement"],
+)
 concurrent_requests_conflict = Misconception(
-    "concurrent-requests-conflict", "Simultaneous requests can get different answers from one coordinator.",
-    lambda: simulate(COORDINATOR_SYSTEM, 1), [
-        ("start", "A asks to ship and B asks to cancel, at almost the same moment."),
-        ("C decides", "C handles one request at a time. It takes A’s, and stores “shipped.”", ["C.value", "A -> C"]),
-        ("B -> C", "By the second request, C already has a value, so it ignores B."),
-        ("end", "C accepted only one of the two requests, so both people see “shipped.”", [*"ABC", "Final"]),
-    ], fields=FIELDS, roles=ROLES,
-)  # fmt: skip
+    "concurrent-requests-conflict",
+    "Simultaneous requests can get different answers from one coordinator.",
+    make_run=lambda: simulate(COORDINATOR_SYSTEM, seed=1),
+    moments=[
+        Moment("start", "A asks to ship and B asks to cancel, at almost the same moment."),
+        Moment(
+            "C decides",
+            "C handles one request at a time. It takes A’s, and stores “shipped.”",
+            focus=["C.value", "A -> C"],
+        ),
+        Moment("B -> C", "By the second request, C already has a value, so it ignores B."),
+        Moment(
+            "end",
+            "C accepted only one of the two requests, so both people see “shipped.”",
+            focus=["A", "B", "C", "Final"],
+        ),
+    ],
+    fields=FIELDS,
+    roles=ROLES,
+)
 first_sent_wins = Misconception(
-    "first-sent-wins", "The request that’s sent first wins.", lambda: simulate(COORDINATOR_SYSTEM, 2), [
-        ("A proposes", "The warehouse clicks first, and A asks C to ship."),
-        ("B proposes", "A millisecond later, B asks C to cancel.", ["B", "Initialize"]),
-        ("C decides", "A sent its request first, but B’s got through the network faster. C cancels the order.",
-         ["C.value", "Initialize"]),
-    ], fields=FIELDS, roles=ROLES,
-)  # fmt: skip
+    "first-sent-wins",
+    "The request that’s sent first wins.",
+    make_run=lambda: simulate(COORDINATOR_SYSTEM, seed=2),
+    moments=[
+        Moment("A proposes", "The warehouse clicks first, and A asks C to ship."),
+        Moment("B proposes", "A millisecond later, B asks C to cancel.", focus=["B", "Initialize"]),
+        Moment(
+            "C decides",
+            "A sent its request first, but B’s got through the network faster. C cancels the order.",
+            focus=["C.value", "Initialize"],
+        ),
+    ],
+    fields=FIELDS,
+    roles=ROLES,
+)
 
 
 QUESTIONS = (
@@ -54,7 +91,7 @@ QUESTIONS = (
             Choice("Each of them may see their own click succeed.", wrong=concurrent_requests_conflict),
             Choice("Both see the result of whichever request arrives first."),
         ),
-        "Either request can reach the coordinator first. It accepts that one and gives everyone the same answer.",
+        why="Either request can reach the coordinator first. It accepts that one and gives everyone the same answer.",
     ),
     Question(
         "nobody-crashes",
@@ -69,7 +106,8 @@ QUESTIONS = (
                 wrong=timeout_proves_death,
             ),
         ),
-        "B can time out while C is still running. Then both act as coordinator, and each accepts the first request it"
+        why="B can time out while C is still running. Then both act as coordinator, and each accepts the first "
+        "request it"
         " sees.",
     ),
 )

@@ -1,4 +1,8 @@
-"""Questions and misconceptions for the FLP chapter."""
+"""The questions in the FLP chapter, which ask the reader to predict what happens.
+
+Each wrong answer names a `Misconception`: a false belief, with a run that refutes it and the moments that narrate that
+run. The functions build those runs. `consensus_book.questions.question` describes the types.
+"""
 
 from consensus_book.questions.question import (
     RED_AND_BLUE,
@@ -11,6 +15,7 @@ from consensus_book.questions.question import (
 from consensus_lab import Run, Script, System, constant, simulate
 from consensus_lab.protocols import MajorityVote, RotatingCoordinator
 from consensus_lab.protocols.voting import Voted, VoteFor
+from consensus_lab.widgets import Moment
 
 __all__ = ["QUESTIONS", "simulate_recovery"]
 
@@ -32,45 +37,79 @@ def simulate_recovery() -> Run:
 
 
 settled_when_decided = Misconception(
-    "settled-when-decided", "The outcome stays open until the first node decides.", build_vote, [
-        (4, "At step 4, either color can still win. It depends on which request reaches C first.",
-         ["C", "-> C VoteFor"]),
-        (5, "At step 5, C casts the second vote for blue. Nobody has decided yet, but red can no longer win.",
-         ["B.vote", "C.vote", "B -> C VoteFor"]),
-    ], fields=["vote"], outcomes=True,
-)  # fmt: skip
+    "settled-when-decided",
+    "The outcome stays open until the first node decides.",
+    make_run=build_vote,
+    moments=[
+        Moment(
+            4,
+            "At step 4, either color can still win. It depends on which request reaches C first.",
+            focus=["C", "-> C VoteFor"],
+        ),
+        Moment(
+            5,
+            "At step 5, C casts the second vote for blue. Nobody has decided yet, but red can no longer win.",
+            focus=["B.vote", "C.vote", "B -> C VoteFor"],
+        ),
+    ],
+    fields=["vote"],
+    outcomes=True,
+)
 early_timeouts_do_damage = Misconception(
-    "early-timeouts-do-damage", "Mistaking a slow node for a crashed one always does lasting damage.",
-    simulate_recovery, [
-        ("C round = 2", "The nodes give up on B, the coordinator of round 1.",
-         ["B: led round 1", "A", "C: leads round 2", "C -> B Estimate"]),
-        ("C round = 3", "They give up on C, the coordinator of round 2.",
-         ["C: led round 2", "A: leads round 3", "A -> C Estimate"]),
-        ("B -> C Estimate", "The network speeds up. The old messages arrive, and are ignored.",
-         ["C.round", "-> C Estimate"]),
-        ("end", "Rounds 1 and 2 timed out, but that did no harm. In round 3, all three nodes decide red.",
-         ["A: leads round 3", "B: round 1 timed out", "C: round 2 timed out"]),
-    ], fields=["round"],
-)  # fmt: skip
-vote_by_step = Illustration(build_vote, [
-    (1, "Step 1: A votes red, and asks the others to do the same.", ["A", "VoteFor"]),
-    (2, "Step 2: B votes blue, and asks the others to do the same.", ["B", "VoteFor blue"]),
-    (3, "Step 3: B’s request reaches A, which has already voted."),
-    (4, "Step 4: B hears that A voted red."),
-    (5, "Step 5: B’s request reaches C, which votes blue."),
-    (6, "Step 6: A’s request reaches C, which has already voted."),
-    (7, "Step 7: B hears that C voted blue, and decides blue."),
-    (8, "Step 8: C hears that B voted blue, and decides blue too."),
-], fields=["vote", "votes"], still=0)  # fmt: skip
+    "early-timeouts-do-damage",
+    "Mistaking a slow node for a crashed one always does lasting damage.",
+    make_run=simulate_recovery,
+    moments=[
+        Moment(
+            "C round = 2",
+            "The nodes give up on B, the coordinator of round 1.",
+            focus=["B: led round 1", "A", "C: leads round 2", "C -> B Estimate"],
+        ),
+        Moment(
+            "C round = 3",
+            "They give up on C, the coordinator of round 2.",
+            focus=["C: led round 2", "A: leads round 3", "A -> C Estimate"],
+        ),
+        Moment(
+            "B -> C Estimate",
+            "The network speeds up. The old messages arrive, and are ignored.",
+            focus=["C.round", "-> C Estimate"],
+        ),
+        Moment(
+            "end",
+            "Rounds 1 and 2 timed out, but that did no harm. In round 3, all three nodes decide red.",
+            focus=["A: leads round 3", "B: round 1 timed out", "C: round 2 timed out"],
+        ),
+    ],
+    fields=["round"],
+)
+vote_by_step = Illustration(
+    make_run=build_vote,
+    moments=[
+        Moment(1, "Step 1: A votes red, and asks the others to do the same.", focus=["A", "VoteFor"]),
+        Moment(2, "Step 2: B votes blue, and asks the others to do the same.", focus=["B", "VoteFor blue"]),
+        Moment(3, "Step 3: B’s request reaches A, which has already voted."),
+        Moment(4, "Step 4: B hears that A voted red."),
+        Moment(5, "Step 5: B’s request reaches C, which votes blue."),
+        Moment(6, "Step 6: A’s request reaches C, which has already voted."),
+        Moment(7, "Step 7: B hears that C voted blue, and decides blue."),
+        Moment(8, "Step 8: C hears that B voted blue, and decides blue too."),
+    ],
+    fields=["vote", "votes"],
+    still=0,
+)
 
 QUESTIONS = (
     PointAndClickQuestion(
         "when-is-it-settled",
         "Three nodes are voting, and at first either color can win. Step through the run, and stop as soon as only "
         "one color can still win.",
-        "step", vote_by_step, (5,), "It's step 5.",
-        "C's vote gives blue two of the three votes. Whatever the network does after that, red can't win.",
-        {None: Choice("", wrong=settled_when_decided)},
+        kind="step",
+        illustration=vote_by_step,
+        correct=(5,),
+        answer="It's step 5.",
+        why="C's vote gives blue two of the three votes. Whatever the network does after that, red can't win.",
+        wrong={None: Choice("", wrong=settled_when_decided)},
     ),
     Question(
         "after-the-slowdown",
@@ -81,7 +120,7 @@ QUESTIONS = (
             Choice("The new rounds fail too, and the nodes stall.", wrong=early_timeouts_do_damage),
             Choice("The next round finishes, and the nodes agree."),
         ),
-        "Nodes ignore requests from rounds they've left, and the timeouts didn't commit anyone to a color. One "
+        why="Nodes ignore requests from rounds they've left, and the timeouts didn't commit anyone to a color. One "
         "round with prompt messages is all they need.",
     ),
-)  # fmt: skip
+)

@@ -1,4 +1,7 @@
-"""The listings in the voting chapter."""
+"""The listings in the voting chapter: what Check verifies about a reader's edit of each, and which edits to suggest.
+
+A case with a ``failure`` is one that the printed code is known to fail, because the chapter is about that flaw.
+"""
 
 from consensus_book.grading.exercise import SAFETY
 from consensus_book.grading.listing import TERMINATION, Listing, Suggestion, can_all_decide, create_case

@@ -1,0 +1,54 @@
+/* The JSON of a game. games/positions.py and chapters/flp/game_widget.py describe the fields. */
+
+import type { Chips, Move, Scene } from "#lab/scene/types.ts";
+
+export interface Ending {
+  title: string;
+  text: string;
+  value: string | null;
+}
+
+/** How a game stands at one step of a scene. */
+export interface Status {
+  at: number;
+  outlook: Chips;
+  score: string[];
+  moves: Move[];
+  remark: string;
+  ending: Ending | null;
+}
+
+export interface Hint {
+  move: Move;
+  text: string;
+}
+
+export interface HintReply {
+  hint: Hint | null;
+}
+
+export interface Position {
+  scene: Scene;
+  status: Status;
+  /** The position after each move, if it was recorded. */
+  next?: Position[];
+  hint?: Hint | null;
+}
+
+export interface Demo {
+  scene: Scene;
+  statuses: Status[];
+}
+
+export interface Level {
+  name: string;
+  goal: string;
+  fields: string[][];
+  start: Position;
+  demo: Demo;
+}
+
+export interface GamePayload {
+  title: string;
+  levels: Level[];
+}
