@@ -107,7 +107,6 @@ QUESTIONS = (
             ),
         ),
         why="B can time out while C is still running. Then both act as coordinator, and each accepts the first "
-        "request it"
-        " sees.",
+        "request it sees.",
     ),
 )

@@ -234,8 +234,7 @@ QUESTIONS = (
             Choice("The votes it has collected."),
         ),
         why="A proposer that loses count can run another ballot. But other nodes rely on an acceptor’s promise and "
-        "vote, "
-        "so both have to survive a restart.",
+        "vote, so both have to survive a restart.",
     ),
     PointAndClickQuestion(
         "which-message",
