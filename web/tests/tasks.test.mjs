@@ -6,7 +6,8 @@ const settle = () => new Promise(setImmediate);
 
 /** Return tasks whose requests wait for the test to reply. */
 function createTasks() {
-  const [requests, finished] = [[], []];
+  const requests = [];
+  const finished = [];
   const tasks = new Tasks(
     ({ type }, { signal }) => new Promise((reply) => requests.push({ type, signal, reply })),
   );

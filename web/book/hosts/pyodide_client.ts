@@ -7,6 +7,7 @@
  */
 
 import { explainFailure } from "#lab/hosts/loader.ts";
+import { createRetryableError } from "#lab/shared/values.ts";
 import type { SendRequest } from "#lab/ui/services.ts";
 import type { RuntimeUrls, WorkerReply, WorkerRequest } from "./worker.ts";
 
@@ -25,9 +26,6 @@ interface PendingRequest {
   reject(reason: Error | Promise<Error>): void;
   progress?(text: string | null): void;
 }
-
-const createRetryableError = (message: string) =>
-  Object.assign(new Error(message), { again: true });
 
 /** The first request opens a worker. */
 export class PyodideClient {
@@ -49,7 +47,8 @@ export class PyodideClient {
     new Promise<any>((resolve, reject) => {
       if (location.protocol === "file:") throw new Error(ERRORS.file);
       if (signal?.aborted) throw new Error("Canceled.");
-      const message = { id: ++this.#lastId, text: JSON.stringify(data), source };
+      this.#lastId++;
+      const message = { id: this.#lastId, text: JSON.stringify(data), source };
       this.#pending.set(message.id, {
         message,
         resolve,
@@ -63,11 +62,19 @@ export class PyodideClient {
     });
 
   #start() {
-    const worker = (this.#worker = this.#openWorker());
-    worker.onmessage = ({ data }) => worker === this.#worker && this.#onReply(data);
-    worker.onerror = () => worker === this.#worker && this.#failToLoad();
-    worker.onmessageerror = () =>
-      worker === this.#worker && this.#rejectAll(createRetryableError(ERRORS.crashed));
+    const worker = this.#openWorker();
+    this.#worker = worker;
+    // A worker that has been replaced may still have events on their way.
+    const isCurrent = () => worker === this.#worker;
+    worker.onmessage = ({ data }) => {
+      if (isCurrent()) this.#onReply(data);
+    };
+    worker.onerror = () => {
+      if (isCurrent()) this.#failToLoad();
+    };
+    worker.onmessageerror = () => {
+      if (isCurrent()) this.#rejectAll(createRetryableError(ERRORS.crashed));
+    };
     const giveUp = () => this.#rejectAll(createRetryableError(ERRORS.startupTimeout));
     this.#timer = setTimeout(giveUp, STARTUP_TIMEOUT_MS);
     worker.postMessage(this.#urls);
@@ -121,7 +128,9 @@ export class PyodideClient {
     } else if ("crashed" in reply) {
       console.info(reply.crashed);
       this.#abort(reply.id, ERRORS.crashed);
-    } else this.#resolve(reply.id, reply.text);
+    } else {
+      this.#resolve(reply.id, reply.text);
+    }
   }
 
   #resolve(id: number, text: string) {

@@ -8,6 +8,8 @@ import type { RuntimeUrls } from "./worker.ts";
 /** The bundled worker.ts, which web/scripts/bundle.mjs substitutes. */
 declare const WORKER_SOURCE: string;
 
+const WARM_UP_STEPS = [0, 4, 8];
+
 /** Return a function that sends a request to Python. The first call starts the worker. */
 export function connect(urls: RuntimeUrls) {
   // A worker from a Blob URL inherits the page's Content-Security-Policy.
@@ -20,9 +22,11 @@ export function connect(urls: RuntimeUrls) {
  * memoizes its handlers.
  */
 export async function warmUp(request: SendRequest, { entries, source }: Partial<StagePayload>) {
-  const { run, steps = [] } = entries?.[0].seeds[0][0] ?? {};
+  const [branches] = entries?.[0].seeds ?? [];
+  const [original] = branches ?? [];
+  const { run, steps = [] } = original ?? {};
   try {
-    for (const at of [0, 4, 8])
+    for (const at of WARM_UP_STEPS)
       await request({ type: "extend", run, at, event: steps[at] }, { source });
   } catch {
     // The next real request will report the error.

@@ -58,10 +58,10 @@ function isolate() {
 
 async function load({ pyodide, wheel, memory }: RuntimeUrls) {
   post({ progress: "Loading Python" });
+  // Start both downloads at once. A failure is handled where each is awaited.
   const wheelBytes = fetchBytes(wheel);
-  wheelBytes.catch(() => {}); // awaited below
   const snapshot = fetchSnapshot(memory);
-  snapshot.catch(() => {});
+  for (const download of [wheelBytes, snapshot]) download.catch(() => {});
   const { loadPyodide } = await import(`${pyodide}pyodide.mjs`);
   const options = { indexURL: pyodide };
   const { runPython, unpackArchive } = await loadPyodide({
@@ -105,4 +105,7 @@ async function handleRequest({ id, text, source }: WorkerRequest) {
 }
 
 isolate();
-addEventListener("message", ({ data }) => (data.pyodide ? start(data) : handleRequest(data)));
+addEventListener("message", ({ data }) => {
+  if (data.pyodide) start(data);
+  else handleRequest(data);
+});

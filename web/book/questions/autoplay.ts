@@ -8,11 +8,14 @@ import type { ElementRef } from "#lab/ui/hooks.ts";
 function listFollowing(question: Element) {
   const parts: Element[] = [];
   let part = question.closest(".cell, .jp-Cell")?.nextElementSibling;
-  for (; part; part = part.nextElementSibling) {
+  while (part) {
     const heading = part.querySelector(":is(h2, h3, h4):not(.cl-stage *)");
-    const siblings = [...(heading?.parentElement!.children ?? [])];
-    if (heading) return [...parts, ...siblings.slice(0, siblings.indexOf(heading))];
+    if (heading) {
+      const siblings = [...heading.parentElement!.children];
+      return [...parts, ...siblings.slice(0, siblings.indexOf(heading))];
+    }
     parts.push(part);
+    part = part.nextElementSibling;
   }
   return parts;
 }

@@ -28,7 +28,8 @@ export interface ChoicesProps {
 export const Choices = ({ choices, guess, isGraded, expanded, onChoose }: ChoicesProps) => (
   <ul class="cl-choices">
     {choices.map(({ text, correct }, i) => {
-      const status = isGraded ? (correct ? "correct" : "wrong") : undefined;
+      const grade = correct ? "correct" : "wrong";
+      const status = isGraded ? grade : undefined;
       const isExpandable = status === "wrong";
       return (
         <li>

@@ -7,10 +7,13 @@ import { useUnpacked } from "#lab/ui/hooks.ts";
 import { getFeedback } from "./choices.tsx";
 import type { Grade, PredictPayload } from "./payload.ts";
 
+/** Grade an answer, which is the index of a choice, the ID of a message or a step. */
 export function grade({ choices, selection }: PredictPayload, answer: number): Grade {
   if (selection?.correct.includes(answer)) return { correct: true };
+  if (choices?.[answer]) return choices[answer];
   const wrong = new Map(selection?.wrong);
-  return choices?.[answer] ?? wrong.get(answer) ?? wrong.get(null) ?? { correct: false };
+  const anyOtherAnswer = wrong.get(null);
+  return wrong.get(answer) ?? anyOtherAnswer ?? { correct: false };
 }
 
 interface FeedbackProps {

@@ -19,7 +19,7 @@ export function Predict({ payload }: WidgetProps<PredictPayload>) {
   const result = useRef<HTMLDivElement>(null);
   const afterRender = useAfterRender();
   const [guess, setGuess] = useState<number | null>(() => store.read()[name]?.answer ?? null);
-  const [expanded, setExpanded] = useState(guess);
+  const [expanded, setExpanded] = useState(guess); // the answer whose refutation is open
   const isAnswered = guess !== null;
   useAutoplayHold(box, isAnswered);
 
@@ -42,7 +42,11 @@ export function Predict({ payload }: WidgetProps<PredictPayload>) {
     save(null);
     afterRender(() => box.current?.querySelector("button")?.focus(NO_SCROLL));
   }
-  const onChoose = isAnswered ? (i: number) => setExpanded(expanded === i ? null : i) : submit;
+  /** The first click answers. Later ones open or close the refutation of a wrong choice. */
+  function onChoose(choice: number) {
+    if (!isAnswered) submit(choice);
+    else setExpanded(expanded === choice ? null : choice);
+  }
 
   return (
     <section ref={box} class="cl-question" aria-label="Predict">

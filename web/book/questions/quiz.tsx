@@ -9,13 +9,14 @@ import { Intro, Prompt, Series } from "./series.tsx";
 
 const TITLE = "Final quiz";
 const DONT_KNOW = { text: "I don’t know.", correct: false };
+const INTRO = -1; // The other screens are a question's index, and then the results.
 const store = openAnswerStore("quiz");
 
 export function Quiz({ payload: { questions } }: WidgetProps<{ questions: QuizQuestion[] }>) {
   const count = questions.length;
   const [answers, setAnswers] = useState(store.read);
-  const unanswered = questions.findIndex(({ name }) => !(name in answers));
-  const [index, setIndex] = useState(unanswered < 0 ? count : -1);
+  const firstUnanswered = questions.findIndex(({ name }) => !(name in answers));
+  const [index, setIndex] = useState(firstUnanswered < 0 ? count : INTRO);
   const question = questions[index];
   const choices = question && [...question.choices, DONT_KNOW];
   const guess = answers[question?.name]?.answer ?? null;
@@ -32,17 +33,17 @@ export function Quiz({ payload: { questions } }: WidgetProps<{ questions: QuizQu
   }
   function deleteAnswers() {
     save({});
-    setIndex(-1);
+    setIndex(INTRO);
   }
 
   return (
     <Series title={TITLE} screen={`${index}`} announcement={summary}>
-      {index < 0 && (
+      {index === INTRO && (
         <Intro
           title={TITLE}
           text={`${count} questions, with answers at the end.`}
           label={Object.keys(answers).length ? "Continue" : "Begin"}
-          onAsk={() => setIndex(unanswered)}
+          onAsk={() => setIndex(firstUnanswered)}
         />
       )}
       {question && <Prompt {...{ questions, index, choices, guess }} onChoose={choose} />}

@@ -10,6 +10,7 @@ import { PillButton } from "./choices.tsx";
 import { grade } from "./feedback.tsx";
 import type { PredictPayload, Selection } from "./payload.ts";
 
+const OWN_FIGURE = ""; // The other packed figures are named for the beliefs that they refute.
 const HINTS = {
   msg: "Click a message in the figure.",
   step: "Go to the step with the arrows or the slider.",
@@ -24,9 +25,12 @@ interface SelectionFieldProps {
 
 export function SelectionField({ payload, selection, guess, onAnswer }: SelectionFieldProps) {
   const { kind } = selection;
-  const figure = useUnpacked<Record<string, FigurePayload>>(payload.packed)?.[""];
-  const scene = figure?.entries[0].seeds[0][0];
+  const figure = useUnpacked<Record<string, FigurePayload>>(payload.packed)?.[OWN_FIGURE];
+  const scene = figure && getScene(figure);
   const step = useRef(0);
+  function onStep(k: number) {
+    step.current = k;
+  }
   const isRefuted = guess !== null && !!grade(payload, guess).wrong;
   const picked = guess !== null && kind === "msg" ? { msg: guess } : undefined;
 
@@ -40,12 +44,7 @@ export function SelectionField({ payload, selection, guess, onAnswer }: Selectio
         <p class="cl-selection">{HINTS[kind]}</p>
         <div class="cl-stage">
           {figure && (
-            <Figure
-              payload={figure}
-              selected={picked}
-              onSelect={onSelect}
-              onStep={(k) => (step.current = k)}
-            />
+            <Figure payload={figure} selected={picked} onSelect={onSelect} onStep={onStep} />
           )}
         </div>
       </div>
@@ -63,6 +62,12 @@ export function SelectionField({ payload, selection, guess, onAnswer }: Selectio
       </div>
     </>
   );
+}
+
+/** Return the figure's only run. */
+function getScene({ entries: [entry] }: FigurePayload) {
+  const [[scene]] = entry.seeds;
+  return scene;
 }
 
 function describe({ names, messages }: Scene, kind: Selection["kind"], answer: number) {

@@ -1,4 +1,4 @@
-/* The parts of a series of questions, which are shown one at a time. */
+/* The screens of the quiz, which shows its questions one at a time, and the frame around them. */
 
 import type { ComponentChildren } from "preact";
 import { useLayoutEffect, useRef } from "preact/hooks";

@@ -61,7 +61,9 @@ async function hasKernel(model: Model) {
 /** Call a function when the kernel restarts or stops. Return a function that stops watching. */
 function watchKernel(model: Model, onLost: () => void) {
   const statusChanged = model.widget_manager?.kernel?.statusChanged;
-  const slot: StatusSlot = (_, status) => void (/restarting|dead/.test(status) && onLost());
+  const slot: StatusSlot = (_, status) => {
+    if (/restarting|dead/.test(status)) onLost();
+  };
   statusChanged?.connect(slot);
   return () => statusChanged?.disconnect(slot);
 }
@@ -90,7 +92,8 @@ function sendRequest(model: Model, message: object): Promise<any> {
     }
     const unwatch = watchKernel(model, () => finish({ error: KERNEL_LOST }));
     model.on("msg:custom", onMessage);
-    if (!send(model, { id, request: JSON.stringify(message) })) finish({ error: KERNEL_LOST });
+    const wasSent = send(model, { id, request: JSON.stringify(message) });
+    if (!wasSent) finish({ error: KERNEL_LOST });
   });
 }
 
@@ -99,14 +102,17 @@ async function fetchBundle(model: Model, name: string) {
   const { module, error } = await sendRequest(model, { type: "module", name });
   if (error) throw new Error(error);
   const blob = new Blob([module, "export default consensusLab;"], { type: "text/javascript" });
-  return (await import(URL.createObjectURL(blob))).default[name];
+  const { default: bundles } = await import(URL.createObjectURL(blob));
+  return bundles[name];
 }
 
 /** Return the anywidget front end for a line that appears when the kernel is lost. */
 export function createStatus() {
   function render({ model, el }: { model: Model; el: HTMLElement }) {
     el.role = "status";
-    return watchKernel(model, () => (el.textContent = KERNEL_LOST));
+    return watchKernel(model, () => {
+      el.textContent = KERNEL_LOST;
+    });
   }
   return { initialize, render };
 }
@@ -116,7 +122,10 @@ export function createWidget({ mount }: { mount: Mount }, kind: string) {
   async function render({ model, el }: { model: Model; el: HTMLElement }) {
     await loadFonts();
     const bundles: Record<string, Promise<unknown>> = {};
-    const load = (name: string) => (bundles[name] ??= fetchBundle(model, name));
+    function load(name: string) {
+      bundles[name] ??= fetchBundle(model, name);
+      return bundles[name];
+    }
     let request: SendRequest | null = (data) => sendRequest(model, data);
     let widget: Mounted | undefined;
     let shownStep: number | undefined;

@@ -3,13 +3,14 @@
  * at once would block a phone for half a minute.
  */
 
+const MAX_PAINT_WAIT_MS = 200;
 const MOUNT_MARGIN = "100% 0px 200%"; // above and below the viewport
 
 /** Wait for the next paint. The timeout covers background tabs, which don't paint. */
 export const waitForPaint = () =>
   new Promise((resolve) => {
     requestAnimationFrame(() => setTimeout(resolve));
-    setTimeout(resolve, 200);
+    setTimeout(resolve, MAX_PAINT_WAIT_MS);
   });
 
 /** Return a widget's notebook cell, which has a size even if the widget is collapsed. */
@@ -25,7 +26,8 @@ export async function keepScrollPosition<T>(element: HTMLElement, render: () => 
   if (!scrollY) return render(); // Nothing is above the viewport, so don't force a layout.
   // Both resolve in one frame, so the reader can't scroll in between, and Preact's updates, which
   // are microtasks, finish in between.
-  const [before, after] = [0, 1].map(() => new Promise(requestAnimationFrame));
+  const before = new Promise(requestAnimationFrame);
+  const after = new Promise(requestAnimationFrame);
   await before;
   const cell = getCell(element);
   const { bottom } = cell.getBoundingClientRect();
@@ -41,7 +43,7 @@ export async function mountLazily(
   elements: HTMLElement[],
   mount: (element: HTMLElement) => Promise<unknown>,
 ) {
-  const cells = new Set(elements.map(getCell));
+  const unmounted = new Set(elements.map(getCell));
   const nearby = new Set<Element>();
   let isMounting = false;
 
@@ -53,7 +55,7 @@ export async function mountLazily(
         (a, b) => getDistanceToViewport(a) - getDistanceToViewport(b),
       );
       nearby.delete(cell);
-      cells.delete(cell);
+      unmounted.delete(cell);
       for (const element of elements.filter((element) => getCell(element) === cell)) {
         await mount(element);
         await waitForPaint(); // one widget per frame
@@ -62,12 +64,17 @@ export async function mountLazily(
     isMounting = false;
   }
   async function onIntersect(entries: IntersectionObserverEntry[]) {
-    for (const { target, isIntersecting } of entries)
-      nearby[isIntersecting && cells.has(target) ? "add" : "delete"](target);
+    for (const { target, isIntersecting } of entries) {
+      if (isIntersecting && unmounted.has(target)) nearby.add(target);
+      else nearby.delete(target);
+    }
     await mountNearby();
   }
 
-  for (const cell of cells) if (cell.clientHeight && !getDistanceToViewport(cell)) nearby.add(cell);
+  for (const cell of unmounted) {
+    const isInView = cell.clientHeight > 0 && getDistanceToViewport(cell) === 0;
+    if (isInView) nearby.add(cell);
+  }
   await mountNearby();
   const observer = new IntersectionObserver(onIntersect, { rootMargin: MOUNT_MARGIN });
   for (const element of elements) observer.observe(getCell(element));

@@ -24,7 +24,8 @@ export function createLinks(
   const getAddress = (element: HTMLElement) => ({
     key: `${location.pathname} ${listWidgets().indexOf(element)}`,
     async createLink(query: URLSearchParams) {
-      const nth = (await findWidgets(query.get("run"))).indexOf(element) + 1;
+      const candidates = await findWidgets(query.get("run"));
+      const nth = candidates.indexOf(element) + 1;
       const fragment = new URLSearchParams(query);
       if (nth > 1) fragment.set("nth", `${nth}`);
       return new URL(`#${fragment}`, location.href).href;
@@ -36,7 +37,9 @@ export function createLinks(
     const query = new URLSearchParams(location.hash.slice(1));
     const id = query.get("run") ?? query.get("edit");
     if (!id) return;
-    const element = (await findWidgets(id))[(Number(query.get("nth")) || 1) - 1];
+    const candidates = await findWidgets(id);
+    const nth = Number(query.get("nth")) || 1;
+    const element = candidates[nth - 1];
     if (!element) return;
     const widget = await mount(element);
     element.scrollIntoView({ block: "start" });

@@ -1,5 +1,7 @@
 /* Loads bundles as classic scripts, which unlike modules also work on file:// pages. */
 
+import { createRetryableError } from "../shared/values.ts";
+
 /** The exports of the bundles that have run, by name. */
 declare const consensusLab: Record<string, unknown>;
 
@@ -13,7 +15,8 @@ export function createLoader(getUrl: (name: string) => string) {
     const script = document.createElement("script");
     script.src = getUrl(name);
     await new Promise((resolve) => {
-      script.onload = script.onerror = resolve;
+      script.onload = resolve;
+      script.onerror = resolve;
       document.head.append(script);
     });
     script.remove();
@@ -35,5 +38,5 @@ export async function explainFailure(subject: string, url: string) {
   const response = await fetch(url, { method: "HEAD", cache: "no-store" }).catch(() => null);
   if (response?.status === 404) return new Error(STALE);
   const message = `${subject} could not be loaded. Check your connection and try again.`;
-  return Object.assign(new Error(message), { again: true });
+  return createRetryableError(message);
 }

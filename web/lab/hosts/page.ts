@@ -1,6 +1,13 @@
-/* The host for static pages. It mounts each widget's element, and sends its requests to Pyodide. */
+/*
+ * The host for static pages, such as the built book. A host mounts widgets and connects them to
+ * Python; kernel.ts is the one for notebooks.
+ *
+ * Python writes each widget as an element with a `data-widget` attribute, which holds its payload
+ * in a script and a static picture as a fallback. `start` mounts them as they come near the
+ * viewport. Their requests go to Pyodide, which is loaded when the reader first uses a widget.
+ */
 
-import { getErrorMessage } from "../shared/values.ts";
+import { getErrorMessage, isRetryable } from "../shared/values.ts";
 import { loadFonts } from "../shared/text.ts";
 import { unpack } from "../shared/unpack.ts";
 import type { SendRequest, Services } from "../ui/services.ts";
@@ -24,11 +31,14 @@ interface Site {
 const payloads = new WeakMap<HTMLElement, Promise<any>>();
 
 function getPayload(element: HTMLElement) {
-  // Sphinx highlights search terms even inside a script, and `text` would leave those out.
-  const read = async ({ type, textContent }: HTMLScriptElement) =>
-    type === "application/json" ? JSON.parse(textContent!) : unpack(textContent!);
-  if (!payloads.has(element)) payloads.set(element, read(element.querySelector("script")!));
+  if (!payloads.has(element)) payloads.set(element, readPayload(element.querySelector("script")!));
   return payloads.get(element)!;
+}
+
+async function readPayload(script: HTMLScriptElement) {
+  // Sphinx highlights search terms even inside a script, and `text` would leave those out.
+  const text = script.textContent!;
+  return script.type === "application/json" ? JSON.parse(text) : unpack(text);
 }
 
 const waitForEvent = (name: string) =>
@@ -49,7 +59,11 @@ function createServices({ scripts = {}, python }: Site) {
   function findEditor(classes: string[]) {
     const listings = document.querySelector<HTMLMetaElement>("meta[name=listings]")?.content;
     const name = listings?.split(" ").find((name) => classes.includes(name));
-    return name ? async () => (await load("book")).openEditor(name, services) : undefined;
+    if (!name) return;
+    return async () => {
+      const { openEditor } = await load("book");
+      return openEditor(name, services);
+    };
   }
   let isPreloaded = false;
   function preload() {
@@ -71,9 +85,12 @@ function warmUp({ request, load }: Services) {
   const { connection } = navigator as { connection?: { saveData: boolean } };
   if (!request || location.protocol === "file:" || connection?.saveData) return;
   const figure = listWidgets().find(({ dataset }) => /^(figure|stage)$/.test(dataset.widget!));
-  (window.requestIdleCallback ?? setTimeout)(async () => {
+  const whenIdle = window.requestIdleCallback ?? setTimeout;
+  whenIdle(async () => {
     const python = await load("python").catch(() => null); // The first request will report this.
-    python?.warmUp(request, figure ? await getPayload(figure) : {});
+    if (!python) return;
+    const payload = figure ? await getPayload(figure) : {};
+    python.warmUp(request, payload);
   });
 }
 
@@ -91,15 +108,32 @@ function onFirstUse(callback: () => void) {
 
 /** Say under a widget's static fallback why its bundle didn't load. */
 function showLoadError(element: HTMLElement, error: unknown, retry: () => void) {
-  const note = Object.assign(document.createElement("p"), { className: "cl-load-error" });
+  const note = document.createElement("p");
+  note.className = "cl-load-error";
   note.setAttribute("role", "status");
   note.append(getErrorMessage(error));
-  if ((error as { again?: boolean }).again) {
-    const button = Object.assign(document.createElement("button"), { textContent: "Try again" });
+  if (isRetryable(error)) {
+    const button = document.createElement("button");
+    button.textContent = "Try again";
     button.addEventListener("click", retry);
     note.append(" ", button);
   }
   element.append(note);
+}
+
+/** Make every request carry the code of a widget's own protocols, which Pyodide doesn't have. */
+function addSource(request: SendRequest | null, source?: string): SendRequest | null {
+  if (!request) return null;
+  return (message, options) => request(message, { ...options, source });
+}
+
+/** Print a widget's static fallback instead of the widget. */
+function printFallback(element: HTMLElement, fallback: NodeListOf<Element>) {
+  addEventListener("beforeprint", () => element.append(...fallback));
+  addEventListener("afterprint", () => {
+    const isMounted = element.matches(".cl-stage");
+    if (isMounted) fallback.forEach((part) => part.remove());
+  });
 }
 
 /** Return a function that mounts a widget, unless it is mounted already. */
@@ -122,23 +156,19 @@ function createMounter(
       loadFonts(),
     ]);
     if (!bundle) return;
-    const { request } = services;
     const options: MountOptions = {
       ...services,
-      request: request && ((data, more) => request(data, { ...more, source: payload.source })),
+      request: addSource(services.request, payload.source),
       address: getAddress(element),
     };
-    // Print the static fallback instead of the widget.
-    addEventListener("beforeprint", () => element.append(...fallback));
-    addEventListener("afterprint", () => {
-      if (element.matches(".cl-stage")) fallback.forEach((part) => part.remove());
-    });
+    printFallback(element, fallback);
     const kind = element.dataset.widget!;
     return keepScrollPosition(element, () => bundle.mount(element, kind, payload, options));
   }
   function mount(element: HTMLElement) {
-    const report = (error: unknown) =>
-      void console.error(`The ${element.dataset.widget} failed to start:`, error);
+    function report(error: unknown): undefined {
+      console.error(`The ${element.dataset.widget} failed to start:`, error);
+    }
     if (!widgets.has(element)) widgets.set(element, render(element).catch(report));
     return widgets.get(element)!;
   }

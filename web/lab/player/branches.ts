@@ -1,4 +1,10 @@
-/* The tree of branches that share a seed. `fork.branch` is the index of a branch's parent. */
+/*
+ * Searches and describes the branches of a run.
+ *
+ * When the reader chooses an event (a move) that the run doesn't take, the run forks into a new
+ * branch. The branches that share a seed form a tree, which is stored as a list: each one's
+ * `fork` has the index of its parent, and the number of steps that they have in common.
+ */
 
 import { formatMessage, type Run } from "../scene/run.ts";
 import type { Move, RunJson, Scene, Step } from "../scene/types.ts";
@@ -12,39 +18,56 @@ export function lastCommonStep(branches: Scene[], first: number, second: number)
 }
 
 /** Return whether a recorded step is the event that the reader chose. */
-export const matchesMove = (step: Step | undefined, { kind, msg, node, name, value }: Move) =>
-  step?.kind === kind &&
-  (msg !== undefined
-    ? step.msg === msg
-    : step.node === node && (!name || step.name === name) && (!value || step.value === value));
+export function matchesMove(step: Step | undefined, { kind, msg, node, name, value }: Move) {
+  if (step?.kind !== kind) return false;
+  if (msg !== undefined) return step.msg === msg;
+  return step.node === node && (!name || step.name === name) && (!value || step.value === value);
+}
 
 /**
  * Return the branch that forks from `current` at step k with this move, or -1. A drop also matches
  * a branch that drops the same message later.
  */
 export const findBranch = (branches: Scene[], current: number, move: Move, k: number) =>
-  branches.findIndex(
-    ({ fork, steps }) =>
-      fork?.branch === current &&
-      matchesMove(steps[fork.step], move) &&
-      (move.kind === "drop" ? k <= fork.step : k === fork.step),
-  );
+  branches.findIndex(({ fork, steps }) => {
+    if (fork?.branch !== current || !matchesMove(steps[fork.step], move)) return false;
+    return move.kind === "drop" ? k <= fork.step : k === fork.step;
+  });
+
+/** A branch that has its first `step` events in common with some run. */
+interface Match {
+  seed: number;
+  branch: number;
+  step: number;
+  isIdentical: boolean;
+}
+
+const isEqual = (a: unknown, b: unknown) => JSON.stringify(a) === JSON.stringify(b);
 
 /** Find the branch that shares the longest prefix with an untrusted run, if any does. */
 export function findClosestBranch(seeds: Scene[][], run: RunJson) {
-  const isEqual = (a: unknown, b: unknown) => JSON.stringify(a) === JSON.stringify(b);
   const events = Array.isArray(run.events) ? run.events : [];
-  const matches = seeds.flatMap((branches, seed) =>
-    branches.flatMap(({ run: { system, events: others = [] } }, branch) => {
-      if (!isEqual(system, run.system)) return [];
-      const mismatch = events.findIndex((event, j) => !isEqual(event, others[j]));
+  let best: Match | undefined;
+  for (const [seed, branches] of seeds.entries())
+    for (const [branch, scene] of branches.entries()) {
+      if (!isEqual(scene.run.system, run.system)) continue;
+      const known = scene.run.events ?? [];
+      const mismatch = events.findIndex((event, i) => !isEqual(event, known[i]));
       const step = mismatch < 0 ? events.length : mismatch;
-      const isPastStart = events[step - 1]?.[1] > 0; // All seeds share the events at time 0.
-      const isIdentical = step === events.length && step === others.length;
-      return isPastStart ? [{ seed, branch, step, isIdentical }] : [];
-    }),
-  );
-  return matches.sort((a, b) => b.step - a.step || +b.isIdentical - +a.isIdentical).at(0);
+      if (step === 0) continue;
+      const [_event, time] = known[step - 1];
+      if (time <= 0) continue; // All seeds share the events at time 0.
+
+      const isIdentical = step === events.length && step === known.length;
+      const match = { seed, branch, step, isIdentical };
+      if (!best || isCloser(match, best)) best = match;
+    }
+  return best;
+}
+
+function isCloser(a: Match, b: Match) {
+  if (a.step !== b.step) return a.step > b.step;
+  return a.isIdentical && !b.isIdentical;
 }
 
 export function describeBranch({ fork, steps }: Scene, index: number) {
@@ -55,9 +78,13 @@ export function describeBranch({ fork, steps }: Scene, index: number) {
 
 /** Describe a move so that it completes the sentence "Asking Python to…". */
 export function describeMove({ messages, names }: Run, { kind, msg, node, name, value }: Move) {
-  const subject = msg === undefined ? names[node!] : messages[msg] && formatMessage(messages[msg]);
+  let subject: string | undefined;
+  if (msg === undefined) subject = names[node!];
+  else if (messages[msg]) subject = formatMessage(messages[msg]);
+
   if (kind === "timeout") return `fire timer ${name} of ${subject}`;
-  return kind === "propose" ? `let ${subject} propose ${value}` : `${kind} ${subject}`;
+  if (kind === "propose") return `let ${subject} propose ${value}`;
+  return `${kind} ${subject}`;
 }
 
 /** Return a string that identifies a move. */

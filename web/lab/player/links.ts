@@ -29,7 +29,7 @@ export async function createQuery(session: Session, k: number) {
 export function readQuery(query: URLSearchParams, seeds: Scene[][]) {
   const getInteger = (name: string) => Math.trunc(Number(query.get(name))) || 0;
   const named = seeds.findIndex((branches, i) => getSeedId(branches, i) === query.get("seed"));
-  const seed = Math.max(named, 0);
+  const seed = named < 0 ? 0 : named;
   const branch = clamp(getInteger("branch") - 1, 0, seeds[seed].length - 1);
   return { location: { seed, branch }, k: getInteger("step"), data: query.get("data") };
 }
@@ -37,6 +37,7 @@ export function readQuery(query: URLSearchParams, seeds: Scene[][]) {
 const pipe = (bytes: BlobPart, stream: CompressionStream | DecompressionStream) =>
   new Blob([bytes]).stream().pipeThrough(stream);
 
+/** Encode a run as text for a link. */
 export async function encode(run: RunJson) {
   const response = new Response(pipe(JSON.stringify(run), new CompressionStream("deflate")));
   const bytes = new Uint8Array(await response.arrayBuffer());
@@ -52,7 +53,9 @@ export async function decode(text: string): Promise<RunJson> {
   if (/^\d+\./.test(text) && !text.startsWith(VERSION))
     throw new Error("it is from another version of the book.");
   if (text.length > MAX_LINK_LENGTH) throw new Error("it is too long.");
-  const run = await inflate(text).then(JSON.parse).catch(Boolean);
+  const run = await inflate(text)
+    .then(JSON.parse)
+    .catch(() => null);
   if (!text.startsWith(VERSION) || !isRecord(run))
     throw new Error("it is damaged. Check that you copied all of it.");
   if (isDeeperThan(run, MAX_DEPTH)) throw new Error("its data is nested too deeply.");
@@ -65,7 +68,8 @@ async function inflate(text: string) {
   let size = 0;
   const limit = new TransformStream({
     transform(chunk, controller) {
-      if ((size += chunk.length) > MAX_BYTES) throw new RangeError("The run is too large.");
+      size += chunk.length;
+      if (size > MAX_BYTES) throw new RangeError("The run is too large.");
       controller.enqueue(chunk);
     },
   });
@@ -73,6 +77,7 @@ async function inflate(text: string) {
   return new TextDecoder("utf-8", { fatal: true }).decode(await new Response(stream).arrayBuffer());
 }
 
-const isDeeperThan = (value: unknown, depth: number): boolean =>
-  value instanceof Object &&
-  (!depth || Object.values(value).some((part) => isDeeperThan(part, depth - 1)));
+function isDeeperThan(value: unknown, depth: number): boolean {
+  if (!(value instanceof Object)) return false;
+  return depth === 0 || Object.values(value).some((part) => isDeeperThan(part, depth - 1));
+}

@@ -1,6 +1,10 @@
 /*
  * The player: the only animation loop. It moves a position along a timeline whose whole numbers
- * are its stops, and knows nothing about what they show.
+ * are its stops, and knows nothing about what they show (see stops.ts for that).
+ *
+ * Playback repeats three phases: it *rests* at a stop, waits out a *lead* while the next stop's
+ * caption is read, and then moves there. A seek jumps, and a *glide* is an animated seek. The
+ * position is a signal, so components that read it render again as it moves.
  */
 
 import { batch, computed, type ReadonlySignal, signal } from "@preact/signals";
@@ -46,12 +50,14 @@ export class Player {
   /** Whether the next stop's caption is up, ahead of its motion. A pause leaves it there to be read. */
   readonly #isLeading = signal(false);
   /** The stop that the position is at, or is about to move toward. Its caption is shown. */
-  readonly upcoming = computed(() =>
-    this.#clamp(Math.ceil(this.position.value) + Number(this.#isLeading.value)),
-  );
+  readonly upcoming = computed(() => {
+    const stop = Math.ceil(this.position.value);
+    return this.#clamp(this.#isLeading.value ? stop + 1 : stop);
+  });
   /** Whether it is waiting for its turn to play. Anything that the reader does to it cancels that. */
   isQueued = false;
-  #rest = 0;
+  /** The seconds left in the current rest or lead. */
+  #wait = 0;
   #isOnScreen = true;
   #frameId = 0;
 
@@ -67,7 +73,7 @@ export class Player {
     batch(() => {
       this.pause();
       if (isReplay) this.seek(loopStart ?? 0);
-      this.#rest = restFirst || isReplay ? this.#getFirstRest() : 0;
+      this.#wait = restFirst || isReplay ? this.#getFirstRest() : 0;
       this.playing.value = true;
     });
     this.#requestFrame();
@@ -100,7 +106,8 @@ export class Player {
   }
   /** Pause, and glide to a position. */
   goTo(position: number, seconds = GLIDE_SECONDS) {
-    const [from, to] = [this.position.value, this.#clamp(position)];
+    const from = this.position.value;
+    const to = this.#clamp(position);
     if (!seconds || from === to || !isMotionAllowed() || !this.#isOnScreen) return this.seek(to);
     batch(() => {
       this.seek(from);
@@ -110,18 +117,22 @@ export class Player {
   }
   /** Glide to the next stop (1) or the previous one (-1). */
   skip(direction: number) {
-    if (direction < 0 && this.#isLeading.value) return this.seek(this.position.value);
-    const from = (direction > 0 ? Math.floor : Math.ceil)(this.target.value);
+    const target = this.target.value;
+    if (direction > 0) {
+      const stop = Math.floor(target);
+      this.goTo(stop + direction, this.#getSkipDuration(stop));
+    } else if (this.#isLeading.value) {
+      this.seek(this.position.value); // Only the caption has moved on, so take that back.
+    } else {
+      this.goTo(Math.ceil(target) + direction);
+    }
+  }
+  /** The way to the next stop is worth watching, so it takes its usual time unless clicks pile up. */
+  #getSkipDuration(stop: number) {
     const { end, getDuration } = this.timeline.value;
-    // The way to the next stop is worth watching, so it plays at its usual speed.
-    const isNext = direction > 0 && from < end && !this.#glide.value;
-    const seconds = isNext
-      ? Math.min(
-          ((from + 1 - this.position.value) * getDuration(from)) / this.speed.value,
-          MAX_SKIP_SECONDS,
-        )
-      : 0;
-    this.goTo(from + direction, Math.max(seconds, GLIDE_SECONDS));
+    if (stop >= end || this.#glide.value) return GLIDE_SECONDS;
+    const seconds = ((stop + 1 - this.position.value) * getDuration(stop)) / this.speed.value;
+    return clamp(seconds, GLIDE_SECONDS, MAX_SKIP_SECONDS);
   }
 
   /** Animate only while an element is on screen. Return a function that stops the player. */
@@ -141,13 +152,15 @@ export class Player {
   tick(seconds: number) {
     const glide = this.#glide.value;
     if (!glide) return this.#advance(seconds * this.speed.value);
-    const [position, reach] = [this.position.value, seconds * glide.speed];
+    const position = this.position.value;
+    const reach = seconds * glide.speed;
     this.#position.value = clamp(this.target.value, position - reach, position + reach);
     if (this.position.value === this.target.value) this.pause();
   }
 
   #requestFrame(previous = performance.now()) {
-    if (this.#frameId || !this.#isOnScreen || !(this.playing.value || this.#glide.value)) return;
+    if (this.#frameId || !this.#isOnScreen) return;
+    if (!this.playing.value && !this.#glide.value) return;
     this.#frameId = requestAnimationFrame((now) => {
       this.#frameId = 0;
       batch(() => this.tick(clamp((now - previous) / 1000, 0, MAX_FRAME_SECONDS)));
@@ -155,43 +168,62 @@ export class Player {
     });
   }
 
+  /** Play for some seconds, which may take it through several phases. */
   #advance(seconds: number) {
-    const { end, getDuration, getRest, getLead, isGrowing, loopStart } = this.timeline.value;
+    const { end, isGrowing } = this.timeline.value;
     while (this.playing.value) {
-      const rested = Math.min(seconds, this.#rest);
-      this.#rest -= rested;
-      seconds -= rested;
-      const position = this.position.value;
+      const waited = Math.min(seconds, this.#wait);
+      this.#wait -= waited;
+      seconds -= waited;
       if (seconds <= 0) return;
-      if (position === end) return isGrowing ? undefined : this.#loop();
-      const stop = Math.floor(position);
-      const isLeaving = position === stop && !this.#isLeading.value && isMotionAllowed();
-      this.#rest = isLeaving ? (getLead?.(stop) ?? 0) : 0;
-      this.#isLeading.value = this.#rest > 0;
-      if (this.#rest) continue;
-      const next = Math.min(stop + 1, end);
-      const needed = isMotionAllowed() ? (next - position) * getDuration(stop) : 0;
-      this.#position.value = seconds < needed ? position + seconds / getDuration(stop) : next;
-      seconds -= needed;
+      if (this.position.value === end) {
+        if (!isGrowing) this.#loop();
+        return;
+      }
+      this.#updateLead();
+      if (this.#isLeading.value) continue;
+      seconds = this.#move(seconds);
       if (seconds < 0) return;
-      // With reduced motion, the time is spent at the stops instead of between them.
-      if (getRest) this.#rest = getRest(Math.floor(next), !isMotionAllowed());
-      else this.#rest = needed ? 0 : getDuration(stop);
-      if (next === end && !isGrowing && loopStart === undefined) this.pause();
     }
+  }
+  /** After a rest, start the lead if there is one. After the lead, end it. */
+  #updateLead() {
+    const position = this.position.value;
+    const isLeaving = Number.isInteger(position) && !this.#isLeading.value && isMotionAllowed();
+    this.#wait = isLeaving ? (this.timeline.value.getLead?.(position) ?? 0) : 0;
+    this.#isLeading.value = this.#wait > 0;
+  }
+  /** Move toward the next stop. Return the seconds left over, or a negative number if it is still ahead. */
+  #move(seconds: number) {
+    const { end, getDuration, getRest, isGrowing, loopStart } = this.timeline.value;
+    const position = this.position.value;
+    const stop = Math.floor(position);
+    const next = Math.min(stop + 1, end);
+    const needed = isMotionAllowed() ? (next - position) * getDuration(stop) : 0;
+    if (seconds < needed) {
+      this.#position.value = position + seconds / getDuration(stop);
+      return seconds - needed;
+    }
+    this.#position.value = next;
+    // With reduced motion, the time is spent at the stops instead of between them.
+    if (getRest) this.#wait = getRest(Math.floor(next), !isMotionAllowed());
+    else this.#wait = needed ? 0 : getDuration(stop);
+    if (next === end && !isGrowing && loopStart === undefined) this.pause();
+    return seconds - needed;
   }
   #loop() {
     const start = this.timeline.value.loopStart;
     if (start === undefined || start >= this.position.value) return this.pause();
     this.#position.value = start;
-    this.#rest = this.#getFirstRest();
+    this.#wait = this.#getFirstRest();
     this.laps.value++;
   }
   /** Return the seconds to wait for a reader who has only just seen the caption. */
   #getFirstRest() {
     const { getRest, getLead } = this.timeline.value;
     const position = this.position.value;
-    if (position % 1 || this.#isLeading.value) return getLead?.(Math.floor(position)) ?? 0;
+    const isResting = Number.isInteger(position) && !this.#isLeading.value;
+    if (!isResting) return getLead?.(Math.floor(position)) ?? 0;
     return getRest?.(position, true) ?? 0;
   }
   #clamp(position: number) {

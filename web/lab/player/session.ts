@@ -1,4 +1,10 @@
-/* The runs of one entry: those that were recorded, the reader's forks, and which one is shown. */
+/*
+ * The runs that a figure or a stage can show for one entry, and which of them it is showing.
+ *
+ * An entry is one scenario. It has a run for each seed, and each of those has a list of branches
+ * (see branches.ts). Some were recorded with the page. The reader adds others by choosing events,
+ * for which Python supplies the scenes, and those are kept for as long as the tab is open.
+ */
 
 import { batch, computed, signal } from "@preact/signals";
 import { indexScene } from "../scene/run.ts";
@@ -39,7 +45,10 @@ export class Session {
     const isLinear = this.#hasTimeAxis && scene.seed !== null && !scene.phases;
     return isLinear ? indexScene(scene, buildLinearTimeline(scene.steps)) : indexScene(scene);
   });
-  readonly isOriginal = computed(() => !this.location.value.seed && !this.location.value.branch);
+  readonly isOriginal = computed(() => {
+    const { seed, branch } = this.location.value;
+    return seed === 0 && branch === 0;
+  });
   /** Where the reader was before each fork, latest last. */
   readonly #undoStack = signal<{ branch: number; k: number }[]>([]);
   readonly canUndo = computed(() => this.#undoStack.value.length > 0);
@@ -92,8 +101,12 @@ export class Session {
     const { run, steps } = this.run.value;
     if (matchesMove(steps[k], move)) return k + 1;
     const existing = findBranch(this.branches.value, this.location.value.branch, move, k);
-    if (existing >= 0) this.switchBranch(existing, k);
-    else this.addBranch(await fetchScene({ type: "extend", run, at: k, event: move }), k);
+    if (existing >= 0) {
+      this.switchBranch(existing, k);
+    } else {
+      const scene = await fetchScene({ type: "extend", run, at: k, event: move });
+      this.addBranch(scene, k);
+    }
     return this.run.value.fork!.step + 1;
   }
   /** Add a scene that shares its first k steps with the current run, and switch to it. */
@@ -126,8 +139,10 @@ function openStore(key: string, recorded: Scene[][]) {
       const { version, seeds } = store.read();
       try {
         if (!seeds || version !== getVersion()) return null;
-        (seeds as Scene[][]).flat().forEach((scene) => indexScene(scene));
-        return seeds[0][0] ? (seeds as Scene[][]) : null;
+        const stored: Scene[][] = seeds;
+        for (const scene of stored.flat()) indexScene(scene); // This throws if one is malformed.
+        const [[original]] = stored;
+        return original ? stored : null;
       } catch {
         return null;
       }

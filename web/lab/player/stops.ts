@@ -1,6 +1,10 @@
 /*
- * The two timelines of a run: one stops at every step, and one at key moments. Stops are evenly
- * spaced, so two runs of different lengths reach each moment together.
+ * Connects a run to the player: where playback stops, with what caption, and for how long.
+ *
+ * A key moment is a step with a caption, and a stop is a key moment with its time on screen, `u`.
+ * A run has two timelines. A figure uses `everyMoment`, whose positions 0, 1, 2... are the key
+ * moments, so that two runs of different lengths reach each moment together. Explore uses
+ * `everyStep`, on which position k is step k.
  */
 
 import type { Run } from "../scene/run.ts";
@@ -23,9 +27,9 @@ export const listCaptions = ({ steps }: Pick<Run, "steps">) => [
 ];
 
 /** Return the short caption of each step from 0. The last one also says how the run ended. */
-export function listStories({ steps, ending, N }: Run) {
+export function listStories({ steps, ending }: Run) {
   const stories = [OPENING, ...steps.map(({ story, caption }) => story ?? caption)];
-  if (N && ending) stories[N] += ` ${ending}`;
+  if (steps.length && ending) stories[steps.length] += ` ${ending}`;
   return stories;
 }
 
@@ -39,7 +43,7 @@ export function chooseMoments(run: Run): KeyMoment[] {
   const captions = new Map(run.moments ?? stories.entries());
   if (run.fork) {
     const { step } = run.fork;
-    // The next moment's caption may mention steps that now have their own.
+    // The next moment's caption may mention those steps, so it gets a plain one too.
     const next = [...captions.keys()].find((k) => step < k && k < run.N) ?? step;
     for (const k of [step, Math.min(step + 1, run.N), next]) captions.set(k, stories[k]);
   }
@@ -55,18 +59,26 @@ const getRest = ({ text }: Stop, isUnread: boolean) =>
   isUnread ? GLANCE + getReadingTime(text) : GLANCE;
 
 /** Return a timeline through the key moments of runs that play together. The first has the text. */
-export const everyMoment = (runs: Stop[][]): Timeline => ({
-  end: runs[0].length - 1,
-  getDuration: (i) => Math.max(...runs.map((stops) => stops[i + 1].seconds)),
-  getRest: (i, isUnread) => getRest(runs[0][i], isUnread),
-  getLead: (i) => getReadingTime(runs[0][i + 1].text),
-});
+export function everyMoment(runs: Stop[][]): Timeline {
+  const [narrated] = runs;
+  return {
+    end: narrated.length - 1,
+    getDuration: (i) => Math.max(...runs.map((stops) => stops[i + 1].seconds)),
+    getRest: (i, isUnread) => getRest(narrated[i], isUnread),
+    getLead: (i) => getReadingTime(narrated[i + 1].text),
+  };
+}
+
+/** Return a time that is `delay` after step k, or less if the next step comes too soon for that. */
+const getTimeAfter = (stepTimes: number[], k: number, delay: number) =>
+  stepTimes[k] + Math.min(delay, 0.8 * (stepTimes[k + 1] - stepTimes[k]));
 
 /** Return a stop for each step. Those at key moments are the timing's own. */
 export function listStepStops({ U, stops }: Timing): Stop[] {
   const moments = new Map(stops.map((stop) => [stop.k, stop]));
-  const delay = (k: number) => Math.min(MAX_STEP_DELAY, 0.8 * (U[k + 1] - U[k]));
-  return U.map((u, k) => moments.get(k) ?? { k, u: u + delay(k), seconds: 0 });
+  return U.map(
+    (_, k) => moments.get(k) ?? { k, u: getTimeAfter(U, k, MAX_STEP_DELAY), seconds: 0 },
+  );
 }
 
 /**
@@ -86,7 +98,8 @@ export const everyStep = ({ annotation }: Run, stops: Stop[]): Timeline => ({
 
 /** Return the time at a position among some stops. */
 export function getTime(stops: Pick<Stop, "u">[], position: number) {
-  const [from, to] = [stops[Math.floor(position)].u, stops[Math.ceil(position)].u];
+  const from = stops[Math.floor(position)].u;
+  const to = stops[Math.ceil(position)].u;
   return from + (to - from) * (position % 1);
 }
 
@@ -95,18 +108,19 @@ export function toPosition({ U, stops }: Timing, k: number) {
   const next = stops.findIndex((stop) => stop.k >= k);
   if (next < 0) return stops.length - 1;
   if (next === 0 || stops[next].k === k) return next;
-  return next - (stops[next].u - U[k]) / (stops[next].u - stops[next - 1].u);
+  const remaining = (stops[next].u - U[k]) / (stops[next].u - stops[next - 1].u);
+  return next - remaining;
 }
 
 /**
  * Move a timing onto the space-time diagram, whose axis is the run's own time. Each stop comes
  * slightly after its step, when the arrows have left their sender.
  */
-export const placeOnDiagram = ({ U, N, uEnd, steps }: Run, timing: Timing): Timing => ({
-  ...timing,
-  U,
-  stops: timing.stops.map(({ k, ...stop }) => {
-    const delay = steps[k - 1]?.kind === "deliver" ? 0.25 : 0.5;
-    return { ...stop, k, u: k === N ? uEnd : U[k] + Math.min(delay, 0.8 * (U[k + 1] - U[k])) };
-  }),
-});
+export function placeOnDiagram(run: Run, timing: Timing): Timing {
+  function placeStop({ k, ...stop }: Stop): Stop {
+    if (k === run.N) return { ...stop, k, u: run.uEnd };
+    const delay = run.steps[k - 1]?.kind === "deliver" ? 0.25 : 0.5;
+    return { ...stop, k, u: getTimeAfter(run.U, k, delay) };
+  }
+  return { ...timing, U: run.U, stops: timing.stops.map(placeStop) };
+}

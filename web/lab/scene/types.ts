@@ -185,7 +185,7 @@ export type Link = [from: number, to: number];
 export interface RunJson {
   system?: { n: number; proposals?: unknown[]; links?: Link[] };
   outages?: [start: number, end: number | null, links: Link[]][];
-  events?: [unknown, number][];
+  events?: [event: unknown, time: number][];
   [name: string]: unknown;
 }
 

@@ -1,6 +1,8 @@
-/* Text measurement and formatting. */
+/* Measures and formats text. SVG doesn't wrap or truncate text, so views lay it out with a `Ruler`. */
 
+// In characters.
 const MAX_TEXT_LENGTH = 2000;
+const MAX_LINE_LENGTH = 200;
 
 export type Ruler = ReturnType<typeof createRuler>;
 
@@ -13,29 +15,38 @@ export function createRuler(family: string) {
   const context = document.createElement("canvas").getContext("2d")!;
   context.textRendering = "geometricPrecision"; // as in ui.css
   const widths = new Map<string, number>();
-  let font = "";
+  let currentFont = "";
 
+  /** Return a text's width in pixels, at a font size and weight. */
   function width(text: string, size: number, weight = 400) {
-    const nextFont = `${weight} ${size}px ${family}`;
-    const key = nextFont + text;
+    const font = `${weight} ${size}px ${family}`;
+    const key = font + text;
     if (!widths.has(key)) {
-      if (font !== nextFont) context.font = font = nextFont;
+      if (font !== currentFont) {
+        context.font = font;
+        currentFont = font;
+      }
       widths.set(key, context.measureText(text).width);
     }
     return widths.get(key)!;
   }
-  function truncate(text: string, max: number, size: number, weight?: number) {
-    if (width(text, size, weight) <= max) return text;
-    const chars = [...text.slice(0, 200)];
-    const take = (count: number) => chars.slice(0, count).join("");
-    let [low, high] = [1, chars.length]; // Bisect for the most that fit, but keep at least one.
+
+  /** Shorten a text with an ellipsis until it fits a width, but keep at least one character. */
+  function truncate(text: string, maxWidth: number, size: number, weight?: number) {
+    if (width(text, size, weight) <= maxWidth) return text;
+    const characters = [...text.slice(0, MAX_LINE_LENGTH)];
+    const take = (count: number) => characters.slice(0, count).join("");
+    // Bisect for the most characters that fit.
+    let low = 1;
+    let high = characters.length;
     while (low < high) {
       const middle = Math.ceil((low + high) / 2);
-      if (width(`${take(middle)}…`, size, weight) <= max) low = middle;
+      if (width(`${take(middle)}…`, size, weight) <= maxWidth) low = middle;
       else high = middle - 1;
     }
     return `${take(low).trimEnd()}…`;
   }
+
   return { width, truncate };
 }
 
@@ -44,8 +55,8 @@ export const clip = (text: string) =>
   text.length > MAX_TEXT_LENGTH ? `${text.slice(0, MAX_TEXT_LENGTH)}…` : text;
 
 /** Format a count with its noun: "1 event", "1,024 events". */
-export const pluralize = (n: number, word: string) =>
-  `${n.toLocaleString("en")} ${word}${n === 1 ? "" : "s"}`;
+export const pluralize = (count: number, noun: string) =>
+  `${count.toLocaleString("en")} ${noun}${count === 1 ? "" : "s"}`;
 
 /** Join items as an English list: "A and B", "A, B, and C". */
 export const joinWords = (items: string[]) =>

@@ -1,3 +1,5 @@
+/* Reads the large payloads that Python compresses before it puts them in a page. */
+
 /** Decode base64-encoded, zlib-compressed JSON, as Python's `pack` writes it. */
 export async function unpack<T>(text: string): Promise<T> {
   const binary = atob(text);

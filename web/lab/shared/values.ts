@@ -22,6 +22,12 @@ export const isPresent = <T>(x: T): x is Exclude<T, null | undefined | false | "
 export const getErrorMessage = (error: unknown) =>
   error instanceof Error ? error.message : String(error);
 
+/** Create an error that may not recur, such as a failed download. The reader can then try again. */
+export const createRetryableError = (message: string) =>
+  Object.assign(new Error(message), { again: true });
+
+export const isRetryable = (error: unknown) => !!(error as { again?: boolean } | null)?.again;
+
 /** Return false if the reader prefers reduced motion. */
 export const isMotionAllowed = () => !matchMedia("(prefers-reduced-motion: reduce)").matches;
 

@@ -1,3 +1,5 @@
+/* Shows a printed value (see scene/chips.ts) in HTML. views/chips.ts does the same in SVG. */
+
 import { chipText, findSlot, isWord } from "../scene/chips.ts";
 import type { Chip, Scene } from "../scene/types.ts";
 import { clip } from "../shared/text.ts";

@@ -23,7 +23,9 @@ function useHistoryEntry(onLeave: () => void) {
       // Some notebooks show widgets in a frame that has no history.
     }
   }, []);
-  useEvent(window, "popstate", () => listOpen().includes(id) || onLeave());
+  useEvent(window, "popstate", () => {
+    if (!listOpen().includes(id)) onLeave();
+  });
   return () => {
     if (listOpen().at(-1) !== id) return onLeave();
     if (!isLeaving.current) history.back();
@@ -62,12 +64,17 @@ export function Dialog(props: Props) {
     leave();
   });
 
+  // The browser may close the dialog by itself. Unmounting closes it too, and needs nothing more.
+  function leaveIfMounted() {
+    if (ref.current) leave();
+  }
+
   return (
     <dialog
       ref={ref}
       class={classes("cl-dialog", props.class)}
       aria-label={props.label}
-      onClose={() => ref.current && leave()}
+      onClose={leaveIfMounted}
       {...SUPPRESS_SHORTCUTS}
     >
       <div class="cl-dialog-bar">

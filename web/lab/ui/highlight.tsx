@@ -9,7 +9,9 @@ const COMMENT = /#.*/;
 const STRING = /(?:\b[bfr])?(?:"""[^]*?(?:"""|$)|"(?:\\.|[^"\\\n])*"|'(?:\\.|[^'\\\n])*')/;
 const KEYWORD = new RegExp(`\\b(?:${KEYWORDS.replaceAll(" ", "|")})\\b`);
 const TOKENS = new RegExp(`(${COMMENT.source})|(${STRING.source})|(${KEYWORD.source})`);
-const CLASSES = ["", "cl-comment", "cl-string", "cl-keyword"]; // plain text, then each group
+/** Splitting by `TOKENS` gives plain text, then each of its three groups, and so on in turn. */
+const CLASSES = ["", "cl-comment", "cl-string", "cl-keyword"];
+/** The start of a line: a diff's mark, if it has one, and the spaces. */
 const INDENT = /^[-+]? */gm;
 
 /** Let a line break after a call's parenthesis, instead of in the middle of a name. */
@@ -19,12 +21,14 @@ const allowBreaks = (text: string) =>
 /** Split Python source into lines of text and colored elements. */
 export function highlight(source: string) {
   const lines: ComponentChild[][] = [[]];
-  for (const [i, token = ""] of source.split(TOKENS).entries())
-    for (const [j, text] of token.split("\n").entries()) {
-      if (j) lines.push([]);
-      if (text)
-        lines.at(-1)!.push(i % 4 ? <span class={CLASSES[i % 4]}>{text}</span> : allowBreaks(text));
+  for (const [i, token = ""] of source.split(TOKENS).entries()) {
+    const className = CLASSES[i % CLASSES.length];
+    for (const [row, text] of token.split("\n").entries()) {
+      if (row > 0) lines.push([]);
+      if (!text) continue;
+      lines.at(-1)!.push(className ? <span class={className}>{text}</span> : allowBreaks(text));
     }
+  }
   return lines;
 }
 

@@ -1,4 +1,4 @@
-/* General-purpose hooks. */
+/* Preact hooks that any widget may use, for sizes, events and the keyboard focus. */
 
 import { useLayoutEffect, useRef, useState } from "preact/hooks";
 import { unpack } from "../shared/unpack.ts";
@@ -13,7 +13,8 @@ export const SUPPRESS_SHORTCUTS = { "data-lm-suppress-shortcuts": true };
 /** Return the focused element if it is inside `container`, which may be in a shadow root. */
 export function findFocused(container: Element | null) {
   const focused = (container?.getRootNode() as Document | undefined)?.activeElement;
-  return focused && container?.contains(focused) ? (focused as HTMLElement) : null;
+  if (!focused || !container?.contains(focused)) return null;
+  return focused as HTMLElement;
 }
 
 /** Return a ref to the latest value, for callbacks that outlive a render. */
@@ -47,7 +48,9 @@ export function useSize<E extends HTMLElement = HTMLDivElement>() {
 /** Return a function that defers an action, such as moving the focus, until the DOM is updated. */
 export function useAfterRender() {
   const [pending, setPending] = useState<{ action(): void }>();
-  useLayoutEffect(() => void pending?.action(), [pending]);
+  useLayoutEffect(() => {
+    pending?.action();
+  }, [pending]);
   return (action: () => void) => setPending({ action });
 }
 

@@ -1,4 +1,10 @@
-/* The boundary between a host and a widget's component. */
+/*
+ * The boundary between a host and a widget's component.
+ *
+ * Each bundle of widgets exports a `mount` that `createMount` made from its components. A host
+ * (hosts/page.ts or hosts/kernel.ts) calls it with an element, the payload that Python built, and
+ * the services that the widget may use.
+ */
 
 import { type ComponentChildren, type ComponentType, createRef, type Ref, render } from "preact";
 import { useErrorBoundary } from "preact/hooks";

@@ -1,3 +1,5 @@
+/* The line in which a widget says what it is asking Python, or why that failed. See tasks.ts. */
+
 import { Button } from "./controls.tsx";
 import { useKeptFocus } from "./hooks.ts";
 import type { Tasks } from "./tasks.ts";

@@ -34,7 +34,11 @@ export function Popup(props: Props) {
     let box = parent.getBoundingClientRect();
     const reference = {
       contextElement: parent,
-      getBoundingClientRect: () => (box = latest.current.anchor()?.getBoundingClientRect() ?? box),
+      getBoundingClientRect() {
+        // If the anchor is gone, the popup stays where it was.
+        box = latest.current.anchor()?.getBoundingClientRect() ?? box;
+        return box;
+      },
     };
     async function place() {
       const options = { strategy: "fixed", placement: "right", middleware: MIDDLEWARE } as const;
@@ -57,8 +61,9 @@ export function Popup(props: Props) {
     event.preventDefault(); // Leave an enclosing dialog open.
     props.onClose();
   }
-  const closeIfOutside = (event: Event) =>
-    event.composedPath().includes(ref.current!) || props.onClose();
+  function closeIfOutside(event: Event) {
+    if (!event.composedPath().includes(ref.current!)) props.onClose();
+  }
   useEvent(window, "keydown", closeOnEscape, true);
   useEvent(window, "pointerdown", closeIfOutside, true);
 

@@ -1,3 +1,5 @@
+/* A row of tabs over one panel, which the arrow keys also switch between. */
+
 import type { ComponentChildren } from "preact";
 import { useMemo, useState } from "preact/hooks";
 import { createId } from "../shared/values.ts";

@@ -1,12 +1,20 @@
-/* A widget's queue of actions that may need Python. No click is lost while Python is busy. */
+/*
+ * A widget's queue of actions that may need Python, so that no click is lost while Python is busy.
+ *
+ * A task is a function that gets `ask`, with which it sends requests. Tasks run one at a time, and if
+ * one fails, those behind it are dropped. `status` says what is happening, and `Notice` shows it.
+ *
+ *     tasks.run("check", "check this run", async (ask) => show(await ask({ type: "check" })));
+ */
 
 import { signal } from "@preact/signals";
 import { useLayoutEffect, useMemo } from "preact/hooks";
-import { getErrorMessage } from "../shared/values.ts";
+import { getErrorMessage, isRetryable } from "../shared/values.ts";
 import { useEvent } from "./hooks.ts";
 import { type Request, type SendRequest, useServices } from "./services.ts";
 
 const NOTICE_DURATION_MS = 6000;
+const PRIMARY_BUTTON = 0;
 
 /** Sends a request, shows `label` or its progress, and throws if it fails or is canceled. */
 export type Ask = <Reply>(message: Request, label?: string) => Promise<Reply>;
@@ -20,10 +28,12 @@ export interface Status {
 
 export class Tasks {
   readonly status = signal<Status | null>(null);
+  /** The keys of the running task and of those behind it. */
   readonly #pending = signal<string[]>([]);
   readonly #request: SendRequest | null;
   #queue = Promise.resolve();
   #controller = new AbortController();
+  /** Resolves when the reader lets go of the button that they last pressed. */
   #release?: Promise<void>;
 
   constructor(request: SendRequest | null) {
@@ -46,7 +56,7 @@ export class Tasks {
   enqueue(key: string, purpose: string, task: Task) {
     const { signal } = this.#controller;
     this.#pending.value = [...this.#pending.value, key];
-    return (this.#queue = this.#queue.then(async () => {
+    this.#queue = this.#queue.then(async () => {
       try {
         signal.throwIfAborted();
         this.status.value = null;
@@ -54,13 +64,18 @@ export class Tasks {
         signal.throwIfAborted();
         this.#pending.value = this.#pending.value.slice(1);
       } catch (error) {
-        if (signal.aborted) return;
-        const rest = this.#pending.value.length > 1 ? " Your later actions were canceled." : "";
-        const retry = Object(error).again ? () => this.run(key, purpose, task) : undefined;
-        this.reset();
-        this.status.value = { text: getErrorMessage(error) + rest, isError: true, retry };
+        if (!signal.aborted) this.#fail(error, () => this.run(key, purpose, task));
       }
-    }));
+    });
+    return this.#queue;
+  }
+
+  /** Drop all tasks and report an error. Offer to retry if the error may not recur. */
+  #fail(error: unknown, retry: () => void) {
+    let text = getErrorMessage(error);
+    if (this.#pending.value.length > 1) text += " Your later actions were canceled.";
+    this.reset();
+    this.status.value = { text, isError: true, retry: isRetryable(error) ? retry : undefined };
   }
 
   async #ask(message: Request, purpose: string, signal: AbortSignal, label?: string) {
@@ -68,15 +83,16 @@ export class Tasks {
       throw new Error(`Python isn't available here to ${purpose}. Open the chapter in a notebook.`);
     signal.throwIfAborted();
     const ownText = label ?? `Asking Python to ${purpose}`;
-    const progress = (delay: string | null) => {
-      const text = delay ? `${delay} to ${purpose}` : ownText;
+    const progress = (activity: string | null) => {
+      const text = activity ? `${activity} to ${purpose}` : ownText;
       if (!signal.aborted) this.status.value = { text, isBusy: true };
     };
     progress(null);
-    const reply = await Promise.race([
-      this.#request(message, { signal, progress }),
-      new Promise((_, reject) => (signal.onabort = reject)),
-    ]);
+    const response = this.#request(message, { signal, progress });
+    const cancellation = new Promise((_, reject) => {
+      signal.onabort = reject;
+    });
+    const reply = await Promise.race([response, cancellation]);
     await this.#release;
     signal.throwIfAborted();
     if (!reply || reply.error) throw new Error(reply?.error ?? "Python returned no result.");
@@ -86,22 +102,25 @@ export class Tasks {
 
   /** Hold replies while a button is pressed. Moving or redrawing it would lose the click. */
   holdDuring(press: PointerEvent) {
-    if (press.button || !(press.composedPath()[0] as Element).closest?.("button, [role=button]"))
-      return;
+    const target = press.composedPath()[0] as Element;
+    if (press.button !== PRIMARY_BUTTON || !target.closest?.("button, [role=button]")) return;
     const listeners = new AbortController();
-    this.#release = new Promise<void>((resolve) => {
+    const options = { capture: true, signal: listeners.signal };
+    const released = new Promise<void>((resolve) => {
+      // The timeout lets the click event come first.
       for (const type of ["pointerup", "pointercancel", "contextmenu"])
-        addEventListener(type, () => setTimeout(resolve), {
-          capture: true,
-          signal: listeners.signal,
-        });
-    }).then(() => listeners.abort());
+        addEventListener(type, () => setTimeout(resolve), options);
+    });
+    this.#release = released.then(() => listeners.abort());
   }
 
   /** Show a message for a few seconds. */
   notify(text: string) {
-    const status = (this.status.value = { text });
-    setTimeout(() => this.status.value === status && this.dismiss(), NOTICE_DURATION_MS);
+    const status = { text };
+    this.status.value = status;
+    setTimeout(() => {
+      if (this.status.value === status) this.dismiss();
+    }, NOTICE_DURATION_MS);
   }
   /** Show a message until the reader dismisses it. */
   warn(text: string) {
@@ -127,6 +146,7 @@ export class Tasks {
   }
 }
 
+/** Return a component's queue. Its tasks are dropped when the component unmounts. */
 export function useTasks() {
   const { request } = useServices();
   const tasks = useMemo(() => new Tasks(request), [request]);

@@ -1,6 +1,4 @@
-/*
- * Reads a node's fields and what a focus says about it, and makes a drawn node selectable.
- */
+/* Reads a node's fields and what a focus says about it, and makes a drawn node selectable. */
 
 import type { Run } from "../scene/run.ts";
 import type { Chips, Focus, Message, NodeState } from "../scene/types.ts";

@@ -1,6 +1,4 @@
-/*
- * Draws the links that are down, which are called cuts, and ends a lost message's route at its cut.
- */
+/* Draws the links that are down, which are called cuts, and ends a lost message's route at its cut. */
 
 import { findCuts, findCutStep } from "../../scene/network.ts";
 import type { Run } from "../../scene/run.ts";
