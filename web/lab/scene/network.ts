@@ -45,7 +45,7 @@ export function findBlockedLinks(json: RunJson | undefined, time: number) {
 }
 
 /** Return the links that the system never has. */
-export function findMissingLinks(json: RunJson | undefined) {
+function findMissingLinks(json: RunJson | undefined) {
   if (!json?.system?.links) return [];
   const { n: nodeCount, links } = json.system;
   const present = new Set(links.map((link) => toKey(...link)));

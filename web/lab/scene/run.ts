@@ -89,7 +89,7 @@ export function indexScene(scene: Scene, times: StepTimes = buildTimeline(scene.
 const isViolation = (property: Property): property is Violation => isPresent(property.violated);
 
 /** Apply a step's changed fields to a node's fields. */
-export const mergeFields = (fields: Field[], changed: Field[]): Field[] => [
+const mergeFields = (fields: Field[], changed: Field[]): Field[] => [
   ...new Map([...fields, ...changed]),
 ];
 

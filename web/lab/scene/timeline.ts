@@ -8,7 +8,7 @@
 import type { Span } from "./types.ts";
 
 /** The least and the most display time between two steps. */
-export const MIN_GAP = 0.1;
+const MIN_GAP = 0.1;
 export const MAX_GAP = 3;
 /** The display time before the first step and after the last. */
 export const LEAD = 0.3;
