@@ -1,4 +1,11 @@
-"""The simulator's priority queue of future deliveries, losses, timeouts and faults."""
+"""The simulator's priority queue of future deliveries, losses, timeouts and faults.
+
+This is where the simulated network lives. When a message is sent, the queue draws its fate: when it arrives, or when it
+is lost, and whether it is duplicated. A partition holds it back, or on a lossy network, loses it.
+
+Removing an entry from a heap is slow, so a timer that is reset or cleared leaves its entry behind, and `EventQueue.pop`
+skips it. Every random number comes from one generator, so changing the order of the draws changes every seeded run.
+"""
 
 from __future__ import annotations
 
@@ -8,6 +15,7 @@ from heapq import heapify, heappop, heappush
 from itertools import count
 from math import inf
 from random import Random
+from typing import NamedTuple
 
 from consensus_lab.model.configuration import Configuration
 from consensus_lab.model.events import Crash, Deliver, Drop, Duplicate, Event, Propose, Timeout, is_start_signal
@@ -15,6 +23,14 @@ from consensus_lab.model.messages import Envelope
 from consensus_lab.model.network import Cut, Delay, Partition
 from consensus_lab.model.ordering import Value
 from consensus_lab.model.system import System
+
+
+class _Entry(NamedTuple):
+    """An event in the heap. Entries are numbered as they are added, which breaks ties between equal times."""
+
+    time: float
+    number: int
+    event: Event
 
 
 class EventQueue:
@@ -35,20 +51,24 @@ class EventQueue:
         duplication: float,
         partitions: list[Partition | Cut],
     ) -> None:
-        self.network, self.rng, self.delay = system.network, rng, delay
-        self.loss, self.duplication, self.partitions = loss, duplication, partitions
-        self._heap: list[tuple[float, int, Event]] = []  # (time, entry ID, event)
-        self._ids = count()
-        self._armed: dict[Event, int] = {}  # the entry ID of each timer; any other timeout is stale
+        self.network = system.network
+        self.rng = rng
+        self.delay = delay
+        self.loss = loss
+        self.duplication = duplication
+        self.partitions = partitions
+        self._heap: list[_Entry] = []
+        self._numbers = count()
+        self._armed: dict[Event, int] = {}  # the number of each timer's entry; any other timeout is stale
         self._in_transit = Counter[Envelope]()  # the outstanding copies of each message on a lossy network
         self._held: dict[int, list[Envelope]] = {}  # messages waiting for each crashed node
         self._latest: dict[tuple[int, int], float] = {}  # the latest arrival time on each FIFO channel
 
     def schedule(self, time: float, event: Event) -> int:
-        """Schedule an event and return its entry ID."""
-        entry_id = next(self._ids)
-        heappush(self._heap, (time, entry_id, event))
-        return entry_id
+        """Schedule an event and return the number of its entry."""
+        number = next(self._numbers)
+        heappush(self._heap, _Entry(time, number, event))
+        return number
 
     def pop(self, until: float, config: Configuration) -> tuple[float, Event] | None:
         """Remove and return the next event that takes place in `config`, or None if none is due by time `until`.
@@ -56,33 +76,41 @@ class EventQueue:
         Timeouts that were reset or cleared, and proposals to crashed nodes, are discarded on the way. A message to a
         crashed node is held until `redeliver`.
         """
-        while self._heap and self._heap[0][0] <= until:
-            time, entry_id, event = heappop(self._heap)
-            match event:
-                case Deliver(envelope) if not config.vector[envelope.receiver].local.up:
-                    if not is_start_signal(event):  # the restart will run `start`
-                        self._held.setdefault(envelope.receiver, []).append(envelope)
-                    continue
-                case Deliver(envelope):
-                    self._count_copies(envelope, -1)
-                case Drop(envelope):
-                    self._count_copies(envelope, -1)
-                    if self._in_transit[envelope]:  # the model drops a message only with its last copy
-                        continue
-                case Duplicate(envelope):
-                    self._schedule_arrival(time, envelope)
-                case Timeout():
-                    if self._armed.get(event) != entry_id:
-                        continue
-                    del self._armed[event]
-                case Propose(node) if not config.vector[node].local.up:
-                    continue
-                case Crash(node):
-                    self._armed = {timer: entry for timer, entry in self._armed.items() if timer.node != node}
-                case _:
-                    pass
-            return time, event
+        while self._heap and self._heap[0].time <= until:
+            entry = heappop(self._heap)
+            if self._process(entry, config):
+                return entry.time, entry.event
         return None
+
+    def _process(self, entry: _Entry, config: Configuration) -> bool:
+        """Update the queue's records for an entry that is due, and return whether its event takes place."""
+        event = entry.event
+        match event:
+            case Deliver(envelope) if not _is_up(config, envelope.receiver):
+                if not is_start_signal(event):  # the restart will run `start`
+                    self._held.setdefault(envelope.receiver, []).append(envelope)
+                return False
+            case Deliver(envelope):
+                self._count_copies(envelope, -1)
+                return True
+            case Drop(envelope):
+                self._count_copies(envelope, -1)
+                return self._in_transit[envelope] == 0  # the model drops a message only with its last copy
+            case Duplicate(envelope):
+                self._schedule_arrival(entry.time, envelope)
+                return True
+            case Timeout():
+                is_current = self._armed.get(event) == entry.number
+                if is_current:
+                    del self._armed[event]
+                return is_current
+            case Propose(node):
+                return _is_up(config, node)
+            case Crash(node):
+                self._armed = {timer: number for timer, number in self._armed.items() if timer.node != node}
+                return True
+            case _:
+                return True
 
     def send(self, time: float, envelopes: Iterable[Envelope]) -> None:
         """Schedule the delivery, loss or duplication of messages that are sent at `time`."""
@@ -123,25 +151,34 @@ class EventQueue:
 
     def drop(self, time: float, sender: int, receiver: int) -> None:
         """Replace the pending deliveries on a link with losses at `time`."""
-        for position, (_, entry_id, event) in enumerate(self._heap):
+        for position, entry in enumerate(self._heap):
+            event = entry.event
             if isinstance(event, Deliver) and (event.envelope.sender, event.node) == (sender, receiver):
-                self._heap[position] = time, entry_id, Drop(event.envelope)
+                self._heap[position] = entry._replace(time=time, event=Drop(event.envelope))
         heapify(self._heap)
 
     def redeliver(self, time: float, node: int) -> None:
         """Reschedule the messages held for `node`, ahead of later messages on FIFO channels."""
-        later: list[tuple[float, Envelope]] = []
-        if self.network.ordered:
-            entries, self._heap = sorted(self._heap), []
-            for due, entry_id, event in entries:
-                if isinstance(event, Deliver) and event.node == node:
-                    later.append((due, event.envelope))
-                else:
-                    self._heap.append((due, entry_id, event))  # a sorted list is a heap
-            self._latest = {channel: due for channel, due in self._latest.items() if channel[1] != node}
-        held = [(time + self.delay(self.rng), envelope) for envelope in self._held.pop(node, ())]
-        for due, envelope in held + later:
+        later = self._withdraw_deliveries(node) if self.network.ordered else []
+        for envelope in self._held.pop(node, ()):
+            self._schedule_delivery(time + self.delay(self.rng), envelope)
+        for due, envelope in later:
             self._schedule_delivery(due, envelope)
+
+    def _withdraw_deliveries(self, node: int) -> list[tuple[float, Envelope]]:
+        """Remove the deliveries to `node` from the queue, and return the time and message of each, earliest first."""
+        withdrawn: list[tuple[float, Envelope]] = []
+        kept: list[_Entry] = []
+        for entry in sorted(self._heap):
+            if isinstance(entry.event, Deliver) and entry.event.node == node:
+                withdrawn.append((entry.time, entry.event.envelope))
+            else:
+                kept.append(entry)
+        self._heap = kept  # a sorted list is a heap
+        for sender, receiver in list(self._latest):
+            if receiver == node:
+                del self._latest[sender, receiver]
+        return withdrawn
 
     def update_timers(self, time: float, node: int, updates: Iterable[tuple[Value, float | None]]) -> None:
         """Apply the (name, delay) timer updates of `node`."""
@@ -159,9 +196,14 @@ class EventQueue:
         """Schedule a delivery, delaying it if needed to preserve FIFO order."""
         if self.network.ordered:
             channel = envelope.sender, envelope.receiver
-            time = self._latest[channel] = max(time, self._latest.get(channel, 0.0))
+            time = max(time, self._latest.get(channel, 0.0))
+            self._latest[channel] = time
         self.schedule(time, Deliver(envelope))
 
     def _count_copies(self, envelope: Envelope, change: int) -> None:
         if self.network.faulty:
             self._in_transit[envelope] += change
+
+
+def _is_up(config: Configuration, node: int) -> bool:
+    return config.vector[node].local.up  # unlike `config.crashed`, this doesn't look at every node

@@ -1,6 +1,10 @@
 """The discrete-event simulator, which picks one schedule using virtual time and a seed.
 
-It only decides which event comes next and how choices turn out. The `System` computes the effect of each event.
+The model has no clock: any message in flight may arrive next. The simulator gives each message a random delay, and each
+timer its due time, and keeps them in an `EventQueue`. A step takes the earliest event, has the `System` apply it, and
+queues what the handler sent. So the simulator only decides which event comes next, and how choices turn out.
+
+`simulate` runs to the end. A `Simulation` can be paused, and given new events on the way.
 """
 
 from __future__ import annotations
@@ -33,7 +37,7 @@ from consensus_lab.model.system import System
 
 __all__ = ["Cut", "Partition", "Simulation", "SimulationError", "constant", "exponential", "simulate", "uniform"]
 
-MAX_NOTE_LINES = 20
+MAX_NOTE_LINES = 20  # of the transcript, in a SimulationError
 FAULT_EXAMPLES = "write (5.0, Crash(2)), Partition(3.0, 9.0, [{0, 1}, {2}]), or Cut(3.0, 9.0, [(0, 1)])"
 
 
@@ -129,15 +133,22 @@ class Simulation:
         after: Run | None = None,
     ) -> None:
         _validate_arguments(system, seed, delay, after, {"loss": loss, "duplication": duplication})
-        faults = [
-            _validate_fault(system, f) for f in as_tuple(faults, "faults must be a list such as [(5.0, Crash(2))]")
-        ]
         start = Run(system) if after is None else after
-        timed = [fault for fault in faults if not isinstance(fault, (Partition, Cut))]
-        partitions = [Cut(*outage) for outage in start.outages] + [f for f in faults if isinstance(f, (Partition, Cut))]
-        self.system, self.seed = system, seed
+        partitions: list[Partition | Cut] = [Cut(*outage) for outage in start.outages]
+        timed: list[tuple[float, Event]] = []
+        for fault in as_tuple(faults, "faults must be a list such as [(5.0, Crash(2))]"):
+            _validate_fault(system, fault)
+            if isinstance(fault, (Partition, Cut)):
+                partitions.append(fault)
+            else:
+                timed.append(fault)
+
+        self.system = system
+        self.seed = seed
         self._queue = EventQueue(system, Random(seed), _validate_samples(delay), loss, duplication, partitions)
-        self._events, self._times, self._trace = [*start.events], [*start.times], [*start.trace]
+        self._events = [*start.events]
+        self._times = [*start.times]
+        self._trace = [*start.trace]
         timed_proposers = {event.node for _, event in timed if isinstance(event, Propose)}
         self._schedule_pending(start, is_new=after is None, timed_proposers=timed_proposers)
         for time, event in timed:
@@ -150,7 +161,8 @@ class Simulation:
 
     @property
     def _last(self) -> Configuration:
-        return self._trace[-1][1]
+        _, configuration = self._trace[-1]
+        return configuration
 
     def at(self, time: float, event: Event) -> None:
         """Schedule a Propose, Crash or Restart `event` for `time`, or for now if that time has passed."""
@@ -166,7 +178,9 @@ class Simulation:
         """Drop the messages now in flight from `sender` to `receiver` at `time`. Requires a lossy network."""
         if not self.system.network.faulty:
             raise ProtocolError(f'{self.system}: dropping messages requires network="lossy"')
-        self._queue.drop(max(time, self.time), *map(self.system.validate_node_id, (sender, receiver)))
+        self.system.validate_node_id(sender)
+        self.system.validate_node_id(receiver)
+        self._queue.drop(max(time, self.time), sender, receiver)
 
     def reschedule_timer(self, node: int, name: str, due: float) -> None:
         """Change when an armed timer fires.
@@ -202,9 +216,8 @@ class Simulation:
         """Run until the queue is empty, time `until` is reached, or `max_events` more events have happened."""
         is_time = until is None or (isinstance(until, (int, float)) and until == until)  # nan is not equal to itself
         require(is_time, "'until' must be a number or None for no limit", until)
-        require(
-            isinstance(max_events, int) and max_events >= 0, "max_events must be a non-negative integer", max_events
-        )
+        is_count = isinstance(max_events, int) and max_events >= 0
+        require(is_count, "max_events must be a non-negative integer", max_events)
         for _ in range(max_events):
             if not self._step(inf if until is None else until):
                 break
@@ -223,41 +236,54 @@ class Simulation:
 
     def _step(self, until: float) -> bool:
         """Apply the next event that is due by time `until` and schedule its effects; return False if there is none."""
-        config, queue = self._last, self._queue
-        has_halted = self.system.halt_on_error and any(local.snapshot.failure for local in config.local_states)
-        if has_halted or not (entry := queue.pop(until, config)):
+        before = self._last
+        if self.system.halt_on_error and any(local.snapshot.failure for local in before.local_states):
             return False
-        time, event = entry
-        node, picks = event.node, list[int]()
+        due = self._queue.pop(until, before)
+        if due is None:
+            return False
+        time, event = due
+        self._require_possible(time, event, before)
+
+        picks: list[int] = []  # kept to repeat the step, if it fails
+
+        def pick(options: Options) -> int:
+            index = int(self._queue.rng.random() * len(options))
+            picks.append(index)
+            return index
+
+        try:
+            reaction, after = self.system.sample(before, without_choices(event), pick)
+        except HandlerError as error:
+            raise self._explain_failure(error, time, event, picks) from error.__cause__
+        self._events.append(reaction.event)
+        self._times.append(time)
+        self._trace.append((reaction, after))
+
+        self._queue.update_timers(time, event.node, reaction.timer_updates)
+        self._queue.send(time, reaction.envelopes)
+        if isinstance(event, Restart):
+            self._queue.redeliver(time, event.node)
+        return True
+
+    def _require_possible(self, time: float, event: Event, config: Configuration) -> None:
+        """Raise ProtocolError if an event, such as a fault that the user has timed, can't happen in `config`."""
+        node = event.node
         if isinstance(event, Crash) and node in config.crashed:
             raise ProtocolError(f"{self.system}: node {node} cannot crash at {time} because it is already down")
         if isinstance(event, Restart) and node not in config.crashed:
             raise ProtocolError(f"{self.system}: node {node} cannot restart at {time} while it is up; crash it first")
         self.system.require_enabled(config, event, within_budget=False)
 
-        def pick(options: Options) -> int:
-            picks.append(int(queue.rng.random() * len(options)))
-            return picks[-1]
-
-        try:
-            reaction, config = self.system.sample(config, without_choices(event), pick)
-        except HandlerError as error:
-            raise self._explain_failure(error, time, event, picks) from error.__cause__
-        self._events.append(reaction.event)
-        self._times.append(time)
-        self._trace.append((reaction, config))
-        queue.update_timers(time, node, reaction.timer_updates)
-        queue.send(time, reaction.envelopes)
-        if isinstance(event, Restart):
-            queue.redeliver(time, node)
-        return True
-
     def _explain_failure(self, cause: HandlerError, time: float, event: Event, picks: list[int]) -> SimulationError:
         """Build the error for a failed `event`, with a replayable run and a note that lists its last events."""
-        error, system = SimulationError(*cause.args), self.system.replace(halt_on_error=True)
+        error = SimulationError(*cause.args)
+        system = self.system.replace(halt_on_error=True)
         with suppress(ProtocolError):  # the original error is more useful than a failed replay
-            event = system.sample(self._last, event, pick_indices(picks))[0].event
-        events, times = [*self._events, event], [*self._times, time]
+            reaction, _ = system.sample(self._last, event, pick_indices(picks))
+            event = reaction.event  # which has the choices
+        events = [*self._events, event]
+        times = [*self._times, time]
         error.run = Run(system, events, times, seed=self.seed, properties=(), outages=self.to_run().outages)
         with suppress(ProtocolError):
             ending = error.run.transcript().splitlines()[-MAX_NOTE_LINES:]
@@ -266,22 +292,25 @@ class Simulation:
 
     def _schedule_pending(self, start: Run, is_new: bool, timed_proposers: set[int]) -> None:
         """Schedule the proposals, messages and timers that are pending at the end of the run `start`."""
-        queue, now = self._queue, self.time
-        for signal in filter(is_start_signal, map(Deliver, start.last.in_flight)):
-            queue.schedule(now, signal)
+        queue = self._queue
+        now = self.time
+        for envelope in start.last.in_flight:
+            if is_start_signal(Deliver(envelope)):
+                queue.schedule(now, Deliver(envelope))
         for proposal in start.last.pending_events:
             if proposal.node not in timed_proposers:
                 queue.schedule(now, proposal)
-        for envelope, sent, end, _ in start.message_records:
-            if end is not None or is_start_signal(Deliver(envelope)):
+        for message in start.message_records:
+            if message.end is not None or is_start_signal(Deliver(message.envelope)):
                 continue
             if is_new:
-                queue.send(now, [envelope])
+                queue.send(now, [message.envelope])
             else:
-                queue.resume(now, start.times[sent - 1] if sent else 0.0, envelope)
-        for node, name, _, due, ended_at in start.timer_records:
-            if ended_at is None:
-                queue.arm_at(max(due, now), Timeout(node, name))
+                sent_at = start.times[message.sent - 1] if message.sent else 0.0
+                queue.resume(now, sent_at, message.envelope)
+        for timer in start.timer_records:
+            if timer.ended_at is None:
+                queue.arm_at(max(timer.due, now), Timeout(timer.node, timer.name))
 
 
 # -- Arguments --
@@ -302,22 +331,30 @@ def _validate_arguments(system: Any, seed: object, delay: object, after: Any, pr
             raise ProtocolError(f"{name}={value!r} is invalid on a {system.network} network; {fix}")
 
 
-def _validate_fault(system: System, fault: Any) -> Any:
-    """Return a partition, a cut or a (time, event) pair if it is valid."""
-    requirement = "each fault must be a timed Propose, Crash or Restart, a Partition or a Cut"
-    nodes, is_valid = [], False
-    with suppress(TypeError, ValueError, AttributeError):  # a malformed fault leaves `is_valid` false
-        if isinstance(fault, (Partition, Cut)):
-            requirement = "a network fault needs start < end and a list of node groups or pairs"
-            groups = fault.groups if isinstance(fault, Partition) else [(a, b) for a, b in fault.pairs]
-            nodes, is_valid = [node for group in groups for node in group], fault.start < fault.end
+def _validate_fault(system: System, fault: Any) -> None:
+    """Raise ProtocolError unless a fault is a valid partition, cut or (time, event) pair."""
+    if isinstance(fault, (Partition, Cut)):
+        requirement = "a network fault needs start < end and a list of node groups or pairs"
+    else:
+        requirement = "each fault must be a timed Propose, Crash or Restart, a Partition or a Cut"
+    nodes = []
+    try:
+        if isinstance(fault, Partition):
+            nodes = [node for group in fault.groups for node in group]
+            is_valid = fault.start < fault.end
+        elif isinstance(fault, Cut):
+            for sender, receiver in fault.pairs:
+                nodes += [sender, receiver]
+            is_valid = fault.start < fault.end
         else:
             time, event = fault
-            nodes, is_valid = [event.node], 0 <= time < inf and isinstance(event, (Propose, Crash, Restart))
+            nodes = [event.node]
+            is_valid = 0 <= time < inf and isinstance(event, (Propose, Crash, Restart))
+    except (TypeError, ValueError, AttributeError):  # it doesn't have the expected shape
+        is_valid = False
     require(is_valid, requirement, fault, FAULT_EXAMPLES)
     for node in nodes:
         system.validate_node_id(node)
-    return fault
 
 
 def _validate_samples(delay: Delay) -> Delay:

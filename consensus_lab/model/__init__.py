@@ -10,9 +10,14 @@ The modules, in reading order:
 6. `run` and `script`: a schedule with its configurations, and a way to write one by hand.
 7. `properties`, `conditions` and `fairness`: what a run must satisfy.
 
-The others can be read when they are needed. `ordering`, `purity` and `shared_state` keep handlers deterministic.
-`network` and `decisions` hold details of delivery and of Agreement. `standalone` runs a single node, and `recording`
-keeps a client's history. `errors`, `text`, `source` and `notebook` are what a learner meets when something is wrong.
+The others can be read when they are needed:
+
+- Keeping handlers deterministic: `ordering`, `purity` and `shared_state`.
+- Details of the model: `network` for delivery, `decisions` for Agreement, and `recording_node` for a client's history.
+- A run as text: `transcript`, `node_fields` and `text`. Its messages and timers, for figures: `lifetimes`.
+- A run as JSON: `serialization`, `json_values` and `class_lookup`.
+- Helping a learner: `errors`, `source` and `debugging`. Working in a notebook: `notebook` and `class_versions`.
+- One node in a real process: `standalone`.
 
 Import the public names from `consensus_lab`. The others may change without notice.
 """

@@ -43,7 +43,8 @@ def record_definition(cls: type) -> None:
     in_use = [used for used in _previous_classes if used.__module__ == cls.__module__ and _is_current(used)]
     for used in in_use:
         _previous_classes[used].setdefault(cls.__name__, replaced)
-        if used.__name__ == cls.__name__ and used not in cls.__mro__:
+        is_replaced = used.__name__ == cls.__name__ and used not in cls.__mro__  # `class Paxos(Paxos)` only extends it
+        if is_replaced:
             _freeze_globals(used, namespace, _previous_classes.pop(used))
             _replaced_classes.add(used)
 
@@ -78,14 +79,15 @@ def _freeze_globals(cls: type, namespace: dict[str, Any], previous: dict[str, ty
     """Rebind the methods of a class, and the helpers they call, to a copy of only the globals they reference."""
     available = namespace | previous
     frozen = {name: namespace[name] for name in _MODULE_ATTRIBUTES if name in namespace}
-    pending: set[str] = set()
+    pending: set[str] = set()  # the globals that rebound functions use, which have yet to be copied
 
     def rebind(value: object) -> object:
         if not isinstance(value, FunctionType) or value.__globals__ is not namespace:
             return value
         pending.update(list_globals(value.__code__))
         clone = FunctionType(value.__code__, frozen, value.__name__, value.__defaults__, value.__closure__)
-        clone.__kwdefaults__, clone.__qualname__ = value.__kwdefaults__, value.__qualname__
+        clone.__kwdefaults__ = value.__kwdefaults__
+        clone.__qualname__ = value.__qualname__
         clone.__dict__.update(value.__dict__)
         return clone
 

@@ -55,10 +55,12 @@ class Always(Property):
     """An invariant that a condition always has the truth value `expected`; see `always` and `never`."""
 
     def __init__(self, condition: Condition, name: str | None, expected: bool = True) -> None:
-        _require_function("always" if expected else "never", condition)
+        kind = "always" if expected else "never"
+        _require_function(kind, condition)
         self._text = describe_function(condition)
-        self.name = name or f"{'always' if expected else 'never'} {self._text}"
-        self._condition, self._expected = condition, expected
+        self.name = name or f"{kind} {self._text}"
+        self._condition = condition
+        self._expected = expected
 
     def check(self, configuration: Configuration) -> CheckResult:
         """Return None if the invariant holds, or else any nodes the condition returned and a reason."""
@@ -94,7 +96,8 @@ class Sometimes(Property):
     def __init__(self, name: str, condition: Condition) -> None:
         if not callable(condition):
             raise ProtocolError(f"Sometimes({name!r}) requires a function of a configuration, got {condition!r:.80}")
-        self.name, self._condition = name, condition
+        self.name = name
+        self._condition = condition
 
     def happens(self, configuration: Configuration) -> bool:
         """Return whether `configuration` satisfies the condition."""
@@ -163,7 +166,8 @@ class LeadsTo(Property):
             if not callable(condition):
                 raise ProtocolError(f"leads_to() requires two functions of a configuration, got {condition!r:.80}")
         self.name = name or f"{describe_function(trigger)} leads to {describe_function(response)}"
-        self._trigger, self._response = trigger, response
+        self._trigger = trigger
+        self._response = response
 
     def is_triggered(self, configuration: Configuration) -> bool:
         """Return whether the trigger condition holds."""
@@ -182,10 +186,12 @@ class LeadsTo(Property):
 
     def find_pending(self, run: RunLike) -> tuple[int | None, int]:
         """Return the step of the first unanswered trigger, or None, and the first step after the latest response."""
-        triggered_at, after_response = None, 0
+        triggered_at = None
+        after_response = 0
         for step, configuration in enumerate(run.configurations):
             if self.has_response(configuration):
-                triggered_at, after_response = None, step + 1
+                triggered_at = None
+                after_response = step + 1
             elif triggered_at is None and self.is_triggered(configuration):
                 triggered_at = step
         return triggered_at, after_response
@@ -195,7 +201,8 @@ class LeadsTo(Property):
         triggered_at, after_response = self.find_pending(run)
         if triggered_at is None:
             return None
-        summary = f"triggered after {triggered_at} event{'s' * (triggered_at != 1)} but never satisfied"
+        noun = "event" if triggered_at == 1 else "events"
+        summary = f"triggered after {triggered_at} {noun} but never satisfied"
         if run.system.is_quiescent(omit_delivered(run)):
             return Violation(len(run), (), f"{summary}: no more progress is possible")
         cycle = describe_fair_cycle(run, after_response)  # a cycle that contains a response is not a violation

@@ -1,4 +1,9 @@
-"""A configuration as users see it: ordinary nodes and messages, built on demand from a state vector."""
+"""A configuration as users see it: ordinary nodes and messages, built on demand from a state vector.
+
+The *state vector* is the compact form that `transitions` defines: one *site* per node, with its state and its inbox,
+and then the *environment*, with the budgets and the proposals made so far. Its values are frozen *snapshots*. A
+`Configuration` wraps one vector, and thaws a copy of whatever a property, a figure or a user asks for.
+"""
 
 from __future__ import annotations
 
@@ -14,9 +19,9 @@ from consensus_lab.model.messages import Envelope
 from consensus_lab.model.node import Effects
 from consensus_lab.model.ordering import Value
 from consensus_lab.model.parameters import Budgets
-from consensus_lab.model.states import LocalState
+from consensus_lab.model.states import LocalState, NodeSnapshot
 from consensus_lab.model.text import show
-from consensus_lab.model.transitions import Environment, Site, StateSpace, Vector
+from consensus_lab.model.transitions import ENVIRONMENT, SITES, Environment, Site, StateSpace, Vector
 from consensus_lab.model.values import freeze, thaw, thaw_set
 
 NodeView = Any  # an instance of a user's Node subclass, whose fields a type checker can't know
@@ -39,7 +44,8 @@ class Configuration:
     """
 
     def __init__(self, system: Any, vector: Vector) -> None:
-        self.system, self._vector = system, vector
+        self.system = system
+        self._vector = vector
         self._views: dict[int, NodeView] = {}
 
     def __repr__(self) -> str:
@@ -51,7 +57,9 @@ class Configuration:
     def __eq__(self, other: object) -> bool:
         if not isinstance(other, Configuration):
             return NotImplemented
-        return self.vector == other.vector or self.has_same_state(other) and self._key == other._key
+        if self.vector == other.vector:  # which compares sites by identity, and so is fast
+            return True
+        return self.has_same_state(other) and self._key == other._key
 
     def __hash__(self) -> int:
         return self._hash
@@ -59,7 +67,7 @@ class Configuration:
     def __reduce__(self) -> tuple[Any, ...]:
         environment = self.environment
         sites = [(site.local.snapshot, site.list_envelopes()) for site in self.sites]
-        return _restore, (self.system, sites, (environment.budgets, environment.proposals, environment.lossy_senders))
+        return _restore, (self.system, sites, environment.budgets, environment.proposals, environment.lossy_senders)
 
     def __copy__(self) -> Self:
         """Return the same configuration, with nodes of its own."""
@@ -70,7 +78,8 @@ class Configuration:
         parts: list[str] = []
         for local in self.local_states:
             fields = ", ".join(f"{name}={show(value)}" for name, value in self.state(local.node).items())
-            parts.append(f"{self.system.names[local.node]}({fields})" + ("" if local.up else " crashed"))
+            text = f"{self.system.names[local.node]}({fields})"
+            parts.append(text if local.up else f"{text} crashed")
         return "; ".join(parts)
 
     # -- Nodes --
@@ -81,7 +90,9 @@ class Configuration:
             return [*map(self._get_view, system.nodes[node])]
         if isinstance(node, int) and -system.n <= node < 0:
             node += system.n
-        return self._get_view(system.names.index(node) if node in system.names else system.validate_node_id(node))
+        if node in system.names:
+            return self._get_view(system.names.index(node))
+        return self._get_view(system.validate_node_id(node))
 
     def __iter__(self) -> Iterator[NodeView]:
         return map(self._get_view, self.system.nodes)
@@ -117,7 +128,8 @@ class Configuration:
         for role in classes:
             if not any(role in cls.__mro__ for cls in self.system.classes):
                 raise ProtocolError(f"nodes() requires one of this system's node classes ({self.system}), got {role!r}")
-        return [self._get_view(i) for i, cls in enumerate(self.system.classes) if issubclass(cls, classes or object)]
+        roles = classes or (object,)
+        return [self._get_view(node) for node, cls in enumerate(self.system.classes) if issubclass(cls, roles)]
 
     def field(self, node: int, name: str) -> Value:
         """Return one field of `node`, which is faster than copying them all. Raise KeyError if there is none."""
@@ -129,7 +141,8 @@ class Configuration:
 
     def state(self, node: int) -> dict[str, Value]:
         """Return the `fields` of `node`, and its first decision or None as ``decided``."""
-        return self.fields(node) | {"decided": next(iter(self.decided_values(node)), None)}
+        decisions = self.decided_values(node)
+        return self.fields(node) | {"decided": decisions[0] if decisions else None}
 
     def decided_values(self, node: int) -> tuple[Value, ...]:
         """Return every value that `node` has decided, in order. More than one violates Agreement."""
@@ -174,8 +187,10 @@ class Configuration:
     @property
     def proposed(self) -> frozenset[Value]:
         """The values proposed so far. This is a tuple instead if one of them, such as a list, can't be hashed."""
-        values = thaw_set({event.snapshot for event in self.environment.proposals})
-        return values or type(self.pending)()  # an empty frozenset couldn't be asked whether it holds a list
+        values = thaw_set({event.frozen_value for event in self.environment.proposals})
+        if values:
+            return values
+        return type(self.pending)()  # an empty frozenset couldn't be asked whether it holds a list
 
     @property
     def pending(self) -> frozenset[tuple[int, Value]]:
@@ -195,8 +210,11 @@ class Configuration:
 
         A lossy network can deliver a message again, so there it stays in flight after it has arrived.
         """
-        envelopes = sorted((e for site in self.sites for e in site.list_envelopes()), key=attrgetter("sender"))
-        return tuple([Envelope(e.sender, e.receiver, thaw(e.frozen_message)) for e in envelopes])
+        copies: list[Envelope] = []
+        for site in self.sites:
+            for envelope in site.list_envelopes():
+                copies.append(Envelope(envelope.sender, envelope.receiver, thaw(envelope.frozen_message)))
+        return tuple(sorted(copies, key=attrgetter("sender")))
 
     @property
     def in_flight_count(self) -> int:
@@ -207,11 +225,13 @@ class Configuration:
         """Return whether the message of `event` can be delivered next; True for events other than `Deliver`."""
         if not isinstance(event, Deliver):
             return True
-        space, packet = self.space, self.space.packets.get(event.envelope)
+        packet = self.space.packets.get(event.envelope)
         if packet is None:
             return False
         site = self.vector[packet.receiver]
-        return packet in (site.list_ready() if space.network.ordered else site.inbox)
+        if self.space.network.ordered:
+            return packet in site.list_ready()
+        return packet in site.inbox
 
     # -- Private to the model, the checker and the simulator --
 
@@ -227,12 +247,12 @@ class Configuration:
     @property
     def environment(self) -> Environment:
         """The budgets, and the proposals that have been made."""
-        return self._vector[-1]
+        return self._vector[ENVIRONMENT]
 
     @property
     def sites(self) -> tuple[Site, ...]:
         """The state and the inbox of each node."""
-        return self.vector[:-1]
+        return self.vector[SITES]
 
     @property
     def space(self) -> StateSpace:
@@ -242,7 +262,7 @@ class Configuration:
     @property
     def local_states(self) -> list[LocalState]:
         """The state of each node."""
-        return [site.local for site in self._vector[:-1]]
+        return [site.local for site in self._vector[SITES]]
 
     @property
     def pending_events(self) -> list[Propose]:
@@ -256,15 +276,17 @@ class Configuration:
 
     def is_quiescent(self) -> bool:
         """See `System.is_quiescent`."""
-        return not (any(local.snapshot.timers for local in self.local_states) or self.list_non_faults())
+        has_timers = any(local.snapshot.timers for local in self.local_states)
+        return not has_timers and not self.list_non_faults()
 
     def with_messages(self, envelopes: Iterable[Envelope]) -> Configuration:
         """Return a copy in which only `envelopes` are in flight."""
-        space, packets = self.space, [self.space.get_packet(envelope) for envelope in envelopes]
-        sites = [
-            space.get_site(local, space.sort([packet for packet in packets if packet.receiver == local.node]))
-            for local in self.local_states
-        ]
+        space = self.space
+        packets = [space.get_packet(envelope) for envelope in envelopes]
+        sites: list[Site] = []
+        for local in self.local_states:
+            inbox = space.sort([packet for packet in packets if packet.receiver == local.node])
+            sites.append(space.get_site(local, inbox))
         return Configuration(self.system, (*sites, self.environment))
 
     def explain_missing_field(self, error: Exception) -> str | None:
@@ -272,7 +294,8 @@ class Configuration:
         if not (isinstance(error, AttributeError) and error.name and isinstance(error.obj, self.system.classes)):
             return None
         node: NodeView = error.obj
-        name, label = error.name, self.system.names[node.id]
+        name = error.name
+        label = self.system.names[node.id]
         snapshot = self._get_local(node.id).snapshot
         if name in snapshot.names and not snapshot.started:
             return (
@@ -297,32 +320,43 @@ class Configuration:
         return self._vector[self.system.validate_node_id(node)].local
 
     def _get_view(self, node: int) -> NodeView:
-        views = self._views
-        if node not in views:
-            local, cls = self._vector[node].local, self.system.classes[node]
+        """Return a read-only instance of a node's class, with copies of its fields."""
+        if node not in self._views:
+            local = self._vector[node].local
+            cls = self.system.classes[node]
             extras = {"label": self.system.names[node], "up": local.up, "timers": self.timers(node)}
-            attributes = {name: value for name, value in extras.items() if not hasattr(cls, name)} | local.copy_fields()
+            attributes = {name: value for name, value in extras.items() if not hasattr(cls, name)}
+            attributes |= local.copy_fields()
             effects = Effects(self.system.nodes, local.snapshot.decisions, (), NO_ACTIONS)
-            views[node] = self.space.runner.instantiate(node, attributes, effects)
-        return views[node]
+            self._views[node] = self.space.runner.instantiate(node, attributes, effects)
+        return self._views[node]
 
     @cached_property
     def _key(self) -> Hashable:
         """Everything but the states of the nodes, in a form that doesn't depend on the space."""
-        inboxes = tuple([tuple([envelope.frozen_parts for envelope in site.list_envelopes()]) for site in self.sites])
-        proposed = frozenset([event.snapshot for event in self.environment.proposals])
-        return inboxes, proposed, tuple(self.pending_events), self.remaining_budgets
+        inboxes: list[Hashable] = []
+        for site in self.sites:
+            inboxes.append(tuple([envelope.frozen_parts for envelope in site.list_envelopes()]))
+        proposed = frozenset([event.frozen_value for event in self.environment.proposals])
+        return tuple(inboxes), proposed, tuple(self.pending_events), self.remaining_budgets
 
     @cached_property
     def _hash(self) -> int:
         return hash((self._key, *[local.unordered for local in self.local_states]))
 
 
-def _restore(system: Any, sites: list[Any], environment: tuple[Any, ...]) -> Configuration:
+def _restore(
+    system: Any,
+    saved_sites: list[tuple[NodeSnapshot, list[Envelope]]],
+    budgets: Budgets,
+    proposals: frozenset[Propose],
+    lossy_senders: frozenset[int],
+) -> Configuration:
     """Rebuild a configuration that was pickled."""
     space = StateSpace(system)
-    vector = [
-        space.get_site(space.runner.intern(LocalState(node, snapshot)), space.sort([*map(space.get_packet, envelopes)]))
-        for node, (snapshot, envelopes) in enumerate(sites)
-    ]
-    return Configuration(system, (*vector, space.get_environment(*environment)))
+    sites: list[Site] = []
+    for node, (snapshot, envelopes) in enumerate(saved_sites):
+        local = space.runner.intern(LocalState(node, snapshot))
+        inbox = space.sort([space.get_packet(envelope) for envelope in envelopes])
+        sites.append(space.get_site(local, inbox))
+    return Configuration(system, (*sites, space.get_environment(budgets, proposals, lossy_senders)))

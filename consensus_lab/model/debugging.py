@@ -66,8 +66,11 @@ class CapturedOutput(list[str]):
 def _is_debugger_running() -> bool:
     """Return whether pdb, or another debugger built on `bdb`, has stopped the current handler."""
     for frame, _ in walk_stack(sys._getframe()):  # pyright: ignore[reportPrivateUsage]
-        if (module := frame.f_globals.get("__name__")) in ("bdb", "consensus_lab.model.handlers"):
-            return module == "bdb"
+        module = frame.f_globals.get("__name__")
+        if module == "bdb":
+            return True
+        if module == "consensus_lab.model.handlers":  # a debugger further out has stopped something else
+            return False
     return False
 
 
@@ -78,7 +81,8 @@ def _ignore(*arguments: object, **keywords: object) -> None:
 @contextmanager
 def ignore_breakpoints() -> Generator[None]:
     """Disable ``breakpoint()`` while a handler is called for some purpose other than taking a step."""
-    hook, sys.breakpointhook = sys.breakpointhook, _ignore
+    hook = sys.breakpointhook
+    sys.breakpointhook = _ignore
     try:
         yield
     finally:

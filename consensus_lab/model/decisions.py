@@ -16,7 +16,7 @@ from types import SimpleNamespace
 
 from consensus_lab.model.ordering import Value, get_attributes
 from consensus_lab.model.text import show
-from consensus_lab.model.values import PLAIN_TYPES, Record
+from consensus_lab.model.values import PLAIN_TYPES, MessageBase
 
 
 def is_same_decision(a: Value, b: Value) -> bool:
@@ -44,26 +44,32 @@ def _split(value: Value) -> tuple[type, Sequence[Value] | None]:
     """Return the type that a value counts as, and the parts that matter to its equality, or None if it has no parts."""
     cls = type(value)
     if isinstance(value, dict):
-        items = [item for item in value.items() if not (isinstance(value, Counter) and item[1] == 0)]
-        return OrderedDict if cls is OrderedDict else dict, items
+        if isinstance(value, Counter):  # which treats a count of zero as absent
+            return dict, [(key, count) for key, count in value.items() if count != 0]
+        kind = OrderedDict if cls is OrderedDict else dict
+        return kind, list(value.items())
     if isinstance(value, (set, frozenset)):
         return set, [*value]
     if isinstance(value, (tuple, list, deque)):
         return cls, [*value]
-    if isinstance(value, Record):
+    if isinstance(value, MessageBase):
         return cls, value._values()  # pyright: ignore[reportPrivateUsage]
     if is_dataclass(cls) and cls.__eq__ is not object.__eq__:
         return cls, [getattr(value, field.name, None) for field in fields(cls) if field.compare]
-    if (cls.__eq__ is object.__eq__ or isinstance(value, SimpleNamespace)) and not isinstance(value, (Enum, type)):
+    is_plain_object = cls.__eq__ is object.__eq__ or isinstance(value, SimpleNamespace)
+    if is_plain_object and not isinstance(value, (Enum, type)):
         return cls, sorted(get_attributes(value).items())
     return cls, None
 
 
 def _to_key(value: Value) -> Hashable:
+    """Return a key that two values share if and only if they count as the same decision."""
     cls, parts = _split(value)
     if parts is None:
         return cls, value
-    return cls, (frozenset if cls in (set, dict) else tuple)(map(_to_key, parts))
+    if cls in (set, dict):  # their order doesn't matter
+        return cls, frozenset(map(_to_key, parts))
+    return cls, tuple(map(_to_key, parts))
 
 
 def _describe_type(value: Value) -> str:
@@ -72,5 +78,8 @@ def _describe_type(value: Value) -> str:
     if not parts:
         return cls.__name__
     columns = zip(*parts) if isinstance(value, dict) else [parts]  # a dict has keys and values
-    arguments = ", ".join(" | ".join(sorted({*map(_describe_type, column)})) for column in columns)
-    return f"{cls.__name__}[{arguments}]"
+    arguments: list[str] = []
+    for column in columns:
+        types = {_describe_type(part) for part in column}
+        arguments.append(" | ".join(sorted(types)))
+    return f"{cls.__name__}[{', '.join(arguments)}]"

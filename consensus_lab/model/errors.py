@@ -1,4 +1,12 @@
-"""Exceptions, and the work of making them useful: finding the user's line, hiding ours, and suggesting a fix."""
+"""Exceptions, and the work of making them useful to a learner.
+
+A mistake in a protocol surfaces deep inside a search, so its traceback would be mostly this package's code. After the
+exception classes, this module has three groups of helpers:
+
+- Tracebacks: `hide_library_frames` removes our frames, and `Failure` records the user's line.
+- Advice: `describe_mistake` adds a fix to common exceptions, such as "Did you mean self.vote?".
+- Arguments: `require` and its relatives state a requirement, the value received and the fix.
+"""
 
 from __future__ import annotations
 
@@ -16,8 +24,14 @@ from typing import Any, NamedTuple, ParamSpec, TypeGuard, TypeVar
 P = ParamSpec("P")
 T = TypeVar("T")
 
-LIBRARY_MODULES = tuple(
-    f"consensus_lab.{name}" for name in ("model", "checker", "simulation", "user_code", "runtime", "widgets", "_")
+LIBRARY_MODULES = (  # the prefixes of the modules whose frames are hidden; the built-in protocols count as users' code
+    "consensus_lab.model",
+    "consensus_lab.checker",
+    "consensus_lab.simulation",
+    "consensus_lab._event_queue",
+    "consensus_lab.user_code",
+    "consensus_lab.runtime",
+    "consensus_lab.widgets",
 )
 SURROGATE = re.compile("[\ud800-\udfff]")  # can't be encoded as UTF-8
 INTERRUPTS = (KeyboardInterrupt, BdbQuit)  # Ctrl-C and quitting the debugger, which are not the protocol's fault
@@ -38,7 +52,12 @@ class ProtocolError(ValueError):
         """IPython's hook for a custom traceback, which here has one line for each call in the user's code."""
         if self.__cause__:
             raise AttributeError("an error that wraps another keeps the usual traceback")
-        return lambda: [*_list_user_calls(self), f"{type(self).__name__}: {self}", *getattr(self, "__notes__", ())]
+
+        def render() -> list[str]:
+            notes = getattr(self, "__notes__", ())
+            return [*_list_user_calls(self), f"{type(self).__name__}: {self}", *notes]
+
+        return render
 
 
 class HandlerError(ProtocolError):
@@ -52,6 +71,9 @@ class DisabledEventError(ProtocolError):
     """Raised when an event can't happen in a configuration, for example because its message was never sent."""
 
 
+# -- Tracebacks --
+
+
 class Failure(NamedTuple):
     """A handler's exception as plain data, with the line of protocol code that raised it."""
 
@@ -63,22 +85,34 @@ class Failure(NamedTuple):
     @classmethod
     def from_exception(cls, error: BaseException) -> Failure:
         """Locate an exception in the innermost frame outside the model and the standard library."""
-        file, line = "", 0
+        file = ""
+        line = 0
         for entry in list_call_sites(error):
             name = entry.tb_frame.f_code.co_filename
-            is_generated = name == "<string>" and file  # as in a dataclass
+            is_generated = name == "<string>" and file != ""  # as in a dataclass, whose caller is more useful
             if not (is_generated or _is_library_frame(entry)):
-                file, line = name, entry.tb_lineno
+                file = name
+                line = entry.tb_lineno
         verb = "made an error:" if isinstance(error, ProtocolError) else "raised"
         return cls(f"{verb} {describe_mistake(error)}", file, line, linecache.getline(file, line).strip())
 
+    @property
+    def location(self) -> tuple[str, int, str]:
+        """The file, the line number and the source of that line."""
+        return self.file, self.line, self.source
+
     def __str__(self) -> str:
-        return f"{self.description} ({_format_line(*self[1:])})" if self.file else self.description
+        if not self.file:
+            return self.description
+        return f"{self.description} ({_format_line(self.file, self.line, self.source)})"
 
 
 def _format_line(file: str, line: int, source: str) -> str:
     is_cell = "ipykernel" in file or file.startswith("<ipython")  # a temporary name
-    return f"{'notebook cell' if is_cell else os.path.basename(file)}, line {line}: {source}".removesuffix(": ")
+    place = "notebook cell" if is_cell else os.path.basename(file)
+    if not source:
+        return f"{place}, line {line}"
+    return f"{place}, line {line}: {source}"
 
 
 def _list_user_calls(error: BaseException) -> list[str]:
@@ -86,32 +120,10 @@ def _list_user_calls(error: BaseException) -> list[str]:
     for entry in _list_entries(error):
         package = str(entry.tb_frame.f_globals.get("__name__")).partition(".")[0]
         if not package.startswith("consensus_") and package not in ("IPython", *sys.stdlib_module_names):
-            file, line = entry.tb_frame.f_code.co_filename, entry.tb_lineno
+            file = entry.tb_frame.f_code.co_filename
+            line = entry.tb_lineno
             calls.append(f"In {_format_line(file, line, linecache.getline(file, line).strip())}")
     return calls
-
-
-IMMUTABLE_ALTERNATIVES = {  # what to write instead of each mutating method
-    "frozenset": {
-        "add": "|= {x}",
-        "update": "|= {x, y}",
-        "remove": "-= {x}",
-        "discard": "-= {x}",
-        "clear": "= frozenset()",
-    },
-    "tuple": {"append": "+= (x,)", "extend": "+= (x, y)", "insert": "= (x, *field)", "clear": "= ()"},
-}
-
-OTHER_NAMES = {  # a method or attribute of Node, and a pattern for what other frameworks call it
-    "clear_timer": r"(cancel|clear|stop|unset|remove|delete|disarm|kill)_?(timer|timeout)s?",
-    "set_timer": r"(set|start|reset|restart|add|arm|schedule)_?(timer|timeout)|schedule|call_later",
-    "broadcast": r"multicast|send_?(to_)?all",
-    "send": r"send_?(to|message|msg)|reply|unicast",
-    "choose": r"random|choice|pick",
-    "id": r"(node|my|self)_?id|pid",
-    "nodes": r"peers|all_nodes|node_ids|cluster",
-    "majority": r"quorum(_size)?",
-}
 
 
 def hide_library_frames(function: Callable[P, T]) -> Callable[P, T]:
@@ -137,15 +149,14 @@ def hide_library_frames(function: Callable[P, T]) -> Callable[P, T]:
 
 def _trim_tracebacks(error: BaseException | None) -> None:
     """Remove this package's frames from an exception and its causes, and any cause that only repeats the message."""
-    seen = set[int]()
+    seen: set[int] = set()  # the causes may form a cycle
     while error is not None and id(error) not in seen:
         seen.add(id(error))
-        entries, error.__traceback__ = _list_entries(error), None
-        for entry in reversed(entries):
+        trimmed = None
+        for entry in reversed(_list_entries(error)):  # a traceback is a linked list, so build it from its end
             if not _is_library_frame(entry):
-                error.__traceback__ = TracebackType(
-                    error.__traceback__, entry.tb_frame, entry.tb_lasti, entry.tb_lineno
-                )
+                trimmed = TracebackType(trimmed, entry.tb_frame, entry.tb_lasti, entry.tb_lineno)
+        error.__traceback__ = trimmed
         cause = error.__cause__
         if isinstance(cause, ProtocolError) and all(map(_is_library_frame, _list_entries(cause))):
             error.__cause__ = cause.__cause__
@@ -167,19 +178,46 @@ def list_call_sites(error: BaseException) -> list[TracebackType]:
 
     Where it overflows is an accident of how deep the stack was to begin with.
     """
-    entries, seen = _list_entries(error), set[tuple[str, int]]()
+    entries = _list_entries(error)
     if not isinstance(error, RecursionError):
         return entries
+    seen: set[tuple[str, int]] = set()
     for position, entry in enumerate(entries):
-        if (site := (entry.tb_frame.f_code.co_filename, entry.tb_lineno)) in seen and not _is_library_frame(entry):
+        place = (entry.tb_frame.f_code.co_filename, entry.tb_lineno)
+        if place in seen and not _is_library_frame(entry):
             return entries[: position + 1]
-        seen.add(site)
+        seen.add(place)
     return entries
 
 
 def _is_library_frame(entry: TracebackType) -> bool:
     module = str(entry.tb_frame.f_globals.get("__name__"))
     return module.startswith(LIBRARY_MODULES) or module.partition(".")[0] in sys.stdlib_module_names
+
+
+# -- Advice --
+
+IMMUTABLE_ALTERNATIVES = {  # what to write instead of each mutating method
+    "frozenset": {
+        "add": "|= {x}",
+        "update": "|= {x, y}",
+        "remove": "-= {x}",
+        "discard": "-= {x}",
+        "clear": "= frozenset()",
+    },
+    "tuple": {"append": "+= (x,)", "extend": "+= (x, y)", "insert": "= (x, *field)", "clear": "= ()"},
+}
+
+OTHER_NAMES = {  # a method or attribute of Node, and a pattern for what other frameworks call it
+    "clear_timer": r"(cancel|clear|stop|unset|remove|delete|disarm|kill)_?(timer|timeout)s?",
+    "set_timer": r"(set|start|reset|restart|add|arm|schedule)_?(timer|timeout)|schedule|call_later",
+    "broadcast": r"multicast|send_?(to_)?all",
+    "send": r"send_?(to|message|msg)|reply|unicast",
+    "choose": r"random|choice|pick",
+    "id": r"(node|my|self)_?id|pid",
+    "nodes": r"peers|all_nodes|node_ids|cluster",
+    "majority": r"quorum(_size)?",
+}
 
 
 def describe_mistake(error: BaseException) -> str:
@@ -239,13 +277,15 @@ def is_int(value: object) -> TypeGuard[int]:
 
 def require(is_valid: object, requirement: str, value: object, fix: str = "") -> None:
     """Raise a ProtocolError that states the `requirement`, the `value` and the `fix`, unless the value `is_valid`."""
-    if not is_valid:
-        raise ProtocolError(f"{requirement}, got {value!r:.120}" + (f"; {fix}" if fix else ""))
+    if is_valid:
+        return
+    message = f"{requirement}, got {value!r:.120}"
+    raise ProtocolError(f"{message}; {fix}" if fix else message)
 
 
 def require_seed(seed: object) -> None:
     """Raise ProtocolError unless a value can seed a random generator, and be saved with the run."""
-    is_valid = is_int(seed) or isinstance(seed, str) and not SURROGATE.search(seed)
+    is_valid = is_int(seed) or (isinstance(seed, str) and not SURROGATE.search(seed))
     require(is_valid, "seed must be an int or a valid Unicode string", seed)
 
 

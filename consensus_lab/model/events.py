@@ -1,7 +1,8 @@
-"""Events: the transitions from one configuration to the next.
+"""Events: the transitions from one configuration to the next. `describe` formats one for transcripts and errors.
 
 An event's ``choices`` are the results of its handler's `choose` calls, which makes every event deterministic. Events
-are compared by snapshots of their values, so proposing 1 differs from proposing True, and proposing a list is hashable.
+are compared by *snapshots* of their values (see `values`), so proposing 1 differs from proposing True, and an event
+that proposes a list is hashable.
 """
 
 from __future__ import annotations
@@ -19,20 +20,18 @@ from consensus_lab.model.values import Snapshot, copy_value, freeze
 
 
 class _Event:
+    """The base of all events, which makes them equal if their snapshots are."""
+
     __match_args__: tuple[str, ...]
 
     @cached_property
     def key(self) -> tuple[Hashable, ...]:
         """The event's class and a snapshot of each of its fields."""
-        parts = [getattr(self, name) for name in self.__match_args__]
-        return type(self), *[
-            part.frozen_parts if type(part) is Envelope else freeze(part, "the event") for part in parts
-        ]
-
-    @property
-    def snapshot(self) -> Snapshot:
-        """The snapshot of a proposal's value, or of a timer's name."""
-        return self.key[2]
+        key: list[Hashable] = [type(self)]
+        for name in self.__match_args__:
+            value = getattr(self, name)
+            key.append(value.frozen_parts if type(value) is Envelope else freeze(value, "the event"))
+        return tuple(key)
 
     def __eq__(self, other: object) -> bool:
         return self.key == other.key if isinstance(other, _Event) else NotImplemented
@@ -70,6 +69,12 @@ class Propose(_Event):
 
     def __post_init__(self) -> None:
         object.__setattr__(self, "value", copy_value(self.value, "the proposal"))
+
+    @property
+    def frozen_value(self) -> Snapshot:
+        """The snapshot of the proposed value."""
+        _class, _node, value, _choices = self.key
+        return value
 
 
 @dataclass(frozen=True, eq=False)
@@ -132,6 +137,12 @@ class Timeout(_Event):
     name: Value
     choices: tuple[Value, ...] = ()
 
+    @property
+    def frozen_name(self) -> Snapshot:
+        """The snapshot of the timer's name."""
+        _class, _node, name, _choices = self.key
+        return name
+
 
 @dataclass(frozen=True, eq=False)
 class Crash(_Event):
@@ -165,6 +176,7 @@ class Restart(_Event):
 Event = Propose | Deliver | Drop | Duplicate | Timeout | Crash | Restart
 EVENTS = get_args(Event)
 FAULTS = (Crash, Restart, Drop)
+MAX_LISTED_COMMANDS = 2
 
 
 def get_choices(event: Event) -> tuple[Value, ...]:
@@ -196,20 +208,27 @@ def is_start_signal(event: Event) -> bool:
 def _format_proposal(proposal: Value) -> str:
     """Format a proposal, such as ``Ship 7 and Status 8``; three or more commands are shown as a count."""
     commands = cast(tuple[Value, ...], proposal) if isinstance(proposal, (tuple, list)) else ()
-    if commands and all(isinstance(command, Message) for command in commands):
-        return " and ".join(map(show, commands)) if len(commands) < 3 else f"{len(commands)} commands"
-    return show(proposal)
+    if not commands or not all(isinstance(command, Message) for command in commands):
+        return show(proposal)
+    if len(commands) > MAX_LISTED_COMMANDS:
+        return f"{len(commands)} commands"
+    return " and ".join(map(show, commands))
 
 
 def _format_envelope(envelope: Envelope, names: Sequence[str]) -> str:
-    """Format a message and its route, as in ``A → B Ack(term=2)``. A lone word needs no name: ``A → B Voted red``."""
-    message = envelope.message
-    text, values = str(message), {name: getattr(message, name) for name in cast(Any, message)._fields}
-    is_word = len(values) == 1 and isinstance(next(iter(values.values())), (str, Enum))
-    if values and not is_word and type(message).__str__ is Message.__str__:
-        parts = (f"{name}={show_field(name, value, names)}" for name, value in values.items())
-        text = f"{type(message).__name__}({', '.join(parts)})"
-    return f"{names[envelope.sender]} → {names[envelope.receiver]} {text}"
+    """Format a message and its route, as in ``A → B Ack(term=2)``."""
+    return f"{names[envelope.sender]} → {names[envelope.receiver]} {_format_message(envelope.message, names)}"
+
+
+def _format_message(message: Message, names: Sequence[str]) -> str:
+    """Format a message with its fields named, and nodes by name. A lone word needs no field name: ``Voted red``."""
+    fields = {name: getattr(message, name) for name in cast(Any, message)._fields}
+    is_lone_word = len(fields) == 1 and all(isinstance(value, (str, Enum)) for value in fields.values())
+    has_own_format = type(message).__str__ is not Message.__str__
+    if not fields or is_lone_word or has_own_format:
+        return str(message)
+    parts = [f"{name}={show_field(name, value, names)}" for name, value in fields.items()]
+    return f"{type(message).__name__}({', '.join(parts)})"
 
 
 def describe(event: Event, names: Sequence[str]) -> str:

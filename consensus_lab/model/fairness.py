@@ -4,15 +4,38 @@ Weak fairness means that an event that stays enabled eventually happens: a messa
 timer fires, and faults stop. See Lamport, "The temporal logic of actions" (1994),
 https://doi.org/10.1145/177492.177726. On a lossy network, losses need not stop: only a message that is sent infinitely
 often must be delivered.
+
+An *obligation* is an enabled event that fairness requires to happen: a proposal, a delivery or a timeout. A cycle is
+unfair if it *starves* one, by leaving it enabled throughout. `Termination` and `leads_to` call `describe_fair_cycle`.
 """
 
-from typing import Any
+from typing import Protocol
 
 from consensus_lab.model.configuration import Configuration
 from consensus_lab.model.events import FAULTS, Event, Timeout, without_choices
+from consensus_lab.model.lifetimes import MessageRecord
 from consensus_lab.model.states import Reaction
+from consensus_lab.model.system import System
 
-RunLike = Any  # a Run, which checks its properties and so can't be imported by them
+
+class RunLike(Protocol):
+    """What a property reads from a `Run`. A run checks its properties, so they are defined without it."""
+
+    system: System
+    events: tuple[Event, ...]
+
+    @property
+    def configurations(self) -> tuple[Configuration, ...]: ...
+
+    @property
+    def last(self) -> Configuration: ...
+
+    @property
+    def message_records(self) -> tuple[MessageRecord, ...]: ...
+
+    def reaction(self, step: int) -> Reaction: ...
+
+    def __len__(self) -> int: ...
 
 
 def describe_fair_cycle(run: RunLike, first: int = 0) -> str | None:
@@ -24,16 +47,24 @@ def describe_fair_cycle(run: RunLike, first: int = 0) -> str | None:
     if start is None or not _is_fair(run, start):
         return None
     count = len(run) - start
-    return f"the last {f'{count} steps' if count > 1 else 'step'} can repeat forever"
+    if count == 1:
+        return "the last step can repeat forever"
+    return f"the last {count} steps can repeat forever"
 
 
 def is_repeat(earlier: Configuration, later: Configuration) -> bool:
     """Return whether two configurations are equal, apart from messages to crashed nodes."""
     if not earlier.has_same_state(later):
         return False
-    if down := later.crashed:
-        earlier, later = (c.with_messages(e for e in c.in_flight if e.receiver not in down) for c in (earlier, later))
+    if later.crashed:
+        return _omit_undeliverable(earlier) == _omit_undeliverable(later)
     return earlier == later
+
+
+def _omit_undeliverable(config: Configuration) -> Configuration:
+    """Return a configuration without its messages to crashed nodes."""
+    crashed = config.crashed
+    return config.with_messages(envelope for envelope in config.in_flight if envelope.receiver not in crashed)
 
 
 def omit_delivered(run: RunLike) -> Configuration:
@@ -68,4 +99,7 @@ def _is_fair(run: RunLike, start: int) -> bool:
 
 def _get_obligations(config: Configuration) -> set[Event]:
     """Return the enabled events other than faults, counting armed timers regardless of the timeout budget."""
-    return {*config.list_non_faults(), *(event for local in config.local_states for event in local.timeouts)}
+    obligations: set[Event] = set(config.list_non_faults())
+    for local in config.local_states:
+        obligations.update(local.timeouts)
+    return obligations

@@ -1,5 +1,10 @@
 """Call a node's handlers once: thaw its fields, run the code, and freeze them again.
 
+This is the only module that runs a protocol's code. Between steps, a node exists only as a *snapshot*, a hashable copy
+of its fields (see `values`). `Handlers.call` builds an ordinary instance from that, and calls the handler for the
+event. The handler's actions, such as ``self.send``, are collected in an `Effects`. Those and the new snapshot make up
+the `Reaction` that is returned. On the way, a handler that breaks a rule of the model gets an error that says which.
+
 Nothing here remembers a result. `consensus_lab.model.runner` adds that.
 """
 
@@ -50,7 +55,8 @@ class Handlers:
     """
 
     def __init__(self, system: Parameters, sorts_dicts: bool = False, halts_on_bugs: bool = False) -> None:
-        self.system, self.sorts_dicts = system, sorts_dicts
+        self.system = system
+        self.sorts_dicts = sorts_dicts
         self._halts_on_bugs = halts_on_bugs or system.halt_on_error
         self._blanks: dict[int, LocalState] = {}
         self.guard = Guard(system.classes)  # the context in which handlers are called; it checks that they are pure
@@ -75,12 +81,15 @@ class Handlers:
             return Reaction(event, local)
         if isinstance(event, Crash):
             return Reaction(event, LocalState(local.node, self._crash(local)))
-        effects, output = Effects(self.system.nodes, before.decisions, before.timers, pick), CapturedOutput()
+        effects = Effects(self.system.nodes, before.decisions, before.timers, pick)
+        output = CapturedOutput()
         step = _Step(self, local, effects, invoke)
         try:
             with output, trial or Trial(), self.guard:
-                # A node that has halted runs no code, although a restart still marks it as up.
-                after = before._replace(up=True) if before.failure else step.run(event)
+                if before.failure:  # a node that has halted runs no code, although a restart still marks it as up
+                    after = before._replace(up=True)
+                else:
+                    after = step.run(event)
         except BaseException as error:  # includes SystemExit, which would otherwise look like success
             wrapped = self.wrap_error(local.node, describe_call(event), error)
             halts_on_broken_rule = isinstance(error, ProtocolError) and self.system.halt_on_error
@@ -89,7 +98,8 @@ class Handlers:
                 raise wrapped from error
             # Halt the node: discard the effects of the step, and record the failure in its state.
             after = before._replace(timers=(), up=True, started=True, failure=Failure.from_exception(error))
-            effects.sent, effects.timer_updates = [], []
+            effects.sent = []
+            effects.timer_updates = []
 
         choices = tuple([thaw(options[index]) for options, index in effects.picks])
         links = self.system.links.pairs  # None if all nodes are connected
@@ -108,8 +118,11 @@ class Handlers:
 
     def instantiate(self, node_id: int, fields: Mapping[str, Value], effects: Effects) -> Any:
         """Create a node that has `fields`, and whose actions are recorded in `effects`."""
-        node, servers = object.__new__(self.system.classes[node_id]), self.system.servers
-        node.id, node.nodes, node.majority, node._effects = node_id, servers, len(servers) // 2 + 1, effects
+        node = object.__new__(self.system.classes[node_id])  # calling the class would return a protocol
+        node.id = node_id
+        node.nodes = self.system.servers
+        node.majority = _compute_majority(self.system)
+        node._effects = effects
         node.__dict__.update(fields)
         return node
 
@@ -117,15 +130,19 @@ class Handlers:
         """Wrap a handler's exception in a ProtocolError that names the class, node and call; re-raise Ctrl-C."""
         if isinstance(error, INTERRUPTS):
             raise error
-        cls, name = self.system.classes[node].__name__, self.system.names[node]
-        detail = error if isinstance(error, ProtocolError) else f"it {Failure.from_exception(error)}"
-        is_bug = isinstance(error, Exception) and not isinstance(error, (ProtocolError, MemoryError))
-        return (HandlerError if is_bug else ProtocolError)(f"{cls}, node {node} ({name}), in {call}: {detail}")
+        where = f"{self.system.classes[node].__name__}, node {node} ({self.system.names[node]}), in {call}"
+        if isinstance(error, ProtocolError):  # it broke a rule of the model
+            return ProtocolError(f"{where}: {error}")
+        message = f"{where}: it {Failure.from_exception(error)}"
+        is_bug = isinstance(error, Exception) and not isinstance(error, MemoryError)
+        return HandlerError(message) if is_bug else ProtocolError(message)
 
     def _initialize(self, node_id: int) -> NodeSnapshot:
         """Call ``__init__`` twice, so that a random value in it doesn't go unnoticed, and return the state."""
-        cls, effects = self.system.classes[node_id], Effects(self.system.nodes, (), (), NO_ACTIONS_IN_INIT)
-        first, second = (self.instantiate(node_id, read_defaults(cls), effects) for _ in range(2))
+        cls = self.system.classes[node_id]
+        effects = Effects(self.system.nodes, (), (), NO_ACTIONS_IN_INIT)
+        first = self.instantiate(node_id, read_defaults(cls), effects)
+        second = self.instantiate(node_id, read_defaults(cls), effects)
 
         def initialize(node: Any) -> NodeSnapshot:
             arguments, keywords = thaw(cls._arguments)
@@ -137,14 +154,14 @@ class Handlers:
         try:
             snapshot = initialize(first)
             with CapturedOutput(), ignore_breakpoints():
-                if difference := describe_changed_field(snapshot, initialize(second)):
-                    raise ProtocolError(
-                        f"when called twice, {difference}; make random choices in start, with self.choose"
-                    )
+                again = initialize(second)
+            if difference := describe_changed_field(snapshot, again):
+                raise ProtocolError(f"when called twice, {difference}; make random choices in start, with self.choose")
             self.guard.reject_copies((snapshot.values, cls._arguments))
         except BaseException as error:
-            arguments = ", ".join(map(stable_repr, thaw(cls._arguments)[0]))
-            raise self.wrap_error(node_id, f"__init__({arguments})", error) from error
+            arguments, _ = thaw(cls._arguments)
+            call = f"__init__({', '.join(map(stable_repr, arguments))})"
+            raise self.wrap_error(node_id, call, error) from error
         return snapshot
 
     def _crash(self, local: LocalState) -> NodeSnapshot:
@@ -152,7 +169,8 @@ class Handlers:
         before = local.snapshot
         if before.failure or not before.started:
             return before._replace(up=False)
-        durable, defaults = self.system.classes[local.node].durable, self.get_blank(local.node).fields
+        durable = self.system.classes[local.node].durable
+        defaults = self.get_blank(local.node).fields
         values = [local.fields[name] if name in durable else defaults.get(name, ERASED) for name in before.names]
         after = before._replace(values=tuple(values), timers=(), up=False)
         return after.freeze_again(sort=True) if self.sorts_dicts else after
@@ -162,26 +180,32 @@ class _Step:
     """One atomic step of a node: the handler of an event, and then those for the messages that it sends to itself."""
 
     def __init__(self, code: Handlers, local: LocalState, effects: Effects, invoke: Invoke) -> None:
-        self._code, self._local, self._effects, self._invoke = code, local, effects, invoke
-        self.handlers: list[str] = []
+        self._code = code
+        self._local = local
+        self._effects = effects
+        self._invoke = invoke
+        self.handlers: list[str] = []  # the names of those that have run
 
     def run(self, event: Event) -> NodeSnapshot:
         """Handle an event, and return the node's next state."""
-        local, effects, before = self._local, self._effects, self._local.snapshot
+        local = self._local
+        effects = self._effects
+        before = self._local.snapshot
         start = local if before.started else self._start()
         node = self._code.instantiate(local.node, start.copy_fields(), effects)
         match event:
             case Deliver(envelope) if not is_start_signal(event):
                 self._call(node, "receive", envelope.sender, thaw(envelope.frozen_message))
             case Propose():
-                self._call(node, "propose", thaw(event.snapshot))
+                self._call(node, "propose", thaw(event.frozen_value))
             case Timeout():
-                effects.timers = tuple([name for name in effects.timers if name != event.snapshot])
-                self._call(node, "timeout", thaw(event.snapshot))
-            case _ if not before.up and before.started:
+                effects.timers = tuple([name for name in effects.timers if name != event.frozen_name])
+                self._call(node, "timeout", thaw(event.frozen_name))
+            case _ if not before.up and before.started:  # the event is a restart
                 self._restart(node)
             case _:
                 pass  # the node had only to start
+
         names = start.snapshot.names
         _require_attributes(node, local.node, self._code.system)
         _require_same_fields(node, names)
@@ -211,6 +235,7 @@ class _Step:
                 raise ProtocolError(explain_erased(f"self.{name}", name))
 
     def _call(self, node: Node, handler: str, *arguments: Value) -> None:
+        """Call a handler, and then deliver the messages that the node has sent to itself."""
         self._call_once(node, handler, *arguments)
         queue = self._effects.sent_to_self
         for count, message in enumerate(queue):  # the queue grows as it is handled
@@ -222,8 +247,13 @@ class _Step:
 
     def _call_once(self, node: Node, handler: str, *arguments: Value) -> None:
         self.handlers.append(handler)
-        if (result := self._invoke(getattr(node, handler), *arguments)) is not None:
+        result = self._invoke(getattr(node, handler), *arguments)
+        if result is not None:
             _reject_result(handler, result)
+
+
+def _compute_majority(system: Parameters) -> int:
+    return len(system.servers) // 2 + 1
 
 
 def _take_first_snapshot(node: Node) -> NodeSnapshot:
@@ -238,7 +268,8 @@ def _take_first_snapshot(node: Node) -> NodeSnapshot:
 
 def _freeze_fields(fields: Mapping[str, Value], before: Mapping[str, Snapshot], sort: bool) -> tuple[Snapshot, ...]:
     """Return the snapshot of each field. One that hasn't changed is shared with the state `before`, to save memory."""
-    freezer, snapshots = Freezer("", sort, owners={}), list[Snapshot]()
+    freezer = Freezer("", sort, owners={})  # one for all the fields, to notice an object that two of them hold
+    snapshots: list[Snapshot] = []
     for name, value in fields.items():
         old = before.get(name)
         if value is not old and type(value) not in PLAIN_TYPES:
@@ -286,8 +317,7 @@ def _require_attributes(node: Node, node_id: int, system: Parameters) -> None:
     """Check that a node has left alone the attributes that it doesn't own."""
     if type(node) is not system.classes[node_id]:
         raise ProtocolError("self.__class__ is read-only; keep the node's role in a field")
-    servers = system.servers
-    for name, value in ("id", node_id), ("nodes", servers), ("majority", len(servers) // 2 + 1):
+    for name, value in ("id", node_id), ("nodes", system.servers), ("majority", _compute_majority(system)):
         if getattr(node, name) != value:
             raise ProtocolError(f"self.{name} is read-only; declare a field with another name")
     if type(node._effects) is not Effects:

@@ -1,4 +1,15 @@
-"""JSON encoding of values and messages, and class lookup by name. `serialization` documents the format."""
+"""Convert values and messages to and from JSON, without losing their types. `serialization` documents the format.
+
+JSON has no tuples, sets or classes, so such a value is *tagged*: it becomes an object with one key, the tag, which
+holds its items. ``(1, 2)`` is ``{"tuple": [1, 2]}``. Saved runs use this, and so do real processes, on sockets and
+on disk.
+
+The JSON that is decoded may come from a stranger's link. It can name only classes that a `MessageClasses` finds, such
+as the `ClassResolver` of `class_lookup`, and its depth and the size of its numbers are limited.
+"""
+
+# This module inspects arbitrary values, whose types are unknown.
+# pyright: reportUnknownArgumentType=false, reportUnknownMemberType=false, reportUnknownVariableType=false
 
 from __future__ import annotations
 
@@ -10,7 +21,7 @@ from collections.abc import Iterable, Iterator, Sequence
 from dataclasses import is_dataclass
 from enum import Enum
 from itertools import accumulate
-from math import isfinite
+from math import isfinite, isnan
 from types import SimpleNamespace
 from typing import Any, Protocol, TypeAlias
 from weakref import WeakValueDictionary
@@ -34,13 +45,19 @@ MAX_VALUE_DEPTH = 20
 MAX_JSON_DEPTH = 200  # nested arrays and objects; a run needs about ten
 MAX_SAFE_INT = 2**53 - 1  # the largest integer that JavaScript handles exactly
 MAX_DIGITS = 1_000  # for larger integers, which are encoded as strings
+MAX_FLOAT_LENGTH = 29  # characters; more than the repr of any float
 CONTAINERS: dict[str, type] = {
     "list": list, "deque": deque, "mutable_set": set,
     "dict": dict, "counter": Counter, "defaultdict": defaultdict, "ordered_dict": OrderedDict,
 }  # fmt: skip
 CONTAINER_TAGS = {cls: tag for tag, cls in CONTAINERS.items()}
+CLASS_TAGS = ("class", "enum", "named_tuple", "object")  # their first item is the name of a class
+COMPOUND_TAGS = {"tuple", "set", "bytes", *CLASS_TAGS, *CONTAINERS}
 
-COMPOUND_TAGS = {"tuple", "set", "bytes", "class", "enum", "named_tuple", "object", *CONTAINERS}
+_INTEGER = re.compile(r"-?[0-9]+")
+_FLOAT = re.compile(r"-?(inf|[0-9]+(\.[0-9]+)?(e[+-]?[0-9]+)?)")
+_STRINGS = re.compile(r'"[^"\\]*+(?:\\.[^"\\]*+)*+"?', re.DOTALL)  # matching an unclosed string avoids rescanning it
+_NO_BRACKETS = re.compile(r"[^][{}]+")
 
 _encoded_classes: WeakValueDictionary[str, type] = WeakValueDictionary()  # what this process wrote, it can read back
 
@@ -85,7 +102,11 @@ def _is_too_deep(text: str, max_depth: int) -> bool:
     if text.count("[") + text.count("{") <= max_depth:
         return False
     brackets = _NO_BRACKETS.sub("", _STRINGS.sub("", text))
-    return max(accumulate(1 if bracket in "[{" else -1 for bracket in brackets), default=0) > max_depth
+    depths = accumulate(1 if bracket in "[{" else -1 for bracket in brackets)
+    return max(depths, default=0) > max_depth
+
+
+# -- Encoding --
 
 
 def encode_value(value: Value) -> Json:
@@ -94,8 +115,11 @@ def encode_value(value: Value) -> Json:
 
 
 def _encode(value: Value) -> Json:
-    if type(value) not in (int, str) and (tagged := _to_tagged_items(value)):
-        return {tagged[0]: [*map(_encode, tagged[1])]}
+    if type(value) not in (int, str):  # the most common values skip this slow test
+        tagged = _to_tagged_items(value)
+        if tagged:
+            tag, items = tagged
+            return {tag: [*map(_encode, items)]}
     if value is None or isinstance(value, (bool, str)):
         return value
     if isinstance(value, int) and abs(value) <= MAX_SAFE_INT:
@@ -104,7 +128,7 @@ def _encode(value: Value) -> Json:
         return value
     if type(value) is int and abs(value) < 10**MAX_DIGITS:
         return {"int": str(value)}
-    if isinstance(value, float) and value == value:
+    if isinstance(value, float) and not isnan(value):
         return {"float": repr(value)}  # JavaScript would turn 10.0 into 10
     if isinstance(value, Message):
         return {"message": encode_message(value)}
@@ -122,10 +146,15 @@ def _to_tagged_items(value: Value) -> tuple[str, Iterable[Value]] | None:
     if cls is deque:
         return "deque", [value.maxlen, *value]
     if cls in BUILT_IN_DICTS:
-        default = [value.default_factory and (value.default_factory(),)] if isinstance(value, defaultdict) else []
-        return CONTAINER_TAGS[BUILT_IN_DICTS[cls]], [*default, *value.items()]
-    if issubclass(cls, (set, frozenset)):
-        return "mutable_set" if issubclass(cls, set) else "set", sort_canonically(value)
+        tag = CONTAINER_TAGS[BUILT_IN_DICTS[cls]]
+        if isinstance(value, defaultdict):
+            default = None if value.default_factory is None else (value.default_factory(),)
+            return tag, [default, *value.items()]
+        return tag, list(value.items())
+    if issubclass(cls, set):
+        return "mutable_set", sort_canonically(value)
+    if issubclass(cls, frozenset):
+        return "set", sort_canonically(value)
     if issubclass(cls, type):
         return "class", [_register_class(value)]
     if issubclass(cls, Enum):
@@ -133,8 +162,10 @@ def _to_tagged_items(value: Value) -> tuple[str, Iterable[Value]] | None:
     if issubclass(cls, tuple):
         return "named_tuple", [_register_class(cls), *value]
     if not issubclass(cls, Message) and (cls is SimpleNamespace or _is_users(cls)):
-        attributes = get_attributes(value).items()
-        return "object", [_register_class(cls), *(sorted(attributes) if is_frozen_dataclass(cls) else attributes)]
+        attributes = list(get_attributes(value).items())
+        if is_frozen_dataclass(cls):
+            attributes.sort()
+        return "object", [_register_class(cls), *attributes]
     return None
 
 
@@ -150,7 +181,7 @@ def find_named_classes(value: Value) -> Iterator[type]:
         items = value._values()  # pyright: ignore[reportPrivateUsage]
     elif tagged := _to_tagged_items(value):
         tag, items = tagged
-        if tag in ("class", "enum", "named_tuple", "object"):
+        if tag in CLASS_TAGS:
             name, *items = items
             yield _encoded_classes[name]
     for item in items:
@@ -162,61 +193,39 @@ def _register_class(cls: type) -> str:
     return cls.__name__
 
 
-def _from_tagged_items(tag: str, items: list[Value], classes: MessageClasses) -> Any:
-    """Rebuild a compound value from its tag and items. Objects are restored without calling their constructors."""
-    if tag in ("tuple", "set", "bytes"):
-        return {"tuple": tuple[Any, ...], "set": frozenset[Any], "bytes": bytes}[tag](items)
-    if tag == "deque":
-        return deque(items[1:], items[0])
-    if tag == "defaultdict":
-        return defaultdict[Any, Any](items[0] and DefaultFactory(freeze(*items[0])), items[1:])
-    if cls := CONTAINERS.get(tag):
-        return cls(dict(items) if cls is Counter else items)
-    name, *parts = items
-    found: Any = classes.find_value_class(name) or _encoded_classes.get(name)
-    require(found, f"unknown class {short_repr(name)}", "define that class next to the protocol")
-    if tag == "class":
-        return found
-    if tag == "enum" and issubclass(found, Enum):
-        (value,) = parts
-        return found(value)
-    if issubclass(found, (Enum, Message, Node)):
-        raise TypeError(name)
-    if tag == "named_tuple":
-        return found._make(parts)
-    return create_object(found, parts)
-
-
 def encode_message(message: Message) -> list[Json]:
     """Encode a message as a list of its class name and field values."""
     return [type(message).__name__, *map(encode_value, message._values())]  # pyright: ignore[reportPrivateUsage]
 
 
+# -- Decoding --
+
+
 def decode_value(data: Json, classes: MessageClasses, depth: int = 0) -> Value:
     """Convert JSON data back to a value."""
-    require(depth < MAX_VALUE_DEPTH, "a value is nested too deeply", f"the limit is {MAX_VALUE_DEPTH}")
+    require_valid(depth < MAX_VALUE_DEPTH, "a value is nested too deeply", f"the limit is {MAX_VALUE_DEPTH}")
     if data is None or isinstance(data, (bool, str)):
         return data
     if isinstance(data, (int, float)):
-        require(
-            abs(data) <= MAX_SAFE_INT or isinstance(data, float) and isfinite(data),
-            "a number is too large",
-            "use a string",
-        )
+        is_exact = isfinite(data) if isinstance(data, float) else abs(data) <= MAX_SAFE_INT
+        require_valid(is_exact, "a number is too large", "use a string")
         return data
     if isinstance(data, dict) and len(data) == 1:
         ((tag, items),) = data.items()
         if tag == "int" and isinstance(items, str) and len(items) <= MAX_DIGITS + 1 and _INTEGER.fullmatch(items):
             return int(items)
-        if tag == "float" and isinstance(items, str) and len(items) < 30 and _FLOAT.fullmatch(items):
+        if tag == "float" and isinstance(items, str) and len(items) <= MAX_FLOAT_LENGTH and _FLOAT.fullmatch(items):
             return float(items)
         if tag == "message" and isinstance(items, list):
-            name, *fields = items or [None]
-            return copy_value(classes.message(name, [decode_value(item, classes, depth + 1) for item in fields]))
+            name = items[0] if items else None
+            fields = [decode_value(item, classes, depth + 1) for item in items[1:]]
+            return copy_value(classes.message(name, fields))
         if tag in COMPOUND_TAGS and isinstance(items, list):
             values = [decode_value(item, classes, depth + 1) for item in items]
             try:
-                return copy_value(_from_tagged_items(tag, values, classes))
+                if tag in CLASS_TAGS:
+                    return copy_value(_build_from_class(tag, values, classes))
+                return copy_value(_build_container(tag, values))
             except ProtocolError:
                 raise
             except (AttributeError, LookupError, OverflowError, TypeError, ValueError):
@@ -227,9 +236,54 @@ def decode_value(data: Json, classes: MessageClasses, depth: int = 0) -> Value:
     )
 
 
+def _build_container(tag: str, items: list[Value]) -> Value:
+    """Rebuild a built-in container from its tag and items."""
+    match tag:
+        case "tuple":
+            return tuple(items)
+        case "set":
+            return frozenset(items)
+        case "bytes":
+            return bytes(items)
+        case "deque":
+            max_length, *rest = items
+            return deque(rest, max_length)
+        case "defaultdict":
+            default, *pairs = items
+            if default is None:
+                return defaultdict(None, pairs)
+            (value,) = default
+            return defaultdict(DefaultFactory(freeze(value)), pairs)
+        case "counter":
+            return Counter(dict(items))
+        case _:
+            return CONTAINERS[tag](items)
+
+
+def _build_from_class(tag: str, items: list[Value], classes: MessageClasses) -> Value:
+    """Rebuild a value that names its class. Objects are restored without calling their constructors."""
+    name, *parts = items
+    cls: Any = classes.find_value_class(name) or _encoded_classes.get(name)
+    require_valid(cls, f"unknown class {short_repr(name)}", "define that class next to the protocol")
+    if tag == "class":
+        return cls
+    if tag == "enum" and issubclass(cls, Enum):
+        (value,) = parts
+        return cls(value)
+    if issubclass(cls, (Enum, Message, Node)):  # these can't be made from attributes
+        raise TypeError(name)
+    if tag == "named_tuple":
+        return cls._make(parts)
+    return create_object(cls, parts)
+
+
+# -- The arguments of a protocol --
+
+
 def encode_arguments(cls: type[Node]) -> Json:
     """Encode the arguments of a protocol such as ``Store(fencing=True)``, or return None if it has none."""
-    return encode_value(split_arguments(cls)[1])
+    _, arguments = split_arguments(cls)
+    return encode_value(arguments)
 
 
 def bind_arguments(cls: Any, data: Json, classes: MessageClasses) -> type[Node]:
@@ -243,7 +297,10 @@ def bind_arguments(cls: Any, data: Json, classes: MessageClasses) -> type[Node]:
             raise make_error(f"the arguments are {short_repr(data)}", "expected a pair of a tuple and a dict")
 
 
-def require(condition: object, problem: str, hint: str) -> None:
+# -- Errors --
+
+
+def require_valid(condition: object, problem: str, hint: str) -> None:
     """Raise an "invalid run" error unless the condition holds."""
     if not condition:
         raise make_error(problem, hint)
@@ -252,9 +309,3 @@ def require(condition: object, problem: str, hint: str) -> None:
 def make_error(problem: str, hint: str) -> ProtocolError:
     """Build an "invalid run" error from a problem and a suggested fix."""
     return ProtocolError(f"invalid run: {problem}; {hint}")
-
-
-_INTEGER = re.compile(r"-?[0-9]+")
-_FLOAT = re.compile(r"-?(inf|[0-9]+(\.[0-9]+)?(e[+-]?[0-9]+)?)")
-_STRINGS = re.compile(r'"[^"\\]*+(?:\\.[^"\\]*+)*+"?', re.DOTALL)  # matching an unclosed string avoids rescanning it
-_NO_BRACKETS = re.compile(r"[^][{}]+")

@@ -1,7 +1,15 @@
-"""Messages, the immutable records that nodes send to each other, and the envelopes that carry them."""
+"""Messages, the immutable records that nodes send to each other, and the envelopes that carry them.
+
+A protocol declares a message by subclassing `Message` and annotating its fields. `MessageMeta` turns each such class
+into a dataclass. Messages and envelopes are compared by their *snapshots* (see `values`), so that ``Voted(1)`` differs
+from ``Voted(True)``, and a message that holds a list can be hashed.
+
+Learners often test an envelope as if it were its message. Such a test is always false, so here it raises an error.
+"""
 
 from __future__ import annotations
 
+from collections.abc import Iterable
 from copy import deepcopy
 from dataclasses import FrozenInstanceError, dataclass, field, fields
 from functools import cached_property, partial
@@ -11,7 +19,7 @@ from consensus_lab.model.class_versions import record_definition
 from consensus_lab.model.errors import ProtocolError
 from consensus_lab.model.ordering import Value, canonical_key
 from consensus_lab.model.text import show, stable_repr
-from consensus_lab.model.values import Record, Snapshot, freeze
+from consensus_lab.model.values import MessageBase, Snapshot, freeze
 
 ENVELOPE_HINT = "an Envelope has a sender, a receiver and a message, so test envelope.message instead"
 
@@ -42,7 +50,8 @@ class Envelope:
     @property
     def frozen_message(self) -> Snapshot:
         """The snapshot of the message."""
-        return self.frozen_parts[2]
+        _sender, _receiver, message = self.frozen_parts
+        return message
 
     @cached_property
     def sort_key(self) -> tuple[Any, ...]:
@@ -55,12 +64,17 @@ class Envelope:
     def __hash__(self) -> int:
         return hash(self.frozen_parts)
 
-    if not TYPE_CHECKING:
+    if not TYPE_CHECKING:  # or else a type checker would accept any attribute
 
         def __getattr__(self, name: str) -> NoReturn:
             if name in getattr(vars(self).get("message"), "_fields", ()):
                 raise ProtocolError(f"{name} is a field of the message, not of its envelope; {ENVELOPE_HINT}")
             raise AttributeError(f"'Envelope' object has no attribute {name!r}", name=name, obj=self)
+
+
+def filter_channel(envelopes: Iterable[Envelope], sender: int, receiver: int) -> list[Envelope]:
+    """Return the envelopes that go from `sender` to `receiver`."""
+    return [envelope for envelope in envelopes if envelope.sender == sender and envelope.receiver == receiver]
 
 
 @dataclass_transform(frozen_default=True)
@@ -73,18 +87,17 @@ class MessageMeta(type):
     def __new__(mcs, name: str, bases: tuple[type, ...], namespace: dict[str, Any], **options: Any) -> Any:
         class_cell = namespace.get("__classcell__")  # used by zero-argument super()
         cls: Any = super().__new__(mcs, name, bases, namespace, **options)
-        # dataclass(slots=True) recreates the class, which calls this method again with __slots__ set.
-        if "__slots__" not in namespace:
-            for key in cls.__annotations__.keys() & namespace.keys():
-                if type(namespace[key]).__hash__ is None and "ClassVar" not in str(cls.__annotations__[key]):
-                    setattr(cls, key, field(default_factory=partial(deepcopy, namespace[key])))
-            cls = dataclass(slots=True, repr=False, eq=False)(cls)
-            if class_cell is not None:
-                class_cell.cell_contents = cls
-            cls._fields = tuple(item.name for item in fields(cls))
-            # Equality identifies configurations, so it must cover every field, whatever the class defines.
-            cls.__eq__, cls.__hash__ = _are_equal, _compute_hash
-            record_definition(cls)
+        if "__slots__" in namespace:  # this is the second call: dataclass(slots=True), below, creates the class again
+            return cls
+        _copy_mutable_defaults(cls, namespace)
+        cls = dataclass(slots=True, repr=False, eq=False)(cls)
+        if class_cell is not None:
+            class_cell.cell_contents = cls
+        cls._fields = tuple(item.name for item in fields(cls))
+        # Equality identifies configurations, so it must cover every field, whatever the class defines.
+        cls.__eq__ = _are_equal
+        cls.__hash__ = _compute_hash
+        record_definition(cls)
         return cls
 
     def __setattr__(cls, name: str, value: object) -> None:
@@ -97,14 +110,26 @@ class MessageMeta(type):
         return issubclass(type(value), cls)
 
 
+def _copy_mutable_defaults(cls: Any, namespace: dict[str, Any]) -> None:
+    """Give each message its own copy of a default such as ``entries: list = []``, which a dataclass would reject."""
+    for name in cls.__annotations__.keys() & namespace.keys():
+        default: object = namespace[name]
+        is_mutable = type(default).__hash__ is None
+        if is_mutable and "ClassVar" not in str(cls.__annotations__[name]):
+            setattr(cls, name, field(default_factory=partial(deepcopy, default)))
+
+
 def _are_equal(message: Any, other: Any) -> bool:
     if type(message) is not type(other):
         if type(other) is Envelope:
             raise ProtocolError(f"an envelope is never equal to {message!r}; {ENVELOPE_HINT}")
         return NotImplemented
     own, theirs = message._values(), other._values()
+    if own != theirs:
+        return False
+    # Equal values may still have different types, like 1 and True, unless both messages are their own snapshots.
     are_plain = hasattr(message, "_hash") and hasattr(other, "_hash")
-    return own == theirs and (are_plain or freeze(own, sort=True) == freeze(theirs, sort=True))
+    return are_plain or freeze(own, sort=True) == freeze(theirs, sort=True)
 
 
 def _compute_hash(message: Any) -> int:
@@ -114,7 +139,7 @@ def _compute_hash(message: Any) -> int:
         return hash(freeze(message, type(message).__name__, sort=True))
 
 
-class Message(Record, metaclass=MessageMeta):
+class Message(MessageBase, metaclass=MessageMeta):
     """An immutable record with named fields.
 
     Subclass it and annotate the fields. Each subclass is a dataclass, so ``match`` can destructure it by position or by
@@ -164,7 +189,8 @@ class Message(Record, metaclass=MessageMeta):
     def __str__(self) -> str:
         if len(self._fields) < 2:
             return " ".join([type(self).__name__, *map(show, self._values())])
-        return f"{type(self).__name__}({', '.join(f'{name}={show(getattr(self, name))}' for name in self._fields)})"
+        parts = [f"{name}={show(getattr(self, name))}" for name in self._fields]
+        return f"{type(self).__name__}({', '.join(parts)})"
 
 
 class StartSignal(Message):

@@ -1,4 +1,10 @@
-"""The network: how it delivers messages, which links it has, and how a simulation delays and blocks them."""
+"""The network: how it delivers messages, which links it has, and how a simulation delays and blocks them.
+
+- A `Network` and its `Links` are part of a `System`, so they apply to every run and every search.
+- A `Partition` or a `Cut` blocks some links for a while. Only a simulation has the clock that this needs. A run records
+  either one as an `Outage`, so that figures can draw it.
+- A `Delay`, such as `uniform`, gives the time that a message takes in a simulation.
+"""
 
 from __future__ import annotations
 
@@ -66,8 +72,13 @@ class Links:
     def __init__(self, n: int, links: Any = None) -> None:
         if isinstance(links, Links):
             links = links.pairs
-        pairs = None if links is None else parse_links(n, links)
-        self._n, self.pairs = n, None if pairs is None or len(pairs) == n * (n - 1) else pairs
+        self._n = n
+        self.pairs: Pairs | None = None
+        if links is not None:
+            pairs = parse_links(n, links)
+            is_full_mesh = len(pairs) == n * (n - 1)
+            if not is_full_mesh:
+                self.pairs = pairs
 
     def __eq__(self, other: object) -> bool:
         return isinstance(other, Links) and self._n == other._n and self.pairs == other.pairs
@@ -95,21 +106,29 @@ def parse_links(n: int, links: Any) -> Pairs:
     for item in items:
         cls = item.__class__
         is_group = issubclass(cls, (set, frozenset))
-        if not (is_group or issubclass(cls, tuple) and len(item) == 2 and item[0] != item[1]):
+        is_pair = issubclass(cls, tuple) and len(item) == 2 and item[0] != item[1]
+        if not (is_group or is_pair):
             raise ProtocolError(f"links must contain sets or pairs of distinct nodes, got {item!r:.80}; {LINKS_HINT}")
         for node in item:
             if type(node) is not int or not 0 <= node < n:
                 raise ProtocolError(f"links: {item!r:.80}: there is no node {node!r}; node IDs are 0 to {n - 1}")
-        pairs |= {(i, j) for i in item for j in item if i != j} if is_group else {item}
+        if is_group:
+            pairs.update(permutations(item, 2))
+        else:
+            pairs.add(item)
     return frozenset(pairs)
 
 
 def _format_links(pairs: Iterable[tuple[int, int]], names: Sequence[str]) -> str:
     """Format links as ``A–B, B→C``, where a dash is a two-way link."""
     links = set(pairs)
-    two_way = {(i, j) for i, j in links if (j, i) in links}
-    edges = sorted((i, j) for i, j in links if (i, j) not in two_way or i < j)
-    return ", ".join(f"{names[i]}{'–' if (i, j) in two_way else '→'}{names[j]}" for i, j in edges)
+    parts: list[str] = []
+    for sender, receiver in sorted(links):
+        if (receiver, sender) not in links:
+            parts.append(f"{names[sender]}→{names[receiver]}")
+        elif sender < receiver:
+            parts.append(f"{names[sender]}–{names[receiver]}")
+    return ", ".join(parts)
 
 
 # -- Links that fail for a while --
@@ -149,7 +168,9 @@ class Partition:
 
     def is_blocking(self, time: float, sender: int, receiver: int) -> bool:
         """Return whether this fault blocks a message sent from `sender` to `receiver` at `time`."""
-        return self.start <= time < self.end and not any(sender in group and receiver in group for group in self.groups)
+        if not self.start <= time < self.end:
+            return False
+        return not any(sender in group and receiver in group for group in self.groups)
 
 
 @dataclass(frozen=True)

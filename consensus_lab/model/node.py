@@ -4,7 +4,11 @@ A node is a deterministic automaton, as in section 2 of Fischer, Lynch and Pater
 Distributed Consensus with One Faulty Process" (1985), https://doi.org/10.1145/3149.214121: it has a state, it
 reacts to one event at a time, and in one atomic step it changes its state and sends a finite set of messages.
 
-Its state is its attributes. Its actions, such as `send`, only write to an `Effects`, which the model reads afterward.
+Its state is its attributes. Its actions, such as `send`, only write to an `Effects`, which `handlers` reads afterward.
+They store each value as a *snapshot*, a frozen copy (see `values`), so a handler may go on changing the original.
+
+Users never create a node themselves. Calling the class gives a protocol with those arguments, and `handlers` builds an
+instance for each step. The functions after `Node` read and check a class's declarations when it is defined.
 """
 
 from __future__ import annotations
@@ -47,7 +51,10 @@ class Effects:
     def __init__(
         self, addresses: range, decisions: tuple[Snapshot, ...], timers: tuple[Snapshot, ...], pick: Pick | str
     ) -> None:
-        self.addresses, self.decisions, self.timers, self.pick = addresses, decisions, timers, pick
+        self.addresses = addresses
+        self.decisions = decisions
+        self.timers = timers
+        self.pick = pick
         self.sent: list[tuple[int, Snapshot]] = []
         self.sent_to_self: list[Snapshot] = []
         self.timer_updates: list[tuple[Snapshot, float | None]] = []
@@ -113,17 +120,20 @@ class Node:
     state_defaults: ClassVar[dict[str, Value]] = {}
     handles_proposals: ClassVar[bool]
     _arguments: ClassVar[Snapshot] = freeze(((), {}))  # for `__init__`
-    _variants: ClassVar[dict[Snapshot, type[Node]]]
+    _variants: ClassVar[dict[Snapshot, type[Node]]]  # the subclass for each set of arguments so far
 
     def __init_subclass__(cls, **options: Any) -> None:
         super().__init_subclass__(**options)
         _validate_members(cls)
-        cls.state_defaults, cls._variants = read_defaults(cls), {}
+        cls.state_defaults = read_defaults(cls)
+        cls._variants = {}
         cls.handles_proposals = cls.propose is not Node.propose
         if "durable" not in vars(cls):
-            cls.durable = tuple(dict.fromkeys(name for base in cls.__bases__ for name in getattr(base, "durable", ())))
+            inherited = [name for base in cls.__bases__ for name in getattr(base, "durable", ())]
+            cls.durable = tuple(dict.fromkeys(inherited))
         # Without a setup method, all the fields are known already. Otherwise, `System.initial` checks them later.
-        if all(getattr(cls, name, None) is getattr(Node, name, None) for name in SETUP_METHODS):
+        has_setup = any(getattr(cls, name, None) is not getattr(Node, name, None) for name in SETUP_METHODS)
+        if not has_setup:
             require_fields(cls, cls.state_defaults)
         record_definition(cls)
 
@@ -136,10 +146,17 @@ class Node:
             raise ProtocolError(f"the arguments of {cls.__name__}(...) don't match its __init__: {error}") from None
         if not arguments and not keywords:
             return cls
-        snapshot = freeze((bound.args[1:], dict(sorted(bound.kwargs.items()))), f"an argument of {cls.__name__}")
+        positional = bound.args[1:]  # without the None that stands for `self`
+        named = dict(sorted(bound.kwargs.items()))
+        snapshot = freeze((positional, named), f"an argument of {cls.__name__}")
         if snapshot not in cls._variants:
-            members = {"__module__": cls.__module__, "__qualname__": f"{cls.__qualname__}(...)", "__doc__": cls.__doc__}
-            cls._variants[snapshot] = type(cls.__name__, (cls,), members | {"_arguments": snapshot})
+            members = {
+                "__module__": cls.__module__,
+                "__qualname__": f"{cls.__qualname__}(...)",
+                "__doc__": cls.__doc__,
+                "_arguments": snapshot,
+            }
+            cls._variants[snapshot] = type(cls.__name__, (cls,), members)
         return cls._variants[snapshot]
 
     def __reduce__(self) -> tuple[Any, ...]:
@@ -149,15 +166,17 @@ class Node:
         """Compare the read-only nodes of configurations by their state, as in ``before[0] == after[0]``."""
         if not isinstance(other, Node) or not (self._effects.is_read_only and other._effects.is_read_only):
             return NotImplemented
-        own, theirs = ((type(n), n.id, n._effects.decisions, freeze(vars(n), sort=True)) for n in (self, other))
-        return own == theirs
+        if type(self) is not type(other) or self.id != other.id or self._effects.decisions != other._effects.decisions:
+            return False
+        return freeze(vars(self), sort=True) == freeze(vars(other), sort=True)
 
     def __hash__(self) -> int:
         return self.id
 
     def __repr__(self) -> str:
-        fields = ", ".join(f"{name}={value!r}" for name, value in ({"id": self.id} | vars(self)).items())
-        return f"{type(self).__name__}({fields})"
+        fields = {"id": self.id} | vars(self)
+        parts = [f"{name}={value!r}" for name, value in fields.items()]
+        return f"{type(self).__name__}({', '.join(parts)})"
 
     # -- Handlers: override these in a protocol --
 
@@ -213,7 +232,8 @@ class Node:
         """Decide `value` irrevocably; deciding a different value later violates Agreement."""
         if value is None:
             raise ValueError("decide(None) is not allowed because None means undecided; decide on a value")
-        effects, snapshot = _get_effects(self), freeze(value, "the decision")
+        effects = _get_effects(self)
+        snapshot = freeze(value, "the decision")
         if not any(is_same_decision(value, thaw(decision)) for decision in effects.decisions):
             effects.decisions += (snapshot,)
 
@@ -222,7 +242,8 @@ class Node:
 
         Only simulations have a clock. In the asynchronous model, an armed timer can fire at any time.
         """
-        effects, timer = _get_effects(self), freeze(name, "the timer name")
+        effects = _get_effects(self)
+        timer = freeze(name, "the timer name")
         if not (isinstance(after, (int, float)) and 0 < after <= MAX_TIMER_DELAY):  # pyright: ignore[reportUnnecessaryIsInstance]
             limit = f"{MAX_TIMER_DELAY:g}"
             raise ValueError(f"set_timer({name!r}): 'after' must be above 0 and at most {limit}, got {after!r}")
@@ -235,7 +256,8 @@ class Node:
 
     def clear_timer(self, name: Value) -> None:
         """Disarm the timer `name`; nothing happens if it is not armed."""
-        effects, timer = _get_effects(self), freeze(name, "the timer name")
+        effects = _get_effects(self)
+        timer = freeze(name, "the timer name")
         if timer in effects.timers:
             effects.timers = tuple(other for other in effects.timers if other != timer)
             effects.timer_updates.append((timer, None))
@@ -282,7 +304,9 @@ def is_protocol(cls: object) -> TypeGuard[type[Node]]:
 
 def split_arguments(cls: type[Node]) -> tuple[type[Node], Value]:
     """Split a protocol such as ``Store(fencing=True)`` into its class and its (args, kwargs), or None for neither."""
-    return (cls.__bases__[0], thaw(vars(cls)["_arguments"])) if "_arguments" in vars(cls) else (cls, None)
+    if "_arguments" in vars(cls):  # `Node.__new__` made this class
+        return cls.__bases__[0], thaw(vars(cls)["_arguments"])
+    return cls, None
 
 
 def read_defaults(cls: type[Node]) -> dict[str, Value]:
@@ -310,24 +334,27 @@ def require_fields(cls: type[Node], fields: Iterable[str]) -> None:
 
 def _list_annotated(cls: type) -> list[tuple[type, str]]:
     """Return each annotated attribute of a protocol, other than class variables, with the class that annotates it."""
-    return [
-        (base, name)
-        for base in reversed(cls.__mro__)
-        if issubclass(base, Node) and base is not Node
-        for name, kind in base.__annotations__.items()
-        if not str(kind).startswith(("ClassVar", "typing.ClassVar"))
-    ]
+    annotated: list[tuple[type, str]] = []
+    for base in reversed(cls.__mro__):
+        if issubclass(base, Node) and base is not Node:
+            for name, annotation in base.__annotations__.items():
+                if not str(annotation).startswith(("ClassVar", "typing.ClassVar")):
+                    annotated.append((base, name))
+    return annotated
 
 
 def _validate_members(cls: type[Node]) -> None:
     """Reject members that would never be used, or that would replace part of `Node`."""
-    members, fields = vars(cls), [name for _, name in _list_annotated(cls)]
-    for name in *fields, *{"id", "nodes", "majority", "_effects"}.intersection(members):
+    members = vars(cls)
+    fields = [name for _, name in _list_annotated(cls)]
+    reserved = [name for name in ("id", "nodes", "majority", "_effects") if name in members]
+    for name in fields + reserved:
         if hasattr(Node, name):
             raise ProtocolError(f"{cls.__name__}.{name} shadows an attribute of Node; choose another name")
-    if isinstance(durable := members.get("durable"), str):
+    durable = members.get("durable", ())
+    if isinstance(durable, str):
         raise ProtocolError(f'{cls.__name__}.durable must be a tuple, got a string; write durable = ("{durable}",)')
-    require(isinstance(members.get("durable", ()), Iterable), f"{cls.__name__}.durable must be a tuple", durable)
+    require(isinstance(durable, Iterable), f"{cls.__name__}.durable must be a tuple", durable)
     if "__new__" in members:
         raise ProtocolError(f"{cls.__name__}.__new__ would never be called; move the setup to __init__ or start")
     if "__slots__" in members:

@@ -1,12 +1,14 @@
 """Put values in an order that is the same in every process, and check that the order of a dict doesn't matter.
 
 Python's sets iterate in an order that varies between processes. The sets in fields and messages iterate in sorted order
-instead, so that a seed gives the same run everywhere.
+instead, so that a seed gives the same run everywhere. `canonical_key` defines that order for values of any type.
 
 A dict iterates in insertion order, as in Python. If a search kept that order, every order in which votes arrive would
 be a different configuration, so it sorts the dicts in a node's fields. That is valid only if nothing depends on the
-order that it forgot. A sorted dict therefore tells the current `Trial` when it is iterated, and `require_any_order`
-repeats the call with the keys in every other order.
+order that it forgot. So each call of a handler or property is made inside a `Trial`, which a sorted dict tells when it
+is iterated. If any was, `require_any_order` repeats the call in more trials, with the keys in every other order.
+
+`values.thaw` creates the sorted sets and dicts. To a handler, they look like the built-in ones.
 """
 
 # This module inspects arbitrary values, whose types are unknown.
@@ -31,6 +33,9 @@ Order = tuple[int, ...]  # a permutation of positions; empty for the sorted orde
 
 MAX_ORDERS = 120  # if a call has more combinations of orders than this, they are assumed to matter
 
+# The kinds of value, in the order in which they sort.
+_NONE, _NUMBER, _STRING, _SEQUENCE, _SET, _DATACLASS, _OTHER, _DICT, _OBJECT = range(9)
+
 
 def canonical_key(value: Value) -> tuple[Any, ...]:
     """Return a sort key that orders values of any type the same way in every process.
@@ -40,37 +45,41 @@ def canonical_key(value: Value) -> tuple[Any, ...]:
     >>> sorted(["a", (2,), None, 1], key=canonical_key)
     [None, 1, 'a', (2,)]
     """
+    # After its contents, a key has whatever tells apart values that Python considers equal, such as 1 and True.
     cls = type(value)
     if value is None:
-        return (0,)
+        return (_NONE,)
     if issubclass(cls, (int, float)):
-        return 1, value, cls.__name__, value == 0 and copysign(1, value)
+        sign_of_zero = copysign(1, value) if value == 0 else 0
+        return _NUMBER, value, cls.__name__, sign_of_zero
     if issubclass(cls, str):
-        return 2, value
+        return _STRING, value
     if cls is tuple:
-        return 3, tuple(map(canonical_key, value))
+        return _SEQUENCE, tuple(map(canonical_key, value))
     if issubclass(cls, (tuple, list, deque)):
-        return 3, tuple(map(canonical_key, value)), cls.__name__, canonical_key(getattr(value, "maxlen", None))
+        max_length = getattr(value, "maxlen", None)
+        return _SEQUENCE, tuple(map(canonical_key, value)), cls.__name__, canonical_key(max_length)
     if issubclass(cls, (set, frozenset)):
-        return 4, tuple(sorted(map(canonical_key, frozenset(value)))), issubclass(cls, set)
+        return _SET, tuple(sorted(map(canonical_key, frozenset(value)))), issubclass(cls, set)
     if issubclass(cls, dict):
         default = value.default_factory() if getattr(value, "default_factory", None) else None
-        return 7, tuple(map(canonical_key, value.items())), cls.__name__, canonical_key(default)
+        return _DICT, tuple(map(canonical_key, value.items())), cls.__name__, canonical_key(default)
     if issubclass(cls, (Enum, type)):
-        return 6, cls.__name__, repr(value)
+        return _OTHER, cls.__name__, repr(value)
     if hasattr(cls, "__dataclass_fields__"):  # which includes messages
         names = getattr(cls, "_fields", None) or [field.name for field in fields(value)]
-        return 5, cls.__name__, tuple([canonical_key(getattr(value, name, None)) for name in names]), cls.__module__
+        field_keys = tuple([canonical_key(getattr(value, name, None)) for name in names])
+        return _DATACLASS, cls.__name__, field_keys, cls.__module__
     if cls.__eq__ is object.__eq__ or hasattr(value, "__dict__"):
-        return 8, cls.__name__, canonical_key(sorted(get_attributes(value).items()))
-    return 6, cls.__name__, repr(value)
+        return _OBJECT, cls.__name__, canonical_key(sorted(get_attributes(value).items()))
+    return _OTHER, cls.__name__, repr(value)
 
 
 def sort_canonically(values: Iterable[Value]) -> list[Value]:
     """Sort values by `canonical_key`."""
     items = list(values)
     if len(items) > 1:
-        are_simple = set(map(type, items)) in ({int}, {str})
+        are_simple = set(map(type, items)) in ({int}, {str})  # then Python's own order is the same, and faster
         items.sort(key=None if are_simple else canonical_key)
     return items
 
@@ -127,12 +136,20 @@ class SortedSet(set[Any]):
 
 def _with_result_type(cls: type, method: Callable[..., Any]) -> Callable[..., Any]:
     """Wrap a set method so that it returns an instance of `cls` instead of a built-in set."""
-    return lambda *operands: result if (result := method(*operands)) is NotImplemented else cls(result)
+
+    def wrapper(*operands: Any) -> Any:
+        result = method(*operands)
+        return result if result is NotImplemented else cls(result)
+
+    return wrapper
 
 
-_SET_OPERATORS = [f"__{side}{name}__" for side in ("", "r") for name in ("and", "or", "sub", "xor")]
+_METHODS_THAT_RETURN_A_SET = (
+    "__and__", "__or__", "__sub__", "__xor__", "__rand__", "__ror__", "__rsub__", "__rxor__",
+    "union", "intersection", "difference", "symmetric_difference", "copy",
+)  # fmt: skip
 for _cls in SortedFrozenSet, SortedSet:
-    for _name in *_SET_OPERATORS, "union", "intersection", "difference", "symmetric_difference", "copy":
+    for _name in _METHODS_THAT_RETURN_A_SET:
         setattr(_cls, _name, _with_result_type(_cls, getattr(_cls, _name)))
 
 
@@ -176,7 +193,8 @@ class Trial:
         self.sizes: list[int] = []
 
     def __enter__(self) -> Self:
-        self._outer, _current.trial = _current.trial, self
+        self._outer = _current.trial
+        _current.trial = self
         return self
 
     def __exit__(self, *_: object) -> None:
@@ -184,9 +202,12 @@ class Trial:
 
     def arrange(self, keys: list[Any]) -> list[Any]:
         """Record an iteration, and return the sorted `keys` in the order that this trial gives it."""
-        order = self.orders[len(self.sizes)] if len(self.sizes) < len(self.orders) else ()
+        earlier_dicts = len(self.sizes)
         self.sizes.append(len(keys))
-        return [keys[i] for i in order] or keys
+        order = self.orders[earlier_dicts] if earlier_dicts < len(self.orders) else ()
+        if not order:
+            return keys
+        return [keys[i] for i in order]
 
 
 def require_any_order(name: str, first: Trial, differs: Callable[[Trial], object]) -> None:
@@ -199,16 +220,23 @@ def require_any_order(name: str, first: Trial, differs: Callable[[Trial], object
     for trial in trials:  # another order may lead the code to other dicts, so each new trial is varied in turn
         if prod(map(factorial, trial.sizes)) > MAX_ORDERS:
             raise OrderMatters(error)
-        for skipped, size in enumerate(trial.sizes[len(trial.orders) :]):
-            for order in islice(permutations(range(size)), 1, None):
-                still_sorted = [()] * skipped  # the dicts between those already varied and this one
-                trials.append(Trial((*trial.orders, *still_sorted, order)))
-                try:
-                    has_changed = differs(trials[-1])
-                except ProtocolError:  # the call fails in this order only
-                    has_changed = True
-                if has_changed:
-                    raise OrderMatters(error)
+        for variation in _iter_variations(trial):
+            trials.append(variation)
+            try:
+                has_changed = differs(variation)
+            except ProtocolError:  # the call fails in this order only
+                has_changed = True
+            if has_changed:
+                raise OrderMatters(error)
+
+
+def _iter_variations(trial: Trial) -> Iterator[Trial]:
+    """Yield each trial that has the orders of `trial`, and also reorders one of the later dicts that it saw."""
+    orders = trial.orders
+    for size in trial.sizes[len(trial.orders) :]:
+        for order in islice(permutations(range(size)), 1, None):  # the first permutation is the sorted order
+            yield Trial((*orders, order))
+        orders = (*orders, ())  # leave this dict sorted while the next one varies
 
 
 def _with_arranged_keys(method: Callable[[Any], Any]) -> Any:
@@ -216,19 +244,22 @@ def _with_arranged_keys(method: Callable[[Any], Any]) -> Any:
 
     def wrapper(self: dict[Any, Any]) -> Any:
         sorted_keys = vars(self).pop("sorted_keys", None)  # removed, so that a dict is arranged only once
-        if sorted_keys and (trial := _current.trial):
+        if sorted_keys and _current.trial:
             keys = list(self)
-            first = list(takewhile(sorted_keys.__contains__, keys))
-            if len(first) > 1 and (arranged := trial.arrange(first)) is not first:
-                for key in arranged + keys[len(first) :]:
-                    self[key] = self.pop(key)
+            unordered = list(takewhile(sorted_keys.__contains__, keys))  # those that were added later keep their order
+            if len(unordered) > 1:
+                arranged = _current.trial.arrange(unordered)
+                if arranged is not unordered:
+                    for key in arranged + keys[len(unordered) :]:
+                        self[key] = self.pop(key)  # which moves it to the end
         return method(self)
 
     return wrapper
 
 
+_METHODS_THAT_REVEAL_ORDER = ("__iter__", "__reversed__", "__repr__", "keys", "values", "items", "popitem")
 for _cls in SortedDict, SortedCounter, SortedDefaultDict:
-    for _name in "__iter__", "__reversed__", "__repr__", "keys", "values", "items", "popitem":
+    for _name in _METHODS_THAT_REVEAL_ORDER:
         setattr(_cls, _name, _with_arranged_keys(getattr(_cls, _name)))
 for _cls in SortedFrozenSet, SortedSet, SortedDict, SortedCounter, SortedDefaultDict:
     _cls.__name__ = _cls.__bases__[0].__name__  # error messages should name the type that the user wrote

@@ -1,4 +1,8 @@
-"""The arguments of a `System`: the nodes, their proposals, the network, and how much can go wrong."""
+"""The arguments of a `System`: the nodes, their proposals, the network, and how much can go wrong.
+
+`Parameters` validates and stores them, and `System` extends it with the methods that run the protocol. They are two
+classes because the modules that take a step need these values, and `System` in turn needs those modules.
+"""
 
 from __future__ import annotations
 
@@ -61,18 +65,22 @@ class Parameters:
     ) -> None:
         self.classes = _parse_classes(protocol, n)
         self.n = len(self.classes)
-        self.nodes, self.servers = range(self.n), _find_servers(self.classes)
+        self.nodes = range(self.n)
+        self.servers = _find_servers(self.classes)
         self.names = _parse_names(names, self.n)
-        self.network, self.links = _parse_network(network), Links(self.n, links)
+        self.network = _parse_network(network)
+        self.links = Links(self.n, links)
         self.has_default_timeouts = timeouts is ...
         self.budgets = Budgets(crashes, restarts, 0 if timeouts is ... else timeouts, losses)
         _validate_budgets(self.budgets, self.network)
         require(type(atomic_broadcast) is bool, "atomic_broadcast must be True or False", atomic_broadcast)
         require(type(halt_on_error) is bool, "halt_on_error must be True or False", halt_on_error)
-        self.atomic_broadcast, self.halt_on_error = atomic_broadcast, halt_on_error
+        self.atomic_broadcast = atomic_broadcast
+        self.halt_on_error = halt_on_error
         self.proposals: dict[int, Value] = {}
-        for node, value in sorted((self.validate_node_id(node), value) for node, value in _list_items(proposals)):
-            value = copy_value(value, f"the proposal of node {node}")
+        planned = {self.validate_node_id(node): value for node, value in _list_items(proposals)}
+        for node in sorted(planned):
+            value = copy_value(planned[node], f"the proposal of node {node}")
             self.validate_proposal(node, value)
             self.proposals[node] = value
         for cls in self.classes:
@@ -89,9 +97,13 @@ class Parameters:
 
     def __str__(self) -> str:
         protocol = " and ".join(cls.__name__ for cls in dict.fromkeys(self.classes))
-        parts = [protocol, f"{self.n} node{'s' * (self.n > 1)}", f"{self.network} network"]
-        parts += [self.links.describe(self.names), "" if self.atomic_broadcast else "non-atomic broadcasts"]
-        return ", ".join(filter(None, parts))
+        size = "1 node" if self.n == 1 else f"{self.n} nodes"
+        parts = [protocol, size, f"{self.network} network"]
+        if links := self.links.describe(self.names):
+            parts.append(links)
+        if not self.atomic_broadcast:
+            parts.append("non-atomic broadcasts")
+        return ", ".join(parts)
 
     @property
     def arguments(self) -> dict[str, Any]:
@@ -141,11 +153,14 @@ class Parameters:
 
 def _parse_classes(protocol: Any, n: object) -> tuple[type[Node], ...]:
     """Return the class of each node."""
-    count = min(n, MAX_NODES + 1) if is_int(n) else 0
-    classes: tuple[Any, ...] = tuple(protocol) if issubclass(type(protocol), (list, tuple)) else (protocol,) * count
+    classes: tuple[Any, ...] = ()
+    if issubclass(type(protocol), (list, tuple)):
+        classes = tuple(protocol)
+    elif is_int(n):
+        classes = (protocol,) * min(n, MAX_NODES + 1)  # enough to be rejected below, without running out of memory
     if len(classes) > MAX_NODES:
         raise ProtocolError(f"a system can have at most {MAX_NODES:,} nodes; pass a smaller n")
-    is_consistent = n is None or is_int(n) and n == len(classes)
+    is_consistent = n is None or (is_int(n) and n == len(classes))
     require(is_consistent, "n must be a positive integer (the number of classes, if protocol is a list)", n)
     if not classes:
         raise ProtocolError("a system needs at least one node; pass a count such as n=3, or a list of classes")
@@ -161,7 +176,7 @@ def _parse_classes(protocol: Any, n: object) -> tuple[type[Node], ...]:
 
 def _find_servers(classes: Sequence[type[Node]]) -> range:
     """Return the IDs of the nodes that are not clients, which must come first."""
-    servers = range(sum(not cls.client for cls in classes))
+    servers = range(len([cls for cls in classes if not cls.client]))
     if not servers or any(classes[i].client for i in servers):
         raise ProtocolError("clients must be listed after the servers, e.g. [Raft, Raft, Raft, Client]")
     return servers
@@ -169,7 +184,9 @@ def _find_servers(classes: Sequence[type[Node]]) -> range:
 
 def _parse_names(names: Sequence[str] | None, n: int) -> tuple[str, ...]:
     if names is None:
-        return tuple(ascii_uppercase[:n]) if n <= len(ascii_uppercase) else tuple(map(str, range(n)))
+        if n > len(ascii_uppercase):
+            return tuple(map(str, range(n)))
+        return tuple(ascii_uppercase[:n])
     requirement = f"names must list {n} different names"
     names = tuple(map(str, as_tuple(names, requirement)))
     require(len(names) == len(set(names)) == n, requirement, names)
@@ -192,7 +209,7 @@ def _validate_budgets(budgets: Budgets, network: Network) -> None:
             f'a {network} network already allows unlimited losses; omit losses={losses!r} or use network="reliable"'
         )
     for name, count in budgets._asdict().items():
-        is_valid = count is None or is_int(count) and count >= 0
+        is_valid = count is None or (is_int(count) and count >= 0)
         require(is_valid, f"{name} must be a non-negative integer or None for no limit", count)
 
 

@@ -3,6 +3,9 @@
 A property is checked one configuration at a time. A safety property can be violated at any step. An eventual property
 is violated only if a run ends, or can continue forever, without satisfying it. `consensus_lab.model.conditions` has
 one-line constructors for your own, such as `always` and `leads_to`.
+
+Runs and searches never call a property directly. They use `check_property` and `evaluate`, at the end of this module,
+which make sure that it is pure, and turn an exception in it into advice.
 """
 
 from __future__ import annotations
@@ -107,11 +110,13 @@ class Property:
         """Return whether the property's premise occurs in `configuration`. If it never does, nothing was checked."""
         return True
 
-    def violation(self, run: RunLike) -> Violation | None:
+    def violation(self, run: Any) -> Violation | None:
         """Return the first violation in a `Run`, or None."""
         configurations: tuple[Configuration, ...] = run.configurations
-        # An eventual property is checked only at the end of the run, and a safety property at every step.
-        steps = [(len(run), omit_delivered(run))] if self.eventual else enumerate(configurations)
+        if self.eventual:  # it is checked only at the end of the run
+            steps = [(len(run), omit_delivered(run))]
+        else:
+            steps = enumerate(configurations)
         for step, configuration in steps:
             if result := check_property(self, configuration):
                 return Violation(step, *result)
@@ -128,7 +133,11 @@ class Property:
 
 def list_decisions(configuration: Configuration) -> list[tuple[int, Value]]:
     """Return (node, value) for every decision in node order, including conflicting decisions of one node."""
-    return [(local.node, thaw(value)) for local in configuration.local_states for value in local.snapshot.decisions]
+    decisions: list[tuple[int, Value]] = []
+    for local in configuration.local_states:
+        for snapshot in local.snapshot.decisions:
+            decisions.append((local.node, thaw(snapshot)))
+    return decisions
 
 
 class _DecisionProperty(Property):
@@ -147,13 +156,15 @@ class Agreement(_DecisionProperty):
 
     def check(self, configuration: Configuration) -> CheckResult:
         decisions = list_decisions(configuration)
-        for i, value in decisions:
-            first, agreed = decisions[0]
+        if not decisions:
+            return None
+        first, agreed = decisions[0]
+        for node, value in decisions:
             if not is_same_decision(value, agreed):
                 names = configuration.system.names
-                connector = "then" if i == first else f"{names[i]} decided"
+                connector = "then" if node == first else f"{names[node]} decided"
                 one, other = show_decision(agreed, [value]), show_decision(value, [agreed])
-                return (first, i), f"{names[first]} decided {one}, {connector} {other}"
+                return (first, node), f"{names[first]} decided {one}, {connector} {other}"
         return None
 
 
@@ -174,11 +185,13 @@ class Validity(_DecisionProperty):
 
     def check(self, configuration: Configuration) -> CheckResult:
         proposed = [*configuration.proposed, *self.also]
-        proposed += [item for batch in proposed if issubclass(type(batch), tuple) for item in batch]
-        for i, value in list_decisions(configuration):
+        batches = [proposal for proposal in proposed if issubclass(type(proposal), tuple)]
+        for batch in batches:
+            proposed += batch
+        for node, value in list_decisions(configuration):
             if not any(is_same_decision(value, proposal) for proposal in proposed):
                 text = show_decision(value, proposed)
-                return (i,), f"{configuration.system.names[i]} decided {text}, which nobody has proposed"
+                return (node,), f"{configuration.system.names[node]} decided {text}, which nobody has proposed"
         return None
 
 
@@ -203,7 +216,9 @@ class Termination(Property):
         return any(cls.decides for cls in configuration.system.classes)
 
     def is_waiting(self, configuration: Configuration) -> bool:
-        return bool(self.undecided(configuration) and (configuration.proposed or not configuration.system.proposals))
+        if not self.undecided(configuration):
+            return False
+        return bool(configuration.proposed) or not configuration.system.proposals
 
     def check(self, configuration: Configuration) -> CheckResult:
         if self.is_waiting(configuration) and configuration.system.is_quiescent(configuration):
@@ -211,14 +226,17 @@ class Termination(Property):
         return None
 
     def violation(self, run: RunLike) -> Violation | None:
-        if self.is_waiting(run.last) and (cycle := describe_fair_cycle(run)):
-            return Violation(len(run), *self._describe_undecided(run.last, cycle))
+        if self.is_waiting(run.last):
+            cycle = describe_fair_cycle(run)
+            if cycle:
+                return Violation(len(run), *self._describe_undecided(run.last, cycle))
         return super().violation(run)
 
     def _describe_undecided(self, configuration: Configuration, cause: str) -> tuple[tuple[int, ...], str]:
         waiting = self.undecided(configuration)
         names = join_words(configuration.system.names[i] for i in waiting)
-        return waiting, f"{cause}, and {names} {'has' if len(waiting) == 1 else 'have'} not decided"
+        verb = "has" if len(waiting) == 1 else "have"
+        return waiting, f"{cause}, and {names} {verb} not decided"
 
     def is_satisfied(self, configuration: Configuration) -> bool:
         return bool(list_decisions(configuration)) and not self.undecided(configuration)
@@ -256,8 +274,12 @@ def add_assertion(system: Parameters, properties: Iterable[Property]) -> tuple[P
 
 def _uses_assert(classes: Iterable[type]) -> bool:
     """Return whether the source of a method of one of the classes contains an ``assert`` statement."""
-    members = {id(member): member for cls in classes for base in cls.__mro__ for member in vars(base).values()}
-    return any(type(member) is FunctionType and has_statement(member.__code__, "assert") for member in members.values())
+    bases = {base for cls in set(classes) for base in cls.__mro__}
+    for base in bases:
+        for member in vars(base).values():
+            if type(member) is FunctionType and has_statement(member.__code__, "assert"):
+                return True
+    return False
 
 
 # -- Calling a property --
@@ -290,12 +312,14 @@ def check_property(prop: Property, configuration: Configuration) -> CheckResult:
     match result:
         case None:
             return None
-        case ((*nodes,), str(reason)) if reason and all(
-            type(i) is int and 0 <= i < configuration.system.n for i in nodes
-        ):
+        case ((*nodes,), str(reason)) if reason and _are_node_ids(nodes, configuration.system):
             return tuple(nodes), reason
         case _:
             raise ProtocolError(f"{prop.name}: check(configuration) returned {result!r:.80}; {CHECK_HINT}")
+
+
+def _are_node_ids(values: Iterable[object], system: Parameters) -> bool:
+    return all(type(value) is int and 0 <= value < system.n for value in values)
 
 
 def evaluate(prop: Property, function: Callable[..., Any], *configurations: Configuration) -> Any:
@@ -305,7 +329,8 @@ def evaluate(prop: Property, function: Callable[..., Any], *configurations: Conf
         with ignore_breakpoints():
             return bool(_call(prop, function, configurations, trial)) != bool(result)
 
-    result = _call(prop, function, configurations, first := Trial())
+    first = Trial()
+    result = _call(prop, function, configurations, first)
     if first.sizes:  # it iterated over a dict that a search has sorted, so try the other orders
         require_any_order(prop.name, first, differs)
     return result
@@ -325,14 +350,25 @@ def _call(prop: Property, function: Callable[..., Any], configurations: Sequence
         advice = f"{CHECK_HINT}. For a property of whole runs, set needs_history = True and use fuzz"
         raise ProtocolError(f"{prop.name} must define check(self, configuration); {advice}") from None
     except Exception as error:
-        detail = str(error) if isinstance(error, ProtocolError) else f"it raised {type(error).__name__}: {error}"
-        detail = next(filter(None, (c.explain_missing_field(error) for c in configurations)), detail)
+        detail = _explain_error(error, configurations)
         raise ProtocolError(f"{prop.name}: {detail}, while checking {configurations[-1].describe()}") from error
 
 
+def _explain_error(error: Exception, configurations: Sequence[Configuration]) -> str:
+    """Say what went wrong in a property, with advice if it read a field that a node doesn't have."""
+    for configuration in configurations:
+        if advice := configuration.explain_missing_field(error):
+            return advice
+    if isinstance(error, ProtocolError):
+        return str(error)
+    return f"it raised {type(error).__name__}: {error}"
+
+
 def _get_guard(prop: Property) -> PropertyGuard:
-    if (guard := _guards.get(id(prop))) is None:
+    guard = _guards.get(id(prop))
+    if guard is None:
         if len(_guards) >= MAX_GUARDS:
             _guards.clear()
-        guard = _guards[id(prop)] = PropertyGuard(prop)
+        guard = PropertyGuard(prop)
+        _guards[id(prop)] = guard
     return guard

@@ -1,8 +1,9 @@
 """Check that a handler or property is a pure function: it changes nothing outside its node, and is deterministic.
 
 A global, a closure or a class attribute is shared by all nodes and by all branches of a search, so writing to one
-makes the answer meaningless. A `Guard` compares them before and after each call; `shared_state` finds them. If the code
-can reach `random`, `time` or `hash`, the guard also watches for calls to those.
+makes the answer meaningless. `handlers` and `properties` therefore make each call inside ``with guard:``. The `Guard`
+compares those objects before and after; `shared_state` finds them. If the code can reach `random`, `time` or `hash`,
+the guard also watches for calls to those, with Python's profiling hook.
 
 This catches accidents; it isn't a sandbox. Anything else that varies is left to the `Runner`, which repeats a sample of
 calls.
@@ -25,6 +26,7 @@ from consensus_lab.model.shared_state import SharedState
 from consensus_lab.model.source import has_statement, list_names
 from consensus_lab.model.values import Frozen, Snapshot, freeze
 
+# The advice with which each error ends.
 SHARED = "which all nodes and schedules share; keep it in a field instead (name: type = default)"
 RANDOM = "which the checker can't control; use self.choose(options)"
 CLOCK = "but the model has no clock; use self.set_timer(name, after) or a counter"
@@ -78,36 +80,39 @@ class Guard:
 
         After ``self.role = LEADER``, the field holds a copy, so ``self.role == LEADER`` would be silently false.
         """
-        if self._constants and isinstance(snapshot, (tuple, frozenset)):
-            if isinstance(snapshot, Frozen) and (name := self._constants.get(snapshot)):
-                raise ProtocolError(
-                    f"{name} compares by identity, so the copy of it in a field or message would never equal it; make "
-                    f"{snapshot.cls.__name__} an Enum or a @dataclass, or use None or a string as a sentinel"
-                )
-            for part in snapshot:
-                self.reject_copies(part)
+        if not self._sentinels or not isinstance(snapshot, (tuple, frozenset)):
+            return
+        if isinstance(snapshot, Frozen) and snapshot in self._sentinels:
+            raise ProtocolError(
+                f"{self._sentinels[snapshot]} compares by identity, so the copy of it in a field or message would "
+                f"never equal it; make {snapshot.cls.__name__} an Enum or a @dataclass, or use None or a string as a "
+                "sentinel"
+            )
+        for part in snapshot:
+            self.reject_copies(part)
 
     def _scan(self) -> None:
-        self.shared = shared = SharedState(self._roots)
-        self._constants = self._find_sentinels()
+        """Find out what the code can reach now."""
+        self.shared = SharedState(self._roots)
+        self._sentinels = self._find_sentinels()
+        objects = [value for _, value in self.shared.objects]
         # A generator that a handler creates with a fixed seed is deterministic, but a shared one is not.
-        objects = [value for _, value in shared.objects]
         self._generators = [GLOBAL_GENERATOR, *(value for value in objects if issubclass(type(value), random.Random))]
         # Watching calls is slow, so it is done only if there may be something to find.
-        self._watches_calls = any(map(_may_be_impure, objects)) or any(map(_may_import_impure, shared.functions))
+        reaches_impure = any(map(_may_be_impure, objects))
+        self._watches_calls = reaches_impure or any(map(_may_import_impure, self.shared.functions))
 
     def _find_sentinels(self) -> dict[Snapshot, str]:
         """Return the names of the user's constants that compare by identity, by the snapshot that a copy would have."""
         names: dict[Snapshot, str] = {}
         for name, value in self.shared.constants:
             cls = type(value)
-            if cls.__eq__ is not object.__eq__ or self.shared.is_library(cls.__module__):
+            if cls.__eq__ is not object.__eq__ or self.shared.is_library(cls.__module__) or value in self._roots:
                 continue
-            if value not in self._roots:
-                with suppress(ProtocolError):  # it can't be copied at all
-                    for snapshot in freeze(value), freeze(value, sort=True):  # a search may sort its dicts
-                        if snapshot.cls is not object:  # which is how a value that is never copied is marked
-                            names[snapshot] = name
+            with suppress(ProtocolError):  # it can't be copied at all
+                for snapshot in freeze(value), freeze(value, sort=True):  # a search may sort its dicts
+                    if snapshot.cls is not object:  # which is how a value that is never copied is marked
+                        names[snapshot] = name
         return names
 
     def _check_call(self, frame: FrameType, event: str, function: Any) -> None:
@@ -119,7 +124,9 @@ class Guard:
         if is_shared_generator or function is os.urandom:  # which `secrets` and `uuid` call
             raise self._make_error("uses random numbers", RANDOM)
         is_clock = owner is time or (isinstance(owner, type) and function.__qualname__ in DATETIME_CLOCKS)
-        if not (is_clock or function is hash) or self.shared.is_library(frame.f_globals.get("__name__")):
+        if not is_clock and function is not hash:
+            return
+        if self.shared.is_library(frame.f_globals.get("__name__")):
             return  # a library may have its reasons, as when logging reads the clock
         if is_clock:
             raise self._make_error(f"calls {function.__qualname__}()", CLOCK)
@@ -148,7 +155,9 @@ def _may_be_impure(value: object) -> bool:
     """Return whether a value is `hash`, one of `IMPURE_MODULES`, or a class or function from one."""
     if type(value) is ModuleType:  # the scan also leads here from a built-in function, as in `from time import time`
         return value.__name__ in IMPURE_MODULES
-    return value is hash or issubclass(type(value), (type, FunctionType)) and value.__module__ in IMPURE_MODULES
+    if value is hash:
+        return True
+    return issubclass(type(value), (type, FunctionType)) and value.__module__ in IMPURE_MODULES
 
 
 def _may_import_impure(function: FunctionType) -> bool:

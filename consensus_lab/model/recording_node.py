@@ -1,4 +1,8 @@
-"""Record the calls and returns of client operations, so that they can be checked for linearizability."""
+"""Record the calls and returns of client operations, so that they can be checked for linearizability.
+
+A `RecordingNode` appends each call and return to an ordinary field, ``recorded``. The checker's `Linearizable` compares
+that field before and after each step of a run, which gives it the order of all the nodes' operations.
+"""
 
 from collections.abc import Iterable, Mapping
 from typing import Any
@@ -82,7 +86,7 @@ class RecordingNode(Node):
         self.recorded += (("return", call, copy_value(result, "the result")),)
 
     def _list_numbers(self, kind: str) -> list[int]:
-        return [record[1] for record in self.recorded if record[0] == kind]
+        return [number for recorded_kind, number, _ in self.recorded if recorded_kind == kind]
 
     @staticmethod
     def diff_records(before: Mapping[str, Any], after: Mapping[str, Any]) -> Iterable[Record]:

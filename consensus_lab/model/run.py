@@ -1,11 +1,19 @@
-"""A run: a schedule with the configurations it passes through."""
+"""A run: a schedule with the configurations it passes through.
+
+A `Run` is what a simulation, a script or a counterexample gives you, and what every figure draws. It stores only the
+system and the events. Its *trace* is the node's reaction and the configuration at each step, which it computes on first
+use by replaying the events. Whoever has just taken those steps assigns `Run.trace` instead, which saves the replay.
+
+The larger jobs are done by modules that know nothing of `Run`, and work on what it passes them: `transcript` formats
+it, `serialization` saves and loads it, and `lifetimes` follows its messages and timers.
+"""
 
 from __future__ import annotations
 
 from collections.abc import Callable, Iterable
 from functools import cached_property
 from itertools import accumulate
-from typing import Any, Literal, NamedTuple
+from typing import Any
 
 from consensus_lab.model import serialization
 from consensus_lab.model.class_lookup import Protocols
@@ -20,9 +28,8 @@ from consensus_lab.model.errors import (
     is_int,
     require,
 )
-from consensus_lab.model.events import Crash, Deliver, Drop, Duplicate, Event, Timeout, without_choices
-from consensus_lab.model.json_values import Json
-from consensus_lab.model.messages import Envelope
+from consensus_lab.model.events import Event, without_choices
+from consensus_lab.model.lifetimes import MessageRecord, TimerRecord, track_messages, track_timers
 from consensus_lab.model.network import Outage
 from consensus_lab.model.notebook import RichDisplayMixin
 from consensus_lab.model.ordering import Value
@@ -35,25 +42,6 @@ from consensus_lab.model.transcript import Transcript
 Trace = list[tuple[Reaction | None, Configuration]]  # the reaction and the configuration at each step, from step 0
 
 DEFAULT_TIME_STEP = 0.5  # virtual time between events that have no timestamps
-
-
-class MessageRecord(NamedTuple):
-    """A message's lifetime: the steps at which it was sent and delivered or dropped. `end` is None while in flight."""
-
-    envelope: Envelope
-    sent: int
-    end: int | None
-    outcome: Literal["deliver", "drop"] | None
-
-
-class TimerRecord(NamedTuple):
-    """A timer's lifetime. `set_at` and `ended_at` are steps, `due` is a time, and `ended_at` is None while armed."""
-
-    node: int
-    name: str
-    set_at: int
-    due: float
-    ended_at: int | None
 
 
 class Run(RichDisplayMixin):
@@ -92,8 +80,11 @@ class Run(RichDisplayMixin):
         outages: tuple[Outage, ...] = (),
     ) -> None:
         require(isinstance(system, System), "expected System", system, "pass the system as the first argument")  # pyright: ignore[reportUnnecessaryIsInstance]
-        self.system, self.events = system, as_tuple(events, "events must be a list of events")
-        self.seed, self.properties, self.outages = seed, properties, outages
+        self.system = system
+        self.events = as_tuple(events, "events must be a list of events")
+        self.seed = seed
+        self.properties = properties
+        self.outages = outages
         if times is None:
             times = accumulate([DEFAULT_TIME_STEP] * len(self.events))
         self.times = as_tuple(times, "times must be a list with one time per event")
@@ -140,19 +131,22 @@ class Run(RichDisplayMixin):
     @cached_property
     def trace(self) -> Trace:
         """The reaction and the configuration at each step. The reaction at step 0 is None."""
-        trace: Trace = [(None, self.system.initial())]
+        configuration = self.system.initial()
+        trace: Trace = [(None, configuration)]
         try:
             for event in self.events:
-                trace.append(self.system.react(trace[-1][1], event, within_budget=False))
+                reaction, configuration = self.system.react(configuration, event, within_budget=False)
+                trace.append((reaction, configuration))
         except DisabledEventError as error:
             raise DisabledEventError(f"{error}. {REPLAY_HINT}") from None
         return trace
 
     def reaction(self, step: int) -> Reaction:
         """Return the node's reaction to event number `step`, counting from 1."""
-        reaction = self.trace[step][0] if 1 <= step <= len(self) else None
-        if reaction is None:
+        if not 1 <= step <= len(self):
             raise ProtocolError(f"step must be from 1 to {len(self)}, got {step}; events are numbered from 1")
+        reaction, _ = self.trace[step]
+        assert reaction is not None  # only step 0 has none
         return reaction
 
     def repeat_step(self, step: int, invoke: Callable[..., object]) -> bool:
@@ -170,14 +164,17 @@ class Run(RichDisplayMixin):
         bool
             Whether the handlers did the same as in this run. It is False if they, or `invoke`, raised anything new.
         """
-        before, expected = self.configurations[step - 1], self.reaction(step)
-        event, pick = without_choices(expected.event), pick_indices(index for _, index in expected.picks)
+        before = self.configurations[step - 1]
+        expected = self.reaction(step)
+        event = without_choices(expected.event)
+        pick = pick_indices(index for _, index in expected.picks)
         try:
             with ignore_breakpoints():
                 actual = before.space.runner.call(before.local_states[event.node], event, pick, invoke=invoke)
         except ProtocolError:
             return False
-        new, old = actual.local.snapshot.failure, expected.local.snapshot.failure
+        new = actual.local.snapshot.failure
+        old = expected.local.snapshot.failure
         if new and old:  # pytest rewords a failed assertion
             return new.description == old.description or new.line == old.line
         return describe_difference(expected, actual, self.system.network.ordered) is None
@@ -185,7 +182,8 @@ class Run(RichDisplayMixin):
     @property
     def last(self) -> Configuration:
         """The configuration in which the run ends."""
-        return self.trace[-1][1]
+        _, configuration = self.trace[-1]
+        return configuration
 
     @property
     def decisions(self) -> dict[int, Value]:
@@ -207,9 +205,13 @@ class Run(RichDisplayMixin):
     def then(self, *events: Event) -> Run:
         """Return this run extended by `events`; raise ProtocolError if one is not enabled."""
         trace = [*self.trace]
+        if not events:
+            return self
+        configuration = self.last
         for event in events:
-            trace.append(self.system.react(trace[-1][1], event))
-        return self.derive(trace, seed=None) if events else self
+            reaction, configuration = self.system.react(configuration, event)
+            trace.append((reaction, configuration))
+        return self.derive(trace, seed=None)
 
     def rewind(self, k: int) -> Run:
         """Return the run consisting of the first `k` events."""
@@ -223,8 +225,9 @@ class Run(RichDisplayMixin):
         events = [reaction.event for reaction, _ in trace[1:] if reaction]
         times = [*self.times[: len(events)]]
         while len(times) < len(events):
-            times.append((times[-1] if times else 0) + DEFAULT_TIME_STEP)
-        run = Run(self.system, events, times, **self._options | options)
+            latest = times[-1] if times else 0
+            times.append(latest + DEFAULT_TIME_STEP)
+        run = Run(self.system, events, times, **(self._options | options))
         run.trace = trace
         return run
 
@@ -237,33 +240,48 @@ class Run(RichDisplayMixin):
         rest = Run(self.system, self.events[k:], self.times[k:], seed=self.seed)
         rest.trace = self.trace[k:]
         rest._skipped = (*self._skipped, *self.configurations[:k])
-        rest.message_records = tuple(
-            record._replace(sent=max(0, record.sent - k), end=record.end and record.end - k)
-            for record in self.message_records
-            if (record.end or record.sent) > k
-        )
-        rest.timer_records = tuple(
-            timer._replace(set_at=max(0, timer.set_at - k), ended_at=timer.ended_at and timer.ended_at - k)
-            for timer in self.timer_records
-            if timer.ended_at is None or timer.ended_at > k
-        )
+
+        def renumber(step: int) -> int:
+            return max(0, step - k)
+
+        messages: list[MessageRecord] = []
+        for message in self.message_records:
+            if message.end is None:
+                if message.sent > k:
+                    messages.append(message._replace(sent=renumber(message.sent)))
+            elif message.end > k:
+                messages.append(message._replace(sent=renumber(message.sent), end=renumber(message.end)))
+        rest.message_records = tuple(messages)
+
+        timers: list[TimerRecord] = []
+        for timer in self.timer_records:
+            if timer.ended_at is None:
+                timers.append(timer._replace(set_at=renumber(timer.set_at)))
+            elif timer.ended_at > k:
+                timers.append(timer._replace(set_at=renumber(timer.set_at), ended_at=renumber(timer.ended_at)))
+        rest.timer_records = tuple(timers)
         return rest
 
     def find_live_start(self, node: int) -> Configuration:
         """Return the first configuration or, if `skip` has left out a crash of `node`, the one before that crash."""
         first = self.configurations[0]
-        latest_first = (first, *reversed(self._skipped))
-        return next((configuration for configuration in latest_first if node not in configuration.crashed), first)
+        for configuration in (first, *reversed(self._skipped)):
+            if node not in configuration.crashed:
+                return configuration
+        return first
 
     @cached_property
     def message_records(self) -> tuple[MessageRecord, ...]:
         """The lifetime of every message, in the order sent."""
-        return _track_messages(self)
+        return track_messages(self.configurations[0], self._list_reactions())
 
     @cached_property
     def timer_records(self) -> tuple[TimerRecord, ...]:
         """The lifetime of every timer, in the order set."""
-        return _track_timers(self)
+        return track_timers(self.list_starts(), self._list_reactions(), self.times)
+
+    def _list_reactions(self) -> list[Reaction]:
+        return [self.reaction(step) for step in range(1, len(self) + 1)]
 
     def transcript(self) -> str:
         """Format the run with one line per event: its number, time, description and effects.
@@ -273,7 +291,8 @@ class Run(RichDisplayMixin):
         state of each node. Violations come last.
         """
         is_stuck = any(prop.eventual and prop.name in self.violations for prop in self.properties)
-        lines = self._transcript.list_lines(self.times, [*map(self.output, range(len(self) + 1))], is_stuck)
+        outputs = [self.output(step) for step in range(len(self) + 1)]
+        lines = self._transcript.list_lines(self.times, outputs, is_stuck)
         for name, violation in self.violations.items():
             lines.append(f"{name} is violated at step {violation.step}: {violation.reason}")
         return "\n".join(lines)
@@ -289,7 +308,8 @@ class Run(RichDisplayMixin):
 
     def list_starts(self) -> list[Reaction]:
         """Return the result of each node's ``start``."""
-        return [self.trace[0][1].space.runner.start(node) for node in self.system.nodes]
+        _, initial = self.trace[0]
+        return [initial.space.runner.start(node) for node in self.system.nodes]
 
     def effects(self, step: int) -> list[str]:
         """Describe each change that event number `step` made to its node, such as ``members[B] = SUSPECT``."""
@@ -299,7 +319,7 @@ class Run(RichDisplayMixin):
         """Serialize the run; `consensus_lab.model.serialization` documents the format."""
         return serialization.dump_run(self)
 
-    def to_object(self) -> dict[str, Any]:
+    def to_object(self) -> serialization.RunJson:
         """Return the data that `to_json` writes, as dicts and lists."""
         return serialization.encode_run(self)
 
@@ -313,76 +333,13 @@ class Run(RichDisplayMixin):
         return cls._from_parts(serialization.load_run(text, protocol))
 
     @classmethod
-    def from_object(cls, data: Json, protocol: Protocols | None = None) -> Run:
+    def from_object(cls, data: object, protocol: Protocols | None = None) -> Run:
         """Load a run from parsed JSON `data`, looking up classes in `protocol` as `from_json` does."""
         return cls._from_parts(serialization.decode_run(data, protocol))
 
     @staticmethod
     def _from_parts(parts: serialization.DecodedRun) -> Run:
-        system, events, times, seed, trace, outages = parts
-        run = Run(system, events, times, seed=seed, outages=outages)
-        if trace:
-            run.trace = trace
+        run = Run(parts.system, parts.events, parts.times, seed=parts.seed, outages=parts.outages)
+        if parts.trace:
+            run.trace = parts.trace
         return run
-
-
-def _track_messages(run: Run) -> tuple[MessageRecord, ...]:
-    """Return a record for every message, in the order sent.
-
-    A delivery closes the message's oldest open record. A repeated delivery on a lossy network adds a record that starts
-    at the original send.
-    """
-    records: list[MessageRecord] = []
-    history: dict[Envelope, tuple[int, list[int]]] = {}  # step of the first send, indexes of open records
-
-    def open_record(envelope: Envelope, step: int) -> None:
-        _, open_indexes = history.setdefault(envelope, (step, []))
-        open_indexes.append(len(records))
-        records.append(MessageRecord(envelope, step, None, None))
-
-    for envelope in run.configurations[0].in_flight:
-        open_record(envelope, 0)
-    for step, event in enumerate(run.events, 1):
-        if isinstance(event, (Deliver, Drop, Duplicate)):
-            envelope = event.envelope
-            if isinstance(event, Duplicate):
-                open_record(envelope, step)
-            else:
-                outcome = "deliver" if isinstance(event, Deliver) else "drop"
-                sent, open_indexes = history[envelope]
-                if not open_indexes:
-                    open_record(envelope, sent)
-                ends_all = outcome == "drop" and run.system.network.faulty  # a lossy network drops every copy at once
-                ended = open_indexes[:] if ends_all else open_indexes[:1]
-                del open_indexes[: len(ended)]
-                for index in ended:
-                    records[index] = MessageRecord(envelope, records[index].sent, step, outcome)
-        for envelope in run.reaction(step).envelopes:
-            open_record(envelope, step)
-    return tuple(records)
-
-
-def _track_timers(run: Run) -> tuple[TimerRecord, ...]:
-    """Return a record for each time a timer was set, in order."""
-    records: list[TimerRecord] = []
-    armed: dict[Event, int] = {}  # the index of the open record of each timeout
-
-    def disarm(timeout: Event, step: int) -> None:
-        if (index := armed.pop(timeout, None)) is not None:
-            records[index] = records[index]._replace(ended_at=step)
-
-    starts = [(0, 0.0, reaction) for reaction in run.list_starts()]
-    steps = [(step, time, run.reaction(step)) for step, time in enumerate(run.times, 1)]
-    for step, time, reaction in starts + steps:
-        event = reaction.event
-        if isinstance(event, Timeout):
-            disarm(without_choices(event), step)
-        if isinstance(event, Crash) or reaction.local.snapshot.failure:
-            for timeout in [timeout for timeout in armed if timeout.node == event.node]:
-                disarm(timeout, step)
-        for name, delay in reaction.timer_updates:
-            disarm(timeout := Timeout(event.node, name), step)
-            if delay is not None:
-                armed[timeout] = len(records)
-                records.append(TimerRecord(event.node, name, step, time + delay, None))
-    return tuple(records)

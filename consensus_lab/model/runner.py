@@ -1,6 +1,10 @@
 """Remember how each state of a node reacts to each event, so that a handler runs once for each.
 
-That is valid only if a handler depends on nothing but its node's fields and its arguments, which reproducible seeds
+A `Runner` adds this memo to `Handlers`, and every `StateSpace` has one. A handler that calls ``self.choose`` has
+several reactions to one event. A search asks for all of them with `Runner.react`. A run asks for one with
+`Runner.sample`, and passes a *pick*: a function that is given the options of each choice, and returns an index.
+
+The memo is valid only if a handler depends on nothing but its node's fields and its arguments, which reproducible seeds
 need too. So a sample of calls is repeated, to see whether the result changes. If dicts are sorted, every call that
 iterates over one is also repeated in other orders; see `consensus_lab.model.ordering`.
 """
@@ -10,7 +14,7 @@ from __future__ import annotations
 import operator
 from collections import Counter
 from collections.abc import Iterable, Iterator
-from itertools import islice, zip_longest
+from itertools import zip_longest
 
 from consensus_lab.model.debugging import ignore_breakpoints
 from consensus_lab.model.errors import ProtocolError
@@ -47,8 +51,10 @@ def pick_indices(indices: Iterable[int], then: Pick = pick_first) -> Pick:
     remaining = iter(indices)
 
     def pick(options: Options) -> int:
-        index = next(remaining, -1)
-        return index if 0 <= index < len(options) else then(options)
+        index = next(remaining, None)
+        if index is not None and 0 <= index < len(options):
+            return index
+        return then(options)
 
     return pick
 
@@ -56,7 +62,12 @@ def pick_indices(indices: Iterable[int], then: Pick = pick_first) -> Pick:
 def pick_values(snapshots: Iterable[Snapshot]) -> Pick:
     """Return a function that chooses the given values, in turn, or the first option if one isn't offered."""
     remaining = iter(snapshots)
-    return lambda options: options.index(value) if (value := next(remaining, options[0])) in options else 0
+
+    def pick(options: Options) -> int:
+        wanted = next(remaining, options[0])
+        return options.index(wanted) if wanted in options else 0
+
+    return pick
 
 
 class Runner(Handlers):
@@ -76,7 +87,8 @@ class Runner(Handlers):
 
     def __init__(self, system: Parameters, sorts_dicts: bool = False, halts_on_bugs: bool = False) -> None:
         super().__init__(system, sorts_dicts, halts_on_bugs)
-        self.checks_order, self.call_count = True, 0
+        self.checks_order = True
+        self.call_count = 0
         self.max_reactions: int | None = None
         self.invoke: Invoke = operator.call
         self.states: dict[tuple[int, NodeSnapshot], LocalState] = {}
@@ -105,10 +117,12 @@ class Runner(Handlers):
         """Return a node's reaction to an event for every sequence of choices. Without `choose`, there is just one."""
         reactions = local.reactions.get(event)
         if reactions is None:
-            limit = self.max_reactions
-            reactions = tuple(islice(self._iter_reactions(local, event), limit and limit + 1))
-            if limit and len(reactions) > limit:
-                raise TooManyChoices
+            found: list[Reaction] = []
+            for reaction in self._iter_reactions(local, event):
+                found.append(reaction)
+                if self.max_reactions and len(found) > self.max_reactions:
+                    raise TooManyChoices
+            reactions = tuple(found)
             local.reactions[event] = reactions
         return reactions
 
@@ -124,14 +138,18 @@ class Runner(Handlers):
         # `outcomes` is a tree, keyed by the indices chosen so far. A branch is a tuple of options and a leaf is a
         # reaction. Follow it as far as it is known, and call the handler only if that doesn't reach a leaf.
         path: tuple[int, ...] = ()
-        while isinstance(known := local.outcomes.get((event, path)), tuple):
+        known = local.outcomes.get((event, path))
+        while isinstance(known, tuple):
             path += (pick(known),)
+            known = local.outcomes.get((event, path))
         if known is not None:
             return known
+
         reaction = self._call_and_check(local, event, pick_indices(path, pick))
         if reaction.local is not local:
             reaction.local = self.intern(reaction.local)
-        path = ()
+
+        path = ()  # add the new leaf, and the branches that lead to it
         for options, index in reaction.picks:
             local.outcomes[event, path] = options
             path += (index,)
@@ -147,7 +165,7 @@ class Runner(Handlers):
         blank = self.get_blank(started.node)
         certain = {name: value for name, value in started.fields.items() if name not in blank.fields}
         for count, reaction in enumerate(self._iter_reactions(blank, signal)):
-            if count == MAX_START_OUTCOMES:
+            if count == MAX_START_OUTCOMES:  # there are too many to compare, so no field is certain
                 certain = {}
             if not reaction.local.snapshot.failure:
                 fields = reaction.local.fields
@@ -161,21 +179,24 @@ class Runner(Handlers):
 
     def _iter_reactions(self, local: LocalState, event: Event) -> Iterator[Reaction]:
         """Try every sequence of choices, depth first and in the order of the options."""
-        prefixes: list[tuple[int, ...]] = [()]
+        prefixes: list[tuple[int, ...]] = [
+            ()
+        ]  # a stack of the sequences to try, each as the indices that it starts with
         while prefixes:
             prefix = prefixes.pop()
             reaction = self.sample(local, event, pick_indices(prefix))
             yield reaction
+            # Beyond the prefix, this call took the first option of each choice. The others remain to be tried.
             path = tuple([index for _, index in reaction.picks])
             for position in range(len(prefix), len(path)):
                 options, _ = reaction.picks[position]
-                first_index = {option: index for index, option in reversed([*enumerate(options)])}  # skips duplicates
-                untried = [index for index in first_index.values() if index != 0]  # this call chose option 0
-                prefixes += [(*path[:position], index) for index in sorted(untried, reverse=True)]
+                for index in reversed(_list_other_options(options)):
+                    prefixes.append((*path[:position], index))
 
     def _call_and_check(self, local: LocalState, event: Event, pick: Pick) -> Reaction:
         """Call a handler, and repeat the call if that is due, or if it has to be tried in other orders."""
-        reaction = self.call(local, event, pick, trial := Trial(), self.invoke)
+        trial = Trial()
+        reaction = self.call(local, event, pick, trial, self.invoke)
         chosen = [options[index] for options, index in reaction.picks]
 
         def repeat(other: Trial) -> str | None:
@@ -184,41 +205,67 @@ class Runner(Handlers):
             return describe_difference(reaction, again, self.system.network.ordered)
 
         self.call_count += 1
-        is_due = self.call_count <= INITIAL_REPEATS or self.call_count % REPEAT_INTERVAL == 0
-        if is_due and (difference := repeat(Trial())):
-            error = ProtocolError(f"when called twice in the same state, {difference}; {DETERMINISM_HINT}")
-            raise self.wrap_error(local.node, describe_call(event), error)
-        if trial.sizes and self.checks_order:
+        if self.call_count <= INITIAL_REPEATS or self.call_count % REPEAT_INTERVAL == 0:
+            difference = repeat(Trial())
+            if difference:
+                error = ProtocolError(f"when called twice in the same state, {difference}; {DETERMINISM_HINT}")
+                raise self.wrap_error(local.node, describe_call(event), error)
+        if trial.sizes and self.checks_order:  # it iterated over a sorted dict
             require_any_order(self.system.classes[local.node].__name__, trial, repeat)
         return reaction
+
+
+def _list_other_options(options: Options) -> list[int]:
+    """Return the index of each distinct option other than the first."""
+    first_index: dict[Snapshot, int] = {}
+    for index, option in enumerate(options):
+        first_index.setdefault(option, index)
+    return [index for index in first_index.values() if index != 0]
+
+
+# -- Comparing two calls --
 
 
 def describe_difference(first: Reaction, second: Reaction, is_fifo: bool) -> str | None:
     """Describe how two calls of a handler differ, or return None if they have the same effect."""
     one, other = first.local.snapshot, second.local.snapshot
-    if [Counter(options) for options, _ in first.picks] != [Counter(options) for options, _ in second.picks]:
+    if _count_options(first) != _count_options(second):
         return "it passes different options to self.choose"
-    if one.failure != other.failure:  # the message may show a set or an address
-        is_same_line = one.failure and other.failure and one.failure[1:] == other.failure[1:]
-        return None if is_same_line else "it fails in only one of the calls, or on different lines"
+    if one.failure != other.failure:
+        if one.failure and other.failure and one.failure.location == other.failure.location:
+            return None  # only the text differs, and it may show a set or an address
+        return "it fails in only one of the calls, or on different lines"
     if difference := describe_changed_field(one, other):
         return difference
     if first.envelopes != second.envelopes:
-        for pair in zip_longest(_sort_sent(first, is_fifo), _sort_sent(second, is_fifo)):
-            if pair[0] != pair[1]:
-                sent, resent = (f"{show(e.message)} to {e.receiver}" if e else "nothing" for e in pair)
-                return f"it sends {sent}, and then {resent}"
+        for sent, resent in zip_longest(_sort_sent(first, is_fifo), _sort_sent(second, is_fifo)):
+            if sent != resent:
+                return f"it sends {_describe_sent(sent)}, and then {_describe_sent(resent)}"
     if one.decisions != other.decisions:
-        decided, again = (show(tuple(map(thaw, snapshot.decisions))) for snapshot in (one, other))
-        return f"it decides {decided}, and then {again}"
+        return f"it decides {_describe_decisions(one)}, and then {_describe_decisions(other)}"
     if one.timers != other.timers or _get_delays(first) != _get_delays(second):
         return f"it sets its timers to {first.timer_updates}, and then to {second.timer_updates}"
     return None
 
 
+def _count_options(reaction: Reaction) -> list[Counter[Snapshot]]:
+    """Return the options of each choice, without their order."""
+    return [Counter(options) for options, _ in reaction.picks]
+
+
+def _describe_sent(envelope: Envelope | None) -> str:
+    return f"{show(envelope.message)} to {envelope.receiver}" if envelope else "nothing"
+
+
+def _describe_decisions(snapshot: NodeSnapshot) -> str:
+    return show(tuple(map(thaw, snapshot.decisions)))
+
+
 def _sort_sent(reaction: Reaction, is_fifo: bool) -> list[Envelope]:
     """Sort the messages of a reaction. The order in which they were sent matters only within a FIFO channel."""
-    return sorted(reaction.envelopes, key=lambda e: (e.receiver, () if is_fifo else canonical_key(e.message)))
+    if is_fifo:
+        return sorted(reaction.envelopes, key=lambda envelope: envelope.receiver)
+    return sorted(reaction.envelopes, key=lambda envelope: (envelope.receiver, canonical_key(envelope.message)))
 
 
 def _get_delays(reaction: Reaction) -> dict[Snapshot, float | None]:

@@ -1,9 +1,13 @@
-"""Build a run by hand, one event at a time."""
+"""Build a run by hand, one event at a time.
+
+A chapter or a test often needs one particular schedule, such as "A's Prepare reaches C, and then B crashes". Writing
+its events out would mean spelling out every message. A `Script` remembers what has been sent, so a step only has to
+name a sender, a receiver and a kind of message. The exercises' adversary extends it, to try one schedule on any code.
+"""
 
 from __future__ import annotations
 
 from collections.abc import Collection, Iterable
-from itertools import permutations
 from math import inf
 from typing import Self
 
@@ -22,8 +26,8 @@ from consensus_lab.model.events import (
     get_choices,
     without_choices,
 )
-from consensus_lab.model.messages import Envelope, Message
-from consensus_lab.model.network import Outage
+from consensus_lab.model.messages import Envelope, Message, filter_channel
+from consensus_lab.model.network import Partition, to_outage
 from consensus_lab.model.ordering import Value
 from consensus_lab.model.run import DEFAULT_TIME_STEP, Run
 from consensus_lab.model.runner import pick_first, pick_values
@@ -75,11 +79,19 @@ class Script:
     """
 
     def __init__(self, start: System | Run | Configuration, *, strict: bool = True) -> None:
-        run = start if isinstance(start, Run) else Run(start.system if isinstance(start, Configuration) else start)
-        if isinstance(start, Configuration):
+        if isinstance(start, Run):
+            run = start
+        elif isinstance(start, Configuration):
+            run = Run(start.system)
             run.trace = [(None, start)]
-        self._run, self._trace = run, [*run.trace]
-        self.system, self.strict, self.last, self.events = run.system, strict, run.last, [*run.events]
+        else:
+            run = Run(start)
+        self._run = run  # it lags behind `_trace` until the property `run` is read
+        self._trace = [*run.trace]
+        self.system = run.system
+        self.strict = strict
+        self.last = run.last
+        self.events = [*run.events]
         self.sent = [record.envelope for record in run.message_records]
         self.sent_at = [record.sent for record in run.message_records]
         self.undelivered = [record.envelope for record in run.message_records if record.end is None]
@@ -103,7 +115,8 @@ class Script:
             if reason := self.system.explain_disabled(self.last, event):
                 self._reject(event, reason)
                 continue
-            wanted, bare = get_choices(event), without_choices(event)
+            wanted = get_choices(event)
+            bare = without_choices(event)
             reaction, after = self.system.sample(self.last, bare, pick_values(map(freeze, wanted)))
             if wanted and reaction.event != event:
                 self._reject(event, f"the handler cannot choose {wanted!r}")
@@ -133,12 +146,15 @@ class Script:
 
     def deliver(self, sender: int, receiver: int, kind: type[Message] = Message, **fields: object) -> Self:
         """Deliver the latest undelivered message from `sender` to `receiver` of class `kind` with these `fields`."""
-        return self._then(*self._pick(self.undelivered, sender, receiver, kind, -1, fields))
+        delivery = self._find_delivery(self.undelivered, sender, receiver, kind, position=-1, fields=fields)
+        if delivery:
+            self.apply(delivery)
+        return self
 
     def deliver_all(self, *channels: tuple[int, int]) -> Self:
         """Deliver the undelivered messages on each of the (sender, receiver) `channels` in turn, oldest first."""
-        for channel in channels:
-            self.apply(*(Deliver(e) for e in self.undelivered if (e.sender, e.receiver) == channel))
+        for sender, receiver in channels:
+            self.apply(*map(Deliver, filter_channel(self.undelivered, sender, receiver)))
         return self
 
     def exchange(self, node: int, to: int | Iterable[int], kind: type[Message], position: int = -1) -> Self:
@@ -147,22 +163,26 @@ class Script:
         The request is the one at `position` among all the messages of class `kind` that `node` has ever sent to that
         receiver. By default, it is the latest.
         """
-        for receiver in [to] if isinstance(to, int) else to:
-            request = self._pick(self.sent, node, receiver, kind, position, {})
-            replies = [envelope for envelope in self.apply(*request) if envelope.receiver == node]
+        receivers = [to] if isinstance(to, int) else to
+        for receiver in receivers:
+            request = self._find_delivery(self.sent, node, receiver, kind, position, fields={})
+            if request is None:
+                continue
+            replies = [envelope for envelope in self.apply(request) if envelope.receiver == node]
             if replies:
                 self.apply(Deliver(replies[0]))
         return self
 
     def drop(self, *kinds: type[Message]) -> Self:
         """Drop the undelivered messages whose class is among `kinds`, or by default all of them."""
-        return self._drop([e for e in self.undelivered if isinstance(e.message, kinds or Message)])
+        kinds = kinds or (Message,)
+        return self._drop([envelope for envelope in self.undelivered if isinstance(envelope.message, kinds)])
 
     def partition(self, *groups: Collection[int]) -> Self:
         """Split the network into `groups` of nodes until `heal`. `settle` drops messages between them."""
-        run, links = self.run, permutations(self.system.nodes, 2)
-        blocked = frozenset((a, b) for a, b in links if not any(a in group and b in group for group in groups))
-        outage = Outage(max(run.times, default=0) + DEFAULT_TIME_STEP, inf, blocked)
+        run = self.run
+        now = max(run.times, default=0) + DEFAULT_TIME_STEP
+        outage = to_outage(Partition(now, inf, groups), self.system.n)
         self._run = run.derive(run.trace, seed=None, outages=(*run.outages, outage))
         return self
 
@@ -180,12 +200,22 @@ class Script:
         A message across a `partition` or to a crashed node is dropped on a lossy network, and otherwise stays in
         flight.
         """
-        blocked = {pair for outage in self._run.outages if outage.end == inf for pair in outage.pairs}
+        blocked: set[tuple[int, int]] = set()
+        for outage in self._run.outages:
+            if outage.end == inf:
+                blocked |= outage.pairs
         for _ in range(MAX_DELIVERIES):
-            undelivered, down = self.undelivered, self.last.crashed
-            lost = [e for e in undelivered if (e.sender, e.receiver) in blocked or e.receiver in down]
-            self._drop(lost if self.system.network.faulty else [])
-            if not (reachable := [e for e in undelivered if e not in lost]):
+            crashed = self.last.crashed
+            reachable: list[Envelope] = []
+            unreachable: list[Envelope] = []
+            for envelope in self.undelivered:
+                if (envelope.sender, envelope.receiver) in blocked or envelope.receiver in crashed:
+                    unreachable.append(envelope)
+                else:
+                    reachable.append(envelope)
+            if self.system.network.faulty:
+                self._drop(unreachable)
+            if not reachable:
                 return self
             self.apply(Deliver(reachable[0]))
         self._reject("settle()", f"the nodes are still sending after {MAX_DELIVERIES:,} deliveries; use deliver()")
@@ -195,8 +225,9 @@ class Script:
         self.last = after
         self._trace.append((reaction, after))
         self.events.append(reaction.event)
-        self.sent += reaction.envelopes
-        self.sent_at += [len(self.events)] * len(reaction.envelopes)
+        for envelope in reaction.envelopes:
+            self.sent.append(envelope)
+            self.sent_at.append(len(self.events))
         undelivered = [*self.undelivered]  # a caller may be looping over the old list
         match reaction.event:
             case Drop(envelope) if self.system.network.faulty:  # it loses every copy
@@ -214,10 +245,11 @@ class Script:
         return self
 
     def _drop(self, envelopes: list[Envelope]) -> Self:
-        are_merged = self.system.network.faulty  # so that one drop removes all identical messages
-        return self._then(*map(Drop, dict.fromkeys(envelopes) if are_merged else envelopes))
+        if self.system.network.faulty:  # one drop removes all identical messages
+            envelopes = list(dict.fromkeys(envelopes))
+        return self._then(*map(Drop, envelopes))
 
-    def _pick(
+    def _find_delivery(
         self,
         envelopes: list[Envelope],
         sender: int,
@@ -225,21 +257,28 @@ class Script:
         kind: type[Message],
         position: int,
         fields: dict[str, object],
-    ) -> list[Deliver]:
-        """Return the delivery of the match at `position`, or nothing if there is none."""
-        found = [e for e in envelopes if e.sender == sender and e.receiver == receiver and isinstance(e.message, kind)]
+    ) -> Deliver | None:
+        """Return the delivery of the match at `position`. If there is none, a strict script raises an error."""
+        channel = filter_channel(envelopes, sender, receiver)
+        found = [envelope for envelope in channel if isinstance(envelope.message, kind)]
         for name, value in fields.items():
-            found = [e for e in found if getattr(e.message, name) == value]
+            found = [envelope for envelope in found if getattr(envelope.message, name) == value]
         if -len(found) <= position < len(found):
-            return [Deliver(found[position])]
+            return Deliver(found[position])
         if self.strict:
-            a, b = (self.system.names[self.system.validate_node_id(i)] for i in (sender, receiver))
-            others = [repr(e.message) for e in self.undelivered if (e.sender, e.receiver) == (sender, receiver)]
+            self._reject_missing(sender, receiver, kind)
+        return None
+
+    def _reject_missing(self, sender: int, receiver: int, kind: type[Message]) -> None:
+        """Report that no message matches, and say which are in flight instead."""
+        sender_name = self.system.names[self.system.validate_node_id(sender)]
+        receiver_name = self.system.names[self.system.validate_node_id(receiver)]
+        if self.last.local_states[sender].snapshot.started:
+            others = [repr(envelope.message) for envelope in filter_channel(self.undelivered, sender, receiver)]
             advice = f"that link has {', '.join(others) or 'none'}"
-            if not self.last.local_states[sender].snapshot.started:
-                advice = f"{a} {NOT_STARTED}"
-            self._reject(f"{a} → {b} {kind.__name__}", f"no matching message is in flight; {advice}")
-        return []
+        else:
+            advice = f"{sender_name} {NOT_STARTED}"
+        self._reject(f"{sender_name} → {receiver_name} {kind.__name__}", f"no matching message is in flight; {advice}")
 
     def _reject(self, step: Event | str, reason: str) -> None:
         """Raise DisabledEventError if the script is strict. Otherwise, return so that the caller can continue."""

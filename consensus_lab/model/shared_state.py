@@ -1,6 +1,7 @@
 """Find the mutable objects that some code can reach from outside its node, so that `purity` can watch them.
 
 The scan starts at a class, follows its methods, looks up the globals that they use, and so on. It stops at libraries.
+For each thing that could change, it makes a *watch*, which keeps a copy of the original, and can put that back.
 
 =========  ===========================  ==========================================
 Object     Watched                      Followed
@@ -27,8 +28,8 @@ from typing import Any
 
 from consensus_lab.model.node import Node, split_arguments
 from consensus_lab.model.ordering import get_attributes
-from consensus_lab.model.source import list_globals, list_names, unwrap
-from consensus_lab.model.values import Record
+from consensus_lab.model.source import is_written_by_dataclass, list_globals, list_names, unwrap
+from consensus_lab.model.values import MessageBase
 
 References = Iterable[tuple[str, Any]]  # objects, each with what an error message should call it
 ATOMIC_TYPES = frozenset({int, str, bool, type(None)})
@@ -49,7 +50,10 @@ class ContainerWatch:
         if not _differs(container, items):
             return []
         container.clear()
-        (container.update if hasattr(container, "update") else container.extend)(items)
+        if hasattr(container, "update"):
+            container.update(items)
+        else:
+            container.extend(items)
         return [self.name]
 
 
@@ -60,11 +64,15 @@ class VariablesWatch:
     """
 
     def __init__(self, prefix: str, read: Callable[[], Any], write: Callable[[str, Any], None]) -> None:
-        self.prefix, self.read, self.write, self.original = prefix, read, write, read().copy()
+        self.prefix = prefix
+        self.read = read
+        self.write = write
+        self.original = read().copy()
 
     def put(self, values: Mapping[str, Any]) -> list[str]:
         """Replace the variables, and return the names of those that changed."""
-        current, changed = self.read(), []
+        current = self.read()
+        changed: list[str] = []
         for name in sorted({*current, *values}):
             old, new = current.get(name, MISSING), values.get(name, MISSING)
             if new is not old and _differs(new, old) and not _is_internal(name):
@@ -115,14 +123,20 @@ class SharedState:
 
     def undo(self) -> list[str]:
         """Put back whatever has changed since the scan, and return the names."""
-        return [name for watch in self.watches for name in watch.put(watch.original)]
+        changed: list[str] = []
+        for watch in self.watches:
+            changed += watch.put(watch.original)
+        return changed
 
     @contextmanager
     def as_scanned(self) -> Generator[list[str]]:
         """Put back whatever has changed since the scan, but only within this context, which gives the names."""
         edits = [(watch, watch.read().copy()) for watch in self.watches if _differs(watch.read(), watch.original)]
         try:
-            yield [name for watch, _ in edits for name in watch.put(watch.original)]
+            changed: list[str] = []
+            for watch, _ in edits:
+                changed += watch.put(watch.original)
+            yield changed
         finally:
             for watch, edited in edits:
                 watch.put(edited)
@@ -167,44 +181,53 @@ class SharedState:
                 self.watches.append(ContainerWatch(name, value))
             items = [*dict.keys(value), *dict.values(value)] if issubclass(cls, dict) else value
             return [(name, item) for item in (cls, *items)]
-        return self._visit_object(f"{cls.__name__}.{value.name}" if issubclass(cls, Enum) else name, value)
+        if issubclass(cls, Enum):
+            name = f"{cls.__name__}.{value.name}"
+        return self._visit_object(name, value)
 
     def _visit_object(self, name: str, value: object) -> References:
-        yield name, (cls := type(value))
+        cls = type(value)
+        yield name, cls
         if cls.__module__ == "consensus_lab.model.conditions":  # such as always(f), which holds user code
             yield from get_attributes(value).items()
-        if isinstance(value, Record):  # a message, whose fields can't be reassigned
+        if isinstance(value, MessageBase):  # a message, whose fields can't be reassigned
             yield name, value._values()  # pyright: ignore[reportPrivateUsage]
         elif cls is SimpleNamespace or not self.is_library(cls.__module__):
             is_plain = hasattr(value, "__dict__") and not any(_is_cached(cls, key) for key in dir(cls))
             self._watch_attributes(name, value, vars if is_plain else _read_attributes)  # `vars` is much faster
-            yield from ((f"{name}.{key}", item) for key, item in get_attributes(value).items())
+            for key, item in get_attributes(value).items():
+                yield f"{name}.{key}", item
 
     def _visit_class(self, cls: Any) -> References:
-        yield from ((base.__name__, base) for base in cls.__bases__)
-        is_node, is_library = issubclass(cls, Node) and cls is not Node, self.is_library(cls.__module__)
+        for base in cls.__bases__:
+            yield base.__name__, base
+        is_node = issubclass(cls, Node) and cls is not Node
+        is_library = self.is_library(cls.__module__)
         if is_node:
-            self._defaults.append((cls.__name__, split_arguments(cls)[1]))
+            _, arguments = split_arguments(cls)
+            self._defaults.append((cls.__name__, arguments))
         if is_node or not is_library:
             self._watch_attributes(cls.__name__, cls, vars)
+        if is_library:
+            return
         for key, member in vars(cls).items():
-            if is_node and key in cls.state_defaults and not is_library:
+            if is_node and key in cls.state_defaults:
                 self._defaults.append((f"{cls.__name__}.{key}", member))
-            elif not is_library and (type(member) is FunctionType or not _is_bookkeeping(key)):
+            elif type(member) is FunctionType or not _is_bookkeeping(key):
                 yield f"{cls.__name__}.{key}", member
-        if not is_library:
-            for key, field in vars(cls).get("__dataclass_fields__", {}).items():
-                yield f"{cls.__name__}.{key}", field.default_factory
+        for key, field in vars(cls).get("__dataclass_fields__", {}).items():
+            yield f"{cls.__name__}.{key}", field.default_factory
 
     def _visit_function(self, function: FunctionType) -> References:
         code = function.__code__
-        if code.co_qualname.startswith("__create_fn__") or code.co_name == "__annotate__":
-            return  # written by @dataclass or by Python 3.14
+        if is_written_by_dataclass(code) or code.co_name == "__annotate__":  # Python 3.14 writes the latter
+            return
         self.functions.append(function)
         if "." not in code.co_qualname:  # methods are many, and nobody sets attributes on them
             self._watch_attributes(code.co_name, function, vars)
         yield from self._visit_globals(function)
-        if cells := dict(zip(code.co_freevars, function.__closure__ or ())):
+        if function.__closure__:
+            cells = dict(zip(code.co_freevars, function.__closure__))
             self.watches.append(VariablesWatch("", partial(_read_cells, cells), partial(_write_cell, cells)))
             yield from _read_cells(cells).items()
         yield f"a default argument of {code.co_name}", (function.__defaults__, function.__kwdefaults__)
@@ -220,7 +243,8 @@ class SharedState:
             if type(value) is ModuleType and not self.is_library(value.__name__):
                 attributes = list_names(function.__code__)
                 self._watch_globals(vars(value), attributes)
-                yield from ((attribute, vars(value).get(attribute)) for attribute in attributes)
+                for attribute in attributes:
+                    yield attribute, vars(value).get(attribute)
 
     def _watch_globals(self, namespace: dict[str, Any], names: Iterable[str]) -> None:
         _, watched = self._globals.setdefault(id(namespace), (namespace, set()))

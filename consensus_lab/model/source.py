@@ -1,4 +1,8 @@
-"""Inspect users' functions: the names that they use, and their source."""
+"""Inspect users' functions: the names that they use, and their source.
+
+`shared_state` and `class_versions` follow a function's globals to find what else its code can reach. `conditions` names
+a property after the source of its lambda. Source isn't always available, so whatever needs it has a fallback.
+"""
 
 import ast
 import dis
@@ -35,14 +39,24 @@ def list_globals(code: CodeType) -> tuple[str, ...]:
     >>> list_globals((lambda node: len(node.votes) >= QUORUM).__code__)
     ('len', 'QUORUM')
     """
-    instructions = (each for nested in walk_code(code) for each in dis.get_instructions(nested))
-    return tuple(dict.fromkeys(each.argval for each in instructions if each.opname in GLOBAL_OPERATIONS))
+    names: list[str] = []
+    for nested in walk_code(code):
+        for instruction in dis.get_instructions(nested):
+            if instruction.opname in GLOBAL_OPERATIONS:
+                names.append(instruction.argval)
+    return tuple(dict.fromkeys(names))
+
+
+def is_written_by_dataclass(code: CodeType) -> bool:
+    """Return whether code is that of a method that ``@dataclass`` generated, such as ``__eq__``."""
+    return code.co_qualname.startswith("__create_fn__")
 
 
 def unwrap(member: Any) -> FunctionType | None:
     """Return the function behind a method, property or decorator, or None."""
-    member = member.fget if isinstance(member, property) else member
-    while callable(member) and hasattr(member, "__wrapped__") or issubclass(member.__class__, classmethod):
+    if isinstance(member, property):
+        member = member.fget
+    while (callable(member) and hasattr(member, "__wrapped__")) or issubclass(member.__class__, classmethod):
         member = getattr(member, "__wrapped__")  # noqa: B009
     return member if isinstance(member, FunctionType) else None
 
@@ -78,12 +92,13 @@ def _find_lambda_body(code: CodeType, namespace: dict[str, Any]) -> str | None:
     except SyntaxError:
         return None
     positions = [(line, column) for line, _, column, _ in code.co_positions() if line and column]
-    candidates = [
-        ast.get_source_segment(source, node.body) or "" for node in ast.walk(tree)
-        if isinstance(node, ast.Lambda) and node.lineno == code.co_firstlineno
-        and all(_get_start(node) <= position <= _get_end(node) for position in positions)
-    ]  # fmt: skip
-    return " ".join(min(candidates, key=len, default="").split())
+    bodies: list[str] = []
+    for node in ast.walk(tree):
+        if isinstance(node, ast.Lambda) and node.lineno == code.co_firstlineno:
+            if all(_get_start(node) <= position <= _get_end(node) for position in positions):
+                bodies.append(ast.get_source_segment(source, node.body) or "")
+    smallest = min(bodies, key=len, default="")
+    return " ".join(smallest.split())
 
 
 def _get_start(node: ast.expr) -> tuple[int, int]:

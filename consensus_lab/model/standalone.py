@@ -1,4 +1,8 @@
-"""Run one node outside any configuration, as a real process does."""
+"""Run one node outside any configuration, as a real process does.
+
+`consensus_lab.runtime` keeps a `StandaloneNode` in each process, and does its sending, timing and storing for it. The
+node goes through the same `Handlers` as a run or a search, so the code that was checked is the code that runs.
+"""
 
 import random
 from collections.abc import Mapping
@@ -33,7 +37,8 @@ class StandaloneNode:
     """
 
     def __init__(self, system: System, node: int) -> None:
-        self._handlers, self._node = Handlers(system), system.validate_node_id(node)
+        self._handlers = Handlers(system)
+        self._node = system.validate_node_id(node)
         self._local = self._handlers.get_blank(node)
 
     @property
@@ -54,7 +59,10 @@ class StandaloneNode:
         """Restart the node with its saved `fields` and `decisions`. Its other fields are as a crash leaves them."""
         self.start()  # only to find out which fields it has, so the effects are dropped
         crashed = self._call(Crash(self._node)).local.snapshot
-        values = [freeze(fields[name]) if name in fields else old for name, old in zip(crashed.names, crashed.values)]
+        values = list(crashed.values)
+        for position, name in enumerate(crashed.names):
+            if name in fields:
+                values[position] = freeze(fields[name])
         saved = crashed._replace(values=tuple(values), decisions=tuple(map(freeze, decisions)))
         self._local = LocalState(self._node, saved)
         return self._call(Restart(self._node))

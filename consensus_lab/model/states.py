@@ -1,9 +1,15 @@
-"""The state of one node, and its reaction to one event."""
+"""The state of one node, and its reaction to one event.
+
+- A `NodeSnapshot` is the state as data. Its values are *snapshots*, the hashable copies that `values.freeze` makes.
+- A `LocalState` wraps one, and holds the `Runner`'s memo of what each event does in that state.
+- A `Reaction` is one entry of that memo: the next state, the messages sent and the timers set.
+"""
 
 from __future__ import annotations
 
 from dataclasses import dataclass
 from functools import cached_property
+from operator import attrgetter
 from typing import NamedTuple
 
 from consensus_lab.model.errors import Failure
@@ -45,11 +51,15 @@ class NodeSnapshot(NamedTuple):
 
     def freeze_again(self, sort: bool) -> NodeSnapshot:
         """Return this snapshot as it would be if its fields had been frozen with the option `sort`."""
-        values = [
-            freeze(thaw(value), sort=sort) if type(value) is Frozen and value != ERASED else value
-            for value in self.values
-        ]
+        values: list[Snapshot] = []
+        for value in self.values:
+            if type(value) is Frozen and value != ERASED:  # nothing else can hold a dict
+                value = freeze(thaw(value), sort=sort)
+            values.append(value)
         return self._replace(values=tuple(values))
+
+
+_get_all_but_values = attrgetter(*[name for name in NodeSnapshot._fields if name != "values"])
 
 
 class LocalState:
@@ -66,7 +76,9 @@ class LocalState:
     """
 
     def __init__(self, node: int, snapshot: NodeSnapshot) -> None:
-        self.node, self.snapshot, self.up = node, snapshot, snapshot.up
+        self.node = node
+        self.snapshot = snapshot
+        self.up = snapshot.up
         self.reactions: dict[Event, tuple[Reaction, ...]] = {}
         self.outcomes: dict[tuple[Event, tuple[int, ...]], Options | Reaction] = {}
 
@@ -90,7 +102,7 @@ class LocalState:
         if self is other:
             return True
         own, theirs = self.snapshot, other.snapshot
-        if own.names != theirs.names or own[2:] != theirs[2:]:  # everything except `values`
+        if _get_all_but_values(own) != _get_all_but_values(theirs):
             return False
         differing = [(a, b) for a, b in zip(own.values, theirs.values) if a != b]
         if not differing:

@@ -1,7 +1,12 @@
 """The transition system: the initial configuration, the enabled events and the `step` function.
 
 The terminology follows Fischer, Lynch and Paterson (1985), section 2, https://doi.org/10.1145/3149.214121. This module
-checks that an event is enabled, and explains why if it isn't. `consensus_lab.model.transitions` does the rest.
+checks that an event is enabled, and explains why if it isn't. `parameters` validates a system's arguments, and
+`transitions` takes the step, on the *state vector* that a `Configuration` wraps.
+
+A system keeps one `StateSpace`, the memo of what its handlers do. It starts a new one for each run, when it notices
+that the code was edited, and when the memo has grown too large. A configuration from an older space is *adopted*
+into the current one before each step.
 """
 
 from __future__ import annotations
@@ -27,7 +32,7 @@ from consensus_lab.model.events import (
     is_start_signal,
     without_choices,
 )
-from consensus_lab.model.messages import Envelope
+from consensus_lab.model.messages import Envelope, filter_channel
 from consensus_lab.model.node import Pick, require_fields
 from consensus_lab.model.notebook import RichDisplayMixin
 from consensus_lab.model.ordering import Value
@@ -35,7 +40,7 @@ from consensus_lab.model.parameters import Parameters
 from consensus_lab.model.runner import pick_values
 from consensus_lab.model.states import Reaction
 from consensus_lab.model.text import show
-from consensus_lab.model.transitions import BUDGET_BY_EVENT, StateSpace, Vector, advance, list_moves
+from consensus_lab.model.transitions import BUDGET_BY_EVENT, ENVIRONMENT, StateSpace, Vector, advance, list_moves
 from consensus_lab.model.values import freeze
 
 MAX_MEMOIZED = 20_000  # sites and handler results; beyond this, a system starts afresh
@@ -165,7 +170,8 @@ class System(Parameters, RichDisplayMixin):  # numpydoc ignore=PR02
         ProtocolError
             If the event is not enabled, or its handler fails.
         """
-        return self.react(configuration, event)[1]
+        _, after = self.react(configuration, event)
+        return after
 
     def react(self, config: Configuration, event: Event, within_budget: bool = True) -> tuple[Reaction, Configuration]:
         """Like `step`, but also return the node's reaction. Fault budgets are enforced only if `within_budget`."""
@@ -183,15 +189,18 @@ class System(Parameters, RichDisplayMixin):  # numpydoc ignore=PR02
 
         It is None for a field that `start` creates, on this node or on another of its class.
         """
-        runner, cls = self._get_space().runner, self.classes[node]
-        peers = [peer for peer in self.nodes if self.classes[peer] is cls]
-        names = [name for peer in peers for name in runner.start(peer).local.snapshot.names]
-        return dict.fromkeys(names) | runner.get_blank(node).copy_fields()
+        runner = self._get_space().runner
+        fields: dict[str, Value] = {}
+        for peer in self.nodes:
+            if self.classes[peer] is self.classes[node]:
+                fields |= dict.fromkeys(runner.start(peer).local.snapshot.names)
+        return fields | runner.get_blank(node).copy_fields()
 
     @contextmanager
     def memoize(self) -> Generator[None]:
         """Return a context in which runs of this system share their handlers' results. Don't edit the code in it."""
-        was_memoizing, self._is_memoizing = self._is_memoizing, True
+        was_memoizing = self._is_memoizing
+        self._is_memoizing = True
         try:
             if not was_memoizing:
                 self._forget()
@@ -232,7 +241,8 @@ class System(Parameters, RichDisplayMixin):  # numpydoc ignore=PR02
             case Timeout(node) if not local.snapshot.started:
                 return f"node {node} {NOT_STARTED}"
             case Timeout(node) if without_choices(event) not in local.timeouts:
-                return f"no such timer is armed; armed: {', '.join(map(show, config.timers(node))) or 'none'}"
+                armed = ", ".join(map(show, config.timers(node)))
+                return f"no such timer is armed; armed: {armed or 'none'}"
             case Restart(node) if local.up:
                 return f"node {node} is up; only a crashed node can restart"
             case _:
@@ -252,15 +262,16 @@ class System(Parameters, RichDisplayMixin):  # numpydoc ignore=PR02
                 return f'a {self.network} network does not drop messages; use System(..., losses=1), or network="lossy"'
         budget = BUDGET_BY_EVENT.get(type(event))
         if within_budget and budget and getattr(config.remaining_budgets, budget) == 0:
-            suggestion = f"{budget}={(getattr(self.budgets, budget) or 0) + 1}"
-            return f"the budget is used up; allow more with System(..., {suggestion})"
+            allowed = getattr(self.budgets, budget) or 0
+            return f"the budget is used up; allow more with System(..., {budget}={allowed + 1})"
         return None
 
     def _take(self, vector: Vector, event: Event, pick: Pick) -> tuple[Reaction, Configuration]:
         """Take one step: get the node's reaction to an enabled event, and apply it with `advance`."""
         site = vector[event.node]
         reaction = site.space.runner.sample(site.local, event, pick)
-        return reaction, Configuration(self, advance(vector, site.create_move(vector[-1], event, reaction)))
+        move = site.create_move(vector[ENVIRONMENT], event, reaction)
+        return reaction, Configuration(self, advance(vector, move))
 
     def _reject(self, event: Event, reason: str) -> NoReturn:
         raise DisabledEventError(f"{self}: {describe(event, self.names)}: event is not enabled: {reason}") from None
@@ -279,27 +290,34 @@ class System(Parameters, RichDisplayMixin):  # numpydoc ignore=PR02
         return space.adopt(config.vector)
 
     def _get_space(self) -> StateSpace:
+        """Return the current space. Start a new one if there is none, or if it is full."""
         space = self._space
         if space is None or len(space.sites) + space.runner.call_count > MAX_MEMOIZED:
             self._forget()
-            space = self._space = StateSpace(self)
+            space = StateSpace(self)
+            self._space = space
         return space
 
     def _forget(self) -> None:
-        space, self._space = self._space, None
+        """Discard the current space."""
+        space = self._space
+        self._space = None
         if space:
             space.retire()
 
 
 def _get_sort_key(event: Event) -> tuple[int, tuple[Any, ...]]:
     """Order events by kind, and then by envelope. The others are already in order of node."""
-    return EVENT_ORDER.index(type(event)), event.envelope.sort_key if isinstance(event, (Deliver, Drop)) else ()
+    rank = EVENT_ORDER.index(type(event))
+    if isinstance(event, (Deliver, Drop)):
+        return rank, event.envelope.sort_key
+    return rank, ()
 
 
 def _explain_undeliverable(config: Configuration, envelope: Envelope) -> str | None:
     if config.is_deliverable(Deliver(envelope)):
         return None
-    channel = [e for e in config.in_flight if (e.sender, e.receiver) == (envelope.sender, envelope.receiver)]
+    channel = filter_channel(config.in_flight, envelope.sender, envelope.receiver)
     if envelope in channel:
         return f"channels are FIFO, so the earlier message {channel[0].message!r} must be delivered first"
     return "that message is not in flight; pick one from configuration.in_flight"

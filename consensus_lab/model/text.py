@@ -1,4 +1,9 @@
-"""Format values, node IDs and English phrases for transcripts, captions and errors."""
+"""Format values, node IDs and English phrases for transcripts, captions and errors.
+
+There are three ways to format a value. `show` is for readers, and leaves out quotes. `stable_repr` is for code in an
+error message or a digest, and `short_repr` is for an argument that may be huge. The first two give the same text in
+every process. A node ID is a plain int, so `show_field` goes by a field's name to print it as a node's name.
+"""
 
 # This module inspects arbitrary values, whose types are unknown.
 # pyright: reportUnknownArgumentType=false, reportUnknownMemberType=false, reportUnknownVariableType=false
@@ -21,7 +26,8 @@ ONE_NODE = frozenset({
 MANY_NODES = frozenset({"servers", "followers", "voters", "members", "peers", "active_followers"})
 
 _SHORT = reprlib.Repr()
-_SHORT.maxstring = _SHORT.maxother = 60
+_SHORT.maxstring = 60
+_SHORT.maxother = 60
 
 
 def show(value: Value) -> str:
@@ -32,8 +38,10 @@ def show(value: Value) -> str:
     """
     if isinstance(value, Enum):
         return value.name or str(value)  # an empty Flag has no name
-    if (parts := get_fields(value)) is not None:
-        return f"{type(value).__name__}({', '.join(f'{name}={show(item)}' for name, item in parts.items())})"
+    named_parts = get_fields(value)
+    if named_parts is not None:
+        parts = [f"{name}={show(item)}" for name, item in named_parts.items()]
+        return f"{type(value).__name__}({', '.join(parts)})"
     if isinstance(value, (set, frozenset)):
         return "{" + ", ".join(map(show, sort_canonically(value))) + "}"
     if isinstance(value, dict):
@@ -69,7 +77,8 @@ def stable_repr(value: Value) -> str:
     if cls is list:
         return "[" + ", ".join(map(stable_repr, value)) + "]"
     if cls is tuple:
-        return "(" + ", ".join(map(stable_repr, value)) + ("," if len(value) == 1 else "") + ")"
+        items = ", ".join(map(stable_repr, value))
+        return f"({items},)" if len(value) == 1 else f"({items})"
     if cls.__repr__ is object.__repr__:
         parts = (f"{name}={stable_repr(item)}" for name, item in sorted(get_attributes(value).items()))
         return f"{cls.__name__}({', '.join(parts)})"
@@ -84,8 +93,11 @@ def short_repr(value: object) -> str:
 def show_node(value: Value, names: Sequence[str]) -> str:
     """Format a node ID, or a pair that starts with one, by name. Any other value is formatted as usual."""
     if type(value) is tuple and len(value) == 2:
-        return f"({show_node(value[0], names)}, {show(value[1])})"
-    return names[value] if type(value) is int and 0 <= value < len(names) else show(value)
+        node, other = value
+        return f"({show_node(node, names)}, {show(other)})"
+    if type(value) is int and 0 <= value < len(names):
+        return names[value]
+    return show(value)
 
 
 def show_field(name: str, value: Value, names: Sequence[str], has_nodes: bool = False) -> str:
@@ -96,11 +108,12 @@ def show_field(name: str, value: Value, names: Sequence[str], has_nodes: bool = 
     """
     if name in ONE_NODE and type(value) is int:
         return show_node(value, names)
-    if not ((has_nodes or name in MANY_NODES) and isinstance(value, (set, frozenset, dict))):
-        return show(value)
-    if isinstance(value, dict):
-        return "{" + ", ".join(f"{show_node(key, names)}: {show(item)}" for key, item in value.items()) + "}"
-    return "{" + ", ".join(show_node(item, names) for item in sort_canonically(value)) + "}"
+    if has_nodes or name in MANY_NODES:
+        if isinstance(value, dict):
+            return "{" + ", ".join(f"{show_node(key, names)}: {show(item)}" for key, item in value.items()) + "}"
+        if isinstance(value, (set, frozenset)):
+            return "{" + ", ".join(show_node(item, names) for item in sort_canonically(value)) + "}"
+    return show(value)
 
 
 def join_words(words: Iterable[str], *, serial_comma: bool = False) -> str:
@@ -121,7 +134,9 @@ def join_words(words: Iterable[str], *, serial_comma: bool = False) -> str:
 
 def format_count(count: int, noun: str, plural: str | None = None) -> str:
     """Format a count with its noun, such as "1 event" or "2,000 events"."""
-    return f"{count:,} {noun if count == 1 else plural or noun + 's'}"
+    if count != 1:
+        noun = plural or f"{noun}s"
+    return f"{count:,} {noun}"
 
 
 def capitalize(text: str) -> str:

@@ -1,12 +1,16 @@
 """The transition function, `advance`, and the representation that makes it fast.
 
-As in Fischer, Lynch and Paterson (1985), a configuration is the state of every node plus every message in flight. Here
-it is a tuple, the *state vector*. It has one `Site` per node, which is that node's state and its inbox. Last comes the
-`Environment`, which is what belongs to no node, such as the number of crashes that may still happen.
+As in Fischer, Lynch and Paterson (1985), a configuration is the state of every node plus every message in flight.
+This module stores one in these terms:
+
+- A `Site` is one node's state and its *inbox*, the messages that are in flight to it. Each of those is a `Packet`.
+- The `Environment` is what belongs to no node, such as the number of crashes that may still happen.
+- A *state vector* is the whole configuration, as a tuple: ``(site of node 0, site of node 1, ..., environment)``.
+- A `Move` is what one event does to a vector: it replaces one site and the environment, and sends some packets.
 
 A million configurations are made of only a few thousand sites. So a `StateSpace` keeps one object for each, and each
-remembers what can happen there (its `Move` list) and which site it becomes when a message arrives. A step is then a few
-dict lookups. That is fast enough for an exhaustive search, which therefore needs no representation of its own.
+remembers its moves, and which site it becomes when a packet is added. A step is then a few dict lookups. That is fast
+enough for an exhaustive search, which calls `list_moves` and `advance` directly. Everything else goes through `System`.
 """
 
 from __future__ import annotations
@@ -23,7 +27,9 @@ from consensus_lab.model.parameters import Budgets, Parameters
 from consensus_lab.model.runner import Runner
 from consensus_lab.model.states import LocalState, Reaction
 
-Vector = tuple[Any, ...]  # the Site of each node, and then the Environment
+Vector = tuple[Any, ...]  # a plain tuple, because a search builds and hashes millions of them
+SITES = slice(None, -1)  # the positions of the sites in a vector; a site's position is its node's ID
+ENVIRONMENT = -1  # the position of the environment
 
 BUDGET_BY_EVENT: dict[type, str] = {Crash: "crashes", Restart: "restarts", Timeout: "timeouts", Drop: "losses"}
 
@@ -31,19 +37,24 @@ BUDGET_BY_EVENT: dict[type, str] = {Crash: "crashes", Restart: "restarts", Timeo
 def advance(vector: Vector, move: Move) -> Vector:
     """Return the state vector after a move. The search, the simulator, scripts and the fuzzer all step with this."""
     after = list(vector)
-    after[move.node], after[-1] = move.site, move.environment
+    after[move.node] = move.site
+    after[ENVIRONMENT] = move.environment
     for packet in move.sent:
         site = after[packet.receiver]
-        after[packet.receiver] = site.plus.get(packet) or site.add(packet)  # `plus` caches the results of `add`
+        # This is the hottest loop of a search, so it reads the memo itself instead of making a call.
+        after[packet.receiver] = site.with_packet.get(packet) or site.add(packet)
     return tuple(after)
 
 
 def list_moves(vector: Vector) -> list[Move]:
     """Return the moves that are enabled in a state vector, node by node."""
-    environment = vector[-1]
+    environment = vector[ENVIRONMENT]
     moves: list[Move] = []
-    for site in vector[:-1]:
-        moves += site.moves[environment] if environment in site.moves else site.list_moves(environment)
+    for site in vector[SITES]:
+        if environment in site.moves:  # as in `advance`, reading the memo saves a call
+            moves += site.moves[environment]
+        else:
+            moves += site.list_moves(environment)
     return moves
 
 
@@ -67,7 +78,10 @@ class Packet:
     """A message in an inbox. Packets are numbered as they are first seen."""
 
     def __init__(self, envelope: Envelope, number: int) -> None:
-        self.envelope, self.sender, self.receiver, self.number = envelope, envelope.sender, envelope.receiver, number
+        self.envelope = envelope
+        self.sender = envelope.sender
+        self.receiver = envelope.receiver
+        self.number = number
 
     @cached_property
     def delivery(self) -> Deliver:
@@ -99,26 +113,34 @@ class Site:
 
     Attributes
     ----------
-    plus : dict of Packet to Site
+    local : LocalState
+        The node's state.
+    inbox : tuple of Packet
+        The messages, sorted by the space's `inbox_order`.
+    with_packet : dict of Packet to Site
         The results of `add` so far.
     moves : dict of Environment to list of Move
         The results of `list_moves` so far.
     """
 
-    __slots__ = ("space", "local", "inbox", "plus", "moves")
+    __slots__ = ("space", "local", "inbox", "with_packet", "moves")
 
     def __init__(self, space: StateSpace, local: LocalState, inbox: tuple[Packet, ...]) -> None:
-        self.space, self.local, self.inbox = space, local, inbox
-        self.plus: dict[Packet, Site] = {}
+        self.space = space
+        self.local = local
+        self.inbox = inbox
+        self.with_packet: dict[Packet, Site] = {}
         self.moves: dict[Environment, list[Move]] = {}
 
     def add(self, packet: Packet) -> Site:
-        """Return this site with one more message. A lossy network can repeat any message, so it keeps no copies."""
+        """Return this site with one more message in its inbox."""
         inbox = self.inbox
-        if not (self.space.network.faulty and packet in inbox):
+        is_redundant = self.space.network.faulty and packet in inbox  # a lossy network can repeat any message anyway
+        if not is_redundant:
             position = bisect_right(inbox, self.space.inbox_order(packet), key=self.space.inbox_order)
             inbox = (*inbox[:position], packet, *inbox[position:])
-        self.plus[packet] = site = self.space.get_site(self.local, inbox)
+        site = self.space.get_site(self.local, inbox)
+        self.with_packet[packet] = site
         return site
 
     def list_ready(self) -> list[Packet]:
@@ -135,13 +157,15 @@ class Site:
 
     def list_events(self, environment: Environment) -> list[Event]:
         """Return the events that are enabled here, without choices."""
-        space, local, budgets, ready = self.space, self.local, environment.budgets, self.list_ready()
+        local = self.local
+        budgets = environment.budgets
+        ready = self.list_ready()
         events: list[Event] = []
         if local.up:
-            proposal = space.planned.get(local.node)
+            proposal = self.space.planned.get(local.node)
             if proposal and proposal not in environment.proposals:
                 events.append(proposal)
-            events += [packet.delivery for packet in ready if space.is_worth_delivering(local, packet)]
+            events += [packet.delivery for packet in ready if self.space.is_worth_delivering(local, packet)]
         if budgets.timeouts != 0:  # a budget of None is unlimited
             events += local.timeouts
         if local.up and budgets.crashes != 0:
@@ -150,25 +174,27 @@ class Site:
             events.append(Restart(local.node))
         if budgets.losses or environment.lossy_senders:
             for packet in ready:
-                if packet.sender != local.node and (budgets.losses or packet.sender in environment.lossy_senders):
+                crosses_network = packet.sender != local.node  # a StartSignal doesn't
+                if crosses_network and (budgets.losses or packet.sender in environment.lossy_senders):
                     events.append(Drop(packet.envelope))
         return events
 
     def list_moves(self, environment: Environment) -> list[Move]:
         """Return a move for each enabled event and each sequence of choices that its handler can make."""
         if environment not in self.moves:
-            react, events = self.space.runner.react, self.list_events(environment)
-            self.moves[environment] = [
-                self.create_move(environment, event, reaction)
-                for event in events
-                for reaction in react(self.local, event)
-            ]
+            moves: list[Move] = []
+            for event in self.list_events(environment):
+                for reaction in self.space.runner.react(self.local, event):
+                    moves.append(self.create_move(environment, event, reaction))
+            self.moves[environment] = moves
         return self.moves[environment]
 
     def create_move(self, environment: Environment, event: Event, reaction: Reaction) -> Move:
         """Return the move for an enabled `event` without choices, given the node's `reaction` to it."""
-        space, inbox = self.space, self.inbox
-        if isinstance(event, Drop) or isinstance(event, Deliver) and not space.network.faulty:
+        space = self.space
+        inbox = self.inbox
+        # On a lossy network, a delivered message stays in the inbox, since it may arrive again.
+        if isinstance(event, Drop) or (isinstance(event, Deliver) and not space.network.faulty):
             position = inbox.index(space.get_packet(event.envelope))
             inbox = inbox[:position] + inbox[position + 1 :]
         if not isinstance(event, Deliver):
@@ -185,7 +211,9 @@ class StateSpace:
     """
 
     def __init__(self, system: Parameters, runner: Runner | None = None) -> None:
-        self.system, self.network, self.runner = system, system.network, runner or Runner(system)
+        self.system = system
+        self.network = system.network
+        self.runner = runner or Runner(system)
         # An inbox is sorted so that equal ones are identical. Ties stay in the order sent, as a FIFO channel needs.
         self.inbox_order = attrgetter("sender" if self.network.ordered else "number")
         self.planned = {node: Propose(node, value) for node, value in system.proposals.items()}
@@ -195,8 +223,10 @@ class StateSpace:
 
     def get_site(self, local: LocalState, inbox: tuple[Packet, ...]) -> Site:
         """Return the site that has a state and a sorted inbox."""
-        key = local, inbox
-        return self.sites.get(key) or self.sites.setdefault(key, self.create_site(local, inbox))
+        site = self.sites.get((local, inbox))
+        if site is None:
+            site = self.sites.setdefault((local, inbox), self.create_site(local, inbox))
+        return site
 
     def create_site(self, local: LocalState, inbox: tuple[Packet, ...]) -> Site:
         """Return a new site. A subclass can leave out messages, which makes the space smaller."""
@@ -204,7 +234,10 @@ class StateSpace:
 
     def get_packet(self, envelope: Envelope) -> Packet:
         """Return the packet for an envelope."""
-        return self.packets.get(envelope) or self.packets.setdefault(envelope, Packet(envelope, len(self.packets)))
+        packet = self.packets.get(envelope)
+        if packet is None:
+            packet = self.packets.setdefault(envelope, Packet(envelope, number=len(self.packets)))
+        return packet
 
     def get_environment(self, budgets: Budgets, proposals: frozenset[Propose], senders: frozenset[int]) -> Environment:
         """Return the environment that has these attributes."""
@@ -213,11 +246,13 @@ class StateSpace:
 
     def update_environment(self, environment: Environment, event: Event) -> Environment:
         """Return the environment after an event."""
-        budgets, proposals, senders = environment.budgets, environment.proposals, environment.lossy_senders
+        budgets = environment.budgets
+        proposals = environment.proposals
+        senders = environment.lossy_senders
         if isinstance(event, Propose):
             proposals |= {event}
         elif isinstance(event, (Crash, Restart)) and not self.system.atomic_broadcast:
-            senders ^= {event.node}
+            senders ^= {event.node}  # a crash adds the node, and its restart removes it
         is_free = isinstance(event, Drop) and event.envelope.sender in senders
         if type(event) in BUDGET_BY_EVENT and not is_free:
             budgets = budgets.spend(BUDGET_BY_EVENT[type(event)])
@@ -231,21 +266,24 @@ class StateSpace:
         """Return the state vector after every node has run `start`."""
         reactions = [self.runner.start(node) for node in self.system.nodes]
         inboxes: list[list[Packet]] = [[] for _ in reactions]
-        for envelope in (envelope for reaction in reactions for envelope in reaction.envelopes):
-            inboxes[envelope.receiver].append(self.get_packet(envelope))
+        for reaction in reactions:
+            for envelope in reaction.envelopes:
+                inboxes[envelope.receiver].append(self.get_packet(envelope))
         sites = [self.get_site(reaction.local, self.sort(inbox)) for reaction, inbox in zip(reactions, inboxes)]
         return *sites, self.get_environment(self.system.budgets, frozenset(), frozenset())
 
     def sort(self, packets: list[Packet]) -> tuple[Packet, ...]:
         """Return an inbox that holds some packets, which are in the order sent."""
-        return tuple(sorted(dict.fromkeys(packets) if self.network.faulty else packets, key=self.inbox_order))
+        if self.network.faulty:  # keep one copy of each
+            packets = list(dict.fromkeys(packets))
+        return tuple(sorted(packets, key=self.inbox_order))
 
     def adopt(self, vector: Vector) -> Vector:
         """Return this space's version of a state vector, which may come from any other."""
         if vector[0].space is self:
             return vector
-        environment = vector[-1]
-        sites = [self.get_site(*self.translate(site)) for site in vector[:-1]]
+        environment = vector[ENVIRONMENT]
+        sites = [self.get_site(*self.translate(site)) for site in vector[SITES]]
         return *sites, self.get_environment(environment.budgets, environment.proposals, environment.lossy_senders)
 
     def translate(self, site: Site) -> tuple[LocalState, tuple[Packet, ...]]:
@@ -259,7 +297,7 @@ class StateSpace:
     def retire(self) -> None:
         """Forget where events lead, so that a configuration that outlives this space keeps little else alive."""
         for site in list(self.sites.values()):
-            site.plus.clear()
+            site.with_packet.clear()
             site.moves.clear()
         for local in list(self.runner.states.values()):
             local.reactions.clear()

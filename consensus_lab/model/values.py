@@ -15,6 +15,9 @@ a node that has heard from nobody must differ from one that has heard from node 
 
 A *plain* value is its own snapshot, which saves most of the work: an int, a string, None, or a tuple, frozenset or
 message of plain values. The snapshot of anything else is a `Frozen`.
+
+`Freezer` has a case for each kind of value that a handler may store, and rejects the others with advice. It runs on
+every field after every call of a handler, so it takes shortcuts, most of which test whether a snapshot *is* its value.
 """
 
 # This module inspects arbitrary values, whose types are unknown.
@@ -42,6 +45,7 @@ from consensus_lab.model.ordering import (
     get_attributes,
     sort_canonically,
 )
+from consensus_lab.model.source import is_written_by_dataclass
 
 Snapshot = Any  # a plain value, or a Frozen
 
@@ -53,7 +57,15 @@ IMMUTABLE_TYPE_FLAG = 1 << 8  # Py_TPFLAGS_IMMUTABLETYPE, which marks classes wr
 
 SORTED_DICTS: dict[type, type] = {dict: SortedDict, Counter: SortedCounter, defaultdict: SortedDefaultDict}
 # Maps each supported dict class, sorted or not, to its standard class: both dict and SortedDict map to dict.
-BUILT_IN_DICTS = {cls: cls for cls in (*SORTED_DICTS, OrderedDict)} | {new: old for old, new in SORTED_DICTS.items()}
+BUILT_IN_DICTS: dict[type, type] = {
+    dict: dict,
+    Counter: Counter,
+    defaultdict: defaultdict,
+    OrderedDict: OrderedDict,
+    SortedDict: dict,
+    SortedCounter: Counter,
+    SortedDefaultDict: defaultdict,
+}
 
 
 class Frozen(NamedTuple):
@@ -76,10 +88,10 @@ class Frozen(NamedTuple):
     option: Any = None
 
 
-class Record:
+class MessageBase:
     """The base of `Message`: an object that holds nothing but its `_fields`, which can't be reassigned."""
 
-    __slots__ = ("_hash",)  # set once the record is known to be plain
+    __slots__ = ("_hash",)  # set once the message is known to be plain
     _fields: ClassVar[tuple[str, ...]] = ()
 
     def _values(self) -> tuple[Value, ...]:
@@ -125,8 +137,11 @@ def iter_classes(snapshot: Snapshot) -> Iterator[type]:
     """Yield the class of each object in a snapshot, however deeply it is nested."""
     if type(snapshot) in PLAIN_TYPES:
         return
-    yield snapshot.cls if type(snapshot) is Frozen else snapshot.__class__
-    parts: Any = snapshot._values() if isinstance(snapshot, Record) else snapshot  # pyright: ignore[reportPrivateUsage]
+    if type(snapshot) is Frozen:
+        yield snapshot.cls
+    else:
+        yield snapshot.__class__
+    parts: Any = snapshot._values() if isinstance(snapshot, MessageBase) else snapshot  # pyright: ignore[reportPrivateUsage]
     if issubclass(parts.__class__, (tuple, frozenset)):
         for part in parts:
             yield from iter_classes(part)
@@ -136,20 +151,23 @@ def thaw(snapshot: Snapshot) -> Value:
     """Return a new value from a result of `freeze`. Its sets iterate in sorted order."""
     if type(snapshot) is not Frozen:
         return snapshot
-    cls, parts, option = snapshot
+    cls, parts, option = snapshot  # the table in `Frozen` says what these hold for each class
     if cls is object:
         return parts
     if cls is list:
         return list(thaw(parts))
     if cls is deque:
-        return deque(thaw(parts), option)
+        return deque(thaw(parts), maxlen=option)
     if cls is SortedSet or cls is SortedFrozenSet:
-        return cls(parts if option else map(thaw, parts))
+        are_plain = option
+        return cls(parts if are_plain else map(thaw, parts))
     if cls in BUILT_IN_DICTS:
-        return _thaw_dict(cls, dict(zip(thaw(parts[0]), thaw(parts[1]))), option)
+        keys, values = parts
+        return _thaw_dict(cls, dict(zip(thaw(keys), thaw(values))), default=option)
     if issubclass(cls, tuple):
         return tuple.__new__(cls, map(thaw, parts))
-    return create_object(cls, zip(option, thaw(parts)))
+    attribute_names = option
+    return create_object(cls, zip(attribute_names, thaw(parts)))
 
 
 def _thaw_dict(cls: Any, items: dict[Value, Value], default: tuple[Snapshot] | None) -> Value:
@@ -167,7 +185,8 @@ def _thaw_dict(cls: Any, items: dict[Value, Value], default: tuple[Snapshot] | N
 
 def create_object(cls: Any, attributes: Iterable[tuple[str, Value]]) -> Any:
     """Return an instance with the given attributes, without calling its constructor."""
-    value = (SimpleNamespace if issubclass(cls, SimpleNamespace) else object).__new__(cls)
+    base = SimpleNamespace if issubclass(cls, SimpleNamespace) else object
+    value = base.__new__(cls)
     for name, part in attributes:
         object.__setattr__(value, name, part)
     return value
@@ -204,20 +223,23 @@ class Freezer:
     """
 
     def __init__(self, where: str, sort: bool = False, owners: dict[int, str] | None = None) -> None:
-        self.where, self._sorts, self._owners = where, sort, owners
+        self.where = where
+        self._sorts = sort
+        self._owners = owners
 
     def freeze_field(self, value: Value, old: Snapshot) -> Snapshot:
         """Freeze a value whose last snapshot was `old`. Of a plain log that has only grown, visit only the new end."""
-        known = old.parts if type(old) is Frozen and old.cls is list else old
-        if type(value) in (list, tuple) and type(known) is tuple and all(map(is_, value, known)):
-            added = tuple(value[len(known) :])
-            is_plain = Freezer(self.where)._freeze_items(added, 0) is added  # a plain value is its own snapshot
-            if is_plain:
-                if type(value) is tuple:
-                    return value
-                self._claim(value)
-                return Frozen(list, tuple(value))
-        return self.freeze(value)
+        old_items = old.parts if type(old) is Frozen and old.cls is list else old
+        if type(value) not in (list, tuple) or type(old_items) is not tuple or not all(map(is_, value, old_items)):
+            return self.freeze(value)
+        added = tuple(value[len(old_items) :])
+        is_plain = Freezer(self.where)._freeze_items(added, 0) is added
+        if not is_plain:
+            return self.freeze(value)
+        if type(value) is tuple:
+            return value
+        self._claim(value)
+        return Frozen(list, tuple(value))
 
     def freeze(self, value: Value, depth: int = 0) -> Snapshot:
         """Return the snapshot of a value that is inside `depth` others."""
@@ -228,11 +250,13 @@ class Freezer:
             self._reject(f"contains itself or is nested more than {MAX_DEPTH} levels deep; store an index or a key")
         if cls is tuple:
             return self._freeze_items(value, depth)
-        if issubclass(cls, Record):
-            return value if hasattr(value, "_hash") else self._freeze_record(value, depth)
+        if issubclass(cls, MessageBase):
+            is_known_plain = hasattr(value, "_hash")
+            return value if is_known_plain else self._freeze_message(value, depth)
         if cls is list or cls is deque:
             self._claim(value)
-            return Frozen(cls, self._freeze_items(tuple(value), depth), None if cls is list else value.maxlen)
+            max_length = None if cls is list else value.maxlen
+            return Frozen(cls, self._freeze_items(tuple(value), depth), max_length)
         if cls in BUILT_IN_DICTS:
             return self._freeze_dict(value, depth)
         if cls in (SortedSet, SortedFrozenSet, set, frozenset):
@@ -246,12 +270,15 @@ class Freezer:
         return self._freeze_object(value, depth)
 
     def _freeze_items(self, items: tuple[Value, ...], depth: int) -> Snapshot:
+        """Return the snapshot of a tuple, which is the tuple itself if each of its items is its own snapshot."""
         if PLAIN_TYPES.issuperset(map(type, items)):
             return items
         parts = tuple([self.freeze(item, depth + 1) for item in items])
         if all(map(is_, parts, items)):
             return items  # so that the states of a node share the entries of its log
-        return Frozen(tuple, parts) if Frozen in map(type, parts) else parts
+        if Frozen in map(type, parts):
+            return Frozen(tuple, parts)
+        return parts
 
     def _freeze_keys(self, keys: tuple[Hashable, ...], depth: int) -> Snapshot:
         """Freeze dict keys or set items. They may be shared, since Python already forbids changing them."""
@@ -265,46 +292,65 @@ class Freezer:
                 )
         return snapshot
 
-    def _freeze_record(self, record: Any, depth: int) -> Snapshot:
-        values = record._values()
+    def _freeze_message(self, message: Any, depth: int) -> Snapshot:
+        values = message._values()
         parts = self._freeze_items(values, depth)
         if type(parts) is Frozen:
-            return Frozen(type(record), parts, record._fields)
-        plain = record if parts is values else create_object(type(record), zip(record._fields, parts))
-        object.__setattr__(plain, "_hash", hash(parts))
-        return plain
+            return Frozen(type(message), parts, message._fields)
+        if parts is not values:  # a field has a plain equivalent, as a frozenset has its sorted version
+            message = create_object(type(message), zip(message._fields, parts))
+        object.__setattr__(message, "_hash", hash(parts))  # which also marks it as plain
+        return message
 
     def _freeze_set(self, value: Collection[Value], depth: int) -> Snapshot:
         items = frozenset(value)  # unlike a sorted set, this iterates quickly
-        snapshot = self._freeze_keys(keys := tuple(items), depth)
-        is_plain = type(snapshot) is not Frozen
-        parts = items if snapshot is keys else frozenset(snapshot if is_plain else snapshot.parts)
+        keys = tuple(items)
+        snapshot = self._freeze_keys(keys, depth)
+        are_plain = type(snapshot) is not Frozen
+        if snapshot is keys:
+            parts = items
+        elif are_plain:
+            parts = frozenset(snapshot)
+        else:
+            parts = frozenset(snapshot.parts)
+
         if isinstance(value, set):
             self._claim(value)
-            return Frozen(SortedSet, parts, is_plain)
-        return SortedFrozenSet(parts) if is_plain else Frozen(SortedFrozenSet, parts, False)
+            return Frozen(SortedSet, parts, are_plain)
+        if are_plain:
+            return SortedFrozenSet(parts)
+        return Frozen(SortedFrozenSet, parts, are_plain)
 
     def _freeze_dict(self, value: Any, depth: int) -> Frozen:
         self._claim(value)
         cls = BUILT_IN_DICTS[type(value)]
         if self._sorts and cls is not OrderedDict:
-            cls, keys = SORTED_DICTS[cls], tuple(sort_canonically(dict.keys(value)))
+            cls = SORTED_DICTS[cls]
+            keys = tuple(sort_canonically(dict.keys(value)))
         else:
             keys = tuple(value)  # if the dict was sorted, this tells the current Trial that its order is being used
-        parts = self._freeze_keys(keys, depth), self._freeze_items(tuple(map(value.get, keys)), depth)
-        return Frozen(cls, parts, self._freeze_default(getattr(value, "default_factory", None), depth))
+        frozen_keys = self._freeze_keys(keys, depth)
+        frozen_values = self._freeze_items(tuple(map(value.get, keys)), depth)
+        default = self._freeze_default(getattr(value, "default_factory", None), depth)
+        return Frozen(cls, (frozen_keys, frozen_values), default)
 
     def _freeze_default(self, factory: Any, depth: int) -> tuple[Snapshot] | None:
-        if factory is None or isinstance(factory, DefaultFactory):
-            return factory and (factory.default,)
-        captured = [cell.cell_contents for cell in getattr(factory, "__closure__", None) or ()]
+        """Return the snapshot of a defaultdict's default value, in a tuple, or None if there is no factory."""
+        if factory is None:
+            return None
+        if isinstance(factory, DefaultFactory):
+            return (factory.default,)
+        cells = getattr(factory, "__closure__", None) or ()
+        captured = [cell.cell_contents for cell in cells]
         for value in *captured, getattr(factory, "__self__", None):
             if not isinstance(value, (*PLAIN_TYPES, float, tuple, frozenset, Enum, type)):
                 self._reject("holds a defaultdict whose factory refers to self or other mutable state; use a constant")
         return (Freezer(f"{self.where}.default_factory()").freeze(factory(), depth + 1),)
 
     def _freeze_object(self, value: Any, depth: int) -> Frozen:
-        cls, attributes = type(value), get_attributes(value)
+        """Freeze a named tuple, a dataclass or a plain object."""
+        cls = type(value)
+        attributes = get_attributes(value)
         if problem := _explain_unsupported(cls):
             self._reject(problem)
         if issubclass(cls, tuple):
@@ -324,6 +370,7 @@ class Freezer:
         return snapshot
 
     def _claim(self, value: object) -> None:
+        """Record where a mutable object is held, and reject it if something else holds it too."""
         if self._owners is None:
             return
         if owner := self._owners.get(id(value)):
@@ -352,18 +399,20 @@ def _get_package(cls: type) -> str:
 @lru_cache(maxsize=256)
 def _explain_unsupported(cls: Any) -> str | None:
     """Say why the attributes of an instance aren't a faithful copy of it, or return None if they are."""
-    if hasattr(cls, "state_defaults"):
+    if hasattr(cls, "state_defaults"):  # a Node, whose module depends on this one
         return "refers to a node, which makes a cycle; store its ID, or pass the node as a method argument"
     if cls is object:
         return "holds a sentinel, object(), whose copies would differ from it; use None or an Enum"
-    known = SimpleNamespace, tuple if hasattr(cls, "_fields") else None
-    for base in cls.__mro__[:-1]:
-        if base not in known and (_get_package(base) in STDLIB_MODULES or base.__flags__ & IMMUTABLE_TYPE_FLAG):
-            kind = cls.__name__ + ("" if base is cls else f", a subclass of {base.__name__}")
+    is_named_tuple = hasattr(cls, "_fields")
+    for base in cls.__mro__[:-1]:  # all but `object`
+        is_supported = base is SimpleNamespace or (base is tuple and is_named_tuple)
+        may_hide_state = _get_package(base) in STDLIB_MODULES or base.__flags__ & IMMUTABLE_TYPE_FLAG
+        if may_hide_state and not is_supported:
+            kind = cls.__name__ if base is cls else f"{cls.__name__}, a subclass of {base.__name__}"
             return (
                 f"holds a {kind}, which can't be copied into a configuration; store plain data instead, such as a "
                 "string, list, dict, set, enum or dataclass"
             )
-    if type(cls.__eq__) is FunctionType and not cls.__eq__.__code__.co_qualname.startswith("__create_fn__"):
+    if type(cls.__eq__) is FunctionType and not is_written_by_dataclass(cls.__eq__.__code__):
         return f"holds a {cls.__name__}, whose own __eq__ the checker can't use; remove it and use @dataclass"
     return None
