@@ -10,8 +10,9 @@ from collections.abc import Iterable, Sequence
 from typing import Any, NamedTuple, cast
 
 from consensus_lab.model.events import Deliver, Drop, Duplicate, Event, Propose, Timeout
+from consensus_lab.model.lifetimes import MessageRecord
 from consensus_lab.model.messages import Envelope
-from consensus_lab.model.run import MessageRecord, Run
+from consensus_lab.model.run import Run
 from consensus_lab.model.text import show
 from consensus_lab.viz.scene.types import EventKind, LabeledMoveRow, Move, MoveRow, Moves, PlainMoveRow
 

@@ -7,8 +7,9 @@ changed, with only the fields that changed. This module also picks the few field
 from collections.abc import Iterable
 
 from consensus_lab.model.events import Timeout
+from consensus_lab.model.lifetimes import TimerRecord
 from consensus_lab.model.node import Node
-from consensus_lab.model.run import Run, TimerRecord
+from consensus_lab.model.run import Run
 from consensus_lab.model.text import show
 from consensus_lab.model.values import strict_equal
 from consensus_lab.viz.scene.appearance import can_decide

@@ -10,10 +10,10 @@ from contextlib import suppress
 from enum import Enum
 
 from consensus_lab.model.messages import Message
+from consensus_lab.model.node_fields import find_node_fields
 from consensus_lab.model.ordering import Value, get_attributes, sort_canonically
 from consensus_lab.model.run import Run
 from consensus_lab.model.text import MANY_NODES, ONE_NODE, show
-from consensus_lab.model.transcript import find_node_fields
 from consensus_lab.viz.scene.chips import NONE, to_box, to_text
 from consensus_lab.viz.scene.types import Chips
 
