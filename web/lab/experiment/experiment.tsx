@@ -1,4 +1,7 @@
-/* An experiment in the built book. Python has precomputed a frame for every slider setting. */
+/*
+ * An experiment in the built book. Python has precomputed a frame for every setting of the sliders,
+ * which is a figure or some measurements. widgets/experiment_frames.py builds the payload.
+ */
 
 import { useMemo, useState } from "preact/hooks";
 import { Figure } from "../figure/figure.tsx";
@@ -7,12 +10,18 @@ import type { CodeRow, Scene } from "../scene/types.ts";
 import type { WidgetProps } from "../ui/mount.tsx";
 import { ServicesContext, useServices } from "../ui/services.ts";
 
+interface Slider {
+  label: string;
+  options: string[];
+  /** The option that it starts at. */
+  index: number;
+}
 interface Measurements {
-  measurements: [string, string][];
+  measurements: [label: string, text: string][];
   plot: { svg: string; alt: string } | null;
 }
 interface ExperimentPayload {
-  sliders: { label: string; options: string[]; index: number }[];
+  sliders: Slider[];
   /** One per setting. The last slider varies fastest. */
   frames: (Measurements | { figure: FigurePayload })[];
   /** The code that the frames' scenes share. */
@@ -21,12 +30,17 @@ interface ExperimentPayload {
 /** A scene that has an index into `listings` in place of its `code`. */
 type StoredScene = Scene & { listing?: number };
 
-export function Experiment({
-  payload: { sliders, frames, listings },
-}: WidgetProps<ExperimentPayload>) {
+/** Return the index of the frame for a setting, which has the position of each slider. */
+function getFrameIndex(sliders: Slider[], setting: number[]) {
+  let index = 0;
+  for (const [i, { options }] of sliders.entries()) index = index * options.length + setting[i];
+  return index;
+}
+
+export function Experiment({ payload }: WidgetProps<ExperimentPayload>) {
+  const { sliders, frames, listings } = payload;
   const [setting, setSetting] = useState(sliders.map(({ index }) => index));
-  const index = sliders.reduce((index, { options }, i) => index * options.length + setting[i], 0);
-  const frame = frames[index];
+  const frame = frames[getFrameIndex(sliders, setting)];
   return (
     <div class={"figure" in frame ? "cl-trial" : "cl-bench"} role="group" aria-label="Experiment">
       <div class="cl-sliders">

@@ -15,7 +15,7 @@ const START_SHARE = 0.65;
 const PAUSE_SHARE = 0.3;
 /** The share of the caption. It allows for rounding. */
 const CAPTION_SHARE = 0.99;
-const THRESHOLDS = Array.from({ length: 21 }, (_, i) => i / 20);
+const THRESHOLDS = Array.from({ length: 21 }, (_, i) => i / 20); // every 5%
 const CHANGE_EVENT = "consensus-lab-playback";
 
 const announceChange = (element: Element) =>
@@ -27,29 +27,40 @@ export function holdAutoplay(element: Element, isHeld: boolean) {
   announceChange(element);
 }
 
+function getVisibleShare({ intersectionRect, boundingClientRect }: IntersectionObserverEntry) {
+  const fullHeight = Math.min(boundingClientRect.height, innerHeight);
+  return intersectionRect.height / (fullHeight || 1);
+}
+
 export function useAutoplay(ref: ElementRef, player: Player) {
   useLayoutEffect(() => {
     const element = ref.current!;
-    let share: number | undefined;
+    let visibleShare: number | undefined;
     let isCaptionInView = false;
     let isAutomatic = false; // whether it is playing without having been asked to
 
-    function update(event?: Event) {
-      const isHeld = !!element.closest("[data-holds-autoplay]");
-      const other = (event as CustomEvent<Element> | undefined)?.detail;
-      const hasOtherStarted = other !== element && other?.hasAttribute("data-playing");
-      if (hasOtherStarted || (isAutomatic && isHeld)) return player.suspend();
-      if (!player.isQueued || isHeld || !isCaptionInView || (share ?? 0) < START_SHARE) return;
-      if (document.querySelector(".cl-fig[data-playing]")) return;
-      player.play({ restFirst: true });
-      isAutomatic = true;
+    function isItsTurn() {
+      const isInView = isCaptionInView && (visibleShare ?? 0) >= START_SHARE;
+      return isInView && !document.querySelector(".cl-fig[data-playing]");
     }
+    /** Start or suspend this figure. `changed` is an element that has just announced a change. */
+    function update(changed?: Element) {
+      const isHeld = !!element.closest("[data-holds-autoplay]");
+      const hasOtherStarted = changed !== element && changed?.hasAttribute("data-playing");
+      if (hasOtherStarted || (isAutomatic && isHeld)) {
+        player.suspend();
+      } else if (player.isQueued && !isHeld && isItsTurn()) {
+        player.play({ restFirst: true });
+        isAutomatic = true;
+      }
+    }
+    const handleChange = (event: Event) => update((event as CustomEvent<Element>).detail);
     const observer = new IntersectionObserver(
       (entries) => {
-        const { intersectionRect, boundingClientRect } = entries.at(-1)!;
-        const before = share ?? 1;
-        share = intersectionRect.height / (Math.min(boundingClientRect.height, innerHeight) || 1);
-        if (share < PAUSE_SHARE && share < before) player.suspend();
+        const previousShare = visibleShare ?? 1;
+        visibleShare = getVisibleShare(entries.at(-1)!);
+        const isLeaving = visibleShare < PAUSE_SHARE && visibleShare < previousShare;
+        if (isLeaving) player.suspend();
         else update();
       },
       { threshold: THRESHOLDS },
@@ -69,12 +80,12 @@ export function useAutoplay(ref: ElementRef, player: Player) {
 
     observer.observe(element);
     captionObserver.observe(element.querySelector(".cl-narration")!);
-    document.addEventListener(CHANGE_EVENT, update);
+    document.addEventListener(CHANGE_EVENT, handleChange);
     const unsubscribe = player.playing.subscribe(report);
     return () => {
       observer.disconnect();
       captionObserver.disconnect();
-      document.removeEventListener(CHANGE_EVENT, update);
+      document.removeEventListener(CHANGE_EVENT, handleChange);
       unsubscribe();
       report(false);
     };

@@ -1,24 +1,29 @@
-/* The figure: a player, one view of one or two runs, and a caption. */
+/*
+ * The figure: a player, one view of one or two runs, and a caption.
+ *
+ * It is a widget of its own, and other widgets embed it. `FigureModel` has its state, as signals.
+ * The small components below each read only the signals that they need, so that the whole figure
+ * doesn't render on every frame.
+ */
 
 import { useImperativeHandle, useLayoutEffect, useMemo } from "preact/hooks";
 import { Caption } from "../panels/caption.tsx";
 import { Inspector } from "../panels/inspector.tsx";
 import { findGlyph } from "../panels/picture.tsx";
-import { handlePlayerKey, Transport } from "../panels/transport.tsx";
+import { handlePlayerKey } from "../panels/transport.tsx";
 import { useAnimation } from "../player/player.ts";
-import { isMotionAllowed, isPresent } from "../shared/values.ts";
+import { isMotionAllowed } from "../shared/values.ts";
 import { Explore } from "../stage/explore.tsx";
-import { Button } from "../ui/controls.tsx";
 import { Dialog } from "../ui/dialog.tsx";
-import { type ElementRef, SUPPRESS_SHORTCUTS, useKeptFocus, useSize } from "../ui/hooks.ts";
+import { type ElementRef, SUPPRESS_SHORTCUTS, useSize } from "../ui/hooks.ts";
 import type { WidgetProps } from "../ui/mount.tsx";
 import { Notice } from "../ui/notice.tsx";
 import { useServices } from "../ui/services.ts";
 import { useTasks } from "../ui/tasks.ts";
 import type { Target } from "../views/view.ts";
 import { useAutoplay } from "./autoplay.ts";
+import { Controls } from "./controls.tsx";
 import { FigureModel } from "./model.ts";
-import { ObserverButton } from "./observer.tsx";
 import { Pane } from "./pane.tsx";
 import type { FigurePayload } from "./payload.ts";
 
@@ -53,11 +58,7 @@ export function Figure(props: Props) {
   useAutoplay(ref, player);
   useImperativeHandle(handle ?? null, () => createHandle(model), [model]);
 
-  const isNarrow = width + 2 < NARROW_WIDTH; // The border is a pixel wide.
-  const rows = isNarrow ? panes.length : 1;
-  const height = payload.height ?? MAX_HEIGHT[rows > 1 ? "stacked" : isNarrow ? "narrow" : "wide"];
-  const reserved = footer.height + (payload.outcome ? EXPERIMENT_HEIGHT : 0);
-  const paneHeight = Math.floor((height - reserved) / rows);
+  const paneHeight = getPaneHeight(payload, width, footer.height);
   const explorer = model.explorer.value;
 
   return (
@@ -106,11 +107,25 @@ export function Figure(props: Props) {
   );
 }
 
+/** Return the pixels that each pane may take up, above a footer of the given height. */
+function getPaneHeight(payload: FigurePayload, width: number, footerHeight: number) {
+  const isNarrow = width + 2 < NARROW_WIDTH; // The border is a pixel wide.
+  const rows = isNarrow ? payload.entries.length : 1;
+  let maxHeight = MAX_HEIGHT.wide;
+  if (isNarrow) maxHeight = rows > 1 ? MAX_HEIGHT.stacked : MAX_HEIGHT.narrow;
+  const reserved = footerHeight + (payload.outcome ? EXPERIMENT_HEIGHT : 0);
+  return Math.floor(((payload.height ?? maxHeight) - reserved) / rows);
+}
+
+/** Return the methods with which a host or an enclosing widget controls the figure. */
 const createHandle = (model: FigureModel) => ({
   goTo: (k: number) => model.goTo(k),
   play: () => model.player.play(),
   pause: () => model.player.pause(),
-  openLink: (query: URLSearchParams) => (model.explorer.value ?? model.explore()).openLink(query),
+  openLink(query: URLSearchParams) {
+    const explorer = model.explorer.value ?? model.explore();
+    explorer.openLink(query);
+  },
 });
 
 function Outcome({ model }: { model: FigureModel }) {
@@ -132,40 +147,7 @@ function Narration({ model }: { model: FigureModel }) {
   );
 }
 
-/** `isEditable` is false inside another widget, such as a question or the editor itself. */
-function Controls({ model, isEditable }: { model: FigureModel; isEditable: boolean }) {
-  const ref = useKeptFocus();
-  const hasObserver = isPresent(model.payload.observer);
-  const classes = model.payload.entries[0].seeds[0][0].protocol.split(" and ");
-  const { findEditor } = useServices();
-  const openEditor = isEditable ? findEditor?.(classes) : undefined;
-  const reset = "Back to the original run";
-  function edit() {
-    model.player.pause();
-    model.tasks.run("edit", "open the editor", openEditor!);
-  }
-  return (
-    <div ref={ref}>
-      <Transport player={model.player} unit="moment" opensAtEnd={!!model.payload.outcome}>
-        {model.isForked.value && <Button icon="undo" label={reset} onClick={() => model.reset()} />}
-        {/* There is room for only one of these two. */}
-        {hasObserver && <ObserverButton model={model} />}
-        {!hasObserver && openEditor && (
-          <Button
-            icon="edit"
-            text="Edit code"
-            class="cl-edit"
-            title="Edit code"
-            isBusy={model.tasks.isPending("edit")}
-            onClick={edit}
-          />
-        )}
-        <Button icon="full" text="Explore" class="cl-explore" onClick={() => model.explore()} />
-      </Transport>
-    </div>
-  );
-}
-
+/** The inspector of the selected node or message. */
 function Selection({ model, figure }: { model: FigureModel; figure: ElementRef }) {
   const target = model.selected.value;
   if (!target) return null;
@@ -191,6 +173,8 @@ function StepReporter({ model, onStep }: Pick<Required<Props>, "onStep"> & { mod
   const explorer = model.explorer.value;
   const k = explorer?.index.value === 0 ? explorer.k.value : step.value;
   const run = session.run.value;
-  useLayoutEffect(() => void onStep(k, run), [k, run]);
+  useLayoutEffect(() => {
+    onStep(k, run);
+  }, [k, run]);
   return null;
 }

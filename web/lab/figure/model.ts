@@ -1,42 +1,31 @@
-/* A figure's state: one or two runs, and a player that moves them from moment to moment. */
+/*
+ * A figure's state: one or two runs, and a player that moves them from moment to moment.
+ *
+ * Each run has a pane, whose index is its `side`. Both panes follow the same player until the reader
+ * forks one of the runs. A fork has key moments of its own, so the other pane is then parked where
+ * it was. Explore works on the same sessions, so a fork made in either shows in both.
+ */
 
-import { batch, computed, type ReadonlySignal, signal } from "@preact/signals";
+import { batch, computed, signal } from "@preact/signals";
 import { describeMove, getMoveKey } from "../player/branches.ts";
 import { Player } from "../player/player.ts";
-import { createSessions, type Session } from "../player/session.ts";
-import { chooseMoments, everyMoment, getTime, listCaptions } from "../player/stops.ts";
-import { listStories, placeOnDiagram, toPosition } from "../player/stops.ts";
-import type { Run } from "../scene/run.ts";
-import { getStep, planTiming, type Timing } from "../scene/timing.ts";
-import type { KeyMoment, Move, Scene, Stop } from "../scene/types.ts";
+import { createSessions, type FetchScene, type Session } from "../player/session.ts";
+import { everyMoment, listCaptions, toPosition } from "../player/stops.ts";
+import type { Move, Scene } from "../scene/types.ts";
 import { clamp, isMotionAllowed } from "../shared/values.ts";
 import { Explorer, type SceneOptions } from "../stage/explorer.ts";
 import type { Tasks } from "../ui/tasks.ts";
-import { type Display, isDiagram, type Target } from "../views/view.ts";
+import type { Display, Target } from "../views/view.ts";
+import { createPaneModel, type InspectedStep, type PaneModel } from "./pane_model.ts";
 import type { FigurePayload } from "./payload.ts";
 
 const MAX_FORK_EVENTS = 120; // Some protocols never stop.
-
-/** One run of a figure. */
-export interface Pane {
-  session: Session;
-  /** The timing of its key moments, and its position among them. */
-  timing: ReadonlySignal<Timing>;
-  position: ReadonlySignal<number>;
-  /** The timing of the picture, which differs while that shows a step other than a key moment. */
-  shown: ReadonlySignal<Timing>;
-  /** The stop that the picture is at or has just left, and the next one. */
-  around: ReadonlySignal<Stop[]>;
-  /** The picture's time, and the step that it falls in. */
-  u: ReadonlySignal<number>;
-  k: ReadonlySignal<number>;
-}
 
 export class FigureModel {
   readonly payload: FigurePayload;
   readonly display: Display;
   readonly tasks: Tasks;
-  readonly panes: Pane[];
+  readonly panes: PaneModel[];
   readonly player = new Player(() =>
     everyMoment(this.#moving.value.map(({ timing }) => timing.value.stops)),
   );
@@ -52,8 +41,7 @@ export class FigureModel {
   /** A fork has its own timeline, so the other run waits at one of these positions. */
   readonly #parked = signal([0, 0]);
   readonly #moving = computed(() => (this.isForked.value ? [this.active.value] : this.panes));
-  /** A step that isn't a key moment, which is shown until the player moves. */
-  readonly #inspected = signal<{ run: Run; k: number; position: number } | null>(null);
+  readonly #inspected = signal<InspectedStep | null>(null);
 
   constructor(payload: FigurePayload, tasks: Tasks, storageKey?: string) {
     this.payload = payload;
@@ -69,8 +57,9 @@ export class FigureModel {
     });
     this.player.speed.value = payload.speed ?? 1;
     this.player.seek(payload.still ?? 0);
-    const { k } = this.panes[0].around.value[0];
-    if ((payload.open?.step ?? k) !== k) this.#showStep(0, payload.open!.step!);
+    const [stop] = this.panes[0].around.value;
+    const openingStep = payload.open?.step ?? stop.k;
+    if (openingStep !== stop.k) this.#showStep(0, openingStep);
   }
 
   /** Play once, at the figure's turn, unless it was opened at a step of the reader's choice. */
@@ -82,39 +71,13 @@ export class FigureModel {
     player.isQueued = true;
   }
 
-  #createPane(session: Session, side: number): Pane {
-    const plan = (run: Run, moments: KeyMoment[]) => {
-      const timing = planTiming(run, moments);
-      return isDiagram(this.payload) ? placeOnDiagram(run, timing) : timing;
-    };
-    const timing = computed(() => {
-      const { seed, branch } = session.location.value;
-      const run = session.run.value;
-      const stories = listStories(run);
-      // Captions apply only to the run that they were written for.
-      const moments =
-        (seed === 0 && this.payload.moments?.[side][branch]) ||
-        chooseMoments(run).filter(({ k }) => k > (run.fork?.step ?? -1) || k === run.N);
-      return plan(
-        run,
-        moments.map((moment) => ({ ...moment, text: moment.text || stories[moment.k] })),
-      );
-    });
-    const position = computed(() => {
+  #createPane(session: Session, side: number) {
+    const getPosition = () => {
       const isParked = this.isForked.value && this.side.value !== side;
-      const position = isParked ? this.#parked.value[side] : this.player.position.value;
-      return Math.min(position, timing.value.stops.length - 1);
-    });
-    const shown = computed(() => {
-      const { run, k = 0 } = this.#inspected.value ?? {};
-      return run === session.run.value ? plan(run, [{ k }]) : timing.value;
-    });
-    const place = computed(() => Math.min(position.value, shown.value.stops.length - 1));
-    const stop = computed(() => Math.floor(place.value));
-    const around = computed(() => shown.value.stops.slice(stop.value, stop.value + 2));
-    const u = computed(() => getTime(shown.value.stops, place.value));
-    const k = computed(() => getStep(shown.value, u.value));
-    return { session, timing, position, shown, around, u, k };
+      return isParked ? this.#parked.value[side] : this.player.position.value;
+    };
+    const inspected = this.#inspected;
+    return createPaneModel({ payload: this.payload, side, session, getPosition, inspected });
   }
 
   readonly #stepCaptions = computed(() => listCaptions(this.active.value.session.run.value));
@@ -124,12 +87,14 @@ export class FigureModel {
     const { k, text } = stops[Math.min(this.player.upcoming.value, stops.length - 1)];
     // The narration of two runs is false once the other has forked.
     const isOutdated = this.isForked.value && this.active.value.session.isOriginal.value;
-    return (!isOutdated && text) || this.#stepCaptions.value[k];
+    if (text && !isOutdated) return text;
+    return this.#stepCaptions.value[k];
   });
   /** Every caption that the timeline can show. */
   readonly captions = computed(() => {
     const { stops } = this.active.value.timing.value;
-    const moments = stops[0].focus ? this.payload.moments![0].flat() : stops;
+    const isNarrated = !!stops[0].focus; // Then the reader can switch to any narrated branch.
+    const moments = isNarrated ? this.payload.moments![0].flat() : stops;
     return moments.map(({ text = "" }) => text);
   });
 
@@ -147,6 +112,7 @@ export class FigureModel {
     this.#activate(side, toPosition(timing.value, k));
     this.#inspected.value = isMoment ? null : { run, k, position: this.player.position.value };
   }
+  /** Give the player to one pane, and remember where the panes are in case the other is parked. */
   #activate(side: number, position = this.panes[side].position.value) {
     batch(() => {
       this.#parked.value = this.panes.map(({ position }) => position.value);
@@ -160,30 +126,45 @@ export class FigureModel {
   select(side: number, target: Target | null) {
     if (!target) return;
     const { session } = this.panes[side];
-    const branch = session.entry.seeds[0].findIndex(
-      ({ fork, steps }) => fork && this.payload.moments && steps[fork.step].node === target.node,
-    );
+    const branch = this.#findNarratedBranch(session, target);
     if (branch > 0) {
       this.tasks.cancel();
       session.open({ seed: 0, branch });
-      return this.#playFromStart(side);
+      this.#playFromStart(side);
+      return;
     }
     this.#activate(side);
     this.tasks.dismiss();
     this.selected.value = target;
   }
+  /** Return the index of the narrated branch whose first own step is at the target, or -1. */
+  #findNarratedBranch({ entry }: Session, target: Target) {
+    if (!this.payload.moments) return -1;
+    const [branches] = entry.seeds;
+    return branches.findIndex(({ fork, steps }) => fork && steps[fork.step].node === target.node);
+  }
   /** Make a move now. A figure has no controls for further events, so simulate the rest. */
   move(move: Move) {
-    const [side, { session, k }] = [this.side.value, this.active.value];
-    this.tasks.run(getMoveKey(move), describeMove(session.run.value, move), async (ask) => {
+    const side = this.side.value;
+    const { session, k } = this.active.value;
+    const purpose = describeMove(session.run.value, move);
+    this.tasks.run(getMoveKey(move), purpose, async (ask) => {
+      const extendAndContinue: FetchScene = async (extendRequest) => {
+        const extended = await ask<{ scene: Scene }>(extendRequest);
+        const continued = await ask<{ scene: Scene }>({
+          type: "continue",
+          run: extended.scene.run,
+          at: extended.scene.steps.length,
+          seed: 1,
+          limit: MAX_FORK_EVENTS,
+          ...this.#sceneOptions,
+        });
+        return continued.scene;
+      };
       const before = session.run.value;
-      const step = await session.apply(move, k.value, async (message) => {
-        const { scene } = await ask<{ scene: Scene }>(message);
-        const rest = { run: scene.run, at: scene.steps.length, seed: 1, limit: MAX_FORK_EVENTS };
-        const request = { type: "continue", ...rest, ...this.#sceneOptions };
-        return (await ask<{ scene: Scene }>(request)).scene;
-      });
-      if (session.run.value === before) this.#showStep(side, step);
+      const step = await session.apply(move, k.value, extendAndContinue);
+      const wasNextAnyway = session.run.value === before;
+      if (wasNextAnyway) this.#showStep(side, step);
       else this.#playFromStart(side);
     });
   }
@@ -201,12 +182,15 @@ export class FigureModel {
     this.#activate(this.side.value, this.payload.still ?? 0);
   }
 
+  /** Open Explore at the current step. */
   explore() {
     this.tasks.cancel();
     this.#activate(this.side.value);
     const sessions = this.panes.map(({ session }) => session);
     const start = { index: this.side.value, steps: this.panes.map(({ k }) => k.value) };
-    return (this.explorer.value = new Explorer(sessions, start, this.tasks, this.#sceneOptions));
+    const explorer = new Explorer(sessions, start, this.tasks, this.#sceneOptions);
+    this.explorer.value = explorer;
+    return explorer;
   }
   /** Close Explore, and show what it was showing. */
   leaveExplorer() {

@@ -1,9 +1,15 @@
-/* "What B sees": replaces each run's picture with one node's own timeline. */
+/*
+ * "What B sees": replaces each run's picture with the timeline of one node, the observer. If two
+ * runs give it the same timeline and state, it can't tell them apart, and must act alike in both.
+ */
 
 import { useLayoutEffect } from "preact/hooks";
+import type { Run } from "../scene/run.ts";
+import type { Chip, Step } from "../scene/types.ts";
 import { Chips } from "../ui/chips.tsx";
 import { Icon } from "../ui/icons.tsx";
 import type { FigureModel } from "./model.ts";
+import { getFirstScene } from "./payload.ts";
 
 /** The events that a node notices. */
 const VERBS: Record<string, string> = {
@@ -13,32 +19,44 @@ const VERBS: Record<string, string> = {
   restart: "restarts",
 };
 
-const getName = ({ payload }: FigureModel) =>
-  payload.entries[0].seeds[0][0].names[payload.observer!];
+const getName = ({ payload }: FigureModel) => getFirstScene(payload).names[payload.observer!];
+
+/** An event, as the node that it happens to sees it. Only a delivery has a sender and a label. */
+interface Observation {
+  verb: string;
+  sender?: string;
+  label?: string;
+  chips: Chip[];
+}
+
+function observe(run: Run, { kind, value, msg }: Step): Observation {
+  const verb = VERBS[kind];
+  const message = run.messages[msg ?? -1];
+  if (!message) return { verb, chips: value ? [value] : [] };
+  return { verb, sender: run.names[message.from], label: message.label, chips: message.content };
+}
 
 /** Return what the observer knows in one pane: its events in order, and its state. */
 function getKnowledge({ payload, panes }: FigureModel, side: number) {
   const node = payload.observer!;
-  const [run, k] = [panes[side].session.run.value, panes[side].k.value];
+  const run = panes[side].session.run.value;
+  const k = panes[side].k.value;
   const steps = run.steps.slice(0, k).filter((step) => step.node === node && VERBS[step.kind]);
-  const events = steps.map(({ kind, value, msg }) => {
-    const m = run.messages[msg ?? -1];
-    if (!m) return { verb: VERBS[kind], chips: value ? [value] : [] };
-    return { verb: VERBS[kind], sender: run.names[m.from], label: m.label, chips: m.content };
-  });
+  const events = steps.map((step) => observe(run, step));
   // A node can't see its own crash.
   const last = run.states.findLast((states, j) => j <= k && states[node].state !== "crashed");
   const { state, value, fields } = (last ?? run.states[0])[node];
+  const senders = new Set(events.map(({ sender }) => sender));
   return {
     events,
     decision: state === "decided" && value ? [value] : null,
     fields,
-    silent: run.names.filter(
-      (name, i) => i !== node && !events.some(({ sender }) => sender === name),
-    ),
+    /** The other nodes that it hasn't heard from. */
+    silent: run.names.filter((name, other) => other !== node && !senders.has(name)),
   };
 }
 
+/** The observer's timeline, which covers the picture of one pane. */
 export function Observed({ model, side }: { model: FigureModel; side: number }) {
   const run = model.panes[side].session.run.value;
   const name = getName(model);
@@ -87,8 +105,10 @@ export function Observed({ model, side }: { model: FigureModel; side: number }) 
   );
 }
 
+/** Says whether the observer can tell the two runs apart. */
 function Likeness({ model }: { model: FigureModel }) {
-  if (model.player.position.value % 1) return null; // Between stops, one run may be ahead.
+  // Between stops, one run may be ahead.
+  if (!Number.isInteger(model.player.position.value)) return null;
   const [left, right] = [0, 1].map((side) => JSON.stringify(getKnowledge(model, side)));
   return (
     <b class="cl-likeness" role="status">
@@ -101,10 +121,12 @@ function Likeness({ model }: { model: FigureModel }) {
 export function ObserverButton({ model }: { model: FigureModel }) {
   const { isObserving } = model;
   const { around, position } = model.active.value;
-  const isRequested = around.value
-    .slice(0, position.value % 1 ? 2 : 1)
-    .every((stop) => stop.observed);
-  useLayoutEffect(() => void (isObserving.value = isRequested), [model, isRequested]);
+  // On the way between two moments, both of them must ask for it.
+  const stops = around.value.slice(0, Number.isInteger(position.value) ? 1 : 2);
+  const isRequested = stops.every((stop) => stop.observed);
+  useLayoutEffect(() => {
+    isObserving.value = isRequested;
+  }, [model, isRequested]);
   return (
     <button
       class="cl-observe"

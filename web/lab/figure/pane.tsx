@@ -29,7 +29,8 @@ export function Pane(props: Props) {
   const isObserving = model.isObserving.value;
   const { payload } = model;
   const { session, timing, around, k: step } = model.panes[side];
-  const [run, k] = [session.run.value, step.value];
+  const run = session.run.value;
+  const k = step.value;
   const head = useSize();
   // The status of every moment is there but invisible, so that the picture never moves.
   const placeholders = useMemo(
@@ -38,9 +39,10 @@ export function Pane(props: Props) {
   );
   const hasHead = payload.entries.length > 1 || !!payload.show?.length || !!payload.outcomes;
   const hasCode = payload.code && run.code;
-  const free = height - head.height - (hasCode ? CODE_HEIGHT : 0);
+  const freeHeight = height - head.height - (hasCode ? CODE_HEIGHT : 0);
   const tableHeight = payload.history ? getHistoryHeight(run) : 0;
-  const quoted = around.value.findLast((stop) => stop.k <= k)!.k; // Other steps pass too quickly.
+  // The code strip stays at the last key moment, because other steps pass too quickly to read.
+  const codeStep = around.value.findLast((stop) => stop.k <= k)!.k;
   return (
     <div class={classes("cl-pane", isObserving && "observed")}>
       <div ref={head.ref}>
@@ -52,11 +54,11 @@ export function Pane(props: Props) {
         )}
       </div>
       <div class="cl-view">
-        <MovingPicture {...props} height={Math.floor(free - tableHeight)} />
+        <MovingPicture {...props} height={Math.floor(freeHeight - tableHeight)} />
         {tableHeight > 0 && <History run={run} k={k} />}
       </div>
       {hasCode && (
-        <CodeStrip run={run} k={quoted} line={getFocus(run, around.value, quoted).line} />
+        <CodeStrip run={run} k={codeStep} line={getFocus(run, around.value, codeStep).line} />
       )}
       {isObserving && <Observed model={model} side={side} />}
     </div>
@@ -78,6 +80,7 @@ function MovingPicture({ model, side, height, selected, onSelect }: Props) {
   );
 }
 
+/** The line above the picture: the run's title, its possible outcomes and its properties. */
 function Status({ model, side, k }: { model: FigureModel; side: number; k: number }) {
   const { entries, show = [], outcomes } = model.payload;
   const run = model.panes[side].session.run.value;

@@ -1,4 +1,4 @@
-/* A figure's data, and defaults for the figures that other widgets embed. */
+/* A figure's data, as in widgets/payloads.py, and defaults for the figures that other widgets embed. */
 
 import type { StagePayload } from "../player/session.ts";
 import { listCaptions } from "../player/stops.ts";
@@ -31,6 +31,9 @@ export interface FigurePayload extends StagePayload, Display {
   /** The maximum height in pixels. */
   height?: number;
 }
+
+/** Return the original run of a figure's first entry. */
+export const getFirstScene = ({ entries }: FigurePayload) => entries[0].seeds[0][0];
 
 /** Return moments that make a figure stop at every step, with its full caption. */
 export const stopAtEveryStep = (scene: Scene): KeyMoment[][][] => [

@@ -3,6 +3,8 @@
 import { useMemo } from "preact/hooks";
 import { clip } from "../shared/text.ts";
 
+const PLACEHOLDERS = 6; // The text with the most characters may not wrap onto the most lines.
+
 interface Props {
   text: string;
   /** All the texts that it may show. It keeps room for the longest, so that controls never move. */
@@ -11,12 +13,16 @@ interface Props {
 }
 
 export function Caption({ text, texts, isPlaying }: Props) {
-  const longest = useMemo(() => texts.toSorted((a, b) => b.length - a.length).slice(0, 6), [texts]);
+  const longest = useMemo(
+    () => texts.toSorted((a, b) => b.length - a.length).slice(0, PLACEHOLDERS),
+    [texts],
+  );
   return (
     <div class="cl-narration cl-stack">
       <div aria-live={isPlaying ? "off" : "polite"}>
         <span>{clip(text)}</span>
       </div>
+      {/* These are invisible, and stacked under the text. */}
       {longest.map((text) => (
         <div>{clip(text)}</div>
       ))}

@@ -1,8 +1,13 @@
-/* The lines of code that ran: a few in a figure's strip, or all in the source pane. */
+/*
+ * The lines of code that ran: a few in a figure's strip, or all in the source pane.
+ *
+ * A row is an index into `run.code`. Each row that ran in a step has a note, which shows the values
+ * that mattered and may be empty. The key row is the one that decided the step.
+ */
 
 import { useLayoutEffect, useMemo, useRef, useState } from "preact/hooks";
 import type { Run } from "../scene/run.ts";
-import type { Chip, CodeRow } from "../scene/types.ts";
+import type { Chip, CodeRow, Step } from "../scene/types.ts";
 import { classes } from "../shared/values.ts";
 import { Chips } from "../ui/chips.tsx";
 import { highlight } from "../ui/highlight.tsx";
@@ -18,10 +23,18 @@ const REMARKS: Record<string, string> = {
   restart: "A restart resets every field that isn’t listed in durable.",
 };
 
+type Notes = Map<number, Chip[]>; // by row
+
 const getIndent = (text: string) => text.length - text.trimStart().length;
 
-/** Return the notes of the rows of `run.code` that ran in step k. */
-const getNotes = ({ steps }: Run, k: number) =>
+/** Return the text of a row, or "" if there is no such row. */
+function getText(code: CodeRow[], row: number) {
+  const [, text] = code[row] ?? [null, ""];
+  return text;
+}
+
+/** Return the notes of the rows that ran in step k. */
+const getNotes = ({ steps }: Run, k: number): Notes =>
   new Map(steps[k - 1]?.lines?.map(([row, note]) => [row, note ?? []]));
 
 interface LineProps {
@@ -57,27 +70,29 @@ function Line({ run, row, note, isKey, output, margin = 0 }: LineProps) {
 export function SourcePane(props: { run: Run; k: number; label?: string }) {
   const { run, k, label = "Source code" } = props;
   const ref = useRef<HTMLDivElement>(null);
-  const plain = useMemo(() => run.code?.map((_, row) => <Line run={run} row={row} />), [run]);
+  // Preact skips the lines that are unchanged.
+  const plainLines = useMemo(() => run.code?.map((_, row) => <Line run={run} row={row} />), [run]);
   const notes = getNotes(run, k);
   const prints = new Map(run.steps[k - 1]?.prints);
-  const key = run.steps[k - 1]?.line ?? -1;
+  const keyRow = run.steps[k - 1]?.line ?? -1;
   useLayoutEffect(() => {
     const pane = ref.current!;
-    const line = pane.children[key] as HTMLElement | undefined;
+    const line = pane.children[keyRow] as HTMLElement | undefined;
     if (!line) return;
     const room = Math.max(pane.clientHeight - line.offsetHeight, 1);
     const position = (line.offsetTop - pane.scrollTop) / room;
+    // Scroll only if the line is near an edge, and then put it a third of the way down.
     if (position < 0.1 || position > 0.6) pane.scrollTop = line.offsetTop - room / 3;
   }, [run, k]);
   return (
     <div ref={ref} class="cl-code cl-source" role="group" aria-label={label} tabindex={0}>
-      {plain?.map((line, row) =>
+      {plainLines?.map((line, row) =>
         notes.has(row) || prints.has(row) ? (
           <Line
             run={run}
             row={row}
             note={notes.get(row)}
-            isKey={row === key}
+            isKey={row === keyRow}
             output={prints.get(row)}
           />
         ) : (
@@ -88,46 +103,77 @@ export function SourcePane(props: { run: Run; k: number; label?: string }) {
   );
 }
 
-/** Return the consecutive rows around `key` that say the most about a step. */
-function chooseRows(code: CodeRow[], notes: Map<number, Chip[]>, key: number) {
-  const isInside = (row: number) => code[row] && !BOUNDARY.test(code[row][1]);
-  const isCase = (row: number) => /^\s*case /.test(code[row][1]);
-  const score = (rows: number[]) =>
-    rows.filter((row) => notes.has(row)).length +
-    rows.filter((row) => notes.get(row)?.length).length;
-  let best = [key];
-  for (let first = key; first > key - STRIP_LINES && isInside(first) && notes.has(first); first--) {
+/** Return the consecutive rows around `keyRow` that say the most about a step. */
+function chooseRows(code: CodeRow[], notes: Notes, keyRow: number) {
+  const isInBody = (row: number) => row in code && !BOUNDARY.test(getText(code, row));
+  const isCase = (row: number) => /^\s*case /.test(getText(code, row));
+
+  /** Return as many rows from `first` on as fit, and belong together. */
+  function listRowsFrom(first: number) {
     const rows = [first];
-    for (let row = first + 1; row < first + STRIP_LINES && isInside(row) && !isCase(row); row++)
+    for (let row = first + 1; rows.length < STRIP_LINES; row++) {
+      if (!isInBody(row) || isCase(row)) break;
       rows.push(row);
-    if (rows.includes(key) && (first === key || score(rows) > score(best))) best = rows;
+    }
+    return rows;
+  }
+  /** A row counts once if it ran, and again if its note has values. */
+  function score(rows: number[]) {
+    const ran = rows.filter((row) => notes.has(row));
+    const withValues = ran.filter((row) => notes.get(row)!.length > 0);
+    return ran.length + withValues.length;
+  }
+
+  let best = [keyRow];
+  for (let first = keyRow; first > keyRow - STRIP_LINES; first--) {
+    if (!isInBody(first) || !notes.has(first)) break;
+    const rows = listRowsFrom(first);
+    if (first === keyRow || (rows.includes(keyRow) && score(rows) > score(best))) best = rows;
   }
   const above = best[0] - 1;
-  return best.length < STRIP_LINES && /^\s*def /.test(code[above]?.[1]) ? [above, ...best] : best;
+  const isBelowSignature = /^\s*def /.test(getText(code, above));
+  return isBelowSignature && best.length < STRIP_LINES ? [above, ...best] : best;
+}
+
+/** Return the row to show in a strip: one that ran and contains `text`, or else the step's key row. */
+function findKeyRow(code: CodeRow[], step: Step | undefined, notes: Notes, text: string) {
+  const candidates = [step?.line, ...notes.keys()];
+  const match = candidates.find((row) => row !== undefined && getText(code, row).includes(text));
+  return match ?? step?.line ?? -1;
+}
+
+/** Remove some rows from the end, or from the start once the key row is the last. */
+function dropRows(rows: number[], keyRow: number, count: number) {
+  const kept = [...rows];
+  for (let i = 0; i < count; i++) {
+    if (kept.at(-1) === keyRow) kept.shift();
+    else kept.pop();
+  }
+  return kept;
 }
 
 /** The strip under a figure's picture. `line` is text in the line to show, if it ran. */
 export function CodeStrip({ run, k, line = "" }: { run: Run; k: number; line?: string }) {
   const { ref, width } = useSize();
+  const code = run.code ?? [];
   const step = run.steps[k - 1];
   const notes = getNotes(run, k);
-  const key = [step?.line, ...notes.keys()].find((row) => run.code?.[row!]?.[1].includes(line));
-  const keyRow = key ?? step?.line ?? -1;
-  const rows = keyRow < 0 ? [] : chooseRows(run.code!, notes, keyRow);
+  const keyRow = findKeyRow(code, step, notes, line);
+  const chosenRows = keyRow < 0 ? [] : chooseRows(code, notes, keyRow);
 
-  // The height is fixed, so drop lines until the rest fit.
-  const layout = useMemo(() => ({}), [run, k, line, width]);
-  const [overflow, setOverflow] = useState({ layout, count: 0 });
-  const count = overflow.layout === layout ? overflow.count : 0;
-  for (let i = 0; i < count; i++) rows.splice(rows.at(-1) === keyRow ? 0 : -1, 1);
+  // The height is fixed and lines can wrap, so render again with one row fewer until the rest fit.
+  const layout = useMemo(() => ({}), [run, k, line, width]); // a token for what is being fitted
+  const [dropped, setDropped] = useState({ layout, count: 0 });
+  const dropCount = dropped.layout === layout ? dropped.count : 0;
+  const rows = dropRows(chosenRows, keyRow, dropCount);
   useLayoutEffect(() => {
     const strip = ref.current!;
     if (rows.length > 1 && strip.scrollHeight > strip.clientHeight)
-      setOverflow({ layout, count: count + 1 });
+      setDropped({ layout, count: dropCount + 1 });
     strip.scrollTop = strip.scrollHeight; // If even one line is too long, keep its values in view.
-  }, [layout, count]);
+  }, [layout, dropCount]);
 
-  const margin = Math.min(...rows.map((row) => getIndent(run.code![row][1])));
+  const margin = Math.min(...rows.map((row) => getIndent(getText(code, row))));
   return (
     <div ref={ref} class="cl-code cl-excerpt" role="group" aria-label="Code that ran">
       {rows.map((row) => (

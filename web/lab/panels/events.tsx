@@ -10,7 +10,14 @@ import { toTarget } from "./picture.tsx";
 
 const DIRECTIONS: Record<string, number> = { ArrowUp: -1, ArrowDown: 1 };
 
-type RowProps = Pick<Props, "run" | "k"> & { id: string; when: "past" | "now" | "future" };
+interface RowProps {
+  run: Run;
+  /** The step that the row describes. */
+  k: number;
+  /** The ID of the list. */
+  id: string;
+  when: "past" | "now" | "future";
+}
 
 function Row({ run, k, id, when }: RowProps) {
   const { text, effect, mark, msg, node, kind, by } = run.steps[k - 1];
@@ -48,12 +55,18 @@ export function EventList({ run, k, onGoTo, onHover }: Props) {
   // Preact skips the rows that are unchanged, which keeps long runs fast.
   const createRows = (when: RowProps["when"]) =>
     run.steps.map((_, i) => <Row run={run} k={i + 1} id={id} when={when} />);
-  const [past, future] = useMemo(() => [createRows("past"), createRows("future")], [run]);
+  const pastRows = useMemo(() => createRows("past"), [run]);
+  const futureRows = useMemo(() => createRows("future"), [run]);
+  function getRow(step: number) {
+    if (step === k) return <Row run={run} k={k} id={id} when="now" />;
+    return step < k ? pastRows[step - 1] : futureRows[step - 1];
+  }
 
   useLayoutEffect(() => {
     const list = ref.current!;
     const top = (list.children[k - 1] as HTMLElement | undefined)?.offsetTop ?? 0;
     const position = (top - list.scrollTop) / list.clientHeight;
+    // Scroll only if the row is above the view or near its bottom, to just above the middle.
     if (position < 0 || position > 0.8) list.scrollTop = top - 0.4 * list.clientHeight;
   }, [run, k]);
 
@@ -80,9 +93,7 @@ export function EventList({ run, k, onGoTo, onHover }: Props) {
       onPointerOver={({ target }) => onHover(toTarget(target))}
       onPointerLeave={() => onHover(null)}
     >
-      {past.map((row, i) =>
-        i + 1 === k ? <Row run={run} k={k} id={id} when="now" /> : i < k ? row : future[i],
-      )}
+      {run.steps.map((_, i) => getRow(i + 1))}
     </div>
   );
 }

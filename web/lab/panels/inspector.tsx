@@ -1,5 +1,6 @@
 /* The inspector: the fields of a node or a message, and what the reader can do to it. */
 
+import type { ComponentChildren } from "preact";
 import { useState } from "preact/hooks";
 import { getMoveKey } from "../player/branches.ts";
 import { chipsText } from "../scene/chips.ts";
@@ -15,72 +16,123 @@ import { Popup } from "../ui/popup.tsx";
 import type { Tasks } from "../ui/tasks.ts";
 import type { Target } from "../views/view.ts";
 
-type Row = [name: string, value: string | Chip[], isChanged?: boolean];
-type Action = [label: string, move: Move, isPossible: boolean];
-
-const describeTimers = ({ timers = [] }: NodeState) =>
-  new Map(
-    timers.map(([name, , due]) => [
-      name,
-      due === null ? "may fire at any moment" : `due at ${due.toFixed(2)}`,
-    ]),
-  );
-
-function inspectNode(run: Run, k: number, node: number) {
-  const [before, now] = [Math.max(k - 1, 0), k].map((j) => run.states[j][node]);
-  const [oldFields, oldTimers] = [new Map(before.fields), describeTimers(before)];
-  const timers = describeTimers(now);
-  const isUp = now.state !== "crashed";
-  const rows = [
-    ...now.fields.map(([name, value]): Row => {
-      return [name, value, chipsText(oldFields.get(name) ?? []) !== chipsText(value)];
-    }),
-    ...[...new Set([...oldTimers.keys(), ...timers.keys()])].map((name): Row => {
-      return [`timer ${name}`, timers.get(name) ?? "off", timers.get(name) !== oldTimers.get(name)];
-    }),
-  ];
-  const actions: Action[] = [
-    ["Crash", { kind: "crash", node }, isUp],
-    ["Restart", { kind: "restart", node }, !isUp],
-    ["Propose…", { kind: "propose", node }, isUp],
-  ];
-  for (const name of timers.keys())
-    actions.push([`Fire ${name}`, { kind: "timeout", node, name }, isUp]);
-  const glyph = <NodeIcon shape={now.state} slot={run.slot(now.value)} size={18} />;
-  return { glyph, title: `Node ${run.names[node]}`, subtitle: now.status, rows, actions };
+interface Row {
+  name: string;
+  value: string | Chip[];
+  /** Whether the current step changed it. */
+  isChanged?: boolean;
 }
 
-function inspectMessage(run: Run, k: number, msg: number) {
-  const m = run.messages[msg];
-  const isPending = isInFlight(m, k);
-  const isUp = run.states[k][m.to].state !== "crashed";
-  const fate = `${m.fate === "drop" ? "lost" : "delivered"} at step ${m.end}`;
-  const flight = isUp ? "in flight" : "waiting: receiver is down";
-  const rows: Row[] = [
-    ...m.fields,
-    ["sent", m.sent ? `step ${m.sent}` : "at the start"],
-    ["now", isPending ? flight : k < m.sent ? "not sent yet" : fate],
-  ];
+interface Action {
+  label: string;
+  move: Move;
+  /** Whether the node or message is in the right state for it, whatever the budgets say. */
+  isPossible: boolean;
+}
+
+/** What the inspector shows for a node or a message. */
+interface Inspection {
+  glyph: ComponentChildren;
+  title: string;
+  subtitle: string;
+  rows: Row[];
+  actions: Action[];
+}
+
+/** Return a description of each running timer, by name. */
+function describeTimers({ timers = [] }: NodeState) {
+  const descriptions = new Map<string, string>();
+  for (const [name, , due] of timers)
+    descriptions.set(name, due === null ? "may fire at any moment" : `due at ${due.toFixed(2)}`);
+  return descriptions;
+}
+
+function listFieldRows(before: NodeState, now: NodeState): Row[] {
+  const oldValues = new Map(before.fields);
+  return now.fields.map(([name, value]) => {
+    const isChanged = chipsText(oldValues.get(name) ?? []) !== chipsText(value);
+    return { name, value, isChanged };
+  });
+}
+
+/** Return a row for each timer that is running, or has just stopped. */
+function listTimerRows(before: NodeState, now: NodeState): Row[] {
+  const oldTimers = describeTimers(before);
+  const timers = describeTimers(now);
+  const names = new Set([...oldTimers.keys(), ...timers.keys()]);
+  return [...names].map((name) => ({
+    name: `timer ${name}`,
+    value: timers.get(name) ?? "off",
+    isChanged: timers.get(name) !== oldTimers.get(name),
+  }));
+}
+
+function inspectNode(run: Run, k: number, node: number): Inspection {
+  const before = run.states[Math.max(k - 1, 0)][node];
+  const now = run.states[k][node];
+  const isUp = now.state !== "crashed";
   const actions: Action[] = [
-    ["Deliver now", { kind: "deliver", msg }, isPending && isUp],
-    ["Drop", { kind: "drop", msg }, isPending],
-    ["Duplicate", { kind: "duplicate", msg }, isPending],
+    { label: "Crash", move: { kind: "crash", node }, isPossible: isUp },
+    { label: "Restart", move: { kind: "restart", node }, isPossible: !isUp },
+    { label: "Propose…", move: { kind: "propose", node }, isPossible: isUp },
   ];
-  const subtitle = `${run.names[m.from]} → ${run.names[m.to]}`;
-  return { glyph: <Swatch slot={m.slot} />, title: m.label, subtitle, rows, actions };
+  for (const name of describeTimers(now).keys())
+    actions.push({
+      label: `Fire ${name}`,
+      move: { kind: "timeout", node, name },
+      isPossible: isUp,
+    });
+  return {
+    glyph: <NodeIcon shape={now.state} slot={run.slot(now.value)} size={18} />,
+    title: `Node ${run.names[node]}`,
+    subtitle: now.status,
+    rows: [...listFieldRows(before, now), ...listTimerRows(before, now)],
+    actions,
+  };
+}
+
+function inspectMessage(run: Run, k: number, msg: number): Inspection {
+  const message = run.messages[msg];
+  const isPending = isInFlight(message, k);
+  const isReceiverUp = run.states[k][message.to].state !== "crashed";
+  function describeWhereabouts() {
+    if (isPending) return isReceiverUp ? "in flight" : "waiting: receiver is down";
+    if (k < message.sent) return "not sent yet";
+    return `${message.fate === "drop" ? "lost" : "delivered"} at step ${message.end}`;
+  }
+  return {
+    glyph: <Swatch slot={message.slot} />,
+    title: message.label,
+    subtitle: `${run.names[message.from]} → ${run.names[message.to]}`,
+    rows: [
+      ...message.fields.map(([name, value]) => ({ name, value })),
+      { name: "sent", value: message.sent ? `step ${message.sent}` : "at the start" },
+      { name: "now", value: describeWhereabouts() },
+    ],
+    actions: [
+      {
+        label: "Deliver now",
+        move: { kind: "deliver", msg },
+        isPossible: isPending && isReceiverUp,
+      },
+      { label: "Drop", move: { kind: "drop", msg }, isPossible: isPending },
+      { label: "Duplicate", move: { kind: "duplicate", msg }, isPossible: isPending },
+    ],
+  };
 }
 
 /** Return whether the run's fault model has events of this kind. */
-const isAllowed = ({ network, budgets = {} }: Run, kind: string) =>
-  ["propose", "deliver"].includes(kind) ||
-  kind in budgets ||
-  (["drop", "duplicate"].includes(kind) && network === "lossy");
+function isAllowed({ network, budgets = {} }: Run, kind: string) {
+  if (kind === "propose" || kind === "deliver" || kind in budgets) return true;
+  return network === "lossy" && (kind === "drop" || kind === "duplicate");
+}
 
 interface Props {
   run: Run;
   k: number;
   target: Target;
   tasks: Tasks;
+  /** Return the element to open beside. */
   anchor(): Element | null;
   onMove(move: Move): void;
   onClose(): void;
@@ -103,14 +155,14 @@ export function Inspector(props: Props) {
         <Button icon="close" label="Close the inspector" onClick={onClose} />
       </header>
       <dl tabindex={0}>
-        {rows.map(([name, value, isChanged]) => (
+        {rows.map(({ name, value, isChanged }) => (
           <div class={classes("row", isChanged && "new")}>
             <dt>{name}</dt>
             <dd>{typeof value === "string" ? value : <Chips run={run} chips={value} />}</dd>
           </div>
         ))}
       </dl>
-      <Actions {...props} actions={actions.filter(([, { kind }]) => isAllowed(run, kind))} />
+      <Actions {...props} actions={actions.filter(({ move }) => isAllowed(run, move.kind))} />
       <Notice tasks={tasks} />
     </Popup>
   );
@@ -126,10 +178,15 @@ function Actions({ run, k, target, tasks, actions, onMove }: Props & { actions: 
   return (
     <div ref={ref}>
       <div class="cl-acts">
-        {actions.map(([label, move, isPossible]) => {
+        {actions.map(({ label, move, isPossible }) => {
           const isExhausted = remainingBudget(run, k, move.kind) <= 0;
           const isEnabled = isPossible && !isExhausted;
           const opensForm = move.kind === "propose";
+          function act() {
+            if (!isEnabled) return;
+            if (opensForm) setProposing(!isProposing);
+            else onMove(move);
+          }
           return (
             <button
               key={label}
@@ -138,7 +195,7 @@ function Actions({ run, k, target, tasks, actions, onMove }: Props & { actions: 
               aria-disabled={!isEnabled}
               aria-busy={tasks.isPending(getMoveKey(move)) || undefined}
               aria-expanded={opensForm ? isProposing : undefined}
-              onClick={() => isEnabled && (opensForm ? setProposing(!isProposing) : onMove(move))}
+              onClick={act}
             >
               {label}
             </button>
@@ -151,6 +208,7 @@ function Actions({ run, k, target, tasks, actions, onMove }: Props & { actions: 
 }
 
 function ProposalForm({ run, onPropose }: { run: Run; onPropose(value: string): void }) {
+  const suggestions = run.proposals ?? run.values.map(([value]) => value);
   function submit(event: Event & { currentTarget: HTMLFormElement }) {
     event.preventDefault();
     const text = event.currentTarget.proposal.value.trim();
@@ -158,7 +216,7 @@ function ProposalForm({ run, onPropose }: { run: Run; onPropose(value: string): 
   }
   return (
     <form class="cl-acts" onSubmit={submit}>
-      {(run.proposals ?? run.values.map(([value]) => value)).map((value) => (
+      {suggestions.map((value) => (
         <button type="button" onClick={() => onPropose(value)}>
           <Swatch slot={run.slot(value)} />
           {value}

@@ -12,6 +12,7 @@ import type { Tasks } from "../ui/tasks.ts";
 import type { Target } from "../views/view.ts";
 import { toTarget } from "./picture.tsx";
 
+/** The title of each group. Events without a group are listed first, and never folded. */
 const GROUPS = {
   again: "Deliver again",
   drop: "Drop",
@@ -34,7 +35,10 @@ interface Props {
 export function MoveList(props: Props) {
   const { run, k, events, onHover } = props;
   const ref = useKeptFocus<HTMLUListElement>();
-  const isArmed = run.states[k].some(({ timers, state }) => timers?.length && state !== "crashed");
+  const hasTimers = run.states[k].some(
+    ({ timers, state }) => timers?.length && state !== "crashed",
+  );
+  const canFireTimers = events.some(({ move }) => move.kind === "timeout");
   const hover = ({ target }: Event) => onHover?.(toTarget(target));
   return (
     <ul
@@ -46,7 +50,7 @@ export function MoveList(props: Props) {
       onPointerLeave={() => onHover?.(null)}
     >
       {renderButtons(props)}
-      {isArmed && !events.some(({ move }) => move.kind === "timeout") && (
+      {hasTimers && !canFireTimers && (
         <Remark text="Timers" reason={describeBudget(run, k, "timeout") || "can't be fired here"} />
       )}
       {Object.entries(GROUPS).map(([group, title]) => (
@@ -59,10 +63,13 @@ export function MoveList(props: Props) {
 
 /** Describe what is left of a fault budget. An unlimited or zero budget needs no words. */
 function describeBudget(run: Run, k: number, kind: string) {
-  const [max, remaining] = [run.budgets?.[kind], remainingBudget(run, k, kind)];
-  return !max ? "" : remaining > 0 ? `${remaining} left` : `none left of ${max}`;
+  const max = run.budgets?.[kind];
+  if (!max) return "";
+  const remaining = remainingBudget(run, k, kind);
+  return remaining > 0 ? `${remaining} left` : `none left of ${max}`;
 }
 
+/** A line that explains why some events are missing. */
 const Remark = ({ text, reason }: { text: string; reason?: string }) => (
   <li class="ev exhausted">
     <span class="tx">{text}</span>
@@ -117,11 +124,13 @@ function renderButtons({ run, events, tasks, onMove, annotate }: Props, group?: 
   });
 }
 
+/** Return the icon and the text of a move's button. */
 function labelMove(run: Run, { kind, msg, node, name, value }: Move): [ComponentChildren, string] {
   const { names } = run;
   if (msg !== undefined) {
-    const m = run.messages[msg];
-    return [<Swatch slot={m.slot} />, `${names[m.from]} → ${names[m.to]} ${formatMessage(m)}`];
+    const message = run.messages[msg];
+    const label = `${names[message.from]} → ${names[message.to]} ${formatMessage(message)}`;
+    return [<Swatch slot={message.slot} />, label];
   }
   const who = names[node!];
   if (kind === "propose") return [<Swatch slot={run.slot(value)} />, `${who} proposes ${value}`];

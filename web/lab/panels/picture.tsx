@@ -1,4 +1,9 @@
-/* Puts a view on the page: sizes it, draws each frame, and reports what the reader points at. */
+/*
+ * Puts a view on the page: sizes it, draws each frame, and reports what the reader points at.
+ *
+ * A view manages its own SVG, outside Preact. It marks the glyphs of a node with `data-node` or
+ * `data-at`, and those of a message with `data-m`, which is how an event finds its target.
+ */
 
 import { useLayoutEffect, useMemo, useRef } from "preact/hooks";
 import type { Run } from "../scene/run.ts";
@@ -23,8 +28,8 @@ export function toTarget(element: EventTarget | null): Target | null {
     "[data-node], [data-at], [data-m]",
   );
   if (!glyph) return null;
-  const { m, at, node = at } = glyph.dataset;
-  return node ? { node: Number(node) } : { msg: Number(m) };
+  const node = glyph.dataset.node ?? glyph.dataset.at;
+  return node ? { node: Number(node) } : { msg: Number(glyph.dataset.m) };
 }
 
 /** Return the part of a picture that stands for a node or a message. */
@@ -32,6 +37,15 @@ export function findGlyph(root: Element | null, { node, msg }: Target) {
   const selector =
     msg === undefined ? `[data-node="${node}"], [data-at="${node}"]` : `[data-m="${msg}"]`;
   return root?.querySelector<SVGElement>(`.cl-picture :is(${selector})`) ?? null;
+}
+
+/** Focus a target that was moved or redrawn. A message that has ended passes focus to its receiver. */
+function restoreFocus(root: HTMLElement, run: Run, target: Target) {
+  const receiver = run.messages[target.msg ?? -1]?.to;
+  const glyphs = [findGlyph(root, target), findGlyph(root, { node: receiver })];
+  const glyph = glyphs.find((candidate) => candidate?.hasAttribute("tabindex"));
+  const successor = glyph ?? root.closest<HTMLElement>("[tabindex]");
+  successor?.focus(NO_SCROLL);
 }
 
 interface Props {
@@ -75,20 +89,19 @@ export function Picture(props: Props) {
     const focused = toTarget(findFocused(root));
     if (root.firstChild !== view.el) root.replaceChildren(view.el);
     view.draw(frame);
-    if (!focused || findFocused(root)) return;
-    // The focused part was moved or redrawn. A message that has ended passes focus to its receiver.
-    const receiver = run.messages[focused.msg ?? -1]?.to;
-    const glyphs = [findGlyph(root, focused), findGlyph(root, { node: receiver })];
-    const successor = glyphs.find((glyph) => glyph?.hasAttribute("tabindex"));
-    (successor ?? root.closest<HTMLElement>("[tabindex]"))?.focus(NO_SCROLL);
+    if (focused && !findFocused(root)) restoreFocus(root, run, focused);
   });
 
   function handlePress(event: PointerEvent) {
-    pressed.current = event.button ? null : toTarget(event.target);
+    const isMainButton = !event.button;
+    pressed.current = isMainButton ? toTarget(event.target) : null;
   }
   function handleRelease(event: PointerEvent) {
     // A mouse doesn't click an element that was redrawn while it was pressed.
-    if (event.pointerType === "mouse") setTimeout(() => pressed.current && handleClick(event));
+    if (event.pointerType !== "mouse") return;
+    setTimeout(() => {
+      if (pressed.current) handleClick(event);
+    });
   }
   function handleClick(event: MouseEvent) {
     onSelect?.(pressed.current ?? toTarget(event.target));

@@ -1,4 +1,4 @@
-/* A player's controls. */
+/* A player's controls: its buttons, its slider and its keys. Figures and Explore share them. */
 
 import type { ComponentChildren } from "preact";
 import type { Player } from "../player/player.ts";
@@ -53,9 +53,14 @@ function SkipButton(props: { player: Player; direction: number; label: string })
 
 export function PlayButton({ player, opensAtEnd }: Props) {
   let label = "Play";
-  if (player.playing.value) label = "Pause";
-  else if (player.hasEnded.value && !opensAtEnd) label = "Replay";
-  const icon = label === "Replay" ? "reset" : label.toLowerCase();
+  let icon = "play";
+  if (player.playing.value) {
+    label = "Pause";
+    icon = "pause";
+  } else if (player.hasEnded.value && !opensAtEnd) {
+    label = "Replay";
+    icon = "reset";
+  }
   return (
     <Button
       class="cl-toggle"
@@ -67,17 +72,19 @@ export function PlayButton({ player, opensAtEnd }: Props) {
   );
 }
 
+/** The slider. It is drawn by `.cl-stops`, and operated through a range input on top of that. */
 function Track({ player, unit }: Props) {
   const position = player.position.value;
   const { end } = player.timeline.value;
   const first = unit === "moment" ? 1 : 0; // Moments are counted from 1, and steps from 0.
+  const percentPlayed = (100 * position) / (end || 1);
   function drag(position: number) {
     const stop = Math.round(position);
     player.seek(Math.abs(position - stop) < SNAP_DISTANCE ? stop : position);
   }
   return (
     <div class="cl-track">
-      <div class="cl-stops" style={{ "--played": `${(100 * position) / (end || 1)}%` }}>
+      <div class="cl-stops" style={{ "--played": `${percentPlayed}%` }}>
         {unit === "moment" &&
           Array.from({ length: end + 1 }, (_, i) => <i class={i <= position ? "passed" : ""} />)}
       </div>
@@ -119,19 +126,23 @@ export function handlePlayerKey(
 ) {
   const target = event.target as Element;
   const hasCtrl = event.ctrlKey || event.metaKey;
-  if (event.defaultPrevented || event.altKey || target.closest(hasCtrl ? "form" : "form, select"))
-    return;
-  const isOnSlider = target.matches("input");
-  const actions: Record<string, false | (() => void)> = {
+  if (event.defaultPrevented || event.altKey || target.closest("form")) return;
+  if (target.closest("select") && !hasCtrl) return;
+
+  const actions: Record<string, () => void> = {
     ArrowLeft: () => player.skip(-1),
     ArrowRight: () => player.skip(1),
-    ArrowDown: isOnSlider && (() => player.skip(-1)),
-    ArrowUp: isOnSlider && (() => player.skip(1)),
     Home: () => player.seek(0),
     End: () => player.seek(Infinity),
-    " ": !target.closest("button, summary") && (() => player.toggle()),
-    ...shortcuts,
   };
+  const isOnSlider = target.matches("input");
+  if (isOnSlider) {
+    actions.ArrowDown = actions.ArrowLeft;
+    actions.ArrowUp = actions.ArrowRight;
+  }
+  if (!target.closest("button, summary")) actions[" "] = () => player.toggle();
+  Object.assign(actions, shortcuts);
+
   const action = actions[hasCtrl ? `Ctrl+${event.key}` : event.key];
   if (!action) return;
   event.preventDefault();

@@ -6,9 +6,13 @@ import { splitCamelCase } from "../shared/text.ts";
 import { classes, isPresent } from "../shared/values.ts";
 import { Icon, SignIcon, Swatch } from "../ui/icons.tsx";
 
+/** Return what is known about a property after step k, in the words of its chip. */
 export function getStatus({ violated, eventual, met }: Property, k: number, { N }: Run) {
   if (isPresent(violated) && k >= violated) return "violated";
-  if (eventual) return isPresent(met) && k >= met ? "holds" : "still open";
+  if (eventual) {
+    const isMet = isPresent(met) && k >= met;
+    return isMet ? "holds" : "still open";
+  }
   return k === N ? "holds" : "holds so far";
 }
 
@@ -29,38 +33,47 @@ export function PropertyChip({ property, status }: { property: Property; status:
 
 /** Say how a run can still end after step k, if that is known. */
 export function Outcomes({ run, k }: { run: Run; k: number }) {
-  const values = run.valency[k];
-  if (!values) return null;
-  const deciders = run.states[k].filter(
-    ({ state, value }) => state === "decided" && value !== null,
-  );
-  const decided = [...new Set(deciders.map(({ value }) => value!))];
-  const rest = values.filter((value) => !decided.includes(value));
-  const list = (values: string[], conjunction: string) =>
-    values.map((value, i) => (
-      <>
-        {i > 0 && i === values.length - 1 && <span>{conjunction}</span>}
-        <span>
-          <Swatch slot={run.slot(value)} />
-          <b>{value}</b>
-        </span>
-      </>
-    ));
-
-  function describe(values: string[]) {
-    if (decided.length > 1) return ["Ends in", list(decided, "and")];
-    if (!values.length)
-      return [
-        "Can still end in",
-        <span>
-          <SignIcon sign="none" />
-          <b>nothing: stuck</b>
-        </span>,
-      ];
-    if (!decided.length)
-      return ["Can still end in", values.length < 2 && <span>only</span>, list(values, "or")];
-    const others = rest.length > 0 && [<span>and possibly</span>, list(rest, "or")];
-    return ["Ends in", list(decided, "and"), others];
-  }
-  return <span class="cl-valency">{describe(values)}</span>;
+  const possible = run.valency[k];
+  if (!possible) return null;
+  return <span class="cl-valency">{describeOutcomes(run, possible, listDecided(run, k))}</span>;
 }
+
+function listDecided(run: Run, k: number) {
+  const decided = new Set<string>();
+  for (const { state, value } of run.states[k]) {
+    if (state === "decided" && value !== null) decided.add(value);
+  }
+  return [...decided];
+}
+
+/** Return the parts of a sentence about the values that are decided, and those that still can be. */
+function describeOutcomes(run: Run, possible: string[], decided: string[]) {
+  if (decided.length > 1) return ["Ends in", renderValues(run, decided, "and")];
+  if (!possible.length) return ["Can still end in", <Stuck />];
+  if (!decided.length) {
+    const only = possible.length === 1 && <span>only</span>;
+    return ["Can still end in", only, renderValues(run, possible, "or")];
+  }
+  const others = possible.filter((value) => !decided.includes(value));
+  const ending = others.length > 0 && [<span>and possibly</span>, renderValues(run, others, "or")];
+  return ["Ends in", renderValues(run, decided, "and"), ending];
+}
+
+function renderValues(run: Run, values: string[], conjunction: string) {
+  return values.map((value, i) => (
+    <>
+      {i > 0 && i === values.length - 1 && <span>{conjunction}</span>}
+      <span>
+        <Swatch slot={run.slot(value)} />
+        <b>{value}</b>
+      </span>
+    </>
+  ));
+}
+
+const Stuck = () => (
+  <span>
+    <SignIcon sign="none" />
+    <b>nothing: stuck</b>
+  </span>
+);

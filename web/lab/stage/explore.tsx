@@ -1,4 +1,9 @@
-/* Explore: a large picture of a run at any step, with the code and other panels in tabs beside it. */
+/*
+ * Explore: a large picture of a run at any step, with the code and other panels in tabs beside it.
+ *
+ * The `Stage` widget shows it in the page, and a figure opens it in a dialog. `Explorer` has its
+ * state and actions.
+ */
 
 import { useLayoutEffect, useMemo } from "preact/hooks";
 import { Caption } from "../panels/caption.tsx";
@@ -18,7 +23,7 @@ import type { Address } from "../ui/mount.tsx";
 import { Notice } from "../ui/notice.tsx";
 import { Tabs } from "../ui/tabs.tsx";
 import { type Display, isDiagram } from "../views/view.ts";
-import type { Explorer } from "./explorer.ts";
+import type { ExplorerProps } from "./explorer.ts";
 import { Header, Properties } from "./header.tsx";
 import { WhatIf } from "./what_if.tsx";
 
@@ -26,8 +31,7 @@ const WIDE_WIDTH = 900; // pixels; narrower layouts put the tabs under the pictu
 const NATURAL_SIZE = { width: 620, height: 400 }; // A picture with more room is magnified.
 const MAX_ZOOM = 1.5;
 
-export interface Props {
-  explorer: Explorer;
+interface Props extends ExplorerProps {
   display?: Display;
   address?: Address;
 }
@@ -35,11 +39,18 @@ export interface Props {
 export function Explore({ explorer, display = {}, address }: Props) {
   const { ref, width } = useSize<HTMLElement>();
   const { player, tasks } = explorer;
-  const [run, k, selected] = [explorer.run.value, explorer.k.value, explorer.selected.value];
+  const run = explorer.run.value;
+  const k = explorer.k.value;
+  const selected = explorer.selected.value;
   const isWide = width >= WIDE_WIDTH;
   useAnimation(ref, player);
-  // In a dialog, the arrow keys work at once.
-  useLayoutEffect(() => void (ref.current!.closest("dialog") && ref.current!.focus(NO_SCROLL)), []);
+  useLayoutEffect(() => {
+    // In a dialog, the arrow keys work at once.
+    const element = ref.current!;
+    if (element.closest("dialog")) element.focus(NO_SCROLL);
+  }, []);
+  // The Diagram tab has the space-time diagram, and a run with logs gets its default view.
+  const view = run.logs || isDiagram(display) ? null : display.view;
 
   return (
     <section
@@ -58,14 +69,7 @@ export function Explore({ explorer, display = {}, address }: Props) {
             <Outcomes run={run} k={k} />
           </div>
         )}
-        <Canvas
-          explorer={explorer}
-          display={{
-            ...display,
-            view: run.logs || isDiagram(display) ? null : display.view,
-          }}
-          isFitted={isWide}
-        />
+        <Canvas explorer={explorer} display={{ ...display, view }} isFitted={isWide} />
         {run.history && <History run={run} k={k} />}
         {run.annotation && <Explanation explorer={explorer} />}
       </div>
@@ -94,22 +98,26 @@ export function Explore({ explorer, display = {}, address }: Props) {
 }
 
 /** The caption of the next step or, during playback, of the next key moment. */
-function Narration({ explorer }: Props) {
+function Narration({ explorer }: ExplorerProps) {
   const { playing, position, upcoming } = explorer.player;
-  const [run, { stops }] = [explorer.run.value, explorer.timing.value];
+  const run = explorer.run.value;
+  const { stops } = explorer.timing.value;
+  // The caption of each step, followed by those of the key moments, which also need room.
   const captions = useMemo(() => {
-    const captions = listCaptions(run);
-    if (run.steps.at(-1)?.by === "reader") captions[run.N] += " To go on, open the What if tab.";
-    return [...captions, ...stops.map(({ text }) => text!)];
+    const byStep = listCaptions(run);
+    if (run.steps.at(-1)?.by === "reader") byStep[run.N] += " To go on, open the What if tab.";
+    return [...byStep, ...stops.map(({ text }) => text!)];
   }, [run]);
   const moment = playing.value ? stops.find(({ k }) => k >= upcoming.value) : undefined;
   const text = moment?.text ?? captions[Math.ceil(position.value)];
   return <Caption text={text} texts={captions} isPlaying={playing.value} />;
 }
 
-function Details({ explorer }: Props) {
+/** The tabs. One whose panel is missing is left out. */
+function Details({ explorer }: ExplorerProps) {
   const { player } = explorer;
-  const [run, k] = [explorer.run.value, explorer.k.value];
+  const run = explorer.run.value;
+  const k = explorer.k.value;
   const panels = {
     Code: run.code && <SourcePane run={run} k={k} />,
     Events: run.N > 0 && (
@@ -127,12 +135,18 @@ function Details({ explorer }: Props) {
   return <Tabs label="Details" panels={panels} />;
 }
 
-/** A view of the run. If `isFitted`, the layout gives it a height to fill. */
-function Canvas({ explorer, display, isFitted }: Props & { isFitted: boolean }) {
+interface CanvasProps extends ExplorerProps {
+  display: Display;
+  /** Whether the layout gives it a height to fill. */
+  isFitted: boolean;
+}
+
+/** A view of the run. */
+function Canvas({ explorer, display, isFitted }: CanvasProps) {
   const { ref, width, height } = useSize();
   const { player, selected, hovered } = explorer;
   const run = explorer.run.value;
-  const hasTimeAxis = display?.view === "spacetime"; // Its axis is the run's own time.
+  const hasTimeAxis = display.view === "spacetime"; // Its axis is the run's own time.
   const diagramTimes = useMemo(() => run.U.map((u) => ({ u })), [run]);
   const room = Math.min(width / NATURAL_SIZE.width, height / NATURAL_SIZE.height);
   const frame = {
@@ -158,13 +172,14 @@ function Canvas({ explorer, display, isFitted }: Props & { isFitted: boolean }) 
   );
 }
 
-/** Why a run violates a property or never ends. */
-function Explanation({ explorer }: Props) {
+/** Says where a counterexample went wrong, or why it never ends. */
+function Explanation({ explorer }: ExplorerProps) {
   const { player } = explorer;
   const { caption, cycle } = explorer.run.value.annotation!;
-  const isInCycle = cycle && explorer.k.value >= cycle[0];
+  const [cycleStart] = cycle ?? [0];
+  const isInCycle = cycle && explorer.k.value >= cycleStart;
   function replayCycle() {
-    player.seek(cycle![0]);
+    player.seek(cycleStart);
     player.play();
   }
   return (

@@ -1,4 +1,10 @@
-/* The state of Explore: which run is shown, at which step, and what the reader can do to it. */
+/*
+ * The state of Explore: which run is shown, at which step, and what the reader can do to it.
+ *
+ * It has a session for each entry of the payload, which holds that entry's runs and the reader's
+ * forks. Choosing among those is immediate. Changing a run usually needs Python, so each change is
+ * a task that waits its turn, and choosing another run cancels the ones that are left.
+ */
 
 import { batch, computed, signal } from "@preact/signals";
 import { describeMove, findClosestBranch, getMoveKey, lastCommonStep } from "../player/branches.ts";
@@ -20,9 +26,14 @@ export interface SceneOptions {
   valencies?: boolean;
 }
 
+export interface ExplorerProps {
+  explorer: Explorer;
+}
+
 export class Explorer {
   readonly sessions: Session[];
   readonly tasks: Tasks;
+  /** The index of the current session. */
   readonly index = signal(0);
   readonly session = computed(() => this.sessions[this.index.value]);
   readonly run = computed(() => this.session.value.run.value);
@@ -44,10 +55,12 @@ export class Explorer {
   readonly #selection = signal<{ target: Target; run: Run } | null>(null);
   /** A node stays selected in a fork, but a message may not exist there. */
   readonly selected = computed(() => {
-    const { target = null, run } = this.#selection.value ?? {};
-    return target?.msg === undefined || run === this.run.value ? target : null;
+    const selection = this.#selection.value;
+    if (!selection) return null;
+    const isNode = selection.target.msg === undefined;
+    return isNode || selection.run === this.run.value ? selection.target : null;
   });
-  readonly #steps: number[];
+  readonly #openingSteps: number[];
   readonly #sceneOptions: SceneOptions;
 
   /** `start.steps` has the step at which to open each session. */
@@ -59,7 +72,7 @@ export class Explorer {
   ) {
     this.sessions = sessions;
     this.tasks = tasks;
-    this.#steps = start.steps;
+    this.#openingSteps = start.steps;
     this.#sceneOptions = sceneOptions;
     this.index.value = start.index;
     this.player.seek(start.steps[start.index]);
@@ -67,13 +80,13 @@ export class Explorer {
 
   select(target: Target | null) {
     if (target?.msg !== undefined) this.player.pause();
-    this.#selection.value = target && { target, run: this.run.value };
+    this.#selection.value = target ? { target, run: this.run.value } : null;
   }
 
   /* -- Choosing a run -- */
 
   openSession(index: number) {
-    this.#switch(() => (this.index.value = index), this.#steps[index]);
+    this.#switch(() => (this.index.value = index), this.#openingSteps[index]);
   }
   /** Show another run of this session, from the last step that it shares with the current one. */
   openRun(location: Location) {
@@ -83,10 +96,12 @@ export class Explorer {
       seed === location.seed ? lastCommonStep(session.branches.value, branch, location.branch) : 0;
     this.#switch(() => session.open(location), Math.min(this.target.value, shared));
   }
+  /** Drop whatever belongs to the current run, let `change` choose another, and show its step k. */
   #switch(change: () => void, k: number) {
     batch(() => {
       this.tasks.cancel();
-      this.#selection.value = this.hovered.value = null;
+      this.hovered.value = null;
+      this.#selection.value = null;
       change();
       this.player.seek(k);
     });
@@ -99,12 +114,17 @@ export class Explorer {
     this.#change(getMoveKey(move), purpose, async (session, k, fetch) => {
       const step = await session.apply(move, k, fetch);
       this.player.seek(k);
-      this.player.goTo(step, this.steps.value[step].u - this.steps.value[k].u);
+      const stops = this.steps.value;
+      const seconds = stops[step].u - stops[k].u;
+      this.player.goTo(step, seconds);
     });
   }
   undo() {
     this.#change("undo", "undo", (session) => {
-      if (!session.canUndo.value) return this.tasks.notify("Nothing to undo.");
+      if (!session.canUndo.value) {
+        this.tasks.notify("Nothing to undo.");
+        return;
+      }
       const { branch } = session.location.value;
       batch(() => this.player.seek(session.undo()));
       this.tasks.notify(`Undone. Your change is saved as branch ${branch + 1}.`);
@@ -113,14 +133,16 @@ export class Explorer {
   continue() {
     this.#change("continue", "simulate from here", async (session, k, fetch) => {
       const { run } = session.run.value;
-      session.addBranch(await fetch({ type: "continue", run, at: k, seed: session.freshSeed }), k);
+      const scene = await fetch({ type: "continue", run, at: k, seed: session.freshSeed });
+      session.addBranch(scene, k);
       this.#playFrom(k);
     });
   }
   simulateNewSeed() {
     this.#change("seed", "try another seed", async (session, _, fetch) => {
       const [{ run }] = session.branches.value;
-      session.addSeed(await fetch({ type: "seed", run, seed: session.freshSeed }));
+      const scene = await fetch({ type: "seed", run, seed: session.freshSeed });
+      session.addSeed(scene);
       this.#playFrom(0);
     });
   }
@@ -131,12 +153,13 @@ export class Explorer {
     change: (session: Session, k: number, fetch: FetchScene) => unknown,
   ) {
     if (this.player.playing.value) this.player.pause();
-    this.tasks.run(key, purpose, (ask) =>
-      change(this.session.value, this.target.value, async (message) => {
+    this.tasks.run(key, purpose, (ask) => {
+      const fetch: FetchScene = async (message) => {
         const reply = await ask<{ scene: Scene }>({ ...message, ...this.#sceneOptions });
         return reply.scene;
-      }),
-    );
+      };
+      return change(this.session.value, this.target.value, fetch);
+    });
   }
   #playFrom(k: number) {
     this.player.seek(k);
@@ -155,6 +178,7 @@ export class Explorer {
       this.tasks.warn(link ? `Copy this link: ${link}` : getErrorMessage(error));
     }
   }
+  /** Open the run of a link. It is a recorded one, unless the link has the run itself as `data`. */
   openLink(query: URLSearchParams) {
     const index = this.sessions.findIndex(({ entry }) => entry.id === query.get("run"));
     if (index < 0) return;
@@ -163,13 +187,17 @@ export class Explorer {
       this.index.value = index;
       this.sessions[index].open(location);
     };
-    this.#switch(open, data === null ? k : 0);
-    if (data === null) return;
+    if (data === null) {
+      this.#switch(open, k);
+      return;
+    }
+    this.#switch(open, 0);
     this.#change("link", "open the linked run", async (session, _, fetch) => {
       try {
         await this.#import(session, await decode(data), k, fetch);
       } catch (error) {
         const message = `This link cannot be opened: ${getErrorMessage(error)}`;
+        // `again` says that a second try may work, and makes the notice offer one.
         throw Object.assign(new Error(message), { again: Object(error).again });
       }
     });

@@ -4,22 +4,26 @@ import { useState } from "preact/hooks";
 import { getStatus, PropertyChip } from "../panels/verdicts.tsx";
 import { describeBranch } from "../player/branches.ts";
 import type { Location } from "../player/session.ts";
+import type { Property } from "../scene/types.ts";
 import { pluralize, splitCamelCase } from "../shared/text.ts";
 import { isPresent } from "../shared/values.ts";
 import { Button, Select } from "../ui/controls.tsx";
 import { useKeptFocus } from "../ui/hooks.ts";
 import { Icon, SignIcon } from "../ui/icons.tsx";
-import type { Props } from "./explore.tsx";
+import type { Address } from "../ui/mount.tsx";
+import type { ExplorerProps } from "./explorer.ts";
 
 const MAX_CHIPS = 3; // If more properties hold, they share a chip.
 
-export function Header({ explorer, address }: Props) {
+export function Header({ explorer, address }: ExplorerProps & { address?: Address }) {
   const ref = useKeptFocus();
   const { sessions, tasks } = explorer;
-  const [session, run] = [explorer.session.value, explorer.run.value];
+  const session = explorer.session.value;
+  const run = explorer.run.value;
   const seed = isPresent(run.seed) ? `, seed ${run.seed}` : "";
   // The author's description may be false of a fork.
-  const about = session.isRecorded && !session.location.value.branch && session.entry.about;
+  const isAuthorsRun = session.isRecorded && session.location.value.branch === 0;
+  const about = isAuthorsRun ? session.entry.about : undefined;
   return (
     <div ref={ref} class="cl-box-head">
       <div class="cl-head">
@@ -64,15 +68,19 @@ export function Header({ explorer, address }: Props) {
   );
 }
 
-function BranchPicker({ explorer }: Props) {
+/** A menu of every branch of every seed. */
+function BranchPicker({ explorer }: ExplorerProps) {
   const session = explorer.session.value;
-  const [seeds, current] = [session.seeds.value, session.location.value];
+  const seeds = session.seeds.value;
+  const current = session.location.value;
   const locations = seeds.flatMap((runs, seed) => runs.map((_, branch) => ({ seed, branch })));
   function describe({ seed, branch }: Location) {
     const runs = seeds[seed];
-    const name = isPresent(runs[0].seed) ? `Seed ${runs[0].seed}` : `Run ${seed + 1}`;
+    const [original] = runs;
+    const name = isPresent(original.seed) ? `Seed ${original.seed}` : `Run ${seed + 1}`;
     if (runs.length < 2) return name;
-    return (seeds.length > 1 ? `${name}. ` : "") + describeBranch(runs[branch], branch);
+    const description = describeBranch(runs[branch], branch);
+    return seeds.length > 1 ? `${name}. ${description}` : description;
   }
   return (
     <Select
@@ -88,30 +96,22 @@ function BranchPicker({ explorer }: Props) {
   );
 }
 
-export function Properties({ explorer }: Props) {
+/** A chip for each property, with its status at the current step. */
+export function Properties({ explorer }: ExplorerProps) {
   const ref = useKeptFocus();
   const [isExpanded, setExpanded] = useState(false);
-  const [run, k] = [explorer.run.value, explorer.k.value];
+  const run = explorer.run.value;
+  const k = explorer.k.value;
   const statuses = run.properties.map((property) => getStatus(property, k, run));
   const holding = statuses.filter((status) => status.startsWith("holds"));
   const isFolded = !isExpanded && holding.length > MAX_CHIPS;
   return (
     <div ref={ref} class="cl-props" role="group" aria-label="Properties">
       {run.properties.map((property, i) => {
-        const { name, sign, violated, why } = property;
-        if (isFolded && holding.includes(statuses[i])) return null;
-        if (statuses[i] !== "violated")
-          return <PropertyChip property={property} status={statuses[i]} />;
-        return (
-          <button
-            class="cl-chip violated"
-            title={`${why ? `${why}. ` : ""}Go to step ${violated}`}
-            onClick={() => explorer.player.goTo(violated!)}
-          >
-            <SignIcon sign={sign} />
-            <b>{splitCamelCase(name)}</b> <span>violated at step {violated}</span>
-          </button>
-        );
+        const status = statuses[i];
+        if (isFolded && holding.includes(status)) return null;
+        if (status === "violated") return <ViolationChip explorer={explorer} property={property} />;
+        return <PropertyChip property={property} status={status} />;
       })}
       {isFolded && (
         <button class="cl-chip" title="Show all properties" onClick={() => setExpanded(true)}>
@@ -121,5 +121,21 @@ export function Properties({ explorer }: Props) {
         </button>
       )}
     </div>
+  );
+}
+
+/** The chip of a violated property, which leads to the step of the violation. */
+function ViolationChip({ explorer, property }: ExplorerProps & { property: Property }) {
+  const { name, sign, violated, why } = property;
+  const action = `Go to step ${violated}`;
+  return (
+    <button
+      class="cl-chip violated"
+      title={why ? `${why}. ${action}` : action}
+      onClick={() => explorer.player.goTo(violated!)}
+    >
+      <SignIcon sign={sign} />
+      <b>{splitCamelCase(name)}</b> <span>violated at step {violated}</span>
+    </button>
   );
 }

@@ -25,7 +25,10 @@ export function Stage({ payload, address, handle, onStep }: WidgetProps<StagePay
     }),
     [explorer],
   );
-  const [k, run] = [explorer.k.value, explorer.run.value];
-  useLayoutEffect(() => void onStep?.(k, run), [k, run]);
+  const k = explorer.k.value;
+  const run = explorer.run.value;
+  useLayoutEffect(() => {
+    onStep?.(k, run);
+  }, [k, run]);
   return <Explore explorer={explorer} address={address} />;
 }

@@ -10,51 +10,68 @@ import { getErrorMessage, isPresent } from "../shared/values.ts";
 import { Button } from "../ui/controls.tsx";
 import { useKeptFocus } from "../ui/hooks.ts";
 import { useServices } from "../ui/services.ts";
-import type { Props } from "./explore.tsx";
+import type { Explorer, ExplorerProps } from "./explorer.ts";
 
 /** Return the events that are enabled now, or null until Python lists those of an unrecorded run. */
-function useEnabledEvents(explorer: Props["explorer"]) {
+function useEnabledEvents(explorer: Explorer) {
   const { request } = useServices();
   const { player, tasks } = explorer;
-  const [run, k, isPlaying] = [explorer.run.value, explorer.target.value, player.playing.value];
-  const [fetched, setFetched] = useState<{ run: Run; k: number; next: Moves } | null>(null);
-  const next = run.next ?? (fetched?.run === run && fetched.k === k ? fetched.next : null);
+  const run = explorer.run.value;
+  const k = explorer.target.value;
+  const isPlaying = player.playing.value;
+  const [fetched, setFetched] = useState<{ run: Run; k: number; moves: Moves } | null>(null);
+  const fetchedMoves = fetched?.run === run && fetched.k === k ? fetched.moves : null;
+  const moves = run.next ?? fetchedMoves;
+
   useLayoutEffect(() => {
-    if (next || isPlaying || !request) return;
-    let isCurrent = true;
+    if (moves || isPlaying || !request) return;
+    let isCurrent = true; // until the reader moves on
     request({ type: "moves", run: run.run, at: k }).then(
-      ({ next, error }) => isCurrent && (next ? setFetched({ run, k, next }) : tasks.warn(error)),
-      (error) => isCurrent && tasks.warn(getErrorMessage(error)),
+      (reply) => {
+        if (!isCurrent) return;
+        if (reply.next) setFetched({ run, k, moves: reply.next });
+        else tasks.warn(reply.error);
+      },
+      (error) => {
+        if (isCurrent) tasks.warn(getErrorMessage(error));
+      },
     );
-    return () => void (isCurrent = false);
+    return () => {
+      isCurrent = false;
+    };
   }, [run, k, isPlaying]);
-  return next && getEnabledEvents(run, next, k);
+  return moves ? getEnabledEvents(run, moves, k) : null;
 }
 
-export function WhatIf({ explorer }: Props) {
+export function WhatIf({ explorer }: ExplorerProps) {
   const ref = useKeptFocus();
   const { request } = useServices();
   const { player, tasks } = explorer;
-  const [run, k] = [explorer.run.value, explorer.target.value];
+  const run = explorer.run.value;
+  const k = explorer.target.value;
   const { branches, location } = explorer.session.value;
   const events = useEnabledEvents(explorer);
+  const [original] = branches.value;
   // A scripted run can be simulated afresh if its system says what the nodes propose.
-  const canSimulate =
-    isPresent(branches.value[0].seed) || (!run.annotation && !!run.run.system?.proposals?.length);
-  const wait = player.playing.value ? "Pause to see the events." : "Listing the events…";
+  const hasProposals = !!run.run.system?.proposals?.length;
+  const canSimulate = isPresent(original.seed) || (hasProposals && !run.annotation);
 
+  function getPrompt() {
+    if (events) return "Choose what happens next.";
+    if (!request) return "This run is recorded.";
+    return player.playing.value ? "Pause to see the events." : "Listing the events…";
+  }
+  /** Say which branch already makes a move, if any does. */
   function nameBranch(move: Move) {
-    const other = findBranch(branches.value, location.value.branch, move, k);
-    const name = matchesMove(run.steps[k], move)
-      ? "this branch"
-      : other >= 0 && `branch ${other + 1}`;
-    return name && <span class="ef">{name}</span>;
+    if (matchesMove(run.steps[k], move)) return <span class="ef">this branch</span>;
+    const branch = findBranch(branches.value, location.value.branch, move, k);
+    return branch < 0 ? null : <span class="ef">{`branch ${branch + 1}`}</span>;
   }
 
   return (
     <div class="cl-what-if">
       <div ref={ref} class="cl-next" tabindex={-1}>
-        <p>{events ? "Choose what happens next." : request ? wait : "This run is recorded."}</p>
+        <p>{getPrompt()}</p>
         {events && (
           <MoveList
             run={run}

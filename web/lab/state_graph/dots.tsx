@@ -1,9 +1,17 @@
-/* Dots are zero-length strokes with round caps, so a few paths can draw thousands of them. */
+/*
+ * Draws the dots of a state graph.
+ *
+ * Dots are zero-length strokes with round caps, so a few paths can draw thousands of them. A dot is
+ * a stack of such discs, largest first: a ring is a disc with a smaller, paper-colored one on top.
+ * Each path's class names its color in state_graph.css.
+ */
 
+import { SHARED_SLOT } from "../scene/run.ts";
 import { round } from "../shared/values.ts";
 import type { Graph, Kind } from "./graph.ts";
 
 const SMALL_RADIUS = 4.5; // Smaller dots get thinner and simpler marks.
+const CORE_SHARE = 0.62; // of the radius, in a dot that has a rim
 
 /** A line [x1, y1, x2, y2], measured in radii from the center of a dot. */
 type Stroke = [number, number, number, number];
@@ -14,7 +22,7 @@ const CENTER: Stroke[] = [[0, 0, 0, 0]];
 const HATCHES: Stroke[][] = [
   [[0, -0.62, 0, 0.62], [-0.42, -0.4, -0.42, 0.4], [0.42, -0.4, 0.42, 0.4]],
   [[-0.62, 0, 0.62, 0], [-0.4, -0.42, 0.4, -0.42], [-0.4, 0.42, 0.4, 0.42]],
-  [...CENTER, ...[-0.4, 0.4].flatMap((x) => [-0.4, 0.4].map((y): Stroke => [x, y, x, y]))],
+  [...CENTER, [-0.4, -0.4, -0.4, -0.4], [-0.4, 0.4, -0.4, 0.4], [0.4, -0.4, 0.4, -0.4], [0.4, 0.4, 0.4, 0.4]],
   [[-0.45, 0.45, 0.45, -0.45]],
   [],
 ];
@@ -28,48 +36,76 @@ interface DotsProps {
   graph: Graph;
   /** Null draws pivots, from which one node's next step can settle either outcome. */
   kind: Kind | null;
-  centers: number[][];
-  r: number;
+  centers: [x: number, y: number][];
+  radius: number;
 }
 
 /** The dots for one kind of configuration. */
-export function Dots({ graph, kind, centers, r }: DotsProps) {
-  /** Draw the same strokes on every dot. By default, draw a disc whose diameter is `width`. */
-  function draw(name: string, width: number, strokes = CENTER, scale = r) {
-    const at = (x: number, dx: number) => round(x + dx * scale);
-    const d = centers.flatMap(([x, y]) =>
-      strokes.map(([x1, y1, x2, y2]) => `M${at(x, x1)} ${at(y, y1)}L${at(x, x2)} ${at(y, y2)}`),
-    );
-    return <path class={name} d={d.join("")} stroke-width={round(width)} />;
+export function Dots({ graph, kind, centers, radius }: DotsProps) {
+  const diameter = 2 * radius;
+  const isSmall = radius < SMALL_RADIUS;
+
+  /** Draw the same strokes on every dot. Their coordinates are in units of `scale`. */
+  function drawStrokes(color: string, width: number, strokes: Stroke[], scale = radius) {
+    const at = (center: number, offset: number) => round(center + offset * scale);
+    let path = "";
+    for (const [x, y] of centers) {
+      for (const [x1, y1, x2, y2] of strokes)
+        path += `M${at(x, x1)} ${at(y, y1)}L${at(x, x2)} ${at(y, y2)}`;
+    }
+    return <path class={color} d={path} stroke-width={round(width)} />;
   }
-  const isSmall = r < SMALL_RADIUS;
+  const drawDisc = (color: string, width: number) => drawStrokes(color, width, CENTER);
+
+  // A pivot is a bull's-eye.
   if (!kind)
-    return <g>{[draw("ink", 2 * r + 0.8), draw("paper", 2 * r - 2), draw("ink", 0.8 * r)]}</g>;
+    return (
+      <g>
+        {drawDisc("ink", diameter + 0.8)}
+        {drawDisc("paper", diameter - 2)}
+        {drawDisc("ink", 0.8 * radius)}
+      </g>
+    );
+
+  // A failure is a dark disc with its sign.
   const { sign, valency, decided } = kind;
   if (sign)
-    return <g>{[draw("ink", 2 * r + 2), draw("paper", isSmall ? 1.2 : 1.6, SIGNS[sign])]}</g>;
+    return (
+      <g>
+        {drawDisc("ink", diameter + 2)}
+        {drawStrokes("paper", isSmall ? 1.2 : 1.6, SIGNS[sign])}
+      </g>
+    );
 
-  const isUnivalent = valency?.length === 1;
-  const value = isUnivalent ? valency[0] : decided[0];
+  // An open outcome is a ring. If the valency is unknown, it is faint and has a speck in it.
+  const value = valency?.length === 1 ? valency[0] : decided[0];
   if (value === undefined)
     return (
       <g>
-        {draw(valency ? "dim" : "faint", 2 * r)}
-        {draw("paper", 2 * r - (isSmall ? 2.2 : 3))}
-        {!valency && draw("faint", 2.4)}
+        {drawDisc(valency ? "dim" : "faint", diameter)}
+        {drawDisc("paper", diameter - (isSmall ? 2.2 : 3))}
+        {!valency && drawDisc("faint", 2.4)}
       </g>
     );
-  const slot = graph.slots.get(value) ?? 4;
-  const core = decided.length ? round(r * 0.62) : r;
-  const rim = !valency ? "faint" : isUnivalent ? "line" : "ink";
-  const hatch = core < SMALL_RADIUS ? HATCHES[slot].slice(0, 1) : HATCHES[slot];
+
+  // Otherwise it has the value's color and pattern, inside a rim once some node has decided.
+  const slot = graph.slots.get(value) ?? SHARED_SLOT;
+  const hasRim = decided.length > 0;
+  const coreRadius = hasRim ? round(radius * CORE_SHARE) : radius;
+  const hatch = coreRadius < SMALL_RADIUS ? HATCHES[slot].slice(0, 1) : HATCHES[slot];
   return (
     <g data-slot={slot}>
-      {core < r && [draw(rim, 2 * r + 1.4), draw("paper", 2 * r - 1)]}
-      {draw("fill", 2 * core)}
-      {draw("bars", isSmall ? 1 : 1.3, hatch, core)}
+      {hasRim && drawDisc(getRimColor(kind), diameter + 1.4)}
+      {hasRim && drawDisc("paper", diameter - 1)}
+      {drawDisc("fill", 2 * coreRadius)}
+      {drawStrokes("bars", isSmall ? 1 : 1.3, hatch, coreRadius)}
     </g>
   );
+}
+
+function getRimColor({ valency }: Kind) {
+  if (!valency) return "faint";
+  return valency.length === 1 ? "line" : "ink";
 }
 
 /** Return the `kind` to draw a point with. */
@@ -79,6 +115,6 @@ export const getDotKind = (graph: Graph, point: number) =>
 /** A single dot, for use in text. */
 export const Sample = (props: Pick<DotsProps, "graph" | "kind">) => (
   <svg viewBox="0 0 18 18" width={18} height={18} aria-hidden>
-    <Dots {...props} centers={[[9, 9]]} r={6.5} />
+    <Dots {...props} centers={[[9, 9]]} radius={6.5} />
   </svg>
 );

@@ -14,59 +14,72 @@ interface DrawingProps {
 /** Split items into groups that have the same key. */
 function groupBy<Item>(items: Item[], getKey: (item: Item) => string) {
   const groups: Record<string, Item[]> = {};
-  for (const item of items) (groups[getKey(item)] ??= []).push(item);
+  for (const item of items) {
+    const key = getKey(item);
+    groups[key] ??= [];
+    groups[key].push(item);
+  }
   return groups;
 }
 
 /** Draw points, with one group of paths for all those that look the same. */
 function Points({ graph, layout: { x, y, radius }, points }: DrawingProps & { points: number[] }) {
-  const groups = groupBy(points, (i) => `${graph.kind[i]} ${graph.pivots.has(i)} ${radius(i)}`);
+  const groups = groupBy(
+    points,
+    (point) => `${graph.kind[point]} ${graph.pivots.has(point)} ${radius(point)}`,
+  );
   return Object.values(groups).map((group) => (
     <Dots
       graph={graph}
       kind={getDotKind(graph, group[0])}
       centers={group.map((point) => [x[point], y[point]])}
-      r={radius(group[0])}
+      radius={radius(group[0])}
     />
   ));
 }
 
+/** Draw the edges that leave some points, with one path for all those that look the same. */
+function Edges({ graph, layout, points }: DrawingProps & { points: number[] }) {
+  const edges = [];
+  for (const from of points) {
+    for (const { to } of graph.edges[from]) {
+      if (!layout.isVisible(to)) continue;
+      // An edge has the color of its target, and stands out if it settles the outcome.
+      const { valency, sign } = graph.kindOf(to);
+      const slot = !sign && valency?.length === 1 ? graph.slots.get(valency[0]) : "none";
+      const settles = graph.isBivalent(from) && !graph.isBivalent(to);
+      edges.push({ slot, settles, path: layout.curve(from, to) });
+    }
+  }
+  const groups = groupBy(edges, ({ slot, settles }) => `${slot} ${settles}`);
+  const keys = Object.keys(groups).sort();
+  return keys.map((key) => {
+    const [{ slot, settles }] = groups[key];
+    const paths = groups[key].map(({ path }) => path);
+    return (
+      <path class={classes("edges", settles && "settles")} data-slot={slot} d={paths.join("")} />
+    );
+  });
+}
+
+/** The part of the plot that changes only with its layout. */
 export function Drawing({ graph, layout }: DrawingProps) {
-  const { x, y, radius, curve, isVisible } = layout;
+  const { x, y, radius, isVisible } = layout;
   const points = [...graph.kind.keys()].filter(isVisible);
-  const edges = points.flatMap((from) =>
-    graph.edges[from]
-      .filter(({ to }) => isVisible(to))
-      .map(({ to }) => {
-        const { valency, sign } = graph.kindOf(to);
-        const slot = !sign && valency?.length === 1 ? graph.slots.get(valency[0]) : "none";
-        const settles = graph.isBivalent(from) && !graph.isBivalent(to);
-        return { slot, settles, d: curve(from, to) };
-      }),
-  );
-  const bundles = groupBy(edges, ({ slot, settles }) => `${slot} ${settles}`);
   return (
     <g>
-      {layout.labels.map((y, k) => (
-        <text class="layer num" x={22} y={y + 4}>
-          {k}
+      {layout.labels.map((labelY, depth) => (
+        <text class="layer num" x={22} y={labelY + 4}>
+          {depth}
         </text>
       ))}
-      {Object.keys(bundles)
-        .sort()
-        .map((key) => (
-          <path
-            class={classes("edges", bundles[key][0].settles && "settles")}
-            data-slot={bundles[key][0].slot}
-            d={bundles[key].map(({ d }) => d).join("")}
-          />
-        ))}
+      <Edges graph={graph} layout={layout} points={points} />
       <g class="dots">
         <Points graph={graph} layout={layout} points={points} />
       </g>
-      {graph.count?.map((n, i) => (
-        <text class="count" x={x[i] + radius(i) + 6} y={y[i] + 4}>
-          {formatNumber(n)}
+      {graph.count?.map((count, point) => (
+        <text class="count" x={x[point] + radius(point) + 6} y={y[point] + 4}>
+          {formatNumber(count)}
         </text>
       ))}
     </g>
@@ -76,29 +89,32 @@ export function Drawing({ graph, layout }: DrawingProps) {
 /** The way to the selected point or along the open run, and the events that can follow the target. */
 export function Highlights({ model, layout }: ModelProps & { layout: Layout }) {
   const { x, y, radius, curve, isVisible } = layout;
-  const [graph, selected, target] = [model.graph, model.selected.value, model.target.value];
+  const { graph } = model;
+  const selected = model.selected.value;
+  const target = model.target.value;
   const replay = model.isFollowing.value ? model.replay.value : undefined;
-  const trail = replay?.trail ?? graph.pathTo(selected).map(graph.pointOf);
-  const current = (replay && model.reached.value) ?? selected;
-  const join = (a: number, b: number) =>
-    a !== b && isVisible(a) && isVisible(b) ? curve(a, b) : "";
-  const outgoing = graph.edges[target].map(({ to }) => to);
+  const trail = replay ? replay.trail : graph.pathTo(selected).map(graph.pointOf);
+  const current = replay ? (model.reached.value ?? selected) : selected;
+  const successors = graph.edges[target].map(({ to }) => to);
   const ringed = [...new Set([target, selected, current])].filter(isVisible);
+  const onTop = [...new Set([...ringed, ...successors])].filter(isVisible);
+
+  function connect(from: number, to: number) {
+    return from !== to && isVisible(from) && isVisible(to) ? curve(from, to) : "";
+  }
+  const trailEdges = trail.slice(1).map((point, i) => connect(trail[i], point));
+  const outgoingEdges = successors.map((point) => connect(target, point));
   return (
     <g>
-      <path class="trail" d={trail.map((b, i) => join(trail[i - 1] ?? b, b)).join("")} />
-      <path class="outgoing" d={outgoing.map((b) => join(target, b)).join("")} />
-      <Points
-        graph={graph}
-        layout={layout}
-        points={[...new Set([...ringed, ...outgoing])].filter(isVisible)}
-      />
-      {ringed.map((i) => (
+      <path class="trail" d={trailEdges.join("")} />
+      <path class="outgoing" d={outgoingEdges.join("")} />
+      <Points graph={graph} layout={layout} points={onTop} />
+      {ringed.map((point) => (
         <circle
-          class={i === current ? "here" : "there"}
-          cx={x[i]}
-          cy={y[i]}
-          r={radius(i) + 4.5}
+          class={point === current ? "here" : "there"}
+          cx={x[point]}
+          cy={y[point]}
+          r={radius(point) + 4.5}
           fill="none"
         />
       ))}

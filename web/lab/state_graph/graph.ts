@@ -1,4 +1,11 @@
-/* Decodes a state graph payload into points, edges, depths and descriptions. */
+/*
+ * Decodes a state graph's payload into points, edges, depths and descriptions.
+ *
+ * A point is a drawn dot. It stands for one configuration or, in a very large graph, for a group of
+ * them. A vertex is a configuration in a tree of shortest runs. The first vertices correspond to
+ * the points, and any others only complete their paths. A point is bivalent if more than one value
+ * can still be decided from it.
+ */
 
 import type { RunJson, Scene } from "../scene/types.ts";
 import { joinWords, pluralize } from "../shared/text.ts";
@@ -16,23 +23,23 @@ export interface Kind {
   count: number;
 }
 
-/** A run, and the nodes of the search tree that it visits. */
+/** A run, and the vertices that it visits. */
 export interface Recording {
   passes: number[];
   scene: Scene;
 }
 
-/** Described in viz/scene/README.md. */
+/** viz/scene/types.py describes each key. */
 export interface GraphPayload {
   title: string;
   caption: string;
   names: string[];
-  values: [string, number][];
+  values: [value: string, slot: number][];
   kinds: Kind[];
   layers: number[];
   kind: number[];
   count: number[] | null;
-  two_way: [number, string][];
+  two_way: [point: number, caption: string][];
   states: string[];
   nodes: number[][];
   labels: string[];
@@ -48,55 +55,70 @@ export type Graph = ReturnType<typeof createGraph>;
 
 export const formatNumber = (n: number) => n.toLocaleString("en-US");
 
-const toPairs = (row: number[]) => row.flatMap((first, i) => (i % 2 ? [] : [[first, row[i + 1]]]));
+/** Split a flat list of numbers into consecutive pairs. */
+function toPairs(numbers: number[]) {
+  const pairs: [number, number][] = [];
+  for (let i = 0; i < numbers.length; i += 2) pairs.push([numbers[i], numbers[i + 1]]);
+  return pairs;
+}
 
 export function createGraph(payload: GraphPayload) {
   const size = payload.kind.length;
-  const tree = toPairs(payload.tree);
-  const slots = new Map(payload.values);
-  const edges = payload.edges.map((row, from) =>
-    toPairs(row).map(([offset, text]) => ({ to: from + offset, label: payload.labels[text] })),
+  const tree = toPairs(payload.tree).map(([parent, row]) => ({ parent, event: payload.rows[row] }));
+  const edges = payload.edges.map((pairs, from) =>
+    toPairs(pairs).map(([offset, label]) => ({ to: from + offset, label: payload.labels[label] })),
   );
   const kindOf = (point: number) => payload.kinds[payload.kind[point]];
   const isBivalent = (point: number) => (kindOf(point).valency?.length ?? 0) > 1;
-  const core = new Set(
-    edges.flatMap((row, point) => (isBivalent(point) ? [point, ...row.map(({ to }) => to)] : [])),
-  );
+  const core = new Set<number>();
+  for (const [point, outgoing] of edges.entries()) {
+    if (!isBivalent(point)) continue;
+    core.add(point);
+    for (const { to } of outgoing) core.add(to);
+  }
   return {
     ...payload,
+    /** The number of points. */
     size,
-    slots,
+    /** The color of each value. */
+    slots: new Map(payload.values),
+    /** The edges that leave each point. */
     edges,
     kindOf,
     isBivalent,
-    depth: payload.layers.flatMap((n, k) => Array<number>(n).fill(k)),
+    /** The layer of each point. */
+    depth: payload.layers.flatMap((pointCount, layer) => Array<number>(pointCount).fill(layer)),
     /** The captions of the points from which one node's next step can settle either outcome. */
     pivots: new Map(payload.two_way),
     /** The bivalent points and their immediate successors. */
     core,
     isCollapsible: !payload.count && core.size > 0 && size > COLLAPSE_THRESHOLD,
-    /** Return the point that stands for a node of the search tree. */
-    pointOf: (node: number) => (node < size ? node : payload.inside[node - size]),
-    /** Return the event that leads to a node of the search tree. */
-    eventOf: (node: number) => payload.rows[tree[node][1]],
-    /** Return the nodes of the search tree from its root to a point. */
+    /** Return the point that stands for a vertex. */
+    pointOf: (vertex: number) => (vertex < size ? vertex : payload.inside[vertex - size]),
+    /** Return the event that leads to a vertex. */
+    eventOf: (vertex: number) => tree[vertex].event,
+    /** Return the vertices from the root of the tree to a point. */
     pathTo(point: number) {
       const path = [];
-      for (let node = point; node >= 0; node = tree[node][0]) path.unshift(node);
+      for (let vertex = point; vertex >= 0; vertex = tree[vertex].parent) path.unshift(vertex);
       return path;
     },
   };
 }
 
+/** Say what can still happen from a point. */
 export const describeOutlook = (graph: Graph, point: number) =>
   [graph.kindOf(point).caption, graph.pivots.get(point)].filter(isPresent).join(" ");
 
+/** Say when a point occurs, and what each node looks like there. */
 export function describePoint({ names, nodes, states, depth, count }: Graph, point: number) {
   const when = depth[point] ? `After ${pluralize(depth[point], "event")}` : "At the start";
   const size = count?.[point] ?? 1;
   const group = size > 1 ? `${pluralize(size, "configuration")}. For example: ` : "";
-  const parts = [...new Set(nodes[point])].map(
-    (state) => `${joinWords(names.filter((_, i) => nodes[point][i] === state))} ${states[state]}`,
-  );
+  const nodeStates = nodes[point];
+  const parts = [...new Set(nodeStates)].map((state) => {
+    const namesInState = names.filter((_, node) => nodeStates[node] === state);
+    return `${joinWords(namesInState)} ${states[state]}`;
+  });
   return `${when}: ${group}${parts.join("; ")}.`;
 }

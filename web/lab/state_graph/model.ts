@@ -1,7 +1,7 @@
 /* A state graph's state: the selected point, and the run that leads to a point. */
 
 import { computed, signal } from "@preact/signals";
-import { createFigurePayload, type FigurePayload } from "../figure/payload.ts";
+import { createFigurePayload, type FigurePayload, getFirstScene } from "../figure/payload.ts";
 import type { Run } from "../scene/run.ts";
 import type { Scene } from "../scene/types.ts";
 import { pluralize } from "../shared/text.ts";
@@ -15,6 +15,7 @@ export type ModelProps = { model: GraphModel };
 export class GraphModel {
   readonly graph: Graph;
   readonly tasks: Tasks;
+  /** Whether only the graph's core is drawn. */
   readonly isCollapsed = signal(false);
   readonly selected = signal(0);
   readonly hovered = signal<number | null>(null);
@@ -22,6 +23,7 @@ export class GraphModel {
   readonly target = computed(() => this.hovered.value ?? this.selected.value);
   /** The open run, and the points that it visits. */
   readonly replay = signal<{ point: number; trail: number[]; payload: FigurePayload }>();
+  /** Whether the open run is the one that leads to the selected point. */
   readonly isFollowing = computed(() => this.replay.value?.point === this.selected.value);
   /** The point that the open run is at. */
   readonly reached = signal<number>();
@@ -44,34 +46,40 @@ export class GraphModel {
   /** Show the run to the selected point, and then call `onShown`. Python replays unrecorded runs. */
   open(onShown?: () => void) {
     const { graph } = this;
-    const point = (this.#wanted = this.selected.value);
-    const show = ({ scene, passes }: Recording) => {
-      if (this.#wanted !== point) return;
-      const title = `${graph.title}: after ${pluralize(graph.depth[point], "event")}`;
-      const options = {
-        open: { step: passes.indexOf(point) },
-        height: FIGURE_HEIGHT,
-      };
-      const payload = createFigurePayload("state", { ...scene, title }, options);
-      this.replay.value = { point, trail: passes.map(graph.pointOf), payload };
+    const point = this.selected.value;
+    this.#wanted = point;
+    const recorded = this.#recordings.find(({ passes }) => passes.includes(point));
+    if (recorded) {
+      this.#show(recorded, point);
       onShown?.();
-    };
-    const recording = this.#recordings.find(({ passes }) => passes.includes(point));
-    if (recording) return show(recording);
+      return;
+    }
     this.tasks.run(`${point}`, "replay this run", async (ask) => {
       const passes = graph.pathTo(point);
       const events = passes.slice(1).map(graph.eventOf);
       const { scene } = await ask<{ scene: Scene }>({ type: "state", run: graph.run, events });
-      this.#recordings.push({ scene, passes });
-      show({ scene, passes });
+      const recording = { scene, passes };
+      this.#recordings.push(recording);
+      if (this.#wanted !== point) return;
+      this.#show(recording, point);
+      onShown?.();
     });
   }
+  #show({ scene, passes }: Recording, point: number) {
+    const { graph } = this;
+    const title = `${graph.title}: after ${pluralize(graph.depth[point], "event")}`;
+    const options = { open: { step: passes.indexOf(point) }, height: FIGURE_HEIGHT };
+    const payload = createFigurePayload("state", { ...scene, title }, options);
+    this.replay.value = { point, trail: passes.map(graph.pointOf), payload };
+  }
   close() {
-    this.#wanted = this.replay.value = undefined;
+    this.#wanted = undefined;
+    this.replay.value = undefined;
   }
   /** Follow the open run to step k, unless the reader has forked it. */
   onStep = (k: number, run: Run) => {
     const { trail, payload } = this.replay.value!;
-    this.reached.value = run.steps === payload.entries[0].seeds[0][0].steps ? trail[k] : undefined;
+    const isOriginal = run.steps === getFirstScene(payload).steps;
+    this.reached.value = isOriginal ? trail[k] : undefined;
   };
 }

@@ -7,19 +7,27 @@ import type { ModelProps } from "./model.ts";
 
 export const Legend = ({ graph }: { graph: Graph }) => (
   <ul class="legend" aria-label="What the dots mean">
-    {(graph.pivots.size ? [...graph.kinds, null] : graph.kinds).map((kind) => (
+    {graph.kinds.map((kind) => (
       <li>
         <Sample graph={graph} kind={kind} />
-        {kind?.label ?? "one step from either outcome"}
-        <b class="num">{formatNumber(kind?.count ?? graph.pivots.size)}</b>
+        {kind.label}
+        <b class="num">{formatNumber(kind.count)}</b>
       </li>
     ))}
+    {graph.pivots.size > 0 && (
+      <li>
+        <Sample graph={graph} kind={null} />
+        one step from either outcome
+        <b class="num">{formatNumber(graph.pivots.size)}</b>
+      </li>
+    )}
   </ul>
 );
 
 /** Describe the target, and list the events that can follow the selected point. */
 export function Readout({ model }: ModelProps) {
-  const [graph, target] = [model.graph, model.target.value];
+  const { graph } = model;
+  const target = model.target.value;
   const element = useKeptFocus();
   const outgoing = graph.edges[model.selected.value];
   return (

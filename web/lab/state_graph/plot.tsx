@@ -4,7 +4,7 @@ import { useMemo, useRef } from "preact/hooks";
 import { SUPPRESS_SHORTCUTS, useSize } from "../ui/hooks.ts";
 import { Drawing, Highlights } from "./drawing.tsx";
 import type { Graph } from "./graph.ts";
-import { computeLayout } from "./layout.ts";
+import { computeLayout, type Layout } from "./layout.ts";
 import type { ModelProps } from "./model.ts";
 
 const HIT_RADIUS = 26; // pixels
@@ -17,7 +17,7 @@ export function Plot({ model, onClick }: ModelProps & { onClick(point: number): 
   const { ref: element, width } = useSize();
   const svg = useRef<SVGSVGElement>(null);
   const layout = useMemo(
-    () => width > 0 && computeLayout(graph, width, isCollapsed),
+    () => (width > 0 ? computeLayout(graph, width, isCollapsed) : null),
     [width, isCollapsed],
   );
   const drawing = useMemo(() => layout && <Drawing graph={graph} layout={layout} />, [layout]);
@@ -27,16 +27,16 @@ export function Plot({ model, onClick }: ModelProps & { onClick(point: number): 
     if (!layout) return null;
     const box = svg.current!.getBoundingClientRect();
     const scale = box.width / width; // The page may be zoomed.
-    const [x, y] = [(clientX - box.left) / scale, (clientY - box.top) / scale];
-    const distances = layout.x.map((_, i) => Math.hypot(layout.x[i] - x, layout.y[i] - y));
-    const nearest = distances.indexOf(Math.min(...distances.filter((d) => d < HIT_RADIUS)));
-    return nearest < 0 ? null : nearest;
+    return findNearestPoint(layout, (clientX - box.left) / scale, (clientY - box.top) / scale);
   }
   function handleClick(event: MouseEvent) {
     const point = findNearest(event);
     if (point !== null) onClick(point);
   }
-  function onKeyDown(event: KeyboardEvent) {
+  function handlePointerMove(event: PointerEvent) {
+    hovered.value = event.pointerType === "mouse" ? findNearest(event) : null;
+  }
+  function handleKey(event: KeyboardEvent) {
     if (event.ctrlKey || event.metaKey || event.altKey) return;
     const neighbors = findNeighbors(graph, selected.value);
     if (event.key === "Enter" || event.key === " ") model.open();
@@ -54,10 +54,8 @@ export function Plot({ model, onClick }: ModelProps & { onClick(point: number): 
       aria-label={`State graph. ${graph.caption} ${HELP}`}
       {...SUPPRESS_SHORTCUTS}
       onClick={handleClick}
-      onKeyDown={onKeyDown}
-      onPointerMove={(event) =>
-        (hovered.value = event.pointerType === "mouse" ? findNearest(event) : null)
-      }
+      onKeyDown={handleKey}
+      onPointerMove={handlePointerMove}
       onPointerLeave={() => (hovered.value = null)}
     >
       {layout && (
@@ -68,6 +66,19 @@ export function Plot({ model, onClick }: ModelProps & { onClick(point: number): 
       )}
     </div>
   );
+}
+
+function findNearestPoint(layout: Layout, x: number, y: number) {
+  let nearest: number | null = null;
+  let nearestDistance = HIT_RADIUS;
+  for (const point of layout.x.keys()) {
+    const distance = Math.hypot(layout.x[point] - x, layout.y[point] - y); // NaN if it is hidden
+    if (distance < nearestDistance) {
+      nearest = point;
+      nearestDistance = distance;
+    }
+  }
+  return nearest;
 }
 
 /** Return the point that each key moves to, if there is one. */

@@ -1,6 +1,9 @@
 /*
  * Interactive state graph. Each dot is a configuration, colored by valency. Clicking one shows a
  * run that reaches it.
+ *
+ * graph.ts decodes the payload and defines its terms, model.ts has the selection, and plot.tsx
+ * combines the layout, the drawing and the pointer.
  */
 
 import { useMemo, useRef } from "preact/hooks";
@@ -29,7 +32,8 @@ export function StateGraph({ payload }: WidgetProps<GraphPayload>) {
   const tasks = useTasks();
   const model = useMemo(() => new GraphModel(createGraph(payload), tasks), [payload, tasks]);
   const { graph, isCollapsed } = model;
-  const [selected, shown] = [model.selected.value, model.replay.value];
+  const selected = model.selected.value;
+  const replay = model.replay.value;
   const total = graph.kinds.reduce((sum, { count }) => sum + count, 0);
   const box = useRef<HTMLElement>(null);
   const afterRender = useAfterRender();
@@ -39,14 +43,17 @@ export function StateGraph({ payload }: WidgetProps<GraphPayload>) {
     if (box.current!.offsetWidth >= SIDE_BY_SIDE_WIDTH) model.open();
   }
   function toggleRun() {
-    if (shown) model.close();
-    else model.open(() => afterRender(() => box.current!.scrollIntoView({ block: "nearest" })));
+    if (replay) model.close();
+    else model.open(() => afterRender(scrollIntoView));
+  }
+  function scrollIntoView() {
+    box.current!.scrollIntoView({ block: "nearest" });
   }
 
   return (
     <section
       ref={box}
-      class={classes("cl-map", shown && "replaying")}
+      class={classes("cl-map", replay && "replaying")}
       aria-label={`State graph: ${graph.title}`}
     >
       <header class="cl-head">
@@ -56,20 +63,20 @@ export function StateGraph({ payload }: WidgetProps<GraphPayload>) {
       <Legend graph={graph} />
       <div class="panes">
         <Plot model={model} onClick={onClick} />
-        {shown && (
+        {replay && (
           <div class="scene cl-stage">
-            <Figure payload={shown.payload} onStep={model.onStep} />
+            <Figure payload={replay.payload} onStep={model.onStep} />
           </div>
         )}
       </div>
       <Readout model={model} />
       <footer class="cl-tools">
         <button
-          class={shown ? "close-run" : "go cl-accented"}
+          class={replay ? "close-run" : "go cl-accented"}
           aria-busy={tasks.isPending(`${selected}`)}
           onClick={toggleRun}
         >
-          {shown ? "Close the run" : [<Icon name="play" />, "Show how to get here"]}
+          {replay ? "Close the run" : [<Icon name="play" />, "Show how to get here"]}
         </button>
         {graph.isCollapsible && (
           <button class="all" onClick={() => (isCollapsed.value = !isCollapsed.value)}>
