@@ -8,8 +8,8 @@ test("a link is blocked during any of its outages, and listed once", () => {
     [2, 4, [[0, 1]]],
     [5, null, [[1, 0]]],
   ];
-  const run = { run: { outages }, T: [0, 2, 4, 9] };
-  const steps = [...run.T.keys()];
+  const run = { run: { outages }, simulatedTimes: [0, 2, 4, 9] };
+  const steps = [...run.simulatedTimes.keys()];
   assert.deepEqual(
     steps.map((k) => findCuts(run, k)),
     [[], [[0, 1]], [], [[1, 0]]],

@@ -90,10 +90,15 @@ test("slot maps known, unknown and absent values", () => {
 });
 
 test("display times and steps convert both ways", () => {
-  for (let k = 0; k <= run.N; k++) {
-    assert.equal(run.stepAt(run.U[k]), k);
+  for (let k = 0; k <= run.stepCount; k++) {
+    assert.equal(run.stepAt(run.displayTimes[k]), k);
     if (k)
-      assert.ok(Math.abs(run.toDisplayTime(run.T[k]) - run.U[run.T.lastIndexOf(run.T[k])]) < 1e-9);
+      assert.ok(
+        Math.abs(
+          run.toDisplayTime(run.simulatedTimes[k]) -
+            run.displayTimes[run.simulatedTimes.lastIndexOf(run.simulatedTimes[k])],
+        ) < 1e-9,
+      );
   }
 });
 

@@ -4,23 +4,33 @@ import * as timeline from "../lab/scene/timeline.ts";
 
 const { bisect, createSpanIndex } = timeline;
 const stepsAt = (...times) => times.map((t) => ({ t }));
-const gaps = (U) => U.slice(1).map((u, k) => u - U[k]);
+const gaps = (displayTimes) => displayTimes.slice(1).map((u, k) => u - displayTimes[k]);
 
 test("buildTimeline spreads out simultaneous steps and shortens idle periods", () => {
-  const { T, U } = timeline.buildTimeline(stepsAt(0, 0, 0, 1, 50, 51));
-  assert.deepEqual(T, [0, 0, 0, 0, 1, 50, 51]);
-  assert.equal(U[0], -timeline.LEAD);
-  for (const gap of gaps(U)) assert.ok(gap > 0 && gap <= timeline.MAX_GAP + 1e-9, `${gap}`);
-  assert.ok(Math.abs(U[5] - U[4] - timeline.MAX_GAP) < 1e-9, "49 units of waiting");
-  assert.ok(Math.abs(U[6] - U[5] - 1) < 1e-9, "spacing after an idle period is preserved");
+  const { simulatedTimes, displayTimes } = timeline.buildTimeline(stepsAt(0, 0, 0, 1, 50, 51));
+  assert.deepEqual(simulatedTimes, [0, 0, 0, 0, 1, 50, 51]);
+  assert.equal(displayTimes[0], -timeline.LEAD);
+  for (const gap of gaps(displayTimes))
+    assert.ok(gap > 0 && gap <= timeline.MAX_GAP + 1e-9, `${gap}`);
+  assert.ok(
+    Math.abs(displayTimes[5] - displayTimes[4] - timeline.MAX_GAP) < 1e-9,
+    "49 units of waiting",
+  );
+  assert.ok(
+    Math.abs(displayTimes[6] - displayTimes[5] - 1) < 1e-9,
+    "spacing after an idle period is preserved",
+  );
 });
 
 test("buildTimeline handles runs of zero duration", () => {
   assert.deepEqual(
-    gaps(timeline.buildTimeline(stepsAt(0, 0)).U).map((gap) => gap > 0.29),
+    gaps(timeline.buildTimeline(stepsAt(0, 0)).displayTimes).map((gap) => gap > 0.29),
     [true, true],
   );
-  assert.deepEqual(timeline.buildTimeline([]), { T: [0], U: [-timeline.LEAD] });
+  assert.deepEqual(timeline.buildTimeline([]), {
+    simulatedTimes: [0],
+    displayTimes: [-timeline.LEAD],
+  });
 });
 
 test("bisect finds the last element <= x", () => {

@@ -26,7 +26,10 @@ export function Board({ game }: { game: GameModel }) {
   const run = game.run.value;
   const { status } = game.position.value;
   const firstStep = game.path[0].status.at; // The opening proposals aren't played.
-  const timing = useMemo(() => planTiming(run, listSteps(run.N, firstStep)), [run, firstStep]);
+  const timing = useMemo(
+    () => planTiming(run, listSteps(run.stepCount, firstStep)),
+    [run, firstStep],
+  );
   const position = clamp(player.position.value - firstStep, 0, timing.stops.length - 1);
   const listMoves = ({ node, msg }: Target) =>
     status.moves.filter(

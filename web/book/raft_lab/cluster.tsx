@@ -24,7 +24,7 @@ export function Cluster({ live }: Props) {
   const { ref, width } = useSize();
   // The message is kept because the next excerpt numbers them differently.
   const [menu, setMenu] = useState<{ target: Target; message?: Message } | null>(null);
-  const { n, messages } = live.run.value;
+  const { nodeCount, messages } = live.run.value;
   const { node = 0 } = menu?.target ?? {};
 
   function act(action: Action) {
@@ -53,7 +53,7 @@ export function Cluster({ live }: Props) {
         ))}
       </p>
       <Notice tasks={live.tasks} />
-      {menu && node < n && (
+      {menu && node < nodeCount && (
         <Popup
           label={menu.message ? "Message" : "Server"}
           anchor={() => findGlyph(ref.current, menu.target)}

@@ -10,13 +10,13 @@ const ALL = -1;
 export function Code({ live }: { live: LiveRun }) {
   const [run, k] = [live.run.value, live.k.value];
   const [chosen, choose] = useState(ALL);
-  const node = chosen < run.n ? chosen : ALL;
+  const node = chosen < run.nodeCount ? chosen : ALL;
   const steps = run.steps.flatMap((step, i) =>
     step.lines && (node === ALL || step.node === node) ? [i + 1] : [],
   );
   // A run that has stopped shows its last step, whichever server took it.
   const shown = live.stop.value ? k : (steps.findLast((step) => step <= k) ?? 0);
-  const previous = steps.findLast((step) => run.T[step] < run.T[shown]);
+  const previous = steps.findLast((step) => run.simulatedTimes[step] < run.simulatedTimes[shown]);
   const next = steps.find((step) => step > k);
   // No step leads to a loop that never ends, or to an error at the start.
   const row = run.code?.findIndex(([number]) => number && number === live.stop.value?.line) ?? -1;
@@ -24,7 +24,7 @@ export function Code({ live }: { live: LiveRun }) {
   const marked = { ...run, steps: [{ ...run.steps[0], lines: [[row] as [number]], line: row }] };
   const getProps = (step?: number) => ({
     disabled: !step,
-    onClick: () => live.seek(run.T[step!]),
+    onClick: () => live.seek(run.simulatedTimes[step!]),
   });
   return (
     <div class="cl-own-code">

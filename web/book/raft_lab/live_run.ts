@@ -82,11 +82,11 @@ export class LiveRun {
   readonly run = computed(() => {
     const { scene } = this.excerpt.value;
     const times = [0, ...scene.steps.map(({ t }) => t)];
-    return indexScene(scene, { T: times, U: times });
+    return indexScene(scene, { simulatedTimes: times, displayTimes: times });
   });
   /** Everything happens at its simulated time, and nothing stops. */
   readonly timing = computed((): Timing => ({
-    U: this.run.value.U,
+    displayTimes: this.run.value.displayTimes,
     stops: [],
     longestTimeout: this.excerpt.value.timeout,
   }));

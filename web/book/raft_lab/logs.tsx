@@ -16,13 +16,13 @@ const read = (state: NodeState, name: string) => chipsText(getField(state, name)
 
 /** A row for each candidate of the latest term, with as many places as it takes to win. */
 export function Tally({ live }: { live: LiveRun }) {
-  const { names, states, n, slot } = live.run.value;
+  const { names, states, nodeCount, slot } = live.run.value;
   const servers = states[live.k.value];
   const term = Math.max(...servers.map((state) => Number(read(state, "current_term"))));
   const votes = servers.map(
     (state) => (read(state, "current_term") === `${term}` && state.candidates) || [],
   );
-  const majority = Math.floor(n / 2) + 1;
+  const majority = Math.floor(nodeCount / 2) + 1;
   function renderRow(candidate: string) {
     const voters = names.filter((_, i) => votes[i].includes(candidate));
     const places = Array.from({ length: Math.max(majority, voters.length) }, (_, i) => voters[i]);

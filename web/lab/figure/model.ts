@@ -107,7 +107,7 @@ export class FigureModel {
   #showStep(side: number, step: number) {
     const { session, timing } = this.panes[side];
     const run = session.run.value;
-    const k = clamp(step, 0, run.N);
+    const k = clamp(step, 0, run.stepCount);
     const isMoment = timing.value.stops.some((stop) => stop.k === k);
     this.#activate(side, toPosition(timing.value, k));
     this.#inspected.value = isMoment ? null : { run, k, position: this.player.position.value };

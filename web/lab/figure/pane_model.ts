@@ -77,7 +77,7 @@ export function createPaneModel(options: PaneOptions): PaneModel {
 /** Return a run's own key moments. A fork starts with the first step that is its own. */
 function chooseMomentsAfterFork(run: Run) {
   const lastSharedStep = run.fork?.step ?? -1;
-  return chooseMoments(run).filter(({ k }) => k > lastSharedStep || k === run.N);
+  return chooseMoments(run).filter(({ k }) => k > lastSharedStep || k === run.stepCount);
 }
 
 /** Give each moment that has no caption the short caption of its step. */

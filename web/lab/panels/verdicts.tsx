@@ -7,13 +7,13 @@ import { classes, isPresent } from "../shared/values.ts";
 import { Icon, SignIcon, Swatch } from "../ui/icons.tsx";
 
 /** Return what is known about a property after step k, in the words of its chip. */
-export function getStatus({ violated, eventual, met }: Property, k: number, { N }: Run) {
+export function getStatus({ violated, eventual, met }: Property, k: number, { stepCount }: Run) {
   if (isPresent(violated) && k >= violated) return "violated";
   if (eventual) {
     const isMet = isPresent(met) && k >= met;
     return isMet ? "holds" : "still open";
   }
-  return k === N ? "holds" : "holds so far";
+  return k === stepCount ? "holds" : "holds so far";
 }
 
 export function PropertyChip({ property, status }: { property: Property; status: string }) {

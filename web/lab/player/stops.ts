@@ -44,8 +44,8 @@ export function chooseMoments(run: Run): KeyMoment[] {
   if (run.fork) {
     const { step } = run.fork;
     // The next moment's caption may mention those steps, so it gets a plain one too.
-    const next = [...captions.keys()].find((k) => step < k && k < run.N) ?? step;
-    for (const k of [step, Math.min(step + 1, run.N), next]) captions.set(k, stories[k]);
+    const next = [...captions.keys()].find((k) => step < k && k < run.stepCount) ?? step;
+    for (const k of [step, Math.min(step + 1, run.stepCount), next]) captions.set(k, stories[k]);
   }
   return [...captions].sort(([a], [b]) => a - b).map(([k, text]) => ({ k, text }));
 }
@@ -74,10 +74,10 @@ const getTimeAfter = (stepTimes: number[], k: number, delay: number) =>
   stepTimes[k] + Math.min(delay, 0.8 * (stepTimes[k + 1] - stepTimes[k]));
 
 /** Return a stop for each step. Those at key moments are the timing's own. */
-export function listStepStops({ U, stops }: Timing): Stop[] {
+export function listStepStops({ displayTimes, stops }: Timing): Stop[] {
   const moments = new Map(stops.map((stop) => [stop.k, stop]));
-  return U.map(
-    (_, k) => moments.get(k) ?? { k, u: getTimeAfter(U, k, MAX_STEP_DELAY), seconds: 0 },
+  return displayTimes.map(
+    (_, k) => moments.get(k) ?? { k, u: getTimeAfter(displayTimes, k, MAX_STEP_DELAY), seconds: 0 },
   );
 }
 
@@ -104,11 +104,11 @@ export function getTime(stops: Pick<Stop, "u">[], position: number) {
 }
 
 /** Return the position of `everyMoment` that is nearest to step k. */
-export function toPosition({ U, stops }: Timing, k: number) {
+export function toPosition({ displayTimes, stops }: Timing, k: number) {
   const next = stops.findIndex((stop) => stop.k >= k);
   if (next < 0) return stops.length - 1;
   if (next === 0 || stops[next].k === k) return next;
-  const remaining = (stops[next].u - U[k]) / (stops[next].u - stops[next - 1].u);
+  const remaining = (stops[next].u - displayTimes[k]) / (stops[next].u - stops[next - 1].u);
   return next - remaining;
 }
 
@@ -118,9 +118,9 @@ export function toPosition({ U, stops }: Timing, k: number) {
  */
 export function placeOnDiagram(run: Run, timing: Timing): Timing {
   function placeStop({ k, ...stop }: Stop): Stop {
-    if (k === run.N) return { ...stop, k, u: run.uEnd };
+    if (k === run.stepCount) return { ...stop, k, u: run.displayEnd };
     const delay = run.steps[k - 1]?.kind === "deliver" ? 0.25 : 0.5;
-    return { ...stop, k, u: getTimeAfter(run.U, k, delay) };
+    return { ...stop, k, u: getTimeAfter(run.displayTimes, k, delay) };
   }
-  return { ...timing, U: run.U, stops: timing.stops.map(placeStop) };
+  return { ...timing, displayTimes: run.displayTimes, stops: timing.stops.map(placeStop) };
 }

@@ -23,7 +23,7 @@ function toMove(kind: string, [id, _first, _last, text]: MoveRow): Move {
 
 /** Return the events enabled after k steps. */
 export function getEnabledEvents(run: Run, next: Moves, k: number): EnabledEvent[] {
-  const isEnabled = ([_id, first, last]: MoveRow) => first <= k && k <= (last ?? run.N);
+  const isEnabled = ([_id, first, last]: MoveRow) => first <= k && k <= (last ?? run.stepCount);
   const isPending = (message: Message) => isInFlight(message, k);
   const fromRows = (kind: string, group?: string) =>
     (next[kind] ?? []).filter(isEnabled).map((row) => ({ move: toMove(kind, row), group }));

@@ -59,13 +59,13 @@ function findMissingLinks(json: RunJson | undefined) {
 /** Return the links that are missing or blocked after k steps. */
 export const findCuts = (run: Run, k: number) => [
   ...findMissingLinks(run.run),
-  ...findBlockedLinks(run.run, run.T[k]),
+  ...findBlockedLinks(run.run, run.simulatedTimes[k]),
 ];
 
 /** Return whether a message's link is blocked after k steps. */
 export function isBlocked(run: Run, { from, to }: Message, k: number) {
   const outages = indexOutages(run.run).get(toKey(from, to));
-  return outages !== undefined && isDuring(run.T[k], outages);
+  return outages !== undefined && isDuring(run.simulatedTimes[k], outages);
 }
 
 /** If a message is lost on a blocked link, return a step at which the link is blocked. */

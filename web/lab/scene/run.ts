@@ -22,11 +22,11 @@ export const SHARED_SLOT = 4;
 
 /** A scene, indexed for drawing. It is never modified. */
 export interface Run extends Omit<Scene, "messages" | "valency">, StepTimes {
-  N: number;
-  n: number;
+  stepCount: number;
+  nodeCount: number;
   /** The display times at which the run's axis starts and ends. */
-  uStart: number;
-  uEnd: number;
+  displayStart: number;
+  displayEnd: number;
   hasTimeouts: boolean;
   hasCrashes: boolean;
   /** The state of each node after k steps, by k and then by node. */
@@ -48,9 +48,9 @@ export interface Run extends Omit<Scene, "messages" | "valency">, StepTimes {
 }
 
 export function indexScene(scene: Scene, times: StepTimes = buildTimeline(scene.steps)): Run {
-  const { T, U } = times;
+  const { simulatedTimes, displayTimes } = times;
   const { steps } = scene;
-  const N = steps.length;
+  const stepCount = steps.length;
   const slots = new Map(scene.values);
   const violations = scene.properties.filter(isViolation).sort((a, b) => a.violated - b.violated);
   const messages = listMessages(scene, slot);
@@ -60,18 +60,18 @@ export function indexScene(scene: Scene, times: StepTimes = buildTimeline(scene.
     return slots.get(value) ?? SHARED_SLOT;
   }
   function toDisplayTime(simulatedTime: number) {
-    const k = bisect(T, simulatedTime);
-    const gapToNext = k < N ? U[k + 1] - U[k] : Infinity;
-    return U[k] + clamp(simulatedTime - T[k], 0, gapToNext);
+    const k = bisect(simulatedTimes, simulatedTime);
+    const gapToNext = k < stepCount ? displayTimes[k + 1] - displayTimes[k] : Infinity;
+    return displayTimes[k] + clamp(simulatedTime - simulatedTimes[k], 0, gapToNext);
   }
   return {
     ...scene,
-    N,
-    n: scene.names.length,
-    T,
-    U,
-    uStart: U[0],
-    uEnd: U[N] + TAIL,
+    stepCount,
+    nodeCount: scene.names.length,
+    simulatedTimes,
+    displayTimes,
+    displayStart: displayTimes[0],
+    displayEnd: displayTimes[stepCount] + TAIL,
     hasTimeouts: steps.some(({ kind }) => kind === "timeout"),
     hasCrashes: steps.some(({ kind }) => kind === "crash"),
     states: listStates(scene),
@@ -79,10 +79,10 @@ export function indexScene(scene: Scene, times: StepTimes = buildTimeline(scene.
     messages,
     violations,
     conflicts: violations.filter(({ between }) => between.length),
-    stepAt: (u) => bisect(U, u + EPSILON),
+    stepAt: (u) => bisect(displayTimes, u + EPSILON),
     toDisplayTime,
     slot,
-    visibleMessages: createSpanIndex(messages, N),
+    visibleMessages: createSpanIndex(messages, stepCount),
   };
 }
 

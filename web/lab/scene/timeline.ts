@@ -22,8 +22,8 @@ const BLOCK_SIZE = 32; // steps
 
 /** The times of each step. Index 0 is the start of the run. */
 export interface StepTimes {
-  T: number[];
-  U: number[];
+  simulatedTimes: number[];
+  displayTimes: number[];
 }
 
 const listSimulatedTimes = (steps: { t: number }[]) => [0, ...steps.map(({ t }) => t)];
@@ -31,22 +31,22 @@ const listSimulatedTimes = (steps: { t: number }[]) => [0, ...steps.map(({ t }) 
 export function buildTimeline(steps: { t: number }[]): StepTimes {
   const meanGap = steps.length ? steps.at(-1)!.t / steps.length : 0;
   const minGap = meanGap > 0 ? Math.min(MIN_GAP, 0.6 * meanGap) : UNTIMED_GAP;
-  const U = [-LEAD];
+  const displayTimes = [-LEAD];
   let skipped = 0; // the simulated time that has been cut out of long waits
   for (const { t } of steps) {
-    const last = U.at(-1)!;
+    const last = displayTimes.at(-1)!;
     const next = Math.max(t - skipped, last + minGap);
     if (next - last > MAX_GAP) skipped += next - last - MAX_GAP;
-    U.push(Math.min(next, last + MAX_GAP));
+    displayTimes.push(Math.min(next, last + MAX_GAP));
   }
-  return { T: listSimulatedTimes(steps), U };
+  return { simulatedTimes: listSimulatedTimes(steps), displayTimes };
 }
 
 /** Return display times that equal the simulated ones, so that durations can be compared by eye. */
 export function buildLinearTimeline(steps: { t: number }[]): StepTimes {
-  const U = [-LEAD];
-  for (const { t } of steps) U.push(Math.max(t, U.at(-1)! + INSTANT));
-  return { T: listSimulatedTimes(steps), U };
+  const displayTimes = [-LEAD];
+  for (const { t } of steps) displayTimes.push(Math.max(t, displayTimes.at(-1)! + INSTANT));
+  return { simulatedTimes: listSimulatedTimes(steps), displayTimes };
 }
 
 /** Return the index of the last element <= x in a sorted list, or 0 if there is none. */

@@ -25,7 +25,7 @@ const TICK = { min: 0.03, max: 0.15, total: 10 };
 
 export interface Timing {
   /** The time of each step. Index 0 is the start of the run. */
-  U: number[];
+  displayTimes: number[];
   /** A live run has none. */
   stops: Stop[];
   /** The simulated time that a timer's whole ring stands for. */
@@ -39,12 +39,13 @@ export function hasClock(run: Run, timer: Timer): timer is [string, number, numb
 }
 
 /** Return the number of steps that have happened at time u. */
-export const getStep = (timing: Pick<Timing, "U">, u: number) => bisect(timing.U, u + EPSILON);
+export const getStep = (timing: Pick<Timing, "displayTimes">, u: number) =>
+  bisect(timing.displayTimes, u + EPSILON);
 
 /** Time a run that stops at these moments. Steps after the last one never happen. */
 export function planTiming(run: Run, [opening, ...moments]: KeyMoment[]): Timing {
   const timing: Timing = {
-    U: Array<number>(opening.k + 1).fill(0),
+    displayTimes: Array<number>(opening.k + 1).fill(0),
     stops: [{ ...opening, u: 0, seconds: 0 }],
     longestTimeout: findLongestTimeout(run),
   };
@@ -73,20 +74,22 @@ function addLeg(run: Run, timing: Timing, moment: KeyMoment) {
     const isNoticed = !message || named.includes(message.id);
 
     // The step happens as soon as all of these times have passed.
-    const timerShare = longestTimeout ? Math.min((run.T[k] - run.T[k - 1]) / longestTimeout, 1) : 0;
+    const timerShare = longestTimeout
+      ? Math.min((run.simulatedTimes[k] - run.simulatedTimes[k - 1]) / longestTimeout, 1)
+      : 0;
     const limits = [time + Math.max(tick, RUN_DOWN * timerShare)];
     if (isNoticed) limits.push(lastNoticed[node] + BEAT);
     if (kind === "timeout") limits.push(lastArmed[node] + RUN_DOWN);
     // A crash must not hide behind the event before it.
     if (kind === "crash" || kind === "restart") limits.push(time + BEAT);
     if (message && message.from !== message.to) {
-      const departure = Math.max(start, timing.U[message.sent]);
+      const departure = Math.max(start, timing.displayTimes[message.sent]);
       if (isNoticed || !isNarrated) limits.push(departure + FLIGHT.named);
       else if (kind === "deliver") limits.push(departure + FLIGHT.other);
     }
 
     time = Math.max(...limits);
-    timing.U[k] = time;
+    timing.displayTimes[k] = time;
     if (isNoticed) lastNoticed[node] = time;
     if (kind === "timeout" || !run.states[k - 1][node].timers) lastArmed[node] = time;
   }

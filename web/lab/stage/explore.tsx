@@ -105,7 +105,8 @@ function Narration({ explorer }: ExplorerProps) {
   // The caption of each step, followed by those of the key moments, which also need room.
   const captions = useMemo(() => {
     const byStep = listCaptions(run);
-    if (run.steps.at(-1)?.by === "reader") byStep[run.N] += " To go on, open the What if tab.";
+    if (run.steps.at(-1)?.by === "reader")
+      byStep[run.stepCount] += " To go on, open the What if tab.";
     return [...byStep, ...stops.map(({ text }) => text!)];
   }, [run]);
   const moment = playing.value ? stops.find(({ k }) => k >= upcoming.value) : undefined;
@@ -120,7 +121,7 @@ function Details({ explorer }: ExplorerProps) {
   const k = explorer.k.value;
   const panels = {
     Code: run.code && <SourcePane run={run} k={k} />,
-    Events: run.N > 0 && (
+    Events: run.stepCount > 0 && (
       <EventList
         run={run}
         k={explorer.target.value}
@@ -147,7 +148,7 @@ function Canvas({ explorer, display, isFitted }: CanvasProps) {
   const { player, selected, hovered } = explorer;
   const run = explorer.run.value;
   const hasTimeAxis = display.view === "spacetime"; // Its axis is the run's own time.
-  const diagramTimes = useMemo(() => run.U.map((u) => ({ u })), [run]);
+  const diagramTimes = useMemo(() => run.displayTimes.map((u) => ({ u })), [run]);
   const room = Math.min(width / NATURAL_SIZE.width, height / NATURAL_SIZE.height);
   const frame = {
     u: getTime(hasTimeAxis ? diagramTimes : explorer.steps.value, player.position.value),

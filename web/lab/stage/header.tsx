@@ -40,7 +40,7 @@ export function Header({ explorer, address }: ExplorerProps & { address?: Addres
           />
         )}
         <span class="cl-meta">
-          {run.protocol}, {pluralize(run.n, "node")}, {run.network} network{seed}
+          {run.protocol}, {pluralize(run.nodeCount, "node")}, {run.network} network{seed}
         </span>
         <div class="cl-tools">
           {session.seeds.value.flat().length > 1 && <BranchPicker explorer={explorer} />}

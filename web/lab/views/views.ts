@@ -21,7 +21,8 @@ const BOARDS = { cards: createCards, ring: createRing, logs: createLogs, cluster
 function chooseBoard(run: Run) {
   if (run.logs) return "logs";
   const countsVotes = "vote" in run.nodes[0];
-  if (run.n > MAX_CARDS || (countsVotes && run.n > MAX_VOTERS_AS_CARDS)) return "ring";
+  if (run.nodeCount > MAX_CARDS || (countsVotes && run.nodeCount > MAX_VOTERS_AS_CARDS))
+    return "ring";
   return "cards";
 }
 

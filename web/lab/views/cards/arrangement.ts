@@ -37,10 +37,10 @@ const right = (row: number): Place => ({ across: 1, row });
 
 /** Return the place of each node. */
 function listPlaces(run: Run, isWide: boolean): Place[] {
-  if (run.n === 1) return [center(0)];
-  if (run.n === 2) return [left(0), right(isWide ? 0 : 1)];
-  if (run.n === 3) return [left(0), right(0), center(1)];
-  if (run.n === 4) return [left(0), right(0), left(1), right(1)];
+  if (run.nodeCount === 1) return [center(0)];
+  if (run.nodeCount === 2) return [left(0), right(isWide ? 0 : 1)];
+  if (run.nodeCount === 3) return [left(0), right(0), center(1)];
+  if (run.nodeCount === 4) return [left(0), right(0), left(1), right(1)];
   const hasClients = run.clients?.length === 2; // They go next to the first two servers.
   if (!isWide && hasClients) return [left(1), right(1), right(2), left(0), right(0)];
   if (!isWide) return [left(0), right(0), left(1), left(2), right(2)];
@@ -99,7 +99,7 @@ function measureCards(context: Context, places: Place[], innerWidth: number) {
   }
 
   function countColumns(row: number) {
-    if (run.n === 5) return isWide ? 3 : 2;
+    if (run.nodeCount === 5) return isWide ? 3 : 2;
     return places.filter((place) => place.row === row).length;
   }
   return places.map(({ row }, node) => {
@@ -114,7 +114,7 @@ function measureCards(context: Context, places: Place[], innerWidth: number) {
 
 /** Return the least and the ideal gap between rows. Less will do if messages have other room. */
 function getGapLimits(run: Run, isWide: boolean, rowCount: number) {
-  if (isWide && run.n === 3) return { least: 48, ideal: 110 }; // The bottom corners are free.
+  if (isWide && run.nodeCount === 3) return { least: 48, ideal: 110 }; // The bottom corners are free.
   if (rowCount > 2) return { least: 72, ideal: 90 }; // The sides are free.
   return { least: 76, ideal: 140 };
 }

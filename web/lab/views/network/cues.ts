@@ -78,16 +78,16 @@ function isTimerRelevant({ run, isDetailed }: Context, { state }: NodeState) {
 
 /** Return the simulated time at time u. It stands still around a stop. */
 function getSimulatedTime(run: Run, timing: Timing, leg: Leg, k: number, u: number) {
-  if (k >= leg.to.k) return run.T[k];
-  const elapsed = ramp(u, Math.max(timing.U[k], leg.from.u), timing.U[k + 1]);
-  return mix(run.T[k], run.T[k + 1], elapsed);
+  if (k >= leg.to.k) return run.simulatedTimes[k];
+  const elapsed = ramp(u, Math.max(timing.displayTimes[k], leg.from.u), timing.displayTimes[k + 1]);
+  return mix(run.simulatedTimes[k], run.simulatedTimes[k + 1], elapsed);
 }
 
 /** Return the seconds that each node has left, if its timer fires soon and before the next stop. */
 function findCountdowns(run: Run, timing: Timing, leg: Leg, k: number, u: number) {
   const countdowns = new Map<number, number>();
   for (let later = k + 1; later <= leg.to.k; later++) {
-    const seconds = timing.U[later] - u;
+    const seconds = timing.displayTimes[later] - u;
     if (seconds >= RUN_DOWN - 1e-6) break;
     const { kind, node } = run.steps[later - 1];
     if (kind === "timeout" && !countdowns.has(node)) countdowns.set(node, seconds);
@@ -105,7 +105,7 @@ export function drawRipples(
 ) {
   const ripples = [];
   for (let recent = k; recent > leg.from.k; recent--) {
-    const start = timing.U[recent];
+    const start = timing.displayTimes[recent];
     if (u - start >= SETTLE || !isMotionAllowed()) break;
     const elapsed = ramp(u, start, Math.min(start + SETTLE, leg.to.u));
     if (elapsed === 1 || !makesVisibleChange(run, board, leg, recent)) continue;

@@ -52,7 +52,7 @@ export class Planner {
       // A live run is one endless leg.
       return {
         from: { k: 0, u: -Infinity, seconds: 0 },
-        to: { k: run.N, u: Infinity, seconds: 0 },
+        to: { k: run.stepCount, u: Infinity, seconds: 0 },
         fromPoses: new Map(),
         toPoses: new Map(),
       };

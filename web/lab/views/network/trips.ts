@@ -46,8 +46,8 @@ export function planTrip(
   lastSeen?: number,
 ): Trip {
   const isWaiting = message.end === null || message.end > leg.to.k;
-  const startTime = Math.max(timing.U[message.sent], leg.from.u);
-  const endTime = isWaiting ? startTime + SETTLE : timing.U[message.end!];
+  const startTime = Math.max(timing.displayTimes[message.sent], leg.from.u);
+  const endTime = isWaiting ? startTime + SETTLE : timing.displayTimes[message.end!];
 
   // A message that no stop has shown leaves now, but it must not come out of a crashed node.
   const sender = run.states[leg.from.k][message.from];

@@ -47,7 +47,7 @@ export function layOutLabels(context: Context, isWide: boolean) {
   const width = Math.min(widest, isWide ? LABEL_WIDTH.wide : LABEL_WIDTH.narrow);
 
   let lineCount = Math.max(...fields.map((names) => names.length));
-  if (run.n <= MAX_NODES.withStatus) {
+  if (run.nodeCount <= MAX_NODES.withStatus) {
     const hasStatus = states.flat().some(({ status }) => !IDLE_STATUSES.includes(status));
     const hasTags = timing.stops.some(({ focus }) => focus?.tags?.length);
     if (hasStatus) lineCount++;
@@ -61,7 +61,7 @@ function chooseFields({ run, fields }: Context, states: NodeState[]) {
   // A node's color already says what it has voted for or decided.
   const hasColor = states.some(({ value }) => value !== null);
   return run.shown.map((shown, node) => {
-    if (run.n > MAX_NODES.withFields) return [];
+    if (run.nodeCount > MAX_NODES.withFields) return [];
     const defaults = hasColor ? [] : shown.slice(0, MAX_DEFAULT_FIELDS);
     return (fields?.[node] ?? defaults).filter((name) => getField(run.nodes[node], name).length);
   });

@@ -42,15 +42,15 @@ interface Ring {
 export function createRing(context: Context, { getTint, heights = HEIGHTS }: Options = {}): Board {
   const { run, width, maxHeight } = context;
   const isWide = width >= WIDE_WIDTH;
-  const radius = chooseRadius(run.n, isWide);
+  const radius = chooseRadius(run.nodeCount, isWide);
   const { fields, size: labelSize } = layOutLabels(context, isWide);
-  const ring = { nodeCount: run.n, radius, labelSize, isWide };
+  const ring = { nodeCount: run.nodeCount, radius, labelSize, isWide };
 
   const zoom = isWide ? WIDE_ZOOM : 1;
   const tally = layOutTally({ ...context, width: width / zoom });
   const labelRowHeight = zoom * measureLabelRow(context);
   const footerHeight = zoom * tally.height + labelRowHeight + 8;
-  const isCrowded = !isWide && run.n >= 6 && fields.flat().length > 0;
+  const isCrowded = !isWide && run.nodeCount >= 6 && fields.flat().length > 0;
   const minHeight = isCrowded ? measureCrowdedRing(ring) : heights.min;
   const height = Math.ceil(clamp(maxHeight, minHeight + footerHeight, heights.max + footerHeight));
 
@@ -58,7 +58,7 @@ export function createRing(context: Context, { getTint, heights = HEIGHTS }: Opt
   const nodes = boxes.map((box, node) =>
     createNode(context, node, { box, label: labels[node], fields: fields[node], getTint }),
   );
-  const center = { x: width / 2, y: boxes.reduce((sum, { y }) => sum + y, 0) / run.n };
+  const center = { x: width / 2, y: boxes.reduce((sum, { y }) => sum + y, 0) / run.nodeCount };
   const tallyBox = {
     x: width / 2,
     y: height - labelRowHeight - (zoom * tally.height) / 2 - 6,

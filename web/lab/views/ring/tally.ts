@@ -35,7 +35,7 @@ export function layOutTally({ run, ruler, width: maxWidth }: Context) {
     .slice(0, MAX_ROWS);
   const labels = values.map((value) => ruler.truncate(value, 64, 13, 650));
   const indent = Math.max(0, ...labels.map((label) => ruler.width(label, 13, 650))) + 8;
-  const majority = Math.floor(run.n / 2) + 1;
+  const majority = Math.floor(run.nodeCount / 2) + 1;
   const maxPlaces = Math.max(majority, ...values.map((value) => votes.get(value)!.size));
   const rowWidth = indent + PITCH * maxPlaces + COLUMN_GAP;
 

@@ -15,7 +15,7 @@ const BRACKET = { top: 38, bottom: 43, baseline: 33, lineHeight: 15 };
 export const listMajorities = (run: Run, { toX, toY }: Layout) =>
   (run.majorities ?? []).map(({ step, nodes, value }) =>
     createMark(step, () => {
-      const x = toX(run.U[step]);
+      const x = toX(run.displayTimes[step]);
       const ys = nodes.map(toY);
       return svg(
         "g.majority",
@@ -29,15 +29,15 @@ export const listMajorities = (run: Run, { toX, toY }: Layout) =>
 /** List a line at each step at which nodes come into conflict. */
 export const listConflicts = (run: Run, { toX, toY }: Layout) =>
   run.conflicts.map(({ violated: k, between }): Item => {
-    const line = `M${toX(run.U[k])} ${toY(0) - 18}V${toY(Math.max(...between)) - 12}`;
+    const line = `M${toX(run.displayTimes[k])} ${toY(0) - 18}V${toY(Math.max(...between)) - 12}`;
     return { first: k, last: k, layer: "timers", draw: () => path("violation-line", line) };
   });
 
 /** List a labeled line at each decisive step of a counterexample. */
 export const listDecisiveSteps = (run: Run, { toX, toY }: Layout) =>
   (run.annotation?.marks ?? []).map(([k, label], row): Item => {
-    const x = toX(run.U[k]);
-    const bottom = toY(run.n - 1) + 28 + ANNOTATION_HEIGHT * row;
+    const x = toX(run.displayTimes[k]);
+    const bottom = toY(run.nodeCount - 1) + 28 + ANNOTATION_HEIGHT * row;
     const draw = () =>
       svg(
         "g.since",
@@ -55,8 +55,8 @@ export function listPhases({ run, ruler }: Context, { toX, axis }: Layout) {
   const phases = cycle ? [[...cycle, "repeats forever"] as const] : (run.phases ?? []);
   return phases.map(([first, last, label], index): Item => {
     function draw() {
-      const left = toX(run.U[first]) + 1.5;
-      const right = toX(run.U[last]) - 1.5;
+      const left = toX(run.displayTimes[first]) + 1.5;
+      const right = toX(run.displayTimes[last]) - 1.5;
       const isTooWide = ruler.width(label, 13, 600) > right - left - 6;
       const lines = isTooWide ? label.replace(" ", "\n").split("\n") : [label];
       const getY = (row: number) => baseline - lineHeight * (lines.length - 1 - row);

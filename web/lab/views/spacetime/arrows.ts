@@ -25,13 +25,13 @@ interface Segment {
 
 /** Return the display time at which a message's arrow would reach its receiver. */
 export function getArrival(run: Run, { sent, end }: Message) {
-  if (end !== null) return run.U[end];
-  return Math.min(run.U[sent] + UNDELIVERED_DURATION, run.uEnd);
+  if (end !== null) return run.displayTimes[end];
+  return Math.min(run.displayTimes[sent] + UNDELIVERED_DURATION, run.displayEnd);
 }
 
 /** Return the ends of a message's arrow. */
 export function traceArrow(run: Run, { toX, toY }: Layout, message: Message): Segment {
-  const start = { x: toX(run.U[message.sent]), y: toY(message.from) };
+  const start = { x: toX(run.displayTimes[message.sent]), y: toY(message.from) };
   const target = { x: toX(getArrival(run, message)), y: toY(message.to) };
   const reach = getReach(getOutcome(run, message), getDistance(start, target) || 1);
   const { x, y } = mixPoints(start, target, reach);

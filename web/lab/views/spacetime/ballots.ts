@@ -44,7 +44,7 @@ function findBallots(run: Run, node: number) {
     }
     if (!name) continue;
     if (!current) {
-      current = { name, first: k, last: run.N + 1 };
+      current = { name, first: k, last: run.stepCount + 1 };
       ballots.push(current);
     }
     const value = readField(state, "proposal");
@@ -69,9 +69,9 @@ export function listBallots({ run, ruler }: Context, { toX, toY }: Layout, node:
   const y = toY(node);
   let freeFrom = 0; // the x from which there is room for a name
   for (const { first, last, name, proposal } of findBallots(run, node)) {
-    const start = toX(run.U[first]);
-    const end = toX(run.U[last] ?? run.uEnd) - BAR_GAP;
-    const hasFailed = last <= run.N && run.states[last][node].state !== "decided";
+    const start = toX(run.displayTimes[first]);
+    const end = toX(run.displayTimes[last] ?? run.displayEnd) - BAR_GAP;
+    const hasFailed = last <= run.stepCount && run.states[last][node].state !== "decided";
     const draw = () =>
       svg(
         "g.ballot",
@@ -79,14 +79,14 @@ export function listBallots({ run, ruler }: Context, { toX, toY }: Layout, node:
         proposal &&
           g(
             attrs({ "data-slot": run.slot(proposal.value) }),
-            drawBar(toX(run.U[proposal.step]), end, y),
+            drawBar(toX(run.displayTimes[proposal.step]), end, y),
           ),
         hasFailed && drawCross(end - BAR_HEIGHT / 2, y),
       );
     items.push({ first, last: first, layer: "arrows", draw });
 
     const nameEnd = start + ruler.width(name, FONT_SIZE, 400) + BAR_GAP;
-    if (start < freeFrom || nameEnd > toX(run.uEnd)) continue;
+    if (start < freeFrom || nameEnd > toX(run.displayEnd)) continue;
     freeFrom = nameEnd;
     const drawName = () =>
       svg("text.ballot-name", attrs({ x: start, y: y - BAR_HEIGHT + 1 }), name);

@@ -32,8 +32,9 @@ export function listItems(context: Context, layout: Layout): Item[] {
     lines.push(...listLifelines(run, layout, node));
     if (isDetailed) lines.push(...listTimers(run, layout, node)); // Otherwise timeouts are labeled.
   }
-  const visibleShare = layout.span / (run.uEnd - run.uStart);
-  const isDense = visibleShare * (lines.length + run.messages.length + run.N) > MAX_DETAILED_ITEMS;
+  const visibleShare = layout.span / (run.displayEnd - run.displayStart);
+  const isDense =
+    visibleShare * (lines.length + run.messages.length + run.stepCount) > MAX_DETAILED_ITEMS;
   const majorities = isDetailed ? [] : listMajorities(run, layout);
   return [
     ...listPhases(context, layout),
@@ -51,8 +52,13 @@ function listBallotItems(context: Context, layout: Layout) {
   const { run } = context;
   const items = listMajorities(run, layout).slice(0, 1);
   for (const node of run.names.keys()) {
-    const guide = `M0 ${layout.toY(node)}H${layout.toX(run.uEnd)}`;
-    items.push({ first: 0, last: run.N, layer: "lifelines", draw: () => path("guide", guide) });
+    const guide = `M0 ${layout.toY(node)}H${layout.toX(run.displayEnd)}`;
+    items.push({
+      first: 0,
+      last: run.stepCount,
+      layer: "lifelines",
+      draw: () => path("guide", guide),
+    });
     items.push(...listBallots(context, layout, node));
   }
   return [...items, ...listMarks(run, layout, ({ mark }) => MAJOR_MARKS.includes(mark))];
@@ -62,22 +68,23 @@ function listBallotItems(context: Context, layout: Layout) {
 const listLifelines = (run: Run, { toX, toY }: Layout, node: number) =>
   lifelineSpans(run, node).map(({ first, last, state: { state, value } }): Item => {
     function draw() {
-      const left = toX(run.U[first]) + (state === "crashed" ? 12 : 0); // past the crash's cross
-      const right = toX(run.U[last] ?? run.uEnd);
+      const left = toX(run.displayTimes[first]) + (state === "crashed" ? 12 : 0); // past the crash's cross
+      const right = toX(run.displayTimes[last] ?? run.displayEnd);
       const line = (dy: number) => `M${left} ${toY(node) + dy}H${right}`;
       const lines = state === "decided" ? line(-2.75) + line(2.75) : line(0);
       return path(`lifeline.${state}`, lines, { "data-slot": run.slot(value) });
     }
-    return { first, last: Math.min(last, run.N), layer: "lifelines", draw };
+    return { first, last: Math.min(last, run.stepCount), layer: "lifelines", draw };
   });
 
 /** List a bracket over a node's lifeline for each time that it sets a timer. */
 const listTimers = (run: Run, { toX, toY }: Layout, node: number) =>
   timerSpans(run, node).map(({ first, last, due, hasEnded, level }): Item => {
     function draw() {
-      const deadline = due === null ? run.uEnd : Math.min(run.toDisplayTime(due), run.uEnd);
-      const left = toX(run.U[first]);
-      const right = toX(hasEnded ? run.U[last] : deadline);
+      const deadline =
+        due === null ? run.displayEnd : Math.min(run.toDisplayTime(due), run.displayEnd);
+      const left = toX(run.displayTimes[first]);
+      const right = toX(hasEnded ? run.displayTimes[last] : deadline);
       const y = toY(node) - 9 - 2.5 * (level % TIMER_LEVELS);
       const className = due === null ? "timerline.anytime" : "timerline";
       return path(className, `M${left} ${y + 4}V${y}H${right}V${y + 3}`);
@@ -88,7 +95,7 @@ const listTimers = (run: Run, { toX, toY }: Layout, node: number) =>
 function listArrows({ run, isDetailed }: Context, layout: Layout, draw: typeof drawShaft) {
   // Only a detailed diagram has the stubs of messages that are on their way when the run ends.
   const isShown = ({ fate, to }: Message) =>
-    isDetailed || fate || run.states[run.N][to].state === "crashed";
+    isDetailed || fate || run.states[run.stepCount][to].state === "crashed";
   return run.messages.filter(isShown).map((message): Item => ({
     first: message.sent,
     last: message.end ?? run.stepAt(getArrival(run, message)),
@@ -99,7 +106,7 @@ function listArrows({ run, isDetailed }: Context, layout: Layout, draw: typeof d
 
 function listMarks(run: Run, layout: Layout, isMarked: (step: Step) => boolean) {
   const marks: Item[] = [];
-  for (let k = 1; k <= run.N; k++)
+  for (let k = 1; k <= run.stepCount; k++)
     if (isMarked(run.steps[k - 1])) marks.push(createMark(k, () => drawMark(run, layout, k)));
   return marks;
 }
@@ -112,7 +119,7 @@ function drawMark(run: Run, { toX, toY }: Layout, k: number) {
   const shape = chooseShape(step, value);
   const attributes = {
     class: classes("mark", !shape && `dot ${step.kind}`),
-    transform: translate(toX(run.U[k]), toY(node)),
+    transform: translate(toX(run.displayTimes[k]), toY(node)),
   };
   if (!shape) return svg("circle", attrs({ ...attributes, r: 2.25 }));
   return g(

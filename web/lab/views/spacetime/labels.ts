@@ -76,8 +76,8 @@ export function drawChoice(viewport: Viewport) {
   const majority = run.majorities?.[0];
   if (!majority || majority.step > k) return [];
   const { el, width } = labelMajority(viewport, majority);
-  const x = clamp(layout.toX(run.U[majority.step]), left + width / 2, right - width / 2);
-  const y = layout.toY(run.n - 1) + EVENT_OFFSET + 2;
+  const x = clamp(layout.toX(run.displayTimes[majority.step]), left + width / 2, right - width / 2);
+  const y = layout.toY(run.nodeCount - 1) + EVENT_OFFSET + 2;
   return [g(attrs({ class: "note", transform: translate(x, y) }), el)];
 }
 
@@ -127,7 +127,7 @@ function labelEvent(viewport: Viewport, node: number): Label | undefined {
   const { run, layout, focus, left, right } = viewport;
   const tag = getTag(focus, node);
   for (let k = viewport.k; k > focus.since; k--) {
-    const x = layout.toX(run.U[k]);
+    const x = layout.toX(run.displayTimes[k]);
     if (x < left) return;
     const chips = tag ? [{ word: tag }] : describeStep(viewport, k, node);
     if (!chips.length) continue;
@@ -190,7 +190,7 @@ function labelMessage(viewport: Viewport, message: Message): Label {
 function labelMajority(viewport: Viewport, { step, nodes, text, value }: Majority): Label {
   const { run, layout, left, right } = viewport;
   const pill = drawPill(viewport, { label: text, content: [] }, right - left);
-  const x = layout.toX(run.U[step]);
+  const x = layout.toX(run.displayTimes[step]);
   const places = [
     { x, y: layout.toY(nodes.at(-1)!) + EVENT_OFFSET },
     { x, y: layout.toY(nodes[0]) - EVENT_OFFSET },

@@ -69,8 +69,8 @@ export function layOutDiagram(context: Context): Layout {
   const { top, rowHeight, axis, height } = layOutRows(context, lastNodeLines);
 
   const windowSteps = countWindowSteps(context);
-  const isWindowed = context.view !== "ballots" && run.N > MAX_SQUEEZE * windowSteps;
-  const span = isWindowed ? findMedianSpan(run, windowSteps) : run.uEnd - run.uStart;
+  const isWindowed = context.view !== "ballots" && run.stepCount > MAX_SQUEEZE * windowSteps;
+  const span = isWindowed ? findMedianSpan(run, windowSteps) : run.displayEnd - run.displayStart;
   const pixelsPerUnit = (right - left) / span;
   const warp = isWindowed ? (u: number) => u : equalizePhases(run);
   return {
@@ -86,8 +86,8 @@ export function layOutDiagram(context: Context): Layout {
     isWindowed,
     span,
     pixelsPerUnit,
-    getWindowStart: (u) => clamp(u - span / 2, run.uStart, run.uEnd - span),
-    toX: (u) => round((warp(u) - run.uStart) * pixelsPerUnit),
+    getWindowStart: (u) => clamp(u - span / 2, run.displayStart, run.displayEnd - span),
+    toX: (u) => round((warp(u) - run.displayStart) * pixelsPerUnit),
     toY: (node) => top + rowHeight * node,
   };
 }
@@ -120,7 +120,7 @@ function layOutMargin(context: Context) {
         wrapChips(ruler, chips, fieldWidth),
       );
       widest = Math.max(widest, ...lines.map((line) => line.width));
-      if (node === run.n - 1) lastNodeLines = Math.max(lastNodeLines, lines.length);
+      if (node === run.nodeCount - 1) lastNodeLines = Math.max(lastNodeLines, lines.length);
     }
   return { names, fieldWidth, edge, left: edge + Math.ceil(widest) + gap, lastNodeLines };
 }
@@ -133,9 +133,9 @@ function layOutRows(context: Context, lastNodeLines: number) {
   const annotationCount = run.annotation?.marks?.length ?? 0;
   const gapToAxis = (isDetailed ? 20 : 42) + ANNOTATION_HEIGHT * annotationCount;
   const bottom = Math.max(gapToAxis + 26, 16 + LINE_HEIGHT * lastNodeLines);
-  const available = Math.floor((maxHeight - top - bottom) / (run.n - 1));
+  const available = Math.floor((maxHeight - top - bottom) / (run.nodeCount - 1));
   const rowHeight = clamp(available, ROW_HEIGHT.min, getMaxRowHeight(context));
-  const lastY = top + rowHeight * (run.n - 1);
+  const lastY = top + rowHeight * (run.nodeCount - 1);
   return { top, rowHeight, axis: lastY + gapToAxis, height: lastY + bottom };
 }
 
@@ -151,17 +151,19 @@ function countWindowSteps({ width, isDetailed }: Context) {
 
 /** Return the median display time covered by a number of consecutive steps. */
 function findMedianSpan(run: Run, stepCount: number) {
-  const spans = run.U.slice(0, -stepCount).map((start, k) => run.U[k + stepCount] - start);
+  const spans = run.displayTimes
+    .slice(0, -stepCount)
+    .map((start, k) => run.displayTimes[k + stepCount] - start);
   spans.sort((a, b) => a - b);
   const median = spans[Math.floor(spans.length / 2)];
-  return clamp(median, TAIL, run.uEnd - run.uStart); // On a linear axis, it may be 0.
+  return clamp(median, TAIL, run.displayEnd - run.displayStart); // On a linear axis, it may be 0.
 }
 
 /** Return a map of display time that makes the phases equally long, so a quick one stays legible. */
 function equalizePhases(run: Run) {
   const phases = (run.phases ?? []).map(([first, last]) => ({
-    start: run.U[first],
-    length: run.U[last] - run.U[first],
+    start: run.displayTimes[first],
+    length: run.displayTimes[last] - run.displayTimes[first],
   }));
   const meanLength = phases.reduce((sum, { length }) => sum + length / phases.length, 0);
   return (u: number) => {

@@ -16,7 +16,7 @@ const AXIS_NAME_WIDTH = 36;
 /** Draw as many of a node's fields as fit above the next node. */
 export function drawFields(viewport: Viewport, node: number) {
   const { run, layout, k, focus } = viewport;
-  const bottom = node + 1 < run.n ? layout.toY(node + 1) - 8 : layout.height;
+  const bottom = node + 1 < run.nodeCount ? layout.toY(node + 1) - 8 : layout.height;
   const elements = [];
   let y = layout.toY(node) + 12;
   for (const { name, chips } of listFields(viewport, node, run.states[k][node])) {
@@ -41,9 +41,10 @@ export function drawFields(viewport: Viewport, node: number) {
 
 /** Draw ticks at round simulated times. Their spacing shows where time is stretched or squeezed. */
 export function drawTicks({ run, layout, left, right }: Viewport) {
-  const findStep = (x: number) => bisect(run.U, run.uStart + x / layout.pixelsPerUnit);
-  const start = run.T[findStep(left)];
-  const end = run.T[Math.min(findStep(right) + 1, run.N)];
+  const findStep = (x: number) =>
+    bisect(run.displayTimes, run.displayStart + x / layout.pixelsPerUnit);
+  const start = run.simulatedTimes[findStep(left)];
+  const end = run.simulatedTimes[Math.min(findStep(right) + 1, run.stepCount)];
 
   const elements = [];
   let freeFrom = left;
@@ -73,8 +74,9 @@ function listRoundTimes(start: number, end: number) {
 
 /** Convert a simulated time, in proportion between the steps before and after it. */
 function interpolateDisplayTime(run: Run, time: number) {
-  const k = Math.min(bisect(run.T, time - EPSILON) + 1, run.N); // the first step at or after it
-  if (k === 0 || run.T[k] <= time) return run.U[k];
-  const remaining = (run.T[k] - time) / (run.T[k] - run.T[k - 1]);
-  return run.U[k] - remaining * (run.U[k] - run.U[k - 1]);
+  const k = Math.min(bisect(run.simulatedTimes, time - EPSILON) + 1, run.stepCount); // the first step at or after it
+  if (k === 0 || run.simulatedTimes[k] <= time) return run.displayTimes[k];
+  const remaining =
+    (run.simulatedTimes[k] - time) / (run.simulatedTimes[k] - run.simulatedTimes[k - 1]);
+  return run.displayTimes[k] - remaining * (run.displayTimes[k] - run.displayTimes[k - 1]);
 }

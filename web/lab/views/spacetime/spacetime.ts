@@ -43,7 +43,7 @@ export class SpacetimeView implements View {
     const { lifelines, timers, arrows, marks, labels } = this.#layers;
     this.#context = context;
     this.#layout = layout;
-    this.#findItems = createSpanIndex(listItems(context, layout), context.run.N);
+    this.#findItems = createSpanIndex(listItems(context, layout), context.run.stepCount);
     this.#veil = svg("rect.veil", attrs({ y: MARGIN, width, height: height - MARGIN }));
     this.#cursor = g(
       !context.isDetailed && names.map((_, node) => path("guide", `M10 ${toY(node)}H${width}`)),
@@ -95,9 +95,9 @@ export class SpacetimeView implements View {
   #showItems(k: number) {
     const { run } = this.#context;
     const { span, getWindowStart } = this.#layout;
-    const first = run.stepAt(getWindowStart(run.U[k])) - 1;
-    const last = run.stepAt(getWindowStart(run.U[k + 1] ?? run.uEnd) + span) + 1;
-    const items = this.#findItems(Math.max(first, 0), Math.min(last, run.N));
+    const first = run.stepAt(getWindowStart(run.displayTimes[k])) - 1;
+    const last = run.stepAt(getWindowStart(run.displayTimes[k + 1] ?? run.displayEnd) + span) + 1;
+    const items = this.#findItems(Math.max(first, 0), Math.min(last, run.stepCount));
     const drawn = this.#items;
     this.#items = new Map(items.map((item) => [item, drawn.get(item) ?? item.draw()]));
     for (const [{ revealedAt = 0 }, el] of this.#items)
@@ -116,7 +116,7 @@ export class SpacetimeView implements View {
     const layout = this.#layout;
     const focus = frame.focus ?? getFocus(run, stops, k);
     // Lay them out for the window at the stop, or at the step, so that they hold still within a step.
-    const time = stops.find((stop) => stop.k === k)?.u ?? run.U[k];
+    const time = stops.find((stop) => stop.k === k)?.u ?? run.displayTimes[k];
     const windowX = layout.toX(layout.getWindowStart(time));
     const left = windowX + 2 - layout.bleed;
     const right = windowX + layout.right - layout.left + 6;

@@ -21,7 +21,7 @@ export function lifelineSpans(run: Run, node: number) {
     const current = spans.at(-1);
     if (current?.state.state === state.state && current.state.value === state.value) continue;
     if (current) current.last = k;
-    spans.push({ first: k, last: run.N + 1, state });
+    spans.push({ first: k, last: run.stepCount + 1, state });
   }
   return spans;
 }
@@ -48,7 +48,13 @@ export function timerSpans(run: Run, node: number) {
     }
     for (const [key, due] of dueTimes) {
       if (running.has(key)) continue;
-      running.set(key, { first: k, last: run.N, due, hasEnded: false, level: running.size });
+      running.set(key, {
+        first: k,
+        last: run.stepCount,
+        due,
+        hasEnded: false,
+        level: running.size,
+      });
     }
   }
   return [...ended, ...running.values()];
