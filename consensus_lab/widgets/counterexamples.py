@@ -8,8 +8,8 @@ failed Check.
 from collections.abc import Sequence
 from typing import NamedTuple
 
+from consensus_lab.checker.inevitability import find_inevitable_step
 from consensus_lab.checker.results import Report
-from consensus_lab.checker.root_cause import find_inevitable_step
 from consensus_lab.model.events import Deliver, Event
 from consensus_lab.model.fairness import describe_fair_cycle, is_repeat
 from consensus_lab.model.properties import Property, Termination

@@ -12,7 +12,7 @@ from consensus_lab import (
     explore,
     simulate,
 )
-from consensus_lab.checker.root_cause import find_inevitable_step
+from consensus_lab.checker.inevitability import find_inevitable_step
 from consensus_lab.protocols import Coordinator, MajorityVote, TieBreakVote
 from tests.protocols.variants import FirstHeard
 
