@@ -58,7 +58,7 @@ def test_timeout_propose_and_seed_requests():
     armed = next(k for k in range(len(RUN)) if RUN.configurations[k].timers(0))
     assert extend(armed, {"kind": "timeout", "node": 0, "name": "tie"})["scene"]["steps"][-1]["kind"] == "timeout"
     proposed = extend(2, {"kind": "propose", "node": 1, "value": "amber"})["scene"]
-    assert ["amber", 2] in proposed["values"]
+    assert ("amber", 2) in proposed["values"]
     assert handle_request({"type": "seed", "run": DATA, "seed": 1})["scene"]["run"] == SCENE["run"]
 
 
