@@ -80,7 +80,10 @@ function createServices({ scripts = {}, python }: Site) {
   return services;
 }
 
-/** Start Python, which is a large download, so that the first request is fast, unless the reader saves data. */
+/**
+ * Start Python, which is a large download, so that the first request is fast, unless the reader
+ * saves data.
+ */
 function warmUp({ request, load }: Services) {
   const { connection } = navigator as { connection?: { saveData: boolean } };
   if (!request || location.protocol === "file:" || connection?.saveData) return;

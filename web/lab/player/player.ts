@@ -20,7 +20,9 @@ export interface Timeline {
   end: number;
   /** Return the seconds from a stop to the next. */
   getDuration(stop: number): number;
-  /** Return the seconds to stay at a stop. `isUnread` says that its caption has only just appeared. */
+  /**
+   * Return the seconds to stay at a stop. `isUnread` says that its caption has only just appeared.
+   */
   getRest?(stop: number, isUnread: boolean): number;
   /** Return the seconds to wait, after that, with the next stop's caption in view. */
   getLead?(stop: number): number;
@@ -47,14 +49,18 @@ export class Player {
     const { end, isGrowing } = this.timeline.value;
     return this.position.value === end && !isGrowing;
   });
-  /** Whether the next stop's caption is up, ahead of its motion. A pause leaves it there to be read. */
+  /**
+   * Whether the next stop's caption is up, ahead of its motion. A pause leaves it there to be read.
+   */
   readonly #isLeading = signal(false);
   /** The stop that the position is at, or is about to move toward. Its caption is shown. */
   readonly upcoming = computed(() => {
     const stop = Math.ceil(this.position.value);
     return this.#clamp(this.#isLeading.value ? stop + 1 : stop);
   });
-  /** Whether it is waiting for its turn to play. Anything that the reader does to it cancels that. */
+  /**
+   * Whether it is waiting for its turn to play. Anything that the reader does to it cancels that.
+   */
   isQueued = false;
   /** The seconds left in the current rest or lead. */
   #wait = 0;
@@ -127,7 +133,9 @@ export class Player {
       this.goTo(Math.ceil(target) + direction);
     }
   }
-  /** The way to the next stop is worth watching, so it takes its usual time unless clicks pile up. */
+  /**
+   * The way to the next stop is worth watching, so it takes its usual time unless clicks pile up.
+   */
   #getSkipDuration(stop: number) {
     const { end, getDuration } = this.timeline.value;
     if (stop >= end || this.#glide.value) return GLIDE_SECONDS;
@@ -193,7 +201,10 @@ export class Player {
     this.#wait = isLeaving ? (this.timeline.value.getLead?.(position) ?? 0) : 0;
     this.#isLeading.value = this.#wait > 0;
   }
-  /** Move toward the next stop. Return the seconds left over, or a negative number if it is still ahead. */
+  /**
+   * Move toward the next stop. Return the seconds left over, or a negative number if it is still
+   * ahead.
+   */
   #move(seconds: number) {
     const { end, getDuration, getRest, isGrowing, loopStart } = this.timeline.value;
     const position = this.position.value;

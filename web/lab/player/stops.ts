@@ -37,7 +37,10 @@ export function listStories({ steps, ending }: Run) {
 export const listSteps = (last: number, first = 0): KeyMoment[] =>
   Array.from({ length: last - first + 1 }, (_, i) => ({ k: first + i }));
 
-/** Return the moments of a run that has no narration. The step at which it forks is a leg of its own. */
+/**
+ * Return the moments of a run that has no narration. The step at which it forks is a leg of its
+ * own.
+ */
 export function chooseMoments(run: Run): KeyMoment[] {
   const stories = listStories(run);
   const captions = new Map(run.moments ?? stories.entries());

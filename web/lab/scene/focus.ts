@@ -10,7 +10,9 @@ import type { Focus, KeyMoment, Message } from "./types.ts";
 
 const RECENT_STEPS = 6; // Between stops, their nodes stay in focus, which would otherwise flicker.
 
-/** Return the focus after k steps. `stops` has the stop at or before k and the next, or is empty. */
+/**
+ * Return the focus after k steps. `stops` has the stop at or before k and the next, or is empty.
+ */
 export function getFocus(run: Run, stops: KeyMoment[], k: number): Focus {
   const [previous, next] = stops;
   const current = stops.find((stop) => stop.k === k);

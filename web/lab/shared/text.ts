@@ -1,4 +1,6 @@
-/* Measures and formats text. SVG doesn't wrap or truncate text, so views lay it out with a `Ruler`. */
+/*
+ * Measures and formats text. SVG doesn't wrap or truncate text, so views lay it out with a `Ruler`.
+ */
 
 // In characters.
 const MAX_TEXT_LENGTH = 2000;

@@ -24,7 +24,9 @@ export function useLatest<T>(value: T) {
   return ref;
 }
 
-/** Return a ref and its element's size in pixels, which is zero until just before the first paint. */
+/**
+ * Return a ref and its element's size in pixels, which is zero until just before the first paint.
+ */
 export function useSize<E extends HTMLElement = HTMLDivElement>() {
   const ref = useRef<E>(null);
   const [width, setWidth] = useState(0);

@@ -10,7 +10,9 @@ export interface Request {
 }
 export interface RequestOptions {
   signal?: AbortSignal;
-  /** Receives what the request is waiting for, such as "Loading Python", and null once that is over. */
+  /**
+   * Receives what the request is waiting for, such as "Loading Python", and null once that is over.
+   */
   progress?: (text: string | null) => void;
   /** The code of the protocols that the request names. */
   source?: string;

@@ -75,7 +75,9 @@ export const signDisc = (sign: string, r: number) =>
 /** Return the path data of a cross that extends `d` from the origin. */
 export const crossPath = (d: number) => `M${-d} ${-d} ${d} ${d}M${d} ${-d} ${-d} ${d}`;
 
-/** Draw a node's state or a step's mark, centered on the origin. Other shapes are an empty circle. */
+/**
+ * Draw a node's state or a step's mark, centered on the origin. Other shapes are an empty circle.
+ */
 export function nodeGlyph(shape: string, slot: Slot, r = 5) {
   const disc = (radius: number) => [
     circle("fill", radius),

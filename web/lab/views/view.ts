@@ -49,7 +49,10 @@ export interface Context extends Display {
 export interface Frame {
   /** The time, as the context's timing counts it. */
   u: number;
-  /** The stop at or before `u`, and the next. Those of single steps may lie between the timing's own. */
+  /**
+   * The stop at or before `u`, and the next. Those of single steps may lie between the timing's
+   * own.
+   */
   stops?: Stop[];
   selected?: Target | null;
   hovered?: Target | null;

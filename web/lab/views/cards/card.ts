@@ -89,7 +89,9 @@ export class Card {
     updateNodeButton(this.el, this.#node, frame);
   }
 
-  /** Return the node's latest step in focus and its state before that, or else its current state. */
+  /**
+   * Return the node's latest step in focus and its state before that, or else its current state.
+   */
   #findLatestStep(k: number, focus: Focus): { step?: Step; before: NodeState } {
     const { steps, states } = this.#context.run;
     const node = this.#node;

@@ -24,8 +24,9 @@ const ROW_PITCH = { beside: 50, below: 37 };
 const MIN_COLUMNS = 2;
 const MAX_COLUMNS = 8;
 
-export function createCluster(context: Context): Board {
-  const { run, width, maxHeight } = context;
+/** Create the panel of logs. It goes beside the ring if all its columns fit there. */
+function fitPanel(context: Context) {
+  const { run, width } = context;
   const maxColumns = clamp(findLastIndex(run.logs!.changes), MIN_COLUMNS, MAX_COLUMNS);
   const roomBeside = width - WIDE_WIDTH - MARGIN;
   const isBeside = roomBeside >= NAME_WIDTH + maxColumns * PITCH.min;
@@ -33,8 +34,12 @@ export function createCluster(context: Context): Board {
   const panelWidth = Math.min(room, NAME_WIDTH + maxColumns * PITCH.max);
   const rowPitch = isBeside ? ROW_PITCH.beside : ROW_PITCH.below;
   const panel = createLogPanel(context, { width: panelWidth, rowPitch, maxColumns });
-  const panelHeight = panel.height + KEY_HEIGHT;
+  return { panel, panelWidth, panelHeight: panel.height + KEY_HEIGHT, isBeside };
+}
 
+export function createCluster(context: Context): Board {
+  const { run, width, maxHeight } = context;
+  const { panel, panelWidth, panelHeight, isBeside } = fitPanel(context);
   const ring = createRing(
     {
       ...context,

@@ -10,7 +10,9 @@ const drawSwatch = (className: string) =>
     svg("rect", attrs({ x: -6, y: -6, width: 12, height: 12, rx: 3 })),
   );
 
-/** Draw the key in a line from `left`. With `mentionsDisk`, it also says if the logs are on disk. */
+/**
+ * Draw the key in a line from `left`. With `mentionsDisk`, it also says if the logs are on disk.
+ */
 export function drawKey({ run, ruler }: Context, left: number, { mentionsDisk = false } = {}) {
   const { servers, words } = run.logs!;
   const [, committedWord] = words;

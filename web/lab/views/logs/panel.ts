@@ -1,4 +1,7 @@
-/* The logs by themselves, with a name before each row, for a picture that draws the servers elsewhere. */
+/*
+ * The table of logs by itself, with a name before each row, for a picture that draws the servers
+ * elsewhere. The cluster board and the Raft playground use it.
+ */
 
 import type { Focus } from "../../scene/types.ts";
 import { attrs, g, svg } from "../svg.ts";
@@ -11,7 +14,7 @@ const MIN_PITCH = 54;
 const ROW_GAP = 3;
 export const NAME_WIDTH = 26;
 
-interface Size {
+interface PanelOptions {
   width: number;
   /** The distance from one row to the next. */
   rowPitch: number;
@@ -19,10 +22,13 @@ interface Size {
   maxColumns?: number;
 }
 
-/** Return the panel's height, and a function that draws it after step k, with its corner at the origin. */
-export function createLogPanel(context: Pick<Context, "run" | "ruler">, size: Size) {
+/**
+ * Return the panel's height, and a function that draws it after step k, with its corner at the
+ * origin.
+ */
+export function createLogPanel(context: Pick<Context, "run" | "ruler">, options: PanelOptions) {
   const { run, ruler } = context;
-  const { width, rowPitch, maxColumns = Infinity } = size;
+  const { width, rowPitch, maxColumns = Infinity } = options;
   const { servers } = run.logs!;
   const columns = Math.min(Math.floor((width - NAME_WIDTH) / MIN_PITCH), maxColumns);
   const height = rowPitch - ROW_GAP;

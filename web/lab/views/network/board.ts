@@ -36,7 +36,10 @@ export interface Board extends Size {
   /** How much larger than usual those labels are. */
   labelZoom?: number;
   getRoute: Router;
-  /** Return a line that separates a group of nodes from the rest, if it suits the board better than a box. */
+  /**
+   * Return a line that separates a group of nodes from the rest, if it suits the board better than
+   * a box.
+   */
   getBorder?(group: number[]): Curve | undefined;
   maxPillWidth: number;
   /** Return a shorter text for a pill, if the board has no room for whole messages. */

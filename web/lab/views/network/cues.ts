@@ -18,7 +18,9 @@ import type { Leg } from "./trips.ts";
 const RING_GAP = { row: 3, other: 4.5 };
 const RIPPLE = { start: 2, reach: 14 };
 
-/** Return a rounded outline at a distance from a box, which starts at the top and runs clockwise. */
+/**
+ * Return a rounded outline at a distance from a box, which starts at the top and runs clockwise.
+ */
 function surround({ x, y, width, height }: Box, radius: number, gap: number) {
   const halfTop = round(width / 2 - radius);
   const side = round(height - 2 * radius);

@@ -1,4 +1,6 @@
-/* Draws the links that are down, which are called cuts, and ends a lost message's route at its cut. */
+/*
+ * Draws the links that are down, which are called cuts, and ends a lost message's route at its cut.
+ */
 
 import { findCuts, findCutStep } from "../../scene/network.ts";
 import type { Run } from "../../scene/run.ts";
@@ -69,7 +71,10 @@ function drawFence(fence: Fence, { obstacles }: Board): Drawing {
   return { elements: [svg("g.fence", fence.draw(), text)], boxes: [label] };
 }
 
-/** Return a function that gives the route of a message. That of a lost one ends where its link is cut. */
+/**
+ * Return a function that gives the route of a message. That of a lost one ends where its link is
+ * cut.
+ */
 export function createRouteFinder(run: Run, board: Board) {
   const fences = new Map<string, Fence | undefined>(); // by the links that are down
 

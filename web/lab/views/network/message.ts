@@ -103,7 +103,9 @@ function createArrow(curve: Curve, { slot, symbol }: Message) {
   const end = path("end");
   const dot = circle("dot");
 
-  /** Show the message at a fraction of the way. Unless it is prominent, it has only a short trail. */
+  /**
+   * Show the message at a fraction of the way. Unless it is prominent, it has only a short trail.
+   */
   function draw(fraction: number, outcome: Outcome | null, isProminent: boolean) {
     const tail = isProminent ? 0 : Math.max(0, fraction - TRAIL);
     const tip = isProminent && !outcome ? 1 : fraction;

@@ -2,8 +2,8 @@
  * The view of the nodes and the messages between them at one moment.
  *
  * A board (board.ts) draws the nodes. This view adds the layers around them: messages, timers,
- * links that are down, and outlines around majorities. Playback rests at stops, and the way from one
- * to the next is a leg. planner.ts says where each message is during a leg.
+ * links that are down, and outlines around majorities. Playback rests at stops, and the way from
+ * one to the next is a leg. planner.ts says where each message is during a leg.
  */
 
 import { getStep } from "../../scene/timing.ts";
@@ -37,7 +37,8 @@ export class NetworkView implements View {
   constructor(context: Context, board: Board) {
     const { hulls, cuts, routes, ripples, labels } = this.#layers;
     const { width, height } = board;
-    // A detailed picture shrinks to fit. A figure overflows instead, so that its text stays legible.
+    // A detailed picture shrinks to fit. A figure overflows instead, so that its text stays
+    // legible.
     const scale = Math.min(board.scale, context.isDetailed ? context.maxHeight / height : 1);
     this.#context = context;
     this.#board = board;

@@ -42,7 +42,9 @@ export function measureLabelRow({ run, show, isFixed }: Context) {
   return mayHaveOutlines ? LABEL_ROW_HEIGHT : 0;
 }
 
-/** Return the drawings for behind and in front of the nodes, and the boxes that pills must avoid. */
+/**
+ * Return the drawings for behind and in front of the nodes, and the boxes that pills must avoid.
+ */
 export function drawOutlines(context: Context, board: Board, k: number, focus: Focus) {
   const { run, ruler } = context;
   const outlines = listOutlines(context, k, focus).map((outline) => locate(outline, board, k));

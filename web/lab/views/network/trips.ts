@@ -13,7 +13,9 @@ import { easeOut, ramp } from "../../shared/values.ts";
 import { mix } from "../curves.ts";
 import { findWaitingPlace, type Keyframe } from "./keyframes.ts";
 
-/** A message that is lost at random covers `speed` routes per second, up to `limit` of its route. */
+/**
+ * A message that is lost at random covers `speed` routes per second, up to `limit` of its route.
+ */
 const LOST = { speed: 0.75, limit: 0.85 };
 
 /** The way from one stop to another, with the messages that each of them shows. */

@@ -20,7 +20,9 @@ const FONT_SIZE = 12;
 const KEY_Y = 20;
 const KEY_SPACING = 80;
 
-/** A ballot that a node starts in step `first` and leaves in step `last`, which may be past the end. */
+/**
+ * A ballot that a node starts in step `first` and leaves in step `last`, which may be past the end.
+ */
 interface Ballot extends Span {
   name: string;
   /** The step at which phase 2 begins, and the value that it proposes. */

@@ -2,7 +2,9 @@
 
 import type { Span } from "../../scene/types.ts";
 
-/** From back to front. The veil that hides the future lies below the marks, so it never cuts one. */
+/**
+ * From back to front. The veil that hides the future lies below the marks, so it never cuts one.
+ */
 export type Layer = "lifelines" | "timers" | "arrows" | "marks";
 
 export interface Item extends Span {

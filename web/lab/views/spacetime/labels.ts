@@ -145,7 +145,9 @@ function labelEvent(viewport: Viewport, node: number): Label | undefined {
   }
 }
 
-/** Return the words for step k, if a node takes it, it is in focus, and it isn't just a delivery. */
+/**
+ * Return the words for step k, if a node takes it, it is in focus, and it isn't just a delivery.
+ */
 function describeStep({ run, focus }: Viewport, k: number, node: number): Chips {
   const step = run.steps[k - 1];
   if (step.node !== node) return [];
@@ -162,7 +164,9 @@ function describeStep({ run, focus }: Viewport, k: number, node: number): Chips 
   return value ? [{ word: verb }, value] : [{ word: verb }];
 }
 
-/** A pill holds a message's name and values. On a phone it has only the name, in a value's color. */
+/**
+ * A pill holds a message's name and values. On a phone it has only the name, in a value's color.
+ */
 function labelMessage(viewport: Viewport, message: Message): Label {
   const { run, layout, k, width, left, right } = viewport;
   const values = message.content.filter((chip) => findSlot(run, chip) !== "none");

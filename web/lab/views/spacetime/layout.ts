@@ -159,7 +159,9 @@ function findMedianSpan(run: Run, stepCount: number) {
   return clamp(median, TAIL, run.displayEnd - run.displayStart); // On a linear axis, it may be 0.
 }
 
-/** Return a map of display time that makes the phases equally long, so a quick one stays legible. */
+/**
+ * Return a map of display time that makes the phases equally long, so a quick one stays legible.
+ */
 function equalizePhases(run: Run) {
   const phases = (run.phases ?? []).map(([first, last]) => ({
     start: run.displayTimes[first],

@@ -115,7 +115,8 @@ export class SpacetimeView implements View {
     const { run, isDetailed } = this.#context;
     const layout = this.#layout;
     const focus = frame.focus ?? getFocus(run, stops, k);
-    // Lay them out for the window at the stop, or at the step, so that they hold still within a step.
+    // Lay them out for the window at the stop, or at the step, so that they hold still within a
+    // step.
     const time = stops.find((stop) => stop.k === k)?.u ?? run.displayTimes[k];
     const windowX = layout.toX(layout.getWindowStart(time));
     const left = windowX + 2 - layout.bleed;
