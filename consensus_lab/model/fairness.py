@@ -9,6 +9,7 @@ An *obligation* is an enabled event that fairness requires to happen: a proposal
 unfair if it *starves* one, by leaving it enabled throughout. `Termination` and `leads_to` call `describe_fair_cycle`.
 """
 
+from functools import cached_property
 from typing import Protocol
 
 from consensus_lab.model.configuration import Configuration
@@ -24,13 +25,13 @@ class RunLike(Protocol):
     system: System
     events: tuple[Event, ...]
 
-    @property
+    @cached_property
     def configurations(self) -> tuple[Configuration, ...]: ...
 
     @property
     def last(self) -> Configuration: ...
 
-    @property
+    @cached_property
     def message_records(self) -> tuple[MessageRecord, ...]: ...
 
     def reaction(self, step: int) -> Reaction: ...

@@ -105,6 +105,7 @@ class RunJson(TypedDict):
     seed: Json
     outages: NotRequired[list[list[Any]]]
     events: list[list[Json]]
+    manual_steps: NotRequired[list[int]]  # the steps that a reader chose; a scene adds this, and loading ignores it
 
 
 class RunData(Protocol):

@@ -230,7 +230,9 @@ class Freezer:
     def freeze_field(self, value: Value, old: Snapshot) -> Snapshot:
         """Freeze a value whose last snapshot was `old`. Of a plain log that has only grown, visit only the new end."""
         old_items = old.parts if type(old) is Frozen and old.cls is list else old
-        if type(value) not in (list, tuple) or type(old_items) is not tuple or not all(map(is_, value, old_items)):
+        is_log = type(value) in (list, tuple) and type(old_items) is tuple
+        has_same_start = is_log and all(map(is_, value, old_items))
+        if not has_same_start:
             return self.freeze(value)
         added = tuple(value[len(old_items) :])
         is_plain = Freezer(self.where)._freeze_items(added, 0) is added

@@ -15,6 +15,8 @@ Three kinds of number occur throughout:
 
 from typing import Any, Literal, NamedTuple, NotRequired, TypedDict
 
+from consensus_lab.model.serialization import RunJson
+
 # Printed values
 
 
@@ -337,8 +339,10 @@ class Annotation(TypedDict):
     marks: NotRequired[list[StepLabel]]
 
 
-RunJson = dict[str, Any]
-"""A run as `Run.to_object` serializes it. In a scene, its "manual_steps" lists the steps that the user chose."""
+class OutagesJson(TypedDict):
+    """The part of a `RunJson` that says when which links are cut, for a scene whose run is never replayed."""
+
+    outages: list[list[Any]]
 
 
 class Scene(TypedDict):
@@ -358,7 +362,7 @@ class Scene(TypedDict):
     properties: list[Property]
     valency: list[ValencyChange] | None  # None if not requested, never known, or no node decides
     budgets: dict[str, int | None]  # by kind of event; None means unlimited, and a missing kind means zero
-    run: RunJson
+    run: RunJson | OutagesJson
     code: NotRequired[list[CodeRow]]  # the classes and functions that the run used, without their docstrings
     proposals: NotRequired[list[str]]  # what the user can propose, if not all of `values`
     clients: NotRequired[list[int]]

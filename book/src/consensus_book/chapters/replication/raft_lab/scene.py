@@ -14,7 +14,7 @@ from consensus_book.chapters.replication.raft_lab.simulation import NetworkState
 from consensus_book.chapters.replication.raft_lab.votes import Votes, get_candidate
 from consensus_lab import Message, Run, Timeout
 from consensus_lab.protocols.raft import AppendEntries, AppendEntriesReply, RequestVote, RequestVoteReply
-from consensus_lab.viz.scene.types import MessageRow, NodeState, RunJson, Scene, ValueColor
+from consensus_lab.viz.scene.types import MessageRow, NodeState, OutagesJson, Scene, ValueColor
 
 PILL_CONTENT = MessageRow._fields.index("content")  # the last item of a message's row
 
@@ -93,7 +93,7 @@ def _get_symbol(message: Message) -> str:
     return "+"
 
 
-def _serialize_outages(networks: list[NetworkState], n: int) -> RunJson:
+def _serialize_outages(networks: list[NetworkState], n: int) -> OutagesJson:
     """Return the only part of a serialized run that the playground draws: when which links are cut."""
     ends = [*(network.time for network in networks[1:]), None]
     outages = []
