@@ -1,4 +1,8 @@
-"""Drive a `Cluster` of Raft servers, the book's or a reader's, through the four fields that every one has."""
+"""Drive a `Cluster` of Raft servers, the book's or a reader's, through the four fields that every one has.
+
+A `Cluster` runs each server in a real process, and knows nothing about Raft. These two functions add what a script
+needs to use one: finding the leader, and waiting for a commit. The last Raft challenge tells readers to import them.
+"""
 
 import time
 from typing import Any
@@ -37,17 +41,19 @@ def commit(cluster: Cluster, command: str, timeout: float = 30) -> int:
     ProtocolError
         If a server's code raises an exception.
     """
-    deadline, nodes, asked = time.monotonic() + timeout, cluster.alive, set[int]()
+    deadline = time.monotonic() + timeout
+    nodes = cluster.alive
+    asked_terms = set()  # those whose leaders have been given the command
     while time.monotonic() < deadline:
         servers = {node: cluster.state(node) for node in nodes}
         leaders = [(server["current_term"], node) for node, server in servers.items() if server["role"] == "leader"]
         if leaders:
             term, leader = max(leaders)
-            if all(command in _list_commands(server)[: server["commit_index"]] for server in servers.values()):
+            if all(_has_committed(server, command) for server in servers.values()):
                 return leader
-            if term not in asked and command not in _list_commands(servers[leader]):
+            if term not in asked_terms and command not in _list_commands(servers[leader]):
                 cluster.propose(leader, command)
-                asked.add(term)
+                asked_terms.add(term)
         time.sleep(POLL_SECONDS)
     raise TimeoutError(
         f"{command!r} must be committed on every server that is up within {timeout:g} s, got:\n{_describe(cluster)}\n"
@@ -76,6 +82,10 @@ def _describe(cluster: Cluster) -> str:
         else:
             lines.append(f"{name}: down")
     return "\n".join(lines)
+
+
+def _has_committed(server: dict[str, Any], command: str) -> bool:
+    return command in _list_commands(server)[: server["commit_index"]]
 
 
 def _list_commands(server: dict[str, Any]) -> list[str]:

@@ -1,8 +1,13 @@
-"""Captions for any run of Raft's first elections, since automatic ones don't count the votes."""
+"""Captions for any run of Raft's first elections, since automatic ones don't count the votes.
 
+A simulated run depends on its seed, so its captions can't be written in advance. Each term gets two:
+one when its last candidate times out, and one with the tally when it ends.
+"""
+
+from collections import Counter
 from collections.abc import Iterator
 
-from consensus_lab import Crash, Run, Timeout
+from consensus_lab import Configuration, Crash, Run, Timeout
 from consensus_lab.model.text import format_count, join_words
 from consensus_lab.widgets import Moment
 
@@ -22,27 +27,57 @@ def _has_new_term(run: Run, step: int) -> bool:
 
 
 def _iter_captions(run: Run) -> Iterator[tuple[int, str]]:
-    names, configurations = run.system.names, run.configurations
-    won = next((k for k, c in enumerate(configurations) if any(server.role == "leader" for server in c)), len(run))
-    campaigns: dict[int, dict[int, int]] = {}  # by term: the step at which each candidate timed out
-    for k, event in enumerate(run.events[:won], 1):
-        if isinstance(event, Timeout):
-            campaigns.setdefault(configurations[k][event.node].current_term, {})[event.node] = k
-    for term, steps in campaigns.items():
-        end = min(campaigns[term + 1].values()) - 1 if term + 1 in campaigns else won
-        if not (steps := {node: k for node, k in steps.items() if k <= end}):
-            continue
-        verbs = "time out and ask" if len(steps) > 1 else "times out and asks"
-        candidates = join_words(names[node] for node in sorted(steps))
-        yield max(steps.values()), f"{candidates} {verbs} for votes in term {term}."
-
-        servers = configurations[end]
-        votes = [server.voted_for for server in servers if server.current_term == term]
-        tally = join_words([f"{names[node]} has {format_count(votes.count(node), 'vote')}" for node in sorted(steps)])
-        if leaders := [(name, server.current_term) for name, server in zip(names, servers) if server.role == "leader"]:
-            ending = "{} has counted a majority, so it leads term {}.".format(*leaders[0])
-        elif len(votes) - votes.count(None) == len(names) and max(map(votes.count, votes)) <= len(names) // 2:
-            ending = f"It's a split vote, so term {term} has no leader."
+    """Yield the step and text of two captions for each term."""
+    names = run.system.names
+    first_win = _find_first_win(run)
+    campaigns = _find_campaigns(run, first_win)
+    for term, timeouts in campaigns.items():
+        if term + 1 in campaigns:
+            end = min(campaigns[term + 1].values()) - 1
         else:
-            ending = "The run stops here." if end == len(run) else "Nobody has counted a majority in time."
-        yield end, f"{tally}. {ending}"
+            end = first_win
+        candidates = sorted(node for node, step in timeouts.items() if step <= end)
+        if not candidates:
+            continue
+        last_timeout = max(timeouts[node] for node in candidates)
+        verbs = "time out and ask" if len(candidates) > 1 else "times out and asks"
+        yield last_timeout, f"{join_words(names[node] for node in candidates)} {verbs} for votes in term {term}."
+
+        votes = _count_votes(run.configurations[end], term)
+        tally = join_words(f"{names[node]} has {format_count(votes[node], 'vote')}" for node in candidates)
+        yield end, f"{tally}. {_describe_result(run, end, term, votes)}"
+
+
+def _find_first_win(run: Run) -> int:
+    """Return the first step after which there is a leader, or else the last step."""
+    for step, configuration in enumerate(run.configurations):
+        if any(server.role == "leader" for server in configuration):
+            return step
+    return len(run)
+
+
+def _find_campaigns(run: Run, last_step: int) -> dict[int, dict[int, int]]:
+    """Return the step at which each candidate timed out, by term and then by candidate."""
+    campaigns: dict[int, dict[int, int]] = {}
+    for step, event in enumerate(run.events[:last_step], 1):
+        if isinstance(event, Timeout):
+            term = run.configurations[step][event.node].current_term
+            campaigns.setdefault(term, {})[event.node] = step
+    return campaigns
+
+
+def _count_votes(configuration: Configuration, term: int) -> Counter[int]:
+    voters = [server for server in configuration if server.current_term == term and server.voted_for is not None]
+    return Counter(server.voted_for for server in voters)
+
+
+def _describe_result(run: Run, step: int, term: int, votes: Counter[int]) -> str:
+    for name, server in zip(run.system.names, run.configurations[step]):
+        if server.role == "leader":
+            return f"{name} has counted a majority, so it leads term {server.current_term}."
+    has_everyone_voted = votes.total() == run.system.n
+    if has_everyone_voted and max(votes.values()) <= run.system.n // 2:
+        return f"It's a split vote, so term {term} has no leader."
+    if step == len(run):
+        return "The run stops here."
+    return "Nobody has counted a majority in time."

@@ -1,4 +1,8 @@
-"""Exercises for the replication chapter."""
+"""The replication chapter's exercise, "Charge me once": make a till recognize a request that it has already served.
+
+Node 0 is the reader's till. Node 1 is the customer from the starter, whose one proposal is the prices of its purchases.
+Each receipt shows a running total, so the properties can judge the till without knowing its fields.
+"""
 
 from itertools import accumulate
 from pathlib import Path
@@ -6,7 +10,7 @@ from typing import Any
 
 from consensus_book.grading.exercise import Case, Exercise
 from consensus_lab import Configuration, Property, Sometimes, leads_to
-from consensus_lab.model.text import show
+from consensus_lab.model.text import format_count, show
 
 FOLDER = Path(__file__).parent
 CUSTOMER = 1
@@ -14,7 +18,8 @@ CUSTOMER = 1
 
 def _get_totals(configuration: Configuration) -> tuple[tuple[int, ...], tuple[int, ...]]:
     """Return the running totals on the customer's receipts so far, and the correct ones for all purchases."""
-    return tuple(configuration[CUSTOMER].receipts), tuple(accumulate(configuration.system.proposals[CUSTOMER]))
+    prices = configuration.system.proposals[CUSTOMER]
+    return tuple(configuration[CUSTOMER].receipts), tuple(accumulate(prices))
 
 
 def _is_finished(configuration: Configuration) -> bool:
@@ -30,7 +35,8 @@ class ExactlyOnce(Property):
         totals, correct = _get_totals(configuration)
         if totals == correct[: len(totals)]:
             return None
-        purchases = f"{len(totals)} thing{'s' * (len(totals) > 1)} for {correct[: len(totals)][-1]}"
+        amount_due = correct[: len(totals)][-1]
+        purchases = f"{format_count(len(totals), 'thing')} for {amount_due}"
         return (CUSTOMER,), f"the customer has bought {purchases} and paid {show(totals[-1])}"
 
 
@@ -41,9 +47,14 @@ RECEIPTS = leads_to(lambda c: c.proposed, lambda c: c.crashed or _is_finished(c)
 def _shop(*prices: int, **faults: Any) -> Case:
     """Return the case in which the customer buys items at these prices."""
     return Case(
-        n=2, classes=("Till", "Customer"), names=("till", "customer"), proposals=((CUSTOMER, prices),),
-        properties=(ExactlyOnce(), RECEIPTS), sometimes=(CAN_FINISH,), **faults,
-    )  # fmt: skip
+        n=2,
+        classes=("Till", "Customer"),
+        names=("till", "customer"),
+        proposals=((CUSTOMER, prices),),
+        properties=(ExactlyOnce(), RECEIPTS),
+        sometimes=(CAN_FINISH,),
+        **faults,
+    )
 
 
 pay_once = Exercise(

@@ -33,7 +33,7 @@ def inherit_in_raft(protocol: type[Raft], send_no_op: bool = False) -> Run:
         A run of A, B and C. It ends with B's election if B loses.
     """
     script = RaftScript(protocol, "ABC")
-    for leader, bystander, command in (A, B, "red"), (B, A, "blue"):
+    for leader, bystander, command in [(A, B, "red"), (B, A, "blue")]:
         script.elect(leader, C)
         script.deliver(leader, bystander, RequestVote)
         script.drop()

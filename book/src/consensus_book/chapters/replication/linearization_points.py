@@ -1,25 +1,75 @@
 """A puzzle: pick an instant within each operation, so that a single server would give the same answers.
 
+The browser runs no state machine. Python replays every order that the points can have, and the browser looks up the
+one that the reader has chosen. ``web/book/linearization_points/`` declares the payload's types under the same names.
+
 The timeline follows Herlihy and Wing (1990), section 1, https://doi.org/10.1145/78969.78972.
 """
 
 from collections.abc import Mapping, Sequence
-from itertools import combinations, permutations
-from typing import Any
+from itertools import combinations, pairwise, permutations
+from typing import Any, Literal, NamedTuple, TypedDict
 
 from consensus_lab.checker import Operation
 from consensus_lab.model.text import show
 from consensus_lab.viz import Picture
 from consensus_lab.viz.figures.glyphs import draw_text, render_svg
 from consensus_lab.viz.figures.style import FONT, SLOTS
+from consensus_lab.viz.scene.types import Chips, ValueColor
 from consensus_lab.widgets.base import BaseWidget
 
 MAX_OPERATIONS = 6  # every order is computed in advance
-BUSY, IDLE = 20, 6  # the distance between two events, depending on whether an operation is under way
+BUSY_GAP = 20  # the distance on the timeline between two calls or returns, while an operation is under way
+IDLE_GAP = 6  # and while none is
+
+# The static picture, in pixels:
+PICTURE_WIDTH = 560
+TIMELINE_WIDTH = 400
+ROW_HEIGHT = 44
 STYLES = f".cl-bars text{{font:13px {FONT};fill:var(--ink)}}.cl-bars rect{{fill:var(--ink-3)}}"
 
 
-class LinearizationPoints(BaseWidget):
+class Bar(TypedDict):
+    """An operation, from its call to its return."""
+
+    client: str
+    start: int
+    end: int
+    label: Chips
+
+
+class ReplayStep(TypedDict):
+    """What a single server does with one operation."""
+
+    label: Chips
+    slot: int | Literal["none"]  # the color of its state afterward
+    isWrong: bool  # whether its answer differs from the one that the client got
+
+
+class Replay(TypedDict):
+    """What a single server does with the operations in one order."""
+
+    steps: list[ReplayStep]
+    verdict: str
+
+
+class History(TypedDict):
+    """One puzzle."""
+
+    title: str
+    length: int  # of the timeline, in the units of a bar's start and end
+    bars: list[Bar]
+    orders: dict[str, Replay]  # by the indexes of the bars, as in "021"
+    values: list[ValueColor]
+
+
+class LinearizationPayload(TypedDict):
+    """The payload of a `LinearizationPoints`."""
+
+    histories: list[History]
+
+
+class LinearizationPoints(BaseWidget[LinearizationPayload]):
     """A puzzle in which the reader places a point in each operation's bar, and sees what one server would answer.
 
     Parameters
@@ -42,11 +92,12 @@ class LinearizationPoints(BaseWidget):
     LinearizationPoints(2 operations)
     """
 
-    kind, heading = "linearization_points", "The operations"
+    kind = "linearization_points"
+    heading = "The operations"
     bundle = "book"
 
     def __init__(self, histories: Mapping[str, Sequence[Operation]], machine: Any) -> None:
-        puzzles = [{"title": title, **_build_puzzle(history, machine)} for title, history in histories.items()]
+        puzzles = [_build_puzzle(title, history, machine) for title, history in histories.items()]
         self._history = next(iter(histories.values()))
         super().__init__(payload={"histories": puzzles})
 
@@ -56,13 +107,16 @@ class LinearizationPoints(BaseWidget):
     @property
     def picture(self) -> Picture:
         """The bars of the first history, without any points."""
-        puzzle, body = self.payload["histories"][0], ""
-        scale = 400 / puzzle["length"]
-        for row, (op, bar) in enumerate(zip(self._history, puzzle["bars"])):
-            x, y, width = round(10 + scale * bar["start"]), 20 + 44 * row, round(scale * (bar["end"] - bar["start"]))
-            body += draw_text(x, y, f"{op.client}: {show(op.command)} → {show(op.answer)}", "")
+        puzzle = self.payload["histories"][0]
+        scale = TIMELINE_WIDTH / puzzle["length"]
+        body = ""
+        for row, (operation, bar) in enumerate(zip(self._history, puzzle["bars"])):
+            x = round(10 + scale * bar["start"])
+            y = 20 + ROW_HEIGHT * row
+            width = round(scale * (bar["end"] - bar["start"]))
+            body += draw_text(x, y, f"{operation.client}: {show(operation.command)} → {show(operation.answer)}", "")
             body += f'<rect x="{x}" y="{y + 7}" width="{width}" height="8" rx="4"/>'
-        svg = render_svg("cl-bars", 560, 44 * len(puzzle["bars"]), STYLES, body)
+        svg = render_svg("cl-bars", PICTURE_WIDTH, ROW_HEIGHT * len(puzzle["bars"]), STYLES, body)
         return Picture(svg, f"A timeline with a bar for each operation. {'. '.join(self.transcript.splitlines())}.")
 
     @property
@@ -71,45 +125,73 @@ class LinearizationPoints(BaseWidget):
         return "\n".join(map(str, self._history))
 
 
-def _build_puzzle(history: Sequence[Operation], machine: Any) -> dict[str, Any]:
+class _Span(NamedTuple):
+    """The times at which an operation is invoked and returns."""
+
+    start: float
+    end: float
+
+
+def _build_puzzle(title: str, history: Sequence[Operation], machine: Any) -> History:
     """Lay out the bars, and replay every order that points within them can have."""
+    spans = _read_spans(history)
+    positions = _lay_out(spans)
+    bars: list[Bar] = []
+    for operation, span in zip(history, spans):
+        label = _label(operation.command, operation.answer)
+        start = positions[span.start]
+        bars.append({"client": str(operation.client), "start": start, "end": positions[span.end], "label": label})
+    orders = {}
+    for order in permutations(range(len(history))):
+        is_possible = all(spans[earlier].start < spans[later].end for earlier, later in combinations(order, 2))
+        if is_possible:
+            orders["".join(map(str, order))] = _replay([history[index] for index in order], machine)
+    values = [ValueColor(name, slot) for slot, name in enumerate(SLOTS)]
+    return {"title": title, "length": max(positions.values()), "bars": bars, "orders": orders, "values": values}
+
+
+def _read_spans(history: Sequence[Operation]) -> list[_Span]:
     if not 0 < len(history) <= MAX_OPERATIONS:
         raise ValueError(f"a history must have 1 to {MAX_OPERATIONS} operations, got {len(history)}; use linearize")
     spans = []
-    for op in history:
-        if op.returned is None or op.is_instant:
-            raise ValueError(f"each operation must return after it is invoked, got {op}; use linearize")
-        spans.append((op.invoked, op.returned))
-    times = sorted({time for span in spans for time in span})
-    x = {times[0]: 0}
-    for before, time in zip(times, times[1:]):
-        x[time] = x[before] + (BUSY if any(start < time <= end for start, end in spans) else IDLE)
-    bars = [
-        {"client": str(op.client), "start": x[start], "end": x[end], "label": _label(op.command, op.answer)}
-        for op, (start, end) in zip(history, spans)
-    ]
-    orders = {
-        "".join(map(str, order)): _replay([history[i] for i in order], machine)
-        for order in permutations(range(len(history)))
-        if all(spans[i][0] < spans[j][1] for i, j in combinations(order, 2))
-    }
-    return {"length": x[times[-1]], "bars": bars, "orders": orders, "values": [*zip(SLOTS, range(len(SLOTS)))]}
+    for operation in history:
+        if operation.returned is None or operation.is_instant:
+            raise ValueError(f"each operation must return after it is invoked, got {operation}; use linearize")
+        spans.append(_Span(operation.invoked, operation.returned))
+    return spans
 
 
-def _replay(order: Sequence[Operation], machine: Any) -> dict[str, Any]:
+def _lay_out(spans: list[_Span]) -> dict[float, int]:
+    """Return the position on the timeline of each call and return. Only the order of their times matters."""
+    times = sorted({span.start for span in spans} | {span.end for span in spans})
+    positions = {times[0]: 0}
+    for previous, time in pairwise(times):
+        is_busy = any(span.start < time <= span.end for span in spans)
+        positions[time] = positions[previous] + (BUSY_GAP if is_busy else IDLE_GAP)
+    return positions
+
+
+def _replay(order: Sequence[Operation], machine: Any) -> Replay:
     """Return what a single server does with each operation, and whether it gives the clients' answers."""
-    state, steps, mistakes = machine.initial, [], []
-    for op in order:
-        state, answer = machine.apply(state, op.command)
+    state = machine.initial
+    steps: list[ReplayStep] = []
+    mistakes = []
+    for operation in order:
+        state, answer = machine.apply(state, operation.command)
         slot = SLOTS.index(state) if state in SLOTS else "none"
-        steps.append({"label": _label(op.command, answer), "slot": slot, "isWrong": answer != op.answer})
-        if answer != op.answer:
-            mistakes.append(f"In this order, {op.client} would get “{show(answer)}” instead of “{show(op.answer)}.”")
-    return {"steps": steps, "verdict": [*mistakes, "Every answer matches, so this history is linearizable."][0]}
+        is_wrong = answer != operation.answer
+        steps.append({"label": _label(operation.command, answer), "slot": slot, "isWrong": is_wrong})
+        if is_wrong:
+            difference = f"“{show(answer)}” instead of “{show(operation.answer)}.”"
+            mistakes.append(f"In this order, {operation.client} would get {difference}")
+    verdict = mistakes[0] if mistakes else "Every answer matches, so this history is linearizable."
+    return {"steps": steps, "verdict": verdict}
 
 
-def _label(command: object, answer: object) -> list[Any]:
+def _label(command: object, answer: object) -> Chips:
     """Return chips for a command and its answer, which is left out if it only repeats the argument."""
     name, _, argument = show(command).partition(" ")
-    result = [] if show(answer) == argument else [{"word": "→"}, show(answer)]
-    return [{"word": name}, *argument.split(), *result]
+    chips: Chips = [{"word": name}, *argument.split()]
+    if show(answer) != argument:
+        chips.extend([{"word": "→"}, show(answer)])
+    return chips

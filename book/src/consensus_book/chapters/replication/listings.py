@@ -1,4 +1,9 @@
-"""The fenced storage in "Building on the log". Raft's listings are in `raft_listings`."""
+"""The fenced storage in "Building on the log". Raft's listings are in `raft_listings`.
+
+Two workers, A and B, take turns at a lock that can expire. The first to get it writes "old" with token 1, and the
+second writes "new" and then "newer" with token 2. The reader edits the storage server, which must not let a late "old"
+replace the others. Its fields may have any names, so the properties look for those three texts.
+"""
 
 from typing import Any
 
@@ -31,13 +36,22 @@ class Worker(Node):
 """
 
 
-def _read_text(c: Configuration) -> str | None:
+def _read_text(configuration: Configuration) -> str | None:
     """Return the write that the storage server holds, whatever its field is called."""
-    return next((value for value in c.fields(STORAGE).values() if isinstance(value, str) and value in TOKENS), None)
+    for value in configuration.fields(STORAGE).values():
+        if isinstance(value, str) and value in TOKENS:
+            return value
+    return None
+
+
+def _read_token(configuration: Configuration) -> int:
+    """Return the token of the write that the storage server holds, or 0 if it has none."""
+    text = _read_text(configuration)
+    return TOKENS[text] if text else 0
 
 
 def _keeps_newer_write(before: Configuration, after: Configuration) -> bool:
-    return TOKENS.get(_read_text(after) or "", 0) >= TOKENS.get(_read_text(before) or "", 0)
+    return _read_token(after) >= _read_token(before)
 
 
 class Fencing(EveryStep):
@@ -47,11 +61,13 @@ class Fencing(EveryStep):
         super().__init__(_keeps_newer_write, "Fencing")
 
     def violation(self, run: Any) -> Violation | None:
-        if (violation := super().violation(run)) is None:
+        violation = super().violation(run)
+        if violation is None:
             return None
-        before, after = map(_read_text, run.configurations[violation.step - 1 : violation.step + 1])
-        fate = f"replaced by one with token {TOKENS[after]}" if after else "lost"
-        return Violation(violation.step, (STORAGE,), f"a write with token {TOKENS[before or '']} was {fate}")
+        old_token = _read_token(run.configurations[violation.step - 1])
+        new_token = _read_token(run.configurations[violation.step])
+        fate = f"replaced by one with token {new_token}" if new_token else "lost"
+        return Violation(violation.step, (STORAGE,), f"a write with token {old_token} was {fate}")
 
 
 class Progress(Property):
@@ -60,7 +76,8 @@ class Progress(Property):
     eventual = True
 
     def check(self, configuration: Configuration) -> CheckResult:
-        last = "newer" if all(configuration.state(i)["token"] for i in (A, B)) else "old"
+        have_both_held_lock = all(configuration.state(worker)["token"] for worker in (A, B))
+        last = "newer" if have_both_held_lock else "old"
         if configuration.system.is_quiescent(configuration) and _read_text(configuration) != last:
             return (STORAGE,), f"every message has arrived, but the lock holder's last write, “{last}”, isn't stored"
         return None
@@ -71,14 +88,25 @@ class Progress(Property):
 
 def _delay_first_write(system: System) -> Run:
     """Let A's lock expire, and B's writes overtake A's, as in the chapter's figure."""
-    script = Script(system).deliver_all((A, LOCK), (LOCK, A)).fire(LOCK, "expiry")
-    return script.deliver_all((B, LOCK), (LOCK, B), (B, STORAGE)).run
+    script = Script(system)
+    script.deliver_all((A, LOCK), (LOCK, A))
+    script.fire(LOCK, "expiry")
+    script.deliver_all((B, LOCK), (LOCK, B), (B, STORAGE))
+    return script.run
 
 
 def _create_case(prop: Property, description: str, **options: Any) -> Case:
-    classes, names = ("Worker", "Worker", "LockService", "FencedStorage"), ("A", "B", "Lock", "Storage")
-    options |= {"n": 4, "proposals": (), "network": "fifo", "timeouts": None}
-    return create_case((prop,), description, classes=classes, names=names, **options)
+    return create_case(
+        (prop,),
+        description,
+        n=4,
+        classes=("Worker", "Worker", "LockService", "FencedStorage"),
+        names=("A", "B", "Lock", "Storage"),
+        proposals=(),
+        network="fifo",
+        timeouts=None,
+        **options,
+    )
 
 
 FENCED_STORAGE = Listing(

@@ -1,4 +1,8 @@
-"""Questions and misconceptions for the replication chapter."""
+"""Questions and misconceptions for the replication chapter, with a group of questions for each of its pages.
+
+Each wrong answer names a misconception, which is a run that refutes it. A moment of that run is the event to pause at,
+a caption, and what to highlight; see `consensus_lab.widgets.Moment`.
+"""
 
 from consensus_book.chapters.replication import (
     CommitsOldTerms,
@@ -33,47 +37,103 @@ def _build_blind_election() -> Run:
     return script.run
 
 
+def _find_divergence() -> Run:
+    """Find a run in which two replicas apply the same random command, and pick different users."""
+    system = System(within(PicksWhenApplied, 1), 2, {0: Pick("today", ("Ada", "Grace"))})
+    return explore(system, properties=[SameStates()]).violations["SameStates"]
+
+
+def _build_overwritten_commit() -> Run:
+    """Build Figure 8 with a leader that commits by counting copies, up to where S5 overwrites the entry."""
+    return figure_8(with_history(CommitsOldTerms)).rewind(129)
+
+
 same_log_same_state = Misconception(
-    "same-log-same-state", "Replicas with the same log are always in the same state.",
-    lambda: explore(
-        System(within(PicksWhenApplied, 1), 2, {0: Pick("today", ("Ada", "Grace"))}), properties=[SameStates()]
-    ).violations["SameStates"], [
-        ("B -> A Accepted", "The command is chosen. A applies it, and its random number generator picks Ada.",
-         ["A: picks Ada"]),
-        ("end", "Both replicas applied the same command, but each made its own random choice. A picked Ada, and B "
-         "picked Grace.", ["A: picks Ada", "B: picks Grace"]),
-    ], fields=["state"], show=[SameStates()],
-)  # fmt: skip
+    "same-log-same-state",
+    "Replicas with the same log are always in the same state.",
+    _find_divergence,
+    moments=[
+        (
+            "B -> A Accepted",
+            "The command is chosen. A applies it, and its random number generator picks Ada.",
+            ["A: picks Ada"],
+        ),
+        (
+            "end",
+            "Both replicas applied the same command, but each made its own random choice. A picked Ada, and B "
+            "picked Grace.",
+            ["A: picks Ada", "B: picks Grace"],
+        ),
+    ],
+    fields=["state"],
+    show=[SameStates()],
+)
 leader_knows = Misconception(
-    "leader-knows", "The leader always has the latest data, so it can answer reads from memory.",
-    lambda: read_during_partition(FastReads), [
-        ("B role = leader", "A partition has cut off A and Alice. B wins term 2, but A doesn’t hear about it.",
-         ["A", "B"]),
+    "leader-knows",
+    "The leader always has the latest data, so it can answer reads from memory.",
+    lambda: read_during_partition(FastReads),
+    moments=[
+        (
+            "B role = leader",
+            "A partition has cut off A and Alice. B wins term 2, but A doesn’t hear about it.",
+            ["A", "B"],
+        ),
         ("B -> Bob Answer", "Bob writes blue, and B tells him that it’s done.", ["Bob", "B.state", "B -> Bob Answer"]),
-        ("A -> Alice Answer", "A still thinks it’s the leader, so it tells Alice that the value is red. Bob has "
-         "already changed it to blue.", ["Alice", "A.state", "B.state", "A -> Alice Answer"]),
-    ], view="cards", fields=["state", "answers"], show=[Linearizable(RegisterMachine())],
-)  # fmt: skip
+        (
+            "A -> Alice Answer",
+            "A still thinks it’s the leader, so it tells Alice that the value is red. Bob has "
+            "already changed it to blue.",
+            ["Alice", "A.state", "B.state", "A -> Alice Answer"],
+        ),
+    ],
+    view="cards",
+    fields=["state", "answers"],
+    show=[Linearizable(RegisterMachine())],
+)
 anybody_may_lead = Misconception(
-    "anybody-may-lead", "Any Raft server can become the leader and catch up afterward.", _build_blind_election, [
+    "anybody-may-lead",
+    "Any Raft server can become the leader and catch up afterward.",
+    _build_blind_election,
+    moments=[
         ("A commit_index = 1", "A commits x on itself and C. B never gets it.", ["A.log[1]", "C.log[1]"]),
-        ("B -> C RequestVote", "A has crashed, and B asks for votes. C votes for it without comparing their logs.",
-         ["B.log[1]", "C.log[1]", "C -> B RequestVoteReply"]),
-        ("B role = leader", "With C’s vote, B leads without the committed entry x. A leader never fetches entries "
-         "from its followers, so B can’t catch up.", ["B", "C"]),
-    ], show=[LeaderCompleteness()],
-)  # fmt: skip
+        (
+            "B -> C RequestVote",
+            "A has crashed, and B asks for votes. C votes for it without comparing their logs.",
+            ["B.log[1]", "C.log[1]", "C -> B RequestVoteReply"],
+        ),
+        (
+            "B role = leader",
+            "With C’s vote, B leads without the committed entry x. A leader never fetches entries "
+            "from its followers, so B can’t catch up.",
+            ["B", "C"],
+        ),
+    ],
+    show=[LeaderCompleteness()],
+)
 copies_are_enough = Misconception(
-    "copies-are-enough", "An entry is committed as soon as a majority has it.",
-    lambda: figure_8(with_history(CommitsOldTerms)).rewind(129), [
-        ("S1 commit_index = 2", "S1 leads term 4. Its entry y, from term 2, is on three servers, so it commits y.",
-         ["S1"]),
-        ("S3 voted_for = S5", "S1 crashes. S5’s last entry is from term 3, which beats term 2, so it gets their votes.",
-         ["S2.log[2]", "S3.log[2]", "S5.log[2]", "S2: votes for S5", "S3: votes for S5"]),
-        ("end", "Three of five servers had y, and no disk failed. But S5 won an ordinary election with z, from a later "
-         "term, and now overwrites y.", ["S2", "S5 -> S2 AppendEntries term=5, prev_log_index=1"]),
-    ], show=[LeaderCompleteness()],
-)  # fmt: skip
+    "copies-are-enough",
+    "An entry is committed as soon as a majority has it.",
+    _build_overwritten_commit,
+    moments=[
+        (
+            "S1 commit_index = 2",
+            "S1 leads term 4. Its entry y, from term 2, is on three servers, so it commits y.",
+            ["S1"],
+        ),
+        (
+            "S3 voted_for = S5",
+            "S1 crashes. S5’s last entry is from term 3, which beats term 2, so it gets their votes.",
+            ["S2.log[2]", "S3.log[2]", "S5.log[2]", "S2: votes for S5", "S3: votes for S5"],
+        ),
+        (
+            "end",
+            "Three of five servers had y, and no disk failed. But S5 won an ordinary election with z, from a later "
+            "term, and now overwrites y.",
+            ["S2", "S5 -> S2 AppendEntries term=5, prev_log_index=1"],
+        ),
+    ],
+    show=[LeaderCompleteness()],
+)
 
 QUESTIONS = (
     Question(

@@ -142,11 +142,12 @@ def figure_8(protocol: type[Raft] = bugs.OneByOne, end: str = "d") -> Run:
     script.drop()
     script.elect(s5, s2, s3, s4)  # term 5
     script.drop()
-    for follower in (s2, s3, s4) if end == "d" else ():
-        script.heartbeat(s5, follower)  # rejected
-        script.deliver(s5, follower, AppendEntries)  # the entry of term 3
-        script.drop(AppendEntries)
-        script.settle()
+    if end == "d":
+        for follower in (s2, s3, s4):
+            script.heartbeat(s5, follower)  # rejected
+            script.deliver(s5, follower, AppendEntries)  # the entry of term 3
+            script.drop(AppendEntries)
+            script.settle()
     return script.run
 
 
@@ -180,7 +181,7 @@ def later_term(protocol: type[Raft] = bugs.OneByOne) -> Run:
 
 def read_during_partition(protocol: type[Raft]) -> Run:
     """Cut off Alice and the leader after she writes red. Then Bob writes blue, and Alice reads."""
-    alice, bob = 3, 4
+    alice, bob = 3, 4  # the clients come after the three servers
     script = RaftScript([protocol] * 3 + [Client] * 2, [*"ABC", "Alice", "Bob"])
     script.elect(A, B, C)
     script.settle()
@@ -312,6 +313,7 @@ def concurrent_membership_changes(protocol: type[Raft]) -> Run:
     return script.run
 
 
+# For each buggy variant, the scenario in which it fails. The playground shows these as its known failures.
 SCENARIOS = {
     bugs.ElectsByHalf: split_election,
     bugs.VotesAgain: double_vote,

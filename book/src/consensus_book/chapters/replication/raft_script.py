@@ -1,4 +1,8 @@
-"""Build Raft runs by hand, choosing each election, delivery and crash."""
+"""Build Raft runs by hand, choosing each election, delivery and crash.
+
+Figures, questions and tests use this for the library's `Raft`, where each step is known in advance and one that isn't
+enabled is an error. The grader has to cope with any reader's code, so it uses the lenient `RaftAdversary` instead.
+"""
 
 from collections.abc import Sequence
 from typing import Any
@@ -24,8 +28,10 @@ class RaftScript(Script):
     def replicate(self, leader: int, *followers: int, **fields: object) -> None:
         """Deliver the leader's latest AppendEntries with these `fields` to each follower, and deliver the reply."""
         for follower in followers:
-            self.deliver(leader, follower, AppendEntries, **fields).deliver(follower, leader, AppendEntriesReply)
+            self.deliver(leader, follower, AppendEntries, **fields)
+            self.deliver(follower, leader, AppendEntriesReply)
 
     def heartbeat(self, leader: int, *followers: int) -> None:
         """Fire the leader's heartbeat timer and replicate to `followers`."""
-        self.fire(leader, "heartbeat").replicate(leader, *followers)
+        self.fire(leader, "heartbeat")
+        self.replicate(leader, *followers)
