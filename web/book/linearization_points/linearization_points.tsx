@@ -1,4 +1,10 @@
-/* The reader places a point in each operation's bar. Python has replayed every order they can have. */
+/*
+ * A puzzle: the reader places a point in each operation's bar, and sees what one server would answer
+ * if the operations took effect in that order.
+ *
+ * Python has replayed every order that the points can have, so this only looks one up. The types
+ * are declared under the same names in `linearization_points.py`.
+ */
 
 import { useState } from "preact/hooks";
 import { chipsText } from "#lab/scene/chips.ts";
@@ -9,23 +15,46 @@ import { Chips as ChipList } from "#lab/ui/chips.tsx";
 import type { WidgetProps } from "#lab/ui/mount.tsx";
 import { Puzzle } from "../games/puzzle.tsx";
 
-interface History extends Pick<Scene, "values"> {
-  title: string;
-  /** The extent of the timeline, in the units of `start` and `end`. */
-  length: number;
-  bars: { client: string; start: number; end: number; label: Chips }[];
-  /** By the indexes of the bars, as in "021". `slot` is the color of the server's state. */
-  orders: Record<
-    string,
-    { steps: { label: Chips; slot: Slot; isWrong: boolean }[]; verdict: string }
-  >;
+/** An operation, from its call to its return. */
+interface Bar {
+  client: string;
+  start: number;
+  end: number;
+  label: Chips;
 }
 
-export function LinearizationPoints({ payload }: WidgetProps<{ histories: History[] }>) {
+/** What a single server does with one operation. */
+interface ReplayStep {
+  label: Chips;
+  /** The color of its state afterward. */
+  slot: Slot;
+  isWrong: boolean;
+}
+
+interface Replay {
+  steps: ReplayStep[];
+  verdict: string;
+}
+
+interface History extends Pick<Scene, "values"> {
+  title: string;
+  /** The extent of the timeline, in the units of a bar's `start` and `end`. */
+  length: number;
+  bars: Bar[];
+  /** By the indexes of the bars, as in "021". */
+  orders: Record<string, Replay>;
+}
+
+interface LinearizationPayload {
+  histories: History[];
+}
+
+export function LinearizationPoints({ payload }: WidgetProps<LinearizationPayload>) {
   const [history, setHistory] = useState(payload.histories[0]);
   const [points, setPoints] = useState<Record<number, number>>({}); // by bar
   const { length, bars, orders } = history;
   const clients = [...new Set(bars.map(({ client }) => client))];
+  // The indexes of the bars that have points, from left to right.
   const order = Object.keys(points)
     .map(Number)
     .sort((i, j) => points[i] - points[j]);
@@ -40,36 +69,42 @@ export function LinearizationPoints({ payload }: WidgetProps<{ histories: Histor
     setHistory(next);
     setPoints({});
   }
-  function drawBar({ client, start, end, label }: History["bars"][0], i: number) {
+  function drawBar({ client, start, end, label }: Bar, i: number) {
     const middle = (start + end) / 2;
     const place = ({ currentTarget }: { currentTarget: HTMLInputElement }) =>
       setPoints({ ...points, [i]: currentTarget.valueAsNumber });
-    const rank = i in points && `number ${order.indexOf(i) + 1} of ${order.length}`;
+    const isPlaced = i in points;
+    const rank = isPlaced ? `number ${order.indexOf(i) + 1} of ${order.length}` : "no point yet";
+    // How much of the space outside the bar is to its left, which the style sheet aligns the label by.
+    const spaceOutside = length - (end - start);
+    const shareOnLeft = spaceOutside === 0 ? 0 : start / spaceOutside;
     return (
       <>
         <div class="cl-bar" style={span(start, end)} />
-        {i in points && <div class="cl-drop" style={{ left: percent(points[i]) }} />}
+        {isPlaced && <div class="cl-drop" style={{ left: percent(points[i]) }} />}
         <span
           class="cl-call"
           style={{
             left: percent(start),
-            "--share": start / (length - end + start || 1),
+            "--share": shareOnLeft,
             "--width": percent(end - start),
           }}
         >
           <ChipList run={history} chips={label} />
         </span>
-        <div class={classes("cl-point", !rank && "unplaced")} style={span(start + 1, end - 1)}>
+        <div class={classes("cl-point", !isPlaced && "unplaced")} style={span(start + 1, end - 1)}>
           <input
             type="range"
             min={start + 1}
             max={end - 1}
             value={points[i] ?? middle}
             aria-label={`${client}: ${chipsText(label)}`}
-            aria-valuetext={rank || "no point yet"}
+            aria-valuetext={rank}
             onInput={place}
             onClick={place}
-            onKeyDown={(event) => event.key === "Enter" && place(event)}
+            onKeyDown={(event) => {
+              if (event.key === "Enter") place(event);
+            }}
           />
         </div>
       </>

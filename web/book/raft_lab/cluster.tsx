@@ -8,9 +8,10 @@ import { useSize } from "#lab/ui/hooks.ts";
 import { Notice } from "#lab/ui/notice.tsx";
 import { Popup } from "#lab/ui/popup.tsx";
 import { NARROW_WIDTH, type Target } from "#lab/views/view.ts";
-import type { Action, LiveRun } from "./live_run.ts";
+import type { LiveRun } from "./live_run.ts";
 import { Logs, Tally } from "./logs.tsx";
 import { MessageMenu, ServerMenu } from "./menus.tsx";
+import type { Action } from "./types.ts";
 
 const SYMBOLS = { "?": "vote request", "•": "heartbeat", "+": "entries", "✓": "yes", "−": "no" };
 const NEWS_TIME = 2.5; // how long a majority stays outlined, in simulated time
@@ -20,27 +21,41 @@ interface Props {
   live: LiveRun;
 }
 
+/** What the open menu is about. */
+interface Menu {
+  target: Target;
+  /** The message itself is kept, because the next excerpt numbers them differently. */
+  message?: Message;
+}
+
 export function Cluster({ live }: Props) {
   const { ref, width } = useSize();
-  // The message is kept because the next excerpt numbers them differently.
-  const [menu, setMenu] = useState<{ target: Target; message?: Message } | null>(null);
+  const [menu, setMenu] = useState<Menu | null>(null);
   const { nodeCount, messages } = live.run.value;
-  const { node = 0 } = menu?.target ?? {};
+  const node = menu?.target.node ?? 0;
 
+  function select(target: Target | null) {
+    if (!target) {
+      setMenu(null);
+      return;
+    }
+    const message = target.msg === undefined ? undefined : messages[target.msg];
+    setMenu({ target, message });
+  }
+  /** A message would move on before the click is complete. */
+  function pauseOnMessage(event: PointerEvent) {
+    if (toTarget(event.target)?.msg !== undefined) live.player.pause();
+  }
   function act(action: Action) {
     setMenu(null);
     live.act(action);
   }
   return (
-    <div
-      ref={ref}
-      class="cl-cluster"
-      onPointerDown={({ target }) => toTarget(target)?.msg !== undefined && live.player.pause()}
-    >
+    <div ref={ref} class="cl-cluster" onPointerDown={pauseOnMessage}>
       <Ring
         live={live}
         height={HEIGHT[width < NARROW_WIDTH ? "narrow" : "wide"]}
-        onSelect={(target) => setMenu(target && { target, message: messages[target.msg ?? -1] })}
+        onSelect={select}
       />
       <Tally live={live} />
       <Logs live={live} />
@@ -70,11 +85,12 @@ export function Cluster({ live }: Props) {
   );
 }
 
-function Ring({
-  live,
-  height,
-  onSelect,
-}: Props & { height: number; onSelect(target: Target | null): void }) {
+interface RingProps extends Props {
+  height: number;
+  onSelect(target: Target | null): void;
+}
+
+function Ring({ live, height, onSelect }: RingProps) {
   const run = live.run.value;
   const frame = {
     u: live.time.value,

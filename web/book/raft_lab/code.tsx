@@ -2,27 +2,46 @@
 
 import { useState } from "preact/hooks";
 import { SourcePane } from "#lab/panels/code.tsx";
+import type { Run } from "#lab/scene/run.ts";
 import { Button, Select } from "#lab/ui/controls.tsx";
 import type { LiveRun } from "./live_run.ts";
+import type { Stop } from "./types.ts";
 
-const ALL = -1;
+const ALL = -1; // in place of a server's ID
+
+/** List the steps in which a server, or any server, ran some of the reader's code. */
+function listTracedSteps(run: Run, node: number) {
+  const steps: number[] = [];
+  for (const [index, step] of run.steps.entries()) {
+    if (step.lines && (node === ALL || step.node === node)) steps.push(index + 1);
+  }
+  return steps;
+}
+
+/**
+ * If the run stops at a line that step `k` didn't reach, return a run whose only step marks that
+ * line. No step leads to a loop that never ends, or to an error at the start.
+ */
+function markUntracedLine(run: Run, k: number, stop: Stop | null): Run | null {
+  if (!stop?.line || !run.code) return null;
+  const row = run.code.findIndex(([number]) => number === stop.line);
+  if (row < 0 || run.steps[k - 1]?.line === row) return null;
+  return { ...run, steps: [{ ...run.steps[0], lines: [[row]], line: row }] };
+}
 
 export function Code({ live }: { live: LiveRun }) {
-  const [run, k] = [live.run.value, live.k.value];
+  const run = live.run.value;
+  const k = live.k.value;
+  const stop = live.stop.value;
   const [chosen, choose] = useState(ALL);
-  const node = chosen < run.nodeCount ? chosen : ALL;
-  const steps = run.steps.flatMap((step, i) =>
-    step.lines && (node === ALL || step.node === node) ? [i + 1] : [],
-  );
+  const node = chosen < run.nodeCount ? chosen : ALL; // A new run may have fewer servers.
+  const steps = listTracedSteps(run, node);
   // A run that has stopped shows its last step, whichever server took it.
-  const shown = live.stop.value ? k : (steps.findLast((step) => step <= k) ?? 0);
+  const shown = stop ? k : (steps.findLast((step) => step <= k) ?? 0);
   const previous = steps.findLast((step) => run.simulatedTimes[step] < run.simulatedTimes[shown]);
   const next = steps.find((step) => step > k);
-  // No step leads to a loop that never ends, or to an error at the start.
-  const row = run.code?.findIndex(([number]) => number && number === live.stop.value?.line) ?? -1;
-  const isUntraced = row >= 0 && run.steps[k - 1]?.line !== row;
-  const marked = { ...run, steps: [{ ...run.steps[0], lines: [[row] as [number]], line: row }] };
-  const getProps = (step?: number) => ({
+  const marked = markUntracedLine(run, k, stop);
+  const leadTo = (step?: number) => ({
     disabled: !step,
     onClick: () => live.seek(run.simulatedTimes[step!]),
   });
@@ -36,11 +55,11 @@ export function Code({ live }: { live: LiveRun }) {
           value={node}
           onChange={(i) => choose(i)}
         />
-        <Button icon="back" label="Previous step" {...getProps(previous)} />
-        <Button icon="fwd" label="Next step" {...getProps(next)} />
-        <p>{!isUntraced && run.steps[shown - 1]?.text}</p>
+        <Button icon="back" label="Previous step" {...leadTo(previous)} />
+        <Button icon="fwd" label="Next step" {...leadTo(next)} />
+        <p>{!marked && run.steps[shown - 1]?.text}</p>
       </div>
-      <SourcePane run={isUntraced ? marked : run} k={isUntraced ? 1 : shown} label="Your code" />
+      <SourcePane run={marked ?? run} k={marked ? 1 : shown} label="Your code" />
     </div>
   );
 }

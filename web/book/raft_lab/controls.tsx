@@ -4,7 +4,8 @@ import { useRef, useState } from "preact/hooks";
 import { PlayButton, SpeedSelect } from "#lab/panels/transport.tsx";
 import { Button, Select } from "#lab/ui/controls.tsx";
 import { Popup } from "#lab/ui/popup.tsx";
-import type { Excerpt, LiveRun, Spec } from "./live_run.ts";
+import type { LiveRun } from "./live_run.ts";
+import type { Rule, Spec } from "./types.ts";
 
 export function Playback({ live }: { live: LiveRun }) {
   return (
@@ -22,19 +23,23 @@ export function Playback({ live }: { live: LiveRun }) {
   );
 }
 
-const TimeSlider = ({ live }: { live: LiveRun }) => (
-  <input
-    type="range"
-    aria-label="Time"
-    step="any"
-    max={Math.max(live.latest.value, live.tasks.isPending("seek") ? live.sought.value : 0)}
-    value={live.tasks.isPending("seek") ? live.sought.value : live.time.value}
-    onInput={({ currentTarget }) => live.seek(currentTarget.valueAsNumber)}
-  />
-);
+function TimeSlider({ live }: { live: LiveRun }) {
+  // The thumb stays where the reader put it while Python computes that part of the run.
+  const isSeeking = live.tasks.isPending("seek");
+  return (
+    <input
+      type="range"
+      aria-label="Time"
+      step="any"
+      max={isSeeking ? Math.max(live.latest.value, live.sought.value) : live.latest.value}
+      value={isSeeking ? live.sought.value : live.time.value}
+      onInput={({ currentTarget }) => live.seek(currentTarget.valueAsNumber)}
+    />
+  );
+}
 
 interface RuleSelectProps {
-  rules: Excerpt["rules"];
+  rules: Rule[];
   value: string;
   onChange(rule: string): void;
 }
@@ -75,17 +80,41 @@ export function Settings({ live, draft }: { live: LiveRun; draft: Spec["own"] })
     setOpen(false);
     live.showFailure();
   }
+  function startOver() {
+    const own = spec.own && draft ? draft : spec.own;
+    restart({ seed: spec.seed + 1, own });
+  }
+
+  function renderOwnStatus(code: string) {
+    if (draft && draft.code !== code) {
+      return <Button text="Run your latest draft" onClick={() => restart({ own: draft })} />;
+    }
+    return live.tasks.isPending("start") ? "Starting your Raft" : "Running your Raft";
+  }
+  function renderOwnOptions() {
+    const bookSettings = { own: undefined, rule: rules[0].name, randomized: true };
+    return <Button text="Run the book’s Raft" onClick={() => restart(bookSettings)} />;
+  }
+  function renderBookOptions() {
+    return (
+      <>
+        <Select
+          label="Election timeouts"
+          choices={[true, false]}
+          format={(isRandom) => (isRandom ? "Random timeouts" : "Identical timeouts")}
+          value={spec.randomized}
+          onChange={(randomized) => restart({ randomized })}
+        />
+        <Button text="Show a known failure" onClick={showFailure} />
+        {draft && <Button text="Run your Raft" onClick={() => restart({ own: draft })} />}
+      </>
+    );
+  }
 
   return (
     <div class="cl-bar">
       {spec.own ? (
-        <p class="cl-running">
-          {draft && draft.code !== spec.own.code ? (
-            <Button text="Run your latest draft" onClick={() => restart({ own: draft })} />
-          ) : (
-            `${live.tasks.isPending("start") ? "Starting" : "Running"} your Raft`
-          )}
-        </p>
+        <p class="cl-running">{renderOwnStatus(spec.own.code)}</p>
       ) : (
         <label>
           Rule turned off
@@ -95,11 +124,7 @@ export function Settings({ live, draft }: { live: LiveRun; draft: Spec["own"] })
       <Button text="More…" ref={moreButton} onClick={() => setOpen(true)} />
       {isOpen && (
         <Popup label="More" anchor={() => moreButton.current} onClose={() => setOpen(false)}>
-          <button
-            onClick={() => restart({ seed: spec.seed + 1, own: spec.own && (draft ?? spec.own) })}
-          >
-            Start over
-          </button>
+          <button onClick={startOver}>Start over</button>
           <Select
             label="Servers"
             choices={sizes}
@@ -107,24 +132,7 @@ export function Settings({ live, draft }: { live: LiveRun; draft: Spec["own"] })
             value={spec.servers}
             onChange={(servers) => restart({ servers })}
           />
-          {spec.own ? (
-            <Button
-              text="Run the book’s Raft"
-              onClick={() => restart({ own: undefined, rule: rules[0].name, randomized: true })}
-            />
-          ) : (
-            <>
-              <Select
-                label="Election timeouts"
-                choices={[true, false]}
-                format={(isRandom) => `${isRandom ? "Random" : "Identical"} timeouts`}
-                value={spec.randomized}
-                onChange={(randomized) => restart({ randomized })}
-              />
-              <Button text="Show a known failure" onClick={showFailure} />
-              {draft && <Button text="Run your Raft" onClick={() => restart({ own: draft })} />}
-            </>
-          )}
+          {spec.own ? renderOwnOptions() : renderBookOptions()}
         </Popup>
       )}
     </div>

@@ -2,7 +2,8 @@
  * The playground's only state: a time, and the excerpt of the run around it.
  *
  * Python computes an excerpt from a spec (settings, seed and timed actions) and returns the spec
- * with it. A change therefore takes effect only when Python has applied it.
+ * with it. A change therefore takes effect only when Python has applied it. The components read
+ * the signals of a `LiveRun`, and call `act`, `restart` and `seek`.
  */
 
 import { batch, computed, type Signal, signal, useSignal, useSignalEffect } from "@preact/signals";
@@ -11,54 +12,15 @@ import { type FigurePayload, listViolated } from "#lab/figure/payload.ts";
 import { Player, useAnimation } from "#lab/player/player.ts";
 import { indexScene } from "#lab/scene/run.ts";
 import type { Timing } from "#lab/scene/timing.ts";
-import type { Scene } from "#lab/scene/types.ts";
 import { getErrorMessage, isMotionAllowed } from "#lab/shared/values.ts";
 import type { ElementRef } from "#lab/ui/hooks.ts";
 import { useServices } from "#lab/ui/services.ts";
 import { type Ask, type Tasks, useTasks } from "#lab/ui/tasks.ts";
+import type { Action, Excerpt, Spec } from "./types.ts";
 
 const START_TIME = 5; // skips half of the wait for the first timeout
 const PREFETCH = 20; // fetch the next excerpt when less simulated time than this remains
 const UNITS_PER_SECOND = 1.1; // simulated time, at normal speed; a message takes about 1.2
-
-/** Something that the reader did. See live.py. */
-export interface Action {
-  kind: string;
-  node?: number;
-  to?: number;
-}
-/** Everything that determines a run. */
-export interface Spec {
-  rule: string;
-  servers: number;
-  randomized: boolean;
-  seed: number;
-  actions: (Action & { time: number })[];
-  /** The reader's own server, and the challenge that it is a draft of. It replaces `rule`. */
-  own?: { exercise: string; code: string };
-}
-/** The part of a run from time `start` to `end`. */
-export interface Excerpt {
-  spec: Spec;
-  start: number;
-  end: number;
-  /** The error or violation with which a run of the reader's code stops, at `end`. */
-  stop: { text: string; line: number | null } | null;
-  scene: Scene;
-  /** The longest election timeout. */
-  timeout: number;
-  networks: { time: number; isolated: number[]; blocked: number[][] }[];
-  notes: { time: number; text: string; mission: string | null }[];
-  sizes: number[];
-  /** The switches, each with the name of the rule that it is part of. The first turns nothing off. */
-  rules: { name: string; group: string }[];
-  missions: Mission[];
-}
-export interface Mission {
-  id: string;
-  title: string;
-  hint: string;
-}
 
 export class LiveRun {
   /** The reader's changes, in the order of the clicks. */
@@ -73,12 +35,14 @@ export class LiveRun {
     isGrowing: true,
   }));
   readonly time = this.player.position;
-  /** The furthest time that the run has reached, and the last one that the reader asked to see. */
+  /** The furthest time that the run has reached. */
   readonly latest = signal(START_TIME);
+  /** The last time that the reader asked to see. */
   readonly sought = signal(START_TIME);
   /** A run that breaks a property, while the reader is looking at it. */
   readonly counterexample = signal<FigurePayload | null>(null);
 
+  /** The excerpt's scene, indexed for drawing. */
   readonly run = computed(() => {
     const { scene } = this.excerpt.value;
     const times = [0, ...scene.steps.map(({ t }) => t)];
@@ -90,8 +54,10 @@ export class LiveRun {
     stops: [],
     longestTimeout: this.excerpt.value.timeout,
   }));
+  /** The current step of `run`. */
   readonly k = computed(() => this.run.value.stepAt(this.time.value));
   readonly network = computed(() => this.excerpt.value.networks.findLast(this.#isPast)!);
+  /** It changes less often than the time, so `notes` isn't a new array in every frame. */
   readonly #noteCount = computed(() => this.excerpt.value.notes.filter(this.#isPast).length);
   readonly notes = computed(() => this.excerpt.value.notes.slice(0, this.#noteCount.value));
   /** Why the run has stopped, once it has. */
@@ -110,13 +76,18 @@ export class LiveRun {
 
   /** Make an action happen now, in place of any later actions. */
   act(action: Action) {
-    if (this.stop.value) return this.tasks.warn("This run has stopped. Rewind it or start over.");
+    if (this.stop.value) {
+      this.tasks.warn("This run has stopped. Rewind it or start over.");
+      return;
+    }
     this.tasks.enqueue(action.kind, "change this run", (ask) => {
       const earlier = this.excerpt.value.spec.actions.filter(this.#isPast);
-      const time = Math.round(this.time.value * 1000 + 2) / 1000; // after every step shown so far
+      // Times are rounded to thousandths, so adding two puts it after every step shown so far.
+      const time = Math.round(this.time.value * 1000 + 2) / 1000;
       return this.#load(ask, time, { actions: [...earlier, { ...action, time }] });
     });
   }
+  /** Start a new run, with some settings changed. */
   restart(settings: Partial<Spec>) {
     this.tasks.enqueue("start", "start another run", async (ask) => {
       const hadStopped = this.stop.value; // It wasn't the reader who paused it.
@@ -124,6 +95,7 @@ export class LiveRun {
       if (hadStopped && isMotionAllowed()) this.player.play();
     });
   }
+  /** Pause, and show a time, which may be outside the excerpt. */
   seek(time: number) {
     this.player.pause();
     this.sought.value = time;
@@ -140,15 +112,20 @@ export class LiveRun {
     this.tasks.run("failure", "show a known failure", async (ask) => {
       const { rule } = this.excerpt.value.spec;
       const { stage } = await ask<{ stage: FigurePayload }>({ type: "raft_example", rule });
-      const show = listViolated(stage.entries[0].seeds[0][0]);
+      const [entry] = stage.entries;
+      const [[scene]] = entry.seeds; // one seed, with no branches
+      const show = listViolated(scene);
       this.counterexample.value = { ...stage, show };
     });
   }
 
+  /** Go to a time in a new excerpt, of this run or of one with `changes` to its spec. */
   async #load(ask: Ask, time: number, changes?: Partial<Spec>) {
     this.#heldAt.value = this.time.value;
     const spec = { ...this.excerpt.value.spec, ...changes };
-    const excerpt = await fetchExcerpt(ask, spec, time).finally(() => (this.#heldAt.value = null));
+    const excerpt = await fetchExcerpt(ask, spec, time).finally(() => {
+      this.#heldAt.value = null;
+    });
     batch(() => {
       const wasPlaying = this.player.playing.value;
       this.excerpt.value = excerpt;
@@ -159,8 +136,9 @@ export class LiveRun {
   }
 }
 
+/** Ask for the excerpt around a time. A "with" request first loads the reader's code, if any. */
 export async function fetchExcerpt(ask: Ask, { own, ...spec }: Partial<Spec>, time = START_TIME) {
-  const request = { type: "raft_live", ...spec, yours: !!own, time };
+  const request = { type: "raft_live", ...spec, yours: own !== undefined, time };
   const { excerpt } = await ask<{ excerpt: Excerpt }>(
     own ? { type: "with", ...own, request } : request,
   );
@@ -172,8 +150,12 @@ export function useLiveRun(ref: ElementRef, opening: Excerpt) {
   const tasks = useTasks();
   const live = useMemo(() => new LiveRun(tasks, opening), []);
   useAnimation(ref, live.player);
-  useLayoutEffect(() => void (isMotionAllowed() && live.player.play()), []);
-  useSignalEffect(() => void (live.latest.value = Math.max(live.latest.peek(), live.time.value)));
+  useLayoutEffect(() => {
+    if (isMotionAllowed()) live.player.play();
+  }, []);
+  useSignalEffect(() => {
+    live.latest.value = Math.max(live.latest.peek(), live.time.value);
+  });
   usePrefetch(live);
   const { preload } = useServices();
   useEffect(() => preload?.(), []); // Every click needs Python.
@@ -197,10 +179,12 @@ function usePrefetch({ tasks, excerpt, player, time }: LiveRun) {
   useSignalEffect(() => {
     const remaining = excerpt.value.end - time.value;
     if (!player.playing.value || tasks.isPending() || remaining >= PREFETCH) return;
-    if (excerpt.value.stop) return void (remaining === 0 && player.pause());
-    if (failure.value?.after !== excerpt.value)
+    if (excerpt.value.stop) {
+      // There is no next excerpt.
+      if (remaining === 0) player.pause();
+    } else if (failure.value?.after !== excerpt.value) {
       background.run("next", "continue this run", prefetch);
-    else if (remaining === 0) {
+    } else if (remaining === 0) {
       tasks.warn(failure.value.text);
       failure.value = null;
       player.pause();

@@ -12,16 +12,18 @@ import type { LiveRun } from "./live_run.ts";
 
 const ROW_PITCH = 37; // pixels
 
-const read = (state: NodeState, name: string) => chipsText(getField(state, name));
+const getTerm = (state: NodeState) => chipsText(getField(state, "current_term"));
 
 /** A row for each candidate of the latest term, with as many places as it takes to win. */
 export function Tally({ live }: { live: LiveRun }) {
   const { names, states, nodeCount, slot } = live.run.value;
   const servers = states[live.k.value];
-  const term = Math.max(...servers.map((state) => Number(read(state, "current_term"))));
-  const votes = servers.map(
-    (state) => (read(state, "current_term") === `${term}` && state.candidates) || [],
-  );
+  const term = Math.max(...servers.map((state) => Number(getTerm(state))));
+  // By server, whom it has voted for in that term. Only a buggy one has several candidates.
+  const votes = servers.map((state) => {
+    if (getTerm(state) !== String(term)) return [];
+    return state.candidates ?? [];
+  });
   const majority = Math.floor(nodeCount / 2) + 1;
   function renderRow(candidate: string) {
     const voters = names.filter((_, i) => votes[i].includes(candidate));
@@ -44,9 +46,11 @@ export function Tally({ live }: { live: LiveRun }) {
   );
 }
 
+/** The servers' logs as aligned rows, drawn by the same panel as in a figure. */
 export function Logs({ live }: { live: LiveRun }) {
   const { ref, width } = useSize();
-  const [run, k] = [live.run.value, live.k.value];
+  const run = live.run.value;
+  const k = live.k.value;
   useLayoutEffect(() => {
     if (!width) return;
     const ruler = getRuler(ref.current!);

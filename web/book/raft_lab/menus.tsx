@@ -2,7 +2,8 @@
 
 import { chipsText } from "#lab/scene/chips.ts";
 import type { Field, Message } from "#lab/scene/types.ts";
-import type { Action, LiveRun } from "./live_run.ts";
+import type { LiveRun } from "./live_run.ts";
+import type { Action } from "./types.ts";
 
 interface MenuProps {
   live: LiveRun;
@@ -10,13 +11,16 @@ interface MenuProps {
 }
 
 export function ServerMenu({ live, node, onAction }: MenuProps & { node: number }) {
-  const [run, k, network] = [live.run.value, live.k.value, live.network.value];
-  const { state, status, fields } = run.states[k][node];
+  const run = live.run.value;
+  const network = live.network.value;
+  const { state, status, fields } = run.states[live.k.value][node];
   const isDown = state === "crashed";
   const isIsolated = network.isolated.includes(node);
-  const act = (kind: string, to?: number) => () => onAction({ kind, node, to });
+  const act = (kind: Action["kind"], to?: number) => () => onAction({ kind, node, to });
   const renderLink = (name: string, to: number) => {
-    const isBlocked = network.blocked.some(([a, b]) => a === node && b === to);
+    const isBlocked = network.blocked.some(
+      ([sender, receiver]) => sender === node && receiver === to,
+    );
     return (
       <button
         aria-pressed={isBlocked}

@@ -5,18 +5,21 @@ import { Button } from "#lab/ui/controls.tsx";
 import { Dialog } from "#lab/ui/dialog.tsx";
 import { Notice } from "#lab/ui/notice.tsx";
 import { useTasks } from "#lab/ui/tasks.ts";
-import { type Excerpt, fetchExcerpt } from "./live_run.ts";
+import { fetchExcerpt } from "./live_run.ts";
 import { RaftLab } from "./raft_lab.tsx";
+import type { Excerpt } from "./types.ts";
 
 const OPENING = { servers: 5, seed: 1, actions: [] };
 
 export function PlaygroundOffer({ exercise, code }: { exercise: string; code: string }) {
   const tasks = useTasks();
   const [excerpt, setExcerpt] = useState<Excerpt | null>(null);
-  const open = () =>
-    tasks.run("open", "start your servers", async (ask) =>
-      setExcerpt(await fetchExcerpt(ask, { ...OPENING, own: { exercise, code } })),
-    );
+  function open() {
+    tasks.run("open", "start your servers", async (ask) => {
+      const opening = await fetchExcerpt(ask, { ...OPENING, own: { exercise, code } });
+      setExcerpt(opening);
+    });
+  }
   return (
     <>
       <Button

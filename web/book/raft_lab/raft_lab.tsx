@@ -1,4 +1,8 @@
-/* The Raft playground: a cluster that keeps running while the reader interferes with it. */
+/*
+ * The Raft playground: a cluster that keeps running while the reader interferes with it.
+ *
+ * This file only lays out the parts. They share one `LiveRun`, which has all the state.
+ */
 
 import { useRef } from "preact/hooks";
 import { Figure } from "#lab/figure/figure.tsx";
@@ -10,16 +14,17 @@ import { findDraft } from "../editor/drafts.ts";
 import { Cluster } from "./cluster.tsx";
 import { Code } from "./code.tsx";
 import { Playback, Settings } from "./controls.tsx";
-import { type Excerpt, useLiveRun } from "./live_run.ts";
+import { useLiveRun } from "./live_run.ts";
 import { Missions, Story } from "./story.tsx";
+import type { Excerpt } from "./types.ts";
 
-interface Payload {
+interface RaftLabPayload {
   excerpt: Excerpt;
   /** The challenges whose drafts it can run, latest first. */
   drafts: string[];
 }
 
-export function RaftLab({ payload: { excerpt, drafts } }: WidgetProps<Payload>) {
+export function RaftLab({ payload: { excerpt, drafts } }: WidgetProps<RaftLabPayload>) {
   const ref = useRef<HTMLElement>(null);
   const live = useLiveRun(ref, excerpt);
   const counterexample = live.counterexample.value;

@@ -4,16 +4,21 @@ import { useRef, useState } from "preact/hooks";
 import { joinWords } from "#lab/shared/text.ts";
 import { Icon } from "#lab/ui/icons.tsx";
 import { Popup } from "#lab/ui/popup.tsx";
-import type { LiveRun, Mission } from "./live_run.ts";
+import type { LiveRun } from "./live_run.ts";
+import type { Mission } from "./types.ts";
 
 const VISIBLE_NOTES = 2;
 
+/** A button for each mission, which shows a hint until it is done. */
 export function Missions({ live }: { live: LiveRun }) {
   const { missions } = live.excerpt.value;
   const [open, setOpen] = useState<{ mission: Mission; button: Element } | null>(null);
-  const done = useRef<Record<string, string>>({}).current; // They stay done in later runs.
-  for (const { mission, text } of live.notes.value) if (mission) done[mission] ??= text;
-  const praise = ({ id }: Mission) => done[id] && `Done! ${done[id]}`;
+  // By mission, the note that first completed it. Missions stay done in later runs.
+  const done = useRef<Record<string, string>>({}).current;
+  for (const { mission, text } of live.notes.value) {
+    if (mission) done[mission] ??= text;
+  }
+  const praise = ({ id }: Mission) => (done[id] ? `Done! ${done[id]}` : undefined);
   return (
     <div class="cl-missions" role="group" aria-label="Missions" aria-live="polite">
       {missions.map((mission, i) => (
@@ -43,8 +48,10 @@ export function Missions({ live }: { live: LiveRun }) {
   );
 }
 
+/** Any failure, the faults in the network, and the latest notes. */
 export function Story({ live }: { live: LiveRun }) {
-  const [run, k] = [live.run.value, live.k.value];
+  const run = live.run.value;
+  const k = live.k.value;
   const violation = run.violations.find(({ violated }) => violated <= k);
   const failure = violation && `${violation.name} is violated: ${violation.why}.`;
   const notes = live.notes.value.slice(-VISIBLE_NOTES).reverse();
@@ -69,11 +76,17 @@ export function Story({ live }: { live: LiveRun }) {
 }
 
 function describeNetwork({ run, network }: LiveRun) {
-  const [{ names }, { isolated, blocked }] = [run.value, network.value];
-  const [inside, outside] = [true, false].map((side) =>
-    joinWords(names.filter((_, i) => isolated.includes(i) === side)),
-  );
-  const links = joinWords(blocked.map(([a, b]) => `${names[a]} → ${names[b]}`));
-  const sentences = [inside && `${inside} can't reach ${outside}.`, links && `Blocked: ${links}.`];
-  return sentences.filter(Boolean).join(" ") || null;
+  const { names } = run.value;
+  const { isolated, blocked } = network.value;
+  const sentences = [];
+  if (isolated.length > 0) {
+    const inside = names.filter((_, node) => isolated.includes(node));
+    const outside = names.filter((_, node) => !isolated.includes(node));
+    sentences.push(`${joinWords(inside)} can't reach ${joinWords(outside)}.`);
+  }
+  if (blocked.length > 0) {
+    const links = blocked.map(([sender, receiver]) => `${names[sender]} → ${names[receiver]}`);
+    sentences.push(`Blocked: ${joinWords(links)}.`);
+  }
+  return sentences.length > 0 ? sentences.join(" ") : null;
 }

@@ -1,0 +1,90 @@
+/*
+ * The JSON of the Raft playground. Python declares the same types in `spec.py` and `excerpt.py` of
+ * `consensus_book/chapters/replication/raft_lab`. All times are simulated.
+ */
+
+import type { Link, Scene } from "#lab/scene/types.ts";
+
+export type NodeActionKind = "command" | "crash" | "restart" | "timeout" | "isolate" | "reconnect";
+export type LinkActionKind = "block" | "unblock" | "drop";
+
+/** Something that the reader does. */
+export interface Action {
+  kind: NodeActionKind | LinkActionKind;
+  /** A server, or the sender on a link. A command without one goes to the leader. */
+  node?: number;
+  /** The receiver on a link. */
+  to?: number;
+}
+
+export interface TimedAction extends Action {
+  time: number;
+}
+
+/** Everything that determines a run. */
+export interface Spec {
+  /** The name of the rule that is turned off. */
+  rule: string;
+  servers: number;
+  /** Whether election timeouts are random. */
+  randomized: boolean;
+  seed: number;
+  actions: TimedAction[];
+  /**
+   * The reader's own server, and the challenge that it is a draft of. It replaces `rule`. Python
+   * gets it separately from the rest; see `fetchExcerpt`.
+   */
+  own?: { exercise: string; code: string };
+}
+
+/** The error or violation with which a run of the reader's code stops. */
+export interface Stop {
+  text: string;
+  line: number | null;
+}
+
+/** The network's faults from `time` on. */
+export interface Network {
+  time: number;
+  isolated: number[];
+  blocked: Link[];
+}
+
+/** A sentence about an event, and the ID of the mission that the event completes. */
+export interface Note {
+  time: number;
+  text: string;
+  mission: string | null;
+}
+
+/** A switch in the menu, and the name of the rule that it is part of. */
+export interface Rule {
+  name: string;
+  group: string;
+}
+
+/** Something for the reader to bring about. */
+export interface Mission {
+  id: string;
+  title: string;
+  hint: string;
+}
+
+/** The part of a run from time `start` to `end`, and the contents of the menus. */
+export interface Excerpt {
+  spec: Spec;
+  start: number;
+  end: number;
+  /** Why the run goes no further than `end`. */
+  stop: Stop | null;
+  scene: Scene;
+  /** The longest election timeout. */
+  timeout: number;
+  networks: Network[];
+  notes: Note[];
+  /** The numbers of servers to choose from. */
+  sizes: number[];
+  /** The first turns nothing off. */
+  rules: Rule[];
+  missions: Mission[];
+}
