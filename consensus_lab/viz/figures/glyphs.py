@@ -1,10 +1,24 @@
-"""SVG glyphs and text helpers that match the appearance of the stage."""
+"""The small pieces of SVG that static figures share: text, markers, arrowheads and their CSS.
 
+They match the appearance of the stage. A *slot* is a value's place in the palette, `style.SLOTS`, or None for something
+that carries no value. Each slot has its own arrowhead and hatching as well as its color, for readers who can't rely on
+color.
+"""
+
+from collections.abc import Mapping
 from html import escape
 from math import cos, sin
+from typing import NamedTuple
 
 from consensus_lab.viz.figures import style
 
+WIDTH = 560  # of a figure, in SVG units; 14-unit text stays legible on a phone
+DISPLAY_WIDTH = 700  # in CSS pixels
+CHARACTER_WIDTH = 0.56  # as a fraction of the font size
+
+OPEN_HEAD_SLOT = 1  # Its arrowhead is two strokes.
+HOLLOW_HEAD_SLOT = 3
+GRAY_SLOT = 4
 ARROWHEADS = (  # by palette slot, with the tip at the origin
     ((-7.5, -3.9), (0, 0), (-7.5, 3.9)),
     ((-6, -4.6), (0, 0), (-6, 4.6)),
@@ -12,7 +26,7 @@ ARROWHEADS = (  # by palette slot, with the tip at the origin
     ((-8.5, -4.2), (0, 0), (-8.5, 4.2)),
     ((-7, -2.6), (0, 0), (-7, 2.6)),
 )
-HATCH_PATHS = (  # by palette slot, so that values are distinguishable without color
+HATCH_PATHS = (  # by palette slot
     "M0-4V4M-2.6-3V3M2.6-3V3",
     "M-4 0H4M-3-2.6H3M-3 2.6H3",
     "M0 0h.01M-2.3-2.3h.01M2.3-2.3h.01M-2.3 2.3h.01M2.3 2.3h.01",
@@ -25,7 +39,29 @@ SIGNS = {  # symbols for property violations
     "bang": "M0-4.6V.8M0 4.2v.01",
     "none": "M-4.2 0A4.2 4.2 0 1 0 4.2 0A4.2 4.2 0 1 0-4.2 0M-3 3 3-3",
 }
-CROSS = "M{0} {1}m-4-4 8 8m0-8-8 8"
+CROSS = "M{0} {1}m-4-4 8 8m0-8-8 8"  # to be formatted with x and y
+
+
+class Glyph(NamedTuple):
+    """A marker on a lifeline."""
+
+    kind: str  # "vote", "decide", "crash", "restart", "down" or "none"
+    slot: int | None
+
+    @property
+    def id(self) -> str:
+        """The ID of its definition, such as "vote0"."""
+        return self.kind if self.slot is None else f"{self.kind}{self.slot}"
+
+
+def find_slot(slots: Mapping[str, int], value: str | None) -> int | None:
+    """Return the slot of a value, given a scene's "values"."""
+    return None if value is None else slots.get(value, GRAY_SLOT)
+
+
+def get_slot_class(slot: int | None) -> str:
+    """Return the class in `GLYPH_CSS` that gives a line the color of a slot."""
+    return "su" if slot is None else f"s{slot}"
 
 
 def render_svg(css_class: str, width: int, height: float, css: str, body: str, *, display_width: int = 0) -> str:
@@ -50,13 +86,11 @@ def render_svg(css_class: str, width: int, height: float, css: str, body: str, *
     )
 
 
-def define_glyph(kind: str, slot: int) -> str:
-    """Return the SVG definition of a marker, whose ID is its kind followed by its slot, if it has one.
-
-    `kind` is "vote", "decide", "crash", "restart", "down" or "none". `slot` is an index of `SLOTS`, or -1 for no color.
-    """
+def define_glyph(glyph: Glyph) -> str:
+    """Return the SVG definition of a marker."""
+    slot = -1 if glyph.slot is None else glyph.slot  # No CSS rule colors -1, and the last slot has no hatching.
     bars = f'<path class="bars" d="{HATCH_PATHS[slot]}"/>'
-    shape = {
+    shapes = {
         "vote": f'<circle class="gap" r="9"/><circle class="fill s{slot}" r="6.5"/>{bars}',
         "decide": f'<circle class="gap" r="11.5"/><circle class="fill s{slot}" r="6.2"/>{bars}'
         f'<circle class="rim s{slot}" r="9"/>',
@@ -64,16 +98,19 @@ def define_glyph(kind: str, slot: int) -> str:
         "restart": '<circle class="gap" r="8"/><path class="cross" d="M4.6-1.6A4.8 4.8 0 1 0 4.8 1M5-4.8v3.3H1.7"/>',
         "down": '<circle class="down" r="7"/><path class="cross" d="M-2.8-2.8 2.8 2.8M2.8-2.8-2.8 2.8"/>',
         "none": '<circle class="empty" r="6"/>',
-    }[kind]
-    return f'<g id="{kind}{slot if slot >= 0 else ""}">{shape}</g>'
+    }
+    return f'<g id="{glyph.id}">{shapes[glyph.kind]}</g>'
 
 
 def draw_arrowhead(slot: int | None, x: float, y: float, angle: float) -> str:
     """Return path data for an arrowhead at (x, y), rotated by `angle` radians."""
-    c, s = cos(angle), sin(angle)
-    shape = ARROWHEADS[-1 if slot is None else slot]
-    points = [f"{round(x + a * c - b * s, 1)} {round(y + a * s + b * c, 1)}" for a, b in shape]
-    return "M" + "L".join(points) + ("" if slot == 1 else "Z")
+    corners = []
+    for along, across in ARROWHEADS[GRAY_SLOT if slot is None else slot]:
+        corner_x = x + along * cos(angle) - across * sin(angle)
+        corner_y = y + along * sin(angle) + across * cos(angle)
+        corners.append(f"{round(corner_x, 1)} {round(corner_y, 1)}")
+    path = "M" + "L".join(corners)
+    return path if slot == OPEN_HEAD_SLOT else path + "Z"
 
 
 def draw_violation_symbol(kind: str, x: float, y: float) -> str:
@@ -89,7 +126,7 @@ def draw_text(x: float, y: float, text: object, css_class: str) -> str:
 
 def estimate_width(text: str, size: float = 15) -> float:
     """Estimate the width of text at a font size, allowing for most system fonts."""
-    return len(text) * size * 0.56
+    return len(text) * size * CHARACTER_WIDTH
 
 
 def wrap(text: str, width: float, size: float) -> list[str]:
@@ -105,9 +142,10 @@ def wrap(text: str, width: float, size: float) -> list[str]:
 
 
 def _build_slot_css(slot: int) -> str:
-    name, line = style.SLOTS[slot], style.get_line_color(slot)
-    head = "none" if slot == 1 else "var(--surface)" if slot == 3 else f"var(--{line})"
-    return f".s{slot}{{stroke:var(--{line})}}.fill.s{slot}{{fill:var(--{name})}}.tip.s{slot}{{fill:{head}}}"
+    fill = f"var(--{style.SLOTS[slot]})"
+    line = f"var(--{style.get_line_color(slot)})"
+    head = {OPEN_HEAD_SLOT: "none", HOLLOW_HEAD_SLOT: "var(--surface)"}.get(slot, line)
+    return f".s{slot}{{stroke:{line}}}.fill.s{slot}{{fill:{fill}}}.tip.s{slot}{{fill:{head}}}"
 
 
 GLYPH_CSS = f"""

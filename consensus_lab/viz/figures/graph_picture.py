@@ -1,154 +1,250 @@
-"""Static rendering of the state graph layout computed by `consensus_lab.viz.scene.graph_map`."""
+"""Draw the static picture of a state graph, from the payload of a `GraphView`.
 
+Each layer is a band of points, and a layer that is too wide for one row zigzags over several. A point's look gives its
+`Kind`: hollow if several values are possible, filled with a color if only one is, and ringed once that is decided.
+
+There can be thousands of points, so each is drawn as a stroke of zero length with a round cap, and all those that look
+alike share one path. A ring is a wide dot under a narrower one in the color of the page.
+"""
+
+from collections import defaultdict
 from collections.abc import Iterator, Sequence
 from math import ceil, hypot, log10
-from typing import Any
+from typing import NamedTuple
 
-from consensus_lab.viz._types import JsonObject
 from consensus_lab.viz.figures import style
-from consensus_lab.viz.figures.glyphs import draw_text, render_svg, wrap
+from consensus_lab.viz.figures.glyphs import DISPLAY_WIDTH, WIDTH, draw_text, render_svg, wrap
 from consensus_lab.viz.figures.picture import Picture
-from consensus_lab.viz.figures.spacetime import DISPLAY_WIDTH, WIDTH
+from consensus_lab.viz.scene.types import GraphPayload, Kind
 
-TOP, HEIGHT = 46, 320
-DOT_MARGINS, CIRCLE_MARGINS = (28, 12), (34, 50)  # (left, right)
-DOT_SPACING, CIRCLE_SPACING = (8, 36), (58, 120)  # (minimum, maximum)
-ROW = 8.5
+MARGIN = 10  # of the text
+TOP = 46  # the y of the first layer
+TARGET_HEIGHT = 320  # of all the layers
+MAX_BAND = 48  # between layers
+MIN_RADIUS = 2.2
+MAX_RADIUS = 6.5
+LEGEND_RADIUS = 6
 
-Point = tuple[float, float]
+# CSS classes. Their names are short because they recur throughout the SVG.
+INK = "i"
+MUTED = "d"
+FAINT = "f"
+PAPER = "p"  # the color of the page
+EDGE = "e"
+DECISIVE_EDGE = "e k"
+HATCHING = "p b"
+
+Position = tuple[float, float]
 
 
-def draw_graph_map(payload: JsonObject) -> Picture:
+class _Spacing(NamedTuple):
+    """How to space out points, in SVG units."""
+
+    left_margin: int
+    right_margin: int
+    min_gap: int  # between points in a row
+    max_gap: int
+    row_height: float  # within a layer
+    min_band: int  # between layers
+
+
+DOTS = _Spacing(left_margin=28, right_margin=12, min_gap=8, max_gap=36, row_height=8.5, min_band=24)
+# A collapsed graph has larger points, each with a count beside it.
+CIRCLES = _Spacing(left_margin=34, right_margin=50, min_gap=58, max_gap=120, row_height=30, min_band=40)
+
+
+def draw_graph_map(payload: GraphPayload) -> Picture:
     """Draw the payload of a `GraphView`."""
-    drawing = _Drawing(payload)
-    return Picture(drawing.render(), f"State graph, {payload['title']}: {payload['caption']}")
+    return Picture(_Drawing(payload).render(), f"State graph, {payload['title']}: {payload['caption']}")
+
+
+class _Layer(NamedTuple):
+    size: int  # the number of points
+    rows: int
+    gap: float  # the horizontal distance from one point to the next
+
+
+class _Layout:
+    """The `positions` of the points, the y of each layer's middle, the `radius` of a dot and the total `height`."""
+
+    def __init__(self, sizes: list[int], spacing: _Spacing) -> None:
+        available = WIDTH - spacing.left_margin - spacing.right_margin
+        max_row_size = available // spacing.min_gap + 1
+        layers = []
+        for size in sizes:
+            gap = min(spacing.max_gap, available / (size - 1)) if size > 1 else 0
+            layers.append(_Layer(size, ceil(size / max_row_size), gap))
+        self.radius = _choose_radius(layers, spacing)
+        extra_height = sum(layer.rows - 1 for layer in layers) * spacing.row_height
+        band = max(spacing.min_band, min(MAX_BAND, (TARGET_HEIGHT - extra_height) / len(layers)))
+
+        self.positions: list[Position] = []
+        self.layer_middles: list[int] = []
+        top = TOP
+        for size, rows, gap in layers:
+            left = spacing.left_margin + (available - gap * (size - 1)) / 2
+            for index in range(size):
+                self.positions.append((round(left + index * gap), round(top + index % rows * spacing.row_height)))
+            thickness = (rows - 1) * spacing.row_height
+            self.layer_middles.append(round(top + thickness / 2))
+            top += thickness + band
+        self.height = round(top - band + 24)
+
+
+def _choose_radius(layers: list[_Layer], spacing: _Spacing) -> float:
+    """Return a radius at which the closest dots don't quite touch."""
+    radius = MAX_RADIUS
+    for size, rows, gap in layers:
+        if size > 1:
+            distance = gap if rows == 1 else min(gap * rows, hypot(gap, spacing.row_height))
+            radius = min(radius, 0.42 * distance)
+    return round(max(MIN_RADIUS, radius), 1)
 
 
 class _Drawing:
-    def __init__(self, payload: JsonObject) -> None:
-        self.payload, self.slots = payload, dict(payload["values"])
-        self.categories = [payload["kinds"][number] for number in payload["kind"]]
+    def __init__(self, payload: GraphPayload) -> None:
+        self.payload = payload
+        self.slots = dict(payload["values"])
         self.counts = payload["count"]
-        self._lay_out(payload["layers"])
-
-    def _lay_out(self, layers: list[int]) -> None:
-        (margin, right), (min_gap, max_gap) = (
-            (CIRCLE_MARGINS, CIRCLE_SPACING) if self.counts else (DOT_MARGINS, DOT_SPACING)
-        )
-        available = WIDTH - margin - right
-        pitch = 30 if self.counts else ROW
-        rows = [ceil(n / (available // min_gap + 1)) for n in layers]
-        gaps = [min(max_gap, available / (n - 1)) if n > 1 else 0 for n in layers]
-        band = max(40 if self.counts else 24, min(48, (HEIGHT - sum(r - 1 for r in rows) * pitch) / len(layers)))
-        space = [min(gap * r, hypot(gap, pitch)) if r > 1 else gap for n, r, gap in zip(layers, rows, gaps) if n > 1]
-        self.radius = round(max(2.2, min([6.5, *(0.42 * distance for distance in space)])), 1)
-        self.positions, self.layer_centers, top = [], [], TOP
-        for n, r, gap in zip(layers, rows, gaps):
-            left = margin + (available - gap * (n - 1)) / 2
-            self.positions += [(round(left + i * gap), round(top + i % r * pitch)) for i in range(n)]
-            self.layer_centers.append(round(top + (r - 1) * pitch / 2))
-            top += (r - 1) * pitch + band
-        self.height = round(top - band + 24)
+        self.layout = _Layout(payload["layers"], CIRCLES if self.counts else DOTS)
 
     def render(self) -> str:
-        payload = self.payload
-        parts = [draw_text(10, 24, payload["title"], "title")]
-        parts += [draw_text(10, y + 4, k, "layer") for k, y in enumerate(self.layer_centers)]
-        parts += [*self._draw_edges(), *self._draw_points(), *self._draw_legend()]
-        for line in wrap(payload["caption"], WIDTH - 20, 13):
-            parts.append(draw_text(10, self.height, line, "v"))
-            self.height += 18
-        return render_svg("cl-map", WIDTH, self.height, _CSS, "".join(parts), display_width=DISPLAY_WIDTH)
+        parts = [draw_text(MARGIN, 24, self.payload["title"], "title")]
+        for depth, y in enumerate(self.layout.layer_middles):
+            parts.append(draw_text(MARGIN, y + 4, depth, "layer"))
+        parts.extend(self._draw_edges())
+        parts.extend(self._draw_points())
+        legend, y = self._draw_legend(self.layout.height)
+        parts.append(legend)
+        for line in wrap(self.payload["caption"], WIDTH - 2 * MARGIN, size=13):
+            parts.append(draw_text(MARGIN, y, line, "v"))
+            y += 18
+        return render_svg("cl-map", WIDTH, y, _CSS, "".join(parts), display_width=DISPLAY_WIDTH)
+
+    def _get_kind(self, point: int) -> Kind:
+        return self.payload["kinds"][self.payload["kind"][point]]
+
+    def _get_slot(self, kind: Kind) -> int | None:
+        """Return the palette slot of the only value that is possible, or None if there isn't just one."""
+        if kind["sign"] or not kind["valency"] or len(kind["valency"]) > 1:
+            return None
+        [value] = kind["valency"]
+        return self.slots[value]
 
     def _draw_edges(self) -> Iterator[str]:
-        """Yield one path per color, with bolder edges for the steps that determine the outcome."""
-        paths = {}
-        for a, row in enumerate(self.payload["edges"]):
-            for offset in row[::2]:
-                b = a + offset
-                is_decisive = _is_bivalent(self.categories[a]) and not _is_bivalent(self.categories[b])
-                (x, y), (x1, y1) = self.positions[a], self.positions[b]
-                paths.setdefault((is_decisive, self._get_slot(self.categories[b])), []).append(
-                    f"M{x} {y}l{x1 - x} {y1 - y}"
-                )
-        for is_decisive, slot in sorted(paths, key=lambda key: (key[0], str(key[1]))):
-            classes = f"e{' k' * is_decisive} {'e0' if slot is None else f'l{slot}'}"
-            yield f'<path class="{classes}" d="{"".join(paths[is_decisive, slot])}"/>'
-
-    def _get_slot(self, category: JsonObject) -> int | None:
-        return (
-            self.slots[category["valency"][0]]
-            if not category["sign"] and category["valency"] and len(category["valency"]) == 1
-            else None
-        )
+        """Yield one path per color, and then bolder ones for the steps that determine the outcome."""
+        ordinary: dict[int | None, str] = defaultdict(str)  # path data, by the slot of the target
+        decisive: dict[int | None, str] = defaultdict(str)
+        for source, pairs in enumerate(self.payload["edges"]):
+            x0, y0 = self.layout.positions[source]
+            offsets = pairs[::2]
+            for offset in offsets:
+                x1, y1 = self.layout.positions[source + offset]
+                target_kind = self._get_kind(source + offset)
+                is_decisive = _is_bivalent(self._get_kind(source)) and not _is_bivalent(target_kind)
+                paths = decisive if is_decisive else ordinary
+                paths[self._get_slot(target_kind)] += f"M{x0} {y0}l{x1 - x0} {y1 - y0}"
+        for css_class, paths in (EDGE, ordinary), (DECISIVE_EDGE, decisive):
+            for slot in sorted(paths, key=str):
+                color = "e0" if slot is None else f"l{slot}"
+                yield f'<path class="{css_class} {color}" d="{paths[slot]}"/>'
 
     def _draw_points(self) -> Iterator[str]:
-        groups = {}
-        for index, number in enumerate(self.payload["kind"]):
-            r = round(4.5 + 2 * log10(self.counts[index]), 1) if self.counts else self.radius
-            groups.setdefault((number, r), []).append(self.positions[index])
-        for (number, r), points in groups.items():
-            yield self._draw_glyphs(self.payload["kinds"][number], points, r)
+        positions = self.layout.positions
+        groups: dict[tuple[int, float], list[Position]] = defaultdict(list)  # by kind and radius
+        for point, kind_index in enumerate(self.payload["kind"]):
+            radius = round(4.5 + 2 * log10(self.counts[point]), 1) if self.counts else self.layout.radius
+            groups[kind_index, radius].append(positions[point])
+        for (kind_index, radius), centers in groups.items():
+            yield self._draw_kind(self.payload["kinds"][kind_index], centers, radius)
         if self.payload["two_way"]:
-            yield self._draw_pivots([self.positions[index] for index, _ in self.payload["two_way"]], self.radius)
-        for index, n in enumerate(self.counts or ()):
-            x, y = self.positions[index]
-            yield draw_text(round(x + 9 + 2 * log10(n)), y + 4, f"{n:,}", "n")
+            yield _draw_two_way([positions[point] for point, _ in self.payload["two_way"]], self.layout.radius)
+        for (x, y), count in zip(positions, self.counts or ()):
+            yield draw_text(round(x + 9 + 2 * log10(count)), y + 4, f"{count:,}", "n")
 
-    def _draw_glyphs(self, category: JsonObject, points: Sequence[Point], r: float) -> str:
-        """Draw dots as zero-length strokes with round caps, so that many fit in one path."""
-        d, slot = _build_dot_path(points), self._get_slot(category)
-        filled = self.slots[category["decided"][0]] if category["decided"] else slot
+    def _draw_kind(self, kind: Kind, centers: Sequence[Position], radius: float) -> str:
+        """Draw some points of one kind."""
+        if kind["sign"]:
+            return _draw_signs(kind["sign"], centers, radius)
+        is_unknown = kind["valency"] is None
+        slot = self._get_slot(kind)
+        if kind["decided"]:
+            if is_unknown:
+                color = FAINT
+            else:
+                color = INK if slot is None else f"l{slot}"
+            ring = _draw_dots(color, 2 * radius + 1.4, centers) + _draw_dots(PAPER, 2 * radius - 1, centers)
+            return ring + _draw_filled(self.slots[kind["decided"][0]], centers, round(radius * 0.62, 1))
+        if slot is not None:
+            return _draw_filled(slot, centers, radius)
+        color = FAINT if is_unknown else MUTED
+        return _draw_dots(color, 2 * radius, centers) + _draw_dots(PAPER, 2 * radius - 2.2, centers)
 
-        def stroke(css_class: str, width: float, d: str = d) -> str:
-            return f'<path class="{css_class}" stroke-width="{round(width, 1)}" d="{d}"/>'
+    def _draw_legend(self, y: int) -> tuple[str, int]:
+        """Draw the legend from `y` down. Return it, and the y of the next line of text."""
+        entries: list[tuple[str, Kind | None]] = []
+        for kind in self.payload["kinds"]:
+            entries.append((f"{kind['label']}: {kind['count']:,}", kind))
+        if self.payload["two_way"]:
+            entries.append((f"before a 2-way step: {len(self.payload['two_way'])}", None))
 
-        if category["sign"]:
-            h = round(r / 2, 1)
-            slash = "".join(f"M{round(x - h, 1)} {round(y + h, 1)}l{2 * h} {-2 * h}" for x, y in points)
-            equals = "".join(f"M{round(x - h, 1)} {round(y - h / 2, 1)}h{2 * h}m0 {h}h{-2 * h}" for x, y in points)
-            return stroke("i", 2 * r + 2) + stroke("p", 1.2, slash if category["sign"] == "none" else equals)
-        core = round(r * 0.62, 1) if category["decided"] else r
-        rim = "f" if category["valency"] is None else "i" if slot is None else f"l{slot}"
-        ring = stroke(rim, 2 * r + 1.4) + stroke("p", 2 * r - 1) if core < r else ""
-        if filled is None:
-            return stroke("f" if category["valency"] is None else "d", 2 * r) + stroke("p", 2 * r - 2.2)
-        h = round(core * 0.6, 1)
-        bars = ("m0 {a}v{b}", "m{a} 0h{b}", "h0", "m{a} {c}l{b} -{b}", "")[filled].format(a=-h, b=2 * h, c=h)
-        marks = "".join(f"M{x} {y}{bars}" for x, y in points)
-        return ring + stroke(f"s{filled}", 2 * core) + (stroke("p b", 0.9, marks) if bars else "")
-
-    @staticmethod
-    def _draw_pivots(points: Sequence[Point], r: float) -> str:
-        """Mark the points at which one node's next step determines the outcome."""
-        widths = {"i": round(2 * r + 0.8, 1), "p": round(2 * r - 2, 1), "i ": round(0.8 * r, 1)}
-        return "".join(
-            f'<path class="{cls}" stroke-width="{w}" d="{_build_dot_path(points)}"/>' for cls, w in widths.items()
-        )
-
-    def _draw_legend(self) -> Iterator[str]:
-        x, y, pivot_count = 10, self.height, len(self.payload["two_way"])
-        entries: list[tuple[Any, ...]] = [
-            (f"{category['label']}: {category['count']:,}", self._draw_glyphs, category)
-            for category in self.payload["kinds"]
-        ]
-        if pivot_count:
-            entries.append((f"before a 2-way step: {pivot_count}", self._draw_pivots))
-        for label, draw, *category in entries:
+        legend = ""
+        x = MARGIN
+        for label, kind in entries:
             width = 26 + len(label) * 7
-            if x + width > WIDTH and x > 10:
-                x, y = 10, y + 21
-            yield draw(*category, [(x + 7, y - 5)], 6) + draw_text(x + 20, y, label, "v")
+            if x + width > WIDTH and x > MARGIN:
+                x = MARGIN
+                y += 21
+            centers = [(x + 7, y - 5)]
+            legend += self._draw_kind(kind, centers, LEGEND_RADIUS) if kind else _draw_two_way(centers, LEGEND_RADIUS)
+            legend += draw_text(x + 20, y, label, "v")
             x += width + 8
-        self.height = y + 26
+        return legend, y + 26
 
 
-def _build_dot_path(points: Sequence[Point]) -> str:
-    return "".join(f"M{x} {y}h0" for x, y in points)
+def _draw_stroke(css_class: str, width: float, path: str) -> str:
+    return f'<path class="{css_class}" stroke-width="{round(width, 1)}" d="{path}"/>'
 
 
-def _is_bivalent(category: JsonObject) -> bool:
-    return category["valency"] is not None and len(category["valency"]) > 1
+def _draw_dots(css_class: str, diameter: float, centers: Sequence[Position]) -> str:
+    return _draw_stroke(css_class, diameter, "".join(f"M{x} {y}h0" for x, y in centers))
+
+
+def _draw_filled(slot: int, centers: Sequence[Position], radius: float) -> str:
+    """Draw dots in the color of a slot, with a mark that tells the slots apart without color."""
+    dots = _draw_dots(f"s{slot}", 2 * radius, centers)
+    half = round(radius * 0.6, 1)
+    vertical = f"m0 {-half}v{2 * half}"
+    horizontal = f"m{-half} 0h{2 * half}"
+    spot = "h0"
+    diagonal = f"m{-half} {half}l{2 * half} -{2 * half}"
+    mark = (vertical, horizontal, spot, diagonal, "")[slot]
+    if not mark:
+        return dots
+    return dots + _draw_stroke(HATCHING, 0.9, "".join(f"M{x} {y}{mark}" for x, y in centers))
+
+
+def _draw_signs(sign: str, centers: Sequence[Position], radius: float) -> str:
+    """Draw dark dots, with a slash if they are stuck or with two bars if they violate Agreement."""
+    half = round(radius / 2, 1)
+    path = ""
+    for x, y in centers:
+        left = round(x - half, 1)
+        if sign == "none":
+            path += f"M{left} {round(y + half, 1)}l{2 * half} {-2 * half}"
+        else:
+            path += f"M{left} {round(y - half / 2, 1)}h{2 * half}m0 {half}h{-2 * half}"
+    return _draw_dots(INK, 2 * radius + 2, centers) + _draw_stroke(PAPER, 1.2, path)
+
+
+def _draw_two_way(centers: Sequence[Position], radius: float) -> str:
+    """Draw a bullseye on each point at which one node's next step determines the outcome."""
+    ring = _draw_dots(INK, 2 * radius + 0.8, centers) + _draw_dots(PAPER, 2 * radius - 2, centers)
+    return ring + _draw_dots(f"{INK} ", 0.8 * radius, centers)
+
+
+def _is_bivalent(kind: Kind) -> bool:
+    return kind["valency"] is not None and len(kind["valency"]) > 1
 
 
 _CSS = (

@@ -1,4 +1,8 @@
-"""An SVG image with alt text."""
+"""An SVG image with alt text, which is what every static figure returns.
+
+A picture has two forms. The themed one refers to the palette's colors as CSS variables, so it follows a page's light or
+dark theme. The other has the light colors written out, for programs that don't understand those variables.
+"""
 
 from __future__ import annotations
 
@@ -44,7 +48,7 @@ class Picture:
             raise ValueError(f"alt must be a nonempty description of the picture, got {alt!r}")
         self.themed_svg = svg
         self.svg = _add_background(_resolve_styles(svg))
-        self.alt = "".join(c if c.isprintable() else " " for c in alt).strip()
+        self.alt = "".join(char if char.isprintable() else " " for char in alt).strip()
 
     @classmethod
     def of(cls, figure: Figure, alt: str) -> Picture:

@@ -2,38 +2,43 @@
 
 Time runs to the right and color identifies a value. A node's lifeline is thin while it is undecided, colored while it
 holds a value, doubled once it has decided, and dotted while it is down.
+
+This is the static picture, which is drawn from the same scene as the interactive one. `spacetime_layout` places
+things, `spacetime_arrows` draws the messages, and `glyphs` has the markers and the CSS classes.
 """
 
 from collections.abc import Collection, Iterator, Sequence
 from html import escape
-from math import atan2, hypot
+from itertools import groupby
+from typing import NamedTuple
 
 from consensus_lab.model.run import Run
 from consensus_lab.model.text import shorten
-from consensus_lab.viz.figures.alt_text import describe_scene, summarize_properties
+from consensus_lab.viz.figures.alt_text import describe_scene, format_plain_count, summarize_properties
 from consensus_lab.viz.figures.glyphs import (
-    CROSS,
+    DISPLAY_WIDTH,
     GLYPH_CSS,
-    SIGNS,
+    WIDTH,
+    Glyph,
     define_glyph,
-    draw_arrowhead,
     draw_text,
     draw_violation_symbol,
     estimate_width,
+    find_slot,
+    get_slot_class,
     render_svg,
     wrap,
 )
 from consensus_lab.viz.figures.picture import Picture
+from consensus_lab.viz.figures.spacetime_arrows import draw_messages
+from consensus_lab.viz.figures.spacetime_layout import MARGIN, Layout
 from consensus_lab.viz.scene.chips import to_text
 from consensus_lab.viz.scene.scene import build_scene
-from consensus_lab.viz.scene.types import NodeState, Scene
+from consensus_lab.viz.scene.types import Scene, Step
 
-WIDTH, DISPLAY_WIDTH = 560, 700  # SVG units and CSS pixels; 14-unit text stays legible on a phone
-ROW, MARGIN = 62, 10
-MAX_STEPS, STEPS_AFTER_VIOLATION = 90, 12  # longer runs are cropped to a window around the violation
-MIN_GAP, LEAD_IN, TAIL = 0.1, 0.35, 0.5  # virtual time between steps, before the first and after the last
-MARK_RADII = {"vote": 9.5, "decide": 12}
-LOST_AT, UNDELIVERED_AT = 0.58, 0.72  # fraction of the arrow that is drawn
+MAX_NOTE = 32  # characters
+NOTE_SIZE = 11  # the font size of notes and of the times on the axis
+NOTE_HEIGHT = 12
 
 
 def draw_run(run: Run, title: str = "") -> Picture:
@@ -55,7 +60,7 @@ def draw_run(run: Run, title: str = "") -> Picture:
 
 
 def draw_scene(
-    data: Scene,
+    scene: Scene,
     fields: Sequence[Sequence[str] | None] = (),
     roles: Sequence[str] = (),
     focus: Collection[int] | None = None,
@@ -64,259 +69,242 @@ def draw_scene(
 
     `fields` and `roles` are written next to each node. If `focus` is given, only those messages are labeled.
     """
-    return Picture(_Diagram(data, fields, roles, focus).render(), describe_scene(data))
+    return Picture(_Diagram(scene, fields, roles, focus).render(), describe_scene(scene))
 
 
-def _compute_states(data: Scene) -> list[list[NodeState]]:
-    """Return the view of every node, initially and after each step."""
-    states = [data["nodes"]]
-    for step in data["steps"]:
-        changed = step.get("set", {})
-        states.append([changed.get(str(i), view) for i, view in enumerate(states[-1])])
-    return states
+class _Note(NamedTuple):
+    """A small piece of text, centered on `x`."""
 
-
-def _compute_times(data: Scene) -> list[float]:
-    """Place each step on the timeline by virtual time, keeping a minimum gap between steps."""
-    times = [step["t"] for step in data["steps"]]
-    gap = min(MIN_GAP, 0.6 * times[-1] / len(times)) if times and times[-1] > 0 else MIN_GAP
-    positions = [-LEAD_IN]
-    for before, now in zip([0.0, *times], times):
-        positions.append(positions[-1] + max(now - before, gap))
-    return positions
+    x: float
+    y: float
+    text: str
 
 
 class _Diagram:
     def __init__(
         self,
-        data: Scene,
+        scene: Scene,
         fields: Sequence[Sequence[str] | None],
         roles: Sequence[str],
         focus: Collection[int] | None,
     ) -> None:
-        self.fields, self.roles, self.focus = fields or [None] * len(data["names"]), roles, focus
-        self.data, self.steps = data, data["steps"]
-        self.names = [shorten(name, 16) for name in data["names"]]
-        self.slots = dict(data["values"])
-        self.states = _compute_states(data)
-        self.first, self.last = self._choose_window()
-        self.times = _compute_times(data)
-        self.labels = [shorten(view["status"], 22) for view in self.states[self.last]]
-        self.left = MARGIN + estimate_width(max(self.names, key=estimate_width), 15) + 10
-        self.left = max([self.left, *(MARGIN + estimate_width(role, 11) + 8 for role in roles)])
-        self.right = WIDTH - MARGIN - estimate_width(max(self.labels, key=estimate_width), 13) - 24
-        has_title, has_violation = (
-            data["title"] != data["protocol"],
-            any(p["violated"] is not None for p in data["properties"]),
-        )
-        self.top = 64 + 18 * has_title + 20 * has_violation
-        self.bottom = self.top + ROW * (len(self.names) - 1)
-        self.used_glyphs = set()
-
-    def _choose_window(self) -> tuple[int, int]:
-        n = len(self.steps)
-        violation_steps = [p["violated"] for p in self.data["properties"] if p["violated"] is not None]
-        last = n if n <= MAX_STEPS else min(n, max([MAX_STEPS, *(k + STEPS_AFTER_VIOLATION for k in violation_steps)]))
-        return max(0, last - MAX_STEPS), last
-
-    def x(self, step: int) -> float:
-        start, end = self.times[self.first], self.times[self.last] + TAIL * (len(self.steps) > 0) + 0.1
-        return round(self.left + (self.times[step] - start) / (end - start) * (self.right - self.left), 1)
-
-    def y(self, node: int) -> int:
-        return self.top + ROW * node
-
-    def _is_visible(self, step: int) -> bool:
-        return self.first <= step <= self.last
-
-    def _get_slot(self, value: str | None) -> int | None:
-        return None if value is None else self.slots.get(value, 4)
+        self.scene = scene
+        self.fields = fields or [None] * len(scene["names"])
+        self.roles = roles
+        self.focus = focus
+        self.layout = Layout(scene, roles)
+        self.slots = dict(scene["values"])
+        self.used_glyphs: set[Glyph] = set()
 
     def render(self) -> str:
-        lines = summarize_properties(self.data)
-        foot, height = self._draw_footer(lines, self.bottom + 68)
+        layout = self.layout
+        footer, height = self._draw_footer(layout.bottom + 68)
+        clip_path = ""
+        clip_attribute = ""
+        if layout.first > 0:  # Cut off the arrows that come from before the window.
+            clip_path = f'<clipPath id="w"><path d="M{layout.left} 0H{WIDTH}V{height}H{layout.left}Z"/></clipPath>'
+            clip_attribute = ' clip-path="url(#w)"'
         parts = [
             self._draw_header(),
             *self._draw_lifelines(),
-            *self._draw_messages(),
+            f"<g{clip_attribute}>{draw_messages(self.scene, layout)}</g>",
             *self._draw_marks(),
             *self._draw_violations(),
             *self._draw_notes(),
             self._draw_axis(),
             *self._draw_labels(),
-            foot,
+            footer,
         ]
-        defs = "".join(define_glyph(kind, slot) for kind, slot in sorted(self.used_glyphs))
-        clip = (
-            f'<clipPath id="w"><path d="M{self.left} 0H{WIDTH}V{height}H{self.left}Z"/></clipPath>'
-            if self.first
-            else ""
-        )
-        body = f"<defs>{defs}{clip}</defs>{''.join(parts)}"
+        glyphs = "".join(define_glyph(glyph) for glyph in sorted(self.used_glyphs, key=lambda glyph: glyph.id))
+        body = f"<defs>{glyphs}{clip_path}</defs>{''.join(parts)}"
         return render_svg("cl-run", WIDTH, height, GLYPH_CSS, body, display_width=DISPLAY_WIDTH)
 
+    def _iter_steps(self) -> Iterator[tuple[int, Step]]:
+        """Yield each step in the window, with its number."""
+        for number in range(self.layout.first + 1, self.layout.last + 1):
+            yield number, self.scene["steps"][number - 1]
+
     def _draw_header(self) -> str:
-        data, n = self.data, len(self.names)
-        subtitle = f"{data['protocol']}, {n} node{'s' * (n > 1)}, {data['network']} network"
-        if self.last - self.first < len(self.steps):
-            subtitle += f": steps {self.first + 1} to {self.last} of {len(self.steps)}"
-        title = "" if data["title"] == data["protocol"] else data["title"]
-        if not title:
+        scene = self.scene
+        layout = self.layout
+        nodes = format_plain_count(len(scene["names"]), "node")
+        subtitle = f"{scene['protocol']}, {nodes}, {scene['network']} network"
+        if layout.last - layout.first < len(scene["steps"]):
+            subtitle += f": steps {layout.first + 1} to {layout.last} of {len(scene['steps'])}"
+        if scene["title"] in ("", scene["protocol"]):
             return draw_text(MARGIN, 32, subtitle, "about")
-        return draw_text(MARGIN, 24, title, "title") + draw_text(MARGIN, 45, subtitle, "about")
+        return draw_text(MARGIN, 24, scene["title"], "title") + draw_text(MARGIN, 45, subtitle, "about")
 
     def _draw_lifelines(self) -> Iterator[str]:
-        for i in range(len(self.names)):
-            k, y = self.first, self.y(i)
-            while k <= self.last:
-                view, since = self.states[k][i], k
-                while k <= self.last and all(self.states[k][i][key] == view[key] for key in ("state", "value")):
-                    k += 1
-                x0 = self.left if since == self.first else self.x(since)
-                x1 = self.x(k) if k <= self.last else self.right
-                slot, state = self._get_slot(view["value"]), view["state"]
-                if state == "crashed":
-                    yield f'<path class="crashed" d="M{x0 + 12} {y}H{x1}"/>'
-                elif state == "decided":
-                    yield f'<path class="life s{slot}" d="M{x0} {y - 2.8}H{x1}M{x0} {y + 2.8}H{x1}"/>'
-                else:
-                    yield f'<path class="life s{"u" if slot is None else slot}" d="M{x0} {y}H{x1}"/>'
+        for node in range(len(self.layout.names)):
+            yield from self._draw_lifeline(node)
 
-    def _draw_messages(self) -> Iterator[str]:
-        shafts, undelivered, tips, lost, rings = {}, {}, {}, [], []
-        for source, target, _, value, sent, end, fate, *_ in self.data["messages"]:
-            if not (sent <= self.last and (end is None or end > self.first)):
-                continue
-            slot, y0, y1 = self._get_slot(value), self.y(source), self.y(target)
-            x0, x1 = self.x(sent), self.x(end) if end is not None else self.x(sent) + 46
-            if end is not None and end > self.last:
-                end, fate, x1 = None, None, self.x(sent) + 46
-            fraction = {"deliver": 1, "drop": LOST_AT}.get(fate or "", UNDELIVERED_AT)
-            arrival = self.steps[end - 1] if fate == "deliver" and end is not None else {}
-            length = hypot(x1 - x0, y1 - y0) or 1
-            if arrival:  # stop short of the receiver's marker
-                fraction -= MARK_RADII.get(arrival.get("mark", ""), 8 if "stopped" in arrival else 4) / length
-            x, y = round(x0 + (x1 - x0) * fraction, 1), round(y0 + (y1 - y0) * fraction, 1)
-            (shafts if fate == "deliver" else undelivered).setdefault(slot, []).append(f"M{x0} {y0}L{x} {y}")
-            if "stopped" in arrival:
-                dx, dy = round(5 * (y1 - y0) / length, 1), round(5 * (x0 - x1) / length, 1)
-                lost.append(f"M{x} {y}m{-dx} {-dy}l{2 * dx} {2 * dy}")  # a bar across the arrow
-            elif fate == "deliver":
-                tips.setdefault(slot, []).append(draw_arrowhead(slot, x, y, atan2(y1 - y0, x1 - x0)))
-            elif fate == "drop":
-                lost.append(CROSS.format(x, y))
+    def _draw_lifeline(self, node: int) -> Iterator[str]:
+        """Yield a segment for each stretch of steps in which a node has the same shape and color."""
+        layout = self.layout
+        y = layout.y(node)
+
+        def get_look(step: int) -> tuple[str, str | None]:
+            state = layout.states[step][node]
+            return state["state"], state["value"]
+
+        start = layout.left
+        for (shape, value), steps in groupby(range(layout.first, layout.last + 1), key=get_look):
+            last_step = max(steps)
+            end = layout.right if last_step == layout.last else layout.x(last_step + 1)
+            color = get_slot_class(find_slot(self.slots, value))
+            if shape == "crashed":
+                yield f'<path class="crashed" d="M{start + 12} {y}H{end}"/>'
+            elif shape == "decided":
+                yield f'<path class="life {color}" d="M{start} {y - 2.8}H{end}M{start} {y + 2.8}H{end}"/>'
             else:
-                rings.append((slot, f"M{x} {y}h.01"))
-        clip = ' clip-path="url(#w)"' if self.first else ""
-        yield f"<g{clip}>"
-        for slot in sorted({*shafts, *undelivered}, key=lambda slot: (slot is None, slot)):
-            name = "su" if slot is None else f"s{slot}"
-            for cls, paths in (("arrow", shafts), ("arrow open", undelivered), ("tip", tips)):
-                if slot in paths:
-                    yield f'<path class="{cls} {name}" d="{"".join(paths[slot])}"/>'
-            ends = "".join(d for s, d in rings if s == slot)
-            if ends:
-                yield f'<path class="end {name}" d="{ends}"/><path class="end2" d="{ends}"/>'
-        if lost:
-            yield f'<path class="cross" d="{"".join(lost)}"/>'
-        yield "</g>"
+                yield f'<path class="life {color}" d="M{start} {y}H{end}"/>'
+            start = end
 
     def _draw_marks(self) -> Iterator[str]:
-        dots = []
-        for k in range(self.first + 1, self.last + 1):
-            step = self.steps[k - 1]
-            mark, i = step.get("mark"), step["node"]
-            x, y = self.x(k), self.y(i)
+        """Draw a marker for each vote, decision, crash and restart, and a dot for each other step of a node."""
+        dots = ""
+        for number, step in self._iter_steps():
+            mark = step.get("mark")
+            x = self.layout.x(number)
+            y = self.layout.y(step["node"])
             if mark in ("vote", "decide"):
-                yield self._use_glyph(mark, self.states[k][i]["value"], x, y)
+                yield self._use_glyph(mark, self.layout.states[number][step["node"]]["value"], x, y)
             elif mark in ("crash", "restart"):
                 yield self._use_glyph(mark, None, x, y)
             elif step["kind"] in ("deliver", "timeout", "propose"):
-                dots.append(f"M{x} {y}h.01")
+                dots += f"M{x} {y}h.01"
         if dots:
-            yield f'<path class="dot" d="{"".join(dots)}"/><path class="dot2" d="{"".join(dots)}"/>'
+            yield f'<path class="dot" d="{dots}"/><path class="dot2" d="{dots}"/>'
 
     def _draw_violations(self) -> Iterator[str]:
-        for verdict in self.data["properties"]:
-            k = verdict["violated"]
-            if k is not None and self._is_visible(k) and verdict["sign"] in SIGNS:
-                x, bottom = self.x(k), max([0, *map(self.y, verdict["between"])])
-                line = f'<path class="conflict" d="M{x} {self.top - 14}V{bottom - 12}"/>' if bottom else ""
-                yield f"{line}{draw_violation_symbol(verdict['sign'], x, self.top - 24)}"
+        """Draw a sign above each violation, with a dotted line down to the nodes that conflict."""
+        layout = self.layout
+        for verdict in self.scene["properties"]:
+            step = verdict["violated"]
+            if step is None or not layout.is_visible(step):
+                continue
+            x = layout.x(step)
+            if verdict["between"]:
+                bottom = layout.y(max(verdict["between"]))
+                yield f'<path class="conflict" d="M{x} {layout.top - 14}V{bottom - 12}"/>'
+            yield draw_violation_symbol(verdict["sign"], x, layout.top - 24)
 
     def _draw_notes(self) -> Iterator[str]:
         """Write each note that doesn't overlap an earlier one."""
-        taken: list[tuple[float, float, float]] = []
-        for x, y, text in self._list_notes():
-            half = estimate_width(text := shorten(text, 32), 11) / 2 + 2
-            x = round(min(max(x, self.left + half - 4), self.right - half), 1)
-            if not any(abs(x - x1) < half + half1 and abs(y - y1) < 12 for x1, y1, half1 in taken):
-                taken.append((x, y, half))
-                yield draw_text(x, y, text, "tag mid")
+        placed: list[_Note] = []
+        for x, y, text in [*self._list_step_notes(), *self._list_message_notes()]:
+            text = shorten(text, MAX_NOTE)
+            radius = _measure_radius(text)
+            x = max(x, self.layout.left + radius - 4)
+            x = min(x, self.layout.right - radius)
+            note = _Note(round(x, 1), y, text)
+            if not any(_overlap(note, other) for other in placed):
+                placed.append(note)
+                yield draw_text(note.x, note.y, note.text, "tag mid")
 
-    def _list_notes(self) -> Iterator[tuple[float, float, str]]:
-        """Yield the position and text of timeouts, stopped messages, changed fields and messages, in that order."""
-        for k in range(self.first + 1, self.last + 1):
-            step = self.steps[k - 1]
-            node, x = step["node"], self.x(k)
+    def _list_step_notes(self) -> Iterator[_Note]:
+        """Yield notes above the lifelines for timeouts and stopped messages, and below them for changed fields."""
+        for number, step in self._iter_steps():
+            x = self.layout.x(number)
+            y = self.layout.y(step["node"])
             if step["kind"] == "timeout":
-                yield x - 12, self.y(node) - 11, "times out"
+                yield _Note(x - 12, y - 11, "times out")
             elif "stopped" in step:
-                yield x + 14, self.y(node) - 11, step["stopped"]
-            changed = step.get("set", {}).get(str(node), {}).get("fields", ())
-            texts = [
-                to_text(chips if name == "role" else [name, *chips])
-                for name, chips in changed
-                if name in (self.fields[node] or ()) and (name, to_text(chips)) != ("role", "none")
-            ]
-            if texts:
-                yield x, self.y(node) + 19, ", ".join(texts)
-        for i, (source, target, name, _, sent, end, *_, content) in enumerate(self.data["messages"]):
-            if self._is_visible(sent) and (self.focus is None or i in self.focus):
-                x0, x1 = self.x(sent), self.x(end) if end is not None and end <= self.last else self.x(sent) + 46
-                fraction = 0.5 / max(abs(target - source), 1)  # halfway to the next lifeline
-                y = self.y(source) + (self.y(target) - self.y(source)) * fraction
-                yield x0 + (x1 - x0) * fraction, y + 4, to_text([name, *content])
+                yield _Note(x + 14, y - 11, step["stopped"])
+            if changes := list(self._describe_changes(step)):
+                yield _Note(x, y + 19, ", ".join(changes))
+
+    def _describe_changes(self, step: Step) -> Iterator[str]:
+        """Yield the new value of each chosen field that a step changes."""
+        state = step.get("set", {}).get(str(step["node"]))
+        if not state:
+            return
+        for name, chips in state["fields"]:
+            if name not in (self.fields[step["node"]] or ()):
+                continue
+            if name != "role":
+                yield to_text([name, *chips])
+            elif to_text(chips) != "none":  # A role speaks for itself.
+                yield to_text(chips)
+
+    def _list_message_notes(self) -> Iterator[_Note]:
+        layout = self.layout
+        for index, message in enumerate(self.scene["messages"]):
+            is_in_focus = self.focus is None or index in self.focus
+            if not is_in_focus or not layout.is_visible(message.sent):
+                continue
+            fraction = 0.5 / max(abs(message.receiver - message.sender), 1)  # halfway to the next lifeline
+            x0 = layout.x(message.sent)
+            y0 = layout.y(message.sender)
+            x = x0 + (layout.find_end_x(message) - x0) * fraction
+            y = y0 + (layout.y(message.receiver) - y0) * fraction
+            yield _Note(x, y + 4, to_text([message.label, *message.content]))
 
     def _draw_axis(self) -> str:
         """Draw the time axis, with the simulated times of as many steps as fit."""
-        y = self.bottom + 28
-        line, numbers, free, shown = f"M{self.left} {y}H{self.right}m-5 -3l5 3l-5 3", "", 0.0, None
-        for k in range(self.first + 1, self.last + 1):
-            x, time = self.x(k), f"{round(self.steps[k - 1]['t'], 1):g}"
-            half = estimate_width(time, 11) / 2 + 8
-            if time != shown and x - half >= free:
-                line += f"M{x} {y}v4"
-                numbers += draw_text(x, y + 16, time, "step mid")
-                free = x + half
-            shown = time
-        return f'<path class="thin" d="{line}"/>{numbers}{draw_text(self.right + 12, y + 4, "time", "step")}'
+        layout = self.layout
+        y = layout.bottom + 28
+        path = f"M{layout.left} {y}H{layout.right}m-5 -3l5 3l-5 3"
+        labels = ""
+        free_from = 0.0
+        previous_time = None
+        for number, step in self._iter_steps():
+            x = layout.x(number)
+            time = f"{round(step['t'], 1):g}"
+            radius = estimate_width(time, NOTE_SIZE) / 2 + 8
+            if time != previous_time and x - radius >= free_from:
+                path += f"M{x} {y}v4"
+                labels += draw_text(x, y + 16, time, "step mid")
+                free_from = x + radius
+            previous_time = time
+        labels += draw_text(layout.right + 12, y + 4, "time", "step")
+        return f'<path class="thin" d="{path}"/>{labels}'
 
     def _draw_labels(self) -> Iterator[str]:
-        yield from (draw_text(MARGIN, self.y(i) + 19, role, "step") for i, role in enumerate(self.roles) if role)
-        for i, name in enumerate(self.names):
-            view, y = self.states[self.last][i], self.y(i)
-            yield draw_text(MARGIN, y + 5, name, "name")
-            glyph = {"voted": "vote", "decided": "decide", "crashed": "down"}.get(view["state"], "none")
-            yield self._use_glyph(glyph, view["value"] if glyph in ("vote", "decide") else None, self.right + 10, y)
-            yield draw_text(self.right + 24, y + 4.5, self.labels[i], "decision" if glyph == "decide" else "word")
+        """Write each node's name and role on the left, and its final state on the right."""
+        layout = self.layout
+        for node, role in enumerate(self.roles):
+            if role:
+                yield draw_text(MARGIN, layout.y(node) + 19, role, "step")
+        for node, state in enumerate(layout.states[layout.last]):
+            y = layout.y(node)
+            yield draw_text(MARGIN, y + 5, layout.names[node], "name")
+            kind = {"undecided": "none", "voted": "vote", "decided": "decide", "crashed": "down"}[state["state"]]
+            value = state["value"] if kind in ("vote", "decide") else None
+            yield self._use_glyph(kind, value, layout.right + 10, y)
+            css_class = "decision" if kind == "decide" else "word"
+            yield draw_text(layout.right + 24, y + 4.5, layout.statuses[node], css_class)
 
-    def _draw_footer(self, lines: list[tuple[str, str, str]], y: float) -> tuple[str, float]:
+    def _draw_footer(self, y: float) -> tuple[str, float]:
+        """Write the verdicts from `y` down. Return them, and the height of the whole diagram."""
         parts = []
-        for kind, heading, detail in lines:
-            x = MARGIN + 22 if kind else MARGIN
-            rows = wrap(f"{heading} {detail}", WIDTH - MARGIN - x, 14)
-            if kind:
-                parts.append(draw_violation_symbol(kind, MARGIN + 7, y - 5))
-            bold = f"<tspan class='bold'>{escape(heading)}</tspan>{escape(rows[0][len(heading) :])}"
-            parts.append(f'<text class="foot" x="{x}" y="{y}">{bold}</text>')
-            for row in rows[1:]:
+        for sign, heading, detail in summarize_properties(self.scene):
+            x = MARGIN
+            if sign:
+                parts.append(draw_violation_symbol(sign, MARGIN + 7, y - 5))
+                x += 22
+            first_row, *other_rows = wrap(f"{heading} {detail}", WIDTH - MARGIN - x, size=14)
+            markup = f"<tspan class='bold'>{escape(heading)}</tspan>{escape(first_row[len(heading) :])}"
+            parts.append(f'<text class="foot" x="{x}" y="{y}">{markup}</text>')
+            for row in other_rows:
                 y += 19
                 parts.append(draw_text(x, y, row, "foot"))
             y += 22
         return "".join(parts), y - 8
 
     def _use_glyph(self, kind: str, value: str | None, x: float, y: float) -> str:
-        slot = self._get_slot(value)
-        self.used_glyphs.add((kind, -1 if slot is None else slot))
-        return f'<use href="#{kind}{"" if slot is None else slot}" x="{x}" y="{y}"/>'
+        glyph = Glyph(kind, find_slot(self.slots, value))
+        self.used_glyphs.add(glyph)
+        return f'<use href="#{glyph.id}" x="{x}" y="{y}"/>'
+
+
+def _measure_radius(text: str) -> float:
+    """Return half the width of a note, with a little padding."""
+    return estimate_width(text, NOTE_SIZE) / 2 + 2
+
+
+def _overlap(note: _Note, other: _Note) -> bool:
+    if abs(note.y - other.y) >= NOTE_HEIGHT:
+        return False
+    return abs(note.x - other.x) < _measure_radius(note.text) + _measure_radius(other.text)

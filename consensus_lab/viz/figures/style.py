@@ -4,24 +4,32 @@ Each color has a light and a dark variant. SVG figures refer to colors through C
 """
 
 import re
-from collections.abc import Collection, Iterator, Mapping
+from collections.abc import Iterator, Mapping
 from contextlib import contextmanager
-from typing import Any
+from typing import Any, NamedTuple
 
-COLORS = {  # name: (light, dark)
-    "surface": ("#ffffff", "#14181e"),
-    "line": ("#e3e7ea", "#2a313a"),
-    "line-2": ("#b4bdc6", "#556070"),
-    "ink": ("#171c22", "#e9edf1"),
-    "ink-2": ("#4d5864", "#adb7c2"),
-    "ink-3": ("#66717d", "#8c97a4"),
-    "accent": ("#0a7566", "#4fc4ae"),
-    "red": ("#c6432a", "#f0836c"),
-    "blue": ("#2459b3", "#78adfb"),
-    "amber": ("#e5a50a", "#f0c24f"),
-    "amber-line": ("#8f6000", "#f0c24f"),
-    "violet": ("#8a3fae", "#cf9df5"),
-    "grey": ("#5b6672", "#97a3af"),
+
+class ThemedColor(NamedTuple):
+    """The hex codes of a color in the two themes."""
+
+    light: str
+    dark: str
+
+
+COLORS = {
+    "surface": ThemedColor("#ffffff", "#14181e"),
+    "line": ThemedColor("#e3e7ea", "#2a313a"),
+    "line-2": ThemedColor("#b4bdc6", "#556070"),
+    "ink": ThemedColor("#171c22", "#e9edf1"),
+    "ink-2": ThemedColor("#4d5864", "#adb7c2"),
+    "ink-3": ThemedColor("#66717d", "#8c97a4"),
+    "accent": ThemedColor("#0a7566", "#4fc4ae"),
+    "red": ThemedColor("#c6432a", "#f0836c"),
+    "blue": ThemedColor("#2459b3", "#78adfb"),
+    "amber": ThemedColor("#e5a50a", "#f0c24f"),
+    "amber-line": ThemedColor("#8f6000", "#f0c24f"),
+    "violet": ThemedColor("#8a3fae", "#cf9df5"),
+    "grey": ThemedColor("#5b6672", "#97a3af"),
 }
 SLOTS = ("red", "blue", "amber", "violet", "grey")  # value colors, by palette slot
 FONT = "-apple-system, 'Segoe UI', 'Helvetica Neue', Arial, sans-serif"
@@ -49,7 +57,7 @@ def color(name: str) -> str:
     """
     if name not in COLORS:
         raise ValueError(f"color must be one of {', '.join(COLORS)}, got {name!r}")
-    return COLORS[name][0]
+    return COLORS[name].light
 
 
 def get_line_color(slot: int) -> str:
@@ -57,9 +65,10 @@ def get_line_color(slot: int) -> str:
     return "amber-line" if SLOTS[slot] == "amber" else SLOTS[slot]
 
 
-def build_css(selector: str, names: Collection[str] = COLORS) -> str:
+def build_css(selector: str) -> str:
     """Return CSS that defines the light and dark color variables on `selector`."""
-    light, dark = (";".join(f"--{name}:{COLORS[name][variant]}" for name in names) for variant in (0, 1))
+    light = ";".join(f"--{name}:{variants.light}" for name, variants in COLORS.items())
+    dark = ";".join(f"--{name}:{variants.dark}" for name, variants in COLORS.items())
     return f"{selector}{{{light}}}@media(prefers-color-scheme:dark){{{selector}{{{dark}}}}}"
 
 
@@ -81,22 +90,46 @@ def style(overrides: Mapping[str, Any] | None = None) -> Iterator[None]:
     from cycler import cycler
 
     settings: dict[Any, Any] = {
-        "figure.figsize": (7, 3.6), "figure.constrained_layout.use": True,
-        "font.family": "sans-serif", "font.sans-serif": ["DejaVu Sans"], "font.size": 11,
-        "text.color": color("ink"), "axes.labelcolor": color("ink-2"), "axes.titlecolor": color("ink"),
-        "axes.titlesize": 12, "axes.titleweight": "bold", "axes.titlelocation": "left",
-        "axes.edgecolor": color("line-2"), "axes.linewidth": 0.8, "axes.facecolor": "none",
-        "axes.spines.top": False, "axes.spines.right": False,
-        "axes.grid": True, "axes.grid.axis": "y", "axes.axisbelow": True,
-        "grid.color": color("line"), "grid.linewidth": 0.8,
-        "axes.prop_cycle": cycler(color=[color(get_line_color(slot)) for slot in range(len(SLOTS))],
-                                  linestyle=["-", "--", "-.", ":", "-"], marker=["o", "s", "D", "^", "x"]),
-        "xtick.color": color("line-2"), "ytick.color": color("line-2"),
-        "xtick.labelcolor": color("ink-2"), "ytick.labelcolor": color("ink-2"),
-        "lines.linewidth": 1.8, "lines.markersize": 4.5, "patch.linewidth": 0,
-        "hatch.linewidth": 1, "hatch.color": color("surface"),
-        "legend.frameon": False, "figure.facecolor": "none", "savefig.facecolor": "none", "savefig.transparent": True,
-    }  # fmt: skip
+        "figure.figsize": (7, 3.6),
+        "figure.constrained_layout.use": True,
+        "font.family": "sans-serif",
+        "font.sans-serif": ["DejaVu Sans"],
+        "font.size": 11,
+        "text.color": color("ink"),
+        "axes.labelcolor": color("ink-2"),
+        "axes.titlecolor": color("ink"),
+        "axes.titlesize": 12,
+        "axes.titleweight": "bold",
+        "axes.titlelocation": "left",
+        "axes.edgecolor": color("line-2"),
+        "axes.linewidth": 0.8,
+        "axes.facecolor": "none",
+        "axes.spines.top": False,
+        "axes.spines.right": False,
+        "axes.grid": True,
+        "axes.grid.axis": "y",
+        "axes.axisbelow": True,
+        "grid.color": color("line"),
+        "grid.linewidth": 0.8,
+        "axes.prop_cycle": cycler(
+            color=[color(get_line_color(slot)) for slot in range(len(SLOTS))],
+            linestyle=["-", "--", "-.", ":", "-"],
+            marker=["o", "s", "D", "^", "x"],
+        ),
+        "xtick.color": color("line-2"),
+        "ytick.color": color("line-2"),
+        "xtick.labelcolor": color("ink-2"),
+        "ytick.labelcolor": color("ink-2"),
+        "lines.linewidth": 1.8,
+        "lines.markersize": 4.5,
+        "patch.linewidth": 0,
+        "hatch.linewidth": 1,
+        "hatch.color": color("surface"),
+        "legend.frameon": False,
+        "figure.facecolor": "none",
+        "savefig.facecolor": "none",
+        "savefig.transparent": True,
+    }
     settings.update(overrides or {})
     with matplotlib.rc_context(settings):
         yield

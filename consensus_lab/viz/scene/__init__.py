@@ -1,4 +1,4 @@
-"""Convert runs and state graphs to the JSON that widgets and figures render (see README.md).
+"""Convert runs and state graphs to the JSON that widgets and figures draw.
 
-Throughout this package, ``k`` is a step number (0 is the initial configuration) and ``i`` is a node ID.
+Start with `types`, which defines that JSON, and `scene`, which builds it. README.md is a guide to the other modules.
 """

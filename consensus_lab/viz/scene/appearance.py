@@ -6,7 +6,7 @@ The rules go by the shape of the fields, so they also work for a reader's protoc
 - Its *tally* is the first field that only ever maps nodes to such values, as a dict or a set of pairs.
 """
 
-from collections.abc import Collection, Iterable
+from collections.abc import Collection, Iterable, Iterator
 from inspect import isfunction, unwrap
 from types import CodeType
 from typing import NamedTuple
@@ -21,21 +21,21 @@ from consensus_lab.viz.scene.value_labels import ValueLabels
 VOTE_FIELDS = ("vote", "voted", "accepted")
 
 
-class NodeState(NamedTuple):
+class NodeData(NamedTuple):
     """A node's fields by name, and every value that it has decided."""
 
     fields: dict[str, Value]
     decisions: tuple[Value, ...]
 
     @classmethod
-    def read(cls, configuration: Configuration, node: int, names: Iterable[str]) -> "NodeState":
+    def read(cls, configuration: Configuration, node: int, names: Iterable[str]) -> "NodeData":
         """Return the state of `node` in a configuration. Any field in `names` that it lacks there is None."""
         return cls(dict.fromkeys(names) | configuration.fields(node), configuration.decided_values(node))
 
-    def update(self, before: Configuration, after: Configuration, node: int) -> "NodeState":
+    def update(self, before: Configuration, after: Configuration, node: int) -> "NodeData":
         """Return the state in `after`, given that this is the one in `before`. Unchanged values are shared."""
         changes = {name: after.field(node, name) for name in after.list_changed_fields(before, node)}
-        return NodeState(self.fields | changes, after.decided_values(node))
+        return NodeData(self.fields | changes, after.decided_values(node))
 
 
 class Held(NamedTuple):
@@ -57,44 +57,53 @@ class Appearance(NamedTuple):
 class AppearanceRules:
     """The rules for one class in a system of `n` nodes, given its `defaults` and the `states` that its nodes are in."""
 
-    def __init__(self, defaults: dict[str, Value], states: Collection[NodeState], labels: ValueLabels, n: int) -> None:
-        self._labels, self._nodes, self._names = labels, range(n), list(defaults)
-        candidates = [name for name in self._names if name in VOTE_FIELDS] or self._names
+    def __init__(self, defaults: dict[str, Value], states: Collection[NodeData], labels: ValueLabels, n: int) -> None:
+        self._labels = labels
+        self._nodes = range(n)
+        candidates = [name for name in defaults if name in VOTE_FIELDS] or list(defaults)
         # A field that starts out equal to a proposal, such as a counter at 0, only does so by coincidence.
         self._value_fields = [name for name in candidates if labels.get(defaults[name]) is None]
-        tallies = (name for name in self._names if self._is_tally(state.fields[name] for state in states))
-        self._tally_field = next(tallies, None)
+        self._tally_field = self._find_tally_field(defaults, states)
 
-    def apply(self, state: NodeState) -> Appearance:
+    def apply(self, state: NodeData) -> Appearance:
         """Return the appearance of a node in `state`."""
-        fields, tally = state.fields, None
-        if self._tally_field:
-            votes = fields[self._tally_field]
-            if not isinstance(votes, dict):
-                votes = dict(reversed([*votes]))  # if a node has voted twice, show the vote that sorts first
-            tally = [self._labels.get(votes[node]) if node in votes else None for node in self._nodes]
         decided = [self._labels.get(value) or show(value) for value in state.decisions]
-        return Appearance(decided, self._find_held(fields), tally)
+        tally = self._read_tally(state.fields[self._tally_field]) if self._tally_field else None
+        return Appearance(decided, self._find_held(state.fields), tally)
+
+    def _read_tally(self, votes: Value) -> list[str | None]:
+        vote_by_node = {}
+        for node, vote in _as_pairs(votes):
+            vote_by_node.setdefault(node, vote)  # if a node has voted twice, show the vote that sorts first
+        return [self._labels.get(vote_by_node[node]) if node in vote_by_node else None for node in self._nodes]
 
     def _find_held(self, fields: dict[str, Value]) -> Held | None:
         for name in self._value_fields:
-            value = fields[name]
-            label = self._labels.get(value)
-            if label is None and name in VOTE_FIELDS and type(value) is tuple and len(value) == 2:
-                label = self._labels.get(value[1])  # a (ballot, value) pair
+            contents = fields[name]
+            label = self._labels.get(contents)
+            if label is None and name in VOTE_FIELDS and type(contents) is tuple and len(contents) == 2:
+                _ballot, value = contents
+                label = self._labels.get(value)
             if label is not None:
-                return Held(name, label, value)
+                return Held(name, label, contents)
         return None
 
-    def _is_tally(self, history: Iterable[Value]) -> bool:
-        """Return whether the values that a field takes in a run hold some votes, and nothing else."""
-        values = {id(value): value for value in history}.values()
-        are_collections = all(isinstance(value, (set, frozenset, dict)) for value in values)
-        return are_collections and any(values) and all(self._is_vote(pair) for v in values for pair in _as_pairs(v))
+    def _find_tally_field(self, names: Iterable[str], states: Collection[NodeData]) -> str | None:
+        for name in names:
+            # Most states share the very same value, so look at each only once.
+            values = {id(state.fields[name]): state.fields[name] for state in states}.values()
+            if all(map(self._holds_only_votes, values)) and any(values):
+                return name
+        return None
 
-    def _is_vote(self, pair: Value) -> bool:
-        is_pair = isinstance(pair, tuple) and len(pair) == 2
-        return is_pair and type(pair[0]) is int and pair[0] in self._nodes and self._labels.get(pair[1]) is not None
+    def _holds_only_votes(self, value: Value) -> bool:
+        return isinstance(value, (set, frozenset, dict)) and all(map(self._is_vote, _as_pairs(value)))
+
+    def _is_vote(self, item: Value) -> bool:
+        if not isinstance(item, tuple) or len(item) != 2:
+            return False
+        node, value = item
+        return type(node) is int and node in self._nodes and self._labels.get(value) is not None
 
 
 def _as_pairs(value: Value) -> Value:
@@ -104,9 +113,18 @@ def _as_pairs(value: Value) -> Value:
 
 def can_decide(system: System) -> bool:
     """Return whether any node's methods call ``decide``. If none does, a run isn't stuck for lack of a decision."""
-    classes = {base for cls in system.classes if cls.decides for base in cls.__mro__ if base not in Node.__mro__}
-    attributes = (unwrap(attribute) for cls in classes for attribute in vars(cls).values() if isfunction(attribute))
-    return any(_mentions_decide(function.__code__) for function in attributes)
+    deciders = {cls for cls in system.classes if cls.decides}
+    return any(_mentions_decide(code) for cls in deciders for code in _iter_method_code(cls))
+
+
+def _iter_method_code(cls: type[Node]) -> Iterator[CodeType]:
+    """Yield the code of each method of a class, apart from those that it inherits from `Node`."""
+    for base in cls.__mro__:
+        if base in Node.__mro__:
+            continue
+        for attribute in vars(base).values():
+            if isfunction(attribute):
+                yield unwrap(attribute).__code__
 
 
 def _mentions_decide(code: CodeType) -> bool:

@@ -1,4 +1,4 @@
-"""Compression for widget payloads, which are decoded by ``widgets/hosts/decompress.js``."""
+"""Compress large widget payloads, so that notebooks and pages stay small. The front end decompresses them."""
 
 import json
 import zlib

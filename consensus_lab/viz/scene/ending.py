@@ -4,7 +4,6 @@ A run that was cut off says what had happened by then. Only a run in which nothi
 A run doesn't record the faults that were scheduled for after its end, so those don't count.
 """
 
-from collections import Counter
 from collections.abc import Sequence
 from math import ceil, floor
 
@@ -29,9 +28,10 @@ def describe_ending(
 ) -> str:
     """Return the scene's "ending"; `verdicts` is its "properties" entry."""
     violations = [verdict for verdict in verdicts if verdict["violated"] is not None]
-    for verdict in sorted(violations, key=lambda verdict: verdict["violated"] or 0):
-        if verdict["name"] != "Termination":
-            return f"{humanize_class_name(verdict['name'])} is violated: {verdict['why']}."
+    safety_violations = [verdict for verdict in violations if verdict["name"] != "Termination"]
+    if safety_violations:
+        first = min(safety_violations, key=lambda verdict: verdict["violated"] or 0)
+        return f"{humanize_class_name(first['name'])} is violated: {first['why']}."
     ending = _Ending(view_model, is_endless=bool(violations))
     if list_servers(view_model):
         sentence = ending.describe_logs(changes)
@@ -57,6 +57,7 @@ class _Ending:
         self.deciders = [node for node, cls in enumerate(self.run.system.classes) if cls.decides]
 
     def describe_decisions(self) -> str:
+        """Say who has decided what, and who hasn't."""
         nodes_by_value: dict[str, list[int]] = {}
         for node in self.deciders:
             for value in self.view_model.get_state(self.step, node).decisions:
@@ -72,10 +73,11 @@ class _Ending:
             return f"{decided}, but {self._name(waiting)} {verb} {self._describe_cutoff()}"
         if self.run.seed is None:
             return decided
-        tenths = round(self._find_last_decision_time() * 10, 6)
+        tenths = round(self._find_last_decision_time() * 10, 6)  # without rounding errors, which `ceil` would magnify
         return f"{decided} by time {ceil(tenths) / 10:g}"
 
     def describe_indecision(self, ballots: BallotTable) -> str:
+        """Say that nobody has decided, and why if that is clear."""
         is_stuck = Termination().is_waiting(self.run.last) and self._is_quiescent()
         if is_stuck:
             outcome = "nobody can decide"
@@ -83,8 +85,8 @@ class _Ending:
             outcome = "nobody has decided, and this can go on forever"
         else:
             outcome = f"nobody has decided {self._describe_cutoff()}"
-        if chosen := [value for *_, value in ballots.choices]:
-            return f"{outcome}: {chosen[0]} is chosen, but no node knows it"
+        if ballots.choices:
+            return f"{outcome}: {ballots.choices[0].value} is chosen, but no node knows it"
         if not is_stuck:
             return outcome
         if split := self._describe_split():
@@ -95,6 +97,7 @@ class _Ending:
         return f"nothing more can happen, so {outcome}"
 
     def describe_logs(self, changes: Sequence[Change]) -> str:
+        """Say who leads, and how much of the log is committed."""
         committed = {change.position for change in changes if change.entry and change.entry.is_committed}
         leadership = self._describe_leadership()
         if leadership and committed:
@@ -110,9 +113,9 @@ class _Ending:
         if not live:
             return outcome
         for name, initial in self.view_model.get_fields(0, live[0]).items():
-            values = [self.view_model.get_fields(self.step, node).get(name, initial) for node in live]
-            chips = self.view_model.print_field(name, values[0])
-            if len(chips) == 1 and values[0] != initial and values.count(values[0]) == len(live):
+            value, *others = [self.view_model.get_fields(self.step, node).get(name, initial) for node in live]
+            chips = self.view_model.print_field(name, value)
+            if len(chips) == 1 and value != initial and others.count(value) == len(others):
                 return f"{outcome}, and {name} is {to_text(chips)} at {self._name(live)}"
         return outcome
 
@@ -120,18 +123,22 @@ class _Ending:
         """Return the count of a vote that no value has won, or "" if there was no such vote."""
         n = self.run.system.n
         # A vote still counts after its node has restarted and forgotten it.
-        cast = {(node, self.view_model.get_vote(step, node)) for step, node, _ in self.view_model.iter_fields(range(n))}
-        votes = Counter(value for _, value in cast)
-        counts = [count for value, count in votes.most_common() if value is not None]
-        if sum(counts) <= n // 2 or counts[0] > n // 2:
+        voters_by_value: dict[str, set[int]] = {}
+        for step, node, _ in self.view_model.iter_fields(range(n)):
+            vote = self.view_model.get_vote(step, node)
+            if vote is not None:
+                voters_by_value.setdefault(vote, set()).add(node)
+        counts = sorted(map(len, voters_by_value.values()), reverse=True)
+        if sum(counts) <= n // 2 or max(counts) > n // 2:
             return ""
         score = " against ".join(map(_spell, counts))
-        return score if counts[0] == counts[1] else f"{score} is no majority of {_spell(n)}"
+        is_tie = counts.count(max(counts)) > 1
+        return score if is_tie else f"{score} is no majority of {_spell(n)}"
 
     def _describe_leadership(self) -> str:
         """Say who leads the latest term, or return "" if the servers have no terms."""
         terms: dict[int, int] = {}  # by server
-        won: set[int] = set()
+        won: set[int] = set()  # the terms that have had a leader
         for step, node, fields in self.view_model.iter_fields(list_servers(self.view_model)):
             term = fields.get("current_term")
             if not isinstance(term, int) or "role" not in fields:

@@ -3,12 +3,14 @@
 Configurations are layered by distance from the start and colored by valency (Fischer, Lynch and Paterson, 1985,
 section 3, https://doi.org/10.1145/3149.214121). Within a layer, those univalent for the first value go on the left,
 bivalent and stuck ones in the middle, and other univalent ones on the right. The barycenter heuristic then reduces
-edge crossings within each group.
+edge crossings within each group; see `barycenter`.
+
+A *vertex* is a configuration, numbered in the order of the search. A *point* is what is drawn: one vertex or, if the
+graph is too large, all those with the same depth and category. `GraphView` turns a `GraphMap` into a `GraphPayload`.
 """
 
 from collections import Counter
-from collections.abc import Hashable, Iterable, Sequence
-from statistics import fmean
+from collections.abc import Iterable, Sequence
 from typing import NamedTuple
 
 from consensus_lab.checker.state_graph import StateGraph
@@ -18,13 +20,15 @@ from consensus_lab.model.events import Event, describe
 from consensus_lab.model.ordering import Value
 from consensus_lab.model.run import Run
 from consensus_lab.model.text import capitalize, format_count, show
-from consensus_lab.viz.scene.appearance import NodeState
+from consensus_lab.viz.scene.appearance import NodeData
+from consensus_lab.viz.scene.barycenter import order_layers
 from consensus_lab.viz.scene.phrases import get_field_verbs, join_phrases
 from consensus_lab.viz.scene.value_labels import assign_color_slots
 from consensus_lab.viz.scene.view_model import RunViewModel
 
 MAX_POINTS = 3_000  # larger graphs are collapsed to one point per layer and category
-SWEEPS = 8  # passes of the barycenter heuristic
+LEFT = 0
+MIDDLE = 1
 
 
 class Category(NamedTuple):
@@ -39,11 +43,11 @@ class Vertex(NamedTuple):
     """A configuration and its position in the shortest-path tree."""
 
     parent: int | None
-    event: Event | None
+    event: Event | None  # from its parent
     depth: int
-    node_labels: tuple[str, ...]
+    node_labels: tuple[str, ...]  # such as "voted red", for each node
     category: Category
-    successors: dict[int, Event]
+    successors: dict[int, Event]  # by vertex
 
 
 class GraphMap:
@@ -57,6 +61,8 @@ class GraphMap:
         One per configuration.
     points : list of list of int
         The vertices that each drawn point represents, layer by layer and left to right.
+    point_of : dict
+        The point that contains each vertex.
     layers : list of int
         The number of points at each depth.
     categories : list of Category
@@ -68,16 +74,18 @@ class GraphMap:
     """
 
     def __init__(self, graph: StateGraph) -> None:
-        self.graph, self.system = graph, graph.system
+        self.graph = graph
+        self.system = graph.system
         self._view_model = RunViewModel(Run(self.system))
+        self._proposals = list(dict.fromkeys(map(show, self.system.proposals.values())))  # their labels
         self.vertices = self._build_vertices()
         self.collapsed = len(self.vertices) > MAX_POINTS
         decided = (text for vertex in self.vertices for text in vertex.category.decided)
-        self.slots = assign_color_slots(list(dict.fromkeys([*map(show, self.system.proposals.values()), *decided])))
+        self.slots = assign_color_slots(list(dict.fromkeys([*self._proposals, *decided])))
         self.categories = sorted({vertex.category for vertex in self.vertices}, key=self._rank)
         self.points, self.layers = self._lay_out()
-        self.point_of = {number: point for point, numbers in enumerate(self.points) for number in numbers}
-        self.edges = list(map(self._label_edges, self.points))
+        self.point_of = _index_groups(self.points)
+        self.edges = [self._label_edges(point) for point in range(len(self.points))]
         self.decision_captions = {} if self.collapsed else self._describe_decision_steps()
 
     def get_category(self, point: int) -> Category:
@@ -96,17 +104,22 @@ class GraphMap:
         return Run(self.system, [event for number in path if (event := self.vertices[number].event) is not None])
 
     def _build_vertices(self) -> list[Vertex]:
-        vertices, eventual = [], [prop for prop in self.graph.properties if prop.eventual]
-        for parent, event, configuration, steps in self.graph.spanning_tree():
-            depth = 0 if parent is None else vertices[parent].depth + 1
-            decided = self._sort_labels(value for i in self.system.nodes for value in configuration.decided_values(i))
+        vertices: list[Vertex] = []
+        eventual = [prop for prop in self.graph.properties if prop.eventual]
+        for number, (parent, event, configuration, steps) in enumerate(self.graph.spanning_tree()):
             valency = self._find_valency(configuration)
-            is_terminal = steps == {}
-            steps = steps or {}
-            stuck = valency == () or is_terminal and any(prop.check(configuration) for prop in eventual)
-            steps.pop(len(vertices), None)  # ignore self-loops
-            node_labels = tuple(self._describe_node(configuration, i) for i in self.system.nodes)
-            vertices.append(Vertex(parent, event, depth, node_labels, Category(valency, decided, stuck), steps))
+            decisions = (value for node in self.system.nodes for value in configuration.decided_values(node))
+            is_terminal = steps == {}  # If the search didn't expand it, `steps` is None.
+            is_stuck = valency == () or (is_terminal and any(prop.check(configuration) for prop in eventual))
+            vertex = Vertex(
+                parent=parent,
+                event=event,
+                depth=0 if parent is None else vertices[parent].depth + 1,
+                node_labels=tuple(self._describe_node(configuration, node) for node in self.system.nodes),
+                category=Category(valency, self._sort_labels(decisions), is_stuck),
+                successors={target: step for target, step in (steps or {}).items() if target != number},
+            )
+            vertices.append(vertex)
         return vertices
 
     def _find_valency(self, configuration: Configuration) -> tuple[str, ...] | None:
@@ -118,72 +131,69 @@ class GraphMap:
     def _sort_labels(self, values: Iterable[Value]) -> tuple[str, ...]:
         """Return value labels with the proposals first, in proposer order."""
         texts = set(map(show, values))
-        planned = [text for text in dict.fromkeys(map(show, self.system.proposals.values())) if text in texts]
+        planned = [text for text in self._proposals if text in texts]
         return (*planned, *sorted(texts.difference(planned)))
 
     def _describe_node(self, configuration: Configuration, node: int) -> str:
-        names = self._view_model.defaults[self.system.classes[node]]
-        state, is_down = NodeState.read(configuration, node, names), node in configuration.crashed
-        decided = ["decided " + ", then ".join(map(show, state.decisions))] if state.decisions else []
-        if decided or is_down:
-            return ", then ".join([*decided, *["crashed"] * is_down])
+        state = NodeData.read(configuration, node, self._view_model.get_defaults(node))
+        is_down = node in configuration.crashed
+        if state.decisions:
+            text = "decided " + ", then ".join(map(show, state.decisions))
+            return f"{text}, then crashed" if is_down else text
+        if is_down:
+            return "crashed"
         if held := self._view_model.find_appearance(node, state).held:
-            return f"{get_field_verbs(held.field)[1]} {held.label}"
+            return f"{get_field_verbs(held.field).state} {held.label}"
         return "undecided" if self.system.classes[node].decides else "empty"
 
     def _rank(self, category: Category) -> tuple[bool, int, list[int], int, list[int], bool]:
-        valency = category.valency or ()
-        slots = [[self.slots[text] for text in texts] for texts in (valency, category.decided)]
-        return category.valency is None, -len(valency), slots[0], len(category.decided), slots[1], category.stuck
+        """Return the sort key of a category in the legend."""
+        is_unknown = category.valency is None
+        possible = [self.slots[text] for text in category.valency or ()]
+        decided = [self.slots[text] for text in category.decided]
+        return is_unknown, -len(possible), possible, len(decided), decided, category.stuck
 
     def _lay_out(self) -> tuple[list[list[int]], list[int]]:
-        groups = {}
+        """Return the values of `points` and `layers`."""
+        groups = self._group_vertices()
+        group_of = _index_groups(groups)
+        representatives = [self.vertices[numbers[0]] for numbers in groups]
+        edges = []
         for number, vertex in enumerate(self.vertices):
-            groups.setdefault((vertex.depth, vertex.category) if self.collapsed else number, []).append(number)
-        group_of = {number: key for key, numbers in groups.items() for number in numbers}
-        neighbors = {key: ({}, {}) for key in groups}  # (predecessors, successors), as ordered sets
+            edges.extend((group_of[number], group_of[target]) for target in vertex.successors)
+        layers = order_layers(
+            depths=[vertex.depth for vertex in representatives],
+            sides=[self._choose_side(vertex.category) for vertex in representatives],
+            edges=edges,
+        )
+        points = [groups[group] for layer in layers for group in layer]
+        return points, [len(layer) for layer in layers]
+
+    def _group_vertices(self) -> list[list[int]]:
+        """Return the vertices of each point, before the points are put in order."""
+        if not self.collapsed:
+            return [[number] for number in range(len(self.vertices))]
+        groups: dict[tuple[int, Category], list[int]] = {}
         for number, vertex in enumerate(self.vertices):
-            for target in vertex.successors:
-                neighbors[group_of[number]][1][group_of[target]] = neighbors[group_of[target]][0][group_of[number]] = (
-                    None
-                )
-        layers = [[] for _ in range(self.vertices[-1].depth + 1)]
-        for key, (number, *_) in groups.items():
-            layers[self.vertices[number].depth].append(key)
-        side = {key: self._choose_side(self.vertices[numbers[0]].category) for key, numbers in groups.items()}
-        first, positions = {key: numbers[0] for key, numbers in groups.items()}, {}
-        for sweep in range(SWEEPS):
-            forward = sweep % 2 == 0
-            for layer in layers if forward else layers[::-1]:
-                barycenters = {
-                    key: self._compute_barycenter(neighbors[key][not forward], positions, positions.get(key, 0))
-                    for key in layer
-                }
-                layer.sort(key=lambda key: (side[key], barycenters[key], first[key]))
-                positions |= {key: (index + 0.5) / len(layer) for index, key in enumerate(layer)}
-        return [groups[key] for layer in layers for key in layer], list(map(len, layers))
+            groups.setdefault((vertex.depth, vertex.category), []).append(number)
+        return list(groups.values())
 
     def _choose_side(self, category: Category) -> int:
-        """Return the category's horizontal rank within a layer, 0 being leftmost."""
+        """Return the category's horizontal rank within a layer."""
         if category.valency is None or len(category.valency) != 1 or category.stuck:
-            return 1
-        slot = self.slots[category.valency[0]]
-        return slot + 1 if slot else 0
+            return MIDDLE
+        [value] = category.valency
+        slot = self.slots[value]
+        return LEFT if slot == 0 else MIDDLE + slot
 
-    @staticmethod
-    def _compute_barycenter(neighbors: Iterable[Hashable], positions: dict[Hashable, float], default: float) -> float:
-        placed = [positions[other] for other in neighbors if other in positions]
-        return fmean(placed) if placed else default  # sum() rounds differently before Python 3.12
-
-    def _label_edges(self, numbers: list[int]) -> dict[int, str]:
-        """Label the edges that leave the given vertices, keyed by target point."""
-        steps = [
-            (self.point_of[target], event) for n in numbers for target, event in self.vertices[n].successors.items()
-        ]
+    def _label_edges(self, source: int) -> dict[int, str]:
+        """Label the edges that leave a point, keyed by target point."""
+        steps = []
+        for number in self.points[source]:
+            steps.extend((self.point_of[target], event) for target, event in self.vertices[number].successors.items())
         if not self.collapsed:
             return {target: describe(event, self.system.names) for target, event in steps}
         counts = Counter(target for target, _ in steps)
-        source = self.point_of[numbers[0]]
         return {target: format_count(count, "step") for target, count in counts.items() if target != source}
 
     def _describe_decision_steps(self) -> dict[int, str]:
@@ -208,43 +218,49 @@ class GraphMap:
                 "There are too many to draw individually, so configurations with the same depth and the same "
                 f"possible outcomes are grouped into {len(self.points)} circles."
             )
-        sentences.append(
-            join_phrases([f"{self.count(category):,} {label_category(category)}" for category in self.categories]) + "."
-        )
+        counts = [f"{self.count(category):,} {label_category(category)}" for category in self.categories]
+        sentences.append(f"{join_phrases(counts)}.")
         if self.decision_captions:
             sentences.append(f"In {len(self.decision_captions)} of them, one node’s next step determines the outcome.")
         return " ".join(sentences)
 
 
+def _index_groups(groups: list[list[int]]) -> dict[int, int]:
+    """Map each vertex to the index of its group."""
+    return {number: index for index, numbers in enumerate(groups) for number in numbers}
+
+
 def label_category(category: Category) -> str:
     """Return the legend label of a category."""
-    valency, decided = category.valency, category.decided
+    valency, decided, is_stuck = category
     if len(decided) > 1:
         return f"{join_phrases(decided)} decided"
     if valency is None:
         return f"{decided[0]} decided, rest unknown" if decided else "unknown"
-    if category.stuck:
+    if is_stuck:
         return f"stuck, {decided[0]} decided" if decided else "stuck"
-    alternatives = [text for text in valency if text not in decided]
-    if decided:
-        return f"{decided[0]} decided" + (f", {' or '.join(alternatives)} possible" if alternatives else "")
-    return f"only {valency[0]}" if len(valency) == 1 else " or ".join(valency)
+    if not decided:
+        return f"only {valency[0]}" if len(valency) == 1 else " or ".join(valency)
+    if alternatives := [text for text in valency if text not in decided]:
+        return f"{decided[0]} decided, {' or '.join(alternatives)} possible"
+    return f"{decided[0]} decided"
 
 
 def describe_category(category: Category) -> str:
     """Describe a category in one sentence."""
-    valency, decided = category.valency, category.decided
+    valency, decided, is_stuck = category
     if len(decided) > 1:
         return f"{capitalize(join_phrases(decided))} have been decided, so Agreement is violated."
     if valency is None:
         return "The possible outcomes are unknown (search incomplete)."
-    if category.stuck:
-        return f"Stuck: {'one node has decided, another never will' if decided else 'nothing can be decided anymore'}."
-    alternatives = [text for text in valency if text not in decided]
-    if decided:
-        return f"It ends in {decided[0]}" + (
-            f", and perhaps in {' or '.join(alternatives)} too." if alternatives else "."
-        )
-    return (
-        f"It can only end in {valency[0]}." if len(valency) == 1 else f"It can still end in {' or in '.join(valency)}."
-    )
+    if is_stuck and decided:
+        return "Stuck: one node has decided, another never will."
+    if is_stuck:
+        return "Stuck: nothing can be decided anymore."
+    if not decided and len(valency) == 1:
+        return f"It can only end in {valency[0]}."
+    if not decided:
+        return f"It can still end in {' or in '.join(valency)}."
+    if alternatives := [text for text in valency if text not in decided]:
+        return f"It ends in {decided[0]}, and perhaps in {' or '.join(alternatives)} too."
+    return f"It ends in {decided[0]}."

@@ -1,6 +1,7 @@
 """Small pieces of English for captions and alt text: verbs, lists and the ends of sentences."""
 
 from collections.abc import Iterable
+from itertools import groupby
 from typing import NamedTuple
 from unicodedata import bidirectional
 
@@ -42,6 +43,24 @@ def end_sentence(sentence: str) -> str:
 def join_phrases(phrases: Iterable[str]) -> str:
     """Join phrases into an English list with a serial comma."""
     return join_words(phrases, serial_comma=True)
+
+
+def share_verbs(phrases: Iterable[str]) -> list[str]:
+    """Merge consecutive phrases with the same verb.
+
+    >>> share_verbs(["sets a to 1", "sets b to 2", "decides red"])
+    ['sets a to 1 and b to 2', 'decides red']
+    """
+    merged = []
+    for verb, group in groupby(phrases, key=_get_first_word):
+        objects = [phrase.removeprefix(f"{verb} ") for phrase in group]
+        merged.append(f"{verb} {join_phrases(objects)}")
+    return merged
+
+
+def _get_first_word(phrase: str) -> str:
+    word, _, _ = phrase.partition(" ")
+    return word
 
 
 def count_words(text: str) -> int:

@@ -1,4 +1,8 @@
-"""Give a label and a color to each value that a run proposes or decides, so that it looks the same everywhere."""
+"""Give a label and a color to each value that a run proposes or decides, so that it looks the same everywhere.
+
+A *label* is a value's text, such as "red". A *slot* is a position in the palette. The other modules ask `ValueLabels`
+whether the contents of a field or message are such a value, and color the node or message if so.
+"""
 
 import re
 from collections.abc import Collection, Hashable, Iterator, Sequence
@@ -10,6 +14,7 @@ from consensus_lab.model.ordering import Value
 from consensus_lab.model.run import Run
 from consensus_lab.model.text import show
 from consensus_lab.model.values import freeze
+from consensus_lab.viz.scene.node_steps import iter_node_steps
 
 COLOR_SLOTS = {"red": 0, "blue": 1, "amber": 2, "violet": 3}  # positions in the palette
 FALLBACK_SLOT = 4  # shared by all remaining values once the palette is exhausted
@@ -31,20 +36,29 @@ class ValueLabels:
 
     def __init__(self, run: Run) -> None:
         self._labels: dict[Hashable, str] = {}
-        pairs = [(value, self._labels.setdefault(_make_key(value), show(value))) for value in _iter_values(run)]
-        self._kinds = {_get_kind(value) for value, _ in pairs}
-        commands = [text for value, text in pairs if _is_command(value)]
+        self._kinds: set[type] = set()
+        commands = []
+        for value in _iter_values(run):
+            label = self._labels.setdefault(_make_key(value), show(value))
+            self._kinds.add(_get_kind(value))
+            if _is_command(value):
+                commands.append(label)
+        self._commands = set(commands)
         self.texts = list(dict.fromkeys(self._labels.values()))
         self.slots = assign_color_slots(self.texts, commands)
-        if (terms := _list_terms(run)) and not self.slots.keys() & COLOR_SLOTS.keys():
+
+        terms = _list_terms(run)
+        if terms and self.slots.keys().isdisjoint(COLOR_SLOTS):
             self.slots = dict.fromkeys(self.texts, FALLBACK_SLOT)
-            self.slots |= {f"T{term}": TERM_SLOTS[(term - 1) % len(TERM_SLOTS)] for term in terms}
-        self._commands = set(commands)
+            for term in terms:
+                self.slots[f"T{term}"] = TERM_SLOTS[(term - 1) % len(TERM_SLOTS)]
 
     def get(self, value: Value) -> str | None:
         """Return the label of a proposed or decided value, or None for any other value."""
+        if _get_kind(value) not in self._kinds:  # saves making a key for most values
+            return None
         try:
-            return self._labels.get(_make_key(value)) if _get_kind(value) in self._kinds else None
+            return self._labels.get(_make_key(value))
         except ProtocolError:  # a variable can hold anything, such as a function
             return None
 
@@ -56,7 +70,11 @@ class ValueLabels:
 
 def _get_kind(value: Value) -> type:
     """Return the type of a value, counting all sets as one type, and all dicts."""
-    return set if isinstance(value, (set, frozenset)) else dict if isinstance(value, dict) else type(value)
+    if isinstance(value, (set, frozenset)):
+        return set
+    if isinstance(value, dict):
+        return dict
+    return type(value)
 
 
 def _make_key(value: Value) -> Hashable:
@@ -75,16 +93,18 @@ def _iter_values(run: Run) -> Iterator[Value]:
 
 def _list_terms(run: Run) -> list[int]:
     """Return the terms up to the highest one that a server with a log reaches."""
-    servers = [i for i in run.system.nodes if {"current_term", "log"} <= run.configurations[0].fields(i).keys()]
-    steps = [(0, i) for i in servers] + [(k, e.node) for k, e in enumerate(run.events, 1) if e.node in servers]
-    terms = (run.configurations[step].fields(node).get("current_term") for step, node in steps)
+    start = run.configurations[0]
+    servers = [node for node in run.system.nodes if {"current_term", "log"} <= start.fields(node).keys()]
+    terms = (run.configurations[step].fields(node).get("current_term") for step, node in iter_node_steps(run, servers))
     last = max((term for term in terms if type(term) is int), default=0)
     return list(range(max(1, last - MAX_TERMS), last + 1))
 
 
 def _is_command(value: Value) -> bool:
     """Return whether a proposed value is a state machine's command, or a client's sequence of them."""
-    return isinstance(value[0] if isinstance(value, tuple) and value else value, Message)
+    if isinstance(value, tuple) and value:
+        return isinstance(value[0], Message)
+    return isinstance(value, Message)
 
 
 def assign_color_slots(texts: Sequence[str], commands: Collection[str] = ()) -> dict[str, int]:
@@ -95,11 +115,21 @@ def assign_color_slots(texts: Sequence[str], commands: Collection[str] = ()) -> 
     >>> assign_color_slots(["Ada", "Write red", "Read"], commands=["Write red", "Read"])
     {'Ada': 1, 'Write red': 0, 'Read': 4, 'red': 0}
     """
-    fixed, labels = dict(COLOR_SLOTS), list(texts)
-    named = {command: [word for word in re.findall(r"\w+", command) if word in COLOR_SLOTS] for command in commands}
-    for command, colors in named.items() if any(named.values()) else ():
-        fixed.setdefault(command, COLOR_SLOTS[colors[0]] if len(colors) == 1 else FALLBACK_SLOT)
-        labels += colors
+    fixed = dict(COLOR_SLOTS)  # the labels that have no choice of slot
+    labels = list(texts)
+    colors_by_command = {command: _list_colors(command) for command in commands}
+    if any(colors_by_command.values()):
+        for command, colors in colors_by_command.items():
+            fixed.setdefault(command, COLOR_SLOTS[colors[0]] if len(colors) == 1 else FALLBACK_SLOT)
+            labels.extend(colors)
+
     taken = {fixed[label] for label in labels if label in fixed}
     free = (slot for slot in range(FALLBACK_SLOT) if slot not in taken)
-    return {label: fixed[label] if label in fixed else next(free, FALLBACK_SLOT) for label in dict.fromkeys(labels)}
+    slots = {}
+    for label in dict.fromkeys(labels):
+        slots[label] = fixed[label] if label in fixed else next(free, FALLBACK_SLOT)
+    return slots
+
+
+def _list_colors(text: str) -> list[str]:
+    return [word for word in re.findall(r"\w+", text) if word in COLOR_SLOTS]

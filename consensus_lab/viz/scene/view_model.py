@@ -13,8 +13,9 @@ from consensus_lab.model.events import Deliver, Event, Propose, describe
 from consensus_lab.model.messages import Message
 from consensus_lab.model.ordering import Value
 from consensus_lab.model.run import Run
-from consensus_lab.viz.scene.appearance import Appearance, AppearanceRules, NodeState
+from consensus_lab.viz.scene.appearance import Appearance, AppearanceRules, NodeData
 from consensus_lab.viz.scene.chips import list_parts, to_text
+from consensus_lab.viz.scene.node_steps import iter_node_steps
 from consensus_lab.viz.scene.phrases import isolate_bidi
 from consensus_lab.viz.scene.printer import Printer
 from consensus_lab.viz.scene.types import Chips, Stopped
@@ -27,23 +28,34 @@ CONSENT = re.compile(r"^ok$|success|granted|accepted|approved")  # in the name o
 
 
 class RunViewModel:
-    """The display state of every node at every step of a run."""
+    """The display state of every node at every step of a run.
+
+    Attributes
+    ----------
+    names : tuple of str
+        The name of each node, safe to put in a sentence.
+    defaults : dict
+        The default value of each field, by class and then by name.
+    labels : ValueLabels
+        The labels and colors of the proposed and decided values.
+    """
 
     def __init__(self, run: Run) -> None:
-        self.run, self.system = run, run.system
+        self.run = run
+        self.system = run.system
         self.names = tuple(isolate_bidi(name) for name in run.system.names)
-        examples = {cls: node for node, cls in reversed([*enumerate(run.system.classes)])}
-        self.defaults = {cls: run.system.default_fields(node) for cls, node in examples.items()}  # by class and name
+        classes = run.system.classes
+        self.defaults = {cls: run.system.default_fields(classes.index(cls)) for cls in dict.fromkeys(classes)}
         self.labels = ValueLabels(run)
-        self.printer = Printer(run, self.names, self.labels.get_indivisible)
+        self._printer = Printer(run, self.names, self.labels.get_indivisible)
         self._crashed = [configuration.crashed for configuration in run.configurations]
         self._live_states = self._track_live_states()
-        self._rules = {cls: self._create_rules(cls) for cls in set(run.system.classes)}
+        self._rules = {cls: self._create_rules(cls) for cls in self.defaults}
         self._cache: dict[tuple[str, int], tuple[Any, Value]] = {}
 
     def to_chips(self, value: Value, name: str = "") -> Chips:
         """Print any value, which may be mutable; see `Printer.to_chips`."""
-        return self.printer.to_chips(value, name)
+        return self._printer.to_chips(value, name)
 
     def print_field(self, name: str, value: Value) -> Chips:
         """Print a field of a node or message. The value must not change, because the result is cached."""
@@ -51,13 +63,13 @@ class RunViewModel:
 
     def print_content(self, message: Message) -> Chips:
         """Print what follows a message's name on its pill."""
-        return self._memoize("content", message, self.printer.print_content)
+        return self._memoize("content", message, self._printer.print_content)
 
     def get_defaults(self, node: int) -> dict[str, Value]:
         """Return the default fields of the class of `node`."""
         return self.defaults[self.system.classes[node]]
 
-    def get_state(self, step: int, node: int) -> NodeState:
+    def get_state(self, step: int, node: int) -> NodeData:
         """Return the state of `node` after `step`, or its last live state if it is down."""
         return self._live_states[step][node]
 
@@ -71,15 +83,14 @@ class RunViewModel:
 
     def iter_fields(self, nodes: Collection[int]) -> Iterator[tuple[int, int, dict[str, Value]]]:
         """Yield (step, node, fields) for each of `nodes` at the start, and then for each step that one takes."""
-        steps = [(0, node) for node in nodes]
-        steps += [(step, event.node) for step, event in enumerate(self.run.events, 1) if event.node in nodes]
-        return ((step, node, self.get_fields(step, node)) for step, node in steps)
+        for step, node in iter_node_steps(self.run, nodes):
+            yield step, node, self.get_fields(step, node)
 
     def get_appearance(self, step: int, node: int) -> Appearance:
         """Return the appearance of `node` after `step`; a crash leaves it unchanged."""
         return self._memoize("appearance", self.get_state(step, node), self._rules[self.system.classes[node]].apply)
 
-    def find_appearance(self, node: int, state: NodeState) -> Appearance:
+    def find_appearance(self, node: int, state: NodeData) -> Appearance:
         """Return the appearance of `node` in any state, which need not be in the run."""
         return self._rules[self.system.classes[node]].apply(state)
 
@@ -90,32 +101,33 @@ class RunViewModel:
     def get_role(self, step: int, node: int) -> str | None:
         """Return the role of `node` after `step`, if it has a field called `role` or `is_leader`."""
         fields = self.get_fields(step, node)
-        role = fields.get("role") or ("leader" if fields.get("is_leader") else None)
-        return role and to_text(self.print_field("role", role))
+        if fields.get("role"):
+            return to_text(self.print_field("role", fields["role"]))
+        if fields.get("is_leader"):
+            return to_text(self.print_field("role", "leader"))
+        return None
 
     def get_card_fields(self, node: int) -> list[str] | None:
         """Return the fields that the class of `node` chooses for its card, or None if it makes no choice."""
-        cls = self.system.classes[node]
-        is_field = "card_fields" in self.defaults[cls]  # an annotation has made it state rather than a setting
-        names = None if is_field else getattr(cls, "card_fields", None)
-        return [name for name in names if name in self.defaults[cls]] if isinstance(names, (tuple, list)) else None
+        defaults = self.get_defaults(node)
+        if "card_fields" in defaults:  # an annotation has made it state rather than a setting
+            return None
+        names = getattr(self.system.classes[node], "card_fields", None)
+        if not isinstance(names, (tuple, list)):
+            return None
+        return [name for name in names if name in defaults]
 
     def find_stop(self, step: int) -> Stopped | None:
-        """Return "ignored" if `step` delivers a message to no effect, or "rejected" if it is answered with a refusal.
-
-        A refusal has a name such as ``Nack``, or a field such as ``success`` that is False.
-        """
+        """Return "ignored" if `step` delivers a message to no effect, or "rejected" if the answer is a refusal."""
         event = self.run.events[step - 1]
         if not isinstance(event, Deliver) or event.envelope.sender == event.node:
             return None
         reaction = self.run.reaction(step)
-        for to, reply in reaction.sent:
-            denied = (name for name in reply._fields if getattr(reply, name) is False)
-            if to == event.envelope.sender and (
-                REFUSAL.search(type(reply).__name__) or any(map(CONSENT.search, denied))
-            ):
-                return "rejected"
-        return None if self.has_changed(step) or reaction.sent or reaction.timer_updates else "ignored"
+        if any(receiver == event.envelope.sender and _is_refusal(reply) for receiver, reply in reaction.sent):
+            return "rejected"
+        if self.has_changed(step) or reaction.sent or reaction.timer_updates:
+            return None
+        return "ignored"
 
     def has_changed(self, step: int) -> bool:
         """Return whether `step` changes the state of its node."""
@@ -128,27 +140,32 @@ class RunViewModel:
 
     def get_vote(self, step: int, node: int) -> str | None:
         """Return the label of the vote that `node` has cast, if its protocol counts votes."""
-        _, held, tally = self.get_appearance(step, node)
-        return held.label if held and tally is not None else None
+        appearance = self.get_appearance(step, node)
+        if appearance.held and appearance.tally is not None:
+            return appearance.held.label
+        return None
 
     def format_message(self, message: Message) -> str:
         """Format a message for the event list."""
-        return self._memoize("text", message, self.printer.format_message)
+        return self._memoize("text", message, self._printer.format_message)
 
     def quote_message(self, message: Message) -> str:
         """Return the message's ``caption`` in quotation marks, or "" if it has no valid one."""
+        if "caption" in message._fields:  # a field's value is no template
+            return ""
         fields = {name: to_text(self.print_field(name, getattr(message, name))) for name in message._fields}
-        template = "" if "caption" in fields else getattr(message, "caption", "")  # a field's value is no template
+        template = getattr(message, "caption", "")
         try:
             text = template.format_map(fields)
         except (LookupError, AttributeError, TypeError, ValueError):
             return ""
-        return text and f"“{text}”"
+        return f"“{text}”" if text else ""
 
     def describe_event(self, event: Event) -> str:
         """Format an event for the event list, e.g. ``A → B Voted red``."""
         if isinstance(event, Deliver) and event.envelope.sender != event.node:
-            sender, receiver = self.names[event.envelope.sender], self.names[event.envelope.receiver]
+            sender = self.names[event.envelope.sender]
+            receiver = self.names[event.envelope.receiver]
             return f"{sender} → {receiver} {self.format_message(event.envelope.message)}"
         if isinstance(event, Propose) and isinstance(event.value, Message) and self.quote_message(event.value):
             return f"{self.names[event.node]} is told to {self.quote_message(event.value).strip('“”')}"
@@ -156,7 +173,7 @@ class RunViewModel:
 
     def format_proposal(self, value: Value) -> str:
         """Format a proposed value as it is printed on cards."""
-        return to_text(self.printer.to_chips(value))
+        return to_text(self._printer.to_chips(value))
 
     def find_message_value(self, message: Message) -> str | None:
         """Return the label of the value that a message carries, preferring its ``value`` field."""
@@ -164,39 +181,49 @@ class RunViewModel:
 
     def _find_message_value(self, message: Message) -> str | None:
         for name in sorted(message._fields, key=lambda name: name != "value"):
-            if (text := self.labels.get(getattr(message, name))) is not None:
-                return text
-        return next((part for part in list_parts(self.print_content(message)) if self._is_value(part)), None)
-
-    def _is_value(self, text: str) -> bool:
-        return text in self.labels.slots and not text.isdigit()  # a number is more likely a round or an index
+            label = self.labels.get(getattr(message, name))
+            if label is not None:
+                return label
+        # The value may be inside a field, as in a (ballot, value) pair.
+        for part in list_parts(self.print_content(message)):
+            if part in self.labels.slots and not part.isdigit():  # a number is more likely a round or an index
+                return part
+        return None
 
     def _memoize(self, purpose: str, value: Value, compute: Callable[[Value], T]) -> T:
         """Memoize ``compute(value)`` by identity, retaining `value` so that its ID is not reused."""
         key = purpose, id(value)
         if key not in self._cache:
             self._cache[key] = compute(value), value
-        return self._cache[key][0]
+        result, _ = self._cache[key]
+        return result
 
-    def _track_live_states(self) -> list[tuple[NodeState, ...]]:
-        """Return each node's most recent live state, for every step."""
-        configurations, names = self.run.configurations, [self.defaults[cls] for cls in self.system.classes]
-        rows = [tuple(NodeState.read(self.run.find_live_start(i), i, names[i]) for i in self.system.nodes)]
-        for step, event in enumerate(self.run.events, 1):
-            i, row = event.node, rows[-1]
-            if self.is_up(step, i) and self.has_changed(step):
-                before, after = configurations[step - 1 : step + 1]
-                state = (
-                    row[i].update(before, after, i) if self.is_up(step - 1, i) else NodeState.read(after, i, names[i])
-                )
-                row = (*row[:i], state, *row[i + 1 :])
-            rows.append(row)
-        return rows
+    def _track_live_states(self) -> list[list[NodeData]]:
+        """Return each node's most recent live state, by step and then by node."""
+        run = self.run
+        states = [NodeData.read(run.find_live_start(node), node, self.get_defaults(node)) for node in self.system.nodes]
+        history = [states]
+        for step, event in enumerate(run.events, 1):
+            node = event.node
+            if self.is_up(step, node) and self.has_changed(step):
+                before, after = run.configurations[step - 1 : step + 1]
+                states = list(states)
+                if self.is_up(step - 1, node):
+                    states[node] = states[node].update(before, after, node)
+                else:  # It has just restarted.
+                    states[node] = NodeData.read(after, node, self.get_defaults(node))
+            history.append(states)
+        return history
 
     def _create_rules(self, cls: type) -> AppearanceRules:
         """Return the rules for a class, which depend on every state that its nodes are in while they are up."""
-        states = [state for state, other in zip(self._live_states[0], self.system.classes) if other is cls]
-        for event, row in zip(self.run.events, self._live_states[1:]):
-            if self.system.classes[event.node] is cls:
-                states.append(row[event.node])
+        nodes = [node for node, other in enumerate(self.system.classes) if other is cls]
+        states = [self.get_state(step, node) for step, node in iter_node_steps(self.run, nodes)]
         return AppearanceRules(self.defaults[cls], states, self.labels, self.system.n)
+
+
+def _is_refusal(reply: Message) -> bool:
+    """Return whether a reply has a name such as ``Nack``, or a field such as ``success`` that is False."""
+    if REFUSAL.search(type(reply).__name__):
+        return True
+    return any(getattr(reply, name) is False and CONSENT.search(name) for name in reply._fields)
