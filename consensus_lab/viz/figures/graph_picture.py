@@ -25,7 +25,7 @@ MIN_RADIUS = 2.2
 MAX_RADIUS = 6.5
 LEGEND_RADIUS = 6
 
-# CSS classes. Their names are short because they recur throughout the SVG.
+# Classes in `_CSS`. For slot N, "sN" is its fill color and "lN" its line color.
 INK = "i"
 MUTED = "d"
 FAINT = "f"

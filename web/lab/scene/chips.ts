@@ -5,7 +5,7 @@
  *     ["T2", "x=1"]     a box with several parts
  *     { word: "from" }  plain text between boxes
  *
- * A box has the color of the value that it names. See consensus_lab/viz/scene/README.md.
+ * A box has the color of the value that it names. See consensus_lab/viz/scene/types.py.
  */
 
 import type { Chip, Chips, Scene, Slot } from "./types.ts";

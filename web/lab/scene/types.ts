@@ -2,8 +2,8 @@
  * The scene JSON that Python sends, and the data derived from it.
  *
  * A scene is everything needed to draw one run: the nodes' first states, and then what each step
- * changed. consensus_lab/viz/scene/types.py has the same types, and the README beside it describes
- * the format. Nodes and messages are identified by their indexes. Steps are numbered from 1, so
+ * changed. consensus_lab/viz/scene/types.py has the same types, and documents each of their
+ * fields. Nodes and messages are identified by their indexes. Steps are numbered from 1, so
  * step k is `steps[k - 1]`, and step 0 is the start.
  */
 
