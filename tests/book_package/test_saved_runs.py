@@ -1,4 +1,4 @@
-"""Links to runs that were saved before their protocols moved to the book's package still open."""
+"""Links to runs that were saved from earlier editions of the book still open."""
 
 import json
 import subprocess
@@ -6,6 +6,9 @@ import sys
 from pathlib import Path
 
 import pytest
+
+from consensus_lab import Run
+from consensus_lab.protocols import Put
 
 RUNS = [json.loads(line) for line in Path(__file__).with_name("saved_runs.jsonl").read_bytes().splitlines()]
 WORKER = "from consensus_book.worker import handle_request_json; print(handle_request_json(input()))"
@@ -16,3 +19,10 @@ def test_saved_run_opens_in_a_new_worker(run):
     request = json.dumps({"type": "open", "run": run})
     reply = json.loads(subprocess.check_output([sys.executable, "-X", "utf8", "-c", WORKER], input=request.encode()))
     assert reply["scene"]["run"]["events"] == run["events"]
+
+
+def test_run_of_multi_paxos_with_snapshots_opens():
+    text = Path(__file__).with_name("multi_paxos_with_snapshots.json").read_text(encoding="utf-8")
+    run = Run.from_json(text)
+    assert len(run.events) == len(json.loads(text)["events"])
+    assert run.decisions[0] == Put("x", 1)
