@@ -27,19 +27,13 @@ OUTSIDE_THE_CORE = [
 
 @pytest.fixture(scope="module")
 def graph():
-    return grimp.build_graph("consensus_lab", "consensus_book", exclude_type_checking_imports=True, cache_dir=None)
+    return grimp.build_graph("consensus_lab", "consensus_book", cache_dir=None)
 
 
-def test_no_runtime_import_cycle(graph):
+def test_no_import_cycle(graph):
+    """Imports that are only for type checking count too."""
     imports = {module: graph.find_modules_directly_imported_by(module) for module in graph.modules}
     TopologicalSorter(imports).prepare()  # Raises CycleError.
-
-
-@pytest.mark.parametrize("package", ["consensus_lab.model", "consensus_lab.checker"])
-def test_core_has_no_cycle_even_of_type_imports(package):
-    graph = grimp.build_graph("consensus_lab", cache_dir=None)
-    for module in graph.find_children(package):
-        assert not graph.find_upstream_modules(module) & graph.find_downstream_modules(module), module
 
 
 def test_exports_exist_and_do_not_shadow_submodules(graph):
