@@ -127,6 +127,7 @@ def _check_each_step(scheduler: RandomScheduler, tests: Sequence[Predicate]) -> 
     """Run the scheduler until it ends or a configuration violates a property."""
     while True:
         for test in tests:
+            # A test returns True if its property is violated.
             if test(scheduler.last.vector):
                 return Counterexample(test.prop.name, scheduler.events)
         if not scheduler.step():
@@ -139,6 +140,7 @@ def _check_whole_run(scheduler: RandomScheduler, properties: Sequence[Property])
         return None
     run = Run(scheduler.system).derive(scheduler.trace)
     if any(prop.eventual for prop in properties):
+        # Lose the remaining messages if that ends the run, since an eventual property can't fail while they may arrive.
         run = stall(run)
     for prop in properties:
         if prop.violation(run):

@@ -37,6 +37,7 @@ class _Strategy(NamedTuple):
     timeout_rate: float  # how often timers may fire although something else could happen
 
 
+# `find_witness` samples one schedule for each entry, so it tries each strategy twice.
 STRATEGIES = [_Strategy(True, 0.0), _Strategy(False, 0.0), _Strategy(True, 0.3), _Strategy(False, 0.3)] * 2
 MAX_SAMPLE_EVENTS = 160
 
@@ -163,6 +164,7 @@ class BoundedValency:
             else:
                 event = min(events, key=lambda event: order.index(_get_source(event)))
             variants = self.system.expand_choices(script.last, event)  # one for each way that its coins can land
+            # Bias the coins: if the handler can choose the target value itself, make it do so.
             favorable = [variant for variant in variants if target in get_choices(variant)]
             script.apply(rng.choice(favorable or variants))
             path.append(script.last)
@@ -170,4 +172,5 @@ class BoundedValency:
 
 
 def _get_source(event: Event) -> int:
+    """Return the node that an event comes from: the sender of a message, or else the node at which it happens."""
     return event.envelope.sender if isinstance(event, Deliver) else event.node

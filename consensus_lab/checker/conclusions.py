@@ -47,6 +47,7 @@ def build_report(evidence: Evidence) -> Report:
 def _build_result(evidence: Evidence, prop: Property) -> Result:
     try:
         result = evidence.check(prop)
+        # A run is truthy even if it is empty, so this tests whether there is a counterexample or a witness.
         if result.run:
             return result
         if prop.sometimes and evidence.is_covered and not (evidence.ignores_timers or evidence.has_cut):
@@ -109,11 +110,14 @@ def _explain_tight_bound(evidence: Evidence) -> str:
     advice = "raise capacity or loosen bound"
     if not (evidence.is_covered and evidence.has_cut):
         return ""
+    # The configurations that are one fault-free step from the start.
     first = [after for _, after in search.list_steps(search.queue[0], faults=False)]
     if first and all(map(search.is_cut, first)):
         return f"every first step leaves the bound; {advice}"
     if not evidence.constraint.capacity:
-        return ""  # only a search with a capacity is sure to keep every message, which the next test needs
+        # The next test reads the inboxes, so it needs a search that has discarded no messages. A capacity guarantees
+        # that: checking it reads the messages, which turns the reduction off.
+        return ""
     inside: set[str] = set()  # the names of the messages that are in flight within the bound
     outside: set[str] = set()
     for vector in search.queue:
@@ -126,14 +130,18 @@ def _explain_tight_bound(evidence: Evidence) -> str:
 
 
 def list_called_handlers(space: StateSpace) -> set[object]:
-    """Return the handlers that run in some configuration of a fully explored `space`."""
+    """Return the handlers that run in some configuration of a fully explored `space`.
+
+    They are returned as function objects, so a handler that several classes inherit counts as called for all of them.
+    """
     called: set[tuple[int, str]] = set()  # a node, and the name of one of its handlers
     for (local, inbox), site in space.sites.items():  # the key includes any messages that the site has discarded
         for moves in site.moves.values():
             for move in moves:
                 for name in move.reaction.handlers:
                     called.add((local.node, name))
-        if local.up and any(packet.sender != local.node for packet in inbox):  # if only to ignore a message
+        # A discarded message has no move, but `receive` did run to find out that it is ignored.
+        if local.up and any(packet.sender != local.node for packet in inbox):
             called.add((local.node, "receive"))
     return {getattr(space.system.classes[node], name) for node, name in called}
 
@@ -144,6 +152,7 @@ def describe_unused_handlers(system: System, called: Collection[object]) -> tupl
     for cls in dict.fromkeys(system.classes):
         for name in HANDLERS:
             handler = getattr(cls, name)
+            # A handler that is the same function as `Node`'s is the default, which the protocol didn't write.
             if name != "start" and handler != getattr(Node, name) and handler not in called:
                 unused.append(f"{cls.__name__}.{name}")
     return (f"Handlers that never ran: {', '.join(unused)}",) if unused else ()

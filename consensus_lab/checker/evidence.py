@@ -6,6 +6,7 @@ it. Three terms recur:
 - A configuration is *covered* once its successors have been found and checked, and it is certain that discarding a
   message lost none of them. Only the covered part of a search can show that a property holds.
 - An *ending* is a configuration in which nothing more is sure to happen, and an eventual property is still waiting.
+  For example, no timer is armed, only ignored messages are in flight, and a live node is undecided.
 - The *prefix* is the run that the search starts from. It is empty unless `explore` was given ``after``.
 """
 
@@ -31,7 +32,9 @@ from consensus_lab.model.system import System
 from consensus_lab.model.text import format_count
 from consensus_lab.model.transitions import StateSpace, Vector
 
-StopReason = Literal["interrupted", "time", "violation", "settled"] | None  # None: finished, or at max_states
+# Why a search stopped. "violation": a handler failed, or `stop_on_violation` applied. "settled": searching further
+# could change no result; see `Evidence.is_settled`. None: it finished, or reached `max_states`.
+StopReason = Literal["interrupted", "time", "violation", "settled"] | None
 
 # An unfinished search can't prove liveness, so only this many of its configurations are searched for a cycle.
 PARTIAL_CYCLE_STATES = 5_000
@@ -46,7 +49,7 @@ class Evidence:
     search : Search
         The configurations found so far.
     monitor : Monitor
-        Those among them that settle a property.
+        The first of them to violate each property or to satisfy a `sometimes`, and the endings.
     covered : int
         The number of configurations at the front of the queue that are covered.
     stop_reason : StopReason
@@ -80,10 +83,12 @@ class Evidence:
 
     def begin(self) -> Search:
         """Queue the first configuration, unless the search is being resumed."""
+        # The placeholder from `__init__` has a space of its own, so this is true only if `begin` has already run.
         if self.search.space is self.space:
             return self.search
         start = self._start
         search = Search(self.space, start.last.vector, self._is_cut)
+        # A failed handler is always reported, so Assertion is watched even if it wasn't requested.
         watched = list({prop.name: prop for prop in (Assertion(), *self._properties)}.values())
         if len(start):
             safety = [prop for prop in watched if not (prop.eventual or prop.sometimes)]
@@ -150,6 +155,9 @@ class Evidence:
             run = self.check(prop).run
             if run is None:
                 return False
+            # The first counterexample to a safety property is a shortest one. That to an eventual property may not be,
+            # since its length includes a cycle or the deliveries that `drain` adds. So keep searching until every
+            # shorter run has been checked, except on a lossy network.
             may_get_shorter = prop.eventual and not self.system.network.faulty
             if may_get_shorter and len(run) - len(self.start) > self.explored_depth:
                 return False
@@ -181,6 +189,7 @@ class Evidence:
         is_waiting = Predicate(prop, partial(evaluate, prop, prop.is_waiting), self.system, self.deadline)
         for vector in self.search.queue:
             environment = vector[-1]
+            # Only an armed timer keeps this configuration from being idle, and the budget doesn't let it fire.
             is_blocked = environment.budgets.timeouts == 0 and is_idle(vector, timers=False) and not is_idle(vector)
             if is_blocked and not self.search.is_cut(vector) and is_waiting(vector):
                 return drain(self.run_to(vector))
@@ -193,7 +202,11 @@ class Evidence:
         return any(map(function, self.start.configurations)) or any(map(test, self.search.queue))
 
     def list_endings(self, name: str) -> list[Vector]:
-        """Return the endings of the property called `name`, unless a discarded message might yet wake them."""
+        """Return the endings of the property called `name` that are certain.
+
+        The search may have discarded a message that would let a node make progress. An ending is therefore left out
+        until it is covered. On a lossy network every ending is certain, because that message could be lost.
+        """
         endings = list(self.monitor.stuck.get(name, ()))
         if self.system.network.faulty or self.covered == self.search.expanded:
             return endings
@@ -202,7 +215,9 @@ class Evidence:
 
     def _check_eventual(self, prop: Property) -> Result:
         """Look for a run that stops or loops forever while `prop` is waiting."""
-        if not isinstance(prop, LeadsTo):  # two shortcuts, which often spare the search for a cycle
+        # Two shortcuts often make the search for a cycle unnecessary. An ending is already a counterexample. And if
+        # there is none, no cycle is possible and the bound cut nothing off, there is nothing left to find.
+        if not isinstance(prop, LeadsTo):
             if run := self._find_shortest_ending(self.list_endings(prop.name)):
                 return Result.from_counterexample(prop, run)
             if not (self.has_cut or may_have_cycle(self.space, self.deadline)):

@@ -121,6 +121,7 @@ def _replay(system: System, after: Any) -> Run:
     """Return a new copy of the run to start from, since the code may have been edited."""
     is_same = isinstance(after, Run) and after.system.is_equivalent(system)
     require(is_same, f"'after' must be a Run of the same system ({system})", after)
+    # The last item of a state vector is the environment, which records the proposals that have been made.
     made = after.last.vector[-1].proposals
     planned = made.intersection(after.last.space.planned.values())
     planned_values = [event.value for event in planned]

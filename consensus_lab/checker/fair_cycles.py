@@ -57,6 +57,7 @@ class Fairness:
         self._search = search
         self._deadline = deadline
         self._excused_targets = excused_targets
+        # With unlimited timeouts every armed timer has a step, so `_list_obligations` needn't add the timers itself.
         self._excuses_timers = excuses_timers or search.space.system.budgets.timeouts is None
 
     def can_stop(self, vector: Vector) -> bool:
@@ -75,6 +76,8 @@ class Fairness:
             starved = self._find_starved(component)
             if not all(map(self._is_losable, starved)):  # every cycle in it is unfair
                 continue
+            # Only losable messages are starved. That is fair in a cycle that never sends them, so remove the steps that
+            # do.
             quiet = _omit_sending(component, starved)
             if quiet == component:  # it starves nothing that it sends, so it is fair
                 start = min(component, key=lambda vector: ranks[vector])
@@ -146,13 +149,14 @@ class Fairness:
     def _list_obligations(self, vector: Vector) -> set[Event]:
         steps = self._search.list_steps(vector, faults=False)
         events = {without_choices(move.event) for move, after in steps if after not in self._excused_targets}
-        if not self._excuses_timers:  # these have no step if the timeout budget is spent
+        # An armed timer is an obligation even if the timeout budget is spent, in which case it has no step.
+        if not self._excuses_timers:
             for site in vector[:-1]:
                 events.update(site.local.timeouts)
         return events
 
     def _is_losable(self, event: Event) -> bool:
-        """Return whether an obligation is a message that the network may lose. One that a node sends itself is not."""
+        """Return whether an obligation is a message that the network may lose. A node's `StartSignal` is not."""
         is_lossy = self._search.space.network.faulty
         return is_lossy and isinstance(event, Deliver) and event.envelope.sender != event.node
 

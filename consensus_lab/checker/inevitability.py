@@ -86,7 +86,8 @@ class _Continuations:
     def __init__(self, run: Run, prop: Property, max_states: int) -> None:
         self.run = run
         self.prop = prop
-        self.first_step = len(run) + 1  # the first step whose continuations are all known
+        # The first step whose continuations fit in `max_states`. It stays past the end if not even the last one's do.
+        self.first_step = len(run) + 1
         while self.first_step and self._fits(run.configurations[self.first_step - 1], max_states):
             self.first_step -= 1
         steps = range(self.first_step, len(run) + 1)
@@ -106,8 +107,10 @@ class _Continuations:
     def _find_doomed_states(self) -> set[Vector]:
         """Return the configurations from which every schedule violates the property."""
         search = self._search
+        # A liveness property is doomed wherever no path leads to a configuration that fulfills it.
         if self.prop.eventual:
             return set(search.queue) - search.find_sources(self._is_fulfilled)
+        # `check_property` returns None if the property holds, so these are the violations.
         stack = [vector for vector in search.queue if check_property(self.prop, self._to_configuration(vector))]
         # Work backward from the violations. A configuration is doomed once all of its steps lead to doomed ones, and
         # `open_steps` counts those that are not yet known to.
@@ -139,6 +142,7 @@ class _Continuations:
     def find_first_doomed_step(self) -> int | None:
         """Return the first step after which every schedule violates the property, or None if unknown."""
         step = next((step for step, root in self._roots.items() if root in self._doomed), None)
+        # The answer is final unless it is the earliest step that was searched and the run has earlier ones.
         if step is None or step == 0 or step > self.first_step:
             return step
         # The earliest step that was searched is already doomed, so an even earlier one may be too.
@@ -161,9 +165,12 @@ class _Continuations:
     def _is_doomed(self, run: Run) -> bool:
         """Return whether every continuation of `run` violates the liveness property, or raise `_SearchLimitError`."""
         prop = self.prop
+        # One continuation that ends without a violation is enough, and sampling is the cheap way to find one.
         if any(not check_property(prop, last) for last in _sample_endings(run.last)):
             return False
-        if type(prop).is_satisfied is Property.is_satisfied:  # the property cannot report success
+        # The search below looks for a configuration in which `is_satisfied` is true. If the property doesn't override
+        # that method, it is always false, and finding none would prove nothing.
+        if type(prop).is_satisfied is Property.is_satisfied:
             raise _SearchLimitError
         graph = explore(
             run.system, after=run, properties=(Sometimes("satisfied", prop.is_satisfied),), max_states=MAX_PROOF_STATES

@@ -8,6 +8,11 @@ A bound is treated in the same way. An event that leaves the bound is still an o
 creates a counterexample. If a run has no fair way to continue without such an event, the property is not proved. The
 exception is a *backlog*: a run that could still succeed if only it hadn't filled the channels, which is exactly what a
 bound on the messages assumes away.
+
+A property is *waiting* while it still needs something to happen: Termination until every live node has decided, and a
+`leads_to` from its *trigger* until its *response*. An *obligation* is an event that a fair run can't put off forever;
+see `fair_cycles`. To *excuse* one is to let a run put it off after all. If a counterexample appears only once the
+events that a limit prevents are excused, that limit *blocks* the run, and the result is inconclusive.
 """
 
 from collections import Counter, defaultdict
@@ -62,7 +67,9 @@ class LivenessCheck:
         """
         prop = self._prop
         system = self._start.system
-        if isinstance(prop, LeadsTo):  # other properties can judge an ending by itself, which the monitor has done
+        # Whether a `leads_to` is waiting depends on the path, so its finite counterexamples are found here. For other
+        # properties it depends only on the last configuration, and `Monitor` has already looked for those.
+        if isinstance(prop, LeadsTo):
             if end := self._find_stop(self._fairness):
                 return Result.from_counterexample(prop, drain(self._run_to(end)))
         cyclic = find_cyclic_part(self._search, self.pending, self._deadline)
@@ -70,6 +77,8 @@ class LivenessCheck:
             run = self._build_lasso(*cycle)
             if prop.violation(run):
                 return Result.from_counterexample(prop, run)
+            # The property doesn't count the cycle as a violation. By default, `Property.violation` checks only the last
+            # configuration of a run.
             return Result.from_obstacle(prop, system, "some fair runs never end; use leads_to")
         return Result.from_obstacle(prop, system, self._find_obstacle(cyclic, bounds_messages))
 
@@ -83,6 +92,7 @@ class LivenessCheck:
         cut = set(filter(search.is_cut, self.pending))
         if not cut:
             return ""
+        # Removing a configuration from `_ranks` hides it from both searches in `_is_blocked`.
         if bounds_messages:
             for vector in self._find_backlogs():
                 del self._ranks[vector]
@@ -93,6 +103,7 @@ class LivenessCheck:
 
     def _is_blocked(self, cyclic: Graph, excused: Fairness) -> bool:
         """Return whether a run stops or loops while it waits, once the events that can't happen are excused."""
+        # A configuration in which a run can stop even without the excuses isn't blocked by a limit.
         if self._find_stop(excused, unless=self._fairness):
             return True
         return excused.find_cycle(cyclic, self._ranks) is not None
@@ -155,6 +166,9 @@ class LivenessCheck:
 
     def _find_backlogs(self) -> list[Vector]:
         """Return the configurations that can't stop waiting within the bound, but could with some messages removed."""
+        # A configuration is *hopeful* if the property is waiting in it, but some fault-free path ends the wait. A
+        # backlog isn't hopeful, but differs from a hopeful one only in having extra messages. A *view* is a
+        # configuration without its messages, so only those with the same view need to be compared.
         can_succeed = self._search.find_sources(lambda vector: vector not in self.pending, faults=False)
         hopeful_by_view: dict[Hashable, list[Vector]] = defaultdict(list)
         for vector in self.pending:
@@ -180,6 +194,7 @@ class LivenessCheck:
         """Return a *lasso*: a run to `vector` and once around the cycle, with the ignored or lost messages removed."""
         prefix = self._run_to(vector)
         if not prefix.system.network.faulty:
+            # Deliver only the messages that the search discarded. Those in `vector` belong to the cycle.
             kept = {packet.envelope for site in vector[:-1] for packet in site.inbox}
             prefix = drain(prefix, kept)
             return drain(prefix.then(*cycle), kept)
@@ -188,6 +203,8 @@ class LivenessCheck:
         if not is_repeat(prefix.last, run.last):
             prefix = run
             run = prefix.then(*cycle)
+        # Lose the undelivered messages that the cycle neither sends nor delivers. If they stayed in flight,
+        # `describe_fair_cycle` would find that the cycle never delivers them, and reject it as unfair.
         used = {record.envelope for record in run.message_records if record.sent > len(prefix)}
         used |= {event.envelope for event in cycle if isinstance(event, Deliver)}
         losses = [loss for loss in list_losses(prefix) if loss.envelope not in used]
@@ -212,7 +229,11 @@ def has_fewer_messages(first: Vector, second: Vector) -> bool:
 
 
 def _number_messages(vector: Vector) -> set[Hashable]:
-    """Return the messages in flight, each with its position in its FIFO channel or among its identical copies."""
+    """Return the messages in flight, each with its position in its FIFO channel or among its identical copies.
+
+    For example, two copies of Ping become ``{(Ping, 1), (Ping, 2)}``. With the positions, a subset test compares the
+    numbers of copies, or on a FIFO network, tests whether each channel is a prefix of the other's.
+    """
     is_fifo = vector[0].space.network.ordered
     lengths: Counter[Hashable] = Counter()
     numbered: set[Hashable] = set()

@@ -33,7 +33,9 @@ from consensus_lab.model.shared_state import SharedState
 from consensus_lab.model.transitions import StateSpace
 
 Progress = Callable[[int, int], object]  # receives the numbers of found and of unexpanded configurations
-Runners = dict[bool, Runner]  # by whether they sort dicts; searches of the same classes and network can share them
+# The runners, which memoize handler calls, keyed by whether they sort dicts. Searches of the same classes and network
+# can share them.
+Runners = dict[bool, Runner]
 
 FIRST_ROUND = 750  # configurations
 ROUND_FACTOR = 4
@@ -75,8 +77,10 @@ class ModelChecker:
         if failure := check_property(constraint, self._start.last):
             _, advice = failure
             raise ProtocolError(f"the search must start within its bound ({constraint}); {advice}")
+        # A record of the code as it is now, so that `unedited_code` can detect and temporarily undo later edits.
         self._code = SharedState([*start.system.classes, *properties, constraint.bound])
         require_one_version(self._code.classes)
+        # The evidence and its predicates share this object, so `run` changes its `end` instead of replacing it.
         self._deadline = Deadline()
         # The two guesses.
         self._discards = reduce and can_discard_messages(start.system)
@@ -100,7 +104,7 @@ class ModelChecker:
                     self._deadline.end = end + grace
                     return self._build_report()
                 except _DiscardedByMistake:
-                    space = self.evidence.space  # which has been told to keep those messages
+                    space = self.evidence.space  # `_verify` has told it to keep those messages from now on
                 except ReadsMessages:
                     self._discards = False
                     space = self._create_space()
@@ -151,7 +155,8 @@ class ModelChecker:
                 if may_stop_early and evidence.is_settled():
                     return "settled"
                 limit *= ROUND_FACTOR
-        except TooManyChoices:  # like reaching max_states
+        # One event has more than `max_reactions` outcomes, which is reported as reaching `max_states`.
+        except TooManyChoices:
             return None
         except OutOfTime:
             return "time"
@@ -221,6 +226,7 @@ def _reject_history_properties(properties: tuple[Property, ...]) -> None:
 def _halt_if_needed(start: Run) -> Run:
     """Return the run, in a system that halts on errors if a `start` handler fails."""
     try:
+        # Reading this property replays the run, which calls the handlers.
         start.configurations  # noqa: B018
     except HandlerError:
         return Run(start.system.replace(halt_on_error=True), start.events, start.times)

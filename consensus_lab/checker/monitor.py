@@ -7,6 +7,7 @@ There are three kinds of test:
 - An *ending test* looks at an *idle* configuration, in which nothing more is sure to happen, for a property such as
   Termination. Runs that loop forever, and `leads_to`, are left to `liveness`.
 
+A configuration *settles* a property if it violates it, or satisfies a `sometimes`. Each test returns True in that case.
 The search is breadth-first, so the first configuration that a test finds is one of the nearest.
 """
 
@@ -77,9 +78,11 @@ class Monitor:
     def _check_new_states(self) -> None:
         """Run the state tests on the configurations that were found. This loop is hot, so it calls few functions."""
         is_lossy = self._search.space.network.faulty
+        # `fields` is () if a test is known to read no fields, and None if it may read any.
         field_tests = [test for test in self._state_tests if test.fields != ()]
         for vector in self._search.queue[self._states_checked :]:
-            # Unlike a test of membership, `setdefault` gives the same answer if an interrupted pass is repeated.
+            # A view is new if `vector` is the first configuration to have it. With a set of views, Ctrl-C could leave
+            # one recorded but unchecked, and a resumed search would skip it. `setdefault` gives the same answer again.
             is_new_view = self._views.setdefault(get_view(vector), vector) is vector
             is_new_outcome = is_new_view and self._outcomes.setdefault(self._get_outcome(vector), vector) is vector
             tests = self._state_tests if is_new_outcome else field_tests
@@ -109,8 +112,10 @@ class Monitor:
                     self.stuck[test.prop.name][vector] = None
 
     def _check_steps(self, test: Predicate, vector: Vector) -> None:
+        # A reduced search omits the deliveries of ignored messages, which are steps that change no node. If the
+        # property forbids such a step, `ReadsMessages` makes `ModelChecker` start over and keep every message.
         if isinstance(self._search.space, ReducedSpace) and not _allows_stuttering(test, vector):
-            raise ReadsMessages  # even the delivery of an ignored message matters
+            raise ReadsMessages
         for _, after in self._search.list_steps(vector):
             if after != vector and test(vector, after):
                 self.found[test.prop.name] = [vector, after]

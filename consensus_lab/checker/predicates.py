@@ -37,6 +37,8 @@ class _HiddenMessages(Configuration):
         raise ReadsMessages
 
 
+# What a property sees in place of an idle configuration (see `monitor.is_idle`). The real `is_quiescent` reads the
+# messages, so without this override, checking Termination would raise `ReadsMessages` and turn the reduction off.
 class _Ending(_HiddenMessages):
     """Such a configuration in which nothing more is sure to happen."""
 
@@ -58,8 +60,9 @@ class Summarizer:
         self._by_contents: dict[Hashable, int] = {}
 
     def summarize(self, vector: Vector) -> Hashable:
-        """Return the environment of a configuration, and a number that stands for each node."""
-        known = self._by_state  # this runs for every configuration, so the lookup is inline; numbers start at 1
+        """Return a number for each node, followed by the environment. States that look alike get the same number."""
+        # This runs for every configuration, so the lookup is inline. Numbers start at 1, so `or` detects only a miss.
+        known = self._by_state
         return *[known.get(site.local) or self._number(site.local) for site in vector[:-1]], vector[-1]
 
     def _number(self, local: LocalState) -> int:
@@ -141,7 +144,10 @@ class Predicate:
 
 
 def create_test(prop: Property, system: System, deadline: Deadline) -> Predicate:
-    """Return the test for what settles a property: a violating configuration, step or ending, or else a witness."""
+    """Return the test for what settles a property: a violating configuration, step or ending, or else a witness.
+
+    The test returns True for what it is looking for, so except for a `sometimes`, True means that the property fails.
+    """
     if isinstance(prop, EveryStep):
         return Predicate(prop, lambda before, after: not prop.allows(before, after), system, deadline)
     if isinstance(prop, Sometimes):

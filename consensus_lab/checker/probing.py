@@ -57,6 +57,10 @@ class _StepLimit:
             sys.settrace(previous)
 
     def _trace_call(self, frame: FrameType, event: str, _: object) -> Any:
+        """Count a function call, and return the function that counts the loop iterations in it.
+
+        This follows the protocol of `sys.settrace`: returning None leaves the call's frame untraced.
+        """
         if str(frame.f_globals.get("__name__")).startswith("consensus_lab.model."):
             return None  # the library's own code doesn't count
         position = -1  # of the last instruction that began a line
@@ -64,7 +68,9 @@ class _StepLimit:
         def trace_line(frame: FrameType, event: str, _: object) -> Any:
             nonlocal position
             if event == "line":
-                if frame.f_lasti <= position:  # a backward jump, which is outside any `try` in the loop's body
+                # A jump backward starts another iteration. Raising here, and not on an arbitrary line, keeps a `try` in
+                # the loop's body from catching the exception and looping on.
+                if frame.f_lasti <= position:
                     self._count_step()
                 position = frame.f_lasti
             return trace_line

@@ -54,12 +54,14 @@ class ReducedSpace(StateSpace):
         return self.get_site(local, tuple([packet for packet in inbox if packet not in ignored]))
 
     def is_worth_delivering(self, local: LocalState, packet: Packet) -> bool:
-        return packet not in self._kept or super().is_worth_delivering(local, packet)  # the others were just tested
+        # `create_site` has removed every ignored message that isn't kept, so only the kept ones need the test.
+        return packet not in self._kept or super().is_worth_delivering(local, packet)
 
     def find_mistakes(self, deadline: Deadline) -> set[Packet]:
         """Return the discarded messages that have an effect in some state that their receiver has moved on to."""
         if not self.discarded:
             return set()
+        # For each state of a node, the states that it has moved to in one step.
         later: dict[LocalState, set[LocalState]] = defaultdict(set)
         for site in set(self.sites.values()):
             for moves in site.moves.values():
@@ -74,6 +76,7 @@ class ReducedSpace(StateSpace):
                 if not untested:
                     continue
                 deadline.check()
+                # The message was discarded before this state, so the search hasn't shown that it can arrive here.
                 ignored = {packet for packet in untested if self._ignores(successor, packet, is_reachable=False)}
                 mistakes |= untested - ignored
                 self.discarded[successor] |= ignored

@@ -62,7 +62,7 @@ class SchedulerParams:
     turn_end_rate: float  # probability of ending the turn after an event
     carryover_rate: float  # fraction of in-flight messages that survive the end of a turn
     crash_rate: float  # probability that a node crashes right after its step ("turns" only)
-    eager_nodes: frozenset[int]  # nodes whose timers fire before any other event
+    eager_nodes: frozenset[int]  # nodes that each fire one timer at the start, before any delivery or proposal
 
 
 def draw_params(system: System, rng: random.Random) -> SchedulerParams:
@@ -131,6 +131,7 @@ class RandomScheduler:
         self.events.append(reaction.event)
         self.trace.append((reaction, self.last))
         for envelope in reaction.envelopes:
+            # A message that doesn't become pending is lost. `loss_rate` is 0 unless the network is lossy.
             if self._rng.random() >= self._params.loss_rate:
                 self._pending.append(self.last.space.get_packet(envelope).delivery)
         return True
@@ -246,6 +247,7 @@ class RandomScheduler:
             if isinstance(event, Deliver) and self._is_lost(event):
                 self._pending.remove(event)
                 return Drop(event.envelope)
+            # To duplicate a message, leave it pending, so that it is delivered again later.
             will_repeat = isinstance(event, Deliver) and self._rng.random() < self._params.duplicate_rate
             if not will_repeat:
                 self._pending.remove(event)
@@ -253,6 +255,11 @@ class RandomScheduler:
         return None
 
     def _is_lost(self, event: Deliver) -> bool:
+        """Return whether to drop a message instead of delivering it.
+
+        This is for the losses that need a `Drop` event: those from the loss budget, and those of a crashed node's
+        messages if broadcasts aren't atomic. A node's `StartSignal`, which it sends to itself, is never lost.
+        """
         sender = event.envelope.sender
         if sender == event.node:
             return False
@@ -305,6 +312,7 @@ def _pick_oldest(candidates: list[Propose | Deliver]) -> Propose | Deliver:
     return candidates[0]
 
 
+# This class reuses the state of the "turns" strategy: a turn is an epoch, and `_group` is the leader and its audience.
 class LeaderScheduler(RandomScheduler):
     """A generator of one schedule, as a sequence of epochs, each with a single leader.
 
@@ -361,6 +369,7 @@ class LeaderScheduler(RandomScheduler):
     def _draw_audience(self, allow_minority: bool = False) -> None:
         """Choose the nodes that the leader can reach: a bare majority, all, or optionally at most one."""
         others = [i for i in self.system.nodes if i != self._leader]
+        # The sizes don't include the leader, so the first makes a bare majority together with it.
         sizes = [(len(others) + 1) // 2, len(others)]
         if allow_minority:
             sizes += [0, min(1, len(others))]

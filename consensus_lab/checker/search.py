@@ -151,5 +151,7 @@ class Search:
 
     def find_sources(self, is_goal: Callable[[Vector], bool], faults: bool = True) -> set[Vector]:
         """Return the configurations that satisfy `is_goal`, or are known to lead to one that does."""
+        # Give each goal one arbitrary item. The configurations that the item is passed back to are those that lead to a
+        # goal.
         reachable = self.find_reachable(lambda vector: ["goal"] if is_goal(vector) else [], faults)
         return {vector for vector, goals in reachable.items() if goals}

@@ -29,6 +29,8 @@ def is_state_property(prop: Property, system: System) -> bool:
     """Return whether `prop` can be checked on each configuration as a run proceeds."""
     if prop.eventual or prop.needs_history or isinstance(prop, EveryStep):
         return False
+    # The default `violation` just calls `check` on each configuration. A property that overrides it may have no working
+    # `check`, so try calling it once.
     overrides_violation = type(prop).violation is not Property.violation
     if overrides_violation:
         try:
@@ -84,6 +86,7 @@ def delta_debug(
 
 def _replay_to_violation(system: System, prop: Property, events: Sequence[Event]) -> list[Event] | None:
     """Return the enabled events up to the first violation of `prop`, or None if it holds."""
+    # Removing an event can disable later ones. A script that isn't strict skips those instead of raising an error.
     script = Script(system, strict=False)
     script.apply(*events)
     run = stall(script.run) if prop.eventual else script.run

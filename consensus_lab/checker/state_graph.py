@@ -85,6 +85,7 @@ class StateGraph(ReportDisplayMixin):
         self.results = results
         self.complete = self._evidence.is_complete
         self.interrupted = self._evidence.stop_reason == "interrupted"
+        # A `cached_property` stores its value in the instance's dict, so removing that entry clears the cache.
         for name, attribute in vars(StateGraph).items():
             if isinstance(attribute, cached_property):
                 vars(self).pop(name, None)
@@ -331,7 +332,8 @@ class StateGraph(ReportDisplayMixin):
                 graph.nodes[index]["configuration"] = configuration
 
         indices = {vector: index for index, vector in enumerate(self._search.queue)}
-        whole = StateSpace(self.system, self._search.space.runner)  # the same handlers, without discarding
+        # To compute `exact`, take each step again in a space that discards no messages, and compare the results.
+        whole = StateSpace(self.system, self._search.space.runner)
         for index, vector in enumerate(self._search.queue[: self._evidence.covered]):
             source = whole.adopt(vector)
             results = {move.event: advance(source, move) for move in list_moves(source)}
@@ -348,8 +350,9 @@ class StateGraph(ReportDisplayMixin):
     def _list_known_steps(self, index: int) -> list[Step]:
         """Return the steps from a configuration to others in the graph.
 
-        A limit may have stopped the search partway through a configuration. If that one has children, it is the parent
-        of the last in the queue.
+        A configuration that hasn't been expanded has no known steps, with one exception: a limit may have stopped the
+        search partway through expanding it. If that added any configurations, it is the parent of the last one in the
+        queue, which is how it is recognized here.
         """
         search = self._search
         vector = search.queue[index]

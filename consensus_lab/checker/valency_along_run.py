@@ -80,6 +80,7 @@ def compute_valencies(run: Run) -> tuple[frozenset[Value] | None, ...]:
 
     @cache  # most of a long run is never needed
     def get_config(step: int) -> Configuration:
+        # Take the run's configuration, but replace its budgets: no more faults, and any number of timeouts.
         *sites, environment = space.adopt(run.configurations[step].vector)
         return Configuration(system, (*sites, space.get_environment(TIMEOUTS_ONLY, environment.proposals, frozenset())))
 
@@ -95,6 +96,7 @@ def _compute_bounds(get_config: Callable[[int], Configuration], last_step: int, 
     search = Search(end.space, end.vector)
     upper_bound = _UpperBound(end.space, int(RUN_REACTIONS * scale))
     proposed = get_proposals(end)
+    # The lower bound. Whatever can be decided from a later step can be decided from an earlier one, so it only grows.
     seen = get_decided(end.vector)
     is_exact = True  # until the search first fails to finish
     bounds = []
@@ -134,7 +136,11 @@ def _raise_lower_bounds(
 def _count_witnessed(
     valency: BoundedValency, value: Value, get_config: Callable[[int], Configuration], steps: Sequence[int]
 ) -> int:
-    """Return the length of the prefix of `steps` from which sampling shows that `value` can be decided."""
+    """Return the length of the prefix of `steps` from which sampling shows that `value` can be decided.
+
+    A witness for one step also serves every earlier step, since the run leads from there to it. So the steps with a
+    witness form a prefix, and bisection can find its end.
+    """
     low = 0
     high = len(steps)
     middle = 0  # a binary search, except that it tries the front first

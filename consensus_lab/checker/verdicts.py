@@ -148,6 +148,8 @@ class _Checks:
         self._systems = systems
         self._constraint = constraint
         # `decides = False` only exempts a node from Termination. If it decides anyway, the decision must be safe.
+        # So Agreement and Validity are always checked. If they weren't required, they are *optional*: `build_report`
+        # omits them when they are inconclusive, as they are if no node ever decides.
         required_names = {prop.name for prop in required}
         self._optional = tuple(prop for prop in (Agreement(), Validity()) if prop.name not in required_names)
         self._properties = (*required, *self._optional)
@@ -167,6 +169,7 @@ class _Checks:
             seconds = None if time_left is None else time_left / systems_left
             limit = inf if max_states == inf else max(1, (max_states - self._state_count) // systems_left)
             checker = ModelChecker(Run(system), self._properties, self._constraint, runners=runners)
+            # Iterating over a `Report` yields its results, one for each property.
             self._results += checker.run(limit, seconds)
 
             evidence = checker.evidence
@@ -255,6 +258,7 @@ def _list_assignments(system: System, values: Sequence[Value]) -> tuple[list[dic
         assignments = _list_all_assignments(nodes, values)
     else:
         assignments = _sample_assignments(nodes, values)
+    # A sample may contain the same assignment twice.
     distinct = {freeze(list(assignment.items())): assignment for assignment in assignments}
     return sorted(distinct.values(), key=len), total
 
@@ -314,4 +318,5 @@ def _combine(prop: Property, results: Sequence[Result], system: System, skipped:
     obstacle = next((result.reason for result in exercised if result.status == "inconclusive"), "")
     if obstacle:
         return Result(prop.name, "inconclusive", system, obstacle)
+    # None is inconclusive or has a run, so either they all hold, or this is a `sometimes` that never happens.
     return exercised[-1]

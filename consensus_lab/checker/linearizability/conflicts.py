@@ -22,6 +22,7 @@ def find_minimal_conflict(failed: LinearizationSearch, machine: Specification) -
     The set is minimal unless the budget of `MAX_SHRINK_STATES` runs out.
     """
     tester = _ConflictTester(failed, machine)
+    # The search failed at `blocked_at`, so the operations that had returned by then are enough for a conflict.
     suspects = [op for op in failed.operations if _get_end(op) <= failed.blocked_at]
     suspects.sort(key=_get_end, reverse=True)
 
@@ -59,10 +60,12 @@ class _ConflictTester:
         end = max(map(_get_end, subset))
         chosen = set(map(id, subset))  # two operations may be equal
         others = [op for op in self._operations if id(op) not in chosen and _overlaps(op, start, end)]
+        # If any operation was called before the subset, the machine may start in any state that the failed search saw.
         starts = [self._machine.initial] if start == self._first_call else self._reachable_states
         max_states = len(starts) + self._budget // ATTEMPT_SHARE
         attempt = LinearizationSearch(subset, self._machine, others, starts, max_states)
         self._budget -= attempt.cost
+        # `blocked` is also None if the attempt gave up, which therefore doesn't count as a conflict.
         return attempt.blocked is not None
 
 

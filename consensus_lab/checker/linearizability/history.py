@@ -127,6 +127,7 @@ def _iter_records_by_step(run: Run) -> Iterator[list[_NodeRecord]]:
         for node, cls in recorders.items():
             before = states[node]
             after = configuration.vector[node].local
+            # States are interned, so an identity test is enough to skip a node that hasn't changed.
             if after is not before:
                 for record in cls.diff_records(before.copy_fields(), after.copy_fields()):
                     records.append(_NodeRecord(node, *record))
@@ -137,7 +138,8 @@ def _iter_records_by_step(run: Run) -> Iterator[list[_NodeRecord]]:
 def _assign_times(step: int, records: list[_NodeRecord]) -> Iterator[float]:
     """Yield a time for each record of one step.
 
-    At equal times, returns count as preceding calls. So a return that follows a call gets a slightly later time.
+    At equal times, returns count as preceding calls. So a return that follows a call gets a slightly later time. For
+    example, the records return, call, return, call in step 7 get the times 7, 7, 7.2 and 7.2.
     """
     time: float = step
     has_call = False

@@ -31,7 +31,10 @@ from consensus_lab.checker.linearizability.history import Operation, Specificati
 # (position, applied, state). A search creates up to a million of these, and a plain tuple is fastest.
 SearchState = tuple[int, int, Hashable]
 
-RETURN, CALL_OF_INSTANT, RETURN_OF_INSTANT, CALL = range(4)  # the order of calls and returns that have the same time
+# The order of calls and returns that have the same time. Returns come first, so an operation that returns at time t
+# precedes one that is called at t. An *instant* operation is called and returns at the same time. Those go in between,
+# with all their calls before their returns, which makes them concurrent with each other.
+RETURN, CALL_OF_INSTANT, RETURN_OF_INSTANT, CALL = range(4)
 MAX_SUBSETS = 64  # compared per search state, so that a step takes constant time
 
 
@@ -119,6 +122,7 @@ class LinearizationSearch:
                 stack.append((successor, self._iter_unvisited(successor)))
             else:
                 stack.pop()
+        # Every path was a dead end. Blame the first return that none of them got past.
         self.blocked = self._all[self._returns[furthest]]
 
     def _iter_moves(self, position: int, applied: int, state: Hashable) -> Iterator[tuple[SearchState, int | None]]:
@@ -176,7 +180,8 @@ class LinearizationSearch:
         if optional_mask := self._optional_masks[position]:
             earlier_masks = self._masks_seen.setdefault((position, applied & ~optional_mask, state), [])
             for earlier in earlier_masks:
-                if earlier & applied == earlier:  # a subset
+                # The earlier visit used only a subset of these optional operations, so it can do whatever this one can.
+                if earlier & applied == earlier:
                     return False
             earlier_masks.insert(0, applied)
             del earlier_masks[MAX_SUBSETS:]
@@ -216,6 +221,7 @@ def _build_timeline(operations: Sequence[Operation]) -> _Timeline:
     spare_bits: list[int] = []
     for _, kind, index in sorted(events):
         if kind in (CALL, CALL_OF_INSTANT):
+            # With no spare bits, the open operations hold exactly the lowest bits, so the next one up is free.
             timeline.bits[index] = spare_bits.pop() if spare_bits else 1 << len(open_now)
             open_now.append(index)
         else:
