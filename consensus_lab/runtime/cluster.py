@@ -99,7 +99,7 @@ class Cluster(WriteOnceProvider):
         self._processes: dict[int, NodeProcess] = {}
         self._saves = [0 for _ in self.system.nodes]  # per node: how many saves its database must contain
         self._futures = [Future() for _ in self.system.nodes]  # per node: its decision
-        self._answers = [{} for _ in self.system.nodes]  # per client: serial -> future
+        self._answers = [{} for _ in self.system.nodes]  # per client: a command's serial number -> its future response
 
     def __repr__(self) -> str:
         return f"<cluster: {self.system}, {len(self.alive)} alive>"
@@ -220,6 +220,7 @@ class Cluster(WriteOnceProvider):
         """
         if self._get_process(node).is_alive:
             raise ProtocolError(f"node {node} is up; kill it before restarting it")
+        # A process that fails leaves its error in the future of its decision. The new process may still decide.
         if self._futures[node].done() and self._futures[node].exception():
             self._futures[node] = Future()
         self._start([node])
@@ -283,6 +284,7 @@ class Cluster(WriteOnceProvider):
                 try:
                     process.request("import", path)
                 except ProtocolError:
+                    # A dead node will import the class when it restarts, from the `imports` in its settings.
                     if process.is_alive:
                         raise
             self._imports.append(path)
@@ -293,8 +295,9 @@ class Cluster(WriteOnceProvider):
         if kind == "saved":
             self._saves[node] = data
             return
+        # Only "answered" has a serial number. "decided" and "failed" both complete the future of the node's decision.
         future = self._futures[node] if serial is None else self._answers[node].setdefault(serial, Future())
-        if future.done():
+        if future.done():  # for example, a restarted process reports its decision and its answers again
             return
         if kind == "failed":
             future.set_exception(ProtocolError(data))

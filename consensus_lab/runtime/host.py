@@ -67,6 +67,7 @@ class Host:
 
     def start(self) -> None:
         """Start the node, or restart it from its saved fields."""
+        # Every save includes "decided" (see `flush`), so this is empty only if the node has never saved anything.
         saved = self._storage.fields
         if saved:
             self._apply(self._node.restart(saved, saved["decided"]))
@@ -98,6 +99,8 @@ class Host:
         self._apply(self._node.handle(Propose(self._node_id, value)))
         if not self._class.client:
             return None
+        # A `Client` numbers its commands from 1. Each is either answered or still queued, and the newest is queued
+        # last.
         return len(self._node.fields["answers"]) + len(self._node.fields["queue"])
 
     def _encode_fields(self, names: list[str]) -> dict[str, object]:
@@ -114,6 +117,7 @@ class Host:
                 self._timers.pop(timeout).cancel()
             if after is not None:
                 self._timers[timeout] = self._loop.call_later(after * self._tick, self._expire, timeout)
+        # These are only the messages to other nodes. A node handles a message to itself within the same step.
         for to, message in reaction.sent:
             line = json.dumps(encode_value(message)).encode() + b"\n"
             self._effects.append(partial(self._send, to, line))
@@ -133,6 +137,7 @@ class Host:
         fields = self._node.fields
         decisions = self._node.decisions
         durable = {name: fields[name] for name in self._class.durable}
+        # The decisions must survive a crash too, so they are stored as if they were one more durable field.
         has_written = self._storage.save(durable | {"decided": decisions})
         if has_written:
             self._report("saved", self._storage.saves)
@@ -159,6 +164,7 @@ async def serve(settings: HostSettings, report: Callable[..., None]) -> None:
         registry.register(import_class(*path))
     system = System([bind_arguments(cls, data, registry) for cls, data in zip(classes, settings["arguments"])])
     storage = Storage(settings["path"], settings["owner"], settings["min_saves"], registry)
+    # The process inherits every node's listening socket. It accepts on its own, and only reads the others' addresses.
     sockets = [socket.socket(fileno=descriptor) for descriptor in settings["sockets"]]
     links = {to: Link(token, node_id, to, sockets[to].getsockname()) for to in system.nodes if to != node_id}
 
@@ -166,10 +172,12 @@ async def serve(settings: HostSettings, report: Callable[..., None]) -> None:
         links[to].send(line)
 
     loop = asyncio.get_running_loop()
+    # Events run as callbacks of the loop, which by default would log a handler's exception and carry on.
     loop.set_exception_handler(lambda _, context: _fail(context.get("exception") or context["message"], report))
     host = Host(system, node_id, registry, storage, settings["tick"], loop, send, report)
     host.start()
     threading.Thread(target=_read_requests, args=(loop, host), daemon=True).start()
+    # `call_soon` runs each delivery outside the connection's task, so that its errors reach the exception handler.
     listener = Listener(token, node_id, partial(loop.call_soon, host.receive))
     server = await asyncio.start_server(listener.serve, sock=sockets[node_id], limit=MAX_BUFFER_BYTES)
     await asyncio.gather(server.serve_forever(), *(link.maintain() for link in links.values()))

@@ -62,6 +62,8 @@ class NodeProcess:
         self._failure = ""  # why the process exited, if it failed
         self._lock = threading.Lock()  # held while writing a request or closing the pipe
         self._replies: dict[int, Future[Any]] = {}
+        # The child must import the same modules as this process. So it gets this `sys.path`, in which "" stands for the
+        # current directory, and -P keeps Python from putting another directory in front of it.
         with open(log, "ab") as errors:
             self._process: Any = subprocess.Popen(
                 [sys.executable, "-P", "-m", "consensus_lab.runtime.host"],
@@ -131,7 +133,7 @@ class NodeProcess:
                 reply.set_exception(ProtocolError(error))
             else:
                 reply.set_result(result)
-        elif kind == "failed":
+        elif kind == "failed":  # `_clean_up` passes this on once the process has exited
             (self._failure,) = details
         else:
             self._on_report(kind, *details)

@@ -43,7 +43,11 @@ def import_class(module: str, qualname: str) -> Any:
 
 
 class ClassRegistry:
-    """The allowlist of message and value classes that may be decoded, by name."""
+    """The allowlist of message and value classes that may be decoded, by name.
+
+    A *value class* is any other class whose instances can appear in a field or a message, such as an enum or a
+    dataclass. `decode_value` calls `message` and `find_value_class`, which implement its `MessageClasses` interface.
+    """
 
     def __init__(self, protocols: Sequence[type[Node]]) -> None:
         self._messages: dict[str, type[Message]] = {}

@@ -97,6 +97,8 @@ class SimulatedCluster(WriteOnceProvider):
             simulation = self._simulation
             simulation.propose(node, command)
             deadline = simulation.time + MAX_WAIT_TIME
+            # `propose` only schedules the proposal. Apply it now, so that the command is in the client's `queue`, which
+            # holds its unanswered commands. Then wait for that queue to empty.
             simulation.run(until=simulation.time)
             while simulation.state(node)["queue"] and simulation.time < deadline:
                 if not simulation.advance():

@@ -4,7 +4,10 @@ A node that forgets its promises is worse than one that is down. Each database t
 its saves, and a node refuses to restart from one that is missing, corrupt, out of date or another node's.
 
 A list or tuple, such as a log, is stored with one row per item, so that appending to it writes only the new entries.
-Every field also has a *head* row, which holds an empty list or tuple to give the type, or else the whole value.
+Every field also has a *head* row, which holds an empty list or tuple to give the type, or else the whole value. For
+example, ``term = 3`` and ``log = ["a", "b"]`` are stored, as JSON, in these (field, position, value) rows of the
+``durable`` table: (term, -1, 3), (log, -1, []), (log, 0, "a") and (log, 1, "b"). The ``marker`` table has a single row,
+with the owner and the number of saves.
 """
 
 import json
@@ -94,6 +97,7 @@ class Storage:
         """Write one field. Appending to a log writes only the new entries."""
         head, items = _split(value)
         _, saved_items = _split(self.fields.get(name))
+        # Keep the rows of the items that are unchanged at the front, and replace everything after them.
         shared = _count_common_prefix(saved_items, items)
         rows = [(HEAD, head), *enumerate(items[shared:], shared)]
         self._db.execute("DELETE FROM durable WHERE field = ? AND position >= ?", (name, shared))

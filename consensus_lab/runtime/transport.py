@@ -17,7 +17,7 @@ from contextlib import closing, suppress
 from typing import NoReturn
 
 CHALLENGE_BYTES = 16
-RESPONSE = struct.Struct("!H32s")  # the caller's ID and its proof
+RESPONSE = struct.Struct("!H32s")  # the caller's ID (2 bytes, big-endian) and its proof (a 32-byte HMAC)
 ACCEPTED = b"\x01"
 HANDSHAKE_TIMEOUT = 2.0  # seconds
 MAX_UNAUTHENTICATED = 32  # beyond this, the oldest pending connection is closed
@@ -50,6 +50,8 @@ class Listener:
     async def _authenticate(self, reader: asyncio.StreamReader, writer: asyncio.StreamWriter) -> int:
         """Return the caller's ID; raise `OSError` or `EOFError` if it gives no valid proof in time."""
         self._unauthenticated.append(writer)
+        # Close all but the newest connections. Each closed one then fails in its own call, which removes it from the
+        # list.
         for oldest in self._unauthenticated[:-MAX_UNAUTHENTICATED]:
             oldest.close()
         challenge = secrets.token_bytes(CHALLENGE_BYTES)

@@ -85,7 +85,11 @@ class WriteOnceProvider(ABC):
 
     @abstractmethod
     def _execute(self, node: int, command: Value) -> list[Value]:
-        """Submit a client's command, wait a limited time, and return the answers to it, or to equal earlier ones."""
+        """Submit a client's command, wait a limited time, and return a list of answers, which may be empty.
+
+        `Cluster` returns at most the answer to this command. `SimulatedCluster` also includes the answers to equal
+        commands that the client submitted earlier, oldest first.
+        """
 
 
 class NodeWriteOnce(WriteOnce):
