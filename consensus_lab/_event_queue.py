@@ -59,7 +59,8 @@ class EventQueue:
         self.partitions = partitions
         self._heap: list[_Entry] = []
         self._numbers = count()
-        self._armed: dict[Event, int] = {}  # the number of each timer's entry; any other timeout is stale
+        # For each armed timer, the number of its latest entry. A Timeout entry with any other number is stale.
+        self._armed: dict[Event, int] = {}
         self._in_transit = Counter[Envelope]()  # the outstanding copies of each message on a lossy network
         self._held: dict[int, list[Envelope]] = {}  # messages waiting for each crashed node
         self._latest: dict[tuple[int, int], float] = {}  # the latest arrival time on each FIFO channel
@@ -95,7 +96,9 @@ class EventQueue:
                 return True
             case Drop(envelope):
                 self._count_copies(envelope, -1)
-                return self._in_transit[envelope] == 0  # the model drops a message only with its last copy
+                # In the model, a Drop removes every copy of a message. So while another copy is on its way, this loss
+                # isn't an event of the run.
+                return self._in_transit[envelope] == 0
             case Duplicate(envelope):
                 self._schedule_arrival(entry.time, envelope)
                 return True
@@ -140,6 +143,7 @@ class EventQueue:
 
     def _find_departure(self, time: float, node: int, to: int) -> float:
         """Return the earliest time, starting from `time`, at which the link from `node` to `to` is not blocked."""
+        # Another fault may have begun by the time that these end, so repeat until none blocks the link.
         while end_times := [fault.end for fault in self.partitions if fault.is_blocking(time, node, to)]:
             time = max(end_times)
         return time
@@ -159,6 +163,8 @@ class EventQueue:
 
     def redeliver(self, time: float, node: int) -> None:
         """Reschedule the messages held for `node`, ahead of later messages on FIFO channels."""
+        # On a FIFO network, a delivery is never scheduled before an earlier one on its channel. So take out those that
+        # are still queued, schedule the held messages, and put the others back behind them.
         later = self._withdraw_deliveries(node) if self.network.ordered else []
         for envelope in self._held.pop(node, ()):
             self._schedule_delivery(time + self.delay(self.rng), envelope)
@@ -201,6 +207,7 @@ class EventQueue:
         self.schedule(time, Deliver(envelope))
 
     def _count_copies(self, envelope: Envelope, change: int) -> None:
+        """Adjust the number of copies of a message that have yet to be delivered or dropped on a lossy network."""
         if self.network.faulty:
             self._in_transit[envelope] += change
 

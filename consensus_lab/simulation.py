@@ -134,6 +134,7 @@ class Simulation:
     ) -> None:
         _validate_arguments(system, seed, delay, after, {"loss": loss, "duplication": duplication})
         start = Run(system) if after is None else after
+        # An `Outage` of the resumed run has the same fields as a `Cut`: start, end and pairs.
         partitions: list[Partition | Cut] = [Cut(*outage) for outage in start.outages]
         timed: list[tuple[float, Event]] = []
         for fault in as_tuple(faults, "faults must be a list such as [(5.0, Crash(2))]"):
@@ -291,9 +292,15 @@ class Simulation:
         return error
 
     def _schedule_pending(self, start: Run, is_new: bool, timed_proposers: set[int]) -> None:
-        """Schedule the proposals, messages and timers that are pending at the end of the run `start`."""
+        """Schedule the proposals, messages and timers that are pending at the end of the run `start`.
+
+        `is_new` means that `start` is an empty run that was created for this simulation, so its messages are only now
+        being sent, and may be lost or duplicated at random. Those of a resumed run only get new delays. The nodes in
+        `timed_proposers` have a Propose among the faults, which replaces their planned proposal.
+        """
         queue = self._queue
         now = self.time
+        # A StartSignal doesn't cross the network, so it has no delay. It is queued first, ahead of the proposals.
         for envelope in start.last.in_flight:
             if is_start_signal(Deliver(envelope)):
                 queue.schedule(now, Deliver(envelope))
@@ -306,6 +313,7 @@ class Simulation:
             if is_new:
                 queue.send(now, [message.envelope])
             else:
+                # `message.sent` is a step, counting from 1. Step 0 is the nodes' `start`, at time 0.
                 sent_at = start.times[message.sent - 1] if message.sent else 0.0
                 queue.resume(now, sent_at, message.envelope)
         for timer in start.timer_records:

@@ -170,10 +170,13 @@ def _find_field_line(message: str, code: str) -> int | None:
     # A handler's error reads "Paxos, node 0 (A), in receive(...): self.votes ...". Others read "Paxos.votes ...".
     is_from_handler = ", in " in message
     if is_from_handler:
-        lines = declared | assigned  # an assignment takes precedence
+        # A handler's error is probably about an assignment, so that takes precedence over the declaration.
+        lines = declared | assigned
     else:
         lines = assigned | declared
     class_name, _, _ = message.partition(",")
+    # Rewrite "self.votes" as "Paxos.votes", so that both forms match. Then take the first dotted name that is a field,
+    # looking in the named class first, and then in any class.
     message = message.replace("self.", f"{class_name}.")
     for owner, name in re.findall(r"\b(\w+)\.(\w+)", message):
         for key in (owner, name), (None, name):

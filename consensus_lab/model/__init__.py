@@ -19,5 +19,14 @@ The others can be read when they are needed:
 - Helping a learner: `errors`, `source` and `debugging`. Working in a notebook: `notebook` and `class_versions`.
 - One node in a real process: `standalone`.
 
+Terms that the modules share, from the smallest to the largest:
+
+- A *snapshot* is a hashable copy of a value. `values.freeze` makes one, and `values.thaw` turns it back into a value.
+- A *local state* (``local``) is the state of one node; see `states`.
+- A *site* is a local state together with the messages in flight to that node; see `transitions`.
+- A *state vector* (``vector``) is a tuple of every node's site, and then the budgets and the proposals made so far.
+- A *configuration* wraps a state vector, and gives users ordinary nodes and messages.
+- A *space* (`transitions.StateSpace`) holds one object for each site seen so far, and remembers where events lead.
+
 Import the public names from `consensus_lab`. The others may change without notice.
 """

@@ -91,6 +91,8 @@ class ClassResolver:
         # Each message class is created twice, and only the finished one has `_fields`; see `MessageMeta`.
         candidates = [cls for cls in _find_subclasses(Message) if cls.__name__ == name and "_fields" in vars(cls)]
         require_valid(candidates, f"unknown message class {short_repr(name)}", "define that class first")
+        # Prefer a class that the protocol's modules define or import, then one from a module that they import something
+        # else from, and then any. Among equals, take the last, since Python lists subclasses in order of definition.
         related = [cls for cls in candidates if cls.__module__ in self._modules or self._is_imported(cls)]
         if not related:
             related = [cls for cls in candidates if self._is_dependency(cls.__module__)]
@@ -111,7 +113,11 @@ class ClassResolver:
 
 
 def collect_value_classes(protocols: Iterable[type[Node]]) -> dict[str, type]:
-    """Return the classes that JSON data may instantiate: those the protocols use, and the records in their modules."""
+    """Return the classes that JSON data may instantiate: those the protocols use, and their neighbors.
+
+    A *neighbor* is a class in the globals of a protocol's module, even if no handler names it. A library's class is
+    allowed only if it is a *record*: a dataclass, an enum or a tuple. The model's own classes never are.
+    """
     shared = SharedState(list(protocols))
     allowed: dict[str, type] = {"SimpleNamespace": SimpleNamespace}
     for cls in [*_list_neighbors(shared.classes), *shared.classes]:  # a later one takes precedence

@@ -20,7 +20,8 @@ from consensus_lab.model.source import list_globals
 
 _MODULE_ATTRIBUTES = ("__builtins__", "__file__", "__name__", "__package__", "__loader__", "__spec__")
 
-# For each Node class in use, the previous versions of the classes redefined since its last use.
+# For each Node class that a system has used: the classes of its module that have been redefined since that last use, as
+# a dict from each name to the class that it referred to then.
 _previous_classes: WeakKeyDictionary[type, dict[str, type]] = WeakKeyDictionary()
 _replaced_classes: WeakSet[type] = WeakSet()  # those that have private globals
 
@@ -32,8 +33,13 @@ def record_use(cls: type) -> None:
 
 
 def record_definition(cls: type) -> None:
-    """Preserve the class that a new Node or Message class is about to replace, if any."""
+    """Preserve the class that a new Node or Message class is about to replace, if any.
+
+    This is called while the ``class`` statement of `cls` is still running, so the module's global of that name still
+    refers to the old class.
+    """
     module = sys.modules.get(cls.__module__)
+    # A class that is defined inside a function or another class doesn't replace a global.
     if module is None or cls.__qualname__ != cls.__name__:
         return
     namespace = vars(module)
@@ -52,6 +58,7 @@ def record_definition(cls: type) -> None:
 def require_one_version(classes: Iterable[type]) -> None:
     """Raise ProtocolError if the `classes` that some code reaches are from before and after a cell was run again."""
     classes = sorted(classes, key=lambda cls: len(cls.__mro__))  # a base's cell has to run before its subclass's
+    # First mistake: the cell of a base class was run again, but not the cell of its subclass.
     for cls in filter(_is_current, classes):
         for base in cls.__mro__[1:]:
             if base in _replaced_classes:
@@ -59,6 +66,7 @@ def require_one_version(classes: Iterable[type]) -> None:
                     f"{cls.__name__} must extend the current {base.__name__}, but that has been defined again since; "
                     f"rerun the cell that defines {cls.__name__}, and the cells below it"
                 )
+    # Second mistake: both the old and the current class of one name are in use, and the current isn't an extension.
     by_name: dict[tuple[str, str], type] = {}
     for cls in classes:
         other = by_name.setdefault((cls.__module__, cls.__qualname__), cls)
@@ -76,7 +84,12 @@ def _is_current(cls: type) -> bool:
 
 
 def _freeze_globals(cls: type, namespace: dict[str, Any], previous: dict[str, type]) -> None:
-    """Rebind the methods of a class, and the helpers they call, to a copy of only the globals they reference."""
+    """Rebind the methods of a class, and the helpers they call, to a copy of only the globals they reference.
+
+    `namespace` is the globals of the class's module, and `previous` has the old classes that override some of them. A
+    function's globals can't be reassigned, so each function is replaced by a clone. This has nothing to do with
+    `values.freeze`.
+    """
     available = namespace | previous
     frozen = {name: namespace[name] for name in _MODULE_ATTRIBUTES if name in namespace}
     pending: set[str] = set()  # the globals that rebound functions use, which have yet to be copied

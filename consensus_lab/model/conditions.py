@@ -3,6 +3,10 @@
 A condition is a function of a configuration. It can index nodes by ID or name, or iterate over them:
 ``always(lambda c: c["till"].paid <= 5)``, ``never(lambda c: all(node.inside for node in c))``. In a system with several
 node classes, select a role explicitly: ``always(lambda c: all(store.size < 3 for store in c.nodes(Store)))``.
+
+`Always` and `AtMostOne` are ordinary safety properties, which define `check`. The other three can't be judged from one
+configuration, so their `check` always returns None. The checker recognizes their classes, and calls
+`Sometimes.happens`, `EveryStep.allows`, or `LeadsTo.is_triggered` and `LeadsTo.has_response` instead.
 """
 
 from __future__ import annotations
@@ -67,6 +71,7 @@ class Always(Property):
         result = evaluate_condition(self._condition, configuration)
         if bool(result) is self._expected:
             return None
+        # A condition of `never` may return the list of offending nodes, which are then reported as responsible.
         culprits = result if issubclass(type(result), list) else ()
         nodes = tuple(node.id for node in culprits if isinstance(node, Node))
         return nodes, f"{self._text} is {'false' if self._expected else 'true'}"
@@ -185,7 +190,11 @@ class LeadsTo(Property):
         return None
 
     def find_pending(self, run: RunLike) -> tuple[int | None, int]:
-        """Return the step of the first unanswered trigger, or None, and the first step after the latest response."""
+        """Return the step of the first unanswered trigger, or None, and the first step after the latest response.
+
+        A response answers every earlier trigger, and one in the same configuration. For example, with triggers at steps
+        1, 4 and 5 and a response at step 2, the result is (4, 3). If there is no response, the second item is 0.
+        """
         triggered_at = None
         after_response = 0
         for step, configuration in enumerate(run.configurations):

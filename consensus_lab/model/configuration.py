@@ -3,6 +3,10 @@
 The *state vector* is the compact form that `transitions` defines: one *site* per node, with its state and its inbox,
 and then the *environment*, with the budgets and the proposals made so far. Its values are frozen *snapshots*. A
 `Configuration` wraps one vector, and thaws a copy of whatever a property, a figure or a user asks for.
+
+The ordinary node objects that it builds, as for ``c[0]``, are called *views*. A *space* is the `StateSpace` that
+created the vector's sites. Two spaces use different objects for the same site, so configurations from different spaces
+have to be compared by their contents.
 """
 
 from __future__ import annotations
@@ -57,7 +61,9 @@ class Configuration:
     def __eq__(self, other: object) -> bool:
         if not isinstance(other, Configuration):
             return NotImplemented
-        if self.vector == other.vector:  # which compares sites by identity, and so is fast
+        # Sites compare by identity, so this test is fast. If it fails, the configurations may still be equal: they may
+        # come from different spaces, or differ only in the order of a dict.
+        if self.vector == other.vector:
             return True
         return self.has_same_state(other) and self._key == other._key
 
@@ -190,7 +196,9 @@ class Configuration:
         values = thaw_set({event.frozen_value for event in self.environment.proposals})
         if values:
             return values
-        return type(self.pending)()  # an empty frozenset couldn't be asked whether it holds a list
+        # Nothing has been proposed yet. If a planned proposal is unhashable, `pending` is a tuple, and this must be one
+        # too, because ``[1] in frozenset()`` raises TypeError.
+        return type(self.pending)()
 
     @property
     def pending(self) -> frozenset[tuple[int, Value]]:
@@ -239,8 +247,8 @@ class Configuration:
     def vector(self) -> Vector:
         """The state vector: the `Site` of each node, and then the `Environment`.
 
-        A method that looks at the messages must use this and not `_vector`. `checker.predicates` overrides
-        it, to find out whether a property depends on them.
+        A method that looks at the messages must use this, and one that doesn't should use `_vector`. A subclass in
+        `checker.predicates` makes this property raise an exception, to find out whether a property reads the messages.
         """
         return self._vector
 
@@ -304,6 +312,7 @@ class Configuration:
             )
         if name in snapshot.names:
             return explain_erased(f"{label}.{name}", name)
+        # This node has never had the field. See whether it belongs to another class, or to other nodes, or to none.
         for local, cls in zip(self.local_states, self.system.classes):
             if cls is not type(node) and (name in local.snapshot.names or hasattr(cls, name)):
                 return (
@@ -325,8 +334,10 @@ class Configuration:
             local = self._vector[node].local
             cls = self.system.classes[node]
             extras = {"label": self.system.names[node], "up": local.up, "timers": self.timers(node)}
+            # A protocol's own attribute or field of the same name takes precedence over these extras.
             attributes = {name: value for name, value in extras.items() if not hasattr(cls, name)}
             attributes |= local.copy_fields()
+            # Passing a string in place of a pick makes the node read-only: an action raises an error with that text.
             effects = Effects(self.system.nodes, local.snapshot.decisions, (), NO_ACTIONS)
             self._views[node] = self.space.runner.instantiate(node, attributes, effects)
         return self._views[node]

@@ -50,6 +50,8 @@ class ProtocolError(ValueError):
     @property
     def _render_traceback_(self) -> Callable[[], list[str]]:
         """IPython's hook for a custom traceback, which here has one line for each call in the user's code."""
+        # IPython looks this hook up as an attribute. Raising AttributeError makes it seem not to exist, so IPython
+        # prints its usual traceback, which includes the cause.
         if self.__cause__:
             raise AttributeError("an error that wraps another keeps the usual traceback")
 
@@ -89,7 +91,8 @@ class Failure(NamedTuple):
         line = 0
         for entry in list_call_sites(error):
             name = entry.tb_frame.f_code.co_filename
-            is_generated = name == "<string>" and file != ""  # as in a dataclass, whose caller is more useful
+            # Methods that @dataclass generates have the file name "<string>". The line that called one is more useful.
+            is_generated = name == "<string>" and file != ""
             if not (is_generated or _is_library_frame(entry)):
                 file = name
                 line = entry.tb_lineno
@@ -138,6 +141,7 @@ def hide_library_frames(function: Callable[P, T]) -> Callable[P, T]:
         try:
             return function(*arguments, **keywords)
         except BaseException as error:
+            # The innermost frame is where the exception was raised, which shows whose mistake it is.
             last = _list_entries(error)[-1]
             is_users = not (_is_library_frame(last) or "site-packages" in last.tb_frame.f_code.co_filename)
             if is_users or isinstance(error, (ProtocolError, *INTERRUPTS)):
@@ -158,6 +162,7 @@ def _trim_tracebacks(error: BaseException | None) -> None:
                 trimmed = TracebackType(trimmed, entry.tb_frame, entry.tb_lasti, entry.tb_lineno)
         error.__traceback__ = trimmed
         cause = error.__cause__
+        # Such a cause has none of the user's frames, and its message is already part of `error`, so skip it.
         if isinstance(cause, ProtocolError) and all(map(_is_library_frame, _list_entries(cause))):
             error.__cause__ = cause.__cause__
         error = error.__cause__
@@ -245,6 +250,7 @@ def suggest_name(wrong: str, candidates: Iterable[str]) -> str:
     '. Did you mean vote?'
     """
     names = [name for name in candidates if not name.startswith("_") and name != wrong]
+    # For example, `cancel_timer` suggests `clear_timer`. A name with no pattern gets "", which matches no name.
     synonyms = [name for name in names if re.fullmatch(OTHER_NAMES.get(name, ""), wrong, re.IGNORECASE)]
     matches = synonyms or get_close_matches(wrong, names, n=1, cutoff=0.75)
     return f". Did you mean {matches[0]}?" if matches else ""

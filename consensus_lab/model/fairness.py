@@ -20,7 +20,7 @@ from consensus_lab.model.system import System
 
 
 class RunLike(Protocol):
-    """What a property reads from a `Run`. A run checks its properties, so they are defined without it."""
+    """What a property reads from a `Run`. Importing `Run` here would be circular, because `run` imports properties."""
 
     system: System
     events: tuple[Event, ...]
@@ -43,7 +43,8 @@ def describe_fair_cycle(run: RunLike, first: int = 0) -> str | None:
     """Describe the fair cycle that ends `run` and starts at step `first` or later, or return None if there is none."""
     faults = [step for step, event in enumerate(run.events, 1) if isinstance(event, FAULTS)]
     first = max([first, *faults])  # a fair cycle contains no faults
-    # If the longest cycle starves an event, so does every shorter one.
+    # A cycle starts at any earlier step whose configuration is the same as the last one. Only the earliest needs
+    # testing: a shorter cycle is a suffix of it, so an event that the longest starves is starved by them all.
     start = next((step for step in range(first, len(run)) if is_repeat(run.configurations[step], run.last)), None)
     if start is None or not _is_fair(run, start):
         return None
@@ -88,10 +89,12 @@ def get_fulfilled(reaction: Reaction) -> set[Event]:
 
 def _is_fair(run: RunLike, start: int) -> bool:
     """Return whether every event that stays enabled from step `start` on also happens."""
-    # Start with what is owed at the end. A lossy network keeps delivered messages in flight, but doesn't owe them.
+    # Start with the obligations at the end of the run, and cross off each one that is disabled or fulfilled at some
+    # step of the cycle. Whatever remains is starved. A lossy network keeps a message in flight after delivering it, but
+    # doesn't have to deliver it again, so such messages are left out from the start.
     starved = _get_obligations(omit_delivered(run))
     for step in range(start + 1, len(run) + 1):
-        starved &= _get_obligations(run.configurations[step])  # it has to stay enabled
+        starved &= _get_obligations(run.configurations[step])
         starved -= get_fulfilled(run.reaction(step))
         if not starved:
             return True

@@ -6,6 +6,15 @@ event. The handler's actions, such as ``self.send``, are collected in an `Effect
 the `Reaction` that is returned. On the way, a handler that breaks a rule of the model gets an error that says which.
 
 Nothing here remembers a result. `consensus_lab.model.runner` adds that.
+
+Some terms:
+
+- A node's *blank* state is its state after ``__init__`` and before `start`. A crash resets fields to these values.
+- A *pick* is a function that is given the options of a call of ``self.choose``, and returns the index of one.
+- A handler can fail in two ways. It *breaks a rule* of the model if it causes a `ProtocolError`, for example by
+  changing a global. Any other exception, such as a failed ``assert``, is a *bug*, and is wrapped in a `HandlerError`.
+- A node that *halts* records its failure in its state instead of raising it, and runs no more code. That lets a failure
+  be the last step of a counterexample.
 """
 
 # A node's effects and arguments are private so that protocols can't clash with them.
@@ -77,6 +86,7 @@ class Handlers:
     ) -> Reaction:
         """Return the reaction of a node to an `event` without choices. `pick` makes them, and `trial` orders dicts."""
         before = local.snapshot
+        # Neither these events nor a crash run any of the protocol's code.
         if isinstance(event, (Drop, Duplicate)):
             return Reaction(event, local)
         if isinstance(event, Crash):
@@ -191,6 +201,7 @@ class _Step:
         local = self._local
         effects = self._effects
         before = self._local.snapshot
+        # A node that hasn't started runs `start` first, whichever event this is; see `Runner.start`.
         start = local if before.started else self._start()
         node = self._code.instantiate(local.node, start.copy_fields(), effects)
         match event:
@@ -275,6 +286,7 @@ def _freeze_fields(fields: Mapping[str, Value], before: Mapping[str, Snapshot], 
         if value is not old and type(value) not in PLAIN_TYPES:
             freezer.where = f"self.{name}"
             value = freezer.freeze_field(value, old)
+        # By now, `value` is a snapshot: it has just been frozen, or it was its own snapshot already.
         snapshots.append(old if value == old else value)
     return tuple(snapshots)
 

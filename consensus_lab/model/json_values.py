@@ -5,7 +5,8 @@ holds its items. ``(1, 2)`` is ``{"tuple": [1, 2]}``. Saved runs use this, and s
 on disk.
 
 The JSON that is decoded may come from a stranger's link. It can name only classes that a `MessageClasses` finds, such
-as the `ClassResolver` of `class_lookup`, and its depth and the size of its numbers are limited.
+as the `ClassResolver` of `class_lookup`, or that this process has itself encoded. Its depth and the size of its numbers
+are limited.
 """
 
 # This module inspects arbitrary values, whose types are unknown.
@@ -56,10 +57,15 @@ COMPOUND_TAGS = {"tuple", "set", "bytes", *CLASS_TAGS, *CONTAINERS}
 
 _INTEGER = re.compile(r"-?[0-9]+")
 _FLOAT = re.compile(r"-?(inf|[0-9]+(\.[0-9]+)?(e[+-]?[0-9]+)?)")
-_STRINGS = re.compile(r'"[^"\\]*+(?:\\.[^"\\]*+)*+"?', re.DOTALL)  # matching an unclosed string avoids rescanning it
+# These two reduce JSON text to its brackets, for `_is_too_deep`: `[1, {"a": "[["}]` becomes `[{}]`. The first matches a
+# string literal, including escapes such as \". Its closing quote is optional and its quantifiers never backtrack
+# (`*+`), so an unclosed string is scanned only once. The second matches a run of anything but brackets and braces.
+_STRINGS = re.compile(r'"[^"\\]*+(?:\\.[^"\\]*+)*+"?', re.DOTALL)
 _NO_BRACKETS = re.compile(r"[^][{}]+")
 
-_encoded_classes: WeakValueDictionary[str, type] = WeakValueDictionary()  # what this process wrote, it can read back
+# Every class whose name this process has written to JSON. Decoding falls back on these, so a process can read its own
+# output even if the protocol doesn't use the class, as with a value that is only proposed.
+_encoded_classes: WeakValueDictionary[str, type] = WeakValueDictionary()
 
 
 class MessageClasses(Protocol):
@@ -148,6 +154,7 @@ def _to_tagged_items(value: Value) -> tuple[str, Iterable[Value]] | None:
     if cls in BUILT_IN_DICTS:
         tag = CONTAINER_TAGS[BUILT_IN_DICTS[cls]]
         if isinstance(value, defaultdict):
+            # The default is wrapped in a tuple, so that a default of None differs from having no factory.
             default = None if value.default_factory is None else (value.default_factory(),)
             return tag, [default, *value.items()]
         return tag, list(value.items())

@@ -51,6 +51,7 @@ def track_messages(initial: Configuration, reactions: Iterable[Reaction]) -> tup
 
     def close_records(envelope: Envelope, step: int, outcome: Literal["deliver", "drop"]) -> None:
         positions = open_records[envelope]
+        # No copy is outstanding, so a lossy network is delivering or dropping a message that has already arrived.
         if not positions:
             open_record(envelope, first_sent[envelope])
         drops_every_copy = outcome == "drop" and initial.system.network.faulty

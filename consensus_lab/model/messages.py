@@ -67,6 +67,7 @@ class Envelope:
     if not TYPE_CHECKING:  # or else a type checker would accept any attribute
 
         def __getattr__(self, name: str) -> NoReturn:
+            # `self.message` would call this method again on an envelope that is still being copied or unpickled.
             if name in getattr(vars(self).get("message"), "_fields", ()):
                 raise ProtocolError(f"{name} is a field of the message, not of its envelope; {ENVELOPE_HINT}")
             raise AttributeError(f"'Envelope' object has no attribute {name!r}", name=name, obj=self)
@@ -91,6 +92,7 @@ class MessageMeta(type):
             return cls
         _copy_mutable_defaults(cls, namespace)
         cls = dataclass(slots=True, repr=False, eq=False)(cls)
+        # Make super() in the message's methods refer to the second class, not to the discarded first one.
         if class_cell is not None:
             class_cell.cell_contents = cls
         cls._fields = tuple(item.name for item in fields(cls))
@@ -127,7 +129,8 @@ def _are_equal(message: Any, other: Any) -> bool:
     own, theirs = message._values(), other._values()
     if own != theirs:
         return False
-    # Equal values may still have different types, like 1 and True, unless both messages are their own snapshots.
+    # Equal values may still have different types, like 1 and True, which only their snapshots tell apart. That can't
+    # happen if both messages are plain, which is what having a `_hash` means; see `values.MessageBase`.
     are_plain = hasattr(message, "_hash") and hasattr(other, "_hash")
     return are_plain or freeze(own, sort=True) == freeze(theirs, sort=True)
 

@@ -51,19 +51,25 @@ def find_node_fields(events: Sequence[Event], configurations: Sequence[Configura
         involved = {node, event.envelope.sender} if isinstance(event, Deliver) else {node}
         known = old if isinstance(old, KEYED_TYPES) else ()
 
+        # First case: an empty field is filled in one step, with all the nodes, or all but the node or the sender.
         whole_groups = [everyone, *(everyone - {other} for other in involved)]
         is_filled_at_once = len(new) > 1 and not known and set(new) in whole_groups
         if is_filled_at_once:
-            has_gap = max(new) - min(new) >= len(new)  # which rules out consecutive slot numbers
+            # {0, 1, 2} could also be slot numbers, but keys with a gap, such as {0, 2}, are taken to be nodes.
+            has_gap = max(new) - min(new) >= len(new)
             is_certain[name] = is_certain.get(name, False) or has_gap
             continue
 
-        expected = involved if event else everyone  # a field's initial value may name any node
+        # Second case: keys are added one by one. Each must be the node itself or the sender, or the field is rejected
+        # for good. An initial value, which has no event, may name any node.
+        expected = involved if event else everyone
         for key in _list_added_keys(known, new):
             if type(key) is not int or key not in expected:
                 rejected.add(name)
             elif not is_certain.get(name):
-                # The key could instead be the next index, or a number copied from the event or another field.
+                # The key is a node's ID, but perhaps by coincidence. It could be the next index of a log that counts
+                # from 0 or from 1, or a number copied from the event or another field. If it is neither, the guess is
+                # certain. An initial value never makes it certain, since `numbers` is then every ID.
                 next_indexes = (len(known), len(known) + 1)
                 numbers = _list_numbers(event, configurations[step - 1 : step + 1], name) if event else everyone
                 is_certain[name] = key not in next_indexes and key not in numbers
@@ -101,6 +107,7 @@ def _list_numbers(event: Event, configurations: Sequence[Configuration], field: 
             values.append(value)
         case _:
             pass
+    # Fields such as `leader` hold node IDs themselves, so a key that came from one of them is still a node.
     skipped = {field, *ONE_NODE, *MANY_NODES}
     for configuration in configurations:
         values += [value for name, value in configuration.state(event.node).items() if name not in skipped]

@@ -180,12 +180,17 @@ _current = _Current()
 
 
 class Trial:
-    """A context for one call, in which the first few sorted dicts to be iterated get the given `orders`.
+    """A context for one call of a handler or property, which sets the order of the sorted dicts that it iterates over.
+
+    Dicts are identified by when the call first iterates over them: the first gets ``orders[0]``, the second gets
+    ``orders[1]``, and any others stay sorted. For example, in ``Trial(((), (1, 0, 2)))``, the first dict stays sorted,
+    and a second dict with the keys A, B and C iterates as B, A, C. In ``Trial()``, all of them stay sorted.
 
     Attributes
     ----------
     sizes : list of int
-        The number of keys in each sorted dict that was iterated.
+        The number of reorderable keys in each sorted dict that was iterated, if it has at least two. So this list is
+        empty if the call can't have depended on an order that the search forgot.
     """
 
     def __init__(self, orders: tuple[Order, ...] = ()) -> None:
@@ -231,7 +236,12 @@ def require_any_order(name: str, first: Trial, differs: Callable[[Trial], object
 
 
 def _iter_variations(trial: Trial) -> Iterator[Trial]:
-    """Yield each trial that has the orders of `trial`, and also reorders one of the later dicts that it saw."""
+    """Yield each trial that has the orders of `trial`, and also reorders one of the later dicts that it saw.
+
+    For example, if ``Trial()`` saw two dicts of two keys each, this yields one trial that swaps the keys of the first
+    dict, and one that swaps those of the second. The trial that swaps both is a variation of the former, so every
+    combination is tried exactly once.
+    """
     orders = trial.orders
     for size in trial.sizes[len(trial.orders) :]:
         for order in islice(permutations(range(size)), 1, None):  # the first permutation is the sorted order
@@ -243,12 +253,15 @@ def _with_arranged_keys(method: Callable[[Any], Any]) -> Any:
     """Wrap a dict method so that the first call to any such method puts the keys in the current trial's order."""
 
     def wrapper(self: dict[Any, Any]) -> Any:
-        sorted_keys = vars(self).pop("sorted_keys", None)  # removed, so that a dict is arranged only once
+        # `values.thaw` sets this attribute to the keys that the dict had when it was frozen. Removing it means that the
+        # dict is arranged only once, and that `list(self)` below doesn't arrange it recursively.
+        sorted_keys = vars(self).pop("sorted_keys", None)
         if sorted_keys and _current.trial:
             keys = list(self)
             unordered = list(takewhile(sorted_keys.__contains__, keys))  # those that were added later keep their order
             if len(unordered) > 1:
                 arranged = _current.trial.arrange(unordered)
+                # `arrange` returns the very same list if the dict is to stay sorted.
                 if arranged is not unordered:
                     for key in arranged + keys[len(unordered) :]:
                         self[key] = self.pop(key)  # which moves it to the end

@@ -70,6 +70,7 @@ class Parameters:
         self.names = _parse_names(names, self.n)
         self.network = _parse_network(network)
         self.links = Links(self.n, links)
+        # The default is `...` because both None (no limit) and an explicit 0 mean something else than leaving it out.
         self.has_default_timeouts = timeouts is ...
         self.budgets = Budgets(crashes, restarts, 0 if timeouts is ... else timeouts, losses)
         _validate_budgets(self.budgets, self.network)
@@ -87,7 +88,9 @@ class Parameters:
             record_use(cls)
 
     def __setattr__(self, name: str, value: object) -> None:
-        if "proposals" in vars(self) and not name.startswith("_"):  # `__init__` assigns the proposals last
+        # `proposals` is the last attribute that `__init__` assigns, so its presence means that construction is over.
+        # Private attributes stay writable, because `System` keeps its memo in them.
+        if "proposals" in vars(self) and not name.startswith("_"):
             fix = f"make a copy with system.replace({name}={short_repr(value)})"
             raise ProtocolError(f"a System can't be changed, got an assignment to {name}; {fix}")
         super().__setattr__(name, value)
@@ -146,6 +149,7 @@ class Parameters:
         if not cls.handles_proposals:
             raise ProtocolError(f"{proposer}: cannot propose {value!r}; define propose(self, value)")
         for other in *earlier, *self.proposals.values():
+            # For example, 1 and True. A protocol's `==` would confuse them, but Agreement would not.
             if value == other and not is_same_decision(value, other):
                 both = f"{show_decision(value, [other])} and {show_decision(other, [value])}"
                 raise ProtocolError(f"{both} are both proposed, but Python treats them as equal; change one of them")

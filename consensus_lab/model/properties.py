@@ -4,8 +4,14 @@ A property is checked one configuration at a time. A safety property can be viol
 is violated only if a run ends, or can continue forever, without satisfying it. `consensus_lab.model.conditions` has
 one-line constructors for your own, such as `always` and `leads_to`.
 
-Runs and searches never call a property directly. They use `check_property` and `evaluate`, at the end of this module,
-which make sure that it is pure, and turn an exception in it into advice.
+A property may be a user's code, so runs and searches call it through `evaluate`, at the end of this module.
+`check_property` does that for the `check` method, and also validates the result. `evaluate` takes three precautions:
+
+- The call is made inside a *guard*, which raises an error if the property changes a global or one of its own
+  attributes, or uses random numbers or the clock. See `consensus_lab.model.purity`.
+- A search sorts the dicts in a node's fields. If the property iterates over one, the call is repeated with the keys in
+  other orders, to see whether the answer changes. Each call is a *trial*. See `consensus_lab.model.ordering`.
+- An exception in the property becomes a `ProtocolError` that names the property and describes the configuration.
 """
 
 from __future__ import annotations
@@ -33,7 +39,9 @@ CheckResult = tuple[tuple[int, ...], str] | None  # the nodes responsible and a 
 CHECK_HINT = 'return None if the property holds, or else the nodes and a reason, e.g. (0, 1), "both are inside"'
 MAX_GUARDS = 100
 
-_guards: dict[int, PropertyGuard] = {}  # by the id() of the property, which its guard keeps alive
+# Creating a guard scans everything that the property's code can reach, so `_get_guard` caches the guards here. The key
+# is the id() of the property. The guard refers to the property, so that id can't be reused by another object.
+_guards: dict[int, PropertyGuard] = {}
 
 
 @dataclass(frozen=True)
@@ -92,14 +100,33 @@ class Property:
     'OneInside'
     """
 
+    # What to override depends on the kind of property:
+    #
+    # - Safety, like `Agreement`: define `check`, which must hold in every configuration.
+    # - Eventual, like `Termination`: set `eventual`, and define `check`, which is then asked only about the end of a
+    #   run. To catch runs that loop forever as well, define `is_waiting`, which tells the checker where to look for a
+    #   cycle, and `violation`, which must confirm that cycle. `is_satisfied` is optional. It lets figures and
+    #   `checker.inevitability` find the step from which the property can no longer fail.
+    # - About the order of past operations, like `Linearizable`: set `needs_history`, and define `violation`.
+    # - Reachability: use `Sometimes` instead of setting `sometimes`, because the checker also tests for that class.
+    #
+    # `is_exercised` and `vacuous_reason` go together, and are optional. Define them if the property can hold merely
+    # because nothing happened, as Agreement does when no node decides.
+    #
+    # `is_waiting` isn't always the opposite of `is_satisfied`. While all the planned proposals are still to be made,
+    # Termination is neither: no node has to decide yet, but one may have to later.
     eventual: bool = False
     sometimes: bool = False
     needs_history: bool = False
     vacuous_reason: str = "its premise never occurs"
     name: str = cast("str", _ClassName())
 
-    # The library's properties name the only fields that they read, apart from decisions, proposals, failures and
-    # crashes. A search then calls them far less often. A subclass may read more, so it doesn't inherit this.
+    # An optimization for the built-in properties: the names of the only node fields that the property reads. It may
+    # also read decisions, proposals, failures and which nodes are up, so () means that it reads only those. None means
+    # that it may read anything. A search reuses one result for all the configurations that agree on what is read.
+    #
+    # `checker.predicates.Predicate` looks this up with ``vars(type(prop))``, which ignores base classes. So a user's
+    # subclass of `Agreement`, which may read more fields, is treated as if it had None.
     _fields_read: tuple[str, ...] | None = None
 
     def check(self, configuration: Configuration) -> CheckResult:
@@ -114,6 +141,7 @@ class Property:
         """Return the first violation in a `Run`, or None."""
         configurations: tuple[Configuration, ...] = run.configurations
         if self.eventual:  # it is checked only at the end of the run
+            # A lossy network keeps delivered messages in flight, which would make the run look unfinished.
             steps = [(len(run), omit_delivered(run))]
         else:
             steps = enumerate(configurations)
@@ -287,6 +315,7 @@ def _uses_assert(classes: Iterable[type]) -> bool:
 
 def require_properties(properties: Any) -> tuple[Property, ...]:
     """Validate the `properties` argument and return a tuple of uniquely named properties."""
+    # Catch a single property that isn't in a sequence, whether it is `Agreement` or `Agreement()`.
     cls = properties if issubclass(type(properties), type) else properties.__class__
     fix = f"use properties=({cls.__name__}(),)"
     require(not issubclass(cls, Property), "properties must be a sequence", properties, fix)
@@ -302,7 +331,9 @@ def require_properties(properties: Any) -> tuple[Property, ...]:
     for name in names:
         if names.count(name) > 1:
             raise ProtocolError(f"properties must have unique names, got {name} more than once; pass name=...")
-    _guards.clear()  # a new check begins, and the names that a property uses may have been redefined
+    # Every check of a run or a system starts here. A cached guard describes what its property could reach during an
+    # earlier check, and a notebook cell may have redefined those globals since, so have them scanned again.
+    _guards.clear()
     return items
 
 
@@ -323,29 +354,48 @@ def _are_node_ids(values: Iterable[object], system: Parameters) -> bool:
 
 
 def evaluate(prop: Property, function: Callable[..., Any], *configurations: Configuration) -> Any:
-    """Call one of a property's functions, and make sure that its result depends only on the `configurations`."""
+    """Call one of a property's functions, and make sure that its result depends only on the `configurations`.
+
+    `function` is a method of `prop`, such as ``prop.check``, or a condition that it holds. It takes one configuration,
+    or two for `every_step`. Raise OrderMatters if the answer may depend on the order of a dict that a search has
+    sorted, and ProtocolError if the function fails or isn't pure.
+    """
 
     def differs(trial: Trial) -> bool:
+        """Repeat the call with the dict orders of `trial`, and return whether it contradicts the first `result`.
+
+        Only the truth value is compared, since another order may just blame other nodes or give another reason.
+        """
         with ignore_breakpoints():
             return bool(_call(prop, function, configurations, trial)) != bool(result)
 
+    # The first trial leaves every dict as it is. It only records, in `sizes`, the size of each sorted dict that the
+    # function iterates over. If that list stays empty, the function saw no order that could have been different.
     first = Trial()
     result = _call(prop, function, configurations, first)
-    if first.sizes:  # it iterated over a dict that a search has sorted, so try the other orders
+    if first.sizes:
         require_any_order(prop.name, first, differs)
     return result
 
 
 def _call(prop: Property, function: Callable[..., Any], configurations: Sequence[Configuration], trial: Trial) -> Any:
+    """Call `function` once, inside the property's guard and `trial`, and turn an exception into a ProtocolError."""
     try:
         guard = _get_guard(prop)
-        if not guard.shared.functions:  # the library's own properties are pure, and ignore the order of dicts
+        # `shared.functions` lists the user-defined functions that the property can reach. There are none for a built-in
+        # property such as `Agreement`, which is trusted to be pure and to ignore the order of dicts.
+        if not guard.shared.functions:
             return function(*configurations)
+        # Fields hold copies. If the property uses a constant that compares by identity, as in ``node.role == LEADER``,
+        # and a field holds a copy of it, that test would always be false. Report this instead.
         guard.reject_copies(tuple([local.snapshot.values for local in configurations[-1].local_states]))
         with trial, guard:
-            return function(*map(copy, configurations))  # so that it has nodes of its own, which it may change
+            # A configuration caches the node objects that it hands out. A copy starts with an empty cache, so a
+            # function that modifies a node can't affect a later call.
+            return function(*map(copy, configurations))
     except (OrderMatters, *INTERRUPTS):
         raise
+    # The default `Property.check` raises this.
     except NotImplementedError:
         advice = f"{CHECK_HINT}. For a property of whole runs, set needs_history = True and use fuzz"
         raise ProtocolError(f"{prop.name} must define check(self, configuration); {advice}") from None
@@ -365,6 +415,7 @@ def _explain_error(error: Exception, configurations: Sequence[Configuration]) ->
 
 
 def _get_guard(prop: Property) -> PropertyGuard:
+    """Return the cached guard of a property, creating it on first use."""
     guard = _guards.get(id(prop))
     if guard is None:
         if len(_guards) >= MAX_GUARDS:

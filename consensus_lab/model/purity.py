@@ -57,7 +57,9 @@ class Guard:
         self._scan()
 
     def __enter__(self) -> None:
-        if self.shared.has_changed():  # something else has changed it, such as another notebook cell
+        # The guarded code isn't running, so a change was made by something else, such as another notebook cell. That is
+        # allowed, and the new state becomes the one that `__exit__` compares with.
+        if self.shared.has_changed():
             self._has_rescanned = True
             self._scan()
         if self._watches_calls and sys.getprofile() is None:  # a running profiler takes precedence
@@ -68,6 +70,7 @@ class Guard:
             sys.setprofile(None)
         if self.shared.has_changed():
             changed = self.shared.undo()
+            # If the call raised an exception of its own, let that one propagate.
             if changed and error_type is None:
                 raise self._make_error(f"changes {changed[0]}", SHARED)
 
@@ -78,7 +81,11 @@ class Guard:
     def reject_copies(self, snapshot: Snapshot) -> None:
         """Raise ProtocolError if a snapshot holds a copy of a constant that compares by identity.
 
-        After ``self.role = LEADER``, the field holds a copy, so ``self.role == LEADER`` would be silently false.
+        Such a constant is called a *sentinel* here. An example is ``LEADER = Role()``, where ``Role`` has no
+        ``__eq__``. After ``self.role = LEADER``, the field is frozen and thawed, so in the next step it holds a copy,
+        and ``self.role == LEADER`` would be silently false.
+
+        The search descends into tuples, so a caller can pass several snapshots in one tuple.
         """
         if not self._sentinels or not isinstance(snapshot, (tuple, frozenset)):
             return
@@ -111,7 +118,9 @@ class Guard:
                 continue
             with suppress(ProtocolError):  # it can't be copied at all
                 for snapshot in freeze(value), freeze(value, sort=True):  # a search may sort its dicts
-                    if snapshot.cls is not object:  # which is how a value that is never copied is marked
+                    # `Frozen` uses the class `object` for a value that is stored itself instead of being copied, such
+                    # as an enum member. Comparing one of those by identity works.
+                    if snapshot.cls is not object:
                         names[snapshot] = name
         return names
 
@@ -142,12 +151,14 @@ class PropertyGuard(Guard):
     """A `Guard` for a property. A search skips the calls whose result it knows, so a property must remember nothing."""
 
     def __init__(self, prop: object) -> None:
+        # The roots are the property, its class, and any function that it stores, such as the condition of `always`.
         super().__init__([prop, type(prop), *filter(callable, vars(prop).values())])
         for name, value in self.shared.objects:
             if issubclass(type(value), Iterator) and not isinstance(value, IOBase):
                 raise ProtocolError(f"it uses {name}, an iterator, which the first check would use up; make it a list")
 
     def _make_error(self, problem: str, advice: str) -> ProtocolError:
+        # The advice for a handler, such as to use `self.choose`, doesn't apply to a property, except that on hash().
         return super()._make_error(problem, advice if advice is HASH else STATELESS)
 
 

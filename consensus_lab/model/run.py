@@ -175,7 +175,8 @@ class Run(RichDisplayMixin):
             return False
         new = actual.local.snapshot.failure
         old = expected.local.snapshot.failure
-        if new and old:  # pytest rewords a failed assertion
+        # If both calls failed, the same line counts as the same failure, because pytest rewords a failed assertion.
+        if new and old:
             return new.description == old.description or new.line == old.line
         return describe_difference(expected, actual, self.system.network.ordered) is None
 
@@ -238,12 +239,17 @@ class Run(RichDisplayMixin):
     def skip(self, k: int) -> Run:
         """Return the run without its first `k` events. The result can be drawn, but not replayed or saved."""
         rest = Run(self.system, self.events[k:], self.times[k:], seed=self.seed)
+        # The remaining events can't be replayed from the initial configuration, so this method assigns the cached
+        # properties that would otherwise be computed that way: `trace`, `message_records` and `timer_records`.
         rest.trace = self.trace[k:]
         rest._skipped = (*self._skipped, *self.configurations[:k])
 
         def renumber(step: int) -> int:
+            """Convert a step of this run to one of `rest`, in which everything that was skipped is step 0."""
             return max(0, step - k)
 
+        # Keep the messages that are sent, delivered or dropped after step `k`. One that was sent earlier and stays in
+        # flight to the end is left out.
         messages: list[MessageRecord] = []
         for message in self.message_records:
             if message.end is None:

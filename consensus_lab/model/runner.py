@@ -107,6 +107,7 @@ class Runner(Handlers):
         if node not in self._starts:
             signal = Deliver(Envelope(node, node, StartSignal()))
             reaction = self.sample(self.get_blank(node), signal, pick_first)
+            # If `start` called `choose`, discard what it did. The node only sends the signal, and waits for it.
             if reaction.picks:
                 waiting = self.intern(LocalState(node, self._create_waiting_snapshot(reaction.local, signal)))
                 reaction = Reaction(signal, waiting, (signal.envelope,))
@@ -145,6 +146,7 @@ class Runner(Handlers):
         if known is not None:
             return known
 
+        # `pick` has already made the choices in `path`, so replay those, and ask it only about later ones.
         reaction = self._call_and_check(local, event, pick_indices(path, pick))
         if reaction.local is not local:
             reaction.local = self.intern(reaction.local)
@@ -163,6 +165,7 @@ class Runner(Handlers):
         gives it, or else it is absent.
         """
         blank = self.get_blank(started.node)
+        # Take the fields that `start` creates, and keep only those that have the same value in every outcome.
         certain = {name: value for name, value in started.fields.items() if name not in blank.fields}
         for count, reaction in enumerate(self._iter_reactions(blank, signal)):
             if count == MAX_START_OUTCOMES:  # there are too many to compare, so no field is certain
@@ -178,10 +181,13 @@ class Runner(Handlers):
         return snapshot.freeze_again(sort=True) if self.sorts_dicts else snapshot
 
     def _iter_reactions(self, local: LocalState, event: Event) -> Iterator[Reaction]:
-        """Try every sequence of choices, depth first and in the order of the options."""
-        prefixes: list[tuple[int, ...]] = [
-            ()
-        ]  # a stack of the sequences to try, each as the indices that it starts with
+        """Try every sequence of choices, depth first and in the order of the options.
+
+        Which choices a handler makes is known only once it has run. So each call is given a *prefix*, the indices for
+        its first few choices, and takes option 0 after that. For two choices of two options each, the prefixes (), (0,
+        1), (1,) and (1, 1) give the sequences (0, 0), (0, 1), (1, 0) and (1, 1).
+        """
+        prefixes: list[tuple[int, ...]] = [()]  # a stack
         while prefixes:
             prefix = prefixes.pop()
             reaction = self.sample(local, event, pick_indices(prefix))
@@ -200,6 +206,7 @@ class Runner(Handlers):
         chosen = [options[index] for options, index in reaction.picks]
 
         def repeat(other: Trial) -> str | None:
+            """Make the same call with the same choices in another trial, and describe any difference."""
             with ignore_breakpoints():
                 again = self.call(local, event, pick_values(chosen), other, self.invoke)
             return describe_difference(reaction, again, self.system.network.ordered)
@@ -210,7 +217,8 @@ class Runner(Handlers):
             if difference:
                 error = ProtocolError(f"when called twice in the same state, {difference}; {DETERMINISM_HINT}")
                 raise self.wrap_error(local.node, describe_call(event), error)
-        if trial.sizes and self.checks_order:  # it iterated over a sorted dict
+        # `trial.sizes` has an entry for each sorted dict that the handler iterated over.
+        if trial.sizes and self.checks_order:
             require_any_order(self.system.classes[local.node].__name__, trial, repeat)
         return reaction
 
@@ -237,6 +245,7 @@ def describe_difference(first: Reaction, second: Reaction, is_fifo: bool) -> str
         return "it fails in only one of the calls, or on different lines"
     if difference := describe_changed_field(one, other):
         return difference
+    # The same messages in another order may still have the same effect, so compare them again after sorting.
     if first.envelopes != second.envelopes:
         for sent, resent in zip_longest(_sort_sent(first, is_fifo), _sort_sent(second, is_fifo)):
             if sent != resent:

@@ -86,7 +86,9 @@ class Script:
             run.trace = [(None, start)]
         else:
             run = Run(start)
-        self._run = run  # it lags behind `_trace` until the property `run` is read
+        # Steps are appended to `_trace`, and a new `Run` is built only when the `run` property is read. So `_run` may
+        # lack the latest events, although its outages are always current.
+        self._run = run
         self._trace = [*run.trace]
         self.system = run.system
         self.strict = strict
@@ -118,6 +120,7 @@ class Script:
             wanted = get_choices(event)
             bare = without_choices(event)
             reaction, after = self.system.sample(self.last, bare, pick_values(map(freeze, wanted)))
+            # `pick_values` takes the first option in place of one that isn't offered, so check what was chosen.
             if wanted and reaction.event != event:
                 self._reject(event, f"the handler cannot choose {wanted!r}")
                 reaction, after = self.system.sample(self.last, bare, pick_first)
@@ -190,6 +193,7 @@ class Script:
         """End every partition."""
         run = self.run
         now = max(run.times, default=0) + DEFAULT_TIME_STEP
+        # A partition that began after the latest event has had no effect, so it is removed instead of ended.
         outages = tuple(outage._replace(end=min(outage.end, now)) for outage in run.outages if outage.start < now)
         self._run = run.derive(run.trace, seed=None, outages=outages)
         return self
@@ -202,6 +206,7 @@ class Script:
         """
         blocked: set[tuple[int, int]] = set()
         for outage in self._run.outages:
+            # A partition that hasn't been healed has no end yet.
             if outage.end == inf:
                 blocked |= outage.pairs
         for _ in range(MAX_DELIVERIES):

@@ -72,10 +72,12 @@ MAX_NODES = 1_000
 MAX_NAME_LENGTH = 200
 MAX_TIME = 1e300
 
-FREE_EVENTS = 1_000  # added to the length of every run in the next three limits
+# `_Replay` limits the total work of loading a run to each of the three rates below, times the number of events plus
+# FREE_EVENTS. The extra events give a short run room for what its nodes send when they start.
+FREE_EVENTS = 1_000
 MAX_SENT_PER_EVENT = 40  # messages
 MAX_COPIED_PER_EVENT = 5_000  # references to nodes, messages and proposals, which each step copies
-MAX_KEPT_PER_EVENT = 200  # above this, the configurations are not kept, and are computed again on first use
+MAX_KEPT_PER_EVENT = 200  # the same references; above this, the run loads, but its trace is computed on first use
 
 
 class SystemJson(TypedDict):
@@ -261,6 +263,7 @@ class _Replay:
     def _count_work(self, sent: int, held: int) -> None:
         """Count a step that sends `sent` messages and leaves `held` messages and proposals, or raise ProtocolError."""
         self._sent_count += sent
+        # An estimate of the size of the new configuration: one reference per node, message and proposal.
         self._copied_count += self._system.n + held
         sends_too_much = self._sent_count > MAX_SENT_PER_EVENT * self._allowance
         copies_too_much = self._copied_count > MAX_COPIED_PER_EVENT * self._allowance
@@ -421,6 +424,7 @@ def _decode_event(row: Json, sent_messages: _SentMessages, classes: ClassResolve
     if not isinstance(row, list) or len(row) < 3:
         raise make_error(f"{short_repr(row)} is not an event", 'expected a list such as ["crash", 2.5, 0]')
     kind, time, *rest = row
+    # The last test is negated so that it also rejects nan, for which every comparison is false.
     if not isinstance(time, (int, float)) or isinstance(time, bool) or not abs(time) <= MAX_TIME:
         raise make_error(f"time is {short_repr(time)}", f"use a number, up to {MAX_TIME:.0e}")
     if not isinstance(kind, str) or kind not in ARGUMENT_COUNTS:
@@ -505,7 +509,11 @@ def _upgrade_message(message_data: Json) -> Json:
 
 
 def _restore_choice_types(system: System, config: Configuration, event: Event) -> Event:
-    """Replace an event's choices with the handler's equal options, since JavaScript turns 10.0 into 10."""
+    """Replace an event's choices with the handler's equal options, since JavaScript turns 10.0 into 10.
+
+    The handler is run with every sequence of choices, to find the one that equals the saved sequence by ``==``. If
+    there isn't exactly one, or the event is disabled, the event is returned as it is, for `System.react` to judge.
+    """
     choices = get_choices(event)
     has_integer = any(type(choice) is int for choice in choices)
     if not has_integer or system.explain_disabled(config, event, within_budget=False):

@@ -1,7 +1,12 @@
 """Find the mutable objects that some code can reach from outside its node, so that `purity` can watch them.
 
 The scan starts at a class, follows its methods, looks up the globals that they use, and so on. It stops at libraries.
-For each thing that could change, it makes a *watch*, which keeps a copy of the original, and can put that back.
+For each thing that could change, it makes a *watch*, which keeps a copy of the original, and can put that back. The
+copy is shallow, because a nested container gets a watch of its own. Both kinds of watch have the same three members:
+``read()`` returns the current contents, ``original`` is the copy, and ``put(contents)`` overwrites the contents.
+
+Here, a *library* is Python, this package or an installed package (see `SharedState.is_library`), and the *roots* are
+the objects at which the scan starts.
 
 =========  ===========================  ==========================================
 Object     Watched                      Followed
@@ -106,11 +111,13 @@ class SharedState:
         self._globals: dict[int, tuple[dict[str, Any], set[str]]] = {}  # by id: a namespace, and the names used in it
         self._defaults: list[tuple[str, Any]] = []
         self._seen: dict[int, tuple[str, Any]] = {}
-        # The first scan sets aside field defaults and constructor arguments in `_defaults`. The second adds them, and
-        # returns the objects of both scans.
+        # There are two scans, so that `constants` can leave out what is reachable only as a field's default or as a
+        # constructor argument. Code gets copies of those, and `purity` looks for sentinels only among the rest. The
+        # first scan sets them aside in `_defaults`. The second visits them, and returns the objects of both scans.
         self.constants = self._scan((getattr(root, "__name__", "self"), root) for root in roots)
         self.objects = self._scan(self._defaults)
         self.classes: list[type] = [value for _, value in self.objects if issubclass(type(value), type)]
+        # Each module gets one watch, for just the globals that the scanned functions name.
         for namespace, names in self._globals.values():
             read = partial(_read_globals, namespace, names)
             self.watches.append(VariablesWatch("", read, partial(_write_global, namespace)))
@@ -193,6 +200,8 @@ class SharedState:
         if isinstance(value, MessageBase):  # a message, whose fields can't be reassigned
             yield name, value._values()  # pyright: ignore[reportPrivateUsage]
         elif cls is SimpleNamespace or not self.is_library(cls.__module__):
+            # Reading a `cached_property` adds an attribute, which must not count as a change. `_read_attributes` leaves
+            # those out, and also handles objects that have slots instead of a `__dict__`.
             is_plain = hasattr(value, "__dict__") and not any(_is_cached(cls, key) for key in dir(cls))
             self._watch_attributes(name, value, vars if is_plain else _read_attributes)  # `vars` is much faster
             for key, item in get_attributes(value).items():
@@ -206,6 +215,7 @@ class SharedState:
         if is_node:
             _, arguments = split_arguments(cls)
             self._defaults.append((cls.__name__, arguments))
+        # The attributes of a protocol are watched even if it is built in, but library code is never followed.
         if is_node or not is_library:
             self._watch_attributes(cls.__name__, cls, vars)
         if is_library:
@@ -223,7 +233,9 @@ class SharedState:
         if is_written_by_dataclass(code) or code.co_name == "__annotate__":  # Python 3.14 writes the latter
             return
         self.functions.append(function)
-        if "." not in code.co_qualname:  # methods are many, and nobody sets attributes on them
+        # Catch state that is kept on the function itself, as in ``helper.calls += 1``. Only top-level functions are
+        # watched, which have no dot in their qualified name. Methods are numerous and rarely have attributes.
+        if "." not in code.co_qualname:
             self._watch_attributes(code.co_name, function, vars)
         yield from self._visit_globals(function)
         if function.__closure__:

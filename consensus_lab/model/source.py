@@ -56,6 +56,7 @@ def unwrap(member: Any) -> FunctionType | None:
     """Return the function behind a method, property or decorator, or None."""
     if isinstance(member, property):
         member = member.fget
+    # `functools.wraps`, `staticmethod` and `classmethod` all set `__wrapped__`, but a classmethod isn't callable.
     while (callable(member) and hasattr(member, "__wrapped__")) or issubclass(member.__class__, classmethod):
         member = getattr(member, "__wrapped__")  # noqa: B009
     return member if isinstance(member, FunctionType) else None
@@ -65,6 +66,8 @@ def unwrap(member: Any) -> FunctionType | None:
 def has_statement(code: CodeType, keyword: str) -> bool | None:
     """Return whether a function has a statement such as ``assert``, or None if its source isn't available."""
     try:
+        # A text search for the keyword at the start of a line, or after a colon or semicolon, as in ``if x: return``.
+        # It can be fooled by a string or a comment.
         return bool(re.search(rf"(^|[:;])\s*{keyword}\b", inspect.getsource(code), re.MULTILINE))
     except (OSError, SyntaxError):
         return None
@@ -85,12 +88,17 @@ def describe_function(function: Callable[..., Any]) -> str:
 
 
 def _find_lambda_body(code: CodeType, namespace: dict[str, Any]) -> str | None:
-    """Return the body of the smallest lambda that spans the code's instructions, as one line."""
+    """Return the body of the smallest lambda that spans the code's instructions, as one line.
+
+    A code object records only the line on which its lambda starts, and several lambdas may start there. The positions
+    of its instructions tell them apart. With nested lambdas, the outer one spans those too, so take the smallest.
+    """
     source = "".join(linecache.getlines(code.co_filename, namespace))
     try:
         tree = ast.parse(source)
     except SyntaxError:
         return None
+    # Instructions that the compiler adds have no position, or column 0, and are left out.
     positions = [(line, column) for line, _, column, _ in code.co_positions() if line and column]
     bodies: list[str] = []
     for node in ast.walk(tree):

@@ -19,7 +19,9 @@ from consensus_lab.model.node import Options
 from consensus_lab.model.ordering import Value
 from consensus_lab.model.values import Frozen, Snapshot, freeze, thaw
 
-ERASED = Frozen(object, None, "erased")  # stands for a field that a crash has removed, or that `start` has yet to set
+# The snapshot of a field that doesn't exist at the moment, because a crash has removed it or `start` has yet to set it.
+# It keeps the field's place in `NodeSnapshot.values`, and `LocalState.fields` leaves it out. `freeze` never returns it.
+ERASED = Frozen(object, None, "erased")
 
 
 class NodeSnapshot(NamedTuple):
@@ -70,9 +72,12 @@ class LocalState:
     Attributes
     ----------
     reactions : dict
-        For each event tried so far, its reaction for every sequence of choices.
+        The memo of `Runner.react`: for each event tried so far, its reaction for every sequence of choices.
     outcomes : dict
-        For an event and the indices of the options chosen so far, either the next options or the reaction.
+        The memo of `Runner.sample`. A key is an event and the indices of the options chosen so far. Its value is the
+        options of the handler's next choice, or the reaction if there are no more. A handler that calls
+        ``self.choose(["x", "y"])`` once has those options at ``(event, ())``, and reactions at ``(event, (0,))`` and
+        ``(event, (1,))``.
     """
 
     def __init__(self, node: int, snapshot: NodeSnapshot) -> None:

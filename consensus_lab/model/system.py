@@ -7,6 +7,10 @@ checks that an event is enabled, and explains why if it isn't. `parameters` vali
 A system keeps one `StateSpace`, the memo of what its handlers do. It starts a new one for each run, when it notices
 that the code was edited, and when the memo has grown too large. A configuration from an older space is *adopted*
 into the current one before each step.
+
+Three methods take a step. `System.step` returns the next configuration. `System.react` also returns what the node did.
+Both check that the event is enabled, and take the handler's choices from it. `System.sample` skips the check and asks a
+function for the choices, which suits a caller that doesn't know them in advance, such as the simulator.
 """
 
 from __future__ import annotations
@@ -103,8 +107,9 @@ class System(Parameters, RichDisplayMixin):  # numpydoc ignore=PR02
         If an argument is invalid.
     """
 
-    _space: StateSpace | None = None  # what is known about the current run
-    _is_memoizing = False
+    # These are the only attributes that change; `Parameters.__setattr__` rejects names without an underscore.
+    _space: StateSpace | None = None  # the current space, which `_get_space` creates on first use
+    _is_memoizing = False  # True inside `memoize`, where a new run keeps the space and edits aren't looked for
 
     def __getstate__(self) -> dict[str, Any]:
         return {name: value for name, value in vars(self).items() if not name.startswith("_")}
@@ -179,6 +184,8 @@ class System(Parameters, RichDisplayMixin):  # numpydoc ignore=PR02
         self.require_enabled(config, event, within_budget)
         choices = get_choices(event)
         reaction, after = self._take(vector, without_choices(event), pick_values(map(freeze, choices)))
+        # `reaction.event` has the choices that were really made. They differ from the requested ones if the handler
+        # didn't offer those, in which case `pick_values` took the first option, or if it made more or fewer choices.
         if reaction.event != event:
             valid = ", ".join(repr(get_choices(variant)) for variant in self.expand_choices(config, event))
             self._reject(event, f"the handler cannot choose {choices!r}; pass choices=... with one of {valid}")
@@ -283,6 +290,7 @@ class System(Parameters, RichDisplayMixin):  # numpydoc ignore=PR02
         if not self._is_memoizing and self._get_space().runner.guard.is_edited():
             self._forget()
         space = self._get_space()
+        # The configuration may date from before a notebook cell was run again, and hold instances of old classes.
         if config.space is not space:
             fields = [local.snapshot.values for local in config.local_states]
             messages = [packet.envelope.frozen_message for site in config.sites for packet in site.inbox]

@@ -62,6 +62,7 @@ def get_fields(value: Value) -> dict[str, Value] | None:
         return {field.name: getattr(value, field.name, None) for field in fields(cls)}
     if issubclass(cls, tuple) and hasattr(cls, "_asdict"):
         return value._asdict()
+    # A plain object is an instance of an ordinary class that doesn't define `__eq__`, or a SimpleNamespace.
     is_plain = (cls.__eq__ is object.__eq__ and cls.__module__ != "builtins") or issubclass(cls, SimpleNamespace)
     return dict(sorted(get_attributes(value).items())) if is_plain else None
 
@@ -150,6 +151,7 @@ def humanize_class_name(name: str) -> str:
     >>> humanize_class_name("ElectionSafety")
     'Election safety'
     """
+    # Split at each capital that has lowercase letters on both sides, which leaves acronyms alone.
     return re.sub("(?<=[a-z])[A-Z](?=[a-z])", lambda match: f" {match[0].lower()}", name)
 
 

@@ -91,6 +91,7 @@ class Transcript:
         if strict_equal(old, new):
             return []
         parts = list(self._iter_changed_parts(path, old, new)) if type(old) is type(new) else []
+        # A single changed part is always shown by itself, however long it is.
         if len(parts) == 1:
             return parts
         whole = f"{path} = {self._show(path, new)}"
@@ -130,6 +131,8 @@ class Transcript:
 
     def _iter_changed_items(self, path: str, old: Value, new: Value) -> Iterator[str]:
         """Yield the statements that turn one list or tuple into another, or nothing if it reads better whole."""
+        # `start` is the first index at which they differ. The comment on each branch shows the statement that it
+        # yields. If nothing is yielded, `_list_changes` prints the whole new value.
         start = _count_common_prefix(old, new)
         removed = len(old) - len(new)
         is_extended = start == len(old) < len(new)

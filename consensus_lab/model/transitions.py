@@ -75,7 +75,7 @@ class Move:
 
 
 class Packet:
-    """A message in an inbox. Packets are numbered as they are first seen."""
+    """A message in an inbox. Its `number` counts packets in the order first seen, and is used only to sort them."""
 
     def __init__(self, envelope: Envelope, number: int) -> None:
         self.envelope = envelope
@@ -214,7 +214,8 @@ class StateSpace:
         self.system = system
         self.network = system.network
         self.runner = runner or Runner(system)
-        # An inbox is sorted so that equal ones are identical. Ties stay in the order sent, as a FIFO channel needs.
+        # An inbox is kept sorted, so that the same messages give the same site in whichever order they were sent. On a
+        # FIFO network, the order within a channel matters. The key is then only the sender, and ties stay as sent.
         self.inbox_order = attrgetter("sender" if self.network.ordered else "number")
         self.planned = {node: Propose(node, value) for node, value in system.proposals.items()}
         self.sites: dict[tuple[LocalState, tuple[Packet, ...]], Site] = {}
@@ -253,6 +254,7 @@ class StateSpace:
             proposals |= {event}
         elif isinstance(event, (Crash, Restart)) and not self.system.atomic_broadcast:
             senders ^= {event.node}  # a crash adds the node, and its restart removes it
+        # Losing a message whose sender is down, when broadcasts aren't atomic, doesn't use up the `losses` budget.
         is_free = isinstance(event, Drop) and event.envelope.sender in senders
         if type(event) in BUDGET_BY_EVENT and not is_free:
             budgets = budgets.spend(BUDGET_BY_EVENT[type(event)])
@@ -280,6 +282,7 @@ class StateSpace:
 
     def adopt(self, vector: Vector) -> Vector:
         """Return this space's version of a state vector, which may come from any other."""
+        # All the sites of a vector belong to one space, so it is enough to look at the first.
         if vector[0].space is self:
             return vector
         environment = vector[ENVIRONMENT]

@@ -81,6 +81,10 @@ class Frozen(NamedTuple):
     a user's class        frozen attribute values    the attribute names
     `object`              the value itself           what ``==`` overlooks
     ====================  =========================  =======================
+
+    For example, ``[1, 2]`` is ``Frozen(list, (1, 2))``. In the last row, the value needs no copying, but it may equal
+    one that code can tell apart from it. ``True`` is ``Frozen(object, True, bool)`` and ``1.0`` is
+    ``Frozen(object, 1.0, "1.0")``, so their snapshots differ although ``True == 1.0``.
     """
 
     cls: Any
@@ -91,7 +95,9 @@ class Frozen(NamedTuple):
 class MessageBase:
     """The base of `Message`: an object that holds nothing but its `_fields`, which can't be reassigned."""
 
-    __slots__ = ("_hash",)  # set once the message is known to be plain
+    # `_hash` is both a cache and a flag. `Freezer._freeze_message` sets it only on a message that is plain, so
+    # ``hasattr(message, "_hash")`` means that the message is known to be its own snapshot.
+    __slots__ = ("_hash",)
     _fields: ClassVar[tuple[str, ...]] = ()
 
     def _values(self) -> tuple[Value, ...]:
@@ -228,13 +234,19 @@ class Freezer:
         self._owners = owners
 
     def freeze_field(self, value: Value, old: Snapshot) -> Snapshot:
-        """Freeze a value whose last snapshot was `old`. Of a plain log that has only grown, visit only the new end."""
+        """Freeze a value whose last snapshot was `old`. Of a plain log that has only grown, visit only the new end.
+
+        Here, a log is any list or tuple. If `old` holds a bare tuple of items, those are all plain, and thawing gave
+        the handler the very same objects. So the items that are still identical to them need no second look. In any
+        other case, this falls back to `freeze`.
+        """
         old_items = old.parts if type(old) is Frozen and old.cls is list else old
         is_log = type(value) in (list, tuple) and type(old_items) is tuple
         has_same_start = is_log and all(map(is_, value, old_items))
         if not has_same_start:
             return self.freeze(value)
         added = tuple(value[len(old_items) :])
+        # A separate freezer records no owners, so the fallback below won't find the new items already claimed.
         is_plain = Freezer(self.where)._freeze_items(added, 0) is added
         if not is_plain:
             return self.freeze(value)
@@ -280,13 +292,14 @@ class Freezer:
             return items  # so that the states of a node share the entries of its log
         if Frozen in map(type, parts):
             return Frozen(tuple, parts)
-        return parts
+        return parts  # still plain, but an item was replaced by an equivalent, such as a frozenset by a sorted one
 
     def _freeze_keys(self, keys: tuple[Hashable, ...], depth: int) -> Snapshot:
         """Freeze dict keys or set items. They may be shared, since Python already forbids changing them."""
         snapshot = Freezer(self.where)._freeze_items(keys, depth)
         if type(snapshot) is not Frozen:
             return snapshot
+        # A key that differs from its own copy could never be looked up in the next step.
         for key, copy in zip(keys, thaw(snapshot)):
             if key != copy:
                 self._reject(
@@ -309,6 +322,7 @@ class Freezer:
         keys = tuple(items)
         snapshot = self._freeze_keys(keys, depth)
         are_plain = type(snapshot) is not Frozen
+        # `parts` is the frozenset of the items' snapshots. If each item is its own snapshot, that is `items` itself.
         if snapshot is keys:
             parts = items
         elif are_plain:
@@ -342,6 +356,8 @@ class Freezer:
             return None
         if isinstance(factory, DefaultFactory):
             return (factory.default,)
+        # The factory is replaced by the one value that it returns now; see `DefaultFactory`. That would be wrong if its
+        # result could change, so it must not capture, or be a method of, anything mutable.
         cells = getattr(factory, "__closure__", None) or ()
         captured = [cell.cell_contents for cell in cells]
         for value in *captured, getattr(factory, "__self__", None):
@@ -385,7 +401,12 @@ class Freezer:
 
 
 def _keep_if_immutable(value: Value, snapshot: Frozen, parts: Sequence[Value], copies: Sequence[Value]) -> Frozen:
-    """Store an object itself if none of its parts needs copying. Then ``self.phase is IDLE`` works, as in Python."""
+    """Store an object itself if none of its parts needs copying. Then ``self.phase is IDLE`` works, as in Python.
+
+    `parts` are the items or attributes of `value`, and `copies` are the same after freezing and thawing. If thawing
+    returned the very same objects, none of them is mutable. The ordinary `snapshot` is then kept as the `option`, so
+    that ``Ballot(1)`` still differs from ``Ballot(True)``.
+    """
     return Frozen(object, value, snapshot) if all(map(is_, parts, copies)) else snapshot
 
 
