@@ -4,6 +4,14 @@ The tasks and the chapter's listings test a server by playing `scripts` against 
 such as "replicate until B has the last command", because the number of messages that takes depends on the solution.
 `RaftAdversary` turns each call into events. It sees only the four messages, the two timers and the fields that the
 properties read, and every loop has a limit, since the servers may never get anywhere.
+
+Four calls deliver a leader's entries, from the least help to the most: `send` delivers one request and its reply,
+`store` continues until the follower has the last command but withholds the final reply, `copy` delivers that reply too,
+and `sync` delivers everything that follows from a heartbeat. Two calls deliver old messages: `resend` picks one
+AppendEntries and also delivers the reply, while `repeat` delivers messages of any kind and no replies.
+
+The base classes provide `play`, which parses a script, and the calls `crash`, `reboot` and `fire`. They also keep
+``self.last``, the current configuration, in which ``self.last[node]`` has a server's fields.
 """
 
 from collections.abc import Callable, Iterable, Iterator
@@ -37,7 +45,7 @@ class RaftAdversary(Adversary):
 
     def __init__(self, start: System | Run) -> None:
         super().__init__(start)
-        self.command = ""  # the latest one
+        self.command = ""  # the command that was proposed last
         if Assertion().check(self.last):  # A `start` handler has raised an exception.
             self.violated = Assertion()
 
@@ -60,7 +68,9 @@ class RaftAdversary(Adversary):
         if self.last[node].role == "leader":
             self.depose(node)
         term = self.last[node].current_term
-        for _ in range(2):  # a timer that is never reset may use its first expiry to clear a flag
+        # Instead of resetting its timer, a server may set a flag when it hears from the leader. The first timeout then
+        # only clears the flag, and it takes a second one to start an election.
+        for _ in range(2):
             if self.last[node].current_term == term:
                 self.apply(Timeout(node, "election"))
 
@@ -82,12 +92,14 @@ class RaftAdversary(Adversary):
         """
         self._canvass(node, voters)
         term = self.last[node].current_term
+        # A voter that is still in an earlier term has ignored the request.
         loyal = [voter for voter in voters if self.last[voter].current_term < term and voter not in self.last.crashed]
         if self.last[node].role == "candidate" and loyal:
             self.apply(*(Timeout(voter, "election") for voter in loyal))
             self._canvass(node, voters)
 
     def _canvass(self, node: int, voters: tuple[int, ...]) -> None:
+        """Campaign until a server's term is above that of every voter, and then ask for their votes."""
         for _ in range(MAX_CAMPAIGNS):
             self.campaign(node)
             if all(self.last[node].current_term > self.last[voter].current_term for voter in voters):
@@ -139,11 +151,17 @@ class RaftAdversary(Adversary):
         return [Deliver(reply) for reply in replies if reply.receiver == node]
 
     def resend(self, node: int, to: int, position: int) -> None:
-        """Deliver the AppendEntries at this position among all that `node` has sent to a server, and the reply."""
+        """Deliver the AppendEntries at this position among all that `node` has sent to a server, and the reply.
+
+        The position is a list index, so 0 is the oldest and -1 is the latest. Nothing happens if it is out of range.
+        """
         self.exchange(node, to, AppendEntries, position)
 
     def store(self, node: int, follower: int) -> list[Deliver]:
-        """Replicate until a follower has a leader's last command, and return the reply that would tell the leader."""
+        """Replicate until a follower has a leader's last command, and return the reply that would tell the leader.
+
+        That reply isn't delivered, so the leader doesn't know about the copy yet.
+        """
         log = self.last[node].log
         end = 0  # the index of the last command, which a no-op may follow
         for index, item in enumerate(log, 1):
@@ -214,6 +232,7 @@ class RaftAdversary(Adversary):
     def recover(self, goal: Goal = "commit", proposes: bool = True) -> None:
         """Stop interfering, and stall unless the servers that are up can reach a goal.
 
+        To *stall* is to set ``self.stall``, which makes the schedule fail for lack of progress.
         With `proposes`, which a script writes as 1 or 0, the leader first gets a new command.
         """
         if self.stall:

@@ -68,8 +68,10 @@ def _explain_endless_exchange(monitor: Monitor, start: int) -> str:
 def _explain_split_votes(monitor: Monitor) -> str:
     """Blame a fixed election timeout if a run, which `monitor` has scanned, has several elections. Else return ""."""
     run = monitor.run
+    # A timer that is set at the start is set at time 0, so the time at which it is due is also its length.
     first_timeouts = {timer.due for timer in run.timer_records if timer.set_at == 0 and timer.name == "election"}
     timeouts = monitor.election_timeouts | first_timeouts
+    # At most one vote is recorded per server and term, so this many votes take at least three terms.
     has_several_elections = len(monitor.elections.votes) > 2 * run.system.n
     if len(timeouts) != 1 or not has_several_elections:
         return ""

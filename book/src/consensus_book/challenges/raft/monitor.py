@@ -39,6 +39,8 @@ class Monitor:
         Whether the task requires servers to commit entries.
     checks_commit_rules : bool
         Whether to also check the election restriction and the commit rule, which protect committed entries.
+        It differs from `commits` in `hints.diagnose`, which blames these rules only for a violation that they could
+        have caused: one of Leader Completeness or State Machine Safety.
     """
 
     def __init__(self, run: Run, commits: bool, checks_commit_rules: bool) -> None:
@@ -147,6 +149,8 @@ class Monitor:
     def _check_resignation(self, step: Step) -> Iterator[Breach]:
         """Check a leader whose election timer fires. It may resign on purpose, if it has lost its majority."""
         has_quorum = len({step.node, *self.heard_from[step.node]}) >= self.leaders.majority
+        # A leader that campaigns with its heartbeat timer still running has probably just forgotten to stop its
+        # election timer when it won.
         is_accident = step.after.role == "candidate" and "heartbeat" in step.timers
         if is_accident or (step.after.role != "leader" and has_quorum):
             rule = "A leader has no election timeout. With CheckQuorum, it resigns if no majority answers."

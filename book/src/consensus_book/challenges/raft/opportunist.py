@@ -23,12 +23,14 @@ Fields = dict[str, Any]  # of one server
 class Opportunist(RaftAdversary):
     """An adversary that looks back over every step of its script for a chance that it missed."""
 
-    properties = ()  # `play` checks them afterward, which is faster
+    # While the script runs, no property is checked, so `violated` can only mean that a handler raised an exception.
+    # `play` checks the properties afterward, which is faster than checking them after every event.
+    properties = ()
     requires_silence = True
 
     def play(self, script: str) -> RaftAdversary:
         """Make the calls in a script, and return the schedule up to its first violation, or a branch that has one."""
-        played = super().play(script)
+        played = super().play(script)  # this adversary, or another that shows an exchange that never ends
         # Once violated, all the properties but Log Matching stay violated, so checking the end is enough for them.
         if self.violated or any(prop.check(self.last) for prop in FIGURE_3):
             return self._replay_with_checks(len(self.events))
@@ -40,7 +42,7 @@ class Opportunist(RaftAdversary):
         run = self.run
         loss = DURABILITY.violation(run)
         servers = [run.configurations[0].state(node) for node in self.system.nodes]
-        committed = ()
+        committed = ()  # the longest run of entries from index 1 that any server now considers committed
         for step, event in enumerate(run.events, 1):
             configuration = run.configurations[step]
             before = servers[event.node]
@@ -58,6 +60,7 @@ class Opportunist(RaftAdversary):
 
             committed_before = committed
             committed = max((tuple(server["log"][: server["commit_index"]]) for server in servers), key=len)
+            # Elections are slow to try, so try them only after a step that may change who can win, or what is at stake.
             if has_log_changed or len(committed) > len(committed_before) or _may_have_cached(event, before, after):
                 if branch := self._find_usurper(run.rewind(step), servers, committed):
                     return branch
@@ -76,6 +79,7 @@ class Opportunist(RaftAdversary):
                     trial.reboot(node)
                 trial.elect(candidate, *voters)
                 if trial.violated or trial.find_leader(alive) == candidate:
+                    # The trial ran without checks. Repeat it with them, and let the winner spread a new entry.
                     branch = trial._replay_with_checks(len(trial.events))
                     branch.propose(candidate)
                     branch.copy(candidate, *voters)
@@ -104,7 +108,11 @@ class RestartingOpportunist(Opportunist):
 
 
 def _may_have_cached(event: Event, before: Fields, after: Fields) -> bool:
-    """Return whether an AppendEntries changed one of the reader's own fields, such as the term of the last entry."""
+    """Return whether an AppendEntries changed one of the reader's own fields, such as the term of the last entry.
+
+    A server that votes by such a field may vote differently afterward, even though its log is the same. The reader's
+    own fields are all but the four in `DECLARATIONS`.
+    """
     if not (isinstance(event, Deliver) and isinstance(event.envelope.message, AppendEntries)):
         return False
     return any(before.get(name) != after[name] for name in after.keys() - DECLARATIONS)

@@ -136,7 +136,8 @@ class LeaderRules:
         self.answered_request: dict[tuple[int, AppendEntriesReply], Any] = {}
         # By leader, term and follower:
         self.latest_request: dict[tuple[int, int, int], AppendEntries] = {}
-        self.rejected_index: dict[tuple[int, int, int], int] = {}  # its prev_log_index, once the leader has been told
+        # The prev_log_index of that request, from when its rejection reaches the leader until the next one is checked.
+        self.rejected_index: dict[tuple[int, int, int], int] = {}
 
     def record_answer(self, step: Step, request: object, reply: object) -> None:
         """Remember which request the server answers, if it sends an AppendEntriesReply."""
@@ -164,6 +165,7 @@ class LeaderRules:
         if not reply.success:
             link = step.node, step.term, follower
             request = self.answered_request.get((follower, reply))
+            # The leader has to back up only if its latest request was rejected, and it can't back up from index 0.
             if request and request == self.latest_request.get(link) and request.prev_log_index:
                 self.rejected_index[link] = request.prev_log_index
         elif self.commits and step.after.commit_index < reply.index:

@@ -6,6 +6,9 @@ Every task has the same four kinds of check:
 2. Scripts in simulated time, which test the timers.
 3. Random scripts, from a fixed seed.
 4. A complete search of a few steps.
+
+See `scripts` for how to read a script, and `timed_adversary` for the calls in those that run in simulated time. A
+script runs on five servers if it mentions E, so some start with "ask E", which does nothing else.
 """
 
 import random
@@ -98,7 +101,9 @@ def _require_failover(goal: Goal) -> Schedules:
     return _require_timed_scripts(about, goal, {draw_any: [f"tie; {script}", f"crash E; {script}"]})
 
 
-# Only A and C stay up. A can't win, and its log has so many terms that even fast backtracking outlasts its timeout.
+# A leads eight terms and adds an entry in each, which nobody else gets. B then stores 22 other entries on B and C, and
+# crashes. A can't win, so C has to lead and repair A's log. Even if C backs up a whole term with each rejection, that
+# takes longer than A's election timeout, so A must reset its timer on the requests that it rejects.
 _FAR_BEHIND = "campaign B; elect A B; propose A; " * 8 + "elect B C; propose B; fill B 22; copy B C; crash B"
 _PROPOSED = "elect A B; sync A B C; propose A"
 _RIVALS = Search("after A gets a command and B campaigns", f"{_PROPOSED}; campaign B")

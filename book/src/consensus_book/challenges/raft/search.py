@@ -28,8 +28,8 @@ class Search:
     keeps the search small however eagerly a server sends, and whatever it counts.
     """
 
-    scope: str
-    opening: str
+    scope: str  # what the search covers, in words that continue "Safety on 3 servers"
+    opening: str  # the script to play first; see `scripts`
     timeouts: int = 0  # after the opening
     restarts: int = 0
     lost: tuple[type[Message], ...] = ()
@@ -55,6 +55,7 @@ class Search:
         server = with_history(_with_losses(with_contract(protocol, draw_first), self.lost))
         adversary = RaftAdversary(System(server, 3, halt_on_error=True, **FAULTS))
         opening = adversary.play(f"start; {self.opening}").events
+        # The limits of a case apply to the whole run, so they have to allow for the opening's commands and timeouts.
         case = Case(
             proposals=tuple((event.node, event.value) for event in opening if isinstance(event, Propose)),
             crashes=self.restarts,
@@ -111,5 +112,6 @@ def _with_losses(protocol: Any, lost: tuple[type[Message], ...]) -> type[Node]:
 
 
 def _is_rejection(message: Message) -> bool:
+    """Return whether a message is a reply that says no. A request has neither field, so it never is."""
     is_accepted = getattr(message, "success", True) and getattr(message, "vote_granted", True)
     return not is_accepted

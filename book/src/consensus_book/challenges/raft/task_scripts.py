@@ -44,10 +44,15 @@ ELECTIONS = (
 
 # Task 2: replication
 
+# A has two entries of term 1 that nobody else has. B leads term 2, and has stored one entry on B and C.
 _REPLACED = "elect A C; propose A; propose A; elect B C; propose B; copy B C"
-_MANY = "; propose A" * 12  # more than one batch
+_MANY = "; propose A" * 12  # more entries than fit in one request, for a server that sends them in small batches
+# B acknowledges three of A's entries in term 1. E replaces A's copies with one entry in term 2, and A wins term 3.
+# B's old replies are now about entries that A no longer has.
 _OVERWRITTEN = "elect A B C; propose A; propose A; propose A; copy A B; elect E C D; propose E; copy E A; elect A C D"
+# A leads term 1, B leads term 2, and A leads term 3. So A's old requests name the right leader but the wrong term.
 _REELECTED = "elect A B; propose A; sync A B; sync A B; elect B A; elect A B"
+# All three share three entries. C extends only its own log to five in term 2. A wins term 3, and gets a command.
 _DIVERGED = "elect A B C; propose A; fill A 3; copy A B C; elect C B; propose C; fill C 5; elect A B; propose A"
 REPLICATION = (
     ORDINARY,
@@ -81,7 +86,8 @@ REPLICATION = (
     "elect A B; propose A; repropose A; copy A B; elect B C",
     "elect A B; propose A; elect B C; repropose B; propose B; copy B A",
     "elect A B E; propose A; copy A B; fill A 4; copy A B; repeat A B",  # while B's entries are uncommitted
-    # A request to C and a reply from B are lost, and no command follows.
+    # A request to C and a reply from B are lost. The 0 tells `recover` not to propose another command, so the leader
+    # has to retry without being prompted by one.
     "elect A B C; propose A; copy A B C; propose A; store A B; recover replicate 0",
     # B rejects a request from term 1 that is about an index beyond A's new log.
     "elect A B E; propose A; fill A 6; copy A B; beat A; elect C D E; propose C; copy C A; elect A D E; ask A B; "
@@ -103,7 +109,9 @@ REPLICATION = (
 
 # Task 3: commitment
 
+# A leads term 1, and knows that its one entry is on A and C, which is a majority. B has heard nothing.
 _STORED = "elect A C; propose A; copy A C"
+# The start of Figure 8 (see `scripts`): A and B have an entry of term 1, E has one of term 2, and A leads term 3.
 _OLD_ENTRY = "elect A B C; propose A; copy A B; elect E C D; propose E; elect A B C"
 COMMITMENT = (
     f"{_STORED}; elect B A",
@@ -136,7 +144,7 @@ COMMITMENT = (
     # An acknowledgment from term 1 has the index of a new entry.
     "elect A B C; propose A; propose A; copy A B; elect C D E; propose C; copy C A; elect A D E; propose A; copy A D; "
     "repeat B A; ask A B; repeat A B; repeat B A",
-    # So does a rejection.
+    # A rejection also carries an index, which the leader must not count as a copy of its new entry.
     "elect A B E; propose A; propose A; elect C D E; propose C; propose C; beat C; send C A; resend C D 1",
     "elect A B E; propose A; propose A; elect C D E; propose C; fill C 4; beat C; beat C; send C A; copy C D",
     f"elect A B{_MANY}; elect C B; propose C; elect A B; copy A B",  # Figure 8, one batch at a time

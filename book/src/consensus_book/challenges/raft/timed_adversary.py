@@ -3,6 +3,9 @@
 An ordinary script fires whichever timer it likes. Here a `Simulation` fires each one when it is due, and the script
 only injects faults and says what it then expects, as in "expect commit; crash leader; expect commit". The adversary
 looks at the servers once per `TICK`, and reports a stall if they haven't reached the goal within its `PATIENCE`.
+
+The ``draw_`` functions limit which election timeouts a server can choose; see `Draw` in `contract`. They get the
+options in ascending order.
 """
 
 from dataclasses import replace
@@ -37,6 +40,7 @@ def draw_in_favor_of_a(node: int, options: list[Any]) -> list[Any]:
 
 def draw_in_reverse(node: int, options: list[Any]) -> list[Any]:
     """Favor C in the same way, for code in which a later option or a higher ID means a shorter timeout."""
+    # C has ID 2, so it takes the place of A, which has ID 0.
     return draw_in_favor_of_a(2 - node, options[::-1])
 
 
@@ -82,7 +86,10 @@ class TimedAdversary(RaftAdversary):
         """Leave it to the simulation to start the servers."""
 
     def tie(self) -> None:
-        """Start the servers so that all of them make the same first choices."""
+        """Start the servers so that all of them make the same first choices.
+
+        If they choose their election timeouts at random, all of the first timers are then due at once.
+        """
         events = RaftAdversary(self.system).play("start").events
         if events:
             times = [0] * len(events)
@@ -120,6 +127,7 @@ class TimedAdversary(RaftAdversary):
         while elapsed < PATIENCE:
             elapsed += TICK
             if any(self.last[node].role != "leader" for node in self.deaf_leaders):
+                # The leader that could still send has resigned. Cut it off in both directions again; see `deafen`.
                 self.isolate(*self.isolated)
             steps_before = len(self.events)
             self._advance(start_time + elapsed)
@@ -136,6 +144,7 @@ class TimedAdversary(RaftAdversary):
             if term != stable_term:
                 stable_term = term
                 stable_since = elapsed
+            # A leader has to last for `STABLE`. The other goals only have to be reached once.
             if goal != "elect" or elapsed - stable_since >= STABLE:
                 return
         if goal == "elect" and self._has_had_leader(start_step):
@@ -212,6 +221,7 @@ class TimedAdversary(RaftAdversary):
         self._advance(self.simulation.time)
 
     def _advance(self, until: float) -> None:
+        """Simulate up to a time, and copy the result into the attributes that the inherited methods read."""
         self.simulation.run(until, MAX_EVENTS_PER_TICK)
         run = self.run
         self.events = list(run.events)
