@@ -70,8 +70,8 @@ SCRIPTS = {
     # the second, it would let A commit an entry that B, the leader of term 2, doesn't have.
     "a replaced leader": (f"{_TWO_LEADERS}; resend A C 1; elect A C", "elect A C; elect B C; propose A; send A C"),
     "a delayed AppendEntries": (
-        # An old request reaches C after a later entry: first a heartbeat, and then one with an entry. If C truncates
-        # its log without a conflict, it loses a committed entry and votes for B.
+        # An old request reaches C after a later entry. It is a heartbeat in the first script, and has an entry in the
+        # second. If C truncates its log without a conflict, it loses a committed entry and votes for B.
         f"{_COMMITTED}; resend A C 0; elect B C",
         f"{_COMMITTED}; copy A B; propose A; copy A C; resend A C 1; elect B C",
         # All three share two entries. C adds a third in term 2, and A commits a different third one in term 3. Then C
