@@ -32,6 +32,7 @@ def _iter_captions(run: Run) -> Iterator[tuple[int, str]]:
     first_win = _find_first_win(run)
     campaigns = _find_campaigns(run, first_win)
     for term, timeouts in campaigns.items():
+        # An election ends just before the first timeout of the next term. The last one ends when someone wins.
         if term + 1 in campaigns:
             end = min(campaigns[term + 1].values()) - 1
         else:

@@ -143,6 +143,7 @@ def _build_puzzle(title: str, history: Sequence[Operation], machine: Any) -> His
         bars.append({"client": str(operation.client), "start": start, "end": positions[span.end], "label": label})
     orders = {}
     for order in permutations(range(len(history))):
+        # Points can be placed in this order unless some operation would come before one that ends by its start.
         is_possible = all(spans[earlier].start < spans[later].end for earlier, later in combinations(order, 2))
         if is_possible:
             orders["".join(map(str, order))] = _replay([history[index] for index in order], machine)
@@ -178,6 +179,7 @@ def _replay(order: Sequence[Operation], machine: Any) -> Replay:
     mistakes = []
     for operation in order:
         state, answer = machine.apply(state, operation.command)
+        # `SLOTS` has the names of the palette's colors, so a state such as "red" is drawn in that color.
         slot = SLOTS.index(state) if state in SLOTS else "none"
         is_wrong = answer != operation.answer
         steps.append({"label": _label(operation.command, answer), "slot": slot, "isWrong": is_wrong})

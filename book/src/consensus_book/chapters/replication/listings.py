@@ -16,7 +16,8 @@ from consensus_lab.model.properties import CheckResult
 A, B, LOCK, STORAGE = range(4)
 TOKENS = {"old": 1, "new": 2, "newer": 2}  # the token that each text is written with
 
-# A worker sends the listing's own Save, so it has to be defined next to it.
+# The code that runs along with the listing. `Worker` is here because it sends `Save`, which the listing defines. In it,
+# node 2 is `LOCK` and node 3 is `STORAGE`.
 CONTEXT = """\
 from consensus_book.chapters.replication import Acquire, LockService
 from consensus_lab import Message, Node

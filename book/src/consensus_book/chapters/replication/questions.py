@@ -45,6 +45,7 @@ def _find_divergence() -> Run:
 
 def _build_overwritten_commit() -> Run:
     """Build Figure 8 with a leader that commits by counting copies, up to where S5 overwrites the entry."""
+    # The number counts the events of `figure_8`, so it has to change if that script does.
     return figure_8(with_history(CommitsOldTerms)).rewind(129)
 
 

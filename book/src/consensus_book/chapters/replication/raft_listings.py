@@ -3,6 +3,8 @@
 Most mistakes take three or four terms to do any harm, and that is too many to search in a page. So Check combines
 scripted schedules, random variations of them, and complete searches of the first two terms. It does a fixed amount of
 work whatever the time limit, so its answer is deterministic.
+
+See `consensus_book.challenges.raft.scripts` for how to read a script.
 """
 
 import random
@@ -22,7 +24,8 @@ from consensus_lab.protocols.raft import FIGURE_3, with_history, within
 
 MAX_STATES = 50_000  # correct Raft needs 8,000
 SCRIPTED = [script for scripts in SCRIPTS.values() for script in scripts]
-RECOVERIES = [f"{script};recover" for script in ("", "crash C", *SCRIPTED)]  # each must end in a commit
+# Each of these must end in a commit. With the empty script, `recover` starts from servers that have just booted.
+RECOVERIES = [f"{script};recover" for script in ("", "crash C", *SCRIPTED)]
 VARIED = vary([*SCRIPTED, *FIGURE_8], 50, random.Random(0))
 
 
@@ -71,6 +74,7 @@ class _Adversary(RaftAdversary):
     applied = "last_applied"
 
     def depose(self, leader: int) -> None:
+        # A restart makes a leader a follower, even if there is no message from a later term to deliver.
         self.reboot(leader)
 
 
@@ -106,6 +110,7 @@ def _find_simulated_stall(protocol: type[Node]) -> Outcome | None:
     """Give a command to B in a simulation, because scripts ignore the clock and give commands only to leaders."""
     run = simulate(System(protocol, 3, {1: "x"}), seed=0, until=60, max_events=200)
     terms = [max(server.current_term for server in configuration) for configuration in run.configurations]
+    # A leader should be in place by the middle of the run. If the term rises after that, show the run up to there.
     term_at_halfway = terms[len(run) // 2]
     if term_at_halfway < terms[-1]:
         run = run.rewind(terms.index(term_at_halfway + 1))

@@ -3,6 +3,9 @@
 Each scenario takes a protocol. The buggy variant violates a safety property in it, and correct Raft does not. The
 figures are from Ongaro and Ousterhout, "In search of an understandable consensus algorithm (extended version)" (2014),
 sections 5.3 and 5.4.2, https://raft.github.io/raft.pdf.
+
+`RaftScript` defines `elect`, `replicate` and `heartbeat`, and inherits the other calls from `consensus_lab.Script`. A
+message arrives only if a call delivers it. `settle` delivers all that are in flight, and `drop` loses them.
 """
 
 from consensus_book.chapters.replication import raft_bugs as bugs
@@ -45,7 +48,7 @@ def figure_7(protocol: type[Raft] = Section5, repaired: bool = False) -> Run:
     script = RaftScript(protocol, "Labcdef")
 
     def append_entries(server: int, *rounds: tuple[int, ...]) -> None:
-        """Append one entry per round, and replicate it to that round's followers."""
+        """Append one entry per round, and replicate it to that round's followers. With (), nobody else gets it."""
         for followers in rounds:
             index = len(script.last[server].log) + 1
             script.propose(server, f"command {index}")
@@ -57,7 +60,7 @@ def figure_7(protocol: type[Raft] = Section5, repaired: bool = False) -> Run:
     script.heartbeat(leader, *all_followers)
     script.elect(f, a, b, c)  # term 2
     append_entries(f, (), (), ())
-    script.reboot(f)
+    script.reboot(f)  # A leader has no election timer, so it has to restart as a follower to campaign again.
     script.elect(f, a, b, c)  # term 3
     append_entries(f, (), (), (), (), ())
     script.elect(e, leader, a, b)  # term 4
@@ -68,6 +71,7 @@ def figure_7(protocol: type[Raft] = Section5, repaired: bool = False) -> Run:
     append_entries(c, (leader, a, d), (leader, a, d), (leader, d), ())
     script.elect(d, leader, a, b)  # term 7
     append_entries(d, (), ())
+    # These three haven't heard of a later term, so they still act as leaders. A restart makes them followers.
     for former in (c, d, f):
         script.reboot(former)
     script.drop()
@@ -104,10 +108,13 @@ def figure_8(protocol: type[Raft] = bugs.OneByOne, end: str = "d") -> Run:
     """
     s1, s2, s3, s4, s5 = range(5)
     script = RaftScript(protocol, ("S1", "S2", "S3", "S4", "S5"))
+    # Before the figure begins, every server commits x at index 1.
     script.elect(s2, s1, s3)  # term 1
     script.propose(s2, "x")
     script.settle()
     script.heartbeat(s2, s1, s3, s4, s5)
+
+    # (a) S1 stores y at index 2, on itself and S2.
     script.fire(s1, "election")  # term 2
     script.settle()
     script.propose(s1, "y")
@@ -115,6 +122,8 @@ def figure_8(protocol: type[Raft] = bugs.OneByOne, end: str = "d") -> Run:
     script.drop()
     if end == "a":
         return script.run
+
+    # (b) S5 wins with the votes of the servers that lack y, and stores z at index 2, only on itself.
     script.crash(s1)
     script.elect(s5, s3, s4)  # term 3
     script.drop()
@@ -122,6 +131,8 @@ def figure_8(protocol: type[Raft] = bugs.OneByOne, end: str = "d") -> Run:
     script.drop()
     if end == "b":
         return script.run
+
+    # (c) S1 learns that S2 has y, and copies y to S3. That makes a majority, but no follower has S1's no-op of term 4.
     script.crash(s5)
     script.restart(s1)
     script.elect(s1, s2, s3)  # term 4
@@ -132,9 +143,13 @@ def figure_8(protocol: type[Raft] = bugs.OneByOne, end: str = "d") -> Run:
     script.replicate(s1, s3)
     if end == "c":
         return script.run
+
+    # (e) The no-op reaches S3 and S2, which commits y. They will refuse to vote for S5.
     if end == "e":
         script.replicate(s1, s3)
         script.heartbeat(s1, s2)
+
+    # S5 campaigns in both endings. In (d), its z from term 3 beats y from term 2, so it wins and overwrites y.
     script.drop()
     script.crash(s1)
     script.restart(s5)
@@ -295,7 +310,11 @@ def former_leader(protocol: type[Raft]) -> Run:
 
 
 def concurrent_membership_changes(protocol: type[Raft]) -> Run:
-    """Make S1 add S5 without reaching the other members, then make S2 remove S1, and S1 campaign again."""
+    """Make S1 add S5 without reaching the other members, then make S2 remove S1, and S1 campaign again.
+
+    The cluster starts as S1 to S4. If both changes take effect, there are two majorities with no server in common: S2
+    and S3 among S2's three members, and S1, S4 and S5 among S1's five.
+    """
     s1, s2, s3, s4, s5 = range(5)
     script = RaftScript(protocol, ("S1", "S2", "S3", "S4", "S5"))
     script.elect(s1, s2, s3)

@@ -26,7 +26,10 @@ class RaftScript(Script):
         self.exchange(node, voters, RequestVote)
 
     def replicate(self, leader: int, *followers: int, **fields: object) -> None:
-        """Deliver the leader's latest AppendEntries with these `fields` to each follower, and deliver the reply."""
+        """Deliver the leader's latest AppendEntries with these `fields` to each follower, and deliver the reply.
+
+        For example, ``entries=()`` selects a heartbeat, even if a request with entries was sent after it.
+        """
         for follower in followers:
             self.deliver(leader, follower, AppendEntries, **fields)
             self.deliver(follower, leader, AppendEntriesReply)

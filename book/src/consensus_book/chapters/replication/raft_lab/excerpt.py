@@ -74,6 +74,7 @@ def build_excerpt(servers: Servers, spec: Spec, start: float, end: float) -> Exc
         if last_action_time > end:
             raise ProtocolError("This run has stopped. Rewind it or start over.")
 
+    # The number of steps that are too early to be in the scene.
     skipped = bisect_left(run.times, start - LEAD_IN)
     if len(run) >= MAX_RUN_EVENTS or len(run) - skipped > MAX_EXCERPT_EVENTS:
         raise ProtocolError(f"This run has too many messages to continue. {servers.flood_advice}")

@@ -18,7 +18,8 @@ from consensus_lab.protocols.raft.messages import NoOp
 State = dict[str, Any]  # a server's fields
 Item = tuple[int, Any]  # a log's (term, entry)
 
-BLANK = {"role": "follower", "current_term": 0, "log": (), "commit_index": 0}  # A crash removes what `start` created.
+# Stand-ins for the four given fields. A reader's server may create them in `start`, and then lacks them after a crash.
+BLANK = {"role": "follower", "current_term": 0, "log": (), "commit_index": 0}
 
 
 class Mission(TypedDict):

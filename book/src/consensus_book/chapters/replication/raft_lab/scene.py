@@ -3,6 +3,11 @@
 A figure colors nodes and messages by the value that they carry. Raft's elections have no values, so here each
 candidate has a color instead, which its requests, its votes and its voters share. Messages are drawn as one-character
 symbols. A scene is sent with every click, so whatever the playground doesn't show is left out.
+
+A *scene* is the JSON from which the browser draws a run. A *look* is a `NodeState` in it: how one server is drawn, with
+its shape, color, status, fields and timers. A scene has a look for each server at its start, and another in each step
+that changes the server. A look is only for display, so the server's actual fields come from `read_state`. A scene
+gives a color to each *value*, so a candidate gets a color by having its name listed as a value.
 """
 
 from collections.abc import Iterator
@@ -20,7 +25,11 @@ PILL_CONTENT = MessageRow._fields.index("content")  # the last item of a message
 
 
 def build_playground_scene(servers: Servers, run: Run, skipped: int, networks: list[NetworkState]) -> Scene:
-    """Build the scene of a run without its first `skipped` steps."""
+    """Build the scene of a run without its first `skipped` steps.
+
+    Below, `run` is the whole run and `shown` is the part that the scene covers. Votes are counted in the whole run,
+    because a server may have voted before the scene starts.
+    """
     run = servers.prepare_to_show(run)
     shown = _skip_steps(run, skipped)
     scene = servers.build_scene(shown)
@@ -28,6 +37,7 @@ def build_playground_scene(servers: Servers, run: Run, skipped: int, networks: l
 
     votes = Votes(run)
     for step, node, look in _iter_looks(scene, skipped):
+        # Each look is a dictionary inside `scene`, and is edited in place.
         server = read_state(run, step, node)
         look["fields"] = [field for field in look["fields"] if servers.shows_field(field.name)]
         look["timers"] = [timer for timer in look.get("timers", ()) if timer.name == get_awaited_timer(server)]
@@ -38,6 +48,7 @@ def build_playground_scene(servers: Servers, run: Run, skipped: int, networks: l
             if not votes.has_heard_from_leader(step, node, term):
                 _color_by_candidate(look, server, candidates[-1])
 
+    # The scene's messages are in the same order as the run's records of them.
     for index, record in enumerate(shown.message_records):
         candidate = get_candidate(record.envelope)
         color = None if candidate is None else names[candidate]
@@ -52,10 +63,15 @@ def build_playground_scene(servers: Servers, run: Run, skipped: int, networks: l
 
 
 def _skip_steps(run: Run, count: int) -> Run:
-    """Return a run without its first `count` steps, in which each timer that fires, even early, is due just then."""
+    """Return a run without its first `count` steps, and with each timer that fires due at the time when it does.
+
+    The reader can make a timer fire early, with "Time out now". A scene leaves out the deadline of a timer that fires
+    before it is due, and then has no countdown to draw. Moving the deadline keeps the countdown.
+    """
     rest = run.skip(count)
     timers = []
     for timer in rest.timer_records:
+        # `ended_at` is None while a timer runs. Otherwise it is a step, and step k is the event at index k - 1.
         if timer.ended_at and isinstance(rest.events[timer.ended_at - 1], Timeout):
             timer = timer._replace(due=rest.times[timer.ended_at - 1])
         timers.append(timer)
@@ -64,10 +80,11 @@ def _skip_steps(run: Run, count: int) -> Run:
 
 
 def _iter_looks(scene: Scene, skipped: int) -> Iterator[tuple[int, int, NodeState]]:
-    """Yield each description of a server in a scene, after its step in the whole run and the server's ID."""
+    """Yield (step, server ID, look) for every look in a scene. Steps are numbered as in the whole run."""
     for node, look in enumerate(scene["nodes"]):
         yield skipped, node, look
     for number, step in enumerate(scene["steps"], skipped + 1):
+        # "set" has the new look of each server that the step changed, which can only be the one that took the step.
         for look in step.get("set", {}).values():
             yield number, step["node"], look
 
@@ -83,6 +100,7 @@ def _color_by_candidate(look: NodeState, server: State, candidate: str) -> None:
 
 
 def _get_symbol(message: Message) -> str:
+    """Return the character that stands for a message. ``web/book/raft_lab/cluster.tsx`` has the legend."""
     match message:
         case RequestVote():
             return "?"
@@ -90,7 +108,7 @@ def _get_symbol(message: Message) -> str:
             return "✓" if accepted else "−"
         case AppendEntries(entries=[]):
             return "•"
-    return "+"
+    return "+"  # an AppendEntries with entries, or a command that a follower forwards
 
 
 def _serialize_outages(networks: list[NetworkState], n: int) -> OutagesJson:

@@ -114,9 +114,11 @@ def _list_cuts(networks: list[NetworkState], n: int) -> list[Cut]:
 def _play(simulation: Simulation, actions: list[TimedAction], networks: list[NetworkState], until: float) -> None:
     system = simulation.system
     command_count = 0
+    # `before` and `after` are the states of the network on either side of the action.
     for action, before, after in zip(actions, networks, networks[1:]):
         time = action["time"]
         _run_until(simulation, time)
+        # When a link goes down, the messages that are already on it are lost too.
         for sender, receiver in after.dead_links(system.n) - before.dead_links(system.n):
             simulation.drop_messages(time, sender, receiver)
         match action:

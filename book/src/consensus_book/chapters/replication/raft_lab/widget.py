@@ -13,7 +13,7 @@ from consensus_lab.viz import Picture, draw_run
 from consensus_lab.widgets.base import BaseWidget
 
 OPENING: Spec = {
-    "rule": next(iter(VARIANTS)),
+    "rule": next(iter(VARIANTS)),  # The first is correct Raft.
     "servers": 5,
     "randomized": True,
     "seed": 1,
