@@ -41,7 +41,7 @@ interface History extends Pick<Scene, "values"> {
   /** The extent of the timeline, in the units of a bar's `start` and `end`. */
   length: number;
   bars: Bar[];
-  /** By the indexes of the bars, as in "021". */
+  /** By the indexes of the bars in order: "021" means bar 0, then bar 2, and then bar 1. */
   orders: Record<string, Replay>;
 }
 
@@ -51,7 +51,8 @@ interface LinearizationPayload {
 
 export function LinearizationPoints({ payload }: WidgetProps<LinearizationPayload>) {
   const [history, setHistory] = useState(payload.histories[0]);
-  const [points, setPoints] = useState<Record<number, number>>({}); // by bar
+  // By the index of a bar, the position of its point on the timeline, once the reader places it.
+  const [points, setPoints] = useState<Record<number, number>>({});
   const { length, bars, orders } = history;
   const clients = [...new Set(bars.map(({ client }) => client))];
   // The indexes of the bars that have points, from left to right.
@@ -69,13 +70,20 @@ export function LinearizationPoints({ payload }: WidgetProps<LinearizationPayloa
     setHistory(next);
     setPoints({});
   }
+  /**
+   * Draw a bar, its label and its point. The point is the thumb of a slider that stops one unit
+   * short of each end, so it is always strictly inside the bar. A dotted line ("cl-drop") leads
+   * from it down to the server's row, which is `--below` rows away.
+   */
   function drawBar({ client, start, end, label }: Bar, i: number) {
     const middle = (start + end) / 2;
     const place = ({ currentTarget }: { currentTarget: HTMLInputElement }) =>
       setPoints({ ...points, [i]: currentTarget.valueAsNumber });
     const isPlaced = i in points;
     const rank = isPlaced ? `number ${order.indexOf(i) + 1} of ${order.length}` : "no point yet";
-    // How much of the space outside the bar is to its left, which the style sheet aligns the label by.
+    // A label may be wider than its bar, and must not overhang an end of the timeline. The style
+    // sheet aligns it by `shareOnLeft`, which goes from 0 for a bar at the left end (left edges
+    // aligned) to 1 for a bar at the right end (right edges aligned).
     const spaceOutside = length - (end - start);
     const shareOnLeft = spaceOutside === 0 ? 0 : start / spaceOutside;
     return (

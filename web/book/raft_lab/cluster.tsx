@@ -13,6 +13,7 @@ import { Logs, Tally } from "./logs.tsx";
 import { MessageMenu, ServerMenu } from "./menus.tsx";
 import type { Action } from "./types.ts";
 
+// The legend. Python chooses each message's symbol, in `_get_symbol` of `raft_lab/scene.py`.
 const SYMBOLS = { "?": "vote request", "•": "heartbeat", "+": "entries", "✓": "yes", "−": "no" };
 const NEWS_TIME = 2.5; // how long a majority stays outlined, in simulated time
 const HEIGHT = { wide: 380, narrow: 330 }; // pixels
@@ -42,7 +43,7 @@ export function Cluster({ live }: Props) {
     const message = target.msg === undefined ? undefined : messages[target.msg];
     setMenu({ target, message });
   }
-  /** A message would move on before the click is complete. */
+  /** Pause when the pointer presses a message, which would otherwise move away mid-click. */
   function pauseOnMessage(event: PointerEvent) {
     if (toTarget(event.target)?.msg !== undefined) live.player.pause();
   }
@@ -93,8 +94,9 @@ interface RingProps extends Props {
 function Ring({ live, height, onSelect }: RingProps) {
   const run = live.run.value;
   const frame = {
-    u: live.time.value,
+    u: live.time.value, // the time on screen, which here is the simulated time
     isPlaying: live.player.playing.value,
+    // Nothing is singled out. What happened after step `since` is drawn as recent.
     focus: {
       nodes: [],
       messages: [],

@@ -19,8 +19,11 @@ function listTracedSteps(run: Run, node: number) {
 }
 
 /**
- * If the run stops at a line that step `k` didn't reach, return a run whose only step marks that
- * line. No step leads to a loop that never ends, or to an error at the start.
+ * `SourcePane` highlights only the lines of a step. But a loop that never ends, or an error at the
+ * start, stops a run without leaving a step. So if step `k` doesn't mark the line at which the run
+ * stopped, return a run with one made-up step that does. Otherwise, return null.
+ *
+ * `stop.line` is a line number in the reader's code, and a step's `line` is an index in `run.code`.
  */
 function markUntracedLine(run: Run, k: number, stop: Stop | null): Run | null {
   if (!stop?.line || !run.code) return null;
@@ -36,8 +39,10 @@ export function Code({ live }: { live: LiveRun }) {
   const [chosen, choose] = useState(ALL);
   const node = chosen < run.nodeCount ? chosen : ALL; // A new run may have fewer servers.
   const steps = listTracedSteps(run, node);
-  // A run that has stopped shows its last step, whichever server took it.
+  // The step whose lines are highlighted: the latest of `steps` so far, or 0 if there is none. A
+  // run that has stopped shows its last step instead, whichever server took it.
   const shown = stop ? k : (steps.findLast((step) => step <= k) ?? 0);
+  // The buttons seek by time, so going back has to skip steps at the same time as the one shown.
   const previous = steps.findLast((step) => run.simulatedTimes[step] < run.simulatedTimes[shown]);
   const next = steps.find((step) => step > k);
   const marked = markUntracedLine(run, k, stop);

@@ -48,6 +48,7 @@ function RuleSelect({ rules, value, onChange }: RuleSelectProps) {
   function renderGroup(label: string) {
     const members = rules.filter(({ group }) => group === label);
     const options = members.map(({ name }) => <option value={name}>{name}</option>);
+    // Correct Raft has the empty string as its group, and is listed without a heading.
     return label ? <optgroup label={label}>{options}</optgroup> : options;
   }
   const groups = new Set(rules.map(({ group }) => group));
@@ -80,6 +81,7 @@ export function Settings({ live, draft }: { live: LiveRun; draft: Spec["own"] })
     setOpen(false);
     live.showFailure();
   }
+  /** Start a run with the next seed. If the reader's code is running, use their latest draft. */
   function startOver() {
     const own = spec.own && draft ? draft : spec.own;
     restart({ seed: spec.seed + 1, own });

@@ -4,6 +4,9 @@
  * Python computes an excerpt from a spec (settings, seed and timed actions) and returns the spec
  * with it. A change therefore takes effect only when Python has applied it. The components read
  * the signals of a `LiveRun`, and call `act`, `restart` and `seek`.
+ *
+ * All times here are simulated, and a picture's time on screen is the same number. A signal's
+ * `value` is its current content, and whatever reads it is updated when it changes.
  */
 
 import { batch, computed, type Signal, signal, useSignal, useSignalEffect } from "@preact/signals";
@@ -26,7 +29,7 @@ export class LiveRun {
   /** The reader's changes, in the order of the clicks. */
   readonly tasks: Tasks;
   readonly excerpt: Signal<Excerpt>;
-  /** The time at which the clock waits for Python to apply a change. */
+  /** While Python computes an excerpt, the time at which playback is held. Otherwise null. */
   readonly #heldAt = signal<number | null>(null);
   /** Its position is the simulated time. */
   readonly player = new Player(() => ({
@@ -35,7 +38,7 @@ export class LiveRun {
     isGrowing: true,
   }));
   readonly time = this.player.position;
-  /** The furthest time that the run has reached. */
+  /** The furthest time that the run has reached, which is the right end of the slider. */
   readonly latest = signal(START_TIME);
   /** The last time that the reader asked to see. */
   readonly sought = signal(START_TIME);
@@ -48,7 +51,7 @@ export class LiveRun {
     const times = [0, ...scene.steps.map(({ t }) => t)];
     return indexScene(scene, { simulatedTimes: times, displayTimes: times });
   });
-  /** Everything happens at its simulated time, and nothing stops. */
+  /** Unlike a figure, it shows each step at its simulated time, and never rests at a caption. */
   readonly timing = computed((): Timing => ({
     displayTimes: this.run.value.displayTimes,
     stops: [],
@@ -57,7 +60,10 @@ export class LiveRun {
   /** The current step of `run`. */
   readonly k = computed(() => this.run.value.stepAt(this.time.value));
   readonly network = computed(() => this.excerpt.value.networks.findLast(this.#isPast)!);
-  /** It changes less often than the time, so `notes` isn't a new array in every frame. */
+  /**
+   * The number of notes so far. `notes` depends on this and not on the time, which changes in every
+   * frame, so that it is rebuilt only when the count or the excerpt changes.
+   */
   readonly #noteCount = computed(() => this.excerpt.value.notes.filter(this.#isPast).length);
   readonly notes = computed(() => this.excerpt.value.notes.slice(0, this.#noteCount.value));
   /** Why the run has stopped, once it has. */
@@ -82,7 +88,8 @@ export class LiveRun {
     }
     this.tasks.enqueue(action.kind, "change this run", (ask) => {
       const earlier = this.excerpt.value.spec.actions.filter(this.#isPast);
-      // Times are rounded to thousandths, so adding two puts it after every step shown so far.
+      // The scene's times are rounded to thousandths. Acting two thousandths from now puts the
+      // action after every step that the reader has seen, whichever way its time was rounded.
       const time = Math.round(this.time.value * 1000 + 2) / 1000;
       return this.#load(ask, time, { actions: [...earlier, { ...action, time }] });
     });
@@ -90,7 +97,8 @@ export class LiveRun {
   /** Start a new run, with some settings changed. */
   restart(settings: Partial<Spec>) {
     this.tasks.enqueue("start", "start another run", async (ask) => {
-      const hadStopped = this.stop.value; // It wasn't the reader who paused it.
+      // If a failure paused the old run, and not the reader, the new one should play.
+      const hadStopped = this.stop.value;
       await this.#load(ask, START_TIME, { ...settings, actions: [] });
       if (hadStopped && isMotionAllowed()) this.player.play();
     });
@@ -129,6 +137,7 @@ export class LiveRun {
     batch(() => {
       const wasPlaying = this.player.playing.value;
       this.excerpt.value = excerpt;
+      // A change discards the rest of the old run, so the slider now ends here.
       if (changes) this.latest.value = Math.min(time, excerpt.end);
       this.player.seek(time);
       if (wasPlaying) this.player.play();
@@ -136,7 +145,11 @@ export class LiveRun {
   }
 }
 
-/** Ask for the excerpt around a time. A "with" request first loads the reader's code, if any. */
+/**
+ * Ask for the excerpt around a time. To run the reader's code (`own`), the request is wrapped in a
+ * "with" request, which loads that code, and `yours` tells Python to use it. Python's copy of the
+ * spec doesn't have the code, so it is put back for the next request.
+ */
 export async function fetchExcerpt(ask: Ask, { own, ...spec }: Partial<Spec>, time = START_TIME) {
   const request = { type: "raft_live", ...spec, yours: own !== undefined, time };
   const { excerpt } = await ask<{ excerpt: Excerpt }>(
@@ -165,12 +178,14 @@ export function useLiveRun(ref: ElementRef, opening: Excerpt) {
 /** Fetch the next excerpt ahead of playback. A failure is reported when playback gets there. */
 function usePrefetch({ tasks, excerpt, player, time }: LiveRun) {
   const background = useTasks();
+  // A prefetch that failed: the excerpt that it was to follow, and the error message.
   const failure = useSignal<{ after: Excerpt; text: string } | null>(null);
 
   async function prefetch(ask: Ask) {
     const after = excerpt.value;
     try {
       const next = await fetchExcerpt(ask, after.spec, time.value);
+      // Discard it if the reader has changed the run meanwhile, or gone back to before its start.
       if (excerpt.value === after && next.start <= time.value) excerpt.value = next;
     } catch (error) {
       failure.value = { after, text: getErrorMessage(error) };
@@ -183,8 +198,10 @@ function usePrefetch({ tasks, excerpt, player, time }: LiveRun) {
       // There is no next excerpt.
       if (remaining === 0) player.pause();
     } else if (failure.value?.after !== excerpt.value) {
+      // No prefetch has failed for this excerpt.
       background.run("next", "continue this run", prefetch);
     } else if (remaining === 0) {
+      // One has, and playback has now run out. Clearing the failure lets Play try again.
       tasks.warn(failure.value.text);
       failure.value = null;
       player.pause();
