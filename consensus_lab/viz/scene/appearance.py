@@ -4,6 +4,10 @@ The rules go by the shape of the fields, so they also work for a reader's protoc
 
 - Its *held value* is the proposed or decided value in one of `VOTE_FIELDS`. If it has no such field, any field will do.
 - Its *tally* is the first field that only ever maps nodes to such values, as a dict or a set of pairs.
+
+For example, a node with ``vote = "red"`` and ``votes = {0: "red", 2: "blue"}`` holds red, and in a system of three
+nodes its tally is ``["red", None, "blue"]``. A *label* is the text of a proposed or decided value. `ValueLabels.get`
+returns None for any other value, so it also serves as the test for whether a field contains one.
 """
 
 from collections.abc import Collection, Iterable, Iterator
@@ -92,6 +96,7 @@ class AppearanceRules:
         for name in names:
             # Most states share the very same value, so look at each only once.
             values = {id(state.fields[name]): state.fields[name] for state in states}.values()
+            # An empty collection passes the first test, so also require the field to contain a vote at some point.
             if all(map(self._holds_only_votes, values)) and any(values):
                 return name
         return None

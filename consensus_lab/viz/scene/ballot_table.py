@@ -28,6 +28,8 @@ NO_PROMISE = -1  # lower than every row
 MAX_ROWS = 4  # visible at once
 
 
+# `ballot` and `value` are display text, such as "1A" and "red". A ballot has one Choice for the vote that completes its
+# quorum, and one for each further vote.
 class Choice(NamedTuple):
     """A vote that completes or joins a quorum. The ballot and the value are printed."""
 
@@ -82,7 +84,8 @@ class BallotTable:
         uses += [(step, fields.get("ballot")) for step, _, fields in self._view_model.iter_fields(self.acceptors)]
         first_steps: dict[Value, int] = {}
         for step, ballot in uses:
-            if ballot and self._view_model.print_field("ballot", ballot) != NONE:  # not a placeholder for "none yet"
+            # Skip the values that stand for "no ballot yet", such as None, 0 and a pair with round 0.
+            if ballot and self._view_model.print_field("ballot", ballot) != NONE:
                 key = freeze(ballot)
                 first_steps[key] = min(step, first_steps.get(key, step))
         return first_steps
@@ -142,13 +145,16 @@ class BallotTable:
         if not isinstance(event, Deliver):
             return
         ballot = freeze(getattr(event.envelope.message, "ballot", None))
+        # "ignored", "rejected" or None
         word = self._view_model.find_stop(step)
         if not word or ballot not in self._rows:
             return
         row = self._rows[ballot]
         first_step = self._first_steps[ballot]
         proposer = events[first_step - 1].node if first_step else None
-        if row < promise and node not in self._votes[row] and node != proposer:  # a proposer only gets late replies
+        # The proposer is the node at whose step the ballot first appeared. What it ignores under that ballot is late
+        # replies, which don't mean that it refused the ballot. A cell that already shows a vote keeps it.
+        if row < promise and node not in self._votes[row] and node != proposer:
             self._set_cell(step, row, self._get_column(node), [{"word": word}])
 
     def _show_outcomes(self, step: int) -> None:
@@ -158,6 +164,8 @@ class BallotTable:
             if self._chosen[row]:
                 self._set_cell(step, row, column, [*self._chosen[row].values(), {"word": "chosen"}])
             elif self._first_steps[freeze(ballot)] <= step:
+                # The ballot can still get the votes of the acceptors that haven't promised a later one, and it keeps
+                # the votes that it already has.
                 willing = {node for node, promise in self._promises.items() if promise <= row}
                 can_be_chosen = self._is_quorum(willing | self._votes[row].keys())
                 self._set_cell(step, row, column, [] if can_be_chosen else [{"word": "outbid"}])

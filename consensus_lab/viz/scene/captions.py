@@ -113,6 +113,8 @@ class Narrator:
         if self._run.reaction(step).sent:
             yield from self._describe_sends(step)
         else:
+            # Timers are mentioned only if the node sends nothing, and restarting or stopping one only if no change to a
+            # field was described either.
             yield from self._describe_timers(step, event.node, only_new=bool(changes))
 
     def _describe_recovery(self, step: int, node: int) -> Iterator[str]:

@@ -1,9 +1,11 @@
 """Tabulate the events that the user can choose at each step of a run, and name them as requests do.
 
-A recorded run carries the whole table, so the stage can offer choices without Python. For a user's own branch, the
-stage requests one step at a time. To keep the table small, a row covers a range of steps, and the usual case has no row
-at all: a message can be delivered while it is in flight. Nor does it list that a lossy network can drop or duplicate
-any message in flight.
+A recorded run carries the whole table, so the front end can offer choices without Python. For a user's own branch, it
+requests one step at a time. To keep the table small, a row covers a range of steps. For example,
+``{"crash": [[1, 0, 4]]}`` says that node 1 can crash after each of the steps 0 to 4.
+
+The usual case has no row at all: a message can be delivered while it is in flight. Nor does the table list that a lossy
+network can drop or duplicate any message in flight.
 """
 
 from collections.abc import Iterable, Sequence
@@ -72,7 +74,9 @@ def tabulate_enabled_events(run: Run, start: int = 0) -> Moves | None:
         return None
     namer = _ChoiceNamer(run)
     table: Moves = {}
-    open_rows: dict[_Choice, int] = {}  # where each choice that is still enabled is among the rows of its kind
+    # A row is opened with `last=None` when its choice becomes enabled, and closed when it no longer is. This maps each
+    # choice that has an open row to the index of that row in `table[choice.kind]`.
+    open_rows: dict[_Choice, int] = {}
     for step, configuration in enumerate(configurations, start):
         enabled = dict.fromkeys(namer.name(event, step) for event in run.system.enabled_events(configuration))
         for choice in open_rows.keys() - enabled.keys():
@@ -104,6 +108,7 @@ def _omit_default_deliveries(rows: Iterable[MoveRow], records: Sequence[MessageR
     for index, record in enumerate(records):
         while_in_flight = PlainMoveRow(index, first=record.sent, last=None if record.end is None else record.end - 1)
         if index not in rows_by_message:
+            # Having no row would mean "deliverable while in flight", so an empty range says "never".
             exceptions.append(PlainMoveRow(index, first=1, last=0))
         elif rows_by_message[index] != [while_in_flight]:
             exceptions.extend(rows_by_message[index])

@@ -1,7 +1,8 @@
 """Say in one sentence how a run ended, such as "Two against two: nobody can decide".
 
 A run that was cut off says what had happened by then. Only a run in which nothing more can happen says "can't".
-A run doesn't record the faults that were scheduled for after its end, so those don't count.
+A run doesn't record the faults that were scheduled for after its end, so it can say that nothing more can happen even
+though a longer simulation would have restarted a node.
 """
 
 from collections.abc import Sequence
@@ -32,6 +33,7 @@ def describe_ending(
     if safety_violations:
         first = min(safety_violations, key=lambda verdict: verdict["violated"] or 0)
         return f"{humanize_class_name(first['name'])} is violated: {first['why']}."
+    # Any violation that remains is one of Termination.
     ending = _Ending(view_model, is_endless=bool(violations))
     if list_servers(view_model):
         sentence = ending.describe_logs(changes)
@@ -71,9 +73,11 @@ class _Ending:
         if waiting:
             verb = "hasn’t" if len(waiting) == 1 else "haven’t"
             return f"{decided}, but {self._name(waiting)} {verb} {self._describe_cutoff()}"
-        if self.run.seed is None:
+        if self.run.seed is None:  # Only a simulated run has a seed, and times that are worth reporting.
             return decided
-        tenths = round(self._find_last_decision_time() * 10, 6)  # without rounding errors, which `ceil` would magnify
+        # Round up to a tenth, so that "by time ..." is true. Remove floating-point noise first, or `ceil` would turn
+        # 3.0000000001 tenths into 4.
+        tenths = round(self._find_last_decision_time() * 10, 6)
         return f"{decided} by time {ceil(tenths) / 10:g}"
 
     def describe_indecision(self, ballots: BallotTable) -> str:
@@ -120,7 +124,7 @@ class _Ending:
         return outcome
 
     def _describe_split(self) -> str:
-        """Return the count of a vote that no value has won, or "" if there was no such vote."""
+        """Return the count of a vote that no value has won, such as "two against two", or "" if there was none."""
         n = self.run.system.n
         # A vote still counts after its node has restarted and forgotten it.
         voters_by_value: dict[str, set[int]] = {}
@@ -129,6 +133,7 @@ class _Ending:
             if vote is not None:
                 voters_by_value.setdefault(vote, set()).add(node)
         counts = sorted(map(len, voters_by_value.values()), reverse=True)
+        # It is not a split vote if too few nodes voted for any majority to form, or if a value did get one.
         if sum(counts) <= n // 2 or max(counts) > n // 2:
             return ""
         score = " against ".join(map(_spell, counts))
@@ -157,12 +162,17 @@ class _Ending:
             return f"{self.view_model.names[leader]} still thinks it leads term {terms[leader]}"
         outcome = f"{self.view_model.names[leader]} leads term {terms[leader]}"
         earlier = [term for term in won if term < terms[leader]]
+        # Each term between the last one that had a leader and this leader's was an election that nobody won.
         failed = terms[leader] - max(earlier, default=0) - 1
         if failed > 0:
             return f"{outcome} after {format_count(failed, 'failed election')}"
         return outcome
 
     def _describe_cutoff(self) -> str:
+        """Return the words that follow a phrase like "nobody has decided": "by time 12", or "yet".
+
+        The time of the last step is rounded down, because the run says nothing about what happens after it.
+        """
         if self.run.until is not None:
             return f"by time {self.run.until:g}"
         if self.run.seed is None or not self.step:
@@ -180,6 +190,7 @@ class _Ending:
         return bool(self.run.outages) or any(isinstance(event, (Crash, Drop)) for event in self.run.events)
 
     def _is_quiescent(self) -> bool:
+        """Return whether only faults can still happen, not counting a second delivery by a lossy network."""
         return self.run.system.is_quiescent(omit_delivered(self.run))
 
     def _list_live(self) -> list[int]:

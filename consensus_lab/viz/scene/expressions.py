@@ -30,7 +30,10 @@ def list_names(node: ast.expr) -> Names:
 
 
 def get_name(node: ast.expr) -> str:
-    """Return the name of a variable or attribute. Any other expression has "", as does a variable of the tracer's."""
+    """Return the name of a variable or attribute, such as "leader" for ``self.leader``.
+
+    Return "" for any other expression, and for the variables that `instrumentation` adds to ``case`` patterns.
+    """
     match node:
         case ast.Name(name) | ast.Attribute(attr=name) | ast.NamedExpr(ast.Name(name)) if not name.startswith(FRAME):
             return name
@@ -48,7 +51,11 @@ def abbreviate_source(node: ast.expr) -> str:
 
 
 def is_computed(node: ast.expr | None) -> bool:
-    """Return whether the value of an expression can't be read from its source."""
+    """Return whether the value of an expression can't be read from its source.
+
+    That is so if it mentions any name, including ``self``, other than those in `EMPTY_COLLECTIONS`. So ``n + 1`` is
+    computed, and ``0`` and ``set()`` are not.
+    """
     return node is not None and not list_names(node).variables <= EMPTY_COLLECTIONS
 
 

@@ -5,6 +5,9 @@ section 3, https://doi.org/10.1145/3149.214121). Within a layer, those univalent
 bivalent and stuck ones in the middle, and other univalent ones on the right. The barycenter heuristic then reduces
 edge crossings within each group; see `barycenter`.
 
+A configuration's *valency* is the set of values that can still be decided from it. It is *univalent* if there is one,
+and *bivalent* if there are more. A *slot* is a value's position in the palette; see `value_labels`.
+
 A *vertex* is a configuration, numbered in the order of the search. A *point* is what is drawn: one vertex or, if the
 graph is too large, all those with the same depth and category. `GraphView` turns a `GraphMap` into a `GraphPayload`.
 """
@@ -76,6 +79,7 @@ class GraphMap:
     def __init__(self, graph: StateGraph) -> None:
         self.graph = graph
         self.system = graph.system
+        # A graph has no single run. The view model of the empty run is enough to tell which value a node holds.
         self._view_model = RunViewModel(Run(self.system))
         self._proposals = list(dict.fromkeys(map(show, self.system.proposals.values())))  # their labels
         self.vertices = self._build_vertices()
@@ -110,6 +114,8 @@ class GraphMap:
             valency = self._find_valency(configuration)
             decisions = (value for node in self.system.nodes for value in configuration.decided_values(node))
             is_terminal = steps == {}  # If the search didn't expand it, `steps` is None.
+            # An empty valency means that no value can be decided anymore, whereas None means unknown. A configuration
+            # with no steps is also stuck if it violates an eventual property (`check` is true for a violation).
             is_stuck = valency == () or (is_terminal and any(prop.check(configuration) for prop in eventual))
             vertex = Vertex(
                 parent=parent,
@@ -147,7 +153,11 @@ class GraphMap:
         return "undecided" if self.system.classes[node].decides else "empty"
 
     def _rank(self, category: Category) -> tuple[bool, int, list[int], int, list[int], bool]:
-        """Return the sort key of a category in the legend."""
+        """Return the sort key of a category in the legend.
+
+        Unknown valencies come last. The others are ordered by the most possible values, and then by the fewest decided
+        ones, with ties in palette order.
+        """
         is_unknown = category.valency is None
         possible = [self.slots[text] for text in category.valency or ()]
         decided = [self.slots[text] for text in category.decided]
@@ -179,7 +189,10 @@ class GraphMap:
         return list(groups.values())
 
     def _choose_side(self, category: Category) -> int:
-        """Return the category's horizontal rank within a layer."""
+        """Return the category's horizontal rank within a layer.
+
+        The value in slot 0 goes on the left. Each other value gets a rank of its own to the right of the middle.
+        """
         if category.valency is None or len(category.valency) != 1 or category.stuck:
             return MIDDLE
         [value] = category.valency

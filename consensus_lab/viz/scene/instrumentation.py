@@ -38,12 +38,12 @@ class Site(NamedTuple):
     lines: range
 
     def encloses(self, other: "Site") -> bool:
-        """Return whether another site is in the body of this one."""
+        """Return whether another site is in the body of this one, or in its ``elif`` or ``else`` branches."""
         last: Any = self.node.body[-1] if isinstance(self.node, ast.match_case) else self.node
         return self.lines.start < other.lines.start <= last.end_lineno
 
     def repeats(self, other: "Site") -> bool:
-        """Return whether another site is part of each iteration of this loop."""
+        """Return whether another site runs within an iteration of this loop: in its body, but not in its ``else``."""
         return other is not self and self.lines.start <= other.lines.start <= self.node.body[-1].end_lineno
 
 
@@ -70,6 +70,8 @@ def instrument(function: FunctionType) -> Instrumented | None:
     if code.co_flags & (CO_GENERATOR | CO_COROUTINE | CO_ASYNC_GENERATOR):
         return None
     namespace = function.__globals__
+    # The code comes from a notebook cell, from an imported module, or else from a script or the page's editor. Only the
+    # first two are renumbered from line 1; see `build_listing`.
     is_cell = "__file__" not in namespace and namespace.get("__name__") in ("__main__", COLLECTED_MODULE)
     is_imported = "__file__" in namespace and namespace.get("__name__") != "__main__"
     source = "".join(linecache.getlines(code.co_filename, namespace))
@@ -78,6 +80,7 @@ def instrument(function: FunctionType) -> Instrumented | None:
 
 @lru_cache(maxsize=1024)
 def _instrument(code: CodeType, source: str, renumber: bool) -> Instrumented | None:
+    """Do the work of `instrument`. `source` is the whole file, so an edit to the file misses the cache."""
     try:
         with warnings.catch_warnings(action="ignore"):  # Python showed them when it first compiled the source
             definition = index_functions(source)[code.co_name, code.co_firstlineno]
@@ -93,7 +96,8 @@ def _instrument(code: CodeType, source: str, renumber: bool) -> Instrumented | N
 
 def _is_source_of(definition: Definition, code: CodeType) -> bool:
     """Return whether a definition seems to be the one that `code` was compiled from, and not an edited one."""
-    # The code may have more than the source, since the editor guards loops and pytest rewrites assertions.
+    # Compile the definition as it reads now, and compare. This is a subset test because the running code may have extra
+    # names and constants: the editor guards loops, and pytest rewrites assertions.
     return _list_names_and_constants(_compile(definition, code)) <= _list_names_and_constants(code)
 
 
@@ -107,10 +111,22 @@ def _list_names_and_constants(code: CodeType) -> set[object]:
 
 
 def _compile(definition: Definition, original: CodeType) -> CodeType:
-    """Compile a definition inside a function and a class, for the free variables and mangled names of the original."""
+    """Compile a definition so that its names resolve as they do in the original, and return its code.
+
+    The definition is placed in a wrapper that is compiled but never run::
+
+        def _(_frame_, <the original's free variables>):
+            class ___Acceptor:
+                <the definition, without its decorators>
+
+    The outer function makes `FRAME` and the original's free variables closure variables, which `Instrumented.bind`
+    fills in. The class makes Python mangle a private name such as ``self.__x`` as it did in the original. Mangling
+    strips leading underscores from the class name, so the added ones only keep it from being empty or from shadowing
+    the real class.
+    """
     parameters = ", ".join((FRAME, *original.co_freevars))
     class_name = definition.owner.name if definition.owner else ""
-    module: Any = ast.parse(f"def _({parameters}):\n class ___{class_name}: pass")  # Mangling ignores the underscores.
+    module: Any = ast.parse(f"def _({parameters}):\n class ___{class_name}: pass")
     [outer_function] = module.body
     [outer_class] = outer_function.body
     function = copy(definition.function)
@@ -118,7 +134,7 @@ def _compile(definition: Definition, original: CodeType) -> CodeType:
     outer_class.body = [function]
     compiled = compile(ast.fix_missing_locations(module), FILE, "exec", dont_inherit=True)
     _module, _outer_function, _outer_class, *nested = walk_code(compiled)
-    # The function's defaults and annotations may have code of their own.
+    # Skip the code of the function's defaults and annotations, which has names like "<lambda>" and "__annotate__".
     return next(code for code in nested if "<" not in code.co_name and code.co_name != "__annotate__")
 
 
@@ -127,12 +143,15 @@ def list_targets(statement: ast.stmt) -> list[ast.Name | ast.Attribute]:
     match statement:
         case ast.Assign([*_, target]) | ast.AugAssign(target) | ast.AnnAssign(target, value=ast.expr()):
             return _unpack_target(target)
+        # The second pattern is a method call whose result is unused, such as `self.votes.add(1)` or
+        # `acks[slot].add(1)`. Its target is the object before the method's name.
         case ast.For(target) | ast.Expr(ast.Call(ast.Attribute(ast.Attribute() | ast.Subscript() as target))):
             return _unpack_target(target)
     return []
 
 
 def _unpack_target(target: ast.expr) -> list[ast.Name | ast.Attribute]:
+    """Reduce a target to the names that it changes: ``a, self.log[i].term`` gives ``a`` and ``self.log``."""
     match target:
         case ast.Name() | ast.Attribute(ast.Name()):
             return [target]
@@ -184,6 +203,7 @@ class _Rewriter:
         return block
 
     def _rewrite_statement(self, node: Any) -> list[ast.stmt]:
+        """Return the statements that replace one. `node` is the original, and `new` is the copy that is changed."""
         new = _clone(node)
         if isinstance(node, UNTRACED_STATEMENTS):
             return [new]
@@ -227,7 +247,12 @@ class _Rewriter:
         return [ast.Expr(_report("enter", site)), new, *_report_assignments(node)]
 
     def _rewrite_case(self, case: ast.match_case) -> ast.match_case:
-        """Move the comparisons in a pattern such as ``Promise(self.ballot, vote)`` to its guard, to see the values."""
+        """Move the comparisons in a pattern to its guard, where the frame can see the values that are compared.
+
+        For example, ``case Promise(self.ballot, vote):`` is traced as if it were ``case Promise(_frame_0, vote) if
+        _frame_0 == self.ballot:``. The new variables start with `FRAME`, which is how `expressions` knows to keep their
+        names out of notes.
+        """
         pattern = _clone(case.pattern)
         tests: list[ast.expr] = []
         _extract_comparisons(pattern, tests)
@@ -242,6 +267,7 @@ class _Rewriter:
         starts_iteration = isinstance(self.sites[site].node, ast.While)
         outcome: ast.expr = ast.Constant(True)
         if test:
+            # `True if test else False` gives `branches` a bool, and checks the truth of the test only once.
             outcome = ast.IfExp(self._rewrite_test(test), ast.Constant(True), ast.Constant(False))
         return _report("branches", _report("enter", site, starts_iteration), outcome)
 

@@ -22,7 +22,7 @@ class Rank(IntEnum):
     """How much a step matters. The lowest ranks are kept."""
 
     FINAL = 0
-    ESSENTIAL = 1  # a violation, or the end of the opening
+    ESSENTIAL = 1  # a violation, or the last of the opening steps, in which nodes only start or propose
     MAJOR = 2  # a decision, a fault or a majority
     NOTABLE = 3  # it has an effect, such as a vote
     MINOR = 4  # it changes a field
@@ -46,6 +46,7 @@ def choose_key_moments(scene: Scene) -> list[MomentRow]:
     if len(scene["steps"]) <= MAX_SHORT_RUN:
         chosen = range(1, len(scene["steps"]) + 1)
     else:
+        # Sort by rank and then by step. A step can be a candidate for several reasons, and keeps its best rank.
         ranked = list(dict.fromkeys(candidate.step for candidate in sorted(_iter_candidates(scene))))
         chosen = sorted(ranked[:MAX_MOMENTS])
     moments = []
@@ -57,7 +58,11 @@ def choose_key_moments(scene: Scene) -> list[MomentRow]:
 
 
 def narrate_moment(scene: Scene, since: int, number: int) -> str:
-    """Return the automatic caption of a moment at step `number`, which follows one at step `since`."""
+    """Return the automatic caption of a moment at step `number`, which follows one at step `since`.
+
+    The caption is the step's story (see `stories`), preceded by a summary of as many of the latest skipped steps as fit
+    in `MAX_WORDS`. At the last step it is the run's ending, preceded by the story only if no step was skipped.
+    """
     if number == 0:
         return "The run starts here."
     steps = scene["steps"]
@@ -105,6 +110,8 @@ def _list_first_majorities(scene: Scene) -> list[int]:
     """Return the steps of the first majority for each value, of the first commit, and of the first election."""
     first_steps = {}
     for majority in scene.get("majorities", ()):
+        # The key is (value, False) for a vote or a choice, (None, True) for a commit, and (None, False) for an
+        # election; see `types.Majority`.
         subject = majority.get("value"), "index" in majority
         first_steps.setdefault(subject, majority["step"])
     return list(first_steps.values())

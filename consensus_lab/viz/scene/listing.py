@@ -77,6 +77,7 @@ def _find_docstring_lines(block: ast.stmt, lines: list[str]) -> set[int]:
         has_own_lines = node.lineno < span.start and span.stop <= next_statement.lineno
         if has_own_lines:
             numbers.update(span)
+            # Line numbers start at 1, so this index is the line after the docstring, whose number is `span.stop`.
             if not lines[span.stop - 1].strip():
                 numbers.add(span.stop)
     return numbers

@@ -93,8 +93,10 @@ def iter_changes(view_model: RunViewModel) -> Iterator[Change]:
 def _find_first_visible_index(view_model: RunViewModel, servers: list[int]) -> int:
     """Return the lowest index worth printing, which is 1 unless the run is an excerpt that starts with long logs.
 
-    The view shows at most the last `MAX_ENTRIES` columns of the longest log. This assumes that the longest log is
-    shortest at the start or the end of the run. Ignoring snapshots only makes it print more than it must.
+    The view shows at most the last `MAX_ENTRIES` columns of the longest log. If that log has 100 entries at the start
+    and more at the end, nothing below index 85 is ever in view. Only those two steps are measured, on the assumption
+    that the longest log is no shorter in between. Entries in a snapshot aren't counted, which can only lower the
+    result, so no visible entry is lost.
     """
 
     def measure_longest(step: int) -> int:
@@ -123,6 +125,7 @@ def _read_slots(view_model: RunViewModel, fields: dict[str, Value], first: int) 
         if slot in chosen:
             entries[slot] = Entry("", " ".join(parts), is_committed=True)
         else:
+            # A tentative item is a (ballot, entry) pair, so the first printed part is its ballot.
             ballot, *command = parts
             entries[slot] = Entry(ballot, " ".join(command), is_committed=False)
     return entries

@@ -7,8 +7,8 @@ A majority is a fact about several nodes at once, and it can hold before any nod
 - A candidate *wins* an election with the votes that it has counted.
 - An entry is *committed* when the first server says so. Its majority is the servers that have it at that moment.
 
-The first two grow with each further vote.
-The last two show what the protocol relied on, so in a buggy protocol they can be too small.
+The first two are reported again, with one more node, at each further vote. The last two are reported once, when a node
+claims them. Their size isn't checked, so in a buggy protocol they can be less than a majority.
 """
 
 from collections import defaultdict
@@ -60,7 +60,7 @@ def _iter_elections(view_model: RunViewModel) -> Iterator[Majority]:
         voters[freeze(term), freeze(fields.get("voted_for"))].add(node)
         if step == 0:
             continue
-        # A reply also shows a vote, whatever the voter's field is called.
+        # The voter's field may not be called `voted_for`, so also count the replies that grant this node a vote.
         envelope: Envelope | None = getattr(view_model.run.events[step - 1], "envelope", None)
         if envelope and getattr(envelope.message, "vote_granted", False):
             reply_term = getattr(envelope.message, "term", term)
@@ -68,7 +68,8 @@ def _iter_elections(view_model: RunViewModel) -> Iterator[Majority]:
         if not term or not _becomes_leader(view_model, step, node):
             continue
 
-        # If the winner keeps a set of votes, go by that and the vote that it has just received.
+        # If the winner keeps a set of `votes`, use the set as it was before this step, and add the sender of the
+        # message that it has just received. Otherwise, use the votes that were collected above.
         counted = view_model.get_fields(step - 1, node).get("votes")
         if isinstance(counted, (set, frozenset)):
             supporters = {voter for voter in view_model.system.nodes if voter in counted}
@@ -100,7 +101,7 @@ def _iter_commits(view_model: RunViewModel, changes: Iterable[Change]) -> Iterat
             continue
 
         stamp = entry.stamp
-        if previous and not stamp:  # A Paxos entry loses its ballot once it is chosen.
+        if previous and not stamp:  # A chosen Paxos entry has no ballot, so use the one it was accepted in.
             stamp = previous.stamp
         holders = {node}
         for server, other in entries[index].items():

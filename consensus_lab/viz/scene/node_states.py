@@ -112,11 +112,16 @@ class NodeStateBuilder:
 
 
 def _get_time(run: Run, step: int) -> float:
+    """Return the virtual time of a step. `Run.times` has no item for step 0."""
     return run.times[step - 1] if step else 0
 
 
 def _find_deadline(run: Run, timer: TimerRecord) -> float | None:
-    """Return the timer's deadline, or None if the run does not respect it, so that it may fire at any time."""
+    """Return the timer's deadline, or None if the run does not respect it, so that it may fire at any time.
+
+    A run that isn't timed, such as a counterexample, can fire a timer before it is due or leave it running afterward. A
+    countdown to the deadline would then be misleading.
+    """
     if timer.ended_at is None:
         end_time = _get_time(run, len(run))
         has_fired = False

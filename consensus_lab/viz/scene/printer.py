@@ -4,9 +4,11 @@ Most of the printing goes by a value's structure: a collection has one chip per 
 structure can't tell node 1 from slot 1, or the ballot ``(1, 0)`` from any other pair. For that, the printer goes by the
 *name* of the field or variable that holds the value, so that a reader's protocol looks right without any tuning.
 
-`CONVENTIONS` is the table of all those names. Each row gives a `Meaning`, and a pattern for the names that have it. Two
-rows only settle doubts: `find_node_fields` looks for sets and dicts to which nodes only ever add themselves or a
-message's sender, but in a short run a slot number may explain the same keys.
+`CONVENTIONS` is the table of all those names. Each row gives a `Meaning`, and a pattern for the names that have it.
+
+The run itself gives *evidence* too: `find_node_fields` looks for sets and dicts to which nodes only ever add themselves
+or a message's sender. That evidence can be uncertain, because in a short run the keys 0 and 1 may just as well be slot
+numbers. The rows `BY_SENDER` and `BY_NUMBER` apply only to such doubtful fields.
 
 A class can override all of this with ``format_field`` (see `Node`), and a message with ``label`` (see `Message`).
 """
@@ -31,7 +33,8 @@ MAX_ITEMS = 8  # a longer collection is cut to its last items
 MAX_NESTING = 6
 COLLECTIONS = (tuple, list, deque, set, frozenset, dict)
 UNCLEAR = re.compile(r"-?[\d.]+|True|False")  # text that doesn't say what it stands for
-# A message's label is a series of tokens: a word that has a {field} in it, or several words that have none.
+# A message's label is a series of tokens: a word that has a {field} in it, or several words that have none. For
+# example, "{ballot} after slot {after}" has the tokens "{ballot}", "after slot" and "{after}".
 LABEL_TOKEN = re.compile(r"\S*\{\S*|[^\s{]+(?: [^\s{]+(?!\S))*")
 LABEL_FIELD = re.compile(r"{(\w+)")
 
@@ -92,7 +95,8 @@ class Printer:
         hooks = [getattr(cls, "format_field", None) for cls in dict.fromkeys(run.system.classes)]
         self._hooks = [hook for hook in hooks if callable(hook)]
         self._ballots = self._name_ballots(run)
-        # The fields that the run may be filling with nodes, and whether that is certain.
+        # The keys are the fields that the run may be filling with node IDs. The value is True if that is certain, so
+        # False means doubtful, and a field that gives no such evidence is absent.
         self._evidence = find_node_fields(run.events, run.configurations)
 
     def to_chips(self, value: Value, name: str = "") -> Chips:
@@ -100,15 +104,18 @@ class Printer:
         name = name.split(".")[-1]
         meanings = _get_meanings(name)
         substitute = self._apply_hooks(name, value)
+        # A dict with a key for each server is taken to be keyed by node in two cases: if a `format_field` made it, as
+        # Raft's does for `next_index`, or if the run gives some evidence and the name doesn't suggest slots or terms. A
+        # hook declines a value by returning that very object, which is why this compares identity.
         may_be_by_server = substitute is not value or (name in self._evidence and Meaning.BY_NUMBER not in meanings)
         value = substitute
         if Meaning.VARIABLES in meanings and _has_variables(value):
             value = [f"{key}={to_text(self.to_chips(item))}" for key, item in sort_canonically(value)]
 
         if Meaning.NODES in meanings and type(value) is int:
-            has_nodes = False
+            has_nodes = False  # `voters = 3` is a count, not node 3
         elif Meaning.NODE in meanings and isinstance(value, dict):
-            has_nodes = False
+            has_nodes = False  # `voted_for = {term: node}` is keyed by term
         else:
             has_nodes = self._holds_nodes(name) or (may_be_by_server and self._is_by_server(value))
         return self._print(value, has_nodes, depth=0)
@@ -138,7 +145,10 @@ class Printer:
         return len(value) >= max(2, len(self._servers) - 1) and value.keys() <= set(self._servers)
 
     def print_content(self, message: Message) -> Chips:
-        """Print what follows a message's name: its ``label`` if it has a valid one, or else its fields."""
+        """Print what follows a message's name: its ``label`` if it has a valid one, or else its fields.
+
+        The fields are preceded by their names only if they would be unclear without them; see `_need_names`.
+        """
         label = self._print_label(message)
         if label is not None:
             return label
@@ -170,7 +180,8 @@ class Printer:
 
     def _print_label(self, message: Message) -> Chips | None:
         """Fill in a message's label, or return None if it has no valid one."""
-        if "label" in message._fields:  # a field's value is no template
+        # If the message has a field called "label", then `message.label` is its data rather than a template.
+        if "label" in message._fields:
             return None
         chips: Chips = []
         try:
@@ -217,6 +228,7 @@ class Printer:
             return self._print_collection(value, has_nodes, depth + 1)
         is_plain_object = cls.__str__ is object.__str__ and not callable(value)
         if is_plain_object and (attributes := get_attributes(value)):
+            # An object that doesn't define `__str__` prints as one box for each of its attributes.
             return [to_box(self._print(item, self._holds_nodes(name), depth + 1)) for name, item in attributes.items()]
         return [show(value)]
 
@@ -240,7 +252,10 @@ class Printer:
         return to_box(self._print(key, is_by_node, depth) + self._print(value, False, depth))
 
     def _name_ballots(self, run: Run) -> dict[Value, Chips]:
-        """Return how to print each of the run's ballots. Round 0 means no ballot."""
+        """Return how to print each of the run's ballots. Round 0 means no ballot.
+
+        The ballot ``(1, 0)`` prints as "1A", or as "1 Ada" if any server has a name of more than one letter.
+        """
         pairs = _find_ballots(run)
         if not pairs:
             return {}

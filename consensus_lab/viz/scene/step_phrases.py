@@ -69,7 +69,10 @@ def is_broadcast(view_model: RunViewModel, receivers: Sized) -> bool:
 
 
 def describe_changes(view_model: RunViewModel, step: int) -> list[str]:
-    """Return a verb phrase for each field that a step changes, or only for those on the card if any of them changes."""
+    """Return a verb phrase for each of the first `MAX_CHANGES` fields that a step changes.
+
+    If the role or any of the class's ``card_fields`` changes, the other fields are left out.
+    """
     node = view_model.run.events[step - 1].node
     before, after = view_model.run.configurations[step - 1 : step + 1]
     new_fields = view_model.get_fields(step, node)
@@ -91,11 +94,15 @@ def _describe_change(view_model: RunViewModel, name: str, old: Value, new: Value
     new_chips = view_model.print_field(name, new)
     if new_chips == old_chips:
         return None
-    added: Chips = [chip for chip in new_chips if chip not in old_chips and not isinstance(chip, dict)]  # only boxes
+    # Compare the printed items. A chip that is a dict is an unboxed word such as "none" or "3 more", not an item.
+    added: Chips = [chip for chip in new_chips if chip not in old_chips and not isinstance(chip, dict)]
+    # A tuple is usually one value, such as a (ballot, value) pair. It counts as a collection only if it was empty.
     is_collection = isinstance(new, (list, set, frozenset, dict)) or old == ()
+    # Say "adds" only if the collection grew by exactly the new items, so that nothing was replaced or removed.
     if is_collection and added and _count_growth(old, new) == len(added):
         return f"adds {to_text(added, ', ')} to {name}"
     has_same_keys = isinstance(old, dict) and isinstance(new, dict) and old.keys() == new.keys()
+    # If one item of a larger dict changed, name only that item, as in "sets next_index[B] to 4".
     if has_same_keys and len(new_chips) > 2 and len(added) == 1:
         key, *parts = list_parts(added)
         return f"sets {name}[{key}] to {' '.join(parts)}"

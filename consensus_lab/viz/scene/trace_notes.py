@@ -72,7 +72,11 @@ class NoteWriter:
         return text
 
     def _describe_test(self, test: Test, outcome: bool) -> str:
-        """Return a true statement about a test, in a condition with the given outcome."""
+        """Return a true statement about a test, in a condition with the given outcome.
+
+        A false test can be part of a true condition, as in ``if not a == b:``. It is then worded "not (1 = 2)" rather
+        than "1 = 2 is false", which the reader could take to mean that the branch was skipped.
+        """
         node = test.node
         if isinstance(node, ast.Compare):
             return self._describe_comparison(node, test, outcome)
@@ -96,8 +100,10 @@ class NoteWriter:
             words = WORDS if test.is_true else OPPOSITE_WORDS
             return f" {words[operators[0]]} ".join(texts)
 
+        # If the operands print alike but don't compare as equal values would, as with 1 and "1", the note would read "1
+        # = 1 is false". Use their reprs instead, to show the difference.
         result_if_equal = operators[-1] not in FALSE_FOR_EQUAL_OPERANDS
-        if len(set(texts)) == 1 and test.is_true != result_if_equal:  # They only look equal, as 1 and "1" do.
+        if len(set(texts)) == 1 and test.is_true != result_if_equal:
             texts = [reprlib.repr(value) for value in test.operands]
         text, *others = texts
         for operator, other in zip(operators, others):
@@ -124,7 +130,11 @@ class NoteWriter:
 
 
 def _name_operands(comparison: ast.Compare) -> str:
-    """Return the name under which to print all the operands. They are of one kind, so one field's name will do."""
+    """Return the name under which to print all the operands of a comparison.
+
+    The printer goes by names to tell a node ID from a number; see `printer`. Operands that are compared are of one
+    kind, so in ``x == self.leader`` both print as a "leader". ``self.id`` is printed as a "node".
+    """
     attributes = [part for part in (comparison.left, *comparison.comparators) if isinstance(part, ast.Attribute)]
     name = get_name(attributes[0] if attributes else comparison.left)
     return "node" if name == "id" else name

@@ -4,11 +4,15 @@ A `StepRecorder` calls the copies. Each call gets a `Frame`, to which the copy r
 each statement that runs leaves a `Record`. `tracing` then chooses the records to show. Some terms:
 
 - A *site* is a statement or test in the source.
-- A *scope* is one call of a function or one iteration of a loop. The record of its ``def`` or header stands for it. It
-  has a score for each `Reason` to show it rather than another call or iteration.
+- A *scope* is one call of a function or one iteration of a loop. It has no class of its own: the `Record` of the
+  ``def`` line or loop header represents it. A line can show only one of its executions, so scopes compete by score.
 - A *test* is an operand of ``and``, ``or`` or ``not``, or a whole condition that has none of those.
-- A *guard* is a condition that the code has passed through on its way to the current statement.
-- A call is an *action* if it is a handler, or a statement of another action. Any other is a *helper* for a value.
+- A *guard* is a condition, true or false, that the code evaluated on its way to the current statement. Guards are the
+  candidates for the one line that explains the step, which `tracing` calls the key.
+- A call is an *action* if it is a handler, or if an action makes it as a statement of its own, as in ``self.vote()``.
+  Any other call is a *helper*, which is made for its value, as in ``if self.has_quorum():``.
+- The step's *own* handler is the one for its event. Handlers for messages that the node sends to itself run after it,
+  in the same step.
 """
 
 import ast
@@ -32,6 +36,8 @@ MAX_COPIED_ITEMS = 100
 UNPRINTABLE = "…"
 
 
+# A Reason is an index into `Record.score`. Scores are compared as lists, so any lead in an earlier reason outweighs all
+# the later ones. Three of the members are also the keys of `StepRecorder.guards`.
 class Reason(IntEnum):
     """The reasons to show one scope rather than another, strongest first."""
 
@@ -51,7 +57,7 @@ class Test(NamedTuple):
     value: Value
     operands: list[Value]  # what it compared, if it is a comparison
     fields: set[str]  # the fields that it read
-    is_true: bool = True
+    is_true: bool = True  # a placeholder until `_explain` works it out from the outcome of the whole condition
 
 
 class NamedValue(NamedTuple):
@@ -72,7 +78,7 @@ class Record:
         self.tests: list[Test] = []  # those that explain the outcome
         self.values: list[NamedValue] = []
         self.fields: set[str] = set()  # the fields that its result depends on
-        self.score = [0] * len(Reason)  # of a scope
+        self.score = [0] * len(Reason)  # indexed by Reason; used only if this record represents a scope
         self.output = ""  # what it printed
 
     @property
@@ -109,14 +115,20 @@ class StepRecorder:
         self._load = load
         self.stack: list[Frame] = []
         self.records: list[Record] = []
-        self.own_records: list[Record] | None = None  # those of the step's own handler, once it has ended
-        # The guards in effect at that handler's first DECISION, at its first MESSAGE, and at its end (RESULT).
+        # The records of the step's own handler. This is None until that handler ends, so `own_records is None` is also
+        # the test for whether it is still running.
+        self.own_records: list[Record] | None = None
+        # The guards that were in effect when the own handler first decided (DECISION), when it first sent a message
+        # (MESSAGE), and at its latest condition (RESULT). `tracing` uses the first of these that is present.
         self.guards: dict[Reason, list[Record]] = {}
         self.culprit: Record | None = None  # the statement that raised the latest exception
-        self._errors: dict[int, Exception] = {}  # by ID
+        self._errors: dict[int, Exception] = {}  # by id(); holding each exception keeps its ID from being reused
 
     def invoke(self, handler: Any, *arguments: Any) -> Any:
-        """Call a node's handler, and record it."""
+        """Call a node's handler, and record it.
+
+        `Run.repeat_step` calls this in place of each handler of the step.
+        """
         self.node = handler.__self__
         self.fields = vars(self.node)
         try:
@@ -136,6 +148,8 @@ class StepRecorder:
             return partial(self._print, self.stack[-1].record)
         if type(function) is not FunctionType:
             return callee
+        # Compare names here, so that a protocol's override of one of these methods counts too. The identity check below
+        # matches only the library's own `decide`, which isn't traced, so `_decide` records the value.
         if receiver and callee.__self__ is self.node:
             if function.__name__ == "decide":
                 self._note_action(Reason.DECISION)
@@ -167,6 +181,7 @@ class StepRecorder:
                 self.stack[-1].results.append(frame.result)
 
     def _print(self, record: Record, *values: Any, file: Any = None, **options: Any) -> None:
+        """Stand in for `print`: print as usual, and also attach the text to the statement that printed it."""
         text = io.StringIO()
         print(*values, file=text, **options)
         print(text.getvalue(), end="", file=file)
@@ -186,9 +201,12 @@ class StepRecorder:
         """Credit the current scopes with a decision or a message, and remember the guards that led to the first one."""
         for scope in self.stack[-1].record.path:
             if not scope.score[reason]:
-                scope.score[reason] = MAX_STATEMENTS - len(self.records)  # The earliest action counts most.
+                # There are more records as the step goes on, so an earlier action gets a higher score.
+                scope.score[reason] = MAX_STATEMENTS - len(self.records)
         if self.own_records is None and reason not in self.guards:
-            # Take the innermost guards of the outermost class that has any.
+            # Frames with equal listings belong to the same class (or top-level function). Keep to the class of the
+            # outermost frame, so that a subclass's condition is preferred to one in a base class that it calls. Within
+            # that class, take the innermost frame, which is closest to the action.
             frames = self._list_guarded_frames()
             frames = [frame for frame in frames if frame.function.listing == frames[0].function.listing]
             self.guards[reason] = frames[-1].guards if frames else []
@@ -200,7 +218,12 @@ class StepRecorder:
 
 
 class Frame:
-    """The recorder for one call of an instrumented function, whose code calls the public methods."""
+    """The recorder for one call of an instrumented function, whose code calls the public methods.
+
+    For each statement, the code first calls `enter`. While it evaluates the statement it calls `follow`, `operand` and
+    `tested`. It then finishes a condition with `branches`, an assignment with `assigned`, and a ``return`` with
+    `returns`. The docstring of `instrumentation` has an example.
+    """
 
     # The current statement, which `enter` resets:
     record: Record
@@ -212,7 +235,7 @@ class Frame:
         self.recorder = recorder
         self.function = function
         self.is_action = is_action
-        self.guards: list[Record] = []  # the latest condition, after those that enclose it
+        self.guards: list[Record] = []  # the conditions that enclose the latest one, outermost first, and then it
         self.sources: dict[str, set[str]] = {}  # the fields that each local variable depends on
         self.result: Record | None = None  # its ``return`` statement
         self.callers = self._find_caller_scopes()
@@ -220,11 +243,13 @@ class Frame:
         self.enter(DEFINITION_SITE, is_scope=True)
 
     def _find_caller_scopes(self) -> tuple[Record, ...]:
+        """Return the scopes that this call is inside, outermost first."""
         if not self.recorder.stack:
             return ()
         path = self.recorder.stack[-1].record.path
         for depth, scope in enumerate(path):
-            # A recursive call is an alternative to the one that made it, since they can't both be shown.
+            # This function is already running, so the call is recursive. Only one call of a function can be shown, so
+            # make this call a sibling of the earlier one, with which it then competes.
             if scope.site == self.function.sites[DEFINITION_SITE]:
                 return path[:depth]
         return path
@@ -237,7 +262,9 @@ class Frame:
         """Start a statement, condition, call or iteration."""
         site = self.function.sites[site_index]
         while len(self.scopes) > 1 and not self.scopes[-1].site.repeats(site):
-            self.scopes.pop()  # That iteration is over.
+            # Nothing reports the end of an iteration. It is over once a site outside the loop's body runs, or the
+            # loop's header runs again.
+            self.scopes.pop()
         self.record = Record(site, self.function.listing)
         if is_scope:
             self.scopes.append(self.record)
@@ -265,6 +292,8 @@ class Frame:
         node = self.function.sites[site_index].node
         self.tests[node] = Test(node, _take_snapshot(value), self.operands, self._find_fields(node))
         for result in self.results:
+            # If the test's value came straight from a helper, prefer to show that call of the helper. The recorded
+            # value is a snapshot, so this matches only values that copying leaves identical, such as True and False.
             if result.values[0].value is value:
                 credit([result.scope], Reason.RESULT)
         self.operands = []
@@ -277,12 +306,16 @@ class Frame:
         node = record.site.node
         self._finish(node.guard if isinstance(node, ast.match_case) else node.test, outcome)
         if isinstance(node, ast.While) and not outcome:
-            record.score[Reason.PRECEDENCE] = -1  # the test that ends a loop is shown only if there was no iteration
+            record.score[Reason.PRECEDENCE] = -1  # The check that ends a loop must rank below every real iteration.
 
+        # Type checks and constants, as in `isinstance(message, Vote)` and `while True`, tell the reader nothing about
+        # the node's state, so they get no note.
         tests = [test for test in record.tests if not checks_type(test.node) and type(test.node) is not ast.Constant]
         if not tests and not outcome:  # It only rules out a type of message, which decides nothing.
             if isinstance(node, ast.If) and self._is_top_level(node):
-                self.recorder.records.remove(record)  # like a `case` that doesn't match
+                # A chain of `if isinstance(...)` does the job of a `match`. A `case` whose pattern doesn't match leaves
+                # no record, because its guard never runs, so hide this line too.
+                self.recorder.records.remove(record)
             return outcome
         record.tests = tests
         is_passed_assertion = isinstance(node, ast.Assert) and outcome
@@ -291,13 +324,17 @@ class Frame:
         return outcome
 
     def _is_top_level(self, statement: ast.stmt) -> bool:
+        """Return whether a statement is directly in the function's body, going by indentation so that ``elif`` is."""
         definition = self.function.sites[DEFINITION_SITE].node
         return statement.col_offset == definition.body[0].col_offset
 
     def _add_guard(self, record: Record) -> None:
+        """Make a condition the latest guard, and drop the earlier guards that don't enclose it."""
         enclosing = [guard for guard in self.guards if guard.site.encloses(record.site)]
         finished = self.guards[len(enclosing) :]
-        # Neither a fallback after a failed guard nor the code after a `match` decides how a message is handled.
+        # If a `case` is among the guards to drop, this condition is a later `case` or comes after the `match`. The
+        # earlier `case` says more about how the message was handled: when `case Vote() if ...` fails and `case _` runs,
+        # the failed guard is the explanation. So only a `case` with tests of its own replaces it.
         is_after_case = any(isinstance(guard.site.node, ast.match_case) for guard in finished)
         is_guarded_case = isinstance(record.site.node, ast.match_case) and record.tests
         if is_after_case and not is_guarded_case:
@@ -318,6 +355,8 @@ class Frame:
             elif target.attr in self.recorder.fields and get_name(target.value) == "self":
                 record.values.append(NamedValue(target.attr, _take_snapshot(self.recorder.fields[target.attr])))
                 credit(record.path, Reason.FIELD)
+        # The target's new value is also the value of the right-hand side only in a statement like `ok = a < b`, and not
+        # with unpacking or `+=`. If that value is a bool, `_finish` explains it like a condition.
         is_plain_assignment = len(record.values) == 1 and not isinstance(node, ast.AugAssign)
         self._finish(getattr(node, "value", None), record.values[0].value if is_plain_assignment else None)
         for name, _ in record.values:
@@ -330,6 +369,7 @@ class Frame:
         self.result = record
         record.values.append(NamedValue(get_name(expression), _take_snapshot(value)))
         self._finish(expression, value)
+        # The result also depends on the fields that chose this `return` statement rather than another.
         record.fields = record.fields.union(*(guard.fields for guard in self.guards))
         credit(self._iterations, Reason.RESULT)
         return value
@@ -358,7 +398,12 @@ class Frame:
 
 
 def _explain(node: ast.expr | None, outcome: bool, tests: dict[ast.expr, Test]) -> list[Test]:
-    """Return the tests that decided an expression: all those of a true ``and`` or a false ``or``, else the last."""
+    """Return the tests that explain why an expression had this outcome, each with its `is_true` filled in.
+
+    A true ``a and b`` or a false ``a or b`` needs all of its operands. Otherwise evaluation stopped at the operand that
+    settled the outcome, so the explanation is the last one that was evaluated. `tests` has only those that were
+    evaluated.
+    """
     match node:
         case ast.UnaryOp(ast.Not(), operand):
             return _explain(operand, not outcome, tests)

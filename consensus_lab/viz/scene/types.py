@@ -407,6 +407,9 @@ class Recording(TypedDict):
     scene: Scene
 
 
+# Two keys hold flattened pairs, to keep the JSON small. If `edges[5]` is [2, 0, 3, 1], point 5 has an edge to point 7
+# that says `labels[0]`, and one to point 8 that says `labels[1]`. If `tree` is [-1, -1, 0, 4], vertex 0 is the root,
+# and vertex 1 is reached from it by the event `rows[4]`.
 class GraphPayload(TypedDict):
     """The map of a state graph.
 

@@ -30,8 +30,8 @@ class ValueLabels:
     texts : list of str
         Every label, in the order of first use.
     slots : dict of str to int
-        The palette position of each label. If the nodes have terms, color shows the term instead, as in "T2", unless
-        the values are colors themselves.
+        The palette position of each label. If the nodes have terms, as in Raft, every value is gray and the terms get
+        the colors, under labels such as "T2". That doesn't apply if any value names a color, such as "red".
     """
 
     def __init__(self, run: Run) -> None:
@@ -110,7 +110,9 @@ def _is_command(value: Value) -> bool:
 def assign_color_slots(texts: Sequence[str], commands: Collection[str] = ()) -> dict[str, int]:
     """Map value labels to palette slots: color names get the matching slot, and other labels the next free one.
 
-    If `commands` name colors, those become values too, and a command is neutral unless it names exactly one.
+    `commands` are those of the labels that are state machine commands. If any of them mentions a color, as "Write red"
+    does, that color becomes a label too. Then a command that mentions exactly one color gets its slot, and every other
+    command is gray.
 
     >>> assign_color_slots(["Ada", "Write red", "Read"], commands=["Write red", "Read"])
     {'Ada': 1, 'Write red': 0, 'Read': 4, 'red': 0}

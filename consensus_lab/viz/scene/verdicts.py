@@ -43,6 +43,7 @@ def build_verdict(prop: properties.Property, run: Run) -> Property:
     nodes = sorted(set(violation.nodes))
     if len(nodes) == 2 and not prop.eventual:
         verdict["between"] = nodes
+    # A violation has no attribute for the log index, so this relies on the words "at index 3" in its reason.
     if match := re.search(r"\bat index (\d+)", violation.reason):
         verdict["index"] = int(match.group(1))
     return verdict

@@ -3,6 +3,10 @@
 A figure draws a node as a *card* of its fields and a message as a *pill*. Both show values as *chips*, which are short
 boxes of text. The ``print_`` methods return chips, and the ``format_`` and ``describe_`` methods return plain text.
 Steps count from 1; step 0 is the initial configuration.
+
+Use `RunViewModel.print_field` for a value from a configuration or a message. It caches by identity, so use
+`RunViewModel.to_chips` for a value that may still change. `appearance` defines a node's *held value* and *tally*, and
+`value_labels` defines a value's *label*.
 """
 
 import re
@@ -23,8 +27,9 @@ from consensus_lab.viz.scene.value_labels import ValueLabels
 
 T = TypeVar("T")
 
-REFUSAL = re.compile(r"Nack|Reject|Refus|Denied|Deny|Stale|^No$")  # in the name of a message
-CONSENT = re.compile(r"^ok$|success|granted|accepted|approved")  # in the name of its field
+# A reply is a refusal if its class name matches REFUSAL, or if a field whose name matches CONSENT is False.
+REFUSAL = re.compile(r"Nack|Reject|Refus|Denied|Deny|Stale|^No$")
+CONSENT = re.compile(r"^ok$|success|granted|accepted|approved")
 
 
 class RunViewModel:
@@ -110,7 +115,8 @@ class RunViewModel:
     def get_card_fields(self, node: int) -> list[str] | None:
         """Return the fields that the class of `node` chooses for its card, or None if it makes no choice."""
         defaults = self.get_defaults(node)
-        if "card_fields" in defaults:  # an annotation has made it state rather than a setting
+        # With a type annotation, `card_fields` is one of the node's own fields rather than a setting for figures.
+        if "card_fields" in defaults:
             return None
         names = getattr(self.system.classes[node], "card_fields", None)
         if not isinstance(names, (tuple, list)):
@@ -118,7 +124,11 @@ class RunViewModel:
         return [name for name in names if name in defaults]
 
     def find_stop(self, step: int) -> Stopped | None:
-        """Return "ignored" if `step` delivers a message to no effect, or "rejected" if the answer is a refusal."""
+        """Return "ignored" if `step` delivers a message to no effect, or "rejected" if the answer is a refusal.
+
+        Return None for any other step. A *stop* here is a message that gets no further, which pictures end with a bar.
+        It is unrelated to the front end's stops, at which playback rests.
+        """
         event = self.run.events[step - 1]
         if not isinstance(event, Deliver) or event.envelope.sender == event.node:
             return None
@@ -151,7 +161,8 @@ class RunViewModel:
 
     def quote_message(self, message: Message) -> str:
         """Return the message's ``caption`` in quotation marks, or "" if it has no valid one."""
-        if "caption" in message._fields:  # a field's value is no template
+        # If the message has a field called "caption", then `message.caption` is its data rather than a template.
+        if "caption" in message._fields:
             return ""
         fields = {name: to_text(self.print_field(name, getattr(message, name))) for name in message._fields}
         template = getattr(message, "caption", "")
@@ -199,7 +210,11 @@ class RunViewModel:
         return result
 
     def _track_live_states(self) -> list[list[NodeData]]:
-        """Return each node's most recent live state, by step and then by node."""
+        """Return each node's most recent live state, by step and then by node.
+
+        A state that doesn't change is the same object from one step to the next, and so is a field that doesn't change
+        while the node is up. That is what lets `_memoize` cache by identity.
+        """
         run = self.run
         states = [NodeData.read(run.find_live_start(node), node, self.get_defaults(node)) for node in self.system.nodes]
         history = [states]
