@@ -51,6 +51,7 @@ def _describe_chosen_values(scene: Scene) -> Iterator[str]:
         if column == 0:
             ballots[row] = to_text(contents)
         elif {"word": "chosen"} in contents:
+            # An outcome cell lists each value chosen in its ballot, followed by the word; see `BallotTable`.
             *_, latest_value, _word = contents
             yield f"Ballot {ballots[row]} chooses {to_text([latest_value])} at step {step}."
 

@@ -1,8 +1,8 @@
 """The small pieces of SVG that static figures share: text, markers, arrowheads and their CSS.
 
-They match the appearance of the stage. A *slot* is a value's place in the palette, `style.SLOTS`, or None for something
-that carries no value. Each slot has its own arrowhead and hatching as well as its color, for readers who can't rely on
-color.
+They match the appearance of the interactive widgets. A *slot* is a value's place in the palette, `style.SLOTS`, or None
+for something that carries no value. Each slot has its own arrowhead and hatching as well as its color, for readers who
+can't rely on color.
 """
 
 from collections.abc import Mapping
@@ -26,7 +26,7 @@ ARROWHEADS = (  # by palette slot, with the tip at the origin
     ((-8.5, -4.2), (0, 0), (-8.5, 4.2)),
     ((-7, -2.6), (0, 0), (-7, 2.6)),
 )
-HATCH_PATHS = (  # by palette slot
+HATCH_PATHS = (  # by palette slot: vertical lines, horizontal lines, dots, diagonal lines, and nothing
     "M0-4V4M-2.6-3V3M2.6-3V3",
     "M-4 0H4M-3-2.6H3M-3 2.6H3",
     "M0 0h.01M-2.3-2.3h.01M2.3-2.3h.01M-2.3 2.3h.01M2.3 2.3h.01",
@@ -88,7 +88,8 @@ def render_svg(css_class: str, width: int, height: float, css: str, body: str, *
 
 def define_glyph(glyph: Glyph) -> str:
     """Return the SVG definition of a marker."""
-    slot = -1 if glyph.slot is None else glyph.slot  # No CSS rule colors -1, and the last slot has no hatching.
+    # -1 serves twice: no CSS rule matches the class "s-1", so it adds no color, and `HATCH_PATHS[-1]` is empty.
+    slot = -1 if glyph.slot is None else glyph.slot
     bars = f'<path class="bars" d="{HATCH_PATHS[slot]}"/>'
     shapes = {
         "vote": f'<circle class="gap" r="9"/><circle class="fill s{slot}" r="6.5"/>{bars}',
@@ -148,6 +149,18 @@ def _build_slot_css(slot: int) -> str:
     return f".s{slot}{{stroke:{line}}}.fill.s{slot}{{fill:{fill}}}.tip.s{slot}{{fill:{head}}}"
 
 
+# The classes whose names don't explain them:
+#
+#   s0 to s4, su   the color of a slot, and that of something with no value
+#   life           a lifeline
+#   tag, step      a note within the diagram, and small gray text such as the times on the axis
+#   tip, open      an arrowhead, and the dashed arrow of a message that isn't delivered
+#   end, end2      the ring that ends a message in flight: a wide dot under a narrower one in the color of the page
+#   dot, dot2      the ring for an ordinary step, drawn in the same way
+#   gap            a disc in the color of the page, which hides the lifeline behind a marker
+#   bars, rim      a marker's hatching, and the outer ring of a decision
+#
+# A dot is drawn as a very short stroke with round caps, "h.01", so that many dots can share one path.
 GLYPH_CSS = f"""
 .cl-run{{font-family:{style.FONT}}}text{{fill:var(--ink)}}
 .title{{font-size:17px;font-weight:650}}.about,.foot{{font-size:14px;fill:var(--ink-2)}}

@@ -84,6 +84,7 @@ class _Layout:
         for size, rows, gap in layers:
             left = spacing.left_margin + (available - gap * (size - 1)) / 2
             for index in range(size):
+                # Successive points go to successive rows, so neighbors within one row are `gap * rows` apart.
                 self.positions.append((round(left + index * gap), round(top + index % rows * spacing.row_height)))
             thickness = (rows - 1) * spacing.row_height
             self.layer_middles.append(round(top + thickness / 2))
@@ -96,16 +97,19 @@ def _choose_radius(layers: list[_Layer], spacing: _Spacing) -> float:
     radius = MAX_RADIUS
     for size, rows, gap in layers:
         if size > 1:
+            # In a zigzag, the nearest point is either the next in the same row or the next one diagonally.
             distance = gap if rows == 1 else min(gap * rows, hypot(gap, spacing.row_height))
             radius = min(radius, 0.42 * distance)
     return round(max(MIN_RADIUS, radius), 1)
 
 
 class _Drawing:
+    """The SVG for one graph. `scene.graph_map` defines points and valency, and `GraphPayload` gives the format."""
+
     def __init__(self, payload: GraphPayload) -> None:
         self.payload = payload
         self.slots = dict(payload["values"])
-        self.counts = payload["count"]
+        self.counts = payload["count"]  # None unless the graph is collapsed, so it also serves as that flag
         self.layout = _Layout(payload["layers"], CIRCLES if self.counts else DOTS)
 
     def render(self) -> str:
@@ -126,6 +130,7 @@ class _Drawing:
 
     def _get_slot(self, kind: Kind) -> int | None:
         """Return the palette slot of the only value that is possible, or None if there isn't just one."""
+        # A kind has a sign if it is stuck or violates Agreement. Those are drawn in ink, whatever their valency.
         if kind["sign"] or not kind["valency"] or len(kind["valency"]) > 1:
             return None
         [value] = kind["valency"]
@@ -137,6 +142,7 @@ class _Drawing:
         decisive: dict[int | None, str] = defaultdict(str)
         for source, pairs in enumerate(self.payload["edges"]):
             x0, y0 = self.layout.positions[source]
+            # The list alternates between target - source and the index of a label, which this picture doesn't use.
             offsets = pairs[::2]
             for offset in offsets:
                 x1, y1 = self.layout.positions[source + offset]

@@ -75,6 +75,7 @@ class Picture:
 
         text = io.StringIO()
         with matplotlib.rc_context({"svg.hashsalt": "consensus-lab", "svg.fonttype": "none"}):
+            # None tells matplotlib to omit an entry. With the fixed salt for IDs, that makes the output reproducible.
             metadata = dict.fromkeys(("Date", "Creator", "Format", "Type"))
             figure.savefig(text, format="svg", metadata=metadata, transparent=True)
         _close(figure)
@@ -115,11 +116,13 @@ def _resolve_styles(svg: str) -> str:
         markup = markup.replace("Arial, sans-serif", "Arial, 'Liberation Sans', 'DejaVu Sans', sans-serif")
         return markup.replace("font-weight:650", "font-weight:700")
 
-    return re.sub("<style.*?</style>|<[^>]*>", resolve, svg, flags=re.DOTALL)  # other text between tags is the user's
+    # Rewrite only style sheets and tags. Any other text is displayed, and must stay as the user wrote it.
+    return re.sub("<style.*?</style>|<[^>]*>", resolve, svg, flags=re.DOTALL)
 
 
 def _add_background(svg: str) -> str:
     background = f'<rect width="100%" height="100%" style="fill:{style.color("surface")};stroke:none"/>'
+    # Insert it just after the opening <svg ...> tag. The lookbehind skips a self-closing <svg .../>.
     return re.sub("<svg[^>]*(?<!/)>", lambda match: match[0] + background, svg, count=1)
 
 
@@ -148,4 +151,5 @@ def _apply_theme_to_tag(match: re.Match[str]) -> str:
     tag = match[0]
     for name, (light, _) in style.COLORS.items():
         tag = re.sub(f"{light}\\b", f"var(--{name})", tag, flags=re.IGNORECASE)
+    # Replace the whole font list that matplotlib wrote, such as `'DejaVu Sans', 'Arial', sans-serif`.
     return re.sub(r"'DejaVu Sans'(, *('[^']*'|[\w-]+))*", style.FONT, tag)

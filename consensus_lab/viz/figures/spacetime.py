@@ -67,7 +67,9 @@ def draw_scene(
 ) -> Picture:
     """Draw the space-time diagram of a scene built by `build_scene`.
 
-    `fields` and `roles` are written next to each node. If `focus` is given, only those messages are labeled.
+    `fields` and `roles` have an item for each node, or are empty. A change to one of a node's `fields` is noted under
+    its lifeline, and its role is written under its name. If `focus` is given, only the messages with those indexes in
+    the scene's "messages" are labeled.
     """
     return Picture(_Diagram(scene, fields, roles, focus).render(), describe_scene(scene))
 
@@ -81,6 +83,8 @@ class _Note(NamedTuple):
 
 
 class _Diagram:
+    """The SVG for one scene. The *window* is the range of steps that is drawn; see `Layout`."""
+
     def __init__(
         self,
         scene: Scene,
@@ -115,6 +119,7 @@ class _Diagram:
             *self._draw_labels(),
             footer,
         ]
+        # This must come after `parts`, because drawing them is what fills `used_glyphs`.
         glyphs = "".join(define_glyph(glyph) for glyph in sorted(self.used_glyphs, key=lambda glyph: glyph.id))
         body = f"<defs>{glyphs}{clip_path}</defs>{''.join(parts)}"
         return render_svg("cl-run", WIDTH, height, GLYPH_CSS, body, display_width=DISPLAY_WIDTH)
@@ -247,7 +252,7 @@ class _Diagram:
         y = layout.bottom + 28
         path = f"M{layout.left} {y}H{layout.right}m-5 -3l5 3l-5 3"
         labels = ""
-        free_from = 0.0
+        free_from = 0.0  # the x at which the previous label ends
         previous_time = None
         for number, step in self._iter_steps():
             x = layout.x(number)
@@ -294,6 +299,7 @@ class _Diagram:
         return "".join(parts), y - 8
 
     def _use_glyph(self, kind: str, value: str | None, x: float, y: float) -> str:
+        """Return a reference to a marker, and remember that `render` must include its definition."""
         glyph = Glyph(kind, find_slot(self.slots, value))
         self.used_glyphs.add(glyph)
         return f'<use href="#{glyph.id}" x="{x}" y="{y}"/>'

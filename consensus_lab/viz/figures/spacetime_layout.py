@@ -90,6 +90,7 @@ class Layout:
 
 
 def _choose_last_step(count: int, violations: list[int]) -> int:
+    """Return the end of the window: step `MAX_STEPS`, or later if that is needed to show the last violation."""
     wanted = [MAX_STEPS, *(step + STEPS_AFTER_VIOLATION for step in violations)]
     return min(count, max(wanted))
 
@@ -106,7 +107,8 @@ def _spread_times(times: list[float]) -> list[float]:
     """Return a time for step 0 and for each later step, with a minimum gap so that no two coincide."""
     gap = MIN_GAP
     if times and times[-1] > 0:
-        gap = min(MIN_GAP, 0.6 * times[-1] / len(times))  # so that the gaps don't swamp the real times
+        # In a run with many steps, shrink the gap so that all the gaps add at most 60% to its real duration.
+        gap = min(MIN_GAP, 0.6 * times[-1] / len(times))
     spread = [-LEAD_IN]
     for before, now in zip([0.0, *times], times):
         spread.append(spread[-1] + max(now - before, gap))
