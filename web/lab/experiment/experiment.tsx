@@ -30,7 +30,10 @@ interface ExperimentPayload {
 /** A scene that has an index into `listings` in place of its `code`. */
 type StoredScene = Scene & { listing?: number };
 
-/** Return the index of the frame for a setting, which has the position of each slider. */
+/**
+ * Return the index of the frame for a setting, which has the position of each slider. The positions
+ * are like the digits of a number: with sliders of 3 and 4 options, [2, 1] is frame 2 * 4 + 1.
+ */
 function getFrameIndex(sliders: Slider[], setting: number[]) {
   let index = 0;
   for (const [i, { options }] of sliders.entries()) index = index * options.length + setting[i];
@@ -67,7 +70,10 @@ export function Experiment({ payload }: WidgetProps<ExperimentPayload>) {
   );
 }
 
-/** Its run can't be changed, because the page's Python lacks the classes that the function defined. */
+/**
+ * The figure of one frame. The experiment's function may have defined classes that the page's
+ * Python lacks, so the figure gets no `request` service, and the reader can't change its run.
+ */
 function Animation({ figure, listings }: { figure: FigurePayload; listings: CodeRow[][] }) {
   const payload = useMemo(() => restoreCode(figure, listings), [figure]);
   const services = useServices();

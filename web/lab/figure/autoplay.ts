@@ -3,17 +3,22 @@
  * is scrolled away.
  *
  * Only one figure plays at a time. They take turns through the DOM, because each bundle has its own
- * copy of this module.
+ * copy of this module. A figure has the attribute `data-playing` while it plays, and sends
+ * `CHANGE_EVENT` to the document whenever it starts or stops. On that event, every other figure
+ * suspends itself if the sender has started, and otherwise checks whether it is now its own turn.
  */
 
 import { useLayoutEffect } from "preact/hooks";
 import type { Player } from "../player/player.ts";
 import type { ElementRef } from "../ui/hooks.ts";
 
-/** Shares of the figure, or of the window if that is smaller. */
+/**
+ * A figure starts when this much of it is in view, and pauses when it drops below the second
+ * amount. Both are fractions of its height, or of the window's if that is smaller.
+ */
 const START_SHARE = 0.65;
 const PAUSE_SHARE = 0.3;
-/** The share of the caption. It allows for rounding. */
+/** How much of the caption must be in view: all of it, with an allowance for rounding. */
 const CAPTION_SHARE = 0.99;
 const THRESHOLDS = Array.from({ length: 21 }, (_, i) => i / 20); // every 5%
 const CHANGE_EVENT = "consensus-lab-playback";
@@ -51,7 +56,7 @@ export function useAutoplay(ref: ElementRef, player: Player) {
         player.suspend();
       } else if (player.isQueued && !isHeld && isItsTurn()) {
         player.play({ restFirst: true });
-        isAutomatic = true;
+        isAutomatic = true; // This has to follow `play`, which clears it by way of `report`.
       }
     }
     const handleChange = (event: Event) => update((event as CustomEvent<Element>).detail);
@@ -72,6 +77,7 @@ export function useAutoplay(ref: ElementRef, player: Player) {
       },
       { threshold: CAPTION_SHARE },
     );
+    /** Tell the other figures that this one has started or stopped, for whatever reason. */
     function report(isPlaying: boolean) {
       isAutomatic = false;
       element.toggleAttribute("data-playing", isPlaying);

@@ -14,6 +14,7 @@ export function Controls({ model, isEditable }: { model: FigureModel; isEditable
   const ref = useKeptFocus();
   const { findEditor } = useServices();
   const hasObserver = isPresent(model.payload.observer);
+  // `protocol` is the names of the run's Python classes, joined by " and ".
   const classNames = getFirstScene(model.payload).protocol.split(" and ");
   const openEditor = isEditable ? findEditor?.(classNames) : undefined;
   function edit() {

@@ -110,7 +110,7 @@ export function Figure(props: Props) {
 /** Return the pixels that each pane may take up, above a footer of the given height. */
 function getPaneHeight(payload: FigurePayload, width: number, footerHeight: number) {
   const isNarrow = width + 2 < NARROW_WIDTH; // The border is a pixel wide.
-  const rows = isNarrow ? payload.entries.length : 1;
+  const rows = isNarrow ? payload.entries.length : 1; // In a narrow figure, the panes are stacked.
   let maxHeight = MAX_HEIGHT.wide;
   if (isNarrow) maxHeight = rows > 1 ? MAX_HEIGHT.stacked : MAX_HEIGHT.narrow;
   const reserved = footerHeight + (payload.outcome ? EXPERIMENT_HEIGHT : 0);
@@ -128,6 +128,7 @@ const createHandle = (model: FigureModel) => ({
   },
 });
 
+/** In an experiment, the sentence that says how the run ends. A fork has its own ending. */
 function Outcome({ model }: { model: FigureModel }) {
   const { run } = model.active.value.session;
   return (

@@ -1,9 +1,13 @@
 /*
  * A figure's state: one or two runs, and a player that moves them from moment to moment.
  *
- * Each run has a pane, whose index is its `side`. Both panes follow the same player until the reader
- * forks one of the runs. A fork has key moments of its own, so the other pane is then parked where
- * it was. Explore works on the same sessions, so a fork made in either shows in both.
+ * Each run has a pane, whose index is its `side`. pane_model.ts defines moments, stops, positions
+ * and inspected steps. Both panes follow the same player until the reader forks one of the runs, by
+ * choosing a different event. A fork has key moments of its own, so from then on the player moves
+ * only the active pane, which is the one that the reader last used. The other is parked: it stays
+ * where it was.
+ *
+ * Explore works on the same sessions as the figure, so a fork made in either shows in both.
  */
 
 import { batch, computed, signal } from "@preact/signals";
@@ -38,8 +42,9 @@ export class FigureModel {
   readonly isObserving = signal(false);
   /** The state of Explore, while it is open. */
   readonly explorer = signal<Explorer | null>(null);
-  /** A fork has its own timeline, so the other run waits at one of these positions. */
+  /** By side, the position at which a pane stays while it is parked. */
   readonly #parked = signal([0, 0]);
+  /** The panes that follow the player, and whose stops make up its timeline. */
   readonly #moving = computed(() => (this.isForked.value ? [this.active.value] : this.panes));
   readonly #inspected = signal<InspectedStep | null>(null);
 
@@ -51,7 +56,9 @@ export class FigureModel {
     this.panes = createSessions(payload, storageKey).map((session, i) =>
       this.#createPane(session, i),
     );
-    // During a render, this hears of the seek that led to the inspected step only afterward.
+    // Stop inspecting a step once the player moves away. `#showStep` itself seeks just before it
+    // sets the step, and during a render this callback is delayed until after both. So it has to
+    // compare positions, or it would clear the step that has just been set.
     this.player.position.subscribe((position) => {
       if (position !== this.#inspected.peek()?.position) this.#inspected.value = null;
     });
@@ -62,7 +69,10 @@ export class FigureModel {
     if (openingStep !== stop.k) this.#showStep(0, openingStep);
   }
 
-  /** Play once, at the figure's turn, unless it was opened at a step of the reader's choice. */
+  /**
+   * Mark the figure as waiting to play once; autoplay.ts decides when it starts. Do nothing if it
+   * has only one stop, or was opened somewhere other than at its `still` moment.
+   */
   queue() {
     const { player, payload } = this;
     if (!isMotionAllowed() || this.#inspected.value || !player.timeline.value.end) return;
@@ -85,15 +95,18 @@ export class FigureModel {
   readonly caption = computed(() => {
     const { stops } = this.active.value.shown.value;
     const { k, text } = stops[Math.min(this.player.upcoming.value, stops.length - 1)];
-    // The narration of two runs is false once the other has forked.
+    // Two runs share one narration, which describes both. If this pane still has its original run
+    // but the other has forked, that may no longer be true, so use the step's own caption.
     const isOutdated = this.isForked.value && this.active.value.session.isOriginal.value;
     if (text && !isOutdated) return text;
     return this.#stepCaptions.value[k];
   });
-  /** Every caption that the timeline can show. */
+  /** Every caption that the timeline can show. `Caption` keeps room for the longest. */
   readonly captions = computed(() => {
     const { stops } = this.active.value.timing.value;
-    const isNarrated = !!stops[0].focus; // Then the reader can switch to any narrated branch.
+    // Only moments that an author wrote have a focus. A click may switch such a figure to another
+    // narrated branch, so include the captions of all its branches.
+    const isNarrated = !!stops[0].focus;
     const moments = isNarrated ? this.payload.moments![0].flat() : stops;
     return moments.map(({ text = "" }) => text);
   });
@@ -104,6 +117,7 @@ export class FigureModel {
     if (explorer) explorer.player.seek(k);
     else this.#showStep(0, k);
   }
+  /** Jump to a step of one pane's run. If no stop is at that step, it becomes the inspected one. */
   #showStep(side: number, step: number) {
     const { session, timing } = this.panes[side];
     const run = session.run.value;
@@ -163,6 +177,7 @@ export class FigureModel {
       };
       const before = session.run.value;
       const step = await session.apply(move, k.value, extendAndContinue);
+      // If the move is the run's own next event, `apply` doesn't fork and the run stays the same.
       const wasNextAnyway = session.run.value === before;
       if (wasNextAnyway) this.#showStep(side, step);
       else this.#playFromStart(side);
@@ -192,7 +207,7 @@ export class FigureModel {
     this.explorer.value = explorer;
     return explorer;
   }
-  /** Close Explore, and show what it was showing. */
+  /** Close Explore, and show its run at the key moment that is nearest to its step. */
   leaveExplorer() {
     const explorer = this.explorer.value;
     if (!explorer) return;

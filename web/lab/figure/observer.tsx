@@ -31,7 +31,7 @@ interface Observation {
 
 function observe(run: Run, { kind, value, msg }: Step): Observation {
   const verb = VERBS[kind];
-  const message = run.messages[msg ?? -1];
+  const message = run.messages[msg ?? -1]; // undefined if the step has no message
   if (!message) return { verb, chips: value ? [value] : [] };
   return { verb, sender: run.names[message.from], label: message.label, chips: message.content };
 }
@@ -43,7 +43,7 @@ function getKnowledge({ payload, panes }: FigureModel, side: number) {
   const k = panes[side].k.value;
   const steps = run.steps.slice(0, k).filter((step) => step.node === node && VERBS[step.kind]);
   const events = steps.map((step) => observe(run, step));
-  // A node can't see its own crash.
+  // A node can't see its own crash, so use the last state in which it was up.
   const last = run.states.findLast((states, j) => j <= k && states[node].state !== "crashed");
   const { state, value, fields } = (last ?? run.states[0])[node];
   const senders = new Set(events.map(({ sender }) => sender));
@@ -107,7 +107,8 @@ export function Observed({ model, side }: { model: FigureModel; side: number }) 
 
 /** Says whether the observer can tell the two runs apart. */
 function Likeness({ model }: { model: FigureModel }) {
-  // Between stops, one run may be ahead.
+  // The two runs are in step only at stops, where the position is a whole number. In between, one
+  // may be ahead of the other, so a comparison would mean nothing.
   if (!Number.isInteger(model.player.position.value)) return null;
   const [left, right] = [0, 1].map((side) => JSON.stringify(getKnowledge(model, side)));
   return (
@@ -121,7 +122,9 @@ function Likeness({ model }: { model: FigureModel }) {
 export function ObserverButton({ model }: { model: FigureModel }) {
   const { isObserving } = model;
   const { around, position } = model.active.value;
-  // On the way between two moments, both of them must ask for it.
+  // An author marks a moment as `observed` to switch to the observer's view. At a stop, that moment
+  // decides. Between two stops, the view is on only if both are marked. The effect runs only when
+  // the answer changes, so the reader's own choice lasts until then.
   const stops = around.value.slice(0, Number.isInteger(position.value) ? 1 : 2);
   const isRequested = stops.every((stop) => stop.observed);
   useLayoutEffect(() => {

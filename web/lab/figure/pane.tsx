@@ -1,4 +1,11 @@
-/* One run of a figure: a status line, the picture, and the optional strips under it. */
+/*
+ * One run of a figure: a status line, the picture, and the optional strips under it, which are the
+ * table of ballots and the code that ran.
+ *
+ * The pane's state is a `PaneModel`. pane_model.ts explains its signals, with an example. In short,
+ * playback pauses at stops, `u` is the time on screen, `k` is the current step, `around` is the
+ * stops just before and after the picture, and `shown` is the timing that the picture follows.
+ */
 
 import { useMemo } from "preact/hooks";
 import { CodeStrip } from "../panels/code.tsx";
@@ -17,6 +24,7 @@ const CODE_HEIGHT = 79; // pixels, as in panels.css
 
 interface Props {
   model: FigureModel;
+  /** The index of the pane: 0, or 1 for the second of two runs. */
   side: number;
   /** The pixels available. */
   height: number;
@@ -32,7 +40,9 @@ export function Pane(props: Props) {
   const run = session.run.value;
   const k = step.value;
   const head = useSize();
-  // The status of every moment is there but invisible, so that the picture never moves.
+  // The status line may wrap at some stops and not at others, which would push the picture down.
+  // So there is a copy for every stop. `.cl-stack` puts its children in one grid cell and hides all
+  // but the first, which makes the line as tall as its tallest copy.
   const placeholders = useMemo(
     () => timing.value.stops.map(({ k }) => <Status model={model} side={side} k={k} />),
     [timing.value],
@@ -41,7 +51,8 @@ export function Pane(props: Props) {
   const hasCode = payload.code && run.code;
   const freeHeight = height - head.height - (hasCode ? CODE_HEIGHT : 0);
   const tableHeight = payload.history ? getHistoryHeight(run) : 0;
-  // The code strip stays at the last key moment, because other steps pass too quickly to read.
+  // The code strip shows the step of the latest stop that the run has reached. The steps between
+  // stops pass too quickly for their code to be read.
   const codeStep = around.value.findLast((stop) => stop.k <= k)!.k;
   return (
     <div class={classes("cl-pane", isObserving && "observed")}>
@@ -65,7 +76,10 @@ export function Pane(props: Props) {
   );
 }
 
-/** The only part of a pane that renders on every frame. */
+/**
+ * The picture. A component renders again whenever a signal that it reads changes, and `u` changes
+ * on every frame. Reading it here, and not in `Pane`, spares the rest of the pane.
+ */
 function MovingPicture({ model, side, height, selected, onSelect }: Props) {
   const { session, shown, u, around } = model.panes[side];
   return (
@@ -85,7 +99,8 @@ function Status({ model, side, k }: { model: FigureModel; side: number; k: numbe
   const { entries, show = [], outcomes } = model.payload;
   const run = model.panes[side].session.run.value;
   const shown = run.properties.filter(({ name }) => show.includes(name));
-  // Without a kernel, only the built-in properties are checked on a reader's fork.
+  // `show` has the names of the properties that the author chose. A reader's fork may lack some of
+  // them, because without a kernel only the built-in properties can be checked.
   const unchecked = show.filter((name) => !shown.some((property) => property.name === name));
   return (
     <div>

@@ -1,8 +1,21 @@
 /*
  * The state of a pane, which shows one run of a figure.
  *
- * The figure's player has a position among the key moments: 1.5 is halfway from the second to the
- * third. A pane's signals convert that into a time in its own picture, and a step of its own run.
+ * A key moment, or just a moment, is a step of the run at which the figure pauses. A stop is a key
+ * moment together with its time on screen. A `Timing` (scene/timing.ts) lists a run's stops, and
+ * gives every step up to the last stop a time on screen too.
+ *
+ * The figure's player knows only a position, which counts stops from 0. Each pane converts that
+ * into `u`, a time on screen, and then into `k`, the number of steps that have happened by then.
+ * For example, with stops at steps 0, 4 and 9, at times 0, 2 and 6:
+ *
+ *     position   1.5, which is halfway from the second stop to the third
+ *     around     the stops at steps 4 and 9
+ *     u          4, which is halfway from time 2 to time 6
+ *     k          the last step whose time is at most 4
+ *
+ * A figure can also be sent to a step between two stops, as when a notebook sets its `step`. That
+ * is an inspected step. The picture then holds still at it, until the player moves.
  */
 
 import { computed, type ReadonlySignal } from "@preact/signals";
@@ -16,15 +29,20 @@ import type { FigurePayload } from "./payload.ts";
 
 export interface PaneModel {
   session: Session;
-  /** The timing of its key moments, and its position among them. */
+  /** The timing with all of the run's stops. Use it for anything about the whole timeline. */
   timing: ReadonlySignal<Timing>;
+  /** The position among the stops of `timing`. It is fractional between two of them. */
   position: ReadonlySignal<number>;
-  /** The timing of the picture, which differs while that shows a step other than a key moment. */
+  /**
+   * The timing to draw with. It is `timing`, except while a step is inspected: then it has a single
+   * stop, at that step. `around`, `u` and `k` all follow from this one.
+   */
   shown: ReadonlySignal<Timing>;
-  /** The stop that the picture is at or has just left, and the next one. */
+  /** The stop that the picture is at or has just left, and the next one if there is one. */
   around: ReadonlySignal<Stop[]>;
-  /** The picture's time, and the step that it falls in. */
+  /** The picture's time on screen. It changes on every frame of an animation. */
   u: ReadonlySignal<number>;
+  /** The number of steps that have happened by time `u`. */
   k: ReadonlySignal<number>;
 }
 
@@ -56,7 +74,8 @@ export function createPaneModel(options: PaneOptions): PaneModel {
   const timing = computed(() => {
     const { seed, branch } = session.location.value;
     const run = session.run.value;
-    // Captions apply only to the run that they were written for.
+    // Captions apply only to the run that they were written for. A seed or a branch that the reader
+    // has added has no narration, so it gets its scene's own key moments.
     const narration = seed === 0 ? payload.moments?.[side][branch] : undefined;
     return plan(run, fillCaptions(run, narration ?? chooseMomentsAfterFork(run)));
   });
@@ -74,7 +93,10 @@ export function createPaneModel(options: PaneOptions): PaneModel {
   return { session, timing, position, shown, around, u, k };
 }
 
-/** Return a run's own key moments. A fork starts with the first step that is its own. */
+/**
+ * Return the key moments of a run that has no narration. For a fork, leave out those in the steps
+ * that it shares with its parent, but keep the last step so that there is always a moment.
+ */
 function chooseMomentsAfterFork(run: Run) {
   const lastSharedStep = run.fork?.step ?? -1;
   return chooseMoments(run).filter(({ k }) => k > lastSharedStep || k === run.stepCount);

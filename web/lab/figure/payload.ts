@@ -22,6 +22,7 @@ export interface FigurePayload extends StagePayload, Display {
   observer?: number | null;
   /** The names of the properties to display. */
   show?: string[];
+  /** Whether to show the values that can still be decided. This is unrelated to `outcome`. */
   outcomes?: boolean;
   /** The index of the moment to show first. */
   still?: number;
@@ -35,7 +36,7 @@ export interface FigurePayload extends StagePayload, Display {
 /** Return the original run of a figure's first entry. */
 export const getFirstScene = ({ entries }: FigurePayload) => entries[0].seeds[0][0];
 
-/** Return moments that make a figure stop at every step, with its full caption. */
+/** Return `moments` for one entry with one branch, which stop at every step with its caption. */
 export const stopAtEveryStep = (scene: Scene): KeyMoment[][][] => [
   [listCaptions(scene).map((text, k) => ({ k, text }))],
 ];

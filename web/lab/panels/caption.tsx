@@ -3,7 +3,11 @@
 import { useMemo } from "preact/hooks";
 import { clip } from "../shared/text.ts";
 
-const PLACEHOLDERS = 6; // The text with the most characters may not wrap onto the most lines.
+/**
+ * How many of the longest texts to lay out invisibly, to reserve the caption's height. One isn't
+ * enough, because the text with the most characters may not wrap onto the most lines.
+ */
+const PLACEHOLDERS = 6;
 
 interface Props {
   text: string;

@@ -103,7 +103,13 @@ export function SourcePane(props: { run: Run; k: number; label?: string }) {
   );
 }
 
-/** Return the consecutive rows around `keyRow` that say the most about a step. */
+/**
+ * Return the consecutive rows around `keyRow` that say the most about a step.
+ *
+ * It tries a window of up to `STRIP_LINES` rows that starts at the key row, and then slides it up
+ * one row at a time, for as long as its first row ran. The window with the best score wins. If that
+ * has room to spare and is right below a `def`, the `def` is included.
+ */
 function chooseRows(code: CodeRow[], notes: Notes, keyRow: number) {
   const isInBody = (row: number) => row in code && !BOUNDARY.test(getText(code, row));
   const isCase = (row: number) => /^\s*case /.test(getText(code, row));
@@ -137,6 +143,7 @@ function chooseRows(code: CodeRow[], notes: Notes, keyRow: number) {
 
 /** Return the row to show in a strip: one that ran and contains `text`, or else the step's key row. */
 function findKeyRow(code: CodeRow[], step: Step | undefined, notes: Notes, text: string) {
+  // Every row contains "", so without a `text` the first candidate wins.
   const candidates = [step?.line, ...notes.keys()];
   const match = candidates.find((row) => row !== undefined && getText(code, row).includes(text));
   return match ?? step?.line ?? -1;
@@ -162,7 +169,9 @@ export function CodeStrip({ run, k, line = "" }: { run: Run; k: number; line?: s
   const chosenRows = keyRow < 0 ? [] : chooseRows(code, notes, keyRow);
 
   // The height is fixed and lines can wrap, so render again with one row fewer until the rest fit.
-  const layout = useMemo(() => ({}), [run, k, line, width]); // a token for what is being fitted
+  // `layout` matters only for its identity. It is a new object whenever the contents or the width
+  // change, which makes the stored count out of date, so that the fitting starts again from 0.
+  const layout = useMemo(() => ({}), [run, k, line, width]);
   const [dropped, setDropped] = useState({ layout, count: 0 });
   const dropCount = dropped.layout === layout ? dropped.count : 0;
   const rows = dropRows(chosenRows, keyRow, dropCount);

@@ -52,7 +52,8 @@ interface Props {
 export function EventList({ run, k, onGoTo, onHover }: Props) {
   const ref = useRef<HTMLDivElement>(null);
   const id = useMemo(createId, []);
-  // Preact skips the rows that are unchanged, which keeps long runs fast.
+  // Each row is created once as past and once as future. Preact skips an element that is the same
+  // object as in the last render, so a step renders only the rows that change, even in a long run.
   const createRows = (when: RowProps["when"]) =>
     run.steps.map((_, i) => <Row run={run} k={i + 1} id={id} when={when} />);
   const pastRows = useMemo(() => createRows("past"), [run]);

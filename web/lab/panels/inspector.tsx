@@ -121,7 +121,10 @@ function inspectMessage(run: Run, k: number, msg: number): Inspection {
   };
 }
 
-/** Return whether the run's fault model has events of this kind. */
+/**
+ * Return whether the run's fault model has events of this kind. `budgets` has a key for each kind
+ * of fault or timeout whose limit isn't zero. A lossy network drops and duplicates without one.
+ */
 function isAllowed({ network, budgets = {} }: Run, kind: string) {
   if (kind === "propose" || kind === "deliver" || kind in budgets) return true;
   return network === "lossy" && (kind === "drop" || kind === "duplicate");

@@ -12,7 +12,11 @@ import type { Tasks } from "../ui/tasks.ts";
 import type { Target } from "../views/view.ts";
 import { toTarget } from "./picture.tsx";
 
-/** The title of each group. Events without a group are listed first, and never folded. */
+/**
+ * The title of each group. Events without a group are listed first, and never folded.
+ * `getEnabledEvents` assigns the groups. Each key is also the kind of event whose budget the group
+ * shows, except "again", which delivers a message that is no longer in flight and has no budget.
+ */
 const GROUPS = {
   again: "Deliver again",
   drop: "Drop",
@@ -81,6 +85,7 @@ function Group({ group, title, ...props }: Props & { group: string; title: strin
   const [isOpen, setOpen] = useState(false);
   const budget = describeBudget(props.run, props.k, group);
   const count = props.events.filter((event) => event.group === group).length;
+  // An empty group is left out, unless its budget has run out, which the reader should be told.
   if (!count) return budget.startsWith("none") ? <Remark text={title} reason={budget} /> : null;
   return (
     <li>

@@ -29,6 +29,7 @@ export function toTarget(element: EventTarget | null): Target | null {
   );
   if (!glyph) return null;
   const node = glyph.dataset.node ?? glyph.dataset.at;
+  // `node` is a string, so node "0" is truthy too.
   return node ? { node: Number(node) } : { msg: Number(glyph.dataset.m) };
 }
 
@@ -74,7 +75,9 @@ export function Picture(props: Props) {
     onHover,
   } = props;
   const { ref, width } = useSize();
-  const pressed = useRef<Target | null>(null); // It may move or be redrawn before the click.
+  // What was under the pointer when it went down. A click selects this, because during playback
+  // the glyph may have moved away or been redrawn by the time of the release.
+  const pressed = useRef<Target | null>(null);
   const view = useMemo(() => {
     if (!width || maxHeight <= 0) return null;
     const size = { width: width / zoom, maxHeight: maxHeight / zoom };
@@ -97,7 +100,8 @@ export function Picture(props: Props) {
     pressed.current = isMainButton ? toTarget(event.target) : null;
   }
   function handleRelease(event: PointerEvent) {
-    // A mouse doesn't click an element that was redrawn while it was pressed.
+    // The browser sends no click if the element was redrawn while the mouse button was down. So
+    // wait until a click would have come. If none has cleared `pressed`, handle this as one.
     if (event.pointerType !== "mouse") return;
     setTimeout(() => {
       if (pressed.current) handleClick(event);

@@ -6,7 +6,11 @@ import { splitCamelCase } from "../shared/text.ts";
 import { classes, isPresent } from "../shared/values.ts";
 import { Icon, SignIcon, Swatch } from "../ui/icons.tsx";
 
-/** Return what is known about a property after step k, in the words of its chip. */
+/**
+ * Return what is known about a property after step k, in the words of its chip. `violated` and
+ * `met` are step numbers. An eventual property, such as Termination, is open until it is met. Any
+ * other property holds only "so far" before the last step. Callers compare these exact strings.
+ */
 export function getStatus({ violated, eventual, met }: Property, k: number, { stepCount }: Run) {
   if (isPresent(violated) && k >= violated) return "violated";
   if (eventual) {
@@ -33,6 +37,7 @@ export function PropertyChip({ property, status }: { property: Property; status:
 
 /** Say how a run can still end after step k, if that is known. */
 export function Outcomes({ run, k }: { run: Run; k: number }) {
+  // The valency is the values that can still be decided. It is empty if the run is stuck.
   const possible = run.valency[k];
   if (!possible) return null;
   return <span class="cl-valency">{describeOutcomes(run, possible, listDecided(run, k))}</span>;

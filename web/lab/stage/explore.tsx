@@ -49,7 +49,8 @@ export function Explore({ explorer, display = {}, address }: Props) {
     const element = ref.current!;
     if (element.closest("dialog")) element.focus(NO_SCROLL);
   }, []);
-  // The Diagram tab has the space-time diagram, and a run with logs gets its default view.
+  // The main picture keeps the figure's view, with two exceptions, for which null selects the run's
+  // default view: a run with logs, and a diagram, since the Diagram tab already has one.
   const view = run.logs || isDiagram(display) ? null : display.view;
 
   return (
@@ -102,7 +103,8 @@ function Narration({ explorer }: ExplorerProps) {
   const { playing, position, upcoming } = explorer.player;
   const run = explorer.run.value;
   const { stops } = explorer.timing.value;
-  // The caption of each step, followed by those of the key moments, which also need room.
+  // Item k is the caption of step k. Those of the key moments are appended only so that `Caption`
+  // keeps room for them too.
   const captions = useMemo(() => {
     const byStep = listCaptions(run);
     if (run.steps.at(-1)?.by === "reader")
@@ -147,7 +149,9 @@ function Canvas({ explorer, display, isFitted }: CanvasProps) {
   const { ref, width, height } = useSize();
   const { player, selected, hovered } = explorer;
   const run = explorer.run.value;
-  const hasTimeAxis = display.view === "spacetime"; // Its axis is the run's own time.
+  // The player's position has to become a time, `u`. The diagram needs a time on its own axis,
+  // which is `run.displayTimes`. The other views need seconds of playback, from `explorer.steps`.
+  const hasTimeAxis = display.view === "spacetime";
   const diagramTimes = useMemo(() => run.displayTimes.map((u) => ({ u })), [run]);
   const room = Math.min(width / NATURAL_SIZE.width, height / NATURAL_SIZE.height);
   const frame = {
@@ -173,7 +177,10 @@ function Canvas({ explorer, display, isFitted }: CanvasProps) {
   );
 }
 
-/** Says where a counterexample went wrong, or why it never ends. */
+/**
+ * Says where a counterexample went wrong, or why it never ends. The run's `annotation` comes from
+ * widgets/counterexamples.py. If it has a cycle, the player loops over it; see `everyStep`.
+ */
 function Explanation({ explorer }: ExplorerProps) {
   const { player } = explorer;
   const { caption, cycle } = explorer.run.value.annotation!;

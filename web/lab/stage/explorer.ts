@@ -4,6 +4,9 @@
  * It has a session for each entry of the payload, which holds that entry's runs and the reader's
  * forks. Choosing among those is immediate. Changing a run usually needs Python, so each change is
  * a task that waits its turn, and choosing another run cancels the ones that are left.
+ *
+ * Unlike a figure's player, whose position counts key moments, this one's position counts steps:
+ * 4.5 is halfway from step 4 to step 5. player/stops.ts defines key moments and stops.
  */
 
 import { batch, computed, signal } from "@preact/signals";
@@ -37,14 +40,23 @@ export class Explorer {
   readonly index = signal(0);
   readonly session = computed(() => this.sessions[this.index.value]);
   readonly run = computed(() => this.session.value.run.value);
-  /** Playback rests at the run's key moments, and the arrows stop at every step. */
+  /** The time on screen of each step, and a stop for each key moment, where playback rests. */
   readonly timing = computed(() => planTiming(this.run.value, chooseMoments(this.run.value)));
+  /** A stop for every step, by step number. The arrow buttons move from one to the next. */
   readonly steps = computed(() => listStepStops(this.timing.value));
   readonly player = new Player(() => everyStep(this.run.value, this.steps.value));
-  /** The step that is shown, and the one that the player is gliding to. Actions use the latter. */
+  /** The step that is on screen. Use it to draw. */
   readonly k = computed(() => Math.floor(this.player.position.value));
+  /**
+   * The step that the player is gliding to, or `k` if it isn't gliding. Use it for the reader's
+   * actions, so that a quick second click builds on the first. It is unrelated to the type
+   * `Target`, which is a node or a message.
+   */
   readonly target = computed(() => Math.floor(this.player.target.value));
-  /** The stop that the picture is at or has just left, and the next one. */
+  /**
+   * The stop that the picture is at or has just left, and the next one. During playback these are
+   * key moments, and otherwise they are consecutive steps.
+   */
   readonly around = computed(() => {
     const k = this.k.value;
     const stops = this.player.playing.value ? this.timing.value.stops : this.steps.value;
@@ -113,6 +125,8 @@ export class Explorer {
     const purpose = describeMove(this.run.value, move);
     this.#change(getMoveKey(move), purpose, async (session, k, fetch) => {
       const step = await session.apply(move, k, fetch);
+      // The run may be a different branch by now. Animate it from step k through the move, at the
+      // pace of normal playback.
       this.player.seek(k);
       const stops = this.steps.value;
       const seconds = stops[step].u - stops[k].u;
@@ -202,7 +216,11 @@ export class Explorer {
       }
     });
   }
-  /** Show a run as a fork of the closest branch, which is shown while Python validates it. */
+  /**
+   * Show a linked run at step k. If it begins like a branch that the session already has, show
+   * that branch while Python replays the run, and then add the run as a fork of it. Otherwise the
+   * run becomes a new seed. Python isn't needed if the branch is the very same run.
+   */
   async #import(session: Session, run: RunJson, k: number, fetch: FetchScene) {
     const match = findClosestBranch(session.seeds.value, run);
     if (match) {

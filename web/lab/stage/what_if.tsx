@@ -21,6 +21,8 @@ function useEnabledEvents(explorer: Explorer) {
   const isPlaying = player.playing.value;
   const [fetched, setFetched] = useState<{ run: Run; k: number; moves: Moves } | null>(null);
   const fetchedMoves = fetched?.run === run && fetched.k === k ? fetched.moves : null;
+  // A recorded scene has the events of all its steps in `next`. For any other run, Python is asked
+  // about one step at a time, and gets the run in its serialized form, `run.run`.
   const moves = run.next ?? fetchedMoves;
 
   useLayoutEffect(() => {

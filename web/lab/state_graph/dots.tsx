@@ -26,6 +26,7 @@ const HATCHES: Stroke[][] = [
   [[-0.45, 0.45, 0.45, -0.45]],
   [],
 ];
+/* The mark on a failure, by `Kind.sign`: a slash if it is stuck, and two bars for disagreement. */
 // prettier-ignore
 const SIGNS: Record<string, Stroke[]> = {
   none: [[-0.5, 0.5, 0.5, -0.5]],

@@ -94,9 +94,12 @@ export function Highlights({ model, layout }: ModelProps & { layout: Layout }) {
   const target = model.target.value;
   const replay = model.isFollowing.value ? model.replay.value : undefined;
   const trail = replay ? replay.trail : graph.pathTo(selected).map(graph.pointOf);
+  // The ring with the class "here" follows the open run as it plays. The hovered and the selected
+  // point get a "there" ring if they are elsewhere.
   const current = replay ? (model.reached.value ?? selected) : selected;
   const successors = graph.edges[target].map(({ to }) => to);
   const ringed = [...new Set([target, selected, current])].filter(isVisible);
+  // These dots are drawn a second time, so that the highlighted edges don't cover them.
   const onTop = [...new Set([...ringed, ...successors])].filter(isVisible);
 
   function connect(from: number, to: number) {

@@ -4,7 +4,11 @@
  * A point is a drawn dot. It stands for one configuration or, in a very large graph, for a group of
  * them. A vertex is a configuration in a tree of shortest runs. The first vertices correspond to
  * the points, and any others only complete their paths. A point is bivalent if more than one value
- * can still be decided from it.
+ * can still be decided from it. Those values are its valency.
+ *
+ * Two separate things make a large graph smaller. Python may group configurations into points, in
+ * which case the payload has a `count` (Python calls such a graph "collapsed"). Otherwise the
+ * browser may hide the points outside the graph's `core`, which is what "collapsed" means here.
  */
 
 import type { RunJson, Scene } from "../scene/types.ts";
@@ -15,8 +19,10 @@ const COLLAPSE_THRESHOLD = 150; // Larger graphs initially show only their core 
 
 /** A class of configurations with the same valency, decisions and verdict. */
 export interface Kind {
+  /** The values that can still be decided, or null if that is unknown. */
   valency: string[] | null;
   decided: string[];
+  /** The failure, if any: "none" means stuck, and "ne" means that Agreement is violated. */
   sign: "" | "none" | "ne";
   label: string;
   caption: string;
@@ -64,7 +70,10 @@ function toPairs(numbers: number[]) {
 
 export function createGraph(payload: GraphPayload) {
   const size = payload.kind.length;
+  // By vertex, its parent and the event that leads to it. The root's parent is -1.
   const tree = toPairs(payload.tree).map(([parent, row]) => ({ parent, event: payload.rows[row] }));
+  // An edge's target is relative to its source. If point 5 has [2, 0, 3, 1], it has an edge to
+  // point 7 with `labels[0]`, and one to point 8 with `labels[1]`.
   const edges = payload.edges.map((pairs, from) =>
     toPairs(pairs).map(([offset, label]) => ({ to: from + offset, label: payload.labels[label] })),
   );
@@ -93,7 +102,7 @@ export function createGraph(payload: GraphPayload) {
     /** The bivalent points and their immediate successors. */
     core,
     isCollapsible: !payload.count && core.size > 0 && size > COLLAPSE_THRESHOLD,
-    /** Return the point that stands for a vertex. */
+    /** Return the point that stands for a vertex. A point's own vertex has the same number. */
     pointOf: (vertex: number) => (vertex < size ? vertex : payload.inside[vertex - size]),
     /** Return the event that leads to a vertex. */
     eventOf: (vertex: number) => tree[vertex].event,

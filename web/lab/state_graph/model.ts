@@ -19,16 +19,20 @@ export class GraphModel {
   readonly isCollapsed = signal(false);
   readonly selected = signal(0);
   readonly hovered = signal<number | null>(null);
-  /** The point that is described. */
+  /** The point that the readout describes: the hovered one, or else the selected one. */
   readonly target = computed(() => this.hovered.value ?? this.selected.value);
-  /** The open run, and the points that it visits. */
+  /**
+   * The run that is open in a figure, if any. `point` is the point that it was opened for, and
+   * `trail[k]` is the point that it is at after k steps. A recorded run may go on past `point`.
+   */
   readonly replay = signal<{ point: number; trail: number[]; payload: FigurePayload }>();
   /** Whether the open run is the one that leads to the selected point. */
   readonly isFollowing = computed(() => this.replay.value?.point === this.selected.value);
   /** The point that the open run is at. */
   readonly reached = signal<number>();
   readonly #recordings: Recording[];
-  #wanted?: number; // Only the last point that was asked for is shown.
+  /** The point that was last opened. A late reply about another one is kept, but not shown. */
+  #wanted?: number;
 
   constructor(graph: Graph, tasks: Tasks) {
     this.graph = graph;
@@ -79,6 +83,7 @@ export class GraphModel {
   /** Follow the open run to step k, unless the reader has forked it. */
   onStep = (k: number, run: Run) => {
     const { trail, payload } = this.replay.value!;
+    // A `Run` shares the `steps` array of the scene that it was made from. A fork has its own.
     const isOriginal = run.steps === getFirstScene(payload).steps;
     this.reached.value = isOriginal ? trail[k] : undefined;
   };
