@@ -68,9 +68,12 @@ class BaseWidget(anywidget.AnyWidget, Generic[PayloadT]):
     kind = ""
     heading = ""
     bundle = "library"
+    # In Python this is a dict. The browser gets it as a string of JSON, which ``hosts/kernel.ts`` parses.
     payload: PayloadT = cast(Any, traitlets.Dict().tag(sync=True, to_json=lambda payload, _: _to_json(payload)))
 
     def __init__(self, payload: PayloadT, **traits: Any) -> None:
+        # anywidget loads `_esm` as a JavaScript module, and uses its default export. Each bundle is a plain script that
+        # defines ``consensusLab.NAME``, so the module is the widget's bundle, the kernel's bundle, and that export.
         widget = f"consensusLab.kernel.createWidget(consensusLab.{self.bundle}, {_to_json(self.kind)})"
         self._esm = f"{read_bundle(f'{self.bundle}.js')}{read_bundle('kernel.js')}export default {widget};"
         self._css = read_styles(self.bundle)
@@ -219,6 +222,7 @@ def render_payload_script(data: Mapping[str, object], *, may_compress: bool = Tr
     text = _to_json(data)
     if may_compress and len(text) > MAX_UNCOMPRESSED_CHARS:
         return f'<script type="application/zlib">{pack(data)}</script>'
+    # Write these as JSON escapes, so that text such as "</script>" in the payload can't end the element.
     for character in "<>&\u2028\u2029":
         text = text.replace(character, f"\\u{ord(character):04x}")
     return f'<script type="application/json">{text}</script>'

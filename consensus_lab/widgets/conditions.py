@@ -32,7 +32,11 @@ def find_steps(run: Run, conditions: Sequence[Condition], properties: Iterable[P
 
 
 def compile_words(text: str) -> re.Pattern[str]:
-    """Return a pattern that finds `text` as whole words in a transcript. A space also matches a "(" before fields."""
+    """Return a pattern that finds `text` as whole words in a transcript.
+
+    An author can type "->" for the transcript's arrow, and a space for the "(" before a message's fields. So
+    ``"A -> B RequestVote term=2"`` matches ``A → B RequestVote(term=2, ...)``, but not ``term=21``.
+    """
     words = [re.escape(word) for word in text.replace("->", "→").split(" ")]
     return re.compile(rf"(?<!\w){'[ (]'.join(words)}(?!\w)")
 
@@ -50,6 +54,11 @@ def _list_phrases(run: Run, properties: Iterable[Property]) -> list[list[str]]:
 
 
 def _find_step(run: Run, phrases: list[list[str]], condition: Condition, previous: int) -> int:
+    """Return the step for one condition, given the step of the previous condition, which is -1 for the first.
+
+    Words and functions match only a later step. None, "end" and a step number may repeat the previous one. A case that
+    finds no match falls through to the error at the end.
+    """
     current = max(previous, 0)
     later = range(previous + 1, len(run) + 1)
     match condition:
@@ -79,7 +88,11 @@ def _find_step(run: Run, phrases: list[list[str]], condition: Condition, previou
 
 
 def _skip_opening_proposals(run: Run, steps: list[int]) -> list[int]:
-    """Move step 0, at which nothing has happened, past the opening proposals, but not onto a later one of `steps`."""
+    """Replace each 0 in `steps` with the step after the run's opening proposals, since step 0 has nothing to show.
+
+    It stops short of a proposal that another condition has matched. If a run opens with two proposals, [0, 7] becomes
+    [2, 7], but [0, 2, 7] becomes [1, 2, 7].
+    """
     start = 0
     while start < len(run) and isinstance(run.events[start], Propose) and start + 1 not in steps:
         start += 1

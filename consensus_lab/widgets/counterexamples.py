@@ -39,6 +39,7 @@ def build_report_entries(report: Report) -> list[ReportEntry]:
     entries = []
     for number, (name, run) in enumerate(report.counterexamples.items(), 1):
         title = f"{name} is violated"
+        # Keying by name removes duplicates. The run's own property replaces a default one of the same name.
         properties = {prop.name: prop for prop in (*default_properties(run), *run.properties)}
         scene = explain_run(run, title, tuple(properties.values()))
         about = f"{capitalize(report[name].reason)}."
@@ -56,24 +57,36 @@ def explain_run(run: Run, title: str, properties: tuple[Property, ...]) -> Scene
 
 
 def _annotate(run: Run, properties: tuple[Property, ...]) -> Annotation | None:
-    if run.system.halt_on_error:  # the exception already says what went wrong
+    """Explain the earliest violation that can be analyzed, or else a cycle that never terminates, or return None."""
+    # The checker sets `halt_on_error` on a counterexample in which a handler raised an exception. That exception
+    # already says what went wrong.
+    if run.system.halt_on_error:
         return None
     if len(run) > MAX_EXPLAINED_EVENTS:
         return None
     explainable = {prop.name: prop for prop in properties if _is_explainable(prop, run)}
+    # `Run.check` returns the first violation of each violated property, by name. It is empty if they all hold.
     violations = run.check(explainable.values())
     if violations:
         earliest = min(violations, key=lambda name: violations[name].step)
         return _annotate_violation(run, explainable[earliest], violations[earliest].step)
+    # A stuck run was handled above. The other way to violate Termination is to end in a fair cycle.
     if Termination.name in run.check(properties) and describe_fair_cycle(run):
         return _annotate_cycle(run)
     return None
 
 
 def _is_explainable(prop: Property, run: Run) -> bool:
-    """Return whether a single configuration shows a violation of the property, as `find_inevitable_step` requires."""
+    """Return whether `find_inevitable_step` can analyze a violation of the property in this run.
+
+    That function calls `Property.check` on the configurations that could have followed each step. So it works only if
+    a violation can be seen in a single configuration, without the history that led there.
+    """
     if isinstance(prop, Termination):
-        return bool(prop.check(run.last))  # The run is stuck, as opposed to going around a cycle.
+        # `check` returns None unless it finds a violation. It finds one if the run is stuck, but can't see a cycle.
+        return bool(prop.check(run.last))
+    # This asks whether the class inherits `Property.violation`, which just calls `check` on the run's configurations.
+    # A class that overrides it, such as `Linearizable`, may depend on the whole run.
     return type(prop).violation is Property.violation
 
 
@@ -93,6 +106,7 @@ def _annotate_violation(run: Run, prop: Property, violated: int) -> Annotation |
 
 def _annotate_cycle(run: Run) -> Annotation:
     """Mark the shortest fair cycle at the end of a run, which must have one."""
+    # A cycle can begin at any step whose configuration equals the last one. Trying the latest first finds the shortest.
     repeats = (step for step in reversed(range(len(run))) if is_repeat(run.configurations[step], run.last))
     begin = next(step for step in repeats if describe_fair_cycle(run, step))
     cycle = run.events[begin:]
@@ -101,15 +115,18 @@ def _annotate_cycle(run: Run) -> Annotation:
 
 
 def _describe_deliveries(run: Run, cycle: Sequence[Event]) -> str:
+    """Return the half of the caption that says why the cycle is fair to messages."""
     delivered = {event.envelope for event in cycle if isinstance(event, Deliver)}
     pending = [envelope for envelope in run.last.in_flight if envelope.receiver not in run.last.crashed]
     if delivered.issuperset(pending):
         return "Every message of this round was delivered"
-    # A lossy network retains the messages that it has delivered.
+    # Some message is in flight but wasn't delivered in the cycle. That can be fair on a lossy network, which keeps a
+    # message in flight after delivering it, and doesn't have to deliver it again.
     return "Every message that is resent and can still change something was delivered"
 
 
 def _describe_activity(run: Run, cycle: Sequence[Event]) -> str:
+    """Return the half of the caption that says why the cycle is fair to nodes."""
     active = {event.node for event in cycle}
     idle = [run.system.names[node] for node in run.system.nodes if node not in active | run.last.crashed]
     if idle:

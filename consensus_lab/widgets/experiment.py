@@ -147,6 +147,7 @@ class Experiment(ipywidgets.VBox):
         if isinstance(result, Mapping):
             self._measurements[setting] = result
             return result
+        # A figure is an error if there is a plot to draw, or if another setting has already returned measurements.
         may_be_figure = not self._plot and not self._measurements
         if may_be_figure and isinstance(result, Figure):
             return result
@@ -159,7 +160,7 @@ class Experiment(ipywidgets.VBox):
         rows: list[Row] = []
         for _, value in self._first_slider.options:
             swept = (value, *others)
-            self._run(swept)
+            self._run(swept)  # This stores its result in `_measurements`.
             rows.append({self._first_slider.description: value, **self._measurements[swept]})
         return rows
 
@@ -252,6 +253,8 @@ class _KernelStatus(anywidget.AnyWidget):
     """A line that appears when the sliders lose their kernel. Its script also makes a saved notebook keep the still."""
 
     def __init__(self) -> None:
+        # "The still" is the HTML from `Experiment._render_still`. `initialize` in ``hosts/kernel.ts`` makes JupyterLab
+        # save that instead of the live widget, which is useless once its kernel is gone.
         self._esm = f"{read_bundle('kernel.js')}export default consensusLab.kernel.createStatus();"
         super().__init__()
 

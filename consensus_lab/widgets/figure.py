@@ -160,7 +160,7 @@ class Figure(RunWidget[FigurePayload]):
         """Record and narrate the runs, and set `steps`. There is a group for each side, with a run for each branch."""
         scenes = [self._record_branches(group) for group in groups]
         moments = self._locate_narrations(groups, scenes)
-        main_moments, *_ = moments[0]
+        main_moments, *_ = moments[0]  # of the first side's original run, as opposed to its branches
         self.steps = [moment["k"] for moment in main_moments]
 
         still = self._options["still"]
@@ -212,6 +212,8 @@ class Figure(RunWidget[FigurePayload]):
 
     def _list_properties(self, run: Run) -> Sequence[Property]:
         """Return the properties to check on a run: the usual ones, the run's own, and any others that are shown."""
+        # `CONSENSUS` is the default of `Run`, so that very tuple means that nobody chose any properties. In that case,
+        # `default_properties` decides which of them apply.
         own = () if run.properties is CONSENSUS else run.properties
         shown = [prop for prop in self._shown_properties if not isinstance(prop, str)]
         properties = {prop.name: prop for prop in (*default_properties(run), *own, *shown)}

@@ -18,7 +18,7 @@ T = TypeVar("T")
 
 
 class Subject(NamedTuple):
-    """What an item names."""
+    """What one item of a focus refers to. For example, ``"C.promised"`` refers to both node C and that field."""
 
     nodes: Sequence[int] = ()
     messages: Sequence[int] = ()  # indices into `Run.message_records`
@@ -34,7 +34,9 @@ class Passage:
     Attributes
     ----------
     messages : dict of str to list of int
-        The messages that are in flight or have just arrived, by description. Equal messages share one.
+        The messages that are in flight at `step`, or that arrived or were lost during the passage. A key is the
+        transcript's description of a delivery. Its value lists indices into `Run.message_records`, and has several if
+        equal messages were sent more than once.
     """
 
     def __init__(self, run: Run, since: int, step: int) -> None:
@@ -75,7 +77,7 @@ class Passage:
         for name, indices in self.messages.items():
             if pattern.search(name):
                 matches += indices
-        latest = {}
+        latest = {}  # by link and type; a later message overwrites an earlier one
         for index in sorted(matches, key=self._get_last_activity):
             envelope = self._run.message_records[index].envelope
             latest[envelope.sender, envelope.receiver, type(envelope.message)] = index
@@ -90,6 +92,7 @@ class Passage:
 
 
 def _name_fields(run: Run) -> dict[str, FocusedField]:
+    """Return every field that an item can refer to, by a name such as ``"C.promised"`` or ``"C.log[2]"``."""
     fields = {}
     for node, node_name in enumerate(run.system.names):
         defaults = run.system.default_fields(node)
@@ -102,7 +105,9 @@ def _name_fields(run: Run) -> dict[str, FocusedField]:
 
 
 def _name_messages(run: Run, since: int, step: int) -> dict[str, list[int]]:
-    first_step = min(since + 1, step)  # A moment may be at the same step as the previous one.
+    """Return the value of `Passage.messages`."""
+    # If the moment is at the same step as the previous one, the passage is empty. Include that step anyway.
+    first_step = min(since + 1, step)
     messages: dict[str, list[int]] = {}
     for index, record in enumerate(run.message_records):
         if record.sent <= step and (record.end is None or record.end >= first_step):
@@ -144,7 +149,11 @@ def read_tags(items: Iterable[str], names: Sequence[str], side: int) -> list[Tag
 
 
 def keep_awaited_messages(run: Run, steps: Sequence[int], focuses: Sequence[Focus]) -> None:
-    """Keep a message in focus between two moments that are about it, for as long as it is in flight."""
+    """Keep a message in focus between two moments that are about it, for as long as it is in flight.
+
+    If moment 1 is about its sending and moment 4 about its arrival, this adds it to the `focuses` of moments 2 and 3.
+    A figure draws only the messages in focus, so it would otherwise vanish and then reappear.
+    """
     for position in range(1, len(focuses)):
         later_focuses = focuses[position + 1 :]
         for message in focuses[position - 1]["messages"]:

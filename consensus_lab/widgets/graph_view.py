@@ -115,7 +115,13 @@ class _InternTable(Generic[T]):
 
 
 def _build_payload(graph_map: GraphMap, title: str) -> GraphPayload:
-    representatives = [numbers[0] for numbers in graph_map.points]  # the vertex that each point leads to
+    """Encode a graph for the browser.
+
+    Three kinds of index appear here. A *number* indexes `graph_map.vertices`, which has every configuration. A *point*
+    indexes the dots. A *position* indexes `tree`, which has only the vertices that the browser needs, and is how the
+    payload refers to a vertex. `tree` starts with one vertex for each point, so their positions equal their points.
+    """
+    representatives = [numbers[0] for numbers in graph_map.points]  # the vertex that stands for each point
     recorded_paths = _select_paths(graph_map)
     tree = _list_tree_vertices(graph_map, representatives, recorded_paths)
     position_in_tree = {number: position for position, number in enumerate(tree)}

@@ -82,7 +82,7 @@ def locate_moments(
 ) -> list[list[KeyMoment]]:
     """Return the key moments of a narration, for each side."""
     passages = [_find_passages(run, side, narration, list_properties(run)) for side, run in enumerate(runs)]
-    for moment, sides in zip(narration, zip(*passages)):
+    for moment, sides in zip(narration, zip(*passages)):  # `sides` has this moment's passage on each side
         _check_focus(moment, sides)
     return [_build_key_moments(run, side, narration, passages[side]) for side, run in enumerate(runs)]
 
@@ -91,6 +91,8 @@ def _find_passages(run: Run, side: int, narration: Sequence[Moment], properties:
     """Return the part of the run that each moment's caption covers."""
     conditions = [_get_condition(moment, side) for moment in narration]
     steps = find_steps(run, conditions, properties)
+    # A passage begins where the previous one ends. The first covers only its own step or, if its condition is "start",
+    # all of the opening proposals.
     start = 0 if conditions[0] == "start" else max(steps[0] - 1, 0)
     return [Passage(run, since, step) for since, step in pairwise([start, *steps])]
 
@@ -108,6 +110,8 @@ def _check_focus(moment: Moment, sides: Sequence[Passage]) -> None:
 def _build_key_moments(
     run: Run, side: int, narration: Sequence[Moment], passages: Sequence[Passage]
 ) -> list[KeyMoment]:
+    """Return the key moments of one side. A moment that lists no items gets a default focus."""
+    # A `focus` of None on every moment turns focusing off. That differs from the default, which is an empty tuple.
     if all(moment.focus is None for moment in narration):
         return [{"k": passage.step, "text": moment.caption} for moment, passage in zip(narration, passages)]
     key_moments: list[KeyMoment] = []
@@ -116,9 +120,11 @@ def _build_key_moments(
         items = _list_focus_items(moment)
         if items:
             subjects = [passage.find(item) for item in items]
-        elif not key_moments or _get_condition(moment, side) is None:  # the first moment, or this side waits
+        elif not key_moments or _get_condition(moment, side) is None:
+            # Use the whole passage. For the first moment, that may be several opening proposals. For a side that
+            # waits (its condition is None), it has no steps, so nothing is in focus.
             subjects = [passage.find_default(after=passage.since)]
-        else:
+        else:  # Use only the moment's own step, which is the last of the passage.
             subjects = [passage.find_default(after=max(passage.step - 1, 0))]
         focus = build_focus(subjects, read_tags(items, run.system.names, side), passage.since, moment.line)
         focuses.append(focus)
@@ -156,7 +162,7 @@ def fill_captions(key_moments: Sequence[Sequence[KeyMoment]], scenes: Sequence[S
     previous_steps = [0] * len(scenes)
     for sides in zip(*key_moments):
         steps = [moment["k"] for moment in sides]
-        if not sides[0]["text"]:
+        if not sides[0]["text"]:  # `sides` has the same moment on each side, and they share one caption
             captions = [narrate_moment(scene, since, step) for scene, since, step in zip(scenes, previous_steps, steps)]
             for moment in sides:
                 moment["text"] = join_captions(scenes, captions)

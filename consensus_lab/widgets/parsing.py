@@ -25,7 +25,7 @@ MAX_STRING_LENGTH = 200
 
 
 def read_manual_steps(request: Request, last_step: int) -> set[int]:
-    """Return the steps up to `last_step` that the user chose."""
+    """Return the steps up to `last_step` whose events the user chose by hand. The run's JSON carries them along."""
     steps = request["run"].get("manual_steps")
     if not isinstance(steps, list):
         return set()

@@ -42,6 +42,7 @@ MAX_STARTUP_FRAMES = 2_000
 COLORS = 128
 PALETTE_SAMPLES = 40  # frames
 HIDE_CONTROLS = ".cl-stage .cl-fig .cl-transport { height: 12px; padding: 0; overflow: hidden; opacity: 0 }"
+# A JavaScript function that the page evaluates on every frame. A new screenshot is taken only if `markup` has changed.
 READ_FIGURE = """figure => ({
     markup: figure.querySelector(".cl-panes").outerHTML + figure.querySelector(".cl-narration > *").textContent,
     moment: Math.ceil(figure.querySelector(".cl-track input").valueAsNumber),
@@ -209,7 +210,7 @@ def _build_palette(pngs: list[bytes]) -> Image:
     import PIL.Image
 
     stride = ceil(len(pngs) / PALETTE_SAMPLES)
-    samples = [_decode(png) for png in pngs[::-stride]]
+    samples = [_decode(png) for png in pngs[::-stride]]  # Going backward always includes the last frame.
     width, height = samples[0].size
     sheet = PIL.Image.new("RGB", (width, height * len(samples)))
     for row, sample in enumerate(samples):

@@ -129,6 +129,8 @@ def apply_with_random_choices(run: Run, event: Event) -> Run:
     try:
         return run.then(event)
     except ProtocolError:
+        # If a handler makes random choices, each outcome is a separate event that includes them. The reader's event
+        # has none, so look for enabled events that differ from it only in their choices.
         candidates = [
             candidate
             for candidate in run.system.enabled_events(run.last)
