@@ -40,11 +40,15 @@ const KERNEL_LOST =
  */
 function initialize({ model }: { model: Model }) {
   const notebook = model.widget_manager?.context?.model;
+  // `savesStaticWidgets` is our own flag, not JupyterLab's. It makes sure that only the first
+  // widget in a notebook wraps `toJSON`.
   if (!notebook || notebook.savesStaticWidgets) return;
   notebook.savesStaticWidgets = true;
   const toJSON = notebook.toJSON.bind(notebook);
   notebook.toJSON = () => {
     const json = structuredClone(toJSON());
+    // An output is one of ours if its HTML starts as base.py writes it. Without the widget view,
+    // that HTML is what the saved notebook shows.
     for (const cell of json.cells)
       for (const { data } of cell.outputs ?? [])
         if (String(data?.["text/html"]).startsWith('<div class="cl-')) delete data[WIDGET_VIEW];
@@ -52,7 +56,10 @@ function initialize({ model }: { model: Model }) {
   };
 }
 
-/** Return whether the widget has a live kernel. An exported notebook has no open comms. */
+/**
+ * Return whether the widget has a live kernel. An exported notebook has no open comms. If the
+ * widget manager can't list them, assume that there is a kernel.
+ */
 async function hasKernel(model: Model) {
   const comms = await model.widget_manager?._get_comm_info?.().catch(() => null);
   return !comms || Object.keys(comms).length > 0;
@@ -101,6 +108,8 @@ function sendRequest(model: Model, message: object): Promise<any> {
 async function fetchBundle(model: Model, name: string) {
   const { module, error } = await sendRequest(model, { type: "module", name });
   if (error) throw new Error(error);
+  // A bundle is a classic script that puts its exports in the variable `consensusLab`. Exporting
+  // that variable makes it a module, which can be imported.
   const blob = new Blob([module, "export default consensusLab;"], { type: "text/javascript" });
   const { default: bundles } = await import(URL.createObjectURL(blob));
   return bundles[name];
@@ -128,6 +137,8 @@ export function createWidget({ mount }: { mount: Mount }, kind: string) {
     }
     let request: SendRequest | null = (data) => sendRequest(model, data);
     let widget: Mounted | undefined;
+    // The `step` trait is synchronized both ways: `onStep` writes it, and `showStep` follows it.
+    // This is the step on screen, which lets `showStep` ignore the changes that `onStep` made.
     let shownStep: number | undefined;
 
     /* A stage or figure keeps the `step` trait up to date. */
@@ -152,6 +163,8 @@ export function createWidget({ mount }: { mount: Mount }, kind: string) {
     }
 
     remount();
+    // The widget was mounted on the assumption that there is a kernel. If there is none, mount it
+    // again without Python, unless it has been removed in the meantime.
     hasKernel(model).then((isLive) => {
       if (isLive || !widget) return;
       request = null;

@@ -24,8 +24,9 @@ function getDistanceToViewport(cell: Element) {
 /** Call `render`, and scroll by the change in the widget's height if that would move the text. */
 export async function keepScrollPosition<T>(element: HTMLElement, render: () => T) {
   if (!scrollY) return render(); // Nothing is above the viewport, so don't force a layout.
-  // Both resolve in one frame, so the reader can't scroll in between, and Preact's updates, which
-  // are microtasks, finish in between.
+  // Measure before and after rendering. Both promises resolve in the same animation frame, so the
+  // reader can't scroll between the measurements. They resolve in separate callbacks, so Preact's
+  // updates, which are microtasks, finish before the second.
   const before = new Promise(requestAnimationFrame);
   const after = new Promise(requestAnimationFrame);
   await before;
@@ -34,6 +35,8 @@ export async function keepScrollPosition<T>(element: HTMLElement, render: () => 
   const result = render();
   await after;
   const shift = cell.getBoundingClientRect().bottom - bottom;
+  // If the widget ends above the middle of the viewport, the text below it fills most of the view,
+  // so keep that text where it was.
   if (bottom < innerHeight / 2) scrollBy({ top: shift, behavior: "instant" });
   return result;
 }

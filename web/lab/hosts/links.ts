@@ -21,6 +21,7 @@ export function createLinks(
     return elements.filter((_, i) => payloads[i]?.entries?.some(({ id }) => id === run));
   }
 
+  /** Return a widget's `Address` (see ui/mount.tsx): its key for storage, and a maker of links. */
   const getAddress = (element: HTMLElement) => ({
     key: `${location.pathname} ${listWidgets().indexOf(element)}`,
     async createLink(query: URLSearchParams) {

@@ -28,6 +28,7 @@ interface Site {
   python?: Record<string, string>;
 }
 
+/** Mounting a widget removes the script that holds its payload, so each is read only once. */
 const payloads = new WeakMap<HTMLElement, Promise<any>>();
 
 function getPayload(element: HTMLElement) {
@@ -45,6 +46,7 @@ const waitForEvent = (name: string) =>
   new Promise<Event>((resolve) => document.addEventListener(name, resolve, { once: true }));
 
 function createServices({ scripts = {}, python }: Site) {
+  // `currentScript` is set only while a script first runs, so this can't come after an `await`.
   const base = (document.currentScript as HTMLScriptElement).src;
   const resolve = (url: string) => new URL(url, base).href;
   const load = createLoader((name) => resolve(scripts[name]));
@@ -57,6 +59,7 @@ function createServices({ scripts = {}, python }: Site) {
     return client(message, options);
   };
   function findEditor(classes: string[]) {
+    // book_listings.py names the classes that the reader can edit on this page in a meta tag.
     const listings = document.querySelector<HTMLMetaElement>("meta[name=listings]")?.content;
     const name = listings?.split(" ").find((name) => classes.includes(name));
     if (!name) return;
@@ -81,8 +84,8 @@ function createServices({ scripts = {}, python }: Site) {
 }
 
 /**
- * Start Python, which is a large download, so that the first request is fast, unless the reader
- * saves data.
+ * Start Python when the browser is idle, so that the first request is fast. It is a large download,
+ * so skip this if the reader has asked the browser to save data.
  */
 function warmUp({ request, load }: Services) {
   const { connection } = navigator as { connection?: { saveData: boolean } };
@@ -134,6 +137,7 @@ function addSource(request: SendRequest | null, source?: string): SendRequest | 
 function printFallback(element: HTMLElement, fallback: NodeListOf<Element>) {
   addEventListener("beforeprint", () => element.append(...fallback));
   addEventListener("afterprint", () => {
+    // ui/mount.tsx gives this class to a widget of any kind for as long as it is mounted.
     const isMounted = element.matches(".cl-stage");
     if (isMounted) fallback.forEach((part) => part.remove());
   });
@@ -178,7 +182,16 @@ function createMounter(
   return mount;
 }
 
-/** Mount the page's widgets, starting with the one that announces itself while the page loads. */
+/**
+ * Mount the page's widgets: the first one, then the one that the URL links to, and then the others
+ * as they come near the viewport. Three events coordinate this with the book's own scripts:
+ *
+ * - "first-widget" comes from book/_extensions/first_frame.js as soon as the first widget has been
+ *   parsed, so that it can be mounted before the rest of the page has loaded.
+ * - "first-frame" tells that script to lay out the rest of the page.
+ * - "window-drawn" tells book/_templates/layout.html that the visible widgets are drawn, so that it
+ *   can load the theme's scripts.
+ */
 export async function start(site: Site = {}) {
   const services = createServices(site);
   const loadBundle = ({ dataset }: HTMLElement) =>
@@ -198,6 +211,7 @@ export async function start(site: Site = {}) {
   await links.follow(mount);
   await mountLazily(listWidgets(), mount);
   document.dispatchEvent(new Event("window-drawn"));
-  // The remaining widgets then work offline, and after a deployment. Mounting reports a failure.
+  // Fetch the remaining widgets' bundles now, so that they still mount if the reader goes offline
+  // or a new deployment replaces the files. A failure is reported when the widget mounts.
   for (const element of listWidgets()) loadBundle(element).catch(() => {});
 }

@@ -12,6 +12,8 @@ import type { Move, RunJson, Scene, Step } from "../scene/types.ts";
 /** Return the last step that two branches have in common. */
 export function lastCommonStep(branches: Scene[], first: number, second: number): number {
   if (first === second) return Infinity;
+  // Replace the later branch by its parent until the two meet. They have in common only what comes
+  // before the earliest fork on the way.
   const { fork } = branches[Math.max(first, second)]; // A parent comes before its children.
   if (!fork) return 0;
   return Math.min(fork.step, lastCommonStep(branches, fork.branch, Math.min(first, second)));
@@ -25,8 +27,9 @@ export function matchesMove(step: Step | undefined, { kind, msg, node, name, val
 }
 
 /**
- * Return the branch that forks from `current` at step k with this move, or -1. A drop also matches
- * a branch that drops the same message later.
+ * Return the index of the branch that forks from `current` after k steps with this move, or -1. A
+ * drop also matches a branch that drops the same message later. `steps[fork.step]` is the first
+ * step that a branch doesn't share with its parent.
  */
 export const findBranch = (branches: Scene[], current: number, move: Move, k: number) =>
   branches.findIndex(({ fork, steps }) => {
@@ -44,7 +47,10 @@ interface Match {
 
 const isEqual = (a: unknown, b: unknown) => JSON.stringify(a) === JSON.stringify(b);
 
-/** Find the branch that shares the longest prefix with an untrusted run, if any does. */
+/**
+ * Find the branch that shares the most opening events with a run, if any shares some. The run comes
+ * from a link, so its fields may have any type.
+ */
 export function findClosestBranch(seeds: Scene[][], run: RunJson) {
   const events = Array.isArray(run.events) ? run.events : [];
   let best: Match | undefined;
@@ -55,6 +61,7 @@ export function findClosestBranch(seeds: Scene[][], run: RunJson) {
       const mismatch = events.findIndex((event, i) => !isEqual(event, known[i]));
       const step = mismatch < 0 ? events.length : mismatch;
       if (step === 0) continue;
+      // Sharing only events at time 0 doesn't make the run a fork of this branch.
       const [_event, time] = known[step - 1];
       if (time <= 0) continue; // All seeds share the events at time 0.
 

@@ -1,6 +1,11 @@
 /*
  * Links to a step. A link names a recorded run, and holds any other as deflated, base64url JSON:
  * a protocol's name and events, but no code. Python replays that before it is shown.
+ *
+ *     run=ID&seed=7&branch=2&step=5    a run that came with the page; branches count from 1
+ *     run=ID&step=5&data=1.eJy...      any other run; "1." is the version of the encoding
+ *
+ * hosts/links.ts puts the query in the URL's fragment, and finds the widget that it is for.
  */
 
 import type { RunJson, Scene } from "../scene/types.ts";

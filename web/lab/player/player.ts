@@ -5,6 +5,10 @@
  * Playback repeats three phases: it *rests* at a stop, waits out a *lead* while the next stop's
  * caption is read, and then moves there. A seek jumps, and a *glide* is an animated seek. The
  * position is a signal, so components that read it render again as it moves.
+ *
+ * For example, position 1.5 is halfway from stop 1 to stop 2. The phase isn't stored as such. While
+ * `#wait` is positive, playback is in a lead if `#isLeading` is set, and otherwise in a rest. When
+ * `#wait` is 0, it moves.
  */
 
 import { batch, computed, type ReadonlySignal, signal } from "@preact/signals";
@@ -59,7 +63,8 @@ export class Player {
     return this.#clamp(this.#isLeading.value ? stop + 1 : stop);
   });
   /**
-   * Whether it is waiting for its turn to play. Anything that the reader does to it cancels that.
+   * Whether it is waiting for its turn to play, which figure/autoplay.ts gives it. Anything that
+   * the reader does to it cancels that, because every control goes through `pause`.
    */
   isQueued = false;
   /** The seconds left in the current rest or lead. */
@@ -176,7 +181,10 @@ export class Player {
     });
   }
 
-  /** Play for some seconds, which may take it through several phases. */
+  /**
+   * Play for some seconds, which may take it through several phases. Each pass of the loop spends
+   * them first on the current wait, and then either starts a lead or moves toward the next stop.
+   */
   #advance(seconds: number) {
     const { end, isGrowing } = this.timeline.value;
     while (this.playing.value) {
@@ -194,7 +202,11 @@ export class Player {
       if (seconds < 0) return;
     }
   }
-  /** After a rest, start the lead if there is one. After the lead, end it. */
+  /**
+   * Start or end the lead, when a wait has run out. If that wait was a rest, the lead starts,
+   * provided that the timeline has one here. If it was the lead, the lead ends and motion can
+   * begin.
+   */
   #updateLead() {
     const position = this.position.value;
     const isLeaving = Number.isInteger(position) && !this.#isLeading.value && isMotionAllowed();
@@ -202,8 +214,8 @@ export class Player {
     this.#isLeading.value = this.#wait > 0;
   }
   /**
-   * Move toward the next stop. Return the seconds left over, or a negative number if it is still
-   * ahead.
+   * Move toward the next stop and, on reaching it, start the rest there. Return the seconds left
+   * over, or a negative number if the stop is still ahead.
    */
   #move(seconds: number) {
     const { end, getDuration, getRest, isGrowing, loopStart } = this.timeline.value;

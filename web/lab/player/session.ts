@@ -4,6 +4,9 @@
  * An entry is one scenario. It has a run for each seed, and each of those has a list of branches
  * (see branches.ts). Some were recorded with the page. The reader adds others by choosing events,
  * for which Python supplies the scenes, and those are kept for as long as the tab is open.
+ *
+ * Here `seed`, as in a `Location`, is an index into `seeds`, so the current scene is
+ * `seeds[seed][branch]`. The random seed itself is `scene.seed`.
  */
 
 import { batch, computed, signal } from "@preact/signals";
@@ -41,7 +44,8 @@ export class Session {
   readonly #scene = computed(() => this.branches.value[this.location.value.branch]);
   readonly run = computed(() => {
     const scene = this.#scene.value;
-    // A script's times are arbitrary, and phases are drawn equally wide.
+    // A diagram's axis is proportional to simulated time, with two exceptions. A run without a
+    // seed, such as a script, has arbitrary times. A run with phases has them drawn equally wide.
     const isLinear = this.#hasTimeAxis && scene.seed !== null && !scene.phases;
     return isLinear ? indexScene(scene, buildLinearTimeline(scene.steps)) : indexScene(scene);
   });
@@ -66,6 +70,7 @@ export class Session {
   /** Whether the current run came with the page. */
   get isRecorded() {
     const { seed, branch } = this.location.value;
+    // The reader's seeds and branches are always added after the recorded ones.
     return branch < (this.entry.seeds[seed]?.length ?? 0);
   }
   /** A seed that no run has used. */
@@ -99,6 +104,7 @@ export class Session {
   /** Make a move after step k, on a new branch if none has it. Return the step of the move. */
   async apply(move: Move, k: number, fetchScene: FetchScene) {
     const { run, steps } = this.run.value;
+    // `steps[k]` is the next step. If it is this move, there is no need to fork.
     if (matchesMove(steps[k], move)) return k + 1;
     const existing = findBranch(this.branches.value, this.location.value.branch, move, k);
     if (existing >= 0) {
@@ -133,6 +139,7 @@ export class Session {
 /** Open the storage for a session's seeds. They are dropped if the recorded runs have changed. */
 function openStore(key: string, recorded: Scene[][]) {
   const store = createStore("sessionStorage", `branches ${key}`, (stored) => stored);
+  // The recorded runs themselves serve as the version, so any change to them is noticed.
   const getVersion = () => JSON.stringify(recorded.flat().map(({ run }) => run));
   return {
     read() {
@@ -141,6 +148,7 @@ function openStore(key: string, recorded: Scene[][]) {
         if (!seeds || version !== getVersion()) return null;
         const stored: Scene[][] = seeds;
         for (const scene of stored.flat()) indexScene(scene); // This throws if one is malformed.
+        // Accept the stored seeds only if they have a first run to open.
         const [[original]] = stored;
         return original ? stored : null;
       } catch {

@@ -38,15 +38,17 @@ export const listSteps = (last: number, first = 0): KeyMoment[] =>
   Array.from({ length: last - first + 1 }, (_, i) => ({ k: first + i }));
 
 /**
- * Return the moments of a run that has no narration. The step at which it forks is a leg of its
- * own.
+ * Return the moments of a run that has no narration: those that Python chose, or else every step. A
+ * branch also stops just before and just after its first step of its own, so that the reader sees
+ * that step by itself.
  */
 export function chooseMoments(run: Run): KeyMoment[] {
   const stories = listStories(run);
   const captions = new Map(run.moments ?? stories.entries());
   if (run.fork) {
     const { step } = run.fork;
-    // The next moment's caption may mention those steps, so it gets a plain one too.
+    // The caption of the next moment may sum up steps that now have their own stops, so it is
+    // replaced by the caption of its step alone. The last moment's is left as it is.
     const next = [...captions.keys()].find((k) => step < k && k < run.stepCount) ?? step;
     for (const k of [step, Math.min(step + 1, run.stepCount), next]) captions.set(k, stories[k]);
   }
@@ -57,11 +59,18 @@ function getReadingTime(text = "") {
   return Math.max(text.split(" ").length / WORDS_PER_SECOND, MIN_READING);
 }
 
-/** Return the seconds to rest at a stop. Its caption has usually been read before the way there. */
+/**
+ * Return the seconds to rest at a stop. Its caption has usually been read already, during the lead
+ * before the motion (see player.ts). If it `isUnread`, the rest includes the time to read it.
+ */
 const getRest = ({ text }: Stop, isUnread: boolean) =>
   isUnread ? GLANCE + getReadingTime(text) : GLANCE;
 
-/** Return a timeline through the key moments of runs that play together. The first has the text. */
+/**
+ * Return a timeline through the key moments of runs that play side by side. `runs` has the stops of
+ * each. The first run's captions set the time for reading, and a leg lasts as long as it does in
+ * the slowest run.
+ */
 export function everyMoment(runs: Stop[][]): Timeline {
   const [narrated] = runs;
   return {
@@ -106,7 +115,10 @@ export function getTime(stops: Pick<Stop, "u">[], position: number) {
   return from + (to - from) * (position % 1);
 }
 
-/** Return the position of `everyMoment` that is nearest to step k. */
+/**
+ * Return the position of `everyMoment` at which step k is shown. It is a whole number if the step
+ * is a key moment, and otherwise lies between the two moments around it.
+ */
 export function toPosition({ displayTimes, stops }: Timing, k: number) {
   const next = stops.findIndex((stop) => stop.k >= k);
   if (next < 0) return stops.length - 1;

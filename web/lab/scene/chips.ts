@@ -28,5 +28,6 @@ export function chipsText(chips: Chips) {
 export function findSlot({ values }: Pick<Scene, "values">, chip: Chip): Slot {
   const texts = Array.isArray(chip) ? [...chip, chipText(chip)] : [chipText(chip)];
   const slots = values.filter(([value]) => texts.includes(value)).map(([_value, slot]) => slot);
+  // The gray that values share has the highest slot, so the lowest is a color if any is.
   return slots.length ? Math.min(...slots) : "none";
 }

@@ -3,6 +3,10 @@
  *
  * A recorded scene's `next` says, for each kind of event, in what range of steps each one is
  * enabled. To keep that small, it leaves out what follows from the messages in flight.
+ *
+ * A row is `[id, first, last, text]`. For example, `timeout: [[2, 5, 8, "election"]]` says that
+ * node 2's election timer can fire after any of steps 5 to 8. The table is built by
+ * consensus_lab/viz/scene/enabled_events.py.
  */
 
 import { isInFlight, type Run } from "./run.ts";
@@ -10,7 +14,7 @@ import type { Message, Move, MoveRow, Moves } from "./types.ts";
 
 export interface EnabledEvent {
   move: Move;
-  /** Only uncommon events have a group. */
+  /** The heading under which panels/moves.tsx lists it. Only uncommon events have one. */
   group?: string;
 }
 
@@ -36,6 +40,7 @@ export function getEnabledEvents(run: Run, next: Moves, k: number): EnabledEvent
   const deliverable = run.messages.filter((message) =>
     listed.has(message.id) ? enabled.has(message.id) : isPending(message),
   );
+  // These are no longer in flight, but their rows say that they can be delivered again.
   const repeatable = deliverable.filter((message) => !isPending(message));
   const unreliable = run.network === "lossy" ? run.messages.filter(isPending) : [];
   return [

@@ -8,10 +8,14 @@
 import { isInFlight, type Run } from "./run.ts";
 import type { Focus, KeyMoment, Message } from "./types.ts";
 
-const RECENT_STEPS = 6; // Between stops, their nodes stay in focus, which would otherwise flicker.
+/** Between stops, a node stays in focus for this many steps after it acts, to avoid flicker. */
+const RECENT_STEPS = 6;
 
 /**
  * Return the focus after k steps. `stops` has the stop at or before k and the next, or is empty.
+ *
+ * At a narrated stop, that is the author's focus. Otherwise its nodes are those that took the steps
+ * after `since`: step k alone or, between stops, the recent steps since the previous stop.
  */
 export function getFocus(run: Run, stops: KeyMoment[], k: number): Focus {
   const [previous, next] = stops;
@@ -23,6 +27,7 @@ export function getFocus(run: Run, stops: KeyMoment[], k: number): Focus {
   const nodes = new Set<number>();
   for (const { kind, node } of run.steps.slice(since, k))
     if (kind !== "drop" && kind !== "duplicate") nodes.add(node);
+  // On the way to a narrated stop, its caption is up already, so its messages are in focus.
   const messages = next?.focus?.messages ?? listMessagesOfStep(run, k);
   return { nodes: [...nodes], messages, fields: [], since };
 }

@@ -3,6 +3,8 @@
  *
  * A link is missing if the system never has it, and blocked during an outage, such as a partition.
  * Either is a "cut". Both are read from the serialized run that a scene carries.
+ *
+ * `run.run` is that serialized run: the field `run` of a scene, whose type is `RunJson`.
  */
 
 import type { Run } from "./run.ts";
@@ -68,7 +70,10 @@ export function isBlocked(run: Run, { from, to }: Message, k: number) {
   return outages !== undefined && isDuring(run.simulatedTimes[k], outages);
 }
 
-/** If a message is lost on a blocked link, return a step at which the link is blocked. */
+/**
+ * If a message is lost on a blocked link, return a step at which the link is blocked: the step that
+ * sends it, or else the one that drops it. That may be 0, so compare the result with undefined.
+ */
 export function findCutStep(run: Run, message: Message) {
   if (message.fate !== "drop") return;
   return [message.sent, message.end!].find((k) => isBlocked(run, message, k));

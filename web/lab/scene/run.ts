@@ -61,6 +61,8 @@ export function indexScene(scene: Scene, times: StepTimes = buildTimeline(scene.
   }
   function toDisplayTime(simulatedTime: number) {
     const k = bisect(simulatedTimes, simulatedTime);
+    // Display time keeps pace with simulated time from step k on, but never passes the next step,
+    // since a long wait has been shortened.
     const gapToNext = k < stepCount ? displayTimes[k + 1] - displayTimes[k] : Infinity;
     return displayTimes[k] + clamp(simulatedTime - simulatedTimes[k], 0, gapToNext);
   }
@@ -140,7 +142,11 @@ function listMessages(scene: Scene, getSlot: Run["slot"]) {
   });
 }
 
-/** Return how many more events of a kind are allowed after k steps, or Infinity if unlimited. */
+/**
+ * Return how many more events of a kind are allowed after k steps, or Infinity if unlimited. A kind
+ * whose limit is 0 isn't in `budgets` and also gives Infinity, so this alone doesn't say whether an
+ * event is possible.
+ */
 export function remainingBudget({ budgets = {}, steps }: Run, k: number, kind: string) {
   const spent = steps.slice(0, k).filter((step) => step.kind === kind).length;
   return (budgets[kind] ?? Infinity) - spent;
@@ -154,12 +160,15 @@ export const isInFlight = ({ sent, end }: Message, k: number) => sent <= k && k 
 
 export type Outcome = "received" | "ignored" | "rejected" | "lost";
 
-/** Return what has become of a message after k steps, or null if it hasn't ended. */
+/**
+ * Return what has become of a message after k steps, or null if it hasn't ended. It is "ignored" if
+ * its delivery had no effect, and "rejected" if it was answered with a refusal.
+ */
 export function getOutcome({ steps }: Run, { end, fate }: Message, k = Infinity): Outcome | null {
   if (end === null || end > k) return null;
   if (fate === "drop") return "lost";
   return steps[end - 1].stopped ?? "received";
 }
 
-/** Return whether a message ended without any effect. */
+/** Return whether a message was lost, ignored or rejected. This has nothing to do with stops. */
 export const isStopped = (outcome: Outcome | null) => outcome !== null && outcome !== "received";

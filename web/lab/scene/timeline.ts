@@ -28,6 +28,10 @@ export interface StepTimes {
 
 const listSimulatedTimes = (steps: { t: number }[]) => [0, ...steps.map(({ t }) => t)];
 
+/**
+ * Return display times that follow the simulated ones, but with the gap between two steps kept from
+ * `minGap` to `MAX_GAP`. For example, steps at 1, 1, 1 and 10 are shown at 1, 1.1, 1.2 and 4.2.
+ */
 export function buildTimeline(steps: { t: number }[]): StepTimes {
   const meanGap = steps.length ? steps.at(-1)!.t / steps.length : 0;
   const minGap = meanGap > 0 ? Math.min(MIN_GAP, 0.6 * meanGap) : UNTIMED_GAP;

@@ -5,6 +5,10 @@
  * step gets the earliest time that keeps the order of events and lets its message fly or its timer
  * run down. So a broadcast fans out together, and a race is two things moving. A time on screen is
  * called `u`, and is in seconds.
+ *
+ * There are two lists named `displayTimes`. A `Timing` has these times in seconds, and `getStep`
+ * looks them up. A `Run` has places on the axis of the space-time diagram (see timeline.ts), and
+ * `run.stepAt` looks those up.
  */
 
 import { clamp } from "../shared/values.ts";
@@ -20,7 +24,10 @@ export const RUN_DOWN = 1.2;
 export const SETTLE = 0.55;
 /** The gap between two events at one node that the reader should tell apart. */
 const BEAT = 0.4;
-/** The gap between any two steps. Without narration, they share `total`. */
+/**
+ * The least gap between any two steps. With narration it is `min`. Without, the steps of a leg
+ * divide `total` among them, within `min` and `max`.
+ */
 const TICK = { min: 0.03, max: 0.15, total: 10 };
 
 export interface Timing {
@@ -32,7 +39,10 @@ export interface Timing {
   longestTimeout: number;
 }
 
-/** Return whether a timer fires at its due time. In a script, it may fire at any time. */
+/**
+ * Return whether a timer fires at its due time. A run without a seed wasn't simulated. In such a
+ * run, a script for example, a timer may fire at any time.
+ */
 export function hasClock(run: Run, timer: Timer): timer is [string, number, number] {
   const [_name, _set, due] = timer;
   return run.seed !== null && due !== null;
@@ -59,6 +69,7 @@ function addLeg(run: Run, timing: Timing, moment: KeyMoment) {
   const previous = timing.stops.at(-1)!;
   const start = previous.u;
   const isNarrated = !!moment.focus;
+  // The IDs of the messages that the captions at either end of the leg are about.
   const named = moment.focus ? [...moment.focus.messages, ...(previous.focus?.messages ?? [])] : [];
   const tick = isNarrated
     ? TICK.min
@@ -71,12 +82,15 @@ function addLeg(run: Run, timing: Timing, moment: KeyMoment) {
   for (let k = previous.k + 1; k <= moment.k; k++) {
     const { kind, node, msg } = run.steps[k - 1];
     const message = kind === "deliver" || kind === "drop" ? run.messages[msg] : undefined;
+    // The reader should notice every step, except those that handle a message that isn't named.
     const isNoticed = !message || named.includes(message.id);
 
-    // The step happens as soon as all of these times have passed.
+    // The simulated time since the previous step, as a share of a timer's whole ring. The step
+    // waits for the rings to run down by that much.
     const timerShare = longestTimeout
       ? Math.min((run.simulatedTimes[k] - run.simulatedTimes[k - 1]) / longestTimeout, 1)
       : 0;
+    // The step happens as soon as all of these times have passed.
     const limits = [time + Math.max(tick, RUN_DOWN * timerShare)];
     if (isNoticed) limits.push(lastNoticed[node] + BEAT);
     if (kind === "timeout") limits.push(lastArmed[node] + RUN_DOWN);
@@ -91,6 +105,8 @@ function addLeg(run: Run, timing: Timing, moment: KeyMoment) {
     time = Math.max(...limits);
     timing.displayTimes[k] = time;
     if (isNoticed) lastNoticed[node] = time;
+    // A timer's ring needs time to run down before it fires. Assume that a timer was set in this
+    // step if one has just fired, or if the node had none before.
     if (kind === "timeout" || !run.states[k - 1][node].timers) lastArmed[node] = time;
   }
   timing.stops.push({ ...moment, u: time + SETTLE, seconds: time + SETTLE - start });

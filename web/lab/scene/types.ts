@@ -89,6 +89,7 @@ export interface Property {
   /** The step of the violation. */
   violated: number | null;
   met?: number | null;
+  /** The two nodes that conflict, or none. */
   between: number[];
   why?: string;
   eventual?: boolean;
@@ -143,6 +144,7 @@ export interface Scene {
   title: string;
   protocol: string;
   network: string;
+  /** Null if the run wasn't simulated, as for a script. */
   seed: number | null;
   names: string[];
   values: [value: string, slot: number][];
@@ -160,8 +162,14 @@ export interface Scene {
   /** One character per message, drawn instead of its label. */
   symbols?: string[];
   properties: Property[];
+  /** The values that can still be decided, from each of these steps on. Null means unknown. */
   valency: [step: number, outcomes: string[] | null][] | null;
+  /**
+   * The most events of each kind, such as "crash", that the run may have. Null means unlimited.
+   * Python leaves out a kind whose limit is 0.
+   */
   budgets?: Record<string, number | null>;
+  /** If this is a branch, the index of its parent and the last step that they share. */
   fork?: { branch: number; step: number };
   /** The events enabled at each step. Only recorded runs include this. */
   next?: Moves | null;
@@ -175,6 +183,7 @@ export interface Scene {
   /** How the run ended, and its key moments. A live run has neither. */
   ending?: string;
   moments?: [step: number, caption: string][];
+  /** The run as Python serializes it. Requests and links send it back to be replayed. */
   run: RunJson;
 }
 

@@ -12,7 +12,11 @@ import { SUPPRESS_SHORTCUTS, useEvent } from "./hooks.ts";
 /** Return the IDs of the dialogs that are open in the current history entry, innermost last. */
 const listOpen = (): string[] => history.state?.dialogs ?? [];
 
-/** Add a history entry while the component is mounted, and return a function that leaves it. */
+/**
+ * Add a history entry when the component mounts, and return a function that closes the dialog. That
+ * function goes back in the history, as the browser's Back does, and "popstate" then calls
+ * `onLeave`. If the current entry isn't this dialog's, it calls `onLeave` directly.
+ */
 function useHistoryEntry(onLeave: () => void) {
   const id = useMemo(createId, []);
   const isLeaving = useRef(false); // Going back twice would leave the page.
@@ -57,6 +61,7 @@ export function Dialog(props: Props) {
 
   // Keys must not reach the document, where Sphinx has shortcuts and cancels Escape.
   useEvent(document.documentElement, "keydown", (event: KeyboardEvent) => {
+    // If another dialog is open inside this one, the key is for that dialog's listener.
     if (ref.current!.querySelector("dialog[open]")) return;
     event.stopImmediatePropagation();
     if (event.key !== "Escape" || event.defaultPrevented) return;

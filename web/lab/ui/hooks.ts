@@ -87,6 +87,7 @@ export function useEvent<E extends Event>(
 export function useKeptFocus<E extends HTMLElement = HTMLDivElement>() {
   const ref = useRef<E>(null);
   const listControls = (): HTMLElement[] => [...(ref.current?.querySelectorAll("button") ?? [])];
+  // This runs during the render, before the DOM changes, and the effect runs after it has.
   const focused = findFocused(ref.current);
   const index = focused ? listControls().indexOf(focused) : -1;
   useLayoutEffect(() => {

@@ -65,6 +65,7 @@ export const createMount =
       queueMicrotask(destroy);
     }
 
+    // Every kind of widget gets `cl-stage`, not only the stage. The shared styles are scoped to it.
     element.classList.add("cl-stage", `cl-${kind}`);
     element.replaceChildren();
     render(

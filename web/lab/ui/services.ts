@@ -17,7 +17,10 @@ export interface RequestOptions {
   /** The code of the protocols that the request names. */
   source?: string;
 }
-/** Resolves to a result or to `{ error }`. An error with `again` set may not recur. */
+/**
+ * Resolves to a result or to `{ error }`. It may also reject, and if that error has `again` set
+ * (see `createRetryableError`), the reader is offered another try.
+ */
 export type SendRequest = (message: Request, options?: RequestOptions) => Promise<any>;
 
 export interface Services {

@@ -32,8 +32,9 @@ export class Tasks {
   readonly #pending = signal<string[]>([]);
   readonly #request: SendRequest | null;
   #queue = Promise.resolve();
+  /** Shared by all the pending tasks. `reset` aborts it, which drops them all, and replaces it. */
   #controller = new AbortController();
-  /** Resolves when the reader lets go of the button that they last pressed. */
+  /** Resolves when the reader lets go of the button that they last pressed. See `holdDuring`. */
   #release?: Promise<void>;
 
   constructor(request: SendRequest | null) {
@@ -46,13 +47,13 @@ export class Tasks {
   }
 
   /**
-   * Run a task after the earlier ones, unless one with the same key is pending. `purpose`
-   * completes the sentence "Asking Python to…".
+   * Run a task after the earlier ones, unless one with the same key is pending, so that a double
+   * click does it only once. `purpose` completes the sentence "Asking Python to…".
    */
   run(key: string, purpose: string, task: Task) {
     return this.isPending(key) ? this.#queue : this.enqueue(key, purpose, task);
   }
-  /** Like `run`, for an action that happens once per click. */
+  /** Like `run`, but queue the task even if its key is pending, as for repeated clicks on Undo. */
   enqueue(key: string, purpose: string, task: Task) {
     const { signal } = this.#controller;
     this.#pending.value = [...this.#pending.value, key];
@@ -89,6 +90,7 @@ export class Tasks {
     };
     progress(null);
     const response = this.#request(message, { signal, progress });
+    // Stop waiting as soon as the task is canceled, even if the host goes on with the request.
     const cancellation = new Promise((_, reject) => {
       signal.onabort = reject;
     });
@@ -100,7 +102,10 @@ export class Tasks {
     return reply;
   }
 
-  /** Hold replies while a button is pressed. Moving or redrawing it would lose the click. */
+  /**
+   * Hold back Python's replies until the reader releases a button that they are pressing. A reply
+   * could move or redraw the button between the press and the release, which would lose the click.
+   */
   holdDuring(press: PointerEvent) {
     const target = press.composedPath()[0] as Element;
     if (press.button !== PRIMARY_BUTTON || !target.closest?.("button, [role=button]")) return;

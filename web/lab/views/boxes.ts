@@ -49,7 +49,10 @@ const ACCEPTABLE_COST = 40;
 
 export const square = ({ x, y }: Point, size = 1): Box => ({ x, y, width: size, height: size });
 
-/** Return the area that two boxes share, counting boxes less than `padding` apart as touching. */
+/**
+ * Return the area that two boxes share. With a `padding`, boxes that are less than that far apart
+ * also overlap. Callers often use the result as a truth value, since 0 means that they don't.
+ */
 export function overlapArea(a: Box, b: Box, padding = 0) {
   const width = (a.width + b.width) / 2 + padding - Math.abs(a.x - b.x);
   const height = (a.height + b.height) / 2 + padding - Math.abs(a.y - b.y);
@@ -99,6 +102,9 @@ export function findSpot(curve: Curve, size: Size, ideal: number, around: Surrou
     const y = clamp(point.y + lift, height / 2 + EDGE, picture.height - height / 2 - EDGE);
     const box = { x, y, width, height };
     const covered = coveredArea(box, obstacles, CLEARANCE);
+    // A spot costs the sum of three parts: what the box hides, how far it strays from the ideal,
+    // and how close it comes to obstacles. Covering an obstacle outweighs the rest, but it is
+    // allowed, so a caller must check `covered`.
     const hiding = covered
       ? COST.obstacle + covered
       : COST.tip * coveredArea(box, tips) + coveredArea(box, lines);
@@ -111,6 +117,7 @@ export function findSpot(curve: Curve, size: Size, ideal: number, around: Surrou
   }
 
   const candidates = [];
+  // Try the curve itself first, and go farther from it only while no spot is good enough.
   for (const lift of LIFTS) {
     for (const fraction of FRACTIONS)
       for (const slide of SLIDES) candidates.push(trySpot(fraction, slide, lift));

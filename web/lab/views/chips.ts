@@ -55,13 +55,18 @@ export function wrapChips(ruler: Ruler, chips: Chips, maxWidth: number, indent =
     line.chips.push({ chip, text, x, width });
     line.width = x + width;
   }
+  // If there are too many lines, keep the last ones, after a first line that has only an ellipsis.
   if (lines.length <= MAX_LINES) return lines;
   const ellipsis = { chip: { word: "…" }, text: "…", x: indent, width: 16 };
   const lastLines = lines.slice(-(MAX_LINES - 1));
   return [{ width: indent + ellipsis.width, chips: [ellipsis] }, ...lastLines];
 }
 
-/** Start a new line. A last word moves there, if it fits `space`, to stay with its value. */
+/**
+ * Return the line that follows a full one. If the full line ends in a word, that word introduces
+ * the chip that didn't fit. So it is removed from `full` and starts the new line, provided that it
+ * fits in `space`, the width that the chip leaves there.
+ */
 function breakLine(full: Line, space: number): Line {
   const last = full.chips.at(-1)!;
   if (full.chips.length < 2 || !isWord(last.chip) || last.width > space)

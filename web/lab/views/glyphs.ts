@@ -56,7 +56,7 @@ export function hatchPath(slot: Slot, gap: number, reach: number, outerReach = 0
   }
 }
 
-/** Symbols for property violations, centered on the origin. */
+/** The path data of the symbols for violations, centered on the origin: ≠, ✕, ! and ∅. */
 export const SIGNS: Record<string, string> = {
   ne: "M-4-1.9H4M-4 1.9H4M2.3-4.6-2.3 4.6",
   cross: "M-3.2-3.2 3.2 3.2M3.2-3.2-3.2 3.2",
@@ -76,7 +76,8 @@ export const signDisc = (sign: string, r: number) =>
 export const crossPath = (d: number) => `M${-d} ${-d} ${d} ${d}M${d} ${-d} ${-d} ${d}`;
 
 /**
- * Draw a node's state or a step's mark, centered on the origin. Other shapes are an empty circle.
+ * Draw a node's state or a step's mark, centered on the origin. A `shape` that isn't among the
+ * `shapes` below, such as "undecided", is an empty circle.
  */
 export function nodeGlyph(shape: string, slot: Slot, r = 5) {
   const disc = (radius: number) => [
@@ -103,4 +104,5 @@ export const MARK_SHAPES: Record<string, string> = {
   crash: "down",
   restart: "up",
 };
+/** The marks that remain in a diagram of ballots, which leaves out all other steps. */
 export const MAJOR_MARKS = ["decide", "crash", "restart"];

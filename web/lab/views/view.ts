@@ -20,13 +20,21 @@ export type Target = { node: number; msg?: undefined } | { msg: number; node?: u
 /** The author's choices for a picture. `fields` and `roles` are by node. */
 export interface Display {
   view?: "cards" | "ring" | "logs" | "cluster" | "spacetime" | "ballots" | null;
+  /** The names of the fields to show for each node. Null leaves the choice to the view. */
   fields?: (string[] | null)[];
+  /** A word to show with each node's name. */
   roles?: string[];
   /** The names of the properties whose violation is outlined in preference to others. */
   show?: string[];
-  /** Whether to draw everything, such as idle timers and the future, and not only the story. */
+  /**
+   * Whether to draw everything, such as idle timers and the future, and not only what the captions
+   * are about. Explore, the games and the Raft playground set it. A figure doesn't.
+   */
   isDetailed?: boolean;
-  /** Whether to give every deliverable message a pill, and never resize a card. For games. */
+  /**
+   * Whether the picture is the board of a game, whose run grows with every move. Every message that
+   * can be delivered then gets a pill, and cards keep their width as their contents change.
+   */
   isFixed?: boolean;
 }
 
@@ -47,11 +55,15 @@ export interface Context extends Display {
 
 /** A moment to draw. */
 export interface Frame {
-  /** The time, as the context's timing counts it. */
+  /**
+   * The time on screen, on the scale of `timing.displayTimes`. That is seconds of playback in the
+   * network view, a place on the axis in a diagram, and simulated time in a live run.
+   */
   u: number;
   /**
-   * The stop at or before `u`, and the next. Those of single steps may lie between the timing's
-   * own.
+   * The stop at or before `u`, and the next one. They are usually two of `timing.stops`. When the
+   * reader goes step by step in Explore, they are those of two single steps, which may lie between
+   * the timing's stops (see `listStepStops` in player/stops.ts).
    */
   stops?: Stop[];
   selected?: Target | null;

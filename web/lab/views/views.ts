@@ -20,6 +20,7 @@ const BOARDS = { cards: createCards, ring: createRing, logs: createLogs, cluster
 
 function chooseBoard(run: Run) {
   if (run.logs) return "logs";
+  // Python gives a node the key `vote`, even before it votes, only if the protocol counts votes.
   const countsVotes = "vote" in run.nodes[0];
   if (run.nodeCount > MAX_CARDS || (countsVotes && run.nodeCount > MAX_VOTERS_AS_CARDS))
     return "ring";

@@ -35,7 +35,7 @@ const left = (row: number): Place => ({ across: 0, row });
 const center = (row: number): Place => ({ across: 0.5, row });
 const right = (row: number): Place => ({ across: 1, row });
 
-/** Return the place of each node. */
+/** Return the place of each node, by ID. The last four patterns are for five nodes. */
 function listPlaces(run: Run, isWide: boolean): Place[] {
   if (run.nodeCount === 1) return [center(0)];
   if (run.nodeCount === 2) return [left(0), right(isWide ? 0 : 1)];
@@ -78,7 +78,8 @@ export function arrangeCards(context: Context, scale: number): Arrangement {
       getSizesInRow(row).filter(({ rows }) => rows.length === size.rows.length),
     );
     const rowTop = rowHeights.slice(0, row).reduce((sum, above) => sum + above + gap, MARGIN.y);
-    // A short card is at the top of the first row, and at the bottom of the last.
+    // A card that is shorter than its row is at the top of the first row, and at the bottom of the
+    // last, which leaves the most room between the rows. `slack` is the room above it.
     const slack = rowCount === 1 ? gap / 2 : (rowHeights[row] - height) * (row / gapCount);
     const x = margin + size.width / 2 + across * (innerWidth - size.width);
     return { ...size, height, x, y: rowTop + slack + height / 2 };

@@ -39,7 +39,10 @@ export const getIndent = (name: string) => name.length * NAME_CHARACTER_WIDTH + 
 export const getBadgeWidth = ({ run, ruler }: Context, node: number) =>
   clamp(ruler.width(run.names[node], 15, 650) + 14, 26, 92);
 
-/** Return the words in a card's header. The ring's "voted red" would only repeat a field. */
+/**
+ * Return the words in a card's header, which may be none. Unlike the ring, a card doesn't show a
+ * status such as "voted red", because one of its fields says that already.
+ */
 export function getStatus({ run, roles, isBrief }: Context, node: number, state: NodeState) {
   if (isBrief) return "";
   if (state.state === "crashed" || state.state === "decided") return state.status;
@@ -53,6 +56,7 @@ export function getStatus({ run, roles, isBrief }: Context, node: number, state:
 /** Return the chips in a card's header, and the width that everything but the status takes. */
 export function layOutHeader(context: Context, node: number, state: NodeState) {
   const words = getStatus(context, node, state);
+  // Split a status such as "decided red", so that the value becomes a chip in its own color.
   const decision = words.match(/^decided (?<value>.*)/s)?.groups?.value;
   const status: Chips =
     decision === undefined ? [{ word: words }] : [{ word: "decided" }, decision];

@@ -49,6 +49,8 @@ export function planRoutes(messages: Message[], area: Area): Router {
     for (let j = i; j < boxes.length; j++) {
       const candidates = BENDS.map((bend) => {
         const there = tryLane(area, boxes[i], boxes[j], bend, pillWidths[i][j]);
+        // A bend is to the left of the direction of travel, so the way back negates it to follow
+        // the same link.
         const back = tryLane(area, boxes[j], boxes[i], -bend, pillWidths[j][i]);
         return { there, back, cost: there.cost + back.cost + Math.abs(bend) };
       });
@@ -70,7 +72,10 @@ function estimatePillWidths(messages: Message[], { boxes, width }: Area) {
   return widths;
 }
 
-/** Return the visible part of a lane with this bend, and its cost. */
+/**
+ * Return the visible part of a lane with this bend, and its cost. A lane starts and ends inside its
+ * two cards, so it is sampled at `FRACTIONS` to find the part between them.
+ */
 function tryLane(area: Area, sender: Box, receiver: Box, bend: number, pillWidth: number) {
   const { boxes, width, height } = area;
   const link = bendLink(sender, receiver, bend);

@@ -79,6 +79,8 @@ export function createCluster(context: Context): Board {
 
 /** Reduce a message to the entries that it carries, or else to its answer, or else to its name. */
 function abbreviate(message: Message): PillText {
+  // A message's `value` is the label that colors it, which in a Raft cluster is its term. The kinds
+  // of message are told apart by their fields, whose values are printed text such as "True".
   const term = message.value ? [message.value] : [];
   const entries = getField(message, "entries");
   const isEmptyList = entries.length > 0 && entries.every(isWord); // It prints as a word.

@@ -29,7 +29,14 @@ const MAX_CARD_SHARE = 0.47; // of the picture's width
 const MARGIN_WIDTH = { forArcs: 26, forPills: 190 }; // the least
 const MAX_ARC_REACH = 170;
 const ENTRY_HEIGHT = 38;
-/** The width of a column, including the gap to the next. */
+/**
+ * The width of a column, including the gap to the next. `fitColumns` uses each of these:
+ *
+ * - `min` limits how many columns there are.
+ * - Below `legible`, the cards on a phone give up their status to make room.
+ * - To keep `comfortable`, pills give up the margin and go to the dock.
+ * - `ideal` is the width if there is room, and long commands raise it as far as `max`.
+ */
 const PITCH = { min: 16, legible: 30, comfortable: 48, ideal: 86, max: 104 };
 const COLUMNS = { min: 2, max: 16 }; // as in logs.py
 /** A row shows these fields in its own way. */
@@ -111,7 +118,11 @@ function divideWidth(context: Context) {
   return withStatus;
 }
 
-/** Choose the number and width of the columns, and whether that leaves pills to the dock. */
+/**
+ * Choose the number and width of the columns. `space` is the width to the right of the cards, which
+ * they share with the margin. `isDocked` says that the margin is left too narrow for pills, and
+ * `isTight` that the entries are too narrow for their text.
+ */
 function fitColumns({ run, ruler }: Context, space: number) {
   const { changes } = run.logs!;
   const needed = Math.max(findLastIndex(changes), COLUMNS.min);

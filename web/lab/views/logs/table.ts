@@ -14,9 +14,15 @@ import { isFieldNamed } from "../nodes.ts";
 import { attrs, g, svg, translate } from "../svg.ts";
 import type { Context } from "../view.ts";
 
-/** The least width of a column that has each of these. */
+/**
+ * The least width of a column whose heading has a word ("index 1", not "1"), that has a wide gap to
+ * the next, and in which every two-digit index has a heading.
+ */
 const MIN_PITCH = { forWord: 56, forWideGap: 30, forTwoDigits: 19 };
-/** The least width of an entry that has each of these. */
+/**
+ * The least width of an entry that has the larger font, that truncates a long command instead of
+ * leaving it out, and that shows its term as "T2", not "2".
+ */
 const MIN_WIDTH = { forLargeFont: 56, forTruncatedCommand: 42, forTermPrefix: 22 };
 const LINE_HEIGHT = 16;
 
@@ -43,6 +49,7 @@ interface Entry {
   isCommitted?: boolean;
 }
 
+/** Python sends this entry for each index that a snapshot has replaced (`SNAPSHOT` in logs.py). */
 const isSnapshot = (entry?: Entry) => entry?.command === "snapshot" && !entry.stamp;
 
 /** Return the highest index that any log has had, up to step k. */

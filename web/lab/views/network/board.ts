@@ -17,7 +17,7 @@ export type Router = (from: number, to: number) => Curve;
 export type PillText = Pick<Message, "label" | "content">;
 
 export interface Board extends Size {
-  /** The class of the picture. */
+  /** The CSS class of the picture. It goes into a selector, so "a.b" gives it two classes. */
   name: string;
   el: SVGElement;
   /** How much smaller than its size the picture is displayed. */
@@ -44,7 +44,7 @@ export interface Board extends Size {
   maxPillWidth: number;
   /** Return a shorter text for a pill, if the board has no room for whole messages. */
   abbreviate?(message: Message): PillText;
-  /** A broadcast to more nodes than this has one pill. */
+  /** The most copies of a broadcast that get a pill each. If more are in focus, only one does. */
   maxCopies: number;
   /** Present if the nodes are the rows of a table. */
   table?: Table;
@@ -57,6 +57,9 @@ export interface Board extends Size {
 export interface Table {
   /** Return the box of a log entry after step k, if its column is in view. */
   getCell(node: number, index: number, k: number): Box | undefined;
-  /** Where pills are listed, if there is no room for them on their routes. */
+  /**
+   * The y at which the dock starts: a list of pills under the table. It is present only if there is
+   * no room for pills on their routes.
+   */
   dockTop?: number;
 }

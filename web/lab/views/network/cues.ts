@@ -41,7 +41,11 @@ export function createTimers(context: Context, board: Board) {
   });
   const el = g();
 
-  /** Return how much of the ring a timer has left, from 0 to 1. */
+  /**
+   * Return how much of the ring a timer has left, from 0 to 1. A timer with a due time follows
+   * `now`, the simulated time. Any other keeps a full ring until it is about to fire, and then
+   * follows `countdown`, the seconds on screen until it does.
+   */
   function getRemainder(timer: Timer, now: number, countdown = RUN_DOWN) {
     if (!hasClock(run, timer)) return countdown / RUN_DOWN;
     const [_name, _set, due] = timer;
@@ -57,12 +61,15 @@ export function createTimers(context: Context, board: Board) {
       const countdown = countdowns.get(node);
       if (!timers.length) continue;
       if (!countdown && !isTimerRelevant(context, state)) continue;
+      // An idle timer may fire at any time, but isn't about to. Its ring is faint.
       const isIdle = !countdown && !timers.some((timer) => hasClock(run, timer));
       const remainder = Math.min(...timers.map((timer) => getRemainder(timer, now, countdown)));
       const ring = rings[node];
       updateAttributes(ring.el, {
         class: classes("timer", !!countdown && "due", isIdle && "idle"),
       });
+      // The arc's `pathLength` is 1, so this is one dash for the remainder, and then a gap that is
+      // longer than the ring.
       updateAttributes(ring.arc, { "stroke-dasharray": `${remainder.toFixed(3)} 2` });
       shown.push(ring.el);
     }
@@ -125,7 +132,10 @@ export function drawRipples(
   return ripples;
 }
 
-/** Return whether step k changes a status or a field in view. A message in focus may change any. */
+/**
+ * Return whether step k changes its node's status, or a field that the board shows. If the step
+ * handles a message that is in focus, a change to any field is enough.
+ */
 function makesVisibleChange(run: Run, board: Board, leg: Leg, k: number) {
   const { node, set, msg } = run.steps[k - 1];
   if (run.states[k - 1][node].status !== run.states[k][node].status) return true;

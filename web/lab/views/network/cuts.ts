@@ -21,11 +21,15 @@ interface Drawing {
   boxes: Box[];
 }
 
-/** Fence off a partition, or cross out each link that is down. If most are, draw the others. */
+/**
+ * Draw the links that are down, in one of three ways. A partition gets a fence. Otherwise each link
+ * gets a cross, unless most are down, in which case the links that are up are drawn as wires.
+ */
 export function drawCuts(links: Link[], board: Board): Drawing {
   const fence = findFence(links, board);
   if (fence) return drawFence(fence, board);
 
+  // A link as a string is "from,to", such as "0,2".
   const keys = new Set(links.map(String));
   const isDown = (from: number, to: number) => keys.has(`${from},${to}`);
   // A link that is down in both directions gets one cross.

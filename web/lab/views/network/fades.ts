@@ -26,6 +26,8 @@ export function getOpacity(leg: Leg, message: Message, trip: Trip, u: number) {
     opacity = ramp(u, entry, Math.min(entry + duration, leg.to.u));
   }
   if (!leg.toPoses.has(message)) {
+    // The next stop doesn't show it. It fades when it arrives or is lost, or at once if neither
+    // happens in this leg, and always early enough to be gone at the stop.
     const exit = Math.min(endsIn(leg, message) ? trip.endTime : leg.from.u, leg.to.u - fade);
     opacity *= 1 - ramp(u, exit, exit + fade);
   }
@@ -61,11 +63,15 @@ export function getPillState(
     before.pill.x === after.pill.x &&
     before.pill.y === after.pill.y
   ) {
+    // The pill has the same place at both stops, so it stays in view throughout. If it gains a
+    // note, such as "lost", the old pose is used until the trip ends.
     const awaitsNote = after.note && u < trip.endTime;
     return { pose: awaitsNote ? before : after, visibility: 1 };
   }
+  // The first `fade` seconds of a leg are for old pills to leave. After that, show the new one.
   if (after?.pill && u >= leg.from.u + fade) {
-    // It grows as its dot comes to rest there, or else in the dot's wake, so as not to hide it.
+    // The pill appears as its dot comes to rest. If the dot doesn't rest, the pill appears once the
+    // dot has passed its place, so as not to hide the dot.
     const time = trip.isWaiting ? trip.endTime - fade : getPassingTime(trip, after.pill.fraction);
     const entry = clamp(time, leg.from.u + fade, leg.to.u - fade);
     return { pose: after, visibility: ramp(u, entry, entry + fade) };

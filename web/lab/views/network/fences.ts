@@ -51,6 +51,7 @@ function listSides(links: Link[], { boxes }: Board) {
   const near = nodes.filter((node) => !cut.has(`0,${node}`));
   const far = nodes.filter((node) => cut.has(`0,${node}`));
   const isSplit = near.every((i) => far.every((j) => cut.has(`${i},${j}`) && cut.has(`${j},${i}`)));
+  // The count rules out any other link being down, such as one within a side.
   if (!far.length || !isSplit || cut.size !== 2 * near.length * far.length) return [];
 
   function measureArea(group: number[]) {
@@ -60,9 +61,13 @@ function listSides(links: Link[], { boxes }: Board) {
   return [near, far].sort((a, b) => measureArea(a) - measureArea(b));
 }
 
-/** Return whether a fence crosses a route between two of some nodes. */
+/**
+ * Return whether a fence crosses a route between two of these nodes. They are on the same side, so
+ * the fence would then seem to cut a link that is up.
+ */
 function isInTheWay(fence: Fence, nodes: number[], { getBorder, getRoute }: Board) {
-  // Only a ring has direct routes. The others make detours that no box could avoid.
+  // Only a ring has `getBorder`, and only a ring has direct routes. The other boards' routes make
+  // detours that no box could avoid, so their fences aren't checked.
   if (!getBorder) return false;
   const isCrossed = (from: number, to: number) =>
     from !== to && findCrossing(getRoute(from, to), fence) !== undefined;

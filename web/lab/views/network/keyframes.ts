@@ -5,6 +5,11 @@
  * of its route. The ones in focus, which the caption is about, also get a pill with their name and
  * contents, and so do the others if there are few. planner.ts asks for a keyframe for each stop,
  * and trips.ts moves the dots from one to the next.
+ *
+ * There are two focuses here. `setting.focus` is always present, and says what to emphasize.
+ * `stop.focus` is present only if an author wrote the stop's caption, so the code tests it to tell
+ * whether the stop is narrated. The messages that are shown without being in focus are the
+ * "background". In a game (`isFixed`), there are none.
  */
 
 import { isBlocked, isLostAtRandom } from "../../scene/network.ts";
@@ -46,13 +51,16 @@ export interface Setting {
   selected?: number;
   /** The poses whose pills stay where they are, unless that leaves no room for the others. */
   previous?: Keyframe;
-  /** Return how far a message has already come, if it has set out. */
+  /** Return the fraction of its route that a message has already covered, if that is known. */
   getProgress(message: Message): number | undefined;
   /** Return a message's route and the size of its pill. */
   getShape(message: Message): { curve: Curve; pill: Size };
 }
 
-/** Return a number from 0 to 1 that differs widely between messages with nearby IDs. */
+/**
+ * Return a number from 0 to 1 that differs widely between messages with nearby IDs: 0.62, 0.24 and
+ * 0.85 for 1, 2 and 3. It stands in for a random number, and is the same in every frame.
+ */
 export const scatter = ({ id }: Message) => (id * GOLDEN_RATIO) % 1;
 
 /** Return where a dot waits, such that the dots on one link don't hide each other. */
@@ -62,6 +70,8 @@ export const findWaitingPlace = (message: Message) => mix(0.25, 0.6, scatter(mes
 export function getNote(run: Run, message: Message, k: number) {
   const outcome = getOutcome(run, message, k);
   if (outcome) return isStopped(outcome) ? outcome : "";
+  // A message may be delivered although its link is down at that step. Calling it blocked would
+  // then be wrong.
   const getsThrough = message.fate === "deliver" && isBlocked(run, message, message.end ?? k);
   return isBlocked(run, message, k) && !getsThrough ? "blocked" : "";
 }
@@ -91,6 +101,8 @@ class KeyframeBuilder {
   }
 
   build(): Keyframe {
+    // First leave the previous stop's pills where they are. If a message in focus then finds no
+    // room for its pill, start again and let them all move.
     this.#placePills({ keepsPrevious: true });
     const lacksRoom = this.#focused.some(
       (message) => this.#notes.has(message) && this.#lacksPill(message),
@@ -163,10 +175,12 @@ class KeyframeBuilder {
   #lacksPill(message: Message) {
     if (this.#pills.has(message)) return false;
     if (message.id === this.#setting.selected) return true;
+    // The background gets pills only at a stop without narration, and only if it is small.
     if (!this.#focused.includes(message))
       return !this.#stop.focus && this.#background.length <= MAX_BACKGROUND_PILLS;
     if (this.#context.isFixed) return true;
-    // One pill is enough for a large broadcast.
+    // One pill is enough for a large broadcast. Its copies are the messages with the same sender,
+    // text and note.
     const describe = (copy: Message) =>
       `${copy.from} ${formatMessage(copy)} ${this.#notes.get(copy)}`;
     const copies = this.#focused.filter((other) => describe(other) === describe(message));
@@ -191,6 +205,9 @@ class KeyframeBuilder {
     // The route of a message that is lost on a cut link already ends at the cut.
     if (outcome && !isLostAtRandom(run, message)) return 1;
 
+    // What remains is a message that is still in flight, or that was lost at random. `home` is
+    // where it would wait, which is under its pill if it has one. One in flight stays where it was
+    // last seen, or else goes there. A lost one ends a little farther on, so that its cross shows.
     const isInFocus = this.#focused.includes(message);
     const fallback = isInFocus ? this.#getIdealPlace(message) : findWaitingPlace(message);
     const home = this.#pills.get(message)?.fraction ?? fallback;

@@ -78,7 +78,8 @@ export function createMessage(context: Context, board: Board, message: Message, 
       opacity: visibility.toFixed(2),
       transform: `scale(${mix(MIN_PILL_SCALE, 1, visibility).toFixed(2)})`,
     });
-    // A note appears only once it is true.
+    // The pose has the note for a stop, which may still be ahead. Show it only once it is true, so
+    // that a message isn't labeled "lost" before it is.
     setText(note, pose?.note && pose.note === getNote(run, message, k) ? pose.note : "");
     updateAttributes(arrow.el, { class: `route ${stateClasses}`, opacity });
     arrow.draw(fraction, outcome, isInFocus || hasPill);
@@ -107,6 +108,8 @@ function createArrow(curve: Curve, { slot, symbol }: Message) {
    * Show the message at a fraction of the way. Unless it is prominent, it has only a short trail.
    */
   function draw(fraction: number, outcome: Outcome | null, isProminent: boolean) {
+    // The arrow is solid from `tail` to `fraction`, and dotted from there to `tip`. A prominent
+    // message is one that is in focus or has a pill. Any other has its whole route as a `track`.
     const tail = isProminent ? 0 : Math.max(0, fraction - TRAIL);
     const tip = isProminent && !outcome ? 1 : fraction;
     updateAttributes(track, { d: isProminent ? "" : curveToPath(curve) });

@@ -27,6 +27,7 @@ export class NetworkView implements View {
   readonly #planner: Planner;
   readonly #findRoute: ReturnType<typeof createRouteFinder>;
   readonly #timers: ReturnType<typeof createTimers>;
+  /** `hulls` has the shapes of the outlines, and `labels` their text. `routes` has the arrows. */
   readonly #layers = { hulls: g(), cuts: g(), routes: g(), ripples: g(), labels: g() };
   readonly #messages = svg("g.msgs");
   /** The messages that are in view, or have just been laid out. */
@@ -56,8 +57,11 @@ export class NetworkView implements View {
   draw(frame: Frame) {
     const { u, stops = [], focus, cuts, selected } = frame;
     const k = getStep(this.#context.timing, u);
+    // `whole` is the leg between two of the timing's stops. `plan.leg`, from `from` to `to`, is the
+    // part of it that is being played.
     const whole = this.#planner.findLeg(u);
-    // If the reader goes step by step, the frame's stops are inside that leg.
+    // The two are the same unless the reader goes step by step. Then the frame's stops are those of
+    // single steps, inside the whole leg.
     const [from = whole.from, next = whole.to] = stops;
     const to = u === from.u ? from : next; // At rest, the next stop can wait.
     const plan = this.#cachePlan([from.u, to.u, selected?.msg], () =>
@@ -73,6 +77,8 @@ export class NetworkView implements View {
   }
 
   #drawMessages(frame: Frame, k: number, { leg, trips }: Plan) {
+    // The planner sorts the trips by importance and shuffles the rest, so the first `MAX_DOTS` are
+    // a fair sample.
     const visible = trips.filter(
       ({ message, trip }) => getOpacity(leg, message, trip, frame.u) > 0,
     );

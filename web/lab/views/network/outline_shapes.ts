@@ -41,7 +41,8 @@ export function drawShade(members: Box[], { boxes, radius }: Board) {
   const clearPairs = pairs.filter(([a, b]) => isClearBetween(a, b));
   const groups = clearPairs.length < pairs.length ? clearPairs : [members];
 
-  // A wide stroke around the hull of the nodes' inner corners gives it round corners.
+  // A hull through the centers of the nodes' rounded corners is too small, and has sharp corners.
+  // The wide stroke below grows it by the radius and the padding, which also rounds it.
   const hulls = groups.map((group) =>
     findConvexHull(group.flatMap((box) => listInnerCorners(box, radius))),
   );

@@ -64,6 +64,7 @@ export function drawOutlines(context: Context, board: Board, k: number, focus: F
     if (shape) behind.push(g(style, shape));
     if (!text) continue;
 
+    // In a narrow column, drop a majority's count: "red wins: 3 of 5" becomes "red wins".
     const words = !sign && columnWidth < MIN_WIDTH_FOR_COUNT ? text.replace(/:[^:]*$/, "") : text;
     const label = drawLabel(ruler, words, {
       sign,
@@ -93,7 +94,9 @@ export function drawOutlines(context: Context, board: Board, k: number, focus: F
 function listOutlines(context: Context, k: number, focus: Focus): Outline[] {
   const { run } = context;
   const past = run.majorities?.filter(({ step }) => step <= k) ?? [];
-  // A value stays chosen. Only the latest matters, unless the run ends in a conflict.
+  // A value stays chosen, so its majority stays outlined. A majority is listed again whenever it
+  // grows, and the map keeps the latest for each value. Only the last value to be chosen is shown,
+  // or the last two if the run has a conflict.
   const byValue = new Map<string, Majority>();
   for (const majority of past)
     if (majority.value !== undefined) byValue.set(majority.value, majority);
@@ -102,6 +105,7 @@ function listOutlines(context: Context, k: number, focus: Focus): Outline[] {
   const violation = findViolation(context, k);
   if (violation) {
     const { between: nodes, headline: text, sign, index } = violation;
+    // A violation between particular nodes gets the only label. The majorities keep their shapes.
     const majorities = nodes.length
       ? chosen.map((majority) => ({ ...majority, text: "" }))
       : chosen;
@@ -109,9 +113,12 @@ function listOutlines(context: Context, k: number, focus: Focus): Outline[] {
   }
   if (chosen.length) return chosen;
 
-  // An election or a commit is shown only when it is news about a node in focus.
+  // An election or a commit is shown only while it is news: it happened after `focus.since`, at a
+  // node in focus. A focus without nodes accepts any node.
   const isInFocus = (node: number) => !focus.nodes.length || focus.nodes.includes(node);
   const news = past.filter(({ step }) => step > focus.since && isInFocus(run.steps[step - 1].node));
+  // Take the latest, but pass over a commit (which has an `index`) from an earlier step if there is
+  // an election to show.
   const latest = news.findLast(({ step, index }) => step === k || !index) ?? news.at(-1);
   return latest ? [latest] : [];
 }
@@ -195,7 +202,10 @@ function reserveRoutes(run: Run, board: Board, focus: Focus, { nodes, sign }: Ou
   return boxes;
 }
 
-/** Keep the shading clear of the nodes that aren't in any outline. */
+/**
+ * Return a patch in the background color for each node that isn't in any outline. It goes over the
+ * shading, so that the node doesn't look like a member.
+ */
 function maskOutsiders(outlines: Outline[], { boxes, radius }: Board) {
   const members = new Set(outlines.flatMap(({ nodes }) => nodes));
   const outsiders = boxes.filter((_, node) => !members.has(node));

@@ -63,7 +63,10 @@ export class PillPlacer {
     }
   }
 
-  /** Claim the place that a pill had before, and return whether it was still free. */
+  /**
+   * Claim the place that a pill had before, and return whether it was still free. With a dock this
+   * always fails, because the dock is filled from the top at every stop.
+   */
   keep(pill: Pill, note: string) {
     const box = addNote(pill, note);
     if (this.#dockY !== undefined || coveredArea(box, this.#obstacles)) return false;

@@ -5,6 +5,10 @@
  * (keyframes.ts). The way from one stop to the next is a leg, in which each message makes a trip
  * (trips.ts). A keyframe builds on the one before, so they are always computed in order, and the
  * picture at a time is the same however the reader got there.
+ *
+ * In Explore, the reader can also rest at a single step between two stops. So a `whole` leg is one
+ * between two of the timing's stops, and a plan's `leg` is the part of it that is being played.
+ * Trips always span the whole leg, so that the dots move in the same way in both cases.
  */
 
 import { getFocus, getFullFocus } from "../../scene/focus.ts";
@@ -93,7 +97,11 @@ export class Planner {
     this.#keyframes.push(keyframe);
   }
 
-  /** Return the keyframe of a stop that is at either end of a leg, or inside it. */
+  /**
+   * Return the keyframe of a stop that is at either end of a leg, or inside it. Those at the ends
+   * are known already, unless a selected message needs a pill. Any other is laid out here and isn't
+   * stored, so it has no effect on later keyframes.
+   */
   #getPoses(whole: Leg, stop: Stop, selected?: number) {
     let known: Keyframe | undefined;
     if (stop.u === whole.from.u) known = whole.fromPoses;
@@ -114,7 +122,8 @@ export class Planner {
       if (to.focus && message.fate === "drop") return false;
       return travels(message) && endsIn(leg, message);
     }
-    // Named messages go first. The rest are shuffled, so that any number of them is a fair sample.
+    // Messages that are in focus or have a pill go first. The rest are shuffled, so that they are
+    // still a fair sample when network.ts draws only the first `MAX_DOTS`.
     function rank(message: Message) {
       const poses = [fromPoses.get(message), toPoses.get(message)];
       return poses.some((pose) => pose?.isInFocus || pose?.pill) ? -1 : scatter(message);
@@ -129,7 +138,11 @@ export class Planner {
     return planTrip(run, timing, whole, message, this.#findLastSeen(message, whole.from));
   }
 
-  /** Return how far a message had come when it was last shown, at a stop or before it. */
+  /**
+   * Return the fraction of its route at which a message was last shown, at this stop or an earlier
+   * one, or undefined if it never was. For the first keyframe, `stop` itself is undefined, so its
+   * index is -1 and nothing is found.
+   */
   #findLastSeen(message: Message, stop: Stop) {
     const { stops } = this.#context.timing;
     for (let i = stops.indexOf(stop); i >= 0 && stops[i].k >= message.sent; i--) {

@@ -31,7 +31,7 @@ export interface Trip {
   endTime: number;
   startFraction: number;
   endFraction: number;
-  /** Whether the message then waits on its route. */
+  /** Whether the message is still in flight at the end of the leg, and so rests on its route. */
   isWaiting: boolean;
 }
 
@@ -51,7 +51,9 @@ export function planTrip(
   const startTime = Math.max(timing.displayTimes[message.sent], leg.from.u);
   const endTime = isWaiting ? startTime + SETTLE : timing.displayTimes[message.end!];
 
-  // A message that no stop has shown leaves now, but it must not come out of a crashed node.
+  // A message that no stop has shown starts from its sender now, even if it was sent in an earlier
+  // leg. If the sender has crashed since, that would look as if a crashed node were sending, so the
+  // message starts partway along its route.
   const sender = run.states[leg.from.k][message.from];
   const isStranded = message.sent <= leg.from.k && sender.state === "crashed";
   const origin = isStranded ? findWaitingPlace(message) : 0;

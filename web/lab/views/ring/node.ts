@@ -95,6 +95,7 @@ export function createNode(context: Context, node: number, options: NodeOptions)
     return recent.some((step) => step.node === node && step.kind === "timeout");
   }
 
+  /** Draw the lines of the label. If there are too many, the first ones are left out. */
   function drawLines(lines: string[], tag?: string) {
     const maxLines = label.height / ROOM_PER_LINE;
     const shown = lines.slice(Math.max(lines.length - maxLines, 0));
@@ -139,6 +140,8 @@ function alignLines(node: Box, label: Box, lineCount: number, maxLines: number) 
   const dy = label.y - node.y;
   const halfLine = LINE_HEIGHT / 2;
   const centered = dy - halfLine * (lineCount - 1);
+  // A label above or below its node may have fewer lines than it has room for. Shift them toward
+  // the node, by half a line for each missing one. The 4.5 is from a line's middle to its baseline.
   const y = centered - Math.sign(dy) * halfLine * (maxLines - lineCount) + 4.5;
   const isAboveOrBelow = dy !== 0;
   if (isAboveOrBelow) return { x: 0, y, anchor: "middle" };

@@ -149,7 +149,8 @@ function placeNodes({ nodeCount, radius, labelSize, isWide }: Ring, area: Size) 
 
 /** Return a point on the unit circle for each node, clockwise from the top. */
 function listDirections(nodeCount: number): Point[] {
-  // Up to four nodes have a side at the top, and more have a corner.
+  // Five or more nodes have node 0 at the top. Fewer are turned back by half the angle between
+  // neighbors, so that nodes 0 and 1 are side by side at the top.
   const turn = nodeCount <= 4 ? 1 : 0;
   return Array.from({ length: nodeCount }, (_, node) => {
     const angle = ((2 * node - turn) * Math.PI) / nodeCount;
@@ -196,6 +197,8 @@ function planBorder(group: number[], boxes: Box[], center: Point): Curve | undef
     const gap = mixPoints(box, boxes[next], 0.5);
     ends.push(mixPoints(center, gap, BORDER_REACH));
   }
+  // Each end is in a gap between a member and a node that isn't one. There are exactly two such
+  // gaps if the members are adjacent.
   if (ends.length !== 2 || boxes.length < 3) return;
   const [start, end] = ends;
   return { start, control: center, end };

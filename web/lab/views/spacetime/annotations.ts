@@ -58,6 +58,7 @@ export function listPhases({ run, ruler }: Context, { toX, axis }: Layout) {
       const left = toX(run.displayTimes[first]) + 1.5;
       const right = toX(run.displayTimes[last]) - 1.5;
       const isTooWide = ruler.width(label, 13, 600) > right - left - 6;
+      // A label that is too wide breaks once, at its first space.
       const lines = isTooWide ? label.replace(" ", "\n").split("\n") : [label];
       const getY = (row: number) => baseline - lineHeight * (lines.length - 1 - row);
       return svg(

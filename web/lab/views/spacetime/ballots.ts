@@ -29,6 +29,10 @@ interface Ballot extends Span {
   proposal?: { step: number; value: string };
 }
 
+/**
+ * Return a field as text, or "" if it is None or empty, which Python prints as "none". It is also
+ * "" while the node is down, so a crash ends a ballot.
+ */
 function readField({ state, fields }: NodeState, name: string) {
   const text = chipsText(new Map(fields).get(name) ?? []);
   return state === "crashed" || text === "none" ? "" : text;

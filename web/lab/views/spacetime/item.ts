@@ -3,7 +3,9 @@
 import type { Span } from "../../scene/types.ts";
 
 /**
- * From back to front. The veil that hides the future lies below the marks, so it never cuts one.
+ * From back to front. The future is hidden by a veil, a rectangle that covers the first three
+ * layers to the right of the cursor. Marks are in front of it, so that it never cuts one in half,
+ * and use `revealedAt` instead.
  */
 export type Layer = "lifelines" | "timers" | "arrows" | "marks";
 

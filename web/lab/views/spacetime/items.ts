@@ -93,7 +93,8 @@ const listTimers = (run: Run, { toX, toY }: Layout, node: number) =>
   });
 
 function listArrows({ run, isDetailed }: Context, layout: Layout, draw: typeof drawShaft) {
-  // Only a detailed diagram has the stubs of messages that are on their way when the run ends.
+  // A message without a `fate` is still in flight when the run ends, and its arrow is a stub. It is
+  // drawn only in a detailed diagram, or if its receiver is down at the end.
   const isShown = ({ fate, to }: Message) =>
     isDetailed || fate || run.states[run.stepCount][to].state === "crashed";
   return run.messages.filter(isShown).map((message): Item => ({

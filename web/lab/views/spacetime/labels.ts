@@ -110,6 +110,7 @@ function choosePlace(
   const arrows = messages
     .flatMap((message) => sampleArrow(viewport, message))
     .map((point) => square(point, 4));
+  // The places are listed best first, so adding a place's rank to its cost favors the earlier ones.
   const candidates = places
     .map(({ x, y }) => ({ x: clamp(x, left + width / 2, right - width / 2), y, width, height }))
     .filter((box) => !coveredArea(box, taken, CLEARANCE))
@@ -146,7 +147,9 @@ function labelEvent(viewport: Viewport, node: number): Label | undefined {
 }
 
 /**
- * Return the words for step k, if a node takes it, it is in focus, and it isn't just a delivery.
+ * Return the words for step k on a node's lifeline, such as "times out" or "ignored". There are
+ * none if the step is another node's or isn't in focus, or for an ordinary delivery, whose arrow
+ * has a label already.
  */
 function describeStep({ run, focus }: Viewport, k: number, node: number): Chips {
   const step = run.steps[k - 1];

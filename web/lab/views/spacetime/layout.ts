@@ -48,12 +48,18 @@ export interface Layout {
   pixelsPerUnit: number;
   /** Return the earliest display time that is visible when the cursor is at u. */
   getWindowStart(u: number): number;
-  /** Return the distance from the start of the run to a display time. */
+  /**
+   * Return the distance from the start of the run to a display time. It isn't an x in the picture:
+   * spacetime.ts shifts what it draws by the left margin and by the start of the window.
+   */
   toX(u: number): number;
   toY(node: number): number;
 }
 
-/** The diagram after step k, of which the part from `left` to `right` is visible. */
+/**
+ * The diagram after step k, of which the part from `left` to `right` is visible. These two are
+ * distances from the start of the run, as `toX` returns, unlike `layout.left` and `layout.right`.
+ */
 export interface Viewport extends Context {
   layout: Layout;
   k: number;
@@ -171,6 +177,8 @@ function equalizePhases(run: Run) {
   return (u: number) => {
     let warped = u;
     for (const { start, length } of phases) {
+      // Each phase adds what it lacks of the mean length, or takes off its excess, in proportion to
+      // how much of it has passed. Those amounts sum to zero, so the run keeps its length.
       const elapsed = clamp((u - start) / (length || 1), 0, 1);
       warped += elapsed * (meanLength - length);
     }

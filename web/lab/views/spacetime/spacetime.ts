@@ -78,6 +78,7 @@ export class SpacetimeView implements View {
     for (const layer of Object.values(this.#layers)) move(layer, -start, 0);
     for (const part of [this.#veil, this.#cursor]) move(part, left + toX(u) - start, 0);
 
+    // Everything above runs on every frame. The rest runs only if the step or the focus changes.
     const keys = [k, focus, ...stops];
     this.#cacheStep(keys, () => {
       this.#showItems(k);
@@ -102,6 +103,7 @@ export class SpacetimeView implements View {
     this.#items = new Map(items.map((item) => [item, drawn.get(item) ?? item.draw()]));
     for (const [{ revealedAt = 0 }, el] of this.#items)
       el.classList.toggle("future", revealedAt > k);
+    // No item is in the layer `labels`, so this empties it. `#showLabels` then fills it.
     for (const [name, layer] of Object.entries(this.#layers)) {
       const inLayer = items.filter((item) => item.layer === name);
       setChildren(
@@ -133,7 +135,10 @@ export class SpacetimeView implements View {
   }
 }
 
-/** Show layers to the right of the node names, with their x = 0 at the start of the lifelines. */
+/**
+ * Show layers to the right of the node names, with their x = 0 at the start of the lifelines. A
+ * nested `svg` element does the clipping, since it hides whatever overflows it.
+ */
 function clip({ left, right, width, height, bleed, isWindowed }: Layout, ...layers: Element[]) {
   const x = left - bleed;
   const end = isWindowed ? right + 10 : width;

@@ -40,6 +40,8 @@ export function timerSpans(run: Run, node: number) {
   for (const [k, states] of run.states.entries()) {
     const state = states[node];
     if (k > 0 && state === run.states[k - 1][node]) continue;
+    // The key includes the time at which a timer was set, so a reset looks like one timer ending
+    // and another starting.
     const dueTimes = new Map(state.timers?.map(([name, setAt, due]) => [`${name} ${setAt}`, due]));
     for (const [key, span] of running) {
       if (dueTimes.has(key)) continue;
