@@ -3,6 +3,9 @@
 Its methods are the calls of the scripts in `schedules`: ``"lead A C; win A C"`` runs ``lead(0, 2)`` and then
 ``win(0, 2)``. It sees only messages, decisions and armed timers, so it works whatever the fields and timers are called.
 To *stall* is to record that expected progress didn't happen, which fails the submission.
+
+The calls ``crash`` and ``restart`` are inherited, as are `play`, which runs a script, and `apply`, which skips any
+event that the submitted code hasn't enabled. See `consensus_book.grading.adversary.Adversary`.
 """
 
 from collections.abc import Sequence
@@ -17,9 +20,11 @@ from consensus_lab.protocols.paxos import Accept, Accepted, Decided, Prepare, Pr
 
 MESSAGES = {kind.__name__: kind for kind in (Prepare, Promise, Accept, Accepted, Decided)}
 COLORS = "red", "blue", "amber", "green", "violet"
-NUMBERS = 0, 10, 20, 30, 40  # these sort the other way, and the first is false
+# The first three colors are in descending order, and these are in ascending order, so code that compares values instead
+# of ballots can't be lucky with both. The value 0 catches code that writes `if value` for `if value is not None`.
+NUMBERS = 0, 10, 20, 30, 40
 MAX_TIMEOUTS = 20  # per node, before the adversary stops waiting for something to happen
-SHOWN_TIMEOUTS = 2  # in a run that stalls although timers keep firing
+SHOWN_TIMEOUTS = 2  # how many timeouts the reader is shown of a run that stalls although timers keep firing
 
 
 class PaxosAdversary(Adversary):
@@ -31,7 +36,7 @@ class PaxosAdversary(Adversary):
     def __init__(self, system: System) -> None:
         super().__init__(system)
         self._values: Sequence[Any] = COLORS
-        self._has_client: set[int] = set()
+        self._has_client: set[int] = set()  # the nodes that have been given a value since they last booted
 
     def use_numbers(self) -> None:
         """Propose numbers instead of colors."""
@@ -55,7 +60,12 @@ class PaxosAdversary(Adversary):
     # Running a ballot
 
     def start(self, node: int) -> None:
-        """Make a node start ballots until it has the highest one. Its other messages are lost."""
+        """Make a node start ballots until it has one that is higher than any so far, and deliver nothing.
+
+        A node without a client is given a value, which should start a ballot. After that, the only way to get a higher
+        ballot out of unknown code is to fire its timers. If `MAX_TIMEOUTS` tries aren't enough, the script goes on
+        anyway.
+        """
         earlier = _list_ballots(self.sent)
         sent = [] if node in self._has_client else self.propose(node)
         for _ in range(MAX_TIMEOUTS):
@@ -107,7 +117,12 @@ class PaxosAdversary(Adversary):
     # Expecting progress
 
     def expect(self, *nodes: int) -> None:
-        """Lose what is in flight, and then nothing more. Fire the timers in turn, and stall unless `nodes` decide."""
+        """Require `nodes` to decide once the network stops losing messages.
+
+        First drop every message that hasn't been delivered, so that the nodes have to recover by themselves. Then fire
+        one timer at a time, and deliver everything that follows from it before the next, so that ballots never compete.
+        Record a stall if no timer is left, or if `nodes` are still undecided after `MAX_TIMEOUTS` timeouts per node.
+        """
         self._lose_undelivered()
         start = len(self.events)
         shown_until = start
@@ -122,7 +137,7 @@ class PaxosAdversary(Adversary):
                 self.stall = start, f"{_describe_waiting(waiting)}. {why}"
                 return
             if turn == MAX_TIMEOUTS * len(self.system.nodes):
-                del self.events[shown_until:]
+                del self.events[shown_until:]  # The reader sees these events, so cut the repetitive ones.
                 why = f"even after {turn} timeouts with no more messages lost. The run shows the first two."
                 self.stall = start, f"{_describe_waiting(waiting)}, {why}"
                 return
@@ -139,7 +154,11 @@ class PaxosAdversary(Adversary):
         self.apply(*map(Drop, lost))
 
     def expect_phases(self) -> None:
-        """Stall unless both phases have used the messages that the scripts look for, when they look for them."""
+        """Record a stall unless the code sends all four messages of a ballot, and sends Accept without a timeout.
+
+        The other scripts skip a delivery whose message doesn't exist. Without this check, code that uses other
+        messages, or sends them later, would pass those scripts without being tested by them.
+        """
         if self.stall:
             return
         for kind in Prepare, Promise, Accept, Accepted:

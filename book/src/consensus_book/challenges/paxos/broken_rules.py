@@ -26,6 +26,7 @@ def explain_violation(history: History) -> Iterator[str]:
             check = MESSAGE_CHECKS.get(type(record.message))
             if check and record.step == step:
                 problems += check(history, step, node, record.message)
+        # Faulty code can decide more than once, so check only the decisions that this step added.
         earlier_decisions = len(configurations[step - 1].decided_values(node))
         for value in configurations[step].decided_values(node)[earlier_decisions:]:
             problems += _check_decision(history, step, node, value)
@@ -140,6 +141,7 @@ def _check_adoption(history: History, step: int, node: int, request: Accept) -> 
     reports = [_read_reported_vote(promise.message) for promise in promises]
     votes = [vote for vote in reports if vote]
     prepares = history.list_sent_in_ballot(node, Prepare, request.ballot, step)
+    # The proposer's promise to itself leaves no message. It would have reported the last vote from before the Prepare.
     ballot_start = prepares[0].step if prepares else step
     own_votes = history.list_votes(node, ballot_start - 1)
     if own_votes:
@@ -173,6 +175,8 @@ def _check_quorum(history: History, step: int, node: int, kind: type, ballot: Ba
     problem = f"but it had {noun}s for ballot {label} only from {history.describe_nodes(senders)}"
     needed = f"It needs a majority, which is {history.majority} of these {len(history.names)} nodes."
     received = history.list_received(node, kind, step)
+    # The proposer went ahead without a majority. Look for what it may have counted by mistake. `senders` has everyone
+    # who replied to this ballot, so a reply from anyone else belongs to another ballot.
     from_other_ballots = [reply for reply in received if reply.sender not in senders]
     distinct = {(reply.sender, reply.message) for reply in received}
     if from_other_ballots:

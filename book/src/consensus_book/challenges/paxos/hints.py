@@ -16,6 +16,8 @@ def diagnose(outcome: Outcome) -> str:
     if not outcome.runs:
         return ""
     history = History(next(iter(outcome.runs.values())))
+    # A reader may name a helper `start`, as in "start a ballot", which overrides the handler `Node.start`. Its Prepare
+    # is then in flight before the first event.
     for envelope in history.run.configurations[0].in_flight:
         if isinstance(envelope.message, Prepare):
             name = history.names[envelope.sender]

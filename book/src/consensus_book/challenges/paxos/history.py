@@ -84,7 +84,11 @@ class History:
         return self.list_received(node, Accept, until) + self.list_sent(node, Accept, until)
 
     def find_higher_promise(self, node: int, ballot: Ballot, step: int) -> Record | None:
-        """Return a message with which a node committed itself to a higher ballot before a step."""
+        """Return a message with which a node committed itself to a higher ballot before a step.
+
+        A Promise or an Accepted commits its sender. So does a Prepare, because the proposer also sends it to itself,
+        and is assumed to have promised.
+        """
         for record in self.list_sent(node, (Prepare, Promise, Accepted), step - 1):
             if is_higher(record.message.ballot, ballot):
                 return record
@@ -92,10 +96,13 @@ class History:
 
     def list_votes(self, node: int, until: int) -> list[Record]:
         """Return the Accept requests that a node voted for, including its own, oldest first."""
+        # A node's vote for its own request leaves no message, so assume that it voted unless a promise forbade it.
         votes = []
         for request in self.list_sent(node, Accept, until):
             if not self.find_higher_promise(node, request.message.ballot, request.step):
                 votes.append(request)
+        # It voted for another node's request if it sent Accepted for that ballot in the step in which the request
+        # arrived.
         replies = {(reply.step, reply.message.ballot) for reply in self.list_sent(node, Accepted, until)}
         for request in self.list_received(node, Accept, until):
             if (request.step, request.message.ballot) in replies:

@@ -7,6 +7,19 @@ A *script* is a list of calls to a `PaxosAdversary`, with the nodes named A to E
 - ``replay A Promise``: every Promise that A was ever sent arrives again.
 - ``expect A``: from here on no message is lost, and A must decide.
 
+The others take a ballot apart, or add faults:
+
+- ``propose A``: A gets a client's value. ``request A`` also delivers everything that follows.
+- ``start A`` and ``ask A C``: the two halves of ``lead A C``.
+- ``send A C Accept``: A's latest Accept reaches C, but C's reply isn't delivered.
+- ``rewind C Accept``: like ``replay``, but the newest message arrives first.
+- ``crash C``, and ``reboot C``, which also restarts it.
+
+A node's messages to itself arrive at once, so a proposer is part of its own quorum: ``lead A C`` reaches two of three
+nodes, and ``lead A C D`` three of five. Each proposal gets the next value: red, then blue, then amber. A call does
+nothing if its message was never sent, so ``win`` means "try to win". Many scripts end with a ``win`` that correct code
+refuses or completes with the value already chosen, and that a mistake turns into a second decision.
+
 A message that no call delivers stays in flight. `tasks` turns groups of scripts into requirements with `require`.
 """
 
@@ -24,11 +37,18 @@ Scenario = tuple[int, str]  # the number of nodes, and a script
 
 PREFIXES = "", "use_numbers;"  # to play a script with colors as its values, and then with numbers
 
+# Openings that several scripts share, and the state in which each leaves correct code.
+# Three nodes. A and C have voted for red, so it is chosen, and A has decided. B has heard nothing.
 _RED = "lead A C; win A C"
+# Three nodes. Only A has voted for red. B and C have chosen blue in a higher ballot, which A hasn't heard of.
 _BLUE_OVERTAKES = "lead A C; lead B C; win B C"
+# Five nodes. C has voted for red, as has A itself, which is one short of a majority. B has finished phase 1 of a higher
+# ballot with D and E, who report no vote, so it is proposing blue.
 _ONE_RED_VOTE = "lead A C D; win A C; lead B D E"
+
+# Safety without crashes. Each comment gives a situation, and what the code has to get right in it.
 COMPETITION = (
-    # A second ballot follows one that has chosen a value.
+    # A second ballot follows one that has chosen a value. Its proposer must learn of that value and adopt it.
     (3, f"{_RED}; lead B C; win B C"),
     (3, f"{_RED}; start B; win B C"),
     (3, f"{_RED}; lead B A; win B A"),
@@ -37,7 +57,7 @@ COMPETITION = (
     (3, f"{_RED}; start B; send B C Prepare; lead B C; win B C"),
     (5, "lead A C D; win A C D; lead B C E; win B C E"),
     (5, "lead A C D; win A C D; lead B E C; win B E C"),
-    # A ballot is overtaken between its phases.
+    # A ballot is overtaken between its phases. An acceptor that has promised the higher ballot must refuse the lower.
     (3, "lead A C; lead B C; win A C; win B C"),
     (3, f"{_BLUE_OVERTAKES}; win A C"),
     (3, "lead A C; lead B C; ask A C; win A C; win B C"),
@@ -47,7 +67,8 @@ COMPETITION = (
     (3, "start A; send A C Prepare; lead B A; replay A Promise; win B C; win A C; lead A C; win A C"),
     (5, "lead A C D; lead B D E; win B C E; win A C; lead A C D; win A C D"),
     (3, "start B; propose A; ask A B; win A B; ask B C; win B C"),  # B counts its own promise, so it must keep it
-    # The promises report different votes.
+    # The promises report different votes. The proposer must adopt the one from the highest ballot, whichever arrives
+    # first, and whether or not it is the proposer's own.
     (3, f"{_BLUE_OVERTAKES}; lead A C; win A C"),
     (3, f"{_BLUE_OVERTAKES}; lead C A; win C A"),
     (3, f"{_BLUE_OVERTAKES}; start A; lead A C; win A C"),
@@ -70,16 +91,17 @@ COMPETITION = (
         "lead A C D; lead B C D; start A; ask A B; send A C Prepare; start E; send E A Prepare; replay A Promise; "
         "win A B C D; lead B C D; win B C D",
     ),
-    # Too few nodes reply.
+    # Too few nodes reply, so the proposer must not finish the phase. In particular, two of four aren't a majority.
     (3, "lead A C; lead B C; replay A; win B C"),
     (4, "lead A C; win A C; lead B D; win B D"),
     (4, "lead A C D; win A C; lead B C D; lead B D; win B D"),
     (5, "lead A C D; win A C D; lead B E; win B C E"),
     (5, f"{_ONE_RED_VOTE}; win B D E"),
-    # Requests arrive after those of a later ballot from the same node.
+    # Requests arrive after those of a later ballot from the same node. They must not undo a newer promise or vote.
     (3, "lead A C; lead B C; lead A C; win A C; rewind C Accept; lead B C; win B C"),
     (3, "lead A C; lead B C; lead A C; rewind C Prepare; win B C; win A C"),
-    # Replies are duplicated, or arrive late.
+    # Replies are duplicated, or arrive late. A proposer must count each acceptor once, count a reply only toward the
+    # ballot that it answers, and keep its proposal once it has picked one. ``lead B E E E`` asks E three times.
     (5, "lead A C D; win A C D; lead B E E E; win B C E"),
     (5, "lead A C D; win A C C C; lead B D E; win B D E"),
     (3, f"{_BLUE_OVERTAKES}; start A; replay A Promise; win A C"),
@@ -112,7 +134,9 @@ COMPETITION = (
     (3, "lead A B; start A; send A B Prepare; send A B Accept; replay A Promise; replay A Accepted; lead B C; win B C"),
     (3, "propose A; propose B; propose C; send A B Prepare; ask B A; ask C A; replay A Promise; win B A; win C A"),
 )
+# Safety when a node restarts, and keeps only its durable fields.
 RESTARTS = (
+    # An acceptor restarts. It must remember its vote and its promise.
     (3, f"{_RED}; reboot C; lead B C; win B C"),
     (3, f"{_RED}; reboot A; lead B A; win B A"),
     (3, "lead A C; lead B C; reboot C; win A C; win B C"),
@@ -137,6 +161,8 @@ RESTARTS = (
     (5, "lead A C D; win A C; reboot A; propose A; ask A B E; replay A; win A B E; lead C B D; win C B D"),
     (5, "lead A C D; lead B A C; win B C; reboot B; ask B D E; start B; ask B D E; win B D E; lead C A D; win C A D"),
 )
+# Progress. Each script leaves a ballot unfinished, overtaken or unannounced, and ``expect`` then drops the messages in
+# flight. The nodes that it names must still decide, which usually takes a timer and a higher ballot.
 RECOVERY = (
     (3, "propose A; expect A"),
     (3, "lead A C; expect A"),
@@ -199,6 +225,9 @@ def rename(script: str, names: Sequence[str]) -> str:
 def mirror(scenarios: Sequence[Scenario]) -> Iterator[Scenario]:
     """Yield the scripts, and then again with the order of the values, the proposers, or both reversed.
 
+    The values are reversed by proposing numbers instead of colors (see `adversary.NUMBERS`), and the proposers by
+    swapping A and B. This catches code that works only when a particular value or node ID is the greater one.
+
     Each pass starts with the smallest clusters, whose failures are the easiest to follow.
     """
     for prefix, names, size in product(PREFIXES, ["AB", "BA"], _list_sizes(scenarios)):
@@ -231,7 +260,11 @@ def list_survivors(n: int, count: int) -> Iterator[Scenario]:
 
 
 def list_rivals() -> Iterator[Scenario]:
-    """Yield runs in which any two of five nodes number their ballots without having heard from each other."""
+    """Yield runs in which any two of five nodes number their ballots without having heard from each other.
+
+    This catches ballot numbers that aren't unique. If both proposers pick the same number, D, which is the only
+    acceptor that they share, may serve both, and each gets a majority for its own value.
+    """
     for rivals in combinations(NAMES, 2):
         others = [name for name in NAMES if name not in rivals]
         for retry in "", "start A; ":

@@ -60,6 +60,8 @@ def _explain_ballot(history: History, prepare: Record) -> Iterator[str]:
     name = history.names[proposer]
     label = history.describe_ballot(ballot)
 
+    # An acceptor that has promised a higher ballot is right to refuse. That explains the stall only if nothing else
+    # does, so those hints are held back until the mistakes have been yielded.
     justified_refusals = []
     for phase in PHASE_1, PHASE_2:
         for acceptor, step in _list_refusals(history, proposer, ballot, phase):
@@ -77,7 +79,8 @@ def _explain_ballot(history: History, prepare: Record) -> Iterator[str]:
                 )
         yield from _explain_ignored_majority(history, proposer, ballot, phase)
 
-    # Neither phase went wrong, so the ballot was bound to fail, and the mistake is in how the proposer retries.
+    # Only the first hint is used, so the following ones matter only if neither phase went wrong. The ballot was then
+    # bound to fail, and the mistake is in how the proposer retries.
     timeouts = [step for step, event in history.steps[start:] if isinstance(event, Timeout) and event.node == proposer]
     if timeouts:
         yield f"At step {timeouts[0]}, {name} timed out but started no new ballot. It must retry until it decides."

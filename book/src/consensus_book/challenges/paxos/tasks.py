@@ -44,6 +44,7 @@ RANDOM = require(
     "Agreement and Validity: up to three proposers and every kind of fault ({} random schedules with 3 or 5 nodes)",
     schedules.generate((3, 5), 80, seed=0),
 )
+# `sometimes=()` turns off the default requirement that each value can be decided. The scripts above test progress.
 SEARCHES = (
     Case(network="lossy", properties=SAFETY, sometimes=(), description="3 nodes, two proposers and a lossy network"),
     Case(
@@ -57,7 +58,8 @@ SEARCHES = (
         description="3 nodes, two proposers that can only reach C, a lossy network, one timeout and one restart",
     ),
 )
-# Without the scaffolding, nodes may broadcast every vote and keep every reply, which takes far more configurations.
+# These replace `SEARCHES` when the reader writes all of Paxos. Without the base classes of `scaffolding`, nodes may
+# broadcast every vote and keep every reply, which takes far more configurations to search.
 SMALL_SEARCHES = (
     Case(
         network="lossy",

@@ -2,6 +2,8 @@
 
 Automatic captions are about messages, which a timeline doesn't draw. These tell what the proposers do instead, such as
 starting phase 2. Each kind of action is told only the first time that it happens, apart from crashes and restarts.
+
+Every moment has ``focus=None``, so that the figure draws the whole run instead of emphasizing a part of it.
 """
 
 from bisect import bisect
@@ -43,18 +45,19 @@ def narrate_ballots(run: Run) -> list[Moment]:
     opening = _count_opening_steps(run)
     moments = [Moment(opening, _describe_opening(run, opening), focus=None)]
     actions = list(_iter_actions(run))
-    told = set()
+    told = set()  # the texts that already have a caption, and so get no other
     for index, action in enumerate(actions):
         if action.text in told or not opening < action.step < len(run):
             continue
         if action.text not in FAULTS.values():
             told.add(action.text)
-        # Show it a little later, but before this node moves on, and before the next thing to tell.
+        # Delay the moment by `LAG`, but end the delay before the caption would be out of date or out of order: that is,
+        # before this node's next action, and before the next action that may need a caption of its own.
         next_steps = [
             later.step for later in actions[index + 1 :] if later.name == action.name or later.text not in told
         ]
         last_step = min(next_steps, default=len(run)) - 1
-        step_after_lag = bisect(run.times, run.times[action.step - 1] + LAG)
+        step_after_lag = bisect(run.times, run.times[action.step - 1] + LAG)  # step 1 is at times[0]
         moments.append(Moment(min(step_after_lag, last_step), f"{action.name} {action.text}.", focus=None))
     return [*moments, Moment("end", "", focus=None)]
 
@@ -85,6 +88,7 @@ def _iter_actions(run: Run) -> Iterator[_Action]:
             return
         elif before.ballot and not after.ballot:
             yield _Action(step, name, "has been outbid, so it gives up and waits")
+        # A node that already had a client's value is retrying. Its first ballot comes in the same step as the value.
         elif after.ballot != before.ballot and before.client_value is not None:
             yield _Action(step, name, "tries again with a higher ballot, which can interrupt the others")
         elif before.proposal is None and after.proposal is not None:

@@ -3,6 +3,8 @@
 `DRAFTS` is the path from a single ballot to Paxos, in which each draft fixes the one before it. `DETOURS` are the fixes
 and simplifications that don't work. Each entry pairs a class from ``drafts/`` or `bugs` with the system in which the
 model checker finds its flaw. The widget `Derive` shows them.
+
+The *synod* is Lamport's name for Paxos that chooses a single value. It is the last draft, and the only correct one.
 """
 
 import difflib
@@ -52,20 +54,23 @@ class Draft:
     title, idea : str
         A short name, and a sentence on what this draft changes.
     predecessor : type[Node] or None
-        The draft that this one tries to fix.
+        The draft that this one tries to fix or, if that draft is already correct, to simplify.
     violates : str or None
         The name of the property it violates, or None if it is correct.
     options : mapping
-        `System` options. A fix is checked with every fault of the system that broke its predecessor. Any other
-        fault is there to show the result.
+        Keyword arguments for `System`, which say what can go wrong. An omitted limit is 0, and None means no limit,
+        so ``"timeouts": None`` lets timers fire any number of times. A fix must allow the run that broke its
+        predecessor, or it could pass merely because its system is kinder. It may allow more, to expose its own flaw:
+        `GiveUp` adds a timeout, and `PromiseAndAdopt` a restart.
     rounds : int or None
-        The maximum number of ballot rounds to search, if the options don't already bound it.
+        The number of rounds to search, in each of which a node can start one ballot. With unlimited timeouts, a
+        proposer could retry forever, so the search needs this limit to finish.
     n : int
         Number of nodes. The first proposes red and the second blue.
     properties : tuple of Property
         The properties to check.
     key_lines : tuple of str
-        How the statements that `excerpt` shows begin.
+        The first words of each statement that `excerpt` shows, such as ``"case Accept"``.
     """
 
     protocol: type
@@ -102,16 +107,25 @@ class Draft:
         return get_source(self.protocol)
 
     def excerpt(self) -> str:
-        """Return the statements that express the draft's idea, as the hunks of a diff that omits removed lines."""
+        """Return the statements named by `key_lines`, each with its body, in the format of a diff.
+
+        Each statement follows a line "@@". A line starts with "+" if the predecessor doesn't have it, and otherwise
+        with a space. Removed lines are left out.
+        """
         before = get_source(self.predecessor or self.protocol).splitlines()
         after = self.source().splitlines()
+        # `ndiff` puts a mark and a space before each line. Keep the unchanged (" ") and added ("+") lines.
         marked_source = "\n".join(line for line in difflib.ndiff(before, after) if line.startswith((" ", "+")))
         lines = []
         for start in self.key_lines:
-            # A line's first character is its mark. The body is the following lines that are indented further.
+            # Match the first line that has a mark, some spaces and then `start`, and also its body: the lines after it
+            # that have a mark, the same spaces and at least one more. `\b` keeps "case Accept" from matching
+            # "case Accepted".
             statement = re.search(rf"(?m)^.(?P<indent> +){start}\b.*(\n.(?P=indent) .*)*", marked_source)
             assert statement, f"{self.title} has no {start!r}"
             lines.append("@@")
+            # Move the statement to the left margin, by shrinking its indentation to one space on every line. For
+            # example, "+     def timeout" becomes "+ def timeout", and its body stays four spaces further in.
             lines += [line.replace(statement["indent"], " ", 1) for line in statement.group().splitlines()]
         return "\n".join(lines)
 
@@ -132,8 +146,9 @@ def find_draft(protocol: type[Node]) -> Draft:
     return next(draft for draft in (*DRAFTS, *DETOURS) if draft.protocol is protocol)
 
 
-CRASH = {"crashes": 1}
-ASYNC = {"network": "lossy", "timeouts": None}
+# Values for `Draft.options`.
+CRASH = {"crashes": 1}  # one node may crash, but the network is reliable and no timer fires
+ASYNC = {"network": "lossy", "timeouts": None}  # messages can be lost or duplicated, and timers fire without limit
 RESTART = ASYNC | CRASH | {"restarts": 1}
 
 DRAFTS = (

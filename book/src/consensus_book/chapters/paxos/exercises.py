@@ -2,6 +2,9 @@
 
 The reader's node sets its field ``withdrawn`` to promise that the value will never be decided. Withdrawing too eagerly
 violates `Withdrawal`. Withdrawing too seldom fails `_require_progress`, or stalls one of the `SCRIPTS`.
+
+A proposer has *offered* its value once it has sent an Accept with that value. Until then no other node knows the value,
+so withdrawing is safe. Afterward it never is, because another proposer may adopt the value and get it chosen.
 """
 
 from collections.abc import Iterator
@@ -19,18 +22,25 @@ from consensus_lab.protocols.paxos import Accept, Prepare
 FOLDER = Path(__file__).parent
 A, B, C = range(3)
 ROUNDS = 2  # as in the starter code
-# Calls to a `_WithdrawalAdversary`; see `consensus_book.challenges.paxos.schedules`.
+# Each script is a list of calls to a `_WithdrawalAdversary`, in the language of
+# `consensus_book.challenges.paxos.schedules`. A proposes red, B blue and C amber. ``expire A`` fires A's timer, which
+# is when A must either withdraw or try again.
 SCRIPTS = (
-    # A has offered its value and then sees a rival's, but C still revives A's.
+    # A must not withdraw in these two, because C's ballot finds a vote for red and gets it chosen. In the first, A
+    # offers red, and then adopts blue in its second ballot. This catches code that looks only at the current ballot.
     "lead A C; lead B C; expire A; send A B Prepare; propose C; send C A Prepare; replay A Promise; expire A; "
     "replay C Promise; win C A",
+    # A offers red after it has promised B's ballot, so only C votes for it. This catches code that looks only at the
+    # node's own vote.
     "propose A; send A C Prepare; propose B; send B A Prepare; replay A Promise; send A C Accept; propose C; "
     "send C B Prepare; replay B Promise; send B A Accept; expire A; replay C Promise; win C B",
-    # A is overtaken, before or after it offers its value.
+    # A must withdraw in these four, because it never offers red. The first three end with A still in phase 1, and in
+    # the fourth it has adopted blue.
     "propose A; lead B A; expire A",
     "propose A; lead B A; send B A Accept; expire A",
     "lead B A; send B A Accept; propose A; expire A",
     "lead B A; send B A Accept; lead A B; propose C; send C A Prepare; expire A",
+    # A has offered red when B overtakes it, so it must try again.
     "lead A C; lead B A; expire A",
 )
 
@@ -50,6 +60,7 @@ class Withdrawal(Property):
 def _require_progress(node: int, own: str, other: str) -> tuple[Sometimes, ...]:
     """Require that a proposer withdraws in both situations where it can, and otherwise tries again."""
     name = "ABC"[node]
+    # A ballot is (round, proposer). In the conditions below, `own` is this node's value, and `other` its rival's.
     first_ballot = (1, node)
     second_ballot = (2, node)
 
@@ -92,7 +103,11 @@ class _WithdrawalAdversary(PaxosAdversary):
         return self.apply(Propose(node, self.system.proposals[node]))
 
     def expire(self, node: int) -> None:
-        """Fire a node's timer, and stall unless it withdraws a value that it never offered, or else tries again."""
+        """Fire a node's timer, and record a stall if it doesn't do what the exercise requires.
+
+        A node that never offered its value must withdraw it. Any other must start a new ballot, unless it has used up
+        its `ROUNDS`. Withdrawing never counts as a stall: if it was unsafe, `Withdrawal` reports that.
+        """
         before = self.last[node]
         timeouts = self._list_timeouts(node)
         sent = self.apply(*timeouts)

@@ -2,6 +2,9 @@
 
 Paxos has too many schedules to search them all while a reader waits. So each case narrows the system, either with
 ``links`` that connect only some nodes, or with an ``opening`` that every schedule starts with.
+
+An opening names the channels to deliver on, as (sender, receiver) pairs, instead of the messages. That way it still
+works if a reader's edit changes what the nodes send. `consensus_book.grading.exercise.Case` describes the options.
 """
 
 from consensus_book.grading.exercise import SAFETY
@@ -76,6 +79,7 @@ PAXOS = Listing(
             "two retries, after A and B get a vote each for different values",
             network="lossy",
             timeouts=2,
+            # C promises A's ballot, and A promises B's higher one. B then votes for blue, and C for red.
             opening=lambda system: _propose_both(system, (A, C), (B, A), (A, B), (C, A), (A, C)),
         ),
         create_case(
@@ -85,6 +89,7 @@ PAXOS = Listing(
             network="lossy",
             links=OVERLAP_AT_C,
             timeouts=1,
+            # C promises A's ballot and then B's. B finishes phase 1 with C and E, while A still needs D's promise.
             opening=lambda system: _propose_both(system, (A, C), (C, A), (B, C), (C, B), (B, E), (E, B)),
         ),
         create_case(TERMINATION, "when nothing fails and no timer fires"),
