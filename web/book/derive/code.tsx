@@ -15,6 +15,8 @@ const isHunkHeader = (line: string) => line.startsWith("@@");
 /** Source code, or a unified diff with an ellipsis between its hunks. */
 export function Code({ code, label }: { code: string; label: string }) {
   let lines = code.split("\n");
+  // Code that starts with "@@" is a diff. Nothing comes before its first hunk, so that header needs
+  // no ellipsis. Unchanged blank lines are dropped too.
   if (isHunkHeader(lines[0])) lines = lines.slice(1).filter((line) => line !== BLANK_CONTEXT_LINE);
   const source = lines.map((line) => (isHunkHeader(line) ? "  ⋯" : line)).join("\n");
   return (
@@ -27,6 +29,7 @@ export function Code({ code, label }: { code: string; label: string }) {
 /** A figure of the run that breaks a draft, beside the lines that ran in its current step. */
 export function Counterexample(props: { scene: Scene; height: number; autoplay: boolean }) {
   const { scene, height, autoplay } = props;
+  // The figure reports its run and its current step, `k`, so that the source pane can follow it.
   const [current, setCurrent] = useState<{ k: number; run: Run }>();
   const figure = useMemo(() => {
     const step = autoplay && isMotionAllowed() ? 0 : scene.steps.length;

@@ -26,6 +26,7 @@ export function Derive({ payload }: WidgetProps<DerivePayload>) {
     verdict: useRef<HTMLDivElement>(null),
   };
   const afterRender = useAfterRender();
+  // After each action, move the focus to the section that shows its result, once that has rendered.
   const derivation = useDerivation(payload, (section) =>
     afterRender(() => {
       sections[section].current?.focus(NO_SCROLL);
@@ -37,7 +38,11 @@ export function Derive({ payload }: WidgetProps<DerivePayload>) {
   // While the reader tries a fix, its code and verdict take the place of the draft's.
   const shown = fix ? derivation.find(fix) : draft;
   const details = useUnpacked<Record<string, DraftDetails>>(payload.packed)?.[shown.name];
+  // The reader has picked the right fix. On the last draft, `next` is undefined, which `fix` (a
+  // name or null) never equals.
   const isFixed = fix === next;
+  // Whether to show the search's result for `shown`. The right fix is the next draft, so its result
+  // stays hidden until the reader has predicted it.
   const isRevealed = !!guess && !isFixed;
   const kind = isFixed ? "holds" : shown.found.kind;
   const isCrowded = width < NARROW_WIDTH && !fix;

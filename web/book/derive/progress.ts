@@ -9,9 +9,9 @@ interface Progress {
   at: number;
   /** The index of the furthest draft that is unlocked. */
   reached: number;
-  /** The prediction for each draft. */
+  /** The reader's prediction for each draft, by the draft's name. */
   answers: Record<string, VerdictKind>;
-  /** The fixes that were tried on each draft. */
+  /** The names of the fixes that were tried on each draft, by the draft's name. */
   tried: Record<string, string[]>;
 }
 
@@ -34,6 +34,7 @@ export function useDerivation(
   const next = steps.at(at + 1);
   const find = (name: string) => drafts.find((draft) => draft.name === name)!;
 
+  /** Save some progress, select a fix or none, and move the focus to `section`. */
   function change(changes: Partial<Progress>, section: Section, selectedFix: string | null = null) {
     const updated = { ...progress, ...changes };
     store.write(updated);

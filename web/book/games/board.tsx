@@ -30,11 +30,16 @@ export function Board({ game }: { game: GameModel }) {
     () => planTiming(run, listSteps(run.stepCount, firstStep)),
     [run, firstStep],
   );
+  // `timing` has a stop for each step from `firstStep` on, so this is a fractional index into its
+  // stops. `getTime` turns it into `u`, the time on screen at which to draw the picture.
   const position = clamp(player.position.value - firstStep, 0, timing.stops.length - 1);
+  // A target is a node or a message. For a node, `msg` is undefined, so it matches that node's
+  // moves that have no message either, such as a timeout or a crash.
   const listMoves = ({ node, msg }: Target) =>
     status.moves.filter(
       (move) => move.node === node && identifyMessage(run, move.msg) === identifyMessage(run, msg),
     );
+  // Highlight the move that Python is still judging, or else the one that the hint suggests.
   const pendingMove = status.moves.find((move) => tasks.isPending(getMoveKey(move)));
   const markedMove = pendingMove ?? game.hint.value?.move;
 

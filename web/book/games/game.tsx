@@ -43,7 +43,7 @@ export function Game({ payload }: WidgetProps<GamePayload>) {
     else game.playDemo();
   }
   function playAgain() {
-    ref.current!.focus(NO_SCROLL); // The button is about to go.
+    ref.current!.focus(NO_SCROLL); // The button is about to vanish, along with its focus.
     game.restart();
   }
 

@@ -2,6 +2,10 @@
  * The state of a game. Its *path* is the positions that the reader has reached, in order, and the
  * player's target says which of them is current. Undo moves back along the path, and a move from
  * there replaces the rest. The demonstration is a whole path, which the player plays.
+ *
+ * Here "the player" is the animation's `Player`, not the reader. Its `position` is a step of the
+ * run, which is fractional during an animation, and its `target` is the step that it is heading
+ * for. A game's `Position` is a different thing: a scene and a status, at the step `status.at`.
  */
 
 import { batch, computed, signal, type Signal } from "@preact/signals";
@@ -40,7 +44,7 @@ export class GameModel {
     this.level = signal(level);
     this.#path = signal([level.start]);
     this.#scene = signal(level.start.scene);
-    this.player.seek(Infinity);
+    this.player.seek(Infinity); // This is clamped to the end of the opening.
   }
 
   get path() {
@@ -71,8 +75,11 @@ export class GameModel {
       const index = from.status.moves.findIndex((other) => getMoveKey(other) === key);
       if (index < 0) return; // An earlier click has ruled it out.
       const request = { type: "adversary", ...locate(from), event: move };
+      // The first few moves are recorded in `next`, so they don't need Python.
       const to = from.next?.[index] ?? (await ask<Position>(request));
       batch(() => {
+        // After an undo, the picture may still be rewinding through steps that the new scene
+        // doesn't have. Jump back to `from` in that case, and otherwise stay put.
         this.player.seek(Math.min(this.player.position.value, from.status.at));
         this.#path.value = [...this.path.slice(0, this.path.indexOf(from) + 1), to];
         this.#scene.value = to.scene;

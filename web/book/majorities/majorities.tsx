@@ -78,6 +78,7 @@ function describeGroups(payload: MajoritiesPayload, cluster: Cluster, groups: Gr
   let sentence = verdicts.open;
   if (shared.length) sentence = verdicts.shared.replace("{shared}", joinWords(shared));
   else if (isFull) sentence = verdicts.full;
+  // "{0}" and "{1}" stand for what each side lacks for a majority, such as "2 more votes".
   return sentence.replace(/{(\d)}/g, (_, side) => {
     const missing = cluster.majority - groups[side].length;
     return pluralize(missing, `more ${payload.sides[side].unit}`);
