@@ -16,7 +16,10 @@ from consensus_lab.model.text import stable_repr
 
 
 def compute_digest(runs: Iterable[Run]) -> str:
-    """Hash what happens in some runs, and their code, which can change and leave a run as it was."""
+    """Hash what happens in some runs, and the code of their protocols.
+
+    The code is included because an edit can leave the events as they were, and still make a caption false.
+    """
     parts = []
     for run in runs:
         proposals = stable_repr(dict(run.system.proposals))

@@ -50,6 +50,7 @@ def edit(original: type, *replacements: tuple[str, str]) -> Callable[[type], Any
         variant = _compile_class(name, source, stub.__module__)
         variant.__doc__ = stub.__doc__
         variant.card_fields = getattr(original, "card_fields", None)
+        # Copy what the stub's body defines, but not what Python adds to every class, such as `__module__`.
         for attribute, value in vars(stub).items():
             if not attribute.startswith("__"):
                 setattr(variant, attribute, value)

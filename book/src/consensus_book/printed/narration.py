@@ -4,6 +4,13 @@ A reader who edits a chapter's code and runs it again gets other runs, of which 
 ``narration.json`` holds the words of every figure in the book, under a `digest` of its runs and their code. Words that
 are in that file are *printed*, and `ChapterFigure` drops them from a figure that they don't belong to.
 
+There are three cases for a caption:
+
+- The file has it under this figure's digest. It is shown, unless it has moved to another step or branch.
+- The file has it only under other digests. The reader must have changed the run or its code, so the figure loses all
+  of its printed words, and its branches.
+- The file doesn't have it. The reader or the author has just written it, so it is shown.
+
 ``make notebooks`` writes the file, from the metadata of each figure's output. It deletes the file before it runs a
 notebook, so that an author's captions count as new.
 """
@@ -33,7 +40,7 @@ class PlacedCaption(NamedTuple):
     """A caption, and where a figure shows it. In the file, this is ``[text, branch, *steps]``."""
 
     text: str
-    branch: int
+    branch: int  # an index into the figure's branches, which are alternative courses of the same run
     steps: list[int]  # in each of the runs that play side by side
 
 
@@ -61,12 +68,13 @@ class ChapterFigure(Figure):
 
     def __init__(self, runs: Runs, title: str = "", **options: Any) -> None:
         captions = {_get_caption(moment) for moment in options.get("moments", ())}
-        self._digest = ""
+        self._digest = ""  # A figure without captions has no digest, and no entry in the file.
         if captions:
             forks = [fork for fork, _ in options.get("branches", ())]
             self._digest = compute_digest(_list_runs(runs) + [fork for fork in forks if isinstance(fork, Run)])
         expected = _list_printed_captions(self._digest)
         unexpected = captions - {caption.text for caption in expected}
+        # A caption that the book has, but not for this digest, was written for a run that has since changed.
         if any(_is_printed(caption) for caption in unexpected):
             options = _drop_printed_options(options, _list_runs(runs))
             runs = _drop_printed_titles(runs)
@@ -86,9 +94,9 @@ class ChapterFigure(Figure):
         if not moved:
             return
         for moment in moved:
-            moment["text"] = ""
+            moment["text"] = ""  # An empty caption is replaced by an automatic one.
             if "focus" in moment:
-                moment["focus"].pop("tags", None)
+                moment["focus"].pop("tags", None)  # These are words on the nodes, which belong with the caption.
         payload["about"] = MOMENT_MOVED
         self.payload = payload
 
@@ -114,6 +122,8 @@ def _collect_narration(payload: FigurePayload) -> Narration:
 
 def _iter_captions(payload: FigurePayload) -> Iterator[tuple[PlacedCaption, tuple[KeyMoment, ...]]]:
     """Yield each caption of a figure, with its moment in each of the runs that play side by side."""
+    # `payload["moments"]` is indexed by run, then branch, then moment. The two zips move the run innermost. The runs
+    # share a caption, but each has its own step, "k".
     for branch, moments_by_run in enumerate(zip(*payload["moments"])):
         for moments in zip(*moments_by_run):
             yield PlacedCaption(moments[0]["text"], branch, [moment["k"] for moment in moments]), moments
@@ -155,6 +165,7 @@ def _list_runs(runs: Runs) -> list[Run]:
 
 def _get_caption(moment: object) -> str | None:
     match moment:
+        # A moment is a `Moment` or a plain tuple: (condition, caption, ...).
         case [_, str(caption), *_]:
             return caption
     return None
@@ -175,7 +186,7 @@ def _drop_printed_options(options: Options, runs: list[Run]) -> Options:
     return options | {
         "about": RUN_CHANGED,
         "moments": _drop_printed_moments(options["moments"]),
-        "still": 0,
+        "still": 0,  # the index of the moment to show first, since the original one may be gone
         "branches": (),
         "fields": _drop_unknown_fields(options.get("fields"), runs),
         "roles": {name: role for name, role in roles.items() if not _is_printed(role)},

@@ -75,6 +75,7 @@ def measure_costs(
     >>> measure_costs(MultiPaxos, clients=1)
     Costs(messages=8.0, latency=4.0, slowest=4.0, throughput=0.25, load=8.0)
     """
+    # The servers are nodes 0 to n - 1, and the clients follow. Each client gets a tuple of commands to send in turn.
     proposals = dict.fromkeys(range(n, n + clients), (protocols.Add(1),) * commands)
     system = System([_with_counter(protocol)] * n + [Client] * clients, proposals=proposals)
     simulation = Simulation(system, seed, delay=delay)
@@ -106,6 +107,7 @@ def _measure_steady_state(run: Run, reply_times: list[list[float]]) -> Costs:
     sent = 0
     load = Counter()
     for record in run.message_records:
+        # `record.sent` is the step that sent the message. Steps count from 1, and `run.times` from 0.
         if start <= run.times[record.sent - 1] < end:
             sent += 1
             load.update((record.envelope.sender, record.envelope.receiver))

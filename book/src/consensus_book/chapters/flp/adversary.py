@@ -6,6 +6,9 @@ schedule that ends with the oldest event and leaves the configuration bivalent. 
 there is none, the decision depends on the order of events at one node, and the adversary crashes that node. Without a
 crash budget, it can only delay the decision.
 
+A configuration is *bivalent* if two different values can still be decided, and *blocked* if some live node can never
+decide. A *round* ends when every event that was pending at its start has happened.
+
 `outlook` says whether a configuration is bivalent, and `fairness` which event is oldest. The adversary game calls
 `suggest_move` for a hint, and `play_adversary` for its demonstration.
 """
@@ -54,7 +57,8 @@ def suggest_move(run: Run) -> Advice | None:
     config = run.last
     pending = list(pending_events(run))
     if pending and not config.decisions:
-        # The oldest event is usually harmless, and sampling proves that much faster than a search.
+        # The oldest event usually leaves the configuration bivalent, so that no detour is needed. Two sampled schedules
+        # that decide differently prove that much faster than a search, and `max_states=0` skips the search.
         sampler = _Adversary(config, max_states=0)
         oldest = pending[0]
         for event in run.system.expand_choices(config, oldest):
@@ -106,7 +110,7 @@ def play_adversary(system: System, rounds: int = 10, *, start: Run | None = None
         if is_round_over(pending, round_start):
             completed_rounds += 1
             round_start = len(events)
-            adversary.outlook.events_left = EVENT_BUDGET
+            adversary.outlook.events_left = EVENT_BUDGET  # Each round gets a fresh budget for sampling.
     return Run(system, events)
 
 
@@ -125,11 +129,16 @@ class _Adversary:
         self._no_detour_for: Event | None = None  # a pending event for which it is no use to search again
 
     def choose_move(self, config: Configuration, pending: list[Event]) -> Advice | None:
-        """Choose the next event, given the pending events from oldest to newest."""
+        """Choose the next event, given the pending events from oldest to newest.
+
+        In order of preference, take the next step of a detour, crash a node that the decision depends on, or delay the
+        decision. Return None if a node has decided or nothing can happen.
+        """
         if config.decisions or not (pending or self._list_enabled_crashes(config)):
             return None
         oldest = pending[0] if pending else None
         if oldest and oldest != self._no_detour_for and self.outlook.is_bivalent(config):
+            # A detour is planned once, and then played one event per call for as long as the same event is the oldest.
             is_on_detour = self._detour and self._detour_for == oldest
             detour = self._detour if is_on_detour else self._find_detour(config, oldest)
             if detour:
@@ -153,6 +162,8 @@ class _Adversary:
                     if not successor.decisions:
                         yield event, successor
 
+        # Search breadth-first through the schedules that hold `oldest` back, and try it at the end of each. The first
+        # is the empty schedule, so the detour is just `oldest` if that is harmless.
         for current, path in islice(iter_shortest_paths(config, iter_other_steps), MAX_DETOUR_STATES):
             if oldest not in system.non_fault_events(current):
                 continue
@@ -177,7 +188,7 @@ class _Adversary:
 
     def _find_blocking_crash(self, config: Configuration) -> Advice | None:
         """Find a crash after which some live node can never decide."""
-        if self.outlook.is_blocked(config):
+        if self.outlook.is_blocked(config):  # Some node is stuck already, so a crash would add nothing.
             return None
         for crash in self._list_enabled_crashes(config):
             _, successor = self.system.react(config, crash)
@@ -188,6 +199,8 @@ class _Adversary:
 
     def _pick_delaying_move(self, config: Configuration, pending: list[Event]) -> Advice | None:
         """Pick the oldest event that blocks the protocol or, failing that, keeps it bivalent or at least undecided."""
+        # The lowest rank wins: the best result, and then the oldest event. The choices only break ties between the
+        # variants of one event, so that the answer is the same every time.
         ranks = {}
         for place_in_queue, waiting in enumerate(pending):
             for event in self.system.expand_choices(config, waiting):
@@ -204,7 +217,8 @@ class _Adversary:
             return _Result.DECIDED
         if self.outlook.is_blocked(config):
             return _Result.BLOCKED
-        # In an unbounded state space, preferring bivalence could starve the oldest event.
+        # Prefer bivalence only if the search was exhaustive. Otherwise the state space may be unbounded, so there could
+        # always be a newer event that keeps the run bivalent, and the oldest would never be served.
         if self.outlook.exact and self.outlook.is_bivalent(config):
             return _Result.BIVALENT
         return _Result.UNDECIDED

@@ -35,6 +35,8 @@ def is_round_over(pending: Pending, round_start: int) -> bool:
 
 def update_pending(pending: Pending, event: Event, reaction: Reaction, after: Configuration, step: int) -> Pending:
     """Return the pending events after `event`. New events and rearmed timers go to the back of the queue."""
+    # An event can be enabled again right after it happens, as when a handler sets the timer that just fired. It then
+    # counts as new. So does any other timer that this step set. A delay of None means that the timer was cleared.
     served = {without_choices(event)}
     for name, delay in reaction.timer_updates:
         if delay is not None:

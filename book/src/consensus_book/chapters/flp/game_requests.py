@@ -58,6 +58,7 @@ def build_opening(system: System) -> Run:
     for node, value in system.proposals.items():
         run = apply_with_random_choices(run, Propose(node, value))
     for event in system.enabled_events(run.last):
+        # An event that differs from `without_choices(event)` involves a coin flip, so it is left for the player.
         if isinstance(event, Deliver) and not run.last.decisions and event == without_choices(event):
             reaction, after = system.react(run.last, event)
             if after.has_same_state(run.last) and not reaction.sent:
@@ -67,18 +68,21 @@ def build_opening(system: System) -> Run:
 
 def judge(run: Run) -> Judgment:
     """Return the score and the enabled events. The game ends as soon as the run isn't known to be bivalent."""
-    outlook = Outlook(run.last, max_states=0)  # sampling is enough to prove bivalence
+    # Sampling is fast, and is enough to prove that the game goes on. Only a search can prove that it is over, so search
+    # if the samples find fewer than two values.
+    outlook = Outlook(run.last, max_states=0)
     if not outlook.is_bivalent(run.last):
         outlook = Outlook(run.last)
     values = _sort_as_proposed(outlook.find_outcomes(run.last), run.system)
     ending = _find_ending(run, values, is_exact=outlook.exact)
 
-    start = len(build_opening(run.system))
+    start = len(build_opening(run.system))  # The opening's events aren't the player's moves.
     last_scored_step = len(run) - 1 if ending else len(run)  # the losing move completes no round
     rounds = [step for step in find_round_boundaries(run) if start < step <= last_scored_step]
     score = [format_count(len(run) - start, "move"), format_count(len(rounds), "fair round")]
     if ending:
         return Judgment(_describe_outlook(values), score, ending=ending)
+    # The player picks an event, but not its coin flips, so the variants of an event count as one move.
     moves = dict.fromkeys(without_choices(event) for event in run.system.enabled_events(run.last))
     return Judgment(_describe_outlook(values), score, list(moves), _describe_long_wait(run, start))
 

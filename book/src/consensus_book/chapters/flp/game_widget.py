@@ -131,6 +131,7 @@ def _format_name(opponent: Opponent) -> str:
             return name
     classes = dict.fromkeys(opponent.classes) if isinstance(opponent, System) else [opponent]
     class_names = [getattr(cls, "__name__", "") for cls in classes]  # `System` reports one that isn't a class
+    # The pattern matches between a lowercase letter and a capital: "MyOwnVote" becomes "My Own Vote".
     return " and ".join(re.sub(r"(?<=[a-z])(?=[A-Z])", " ", name) for name in class_names)
 
 
@@ -161,7 +162,11 @@ def _play_demo(system: System) -> Run:
 
 
 def play_round(prefix: Run) -> Run:
-    """Extend a run by one round of the adversary, which orders events but does not control coin flips."""
+    """Extend a run by one round of the adversary, which orders events but does not control coin flips.
+
+    `play_adversary` plans a round with the coin flips that suit it. Replay that plan with random flips instead, and
+    stop early at the first one that lands differently.
+    """
     run = prefix
     for event in play_adversary(prefix.system, 1, start=prefix, max_events=MAX_EVENTS).events[len(prefix) :]:
         run = apply_with_random_choices(run, without_choices(event))

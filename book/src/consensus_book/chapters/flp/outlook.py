@@ -4,6 +4,10 @@ A configuration is *bivalent* if two different values can still be decided, and 
 decide. The FLP adversary steers by these, and the game is scored by them. The answers are exact if the reachable
 configurations are few enough to search. Otherwise they come from sampled schedules, each of which is a *witness* that
 the value it decides is still possible.
+
+The base class `BoundedValency` does the search and the sampling. It defines `exact`, which says whether the search
+finished, and `events_left`, which is what remains of the budget for sampling. It calls `find_witness` and
+`record_sample`, which `Outlook` extends.
 """
 
 from collections.abc import Sequence
@@ -46,9 +50,11 @@ class Outlook(BoundedValency):
             return False
         if self.exact:
             return not all(self.can_decide(config, node) for node in Termination().undecided(config))
-        self.find_outcomes(config)  # to sample some schedules from here
+        self.find_outcomes(config)  # This samples schedules, which `record_sample` adds to `_terminating`.
         if config in self._terminating:
             return False
+        # No sample let every node decide, but that proves nothing. There may be few enough configurations to search
+        # from here, even though there were too many from `start`.
         nearby = Outlook(config, MAX_NEARBY_STATES)
         return nearby.is_blocked(config) if nearby.exact else None
 
@@ -58,10 +64,15 @@ class Outlook(BoundedValency):
             self._terminating.update(path)
 
     def find_witness(self, config: Configuration, target: Value) -> bool:
-        """Also let the others start afresh without each node, which random schedules rarely do."""
+        """Return whether some schedule is found that decides `target`, trying retries if random schedules fail.
+
+        A value can often still win only if one node goes unheard while another times out and starts over. Random
+        schedules rarely do that, so try it for each such pair of nodes.
+        """
         if super().find_witness(config, target):
             return True
         for absent, starter in permutations(self.system.nodes, 2):
+            # First hold back the messages that are already in flight, and then allow them too.
             for held in (set(config.in_flight), set()):
                 self.record_sample(self._retry_without(config, absent, starter, held))
                 if self.has_witness(config, target):
@@ -71,7 +82,11 @@ class Outlook(BoundedValency):
     def _retry_without(
         self, config: Configuration, absent: int, starter: int, held: set[Envelope]
     ) -> list[Configuration]:
-        """Deliver what isn't `held` and doesn't involve `absent`. Whenever that runs out, time out `starter`."""
+        """Return the configurations of a schedule in which `starter` retries and `absent` is cut off.
+
+        Deliver every message that isn't in `held`, and is neither from nor to `absent`. Whenever there is none, fire a
+        timer of `starter`.
+        """
 
         def is_allowed_delivery(event: Event) -> bool:
             if not isinstance(event, Deliver) or event.envelope in held:

@@ -47,7 +47,12 @@ class Election(Adversary):
             self.stall = len(self.events), f"{situation}, but {join_words(waiting)} {verb} not decided."
 
     def vote_in_partitions(self, rng: random.Random) -> None:
-        """Let nodes hear only from those that vote as they do. A bare majority has to decide without the others."""
+        """Let nodes hear only from those that vote as they do. A bare majority has to decide without the others.
+
+        If a value has more votes than it needs, its extra voters crash first. That leaves the smallest possible
+        majority, which catches code that waits for too many votes. The groups for the other values catch code that
+        waits for too few.
+        """
         votes = self.system.proposals
         tally = Counter(votes.values())
         majority = self.system.n // 2 + 1
@@ -60,7 +65,7 @@ class Election(Adversary):
     def finish(self, rng: random.Random, breaks_ties: bool) -> None:
         """Deliver every message. If nobody has crashed, a unanimous vote must decide, or any vote if `breaks_ties`."""
         self.deliver_randomly(rng)
-        self.settle(self.sent.copy(), self.system.nodes)
+        self.settle(self.sent.copy(), self.system.nodes)  # This delivers the replies too. `settle` extends its list.
         is_unanimous = len(set(self.system.proposals.values())) == 1
         if not self.last.crashed and (breaks_ties or is_unanimous):
             self.expect_decisions(self.system.nodes, "Every vote has arrived")
@@ -109,5 +114,7 @@ def _iter_splits(values: Sequence[str]) -> Iterator[tuple[str, ...]]:
         for split in combinations_with_replacement(values, n):
             counts = [split.count(value) for value in values]
             uses_third_value = any(counts[2:])
-            if not uses_third_value or counts == sorted(counts):  # Try a third value in only one of the permutations.
+            # Keep every split between the first two values. To limit the number of runs, keep a split that uses a third
+            # only if its counts are in ascending order: (1, 2, 3), but not (3, 1, 2).
+            if not uses_third_value or counts == sorted(counts):
                 yield split

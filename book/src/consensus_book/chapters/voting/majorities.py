@@ -31,7 +31,7 @@ class Toggle(NamedTuple):
     """What a node's button shows."""
 
     word: str
-    slot: int  # its color
+    slot: int  # its color, as an index into SLOTS
 
 
 class Toggles(NamedTuple):
@@ -45,9 +45,9 @@ class Toggles(NamedTuple):
 class Side(TypedDict):
     """The words for one of the two groups."""
 
-    score: str  # follows the number of members
-    action: str  # follows a node's name, to label its toggle
-    unit: str  # what the group needs more of
+    score: str  # follows the number of members, as in "3 for red"
+    action: str  # follows a node's name to label its toggle, as in "A votes red"
+    unit: str  # what the group needs more of, as in "1 more vote"
     toggles: Toggles
 
 
@@ -61,7 +61,11 @@ class Fills(NamedTuple):
 
 
 class Verdicts(TypedDict):
-    """What to say about the groups. ``{0}`` and ``{1}`` are what each needs, and ``{shared}`` is their overlap."""
+    """What to say about the groups, as templates that the browser fills in.
+
+    ``{0}`` and ``{1}`` become what the first and the second group lack for a majority, such as "2 more votes".
+    ``{shared}`` becomes the names of the nodes that are in both.
+    """
 
     shared: str  # if they share a node
     full: str  # if they don't, and every node is in one of them
@@ -80,7 +84,7 @@ class MajoritiesPayload(TypedDict):
 
     clusters: list[Cluster]
     open: int  # the index of the first cluster to show
-    verdicts: list[list[Verdicts]]  # by whether the first group is a majority (0 or 1), and then the second
+    verdicts: list[list[Verdicts]]  # [i][j], where i is 1 if the first group is a majority, and j likewise the second
     goal: str
     sides: list[Side]
     fills: Fills
@@ -111,6 +115,11 @@ def _judge_votes(red_has_majority: bool, blue_has_majority: bool) -> Verdicts:
 
 
 def _judge_replies(is_chosen: bool, can_propose: bool) -> Verdicts:
+    """Return the sentences of the story "ballots".
+
+    Red `is_chosen` if the first group, which voted for it, is a majority. The next proposer `can_propose` if the second
+    group, which answered it, is a majority.
+    """
     if not can_propose:
         return {
             "shared": "The proposer needs {1}, and has already heard about red from {shared}.",
@@ -129,7 +138,8 @@ RED_VOTE = Toggle("red", RED)
 BLUE_VOTE = Toggle("blue", BLUE)
 VOTE_RED = Toggles(RED_VOTE, RED_VOTE, RED_VOTE)
 VOTE_BLUE = Toggles(BLUE_VOTE, BLUE_VOTE, BLUE_VOTE)
-ASK = Toggles(outside=Toggle("ask", GRAY), only_here=Toggle("none", GRAY), in_both=RED_VOTE)  # shows the answer
+# The button says "ask" until it is pressed. It then shows the node's answer: "red" if it voted, and otherwise "none".
+ASK = Toggles(outside=Toggle("ask", GRAY), only_here=Toggle("none", GRAY), in_both=RED_VOTE)
 STORIES = {
     "votes": Story(
         goal="Pick two majorities with no node in common",
