@@ -39,7 +39,8 @@ def handle_with(request: Request, _context: Context) -> Reply:
     except SubmissionError as error:
         raise ProtocolError(f"{error.headline}. {error.why}") from None
     protocols = [value for value in namespace.values() if is_protocol(value)]
-    # Of two protocols with one name, the later is used, so the reader's own go last.
+    # The namespace has the starter's classes as well as the reader's. If two have the same name, the lookup uses the
+    # later one, so sort the reader's own (for which the key is True) to the end.
     protocols.sort(key=lambda cls: cls.__module__ == namespace["__name__"])
     return dispatch(nested, Context(protocols, target.properties))
 

@@ -28,10 +28,12 @@ from consensus_book.worker import handle_request_json
 from consensus_lab.widgets.base import BaseWidget
 
 MAX_MEMORY = 4 * 2**30  # bytes per process
+# The program that `grade_file` passes to ``python -c``.
 WORKER = "import sys; from consensus_book.grade import run_worker; run_worker(*sys.argv[1:])"
 MAX_DEFAULT_JOBS = 4
 MAX_TIMEOUT = 1e6  # seconds
-# By the kind of result. The editor has the first five.
+# The word for the table and the CSV file, by the kind of result. The first five kinds come from a `CheckResult`, and
+# the others from a `NoResult`.
 VERDICTS = {
     "passed": "passed",
     "violated": "failed",
@@ -116,6 +118,7 @@ def grade_file(exercise: str, path: Path, seconds: float) -> Result:
     """Check a file in a new process, which has an empty working directory and whose output is discarded."""
     with TemporaryDirectory(ignore_cleanup_errors=True) as folder:
         result_path = Path(folder, "result.json")
+        # -P keeps the working directory off `sys.path`.
         command = [sys.executable, "-P", "-c", WORKER, exercise, path.absolute(), result_path]
         environment = os.environ | {"PYTHONHASHSEED": "0"}  # Sets then iterate in the same order in every run.
         discard = subprocess.DEVNULL
@@ -161,6 +164,7 @@ def save_page(output: Path, name: Path, result: Result) -> str:
 def to_cell(text: str) -> str:
     """Return a student's text in a form that neither a terminal nor a spreadsheet will interpret."""
     text = "".join(character if character.isprintable() else " " for character in text).strip()
+    # A spreadsheet reads a cell that starts with one of these characters as a formula, unless a quote comes first.
     return f"'{text}" if text.startswith(("=", "+", "-", "@")) else text
 
 
@@ -178,7 +182,7 @@ def build_grade(name: Path, result: Result, page: str) -> Grade:
 
 def write_csv(path: Path, grades: list[Grade]) -> None:
     """Save the grades, under a row of headings."""
-    with path.open("w", encoding="utf-8-sig", newline="") as file:  # Excel needs the signature.
+    with path.open("w", encoding="utf-8-sig", newline="") as file:  # Excel needs a byte order mark to read UTF-8.
         writer = csv.writer(file)
         writer.writerow(Grade._fields)
         writer.writerows(grades)
@@ -222,7 +226,7 @@ def list_submissions(folder: Path) -> list[Path]:
     for path in sorted(folder.rglob("*")):
         name = path.relative_to(folder)
         is_hidden = any(part.startswith((".", "__pycache__")) for part in name.parts)
-        is_searched = path.is_dir() and not path.is_symlink()
+        is_searched = path.is_dir() and not path.is_symlink()  # `rglob` lists the files in such a folder too.
         if is_hidden or is_searched:
             continue
         if name.suffix == ".py":

@@ -48,7 +48,7 @@ def commit(cluster: Cluster, command: str, timeout: float = 30) -> int:
         servers = {node: cluster.state(node) for node in nodes}
         leaders = [(server["current_term"], node) for node, server in servers.items() if server["role"] == "leader"]
         if leaders:
-            term, leader = max(leaders)
+            term, leader = max(leaders)  # A deposed leader may not know it yet, so take the latest term.
             if all(_has_committed(server, command) for server in servers.values()):
                 return leader
             if term not in asked_terms and command not in _list_commands(servers[leader]):

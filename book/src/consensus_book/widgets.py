@@ -36,6 +36,7 @@ __all__ = [
     "YourProtocol",
 ]
 
+# Tell the library where to find the JavaScript of widgets that have ``bundle = "book"``.
 BUNDLE_FOLDERS.append(Path(__file__).parent / "bundles")
 
 

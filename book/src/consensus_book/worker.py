@@ -39,6 +39,7 @@ def _load_chapter_protocols(source: str) -> tuple[type[Node], ...] | None:
     return protocols or None
 
 
-# Saved runs name their classes, and a reader's class of the same name must not take the place of one of these.
+# A saved run refers to its classes by name. Register the book's protocols, so that such a name finds the book's class
+# even if a reader has defined another with the same name.
 for _package in voting, paxos, replication, deeper:
     register_protocols(filter(is_protocol, vars(_package).values()))

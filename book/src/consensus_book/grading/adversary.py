@@ -6,6 +6,13 @@ that the submitted code behaves in any particular way, so an event that isn't en
 
 A schedule fails if it violates a property, or if it *stalls*: the script expected progress, and there was none.
 `Schedules` is the requirement that none of a fixed sample of schedules fails.
+
+`Adversary.play` interprets a script. Semicolons separate the calls. The first word of a call names a method of the
+adversary, and the other words are its arguments, with A to E standing for nodes 0 to 4. The script above therefore runs
+``adversary.elect(0, 1)`` and then ``adversary.reboot(0)``. To learn what a call does, read that method, in the subclass
+(such as ``challenges/raft/adversary.py``) or in `consensus_lab.Script`.
+
+An *exchange* is some messages, the replies to them, the replies to those, and so on. `Adversary.settle` delivers one.
 """
 
 import re
@@ -22,9 +29,12 @@ from consensus_lab.model.events import Event, without_choices
 from consensus_lab.model.text import capitalize
 
 NAMES = "ABCDE"
-MAX_DELIVERIES = 200  # the submitted nodes may never stop sending
-MAX_HOPS = 200  # in one exchange; repairing a Raft log one entry at a time takes 4 for each entry
+MAX_DELIVERIES = 200  # in one call of `settle`, because the submitted nodes may never stop sending
+# An exchange counts as endless after this many rounds of replies. A correct one can be long: repairing a Raft log one
+# entry at a time takes 4 rounds for each entry.
+MAX_HOPS = 200
 SHOWN_DELIVERIES = 16  # of an exchange that doesn't end
+# Options for `System` that allow a script any fault. None means that there is no limit.
 FAULTS: dict[str, Any] = {"network": "lossy", "crashes": None, "restarts": None, "timeouts": None}
 
 
@@ -49,7 +59,9 @@ class Adversary(Script):
 
     properties: tuple[Property, ...] = ()
     requires_silence = False
-    propose: Callable[..., Any]  # a subclass may choose the value or the node itself
+    # `Script` implements these three. The loose types let a subclass override them with other parameters, for example
+    # to choose the value or the node itself.
+    propose: Callable[..., Any]
     crash: Callable[..., Any]
     restart: Callable[..., Any]
 
@@ -68,10 +80,11 @@ class Adversary(Script):
                 continue
             before = self.last
             sent += super().apply(without_choices(event))
+            # The properties were already checked in this state if the event was skipped or changed no node.
             if self.last.has_same_state(before):
                 continue
             for prop in (Assertion(), *self.properties):
-                if prop.check(self.last):  # It returns the reason for a violation.
+                if prop.check(self.last):  # `check` returns None if the property holds.
                     self.violated = prop
                     break
         return sent
@@ -96,7 +109,7 @@ class Adversary(Script):
         start = len(self.events)
         initial_queue = list(queue)
         delivered = set()
-        held = []
+        held = []  # messages for `nodes` that stay in flight, because they are repeats or are over the limit
         for envelope in queue:  # which grows as the nodes answer
             if envelope.receiver not in nodes:
                 continue
@@ -105,6 +118,8 @@ class Adversary(Script):
             else:
                 delivered.add(envelope)
                 queue += self.apply(Deliver(envelope))
+        # If messages were held back, find out on a copy whether delivering them would ever end. The script continues
+        # either way, since it may yet find a violation, which `play` reports in preference.
         if held and self.requires_silence and not self._endless and self._is_endless(held, nodes):
             self._endless = self._show_exchange(start, initial_queue, nodes)
 
@@ -117,7 +132,7 @@ class Adversary(Script):
             envelopes = [envelope for envelope in sent if envelope.receiver in nodes]
             if not envelopes:
                 return False
-            if len(trial.events) > MAX_HOPS * len(nodes) ** 2:  # The messages multiply.
+            if len(trial.events) > MAX_HOPS * len(nodes) ** 2:  # The messages are multiplying, so stop early.
                 break
         return True
 
@@ -141,6 +156,7 @@ class Adversary(Script):
 
         Return its events up to the first violation, or None unless that is of `prop`, which also fails at the end.
         """
+        # A plain `Script` doesn't check the properties after each event, so it rejects most candidates quickly.
         unchecked = Script(self.system, strict=False)
         unchecked.apply(*events)
         if prop.needs_history:
@@ -159,9 +175,12 @@ class Adversary(Script):
         events = self.events
         if self.violated:
             events = delta_debug(events, partial(self._replay, self.violated))
+        # Rebuild the run with the reader's own class. The adversary's may be a subclass that records more, as Raft's
+        # `with_history` does. A handler's exception can only be replayed if it halts the node.
         has_raised = isinstance(self.violated, Assertion)
         system = self.system.replace(protocol=[protocol] * self.system.n, halt_on_error=has_raised)
         run = Run(system, events, properties=self.properties)
+        # One schedule proves nothing, so a property that wasn't violated is inconclusive even in a pass.
         results = tuple(Result(prop.name, "inconclusive", system, "no violation found") for prop in self.properties)
         report = Report(results, system, "some schedules checked")
         if self.violated:
@@ -227,11 +246,12 @@ class Schedules:
         callable
             Returns the outcome of the first schedule that fails, or else of the one with a note, or else of the first.
         """
+        # The sample of schedules is fixed, so both arguments of a `Check` are ignored.
         return lambda seconds, fuzz_only: self._check(protocol)
 
     def _check(self, protocol: type[Node]) -> Outcome:
-        shown = None
-        best_note = None
+        shown = None  # the adversary whose run the reader sees if every schedule passes
+        best_note = None  # (rank, step, text), so `<` compares the ranks first
         for adversary in self.play(protocol):
             if adversary.violated or adversary.stall:
                 return replace(adversary.explain(protocol), lines=[("violated", self.about)])

@@ -21,6 +21,7 @@ def is_same_code(first: str, second: str) -> bool:
 
 def describe_effect(shown: Outcome, outcomes: Sequence[Outcome], is_edited: bool) -> str:
     """Say what became of the known failures, given the outcome that is shown and that of each requirement."""
+    # `outcome.failure` names the way in which the printed code fails that requirement, whether or not the edit does.
     known = [outcome for outcome in outcomes if outcome.failure]
     fixed = " and ".join(outcome.failure for outcome in known if outcome.passed)
     kept = " and ".join(outcome.failure for outcome in known if outcome.has_failed)
@@ -38,7 +39,9 @@ def describe_effect(shown: Outcome, outcomes: Sequence[Outcome], is_edited: bool
         text = f"Your edit kept {kept}."
     else:
         return ""
-    if any(outcome.is_new_failure for outcome in outcomes):  # A new violation would have been shown instead.
+    # A new failure that isn't the one shown must be a stall, because the grader shows a new violation before any known
+    # failure. See `_rank_seriousness` in `grader`.
+    if any(outcome.is_new_failure for outcome in outcomes):
         text += " It also stalls where the printed code doesn't."
     return text
 
@@ -46,8 +49,13 @@ def describe_effect(shown: Outcome, outcomes: Sequence[Outcome], is_edited: bool
 def find_divergence(run: Run, originals: Mapping[type[Node], type[Node]]) -> int | None:
     """Replay a run's schedule with each class's original, and return the first step that has a different effect.
 
-    Each version of the code has its own message classes, so values are compared as text. A field counts only if both
-    versions have it, and what a crash erases counts at the restart, where the reader sees it, if there is one.
+    `originals` maps each edited class to the printed one. The result is None if no step differs.
+
+    Each version of the code has its own message classes, whose instances are never equal, so values are compared as
+    text. A field is compared only if both versions have it.
+
+    A crash that erases different fields in the two versions is returned only if no other step differs. The reader sees
+    what was lost when the node restarts, so that later step is the better one to show.
     """
     original_system = run.system.replace(protocol=[originals.get(cls, cls) for cls in run.system.classes])
     original = original_system.initial()

@@ -21,6 +21,7 @@ from consensus_lab.model.node import is_protocol
 from consensus_lab.model.properties import CONSENSUS
 from consensus_lab.model.text import format_count, join_words, show
 
+# The fields of `Case` that are passed to `System` under the same names.
 SYSTEM_OPTIONS = ("network", "links", "crashes", "restarts", "timeouts", "losses", "names")
 SAFETY = (Agreement(), Validity())
 NUMBER_WORDS = ("no", "one", "two", "three", "four", "five", "six")
@@ -130,7 +131,9 @@ class Case:
     def _find_start(self, system: System) -> Run | None:
         """Return the run to search on from: a shortcut that is a real counterexample, or else the opening."""
         if self.shortcut:
-            with suppress(ProtocolError):  # the search will report it
+            # `Run.check` returns the violations, so a true result means that the candidate is a counterexample. A
+            # search that starts after that run finds the violation at once.
+            with suppress(ProtocolError):  # The search reports an error in the submitted code.
                 for candidate in self.shortcut(system):
                     run = Run(system, candidate.events)
                     if run.check(self.properties):
@@ -241,10 +244,13 @@ class Exercise:
         object.__setattr__(self, "solution", _read_if_path(self.solution))
 
     def _add_hint(self, outcome: Outcome, _outcomes: Sequence[Outcome]) -> Outcome:
+        """Add a hint to a failure. This is the `annotate` function of the exercise's `Grader`."""
         if outcome.passed:
             return outcome
         hint = self._choose_hint(outcome)
-        cause = re.match(r"At step (\d+)", hint)  # usually well before the violation
+        # A hint that starts with "At step 7" points to the cause, which is usually well before the violation. The
+        # replay then opens at that step.
+        cause = re.match(r"At step (\d+)", hint)
         return replace(outcome, hint=hint, step=int(cause[1]) if cause else outcome.step)
 
     def _choose_hint(self, outcome: Outcome) -> str:

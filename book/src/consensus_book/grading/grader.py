@@ -3,6 +3,9 @@
 The grader takes the requirements in order, and stops at the first *new* failure. A *known* failure is one that a
 listing's printed code has on purpose, such as the split vote; those requirements are always checked, to see what became
 of them. A search that runs out of time is kept, and the next call of `Grader.grade` continues it.
+
+Each requirement has its own `Outcome`. The *shown* outcome is the most serious of them, whose headline and run the
+reader sees. The others contribute only their lines to the list below it.
 """
 
 from collections.abc import Callable, Iterator, Mapping, Sequence
@@ -14,6 +17,7 @@ from consensus_lab import Assertion, Node
 
 BRIEF_SECONDS = 1  # for each search that follows a failure or a search that ran out of time
 PROOF = "A complete search is a proof, but only for the small system that it covers."
+# The end of a sentence that `_describe_evidence` begins.
 SAMPLE = "try a sample of schedules, so they are evidence and not a proof."
 
 
@@ -33,7 +37,8 @@ class Grader:
     evidence : str, optional
         Replaces the sentences on what a pass is evidence of.
     is_sequential : bool, optional
-        Whether a check without an answer holds up the later ones.
+        Whether to stop at the first requirement that hasn't passed, even if its search only ran out of time. Exercises
+        do. Otherwise, the requirements after an unfinished search get `BRIEF_SECONDS` each.
     """
 
     def __init__(
@@ -62,7 +67,10 @@ class Grader:
         return self.conclude()
 
     def check_each(self, seconds: float | None = None, fuzz_only: bool = False) -> Iterator[str]:
-        """Do the work of `grade`, pausing before each check to say what it is."""
+        """Do the work of `grade`, yielding a progress message before each check. Call `conclude` for the outcome.
+
+        A requirement that an earlier call finished isn't checked again.
+        """
         has_failed = False
         for index, requirement in enumerate(self._requirements):
             if has_failed and not _get_known_failure(requirement):
@@ -85,7 +93,9 @@ class Grader:
         if check is None:
             check = requirement.start(self._protocol, self._namespace)
         outcome = check(seconds, fuzz_only)
-        has_raised = Assertion.name in outcome.results.counterexamples  # which is never the known failure
+        # Label the outcome with the requirement's known failure, so that failing it doesn't count as new. An exception
+        # in a handler, which violates `Assertion`, is always new.
+        has_raised = Assertion.name in outcome.results.counterexamples
         self._outcomes[index] = replace(outcome, failure="" if has_raised else _get_known_failure(requirement))
         if outcome.can_resume:
             self._unfinished[index] = check
@@ -107,6 +117,7 @@ class Grader:
 
 
 def _get_known_failure(requirement: Requirement) -> str:
+    """Return the name of the way in which the printed code fails a requirement, or "" if it doesn't."""
     return getattr(requirement, "failure", "")
 
 
@@ -116,7 +127,7 @@ def _rank_seriousness(outcome: Outcome) -> tuple[bool, ...]:
     return (
         outcome.kind == "error",
         outcome.is_new_failure and outcome.kind == "violated",
-        is_unsafe,  # even if it is known, and a stall is new
+        is_unsafe,  # A safety violation, even a known one, outranks a new stall.
         outcome.is_new_failure,
         outcome.has_failed,
         not outcome.passed,
@@ -125,7 +136,10 @@ def _rank_seriousness(outcome: Outcome) -> tuple[bool, ...]:
 
 
 def _describe_evidence(outcomes: Sequence[Outcome]) -> str:
-    is_complete = [bool(outcome.results) for outcome in outcomes]  # In a report, only a complete search holds.
+    """Say whether a pass is a proof, only evidence, or some of each."""
+    # A `Report` is true only if every property holds, which takes a complete search. The report of a sample of
+    # schedules is inconclusive, and so false, even if the outcome is a pass.
+    is_complete = [bool(outcome.results) for outcome in outcomes]
     if not any(is_complete):
         return f"The checks below {SAMPLE}"
     if all(is_complete):

@@ -30,6 +30,7 @@ def explain_handler_error(outcome: Outcome) -> Outcome:
         return outcome
     file = _find_submitted_file(run.system.classes)
     mistake = to_submission_error(error, "".join(linecache.getlines(file)), file)
+    # The library wraps a handler's exception in a `ProtocolError`, so the original is the cause.
     if isinstance(error.__cause__, AssertionError):
         return replace(outcome, why=add_callers(outcome.why, error, file), line=mistake.line)
     runs = {"The run that reaches the error": run}
@@ -39,14 +40,18 @@ def explain_handler_error(outcome: Outcome) -> Outcome:
 def find_error(run: Run) -> ProtocolError | None:
     """Raise again, and return with its traceback, the exception that halted a node."""
     try:
-        _ = Run(run.system.replace(halt_on_error=False), run.events).last  # Reading it takes the steps.
+        _ = Run(run.system.replace(halt_on_error=False), run.events).last  # A run is lazy until this is read.
     except ProtocolError as error:
         return error
     return None
 
 
 def _find_submitted_file(classes: Iterable[type]) -> str:
-    """Return the file or notebook cell that defines the submitted methods."""
+    """Return the file or notebook cell that defines the submitted methods.
+
+    Code from the editor is compiled as `SUBMISSION_FILE`. A class that was passed to `Exercise.check` comes from
+    elsewhere, so look for a method that belongs to neither the book's packages nor the starter code.
+    """
     files = []
     for cls in classes:
         for base in cls.__mro__:

@@ -126,9 +126,11 @@ class Listing:
         if not is_protocol(protocol):
             raise SubmissionError(f"Check needs a Node subclass named {self.name}. Restore that name, or Reset.")
         is_edited = not is_same_code(code, original)
+        # Pair each of the reader's protocol classes with the printed class of the same name.
         originals = {cls: printed[name] for name, cls in namespace.items() if is_protocol(cls) and name in printed}
 
         def annotate(shown: Outcome, outcomes: Sequence[Outcome]) -> Outcome:
+            """Add to the outcome that the reader sees how it compares with that of the printed code."""
             if shown.passed and not shown.note:
                 shown = self._present_pass(shown, self._find_why_safe(code, original))
             run = shown.first_run
@@ -146,6 +148,7 @@ class Listing:
 
     def _present_pass(self, outcome: Outcome, why_safe: str) -> Outcome:
         """Show a pass with a run that meets a `sometimes` condition, if there is one, from its start."""
+        # No property is violated in a pass, so a result can only have a run because it meets a `sometimes` condition.
         witnesses = [result.run for result in outcome.results if result.run]
         runs = {"A run of this code": witnesses[0]} if witnesses else outcome.runs
         why = f"{why_safe} {outcome.why}" if why_safe else outcome.why
@@ -159,6 +162,7 @@ class Listing:
         return ""
 
     def _describe_cards(self, system: System) -> Cards:
+        """Return the fields and the role to show on each node's card. None leaves a node with its default fields."""
         fields = []
         roles = []
         for node in system.nodes:

@@ -9,6 +9,9 @@
 
 ``__count_iterations__()`` is an iterator of true values, so neither changes what the loop does, until it has run for
 too long and the iterator raises `InfiniteLoopError`. Comprehensions are treated as ``for`` loops are.
+
+``__compress__`` is `itertools.compress`, which yields each item for which the next value of its second argument is
+true. The 7 is the line number of the ``while``, which gives nested loops different variables.
 """
 
 import ast
@@ -18,7 +21,9 @@ from typing import Any, NoReturn
 
 MAX_ITERATIONS = 100_000  # per execution of a loop, including those of the loops that run inside it
 
-# Each iteration of any guarded loop advances this clock. It is a function because a property must not use an iterator.
+# A clock that all guarded loops share. Each iteration advances it by one, so an inner loop also uses up the limit of
+# the loop around it. This is the iterator's method, and not the iterator, because `consensus_lab.model.purity` rejects
+# a property that uses an iterator, and the reader's properties have guarded loops too.
 _tick = count(1).__next__
 
 
@@ -28,8 +33,13 @@ class InfiniteLoopError(BaseException):  # not an Exception, so that the code ca
 
 def _count_iterations() -> Iterator[int]:
     """Return true values until the clock has advanced by the limit, and then raise InfiniteLoopError."""
-    # Every loop of the reader's runs this, so it is made of C functions instead of being a generator.
-    # `iter(function, None)` calls the function for each item.
+    # Every iteration of the reader's loops runs this, so for speed it is made of C functions. As a generator, it is:
+    #
+    #     while (tick := _tick()) <= deadline:
+    #         yield tick
+    #     _stop_loop()
+    #
+    # `iter(function, None)` calls the function for each item, and `deadline.__ge__(tick)` is `deadline >= tick`.
     deadline = _tick() + MAX_ITERATIONS
     ticks_until_deadline = takewhile(deadline.__ge__, iter(_tick, None))
     return chain(ticks_until_deadline, iter(_stop_loop, None))
@@ -49,6 +59,8 @@ def add_loop_guards(tree: ast.Module) -> ast.Module:
         if isinstance(node, ast.For) or (isinstance(node, ast.comprehension) and not node.is_async):
             counter = _build_call("__count_iterations__", [], location=node.iter)
             node.iter = _build_call("__compress__", [node.iter, counter], location=node.iter)
+        # A `while` needs a statement inserted before it, so it is guarded through the list that contains it, such as a
+        # `body` or an `orelse`.
         for _, children in ast.iter_fields(node):
             if isinstance(children, list):
                 _guard_while_loops(children)
@@ -83,5 +95,6 @@ def _build_call(function: str, arguments: list[ast.expr], location: ast.expr) ->
 
 
 def _locate_at_start(node: ast.expr | ast.stmt, statement: ast.stmt) -> None:
+    """Give a generated node the position where a statement starts, so that a traceback points to that line."""
     node.lineno = node.end_lineno = statement.lineno
     node.col_offset = node.end_col_offset = statement.col_offset

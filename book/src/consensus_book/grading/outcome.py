@@ -98,6 +98,7 @@ class Outcome:
     @property
     def is_new_failure(self) -> bool:
         """Whether the submission fails a requirement that has no known failure."""
+        # `failure` doesn't describe this outcome. The `Grader` copies it from the requirement, pass or fail.
         return self.has_failed and not self.failure
 
     @property
@@ -129,6 +130,7 @@ class Outcome:
         return _renderer(self) if _renderer else None
 
 
+# Importing `consensus_book.exercises` sets this. Until then, a notebook displays an outcome's `repr`.
 _renderer: Callable[[Outcome], object] | None = None
 
 

@@ -149,6 +149,7 @@ def create_grader(protocol: type[Node], case: Case, user_properties: Sequence[Pr
 
 def _drop_refuted_lines(shown: Outcome, _outcomes: Sequence[Outcome]) -> Outcome:
     """Don't say that a property holds next to a run with other proposals that violates it."""
+    # `ChosenSystem` starts each of its lines with the name of a property, as in "Validity: ...".
     refuted = tuple(f"{name}:" for name in shown.results.counterexamples)
     lines: list[tuple[Status, str]] = [
         (status, text) for status, text in shown.lines if status == "violated" or not text.startswith(refuted)
@@ -165,7 +166,9 @@ class ChosenSystem:
     about = "The system that you chose"
 
     def start(self, protocol: type[Node], namespace: Mapping[str, Any]) -> Check:
-        timeouts = self.case.timeouts or ...  # 0 is just the form's default, so leave the choice to `System`
+        # `...` is the default of `System`. It allows no timeouts, as 0 does, but the check of a protocol that sets
+        # timers is then inconclusive. The form starts at 0, so the reader may not have meant to rule out timeouts.
+        timeouts = self.case.timeouts or ...
         system = self.case.system(protocol).replace(timeouts=timeouts)
         search = CaseSearch(replace(self.case, properties=self.properties), system)
 
@@ -204,6 +207,8 @@ class OtherProposals:
 
     def start(self, protocol: type[Node], namespace: Mapping[str, Any]) -> Check:
         options = {name: getattr(self.case, name) for name in ("n", *SYSTEM_OPTIONS)}
+        # `verdict` tries different proposers and values. It checks the consensus properties by itself, and this one
+        # replaces its Termination because it has the same name.
         options["properties"] = [TerminationGivenProposers(dict(self.case.proposals))]
         names = ["Assertion", *(prop.name for prop in self.properties)]
 
@@ -213,7 +218,8 @@ class OtherProposals:
             report = verdict(protocol, seconds=seconds, max_states=MAX_VERDICT_STATES, **options)
             report = replace(report, rows=tuple(result for result in report if result.name in names))
             if not report.counterexamples:
-                return Outcome("passed", "Passed", "", report, self.properties)  # no line, since it is rarely complete
+                # This brief search is rarely complete, so it adds no line that would claim that the properties hold.
+                return Outcome("passed", "Passed", "", report, self.properties)
             name, run = next(iter(sort_counterexamples(report).items()))
             system = run.system
             proposals = [f"{system.names[node]} proposes {show(value)}" for node, value in system.proposals.items()]
@@ -228,7 +234,7 @@ def _explain(report: Report, why: str, properties: Sequence[Property], lines: li
     if report.status == "violated":
         kind = "violated" if report.counterexamples else "unreachable"
     else:
-        kind = "passed" if report else "inconclusive"
+        kind = "passed" if report else "inconclusive"  # A report is true if every property holds.
     if "Assertion" in report.counterexamples:  # The editor shows this next to the failing line.
         why = f"{report['Assertion'].reason}."
     shown = tuple(prop for prop in properties if not prop.sometimes)

@@ -6,6 +6,8 @@ deeper. The state graph is kept, so "Search further" continues where the search 
 
 A *stall* is a lack of progress that a complete search shows: a `sometimes` condition that no schedule meets, or a run
 that can only go on with more timeouts than the case allows.
+
+A `Report` or a `Result` is true only if its status is "holds", so ``not report`` means violated or inconclusive.
 """
 
 from collections.abc import Sequence
@@ -39,7 +41,7 @@ MAX_SCHEDULES = 300  # for fuzzing without a time limit
 MAX_STATES_TIMED = 5_000_000  # caps memory for searches with a time limit
 MAX_EVENTS = 500  # in a simulated run
 SEARCH_TIME_FRACTION = 0.6  # the rest is for building counterexamples and fuzzing
-MIN_FUZZ_FRACTION = 0.2
+MIN_FUZZ_FRACTION = 0.2  # of the time limit, even if the exploration has used all of it
 MAX_STALLED_EVENTS = 30  # in a run that makes no progress, which may retry forever
 
 
@@ -60,7 +62,9 @@ class SearchGoals(Protocol):
 class CaseSearch:
     """A resumable search of one case's system: breadth-first exploration, then fuzzing if that didn't finish.
 
-    `options` are passed to `explore`.
+    `options` are passed to `explore`. One of them is ``after``, a run that every explored schedule starts with.
+
+    `check` searches and returns an `Outcome`. A caller that explains the result itself uses `resume` and `results`.
     """
 
     def __init__(self, case: SearchGoals, system: System, **options: Any) -> None:
@@ -91,6 +95,8 @@ class CaseSearch:
             try:
                 self._explore(seconds)
             except ProtocolError as error:
+                # The error ended the search without a run to show, so search again for a run that reaches it. If there
+                # is none, report the error by itself. An infinite loop is always reported by itself.
                 if isinstance(error.__cause__, InfiniteLoopError):
                     raise
                 self._search_for_error(seconds)
@@ -126,6 +132,7 @@ class CaseSearch:
 
     def _fuzz(self, seconds: float, schedules: int | None) -> None:
         """Try random schedules, with a new seed each time."""
+        # Only the state graph is used for `sometimes` and `leads_to` properties.
         properties = [prop for prop in self.case.properties if not (prop.sometimes or isinstance(prop, LeadsTo))]
         if not properties:
             return
@@ -212,11 +219,12 @@ class CaseSearch:
     def _find_stall(self, report: Report) -> tuple[Run, str] | None:
         """If a complete search shows a lack of progress, return a run that shows it and the reason."""
         for goal in self.case.sometimes:
+            # No schedule meets a violated goal, so any run serves as an example.
             if goal.name in self.graph.violations:
                 run = simulate(self.system, seed=1, max_events=MAX_STALLED_EVENTS)
                 return run, f"There is no schedule in which {goal.name}."
         for prop in self.case.properties:
-            if report[prop.name]:
+            if report[prop.name]:  # It holds.
                 continue
             run = self.graph.find_blocked_run(prop)
             if run is not None:
@@ -234,6 +242,8 @@ class CaseSearch:
                 f" Fuzzing found this counterexample with {size}. A shorter one may exist, because the exhaustive "
                 f"search only covered schedules of up to {self.graph.explored_depth} events."
             )
+        # Breadth-first search guarantees the shortest run only for a safety property, and only if it started from the
+        # initial configuration.
         is_liveness = any(self.results[prop.name].run is run for prop in self.graph.properties if prop.eventual)
         is_shortest = self._options.get("after") is None and not is_liveness
         return f" The shortest counterexample in this system has {size}." if is_shortest else ""

@@ -64,6 +64,8 @@ def load_submission(code: str | None, starter: str = "", needs_starter: bool = F
     namespace = {"__name__": module, **GUARD_GLOBALS}
     try:
         if needs_starter or _needs_starter(code, starter):
+            # A class takes its `__module__` from `__name__`. Giving the starter another name lets `find_last_protocol`
+            # tell the reader's classes from the starter's.
             namespace["__name__"] = f"{module}_starter"
             _execute(starter, STARTER_FILE, namespace)
             namespace["__name__"] = module
@@ -88,7 +90,8 @@ def _execute(code: str, file: str, namespace: dict[str, Any]) -> None:
         exec(compile(tree, file, "exec", dont_inherit=True), namespace)
     finally:
         sys.modules.pop(module, None)
-    # A dict keeps a name where it was first bound, but the class that counts is the last one to be defined.
+    # `find_last_protocol` relies on the order of the namespace. Redefining a class, such as one of the starter's,
+    # leaves its name at the old position in the dict, so move each class to the end in the order of definition.
     for statement in tree.body:
         if isinstance(statement, ast.ClassDef) and statement.name in namespace:
             namespace[statement.name] = namespace.pop(statement.name)
@@ -123,7 +126,7 @@ def find_last_protocol(namespace: Mapping[str, Any]) -> type[Node]:
 
 def add_callers(why: str, error: BaseException, file: str) -> str:
     """Add the lines of `file` that called the method in which `error` was raised, if there are any."""
-    # A comprehension's frame has a name such as "<listcomp>".
+    # The calls are outermost first. Leave out frames that aren't named functions, such as "<listcomp>".
     calls = [(line, name) for line, name in list_calls(error, file) if not name.startswith("<")]
     if len(calls) < 2:
         return why
@@ -141,7 +144,8 @@ def to_submission_error(error: BaseException, code: str, file: str = SUBMISSION_
     if cause is None or not (is_endless or isinstance(error, HandlerError)):
         return SubmissionError(describe_mistake(error), line)
 
-    # The library wrapped what a handler raised, so describe the cause. As text, a failure also says where that was.
+    # The library wrapped what a handler raised, so describe the original exception. `failure.description` says what
+    # went wrong, and `str(failure)` adds where. That is needed only if it isn't the line that the editor marks.
     failure = Failure.from_exception(cause)._replace(description=describe_mistake(cause))
     if not line:
         why = f"{failure}. None of your lines was running, so check the fields and messages that you gave this code."

@@ -13,14 +13,14 @@ class Choice(TypedDict):
 class GradedChoice(Choice):
     """A possible answer to a prediction, with its feedback: a ``Choice & Grade`` in the TypeScript."""
 
-    wrong: str | None  # the name of the misconception behind it
+    wrong: str | None  # the name of the misconception behind it, or None if it is correct
     why: str
 
 
 class WrongSelection(NamedTuple):
     """The feedback for selecting a wrong message or step."""
 
-    number: int | None  # None stands for any other
+    number: int | None  # of the message or step; None stands for every wrong one that isn't listed
     grade: GradedChoice
 
 
@@ -28,8 +28,8 @@ class Selection(TypedDict):
     """The answers to a question that is answered by selecting a message or a step in a figure."""
 
     kind: str  # "msg" or "step"
-    correct: tuple[int, ...]
-    answer: str
+    correct: tuple[int, ...]  # the numbers of the messages or steps that count as correct
+    answer: str  # the correct answer as text
     wrong: list[WrongSelection]
 
 
@@ -40,11 +40,12 @@ class PredictPayload(TypedDict):
     name: str
     prompt: str
     why: str
-    beliefs: dict[str, str]  # by the name of the misconception
+    beliefs: dict[str, str]  # the sentence that states each misconception, by its name
     choices: NotRequired[list[GradedChoice]]
     selection: NotRequired[Selection]
-    # Always present. The compressed figures, by the name of the misconception that each refutes. The figure of
-    # `selection` has the empty name.
+    # A dict of figures, compressed by `pack`. Each key is the name of the misconception that the figure refutes, except
+    # for "", which holds the figure that the reader selects in. Every finished payload has this field; it is
+    # NotRequired only because `_encode_prediction` adds it last.
     packed: NotRequired[str]
 
 

@@ -30,6 +30,7 @@ class Illustration:
 
     def __init__(self, make_run: Callable[[], Run], moments: Sequence[tuple[Any, ...]], **options: Any) -> None:
         self._make_run = make_run
+        # `still` is the index of the moment that the figure opens on, so -1 is the last.
         self.options = {"moments": moments, "still": -1, "autoplay": False} | options
 
     @cached_property
@@ -115,7 +116,8 @@ class PointAndClickQuestion:
     answer : str
         The correct answer as text.
     wrong : mapping of int to Choice
-        Feedback for each wrong selection. The key None is the fallback.
+        Feedback for wrong selections, by the index of the item. The key None covers every wrong item that isn't listed.
+        The `wrong` of each `Choice` is the misconception to refute, and its `text` isn't shown.
     """
 
     name: str

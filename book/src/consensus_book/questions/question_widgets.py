@@ -2,6 +2,14 @@
 
 Neither sends requests. A payload has the answers and the runs that refute the wrong ones, so the page grades by itself.
 `Predict` and `Quiz` in `consensus_book.widgets` supply the book's questions.
+
+The ``_encode`` functions turn the classes of `question` into the JSON of `payload`. The name ``wrong`` has a different
+meaning in each of four classes:
+
+- ``Choice.wrong`` is the `Misconception` behind one answer, or None if the answer is correct.
+- ``payload.GradedChoice["wrong"]`` is the name of that misconception, with which the page looks up its figure.
+- ``PointAndClickQuestion.wrong`` is a table of feedback: a `Choice` for each wrong message or step, by its number.
+- ``payload.Selection["wrong"]`` is that table as a list of (number, feedback) pairs.
 """
 
 from collections.abc import Sequence
@@ -77,6 +85,7 @@ def _format_choices(question: Question | QuizQuestion) -> str:
 
 
 def _encode_prediction(question: Question | PointAndClickQuestion) -> payload.PredictPayload:
+    # Each `belief` is a `Misconception`, and `belief.belief` is the sentence that states it.
     figures = {belief.name: _encode_figure(belief, "A counterexample") for belief in question.misconceptions}
     data: payload.PredictPayload = {
         "version": 1,
@@ -89,6 +98,8 @@ def _encode_prediction(question: Question | PointAndClickQuestion) -> payload.Pr
         case Question():
             data["choices"] = [_encode_choice(choice) for choice in question.choices]
         case PointAndClickQuestion():
+            # The figure that the reader selects in is packed with the counterexamples. It refutes no misconception, so
+            # its key is the empty string, which ``web/book/questions/selection.tsx`` calls OWN_FIGURE.
             figures[""] = _encode_selectable_figure(question.illustration)
             data["selection"] = _encode_selection(question)
     data["packed"] = pack(figures)
@@ -97,18 +108,20 @@ def _encode_prediction(question: Question | PointAndClickQuestion) -> payload.Pr
 
 def _encode_figure(illustration: Illustration, title: str) -> FigurePayload:
     figure = Figure(illustration.run, title, **illustration.options)
-    figure.close()  # It's never displayed by itself.
+    figure.close()  # Only its payload is needed, so release the widget.
     return figure.payload
 
 
 def _encode_selectable_figure(illustration: Illustration) -> FigurePayload:
+    """Return the figure in which the reader selects a message or a step."""
     figure = _encode_figure(illustration, "Where is it?")
     (entry,) = figure["entries"]
-    get_main_scene(entry).pop("majorities", None)  # An outline would give the answer away.
+    get_main_scene(entry).pop("majorities", None)  # The outline of a majority would give the answer away.
     return figure
 
 
 def _encode_selection(question: PointAndClickQuestion) -> payload.Selection:
+    # These are pairs because the keys of a JSON object must be strings, and these keys are integers or None.
     wrong = [payload.WrongSelection(number, _encode_choice(choice)) for number, choice in question.wrong.items()]
     return {"kind": question.kind, "correct": question.correct, "answer": question.answer, "wrong": wrong}
 

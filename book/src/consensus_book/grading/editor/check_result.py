@@ -33,7 +33,8 @@ def encode_outcome(outcome: Outcome, has_fixed_cards: bool = False) -> CheckResu
         "comparison": outcome.comparison,
         "stage": _encode_runs(outcome, has_fixed_cards),
     }
-    if outcome.note:  # Its first sentence continues the headline.
+    if outcome.note:
+        # The summary reads "Passed, but at step 29, ...". Split it after the first sentence.
         first_sentence, _, rest = outcome.summary.partition(". ")
         result["headline"] = first_sentence.removesuffix(".")
         result["note"] = rest
@@ -43,6 +44,7 @@ def encode_outcome(outcome: Outcome, has_fixed_cards: bool = False) -> CheckResu
 def _encode_runs(outcome: Outcome, has_fixed_cards: bool) -> CheckRuns | None:
     entries: list[CheckEntry] = []
     for number, (title, run) in enumerate(outcome.runs.items(), 1):
+        # `outcome.step` applies only to the first run. Without it, analyze the run to find where it went wrong.
         if number == 1 and outcome.step is not None:
             scene = build_scene(run, title, properties=outcome.properties)
             step = outcome.step
@@ -61,6 +63,7 @@ def _find_first_mistake(scene: Scene) -> int:
     """Return the step at which a violation happened or became inevitable, or 0 if there is none."""
     steps = [prop["violated"] for prop in scene["properties"] if prop["violated"] is not None]
     if "annotation" in scene:
+        # `explain_run` puts the label "too late" on the step after which the violation is inevitable.
         steps += [step for step, label in scene["annotation"].get("marks", ()) if label == "too late"]
     return min(steps, default=0)
 
@@ -70,7 +73,7 @@ def _choose_fields(scene: Scene, opening_step: int, outcome: Outcome) -> list[li
     fields: list[list[str] | None] = list(outcome.cards.get("fields", [None] * len(scene["names"])))
     for step in _list_failing_steps(scene, opening_step, outcome):
         node = step["node"]
-        shown = fields[node] or scene["shown"][node]
+        shown = fields[node] or scene["shown"][node]  # The scene has each card's default fields.
         missing = _find_used_fields(scene, step).difference(shown)
         added = [name for name, _ in scene["nodes"][node]["fields"] if name in missing]
         fields[node] = [*shown, *added]
@@ -97,6 +100,6 @@ def _find_used_fields(scene: Scene, step: Step) -> set[str]:
     for row, *_ in step.get("lines", ()):
         _, source = code[row]
         names.update(re.findall(r"\bself\.(\w+)", source))
-    for state in step.get("set", {}).values():
+    for state in step.get("set", {}).values():  # each node that changed, with only the fields that changed
         names.update(name for name, _ in state["fields"])
     return names

@@ -18,7 +18,7 @@ from consensus_book.grading.submission import SubmissionError, to_submission_err
 from consensus_lab import ProtocolError
 from consensus_lab.widgets.dispatch import Request
 
-MAX_SECONDS = 30  # the page times out after a minute
+MAX_SECONDS = 30  # The page abandons a request after a minute; see REQUEST_TIMEOUT_MS in pyodide_client.ts.
 
 
 @dataclass(frozen=True)
@@ -34,7 +34,9 @@ class CheckRequest:
 
 class _PausedCheck(NamedTuple):
     grader: Grader
-    steps: Iterator[str] | None  # the rest of `Grader.check_each`, or None if it ended with a search unfinished
+    # The suspended `Grader.check_each` generator, for a check that paused to report its progress. None for a check that
+    # has replied with a result and is waiting for "Search further", which starts a new generator.
+    steps: Iterator[str] | None
 
 
 _paused: dict[str, _PausedCheck] = {}  # by target and submission
@@ -90,6 +92,8 @@ def check_code(target: Target, request: CheckRequest) -> CheckReply | ProgressRe
             steps = None
         if steps is None:
             steps = grader.check_each(request.seconds, request.fuzz_only)
+        # Advancing the generator runs the check that it last announced, and announces the next. A stepwise request
+        # advances it once, and any other runs it to the end.
         for progress in steps:
             if request.stepwise:
                 _paused[key] = _PausedCheck(grader, steps)

@@ -99,8 +99,9 @@ class YourProtocol(EditorWidget):
 
 def _encode_template(name: str) -> Template:
     about = str(describe_template(name))
-    title, *_ = re.split("[:.]", about)
+    title, *_ = re.split("[:.]", about)  # the description up to its first colon or period
     return {
+        # Every editor's first template has the empty name; see `Template`.
         "name": "" if name == TEMPLATES[0] else name,
         "title": title,
         "about": about,

@@ -123,6 +123,7 @@ class PlaygroundTarget(Target):
 
     def create_grader(self, submission: Submission) -> Grader:
         namespace = self.load(submission.code).namespace
+        # The reader can list properties in a global named `properties`, type them into the form, or both.
         declared = require_properties(namespace.get("properties", ()))
         typed = parse_properties(submission.custom_property, namespace)
         return playground.create_grader(find_last_protocol(namespace), submission.case, (*declared, *typed))

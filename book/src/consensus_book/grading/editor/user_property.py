@@ -36,7 +36,8 @@ def parse_properties(text: object, namespace: dict[str, Any]) -> tuple[Property,
 
 
 def _evaluate(text: str, namespace: dict[str, Any]) -> Any:
-    # A property is named after its source, so that has to be found. An entry is (size, mtime, lines, file name).
+    # A property takes its name from the source of its lambda, as in "never c.crashed". This text is in no file, so put
+    # it in `linecache`, whose entries are (size, mtime, lines, file name).
     linecache.cache[FILENAME] = len(text), None, [text], FILENAME
     try:
         expression = compile(text, FILENAME, "eval", dont_inherit=True)
