@@ -3,6 +3,9 @@
  *
  * The draft is the source of truth. Either box saves each edit to it, and shows whatever else
  * changes it, such as Reset or another tab.
+ *
+ * "Step" has two meanings here. The step that is shown is a step of the result's run. An earlier
+ * step is an earlier exercise of a challenge, whose code is this draft's starter (see drafts.ts).
  */
 
 import { useEffect, useLayoutEffect, useMemo, useRef, useState } from "preact/hooks";
@@ -87,8 +90,9 @@ function RichEditor({ model, hintId, createEditor }: ModelProps & CodeMirror & {
   const result = model.isStale.value ? null : checked;
   const parent = useRef<HTMLDivElement>(null);
   const editor = useRef<Editor>(null);
-  const shownStarter = useRef(starter);
-  // The last text that was shown after a pause. Showing it clears the marks, so they depend on it.
+  const shownStarter = useRef(starter); // what `starter` was when the text was last set
+  // The last text that the timer below set. Any change of text clears the error and trace marks, so
+  // the effect that draws them lists this as a dependency, in order to run again afterward.
   const [lateText, setLateText] = useState(text);
 
   useLayoutEffect(() => {
@@ -112,7 +116,8 @@ function RichEditor({ model, hintId, createEditor }: ModelProps & CodeMirror & {
       editor.current!.setText(text, { isUndoable: true });
       return;
     }
-    // The reader is editing an earlier step. Following each keystroke would slow their typing.
+    // This draft is unedited, and its starter has changed because the reader is editing an earlier
+    // step. Copying each keystroke into this editor would slow their typing, so wait for a pause.
     const timer = setTimeout(() => {
       shownStarter.current = starter;
       editor.current!.setText(text, { isUndoable: false });
@@ -127,7 +132,8 @@ function RichEditor({ model, hintId, createEditor }: ModelProps & CodeMirror & {
     editor.current!.trace(result ? trace.filter(({ line }) => line !== result.line) : []);
   }, [result, trace, lateText]);
 
-  // Scroll for a new result or step, but not for an edit that returns to the checked code.
+  // Scroll for a new result or step. These effects don't depend on `result`, because that also
+  // changes when an edit returns to the checked code, and the editor shouldn't jump then.
   useLayoutEffect(() => {
     if (result?.line) editor.current!.scrollIntoView(result.line);
   }, [checked]);
@@ -164,6 +170,8 @@ function PlainEditor({ model, onFocusChange }: ModelProps & { onFocusChange(on: 
   }
   function onInput(event: InputEvent) {
     const code = readInput(textarea.current!, event);
+    // An input event doesn't say how much text it removed, which `edit` needs in order to decide on
+    // a backup. Estimate it from the selection that was replaced, or from the change in length.
     const shrinkage = draft.text.value.length - code.length;
     draft.edit(code, Math.max(selectionLength.current, shrinkage));
   }
@@ -173,7 +181,10 @@ function PlainEditor({ model, onFocusChange }: ModelProps & { onFocusChange(on: 
     event.stopPropagation(); // Otherwise a notebook would run the cell.
     model.check();
   }
-  /** CodeMirror has another height, so wait for the click that took the focus to end. */
+  /**
+   * Report the loss of focus after a delay. CodeMirror then replaces the textarea and has another
+   * height, which would move a button out from under the click that took the focus.
+   */
   function handleBlur({ target }: FocusEvent) {
     setTimeout(() => onFocusChange((target as Element).matches(":focus")), CLICK_MS);
   }

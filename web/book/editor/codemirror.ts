@@ -73,6 +73,7 @@ const VISIBLE_FRACTION = 0.8;
 
 const BASE_EXTENSIONS = [
   lineNumbers(),
+  // Show a placeholder for any whitespace other than a tab, a newline or an ordinary space.
   highlightSpecialChars({ addSpecialChars: /[^\S\t\n ]/ }),
   EditorView.clipboardInputFilter.of(normalizeSpaces), // for pasted and dropped text
   history(),
@@ -139,7 +140,10 @@ export function createEditor(parent: HTMLElement, options: EditorOptions) {
   const view = new EditorView({ parent, state: createState(options) });
   const getLine = (number: number) => view.state.doc.line(clamp(number, 1, view.state.doc.lines));
 
-  /** Replace the text as an edit of its own. */
+  /**
+   * Replace the text, as a separate entry in the undo history if `isUndoable`. Only the parts that
+   * differ are replaced, so the cursor keeps its place. In a diff, A is the old text and B the new.
+   */
   function setText(next: string, { isUndoable } = { isUndoable: true }) {
     const changes = diff(view.state.doc.toString(), next, DIFF_OPTIONS).map(
       ({ fromA, toA, fromB, toB }) => ({ from: fromA, to: toA, insert: next.slice(fromB, toB) }),

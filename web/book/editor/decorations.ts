@@ -47,7 +47,10 @@ function createBlock(tag: string, className: string, text = "") {
   return Decoration.widget({ widget: new ElementWidget(element), side: AFTER, block: true });
 }
 
-/** Define decorations that an effect replaces, and that last as long as the text stays the same. */
+/**
+ * Define a set of decorations. Add `field` to the editor's extensions, and dispatch
+ * `effect.of(marks)` to replace the set. Any change to the text clears it.
+ */
 function defineMarks() {
   const effect = StateEffect.define<Range<Decoration>[]>();
   const field = StateField.define({
@@ -81,6 +84,7 @@ export function markTrace({ from, to }: Line, { renderValues, output }: TracedLi
 /** Return an extension that highlights whatever differs from `original`. */
 export function markChanges(original: string) {
   const changed = Decoration.mark({ class: "cl-changed" });
+  // `fromB` and `toB` are positions in the editor's text, as opposed to `original`.
   function markChange({ fromB: from, toB: to }: Change) {
     if (from < to) return changed.range(from, to);
     const gap = document.createElement("span"); // A deletion leaves no text to highlight.

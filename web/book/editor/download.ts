@@ -5,13 +5,17 @@
  * code. This reads the names from the text, because Download must work when Python doesn't.
  */
 
+/**
+ * Python's triple-quoted strings, one-line strings and comments. The opening quote of a one-line
+ * f-string doesn't match, because its braces may use names. `[^]` is any character or a newline.
+ */
 const STRINGS_AND_COMMENTS = /"""[^]*?"""|'''[^]*?'''|(?<![fF])"[^"\n]*"|(?<![fF])'[^'\n]*'|#.*/g;
 const FUTURE_IMPORTS = /^from __future__ import .*\n/gm;
 /** Top-level statements. The first group of each has the names that it binds. */
 const BINDINGS = [
-  /^(?:class|def) +(\w+)/gm,
-  /^(?:from +\S+ +)?import +(\([^)]*\)|.*)/gm,
-  /^(\w[\w, ]*)(?::.*)?=/gm,
+  /^(?:class|def) +(\w+)/gm, // class A, def f
+  /^(?:from +\S+ +)?import +(\([^)]*\)|.*)/gm, // import a, from m import (a, b)
+  /^(\w[\w, ]*)(?::.*)?=/gm, // `a = 1`, `a, b = pair` or `a: int = 1`
 ];
 /** The first part of `import x as y`, which binds only y. */
 const RENAMED = /[\w.]+ +as /g;

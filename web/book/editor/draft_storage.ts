@@ -12,7 +12,10 @@ import { createStore } from "#lab/shared/store.ts";
 import { useEvent } from "#lab/ui/hooks.ts";
 import type { Template } from "./payload.ts";
 
-/** In a notebook, each widget has its own copy of this module, so they stay in sync as tabs do. */
+/**
+ * Announces a save within this tab, since the browser's "storage" event reaches only other tabs. In
+ * a notebook, each widget has its own copy of this module and its slots, and so needs to be told.
+ */
 const SAVE_EVENT = "consensus-lab-draft";
 /** Every keystroke saves a draft's backups too, and all drafts share about 5 MB. */
 const MAX_BACKUPS = 50;
@@ -45,7 +48,8 @@ export function backUp(saved: Saved, other: Saved): Saved {
   const all = [...saved.backups, ...other.backups, other.text ?? ""];
   const isLastCopy = (code: string, index: number) => index === all.lastIndexOf(code);
   const backups = all.filter(isLastCopy).filter((code) => code !== "");
-  // The front holds the first version, or the code that a restore set aside, so drop from the middle.
+  // Drop from the middle, because both ends matter. The end has the newest backups. The front has
+  // the reader's first version, or the code that `restore` in drafts.ts has just replaced.
   const excess = backups.length - MAX_BACKUPS;
   if (excess > 0) backups.splice(MAX_BACKUPS / 2, excess);
   return { ...saved, backups };
@@ -73,7 +77,8 @@ function createSlot(key: string) {
     store.write(current.peek());
     stored = store.read();
     isSaved.value = isSame(stored, current.peek());
-    // The editor's own warning may be off the screen, or belong to another template.
+    // While code is unsaved, have the browser ask before leaving the page. The toolbar's warning
+    // isn't enough: it may be off the screen, or the editor may be showing another template.
     if (isSaved.peek()) removeEventListener("beforeunload", confirmLeaving);
     else addEventListener("beforeunload", confirmLeaving);
     dispatchEvent(new Event(SAVE_EVENT));
@@ -82,7 +87,8 @@ function createSlot(key: string) {
   function sync() {
     const other = readChange();
     if (!other) return;
-    // The other tab started from our text, unless we never saved it or storage was cleared.
+    // Normally the other tab edited the text that this one saved, so its version can replace ours.
+    // If ours was never saved, or storage now has no text, keep ours as a backup.
     const isLost = !isSaved.peek() || other.text === null;
     current.value = isLost ? backUp(other, current.peek()) : other;
   }
@@ -92,7 +98,10 @@ function createSlot(key: string) {
 /** Slots last as long as the page, so a draft that can't be saved outlives its editor. */
 const slots = new Map<string, ReturnType<typeof createSlot>>();
 
-/** Return the slot for a template of the exercise, listing or playground called `name`. */
+/**
+ * Return the slot for a template of the exercise, listing or playground called `name`. The first
+ * template, which is an exercise's only one, has the empty name.
+ */
 export function openSlot(name: string, template: TemplateId) {
   const key = `exercise ${name} ${template.name}`.trim();
   if (!slots.has(key)) {

@@ -41,6 +41,7 @@ export function openDraft(name: string, template: Template, follows: string[] = 
   });
   const text = computed(() => current.value.text ?? starter.value);
   const listOtherVersions = () => current.value.backups.filter((code) => code !== text.value);
+  // Null is stored for code that equals the starter, so that the draft follows later changes to it.
   const toSaved = (code: string) => (code === starter.value ? null : code);
   return {
     key,
@@ -58,7 +59,7 @@ export function openDraft(name: string, template: Template, follows: string[] = 
     canRestore: computed(() => listOtherVersions().length > 0),
     /**
      * Save an edit that deleted or overwrote `removed` characters. If that was most of the code,
-     * and more than one keystroke's worth, keep a backup: the undo history ends with the page.
+     * and more than one character, back up the old code, because a reload loses the undo history.
      */
     edit(code: string, removed: number) {
       if (code === text.value) return;

@@ -37,7 +37,8 @@ function warmUpPython({ load, request }: Services) {
 /** Open a listing's editor in a dialog. `start` is the name of a suggested edit. */
 export async function openEditor(name: string, services: Services, start = "") {
   const { load, request } = services;
-  if (!start) warmUpPython(services); // A suggested edit's result is recorded.
+  // A suggested edit opens with a recorded result, so it doesn't need Python yet.
+  if (!start) warmUpPython(services);
   const payload = await loadEditor(name, services);
   if (document.querySelector(".cl-listing-editor")) return; // after a double click
 

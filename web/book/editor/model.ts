@@ -3,6 +3,9 @@
  *
  * The state is in signals, so a component that reads one renders again when it changes. Every part
  * of the editor receives this model, and only the model sends the "check" request.
+ *
+ * A template is code to start from, and a draft is the reader's version of it (see drafts.ts). The
+ * payload's `budgets` are the menus of the playground's form, so only the playground has them.
  */
 
 import { batch, computed, type ReadonlySignal, signal } from "@preact/signals";
@@ -37,7 +40,10 @@ type Position = { checked: Checked; run: Run; k: number };
 type Model = ReturnType<typeof createModel>;
 export type ModelProps = { model: Model };
 
-/** The part of a model that a result needs. One that was checked in a notebook cell has no more. */
+/**
+ * The part of a model that a result needs. A class that was checked in a notebook cell has no
+ * editor, so outcome_view.tsx builds only this part.
+ */
 interface ResultModel extends ReturnType<typeof createReplayState> {
   payload: Partial<ExercisePayload>;
   isStale: Model["isStale"];
@@ -59,7 +65,10 @@ export function createReplayState(checked: ReadonlySignal<Checked | null>) {
   };
 }
 
-/** Python replies before each requirement, so that it can report its progress. */
+/**
+ * Run a check to its end. Python pauses before each requirement and replies with its progress,
+ * which becomes the label of the request that resumes it. See grading/editor/checking.py.
+ */
 async function askStepwise(ask: Ask, request: Request, label: string): Promise<CheckResult> {
   const reply = await ask<CheckReply | ProgressReply>(request, `${label}…`);
   if ("check" in reply) return reply.check;
@@ -116,7 +125,7 @@ export function createModel(payload: ExercisePayload, tasks: Tasks, start?: stri
     system,
     seconds,
     checked,
-    /** Whether the code has changed since it was checked. */
+    /** Whether the code has changed since it was checked. Also true if there is no result. */
     isStale: computed(() => checked.value?.code !== draft.value.text.value),
     ...replay,
     /** The lines that ran in the step that is shown. */
@@ -133,6 +142,7 @@ export function createModel(payload: ExercisePayload, tasks: Tasks, start?: stri
     /** Check the draft as it is now. A request that differs from the pending ones waits its turn. */
     check(mode: Mode = "check") {
       const request = createRequest(mode);
+      // The request is its own task key, so pressing Check again for the same code does nothing.
       const key = JSON.stringify(request);
       tasks.run(key, "check your code", async (ask) => {
         try {
@@ -140,7 +150,9 @@ export function createModel(payload: ExercisePayload, tasks: Tasks, start?: stri
           checked.value = { ...result, code: request.code };
           if (isExercise) draft.value.recordCheck(request.code, result.kind === "passed");
         } catch (error) {
-          if (tasks.isPending(key)) checked.value = null; // It failed, rather than being canceled.
+          // Canceling removes the task at once, so one that is still pending has failed. Only a
+          // failure clears the previous result.
+          if (tasks.isPending(key)) checked.value = null;
           throw error;
         }
       });

@@ -11,13 +11,17 @@ import { Disclosure, Prose } from "./prose.tsx";
 export type RunOffer = ComponentType<{ exercise: string; code: string }>;
 export const RunOfferContext = createContext<RunOffer | undefined>(undefined);
 
-/** On a page, an exercise may not be mounted yet. In a notebook, it has no `data-widget`. */
+/**
+ * The first selector finds an exercise on a page, even before it is mounted. The second finds one
+ * in a notebook, which has no `data-widget`. Only an exercise has `.cl-bounds` (see task.tsx).
+ */
 const EXERCISES = "[data-widget=exercise], .cl-task:has(.cl-bounds)";
 const POLL_MS = 1000;
 
 /** Return the first exercise after an element, on the same page or in the same notebook. */
 function findNextExercise(element: Element) {
   const scope = element.closest(".jp-Notebook") ?? document.body;
+  // The position is a bit mask. Comparing it with `===` leaves out an exercise inside `element`.
   return [...scope.querySelectorAll<HTMLElement>(EXERCISES)].find(
     (other) => element.compareDocumentPosition(other) === Node.DOCUMENT_POSITION_FOLLOWING,
   );

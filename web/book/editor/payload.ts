@@ -6,6 +6,11 @@
 import type { FigurePayload } from "#lab/figure/payload.ts";
 import type { StagePayload } from "#lab/player/session.ts";
 
+/**
+ * The editor serves three uses, and no field names which. Components test for a field that only one
+ * of them has: `class_name` for an exercise, `original` for a listing, and `budgets` for the
+ * playground.
+ */
 export interface ExercisePayload {
   name: string;
   title: string;
@@ -19,8 +24,9 @@ export interface ExercisePayload {
   /** For a listing, its printed code, and the code that defines the names which it takes from earlier cells. */
   original?: string;
   context?: string;
-  /** What is checked, in a few words and in full. */
+  /** A few words under the toolbar, such as what Check verifies. */
   scope?: string;
+  /** A description of each requirement that Check verifies. */
   bounds?: string[];
   /** The earlier steps whose code this one starts from, latest first. */
   follows?: string[];
@@ -69,6 +75,7 @@ export interface CheckResult {
   /** One for each requirement that was checked. */
   lines?: [status: Status, text: string][];
   can_resume?: boolean;
+  /** The runs to replay, if there are any. */
   stage?: CheckRuns | null;
   hint?: string;
   /** How an edited listing compares with the printed one. */

@@ -5,7 +5,9 @@ import { classes } from "#lab/shared/values.ts";
 import { Lines } from "#lab/ui/highlight.tsx";
 import { Icon } from "#lab/ui/icons.tsx";
 
+/** A fenced block. The group is the code between the fences. */
 const CODE_BLOCK = /^```\w*\n([^]*?)\n```$/m;
+/** One of `code`, **strong**, *emphasis* and [text](https://address), with its delimiters. */
 const INLINE_MARKUP = /(`[^`]+`|\*\*[^*]+\*\*|\*[^*]+\*|\[[^[\]]+\]\(https:[^)]+\))/;
 
 /** Splitting at a pattern with one group puts the matches at the odd indexes. */

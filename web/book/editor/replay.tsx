@@ -11,7 +11,11 @@ import { type SendRequest, ServicesContext, useServices } from "#lab/ui/services
 import type { Checked, ResultProps } from "./model.ts";
 import { findOwnRows } from "./trace.tsx";
 
-/** Return a scene in which each step that ran an edited line is about that line. */
+/**
+ * Return a scene in which each step that ran an edited line has that as its `line`, the row that is
+ * presented as deciding the step. A line counts as edited if the printed code has none like it.
+ * trace.tsx explains rows and own rows.
+ */
 function emphasizeEdits(scene: Scene, ownRows: Set<number>, original: string): Scene {
   const printedLines = new Set(original.split("\n").map((line) => line.trim()));
   function isEdited(row: number) {
@@ -38,18 +42,23 @@ function createPayload({ model, checked, isBesideCode }: ReplayProps, index: num
   const ownRows = findOwnRows(mainScene.code ?? [], code);
   const scene = emphasizeEdits(mainScene, ownRows, model.payload.original ?? code);
   const isAllInEditor = scene.steps.flatMap(listRows).every((row) => ownRows.has(row));
+  // If Python names no step (it sends 0), a pass opens at its first step and a failure at its last.
   const defaultStep = checked.kind === "passed" ? 1 : scene.steps.length;
   return createFigurePayload(entry.id, scene, {
     entries: [{ ...entry, seeds: [[scene, ...branches]] }],
     fields,
     roles,
     moments: stopAtEveryStep(scene),
+    // The figure needn't show the lines that ran if the editor beside it highlights all of them.
     code: !(isBesideCode && isAllInEditor),
     open: { step: step || defaultStep },
   });
 }
 
-/** Return services whose requests bring along the code that defines a run's protocols. */
+/**
+ * Return services that wrap each of the figure's requests, such as a fork, in a "with" request.
+ * It carries the reader's code, from which Python gets the run's protocols (editor_requests.py).
+ */
 function useServicesWithCode(exercise: string | undefined, code: string) {
   const { request, load } = useServices();
   return useMemo(() => {

@@ -24,7 +24,8 @@ export function Result(props: ReplayProps & { children?: ComponentChildren }) {
   const { headline, note, comparison, why, output, hint, stage, lines = [] } = checked;
   const status = getStatus(checked);
   const isStale = model.isStale.value;
-  const isPlayground = !!model.payload.budgets; // It shows no title.
+  // The playground has no title above the result, so the headline gets a higher heading level.
+  const isPlayground = !!model.payload.budgets;
   const element = useRef<HTMLDivElement>(null);
 
   useEffect(() => {

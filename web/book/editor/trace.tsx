@@ -1,8 +1,10 @@
 /*
  * Finds the lines of the reader's code that ran in a step, and the values to show beside them.
  *
- * A run's source is a list of rows, which also has the classes that the reader's code builds on.
- * Its "own" rows are those that are in the editor.
+ * A run's source, `run.code`, is a list of [line number, text] pairs. It has the classes that the
+ * reader's code builds on as well as the reader's own, so a line number alone is ambiguous. Steps
+ * refer to code by "row", an index into that list. The "own" rows are those that are in the editor,
+ * and a "line" is a line number there, counted from 1.
  */
 
 import { render } from "preact";

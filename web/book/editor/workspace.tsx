@@ -32,12 +32,15 @@ export function Workspace({ model, hasTask, onNext, children }: WorkspaceProps) 
   const { scope, bounds } = model.payload;
   const checked = model.checked.value;
   const { ref: element, width } = useSize();
-  // The stylesheet decides whether there is room.
+  // exercise.css makes this a grid when there is room for two columns. The width is 0 until the
+  // element has been measured.
   const isWide = width > 0 && getComputedStyle(element.current!).display === "grid";
   const actions = model.draft.value.hasPassed.value && (
     <PassActions model={model} onNext={onNext} />
   );
   let result: ComponentChildren = null;
+  // `actions` is truthy if the current code has passed. There may still be no result for that code,
+  // as after a reload, because a draft stores the code that passed but not its result.
   if (actions && model.isStale.value) {
     result = (
       <div class="cl-earlier-pass">

@@ -35,7 +35,10 @@ export class PyodideClient {
   #lastId = 0;
   #worker: Worker | null = null;
   #isReady = false;
-  /** Limits the startup, then the oldest request. It runs here so that it catches a dead worker. */
+  /**
+   * The timeout of the worker's startup, and after that of the oldest request, which is the one
+   * that Python is handling. It runs on the page because a stuck worker can't time itself out.
+   */
   #timer: number | undefined;
 
   constructor(openWorker: () => Worker, urls: RuntimeUrls) {
@@ -52,11 +55,12 @@ export class PyodideClient {
       this.#pending.set(message.id, {
         message,
         resolve,
+        // The reason may be a promise, because `explainFailure` asks the server what went wrong.
         reject: async (reason) => reject(await reason),
         progress,
       });
       signal?.addEventListener("abort", () => this.#abort(message.id, "Canceled."), { once: true });
-      if (!this.#worker) return this.#start();
+      if (!this.#worker) return this.#start(); // This sends every pending request.
       this.#worker.postMessage(message);
       if (this.#isReady && this.#pending.size === 1) this.#timeOldestRequest();
     });
@@ -98,7 +102,10 @@ export class PyodideClient {
     this.#pending.clear();
   }
 
-  /** Reject one request, then restart the worker for the others. */
+  /**
+   * Reject one request, then restart the worker for the others. Terminating the worker is the only
+   * way to interrupt Python.
+   */
   #abort(id: number, reason: string) {
     const request = this.#pending.get(id);
     if (!request) return;
@@ -110,7 +117,7 @@ export class PyodideClient {
 
   #timeOldestRequest() {
     clearTimeout(this.#timer);
-    const [id] = this.#pending.keys();
+    const [id] = this.#pending.keys(); // IDs start at 1, so this is falsy only if there are none.
     if (id)
       this.#timer = setTimeout(() => this.#abort(id, ERRORS.requestTimeout), REQUEST_TIMEOUT_MS);
   }

@@ -19,9 +19,10 @@ export function connect(urls: RuntimeUrls) {
 
 /**
  * Send a few typical requests and discard the replies, so that Python imports the protocol and
- * memoizes its handlers.
+ * memoizes its handlers. With an empty payload, the requests name no run and only start Python.
  */
 export async function warmUp(request: SendRequest, { entries, source }: Partial<StagePayload>) {
+  // Take the recorded run of the first entry's first seed. The rest of `branches` fork from it.
   const [branches] = entries?.[0].seeds ?? [];
   const [original] = branches ?? [];
   const { run, steps = [] } = original ?? {};

@@ -18,6 +18,7 @@ export type WorkerReply =
   | { id: number; text: string }
   | { id: number; crashed: string };
 
+// `runPython` returns the value of the last expression, which is the request handler.
 const BOOTSTRAP = `
 import importlib, random
 importlib.invalidate_caches()
@@ -49,8 +50,10 @@ let handlerPromise: Promise<(text: string, source: string) => unknown> | undefin
 
 /** Delete the globals that pasted code could use to plant something that outlives this worker. */
 function isolate() {
-  // Browsers keep adding storage to navigator, so keep only what Pyodide identifies them by.
+  // Browsers keep adding storage APIs to navigator, so replace it with a plain object that has only
+  // the fields with which Pyodide identifies the browser.
   const { userAgent, platform, maxTouchPoints, language } = navigator;
+  // Some of these globals are defined on a prototype of `self`, so go up the whole chain.
   for (let scope: any = self; scope; scope = Object.getPrototypeOf(scope))
     for (const name of SHARED_WITH_ORIGIN) delete scope[name];
   Object.assign(self, { navigator: { userAgent, platform, maxTouchPoints, language } });
@@ -58,7 +61,8 @@ function isolate() {
 
 async function load({ pyodide, wheel, memory }: RuntimeUrls) {
   post({ progress: "Loading Python" });
-  // Start both downloads at once. A failure is handled where each is awaited.
+  // Start both downloads at once. A failure is handled where each is awaited. Until then, the empty
+  // `catch` keeps the browser from reporting an unhandled rejection.
   const wheelBytes = fetchBytes(wheel);
   const snapshot = fetchSnapshot(memory);
   for (const download of [wheelBytes, snapshot]) download.catch(() => {});

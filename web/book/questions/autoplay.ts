@@ -9,8 +9,10 @@ function listFollowing(question: Element) {
   const parts: Element[] = [];
   let part = question.closest(".cell, .jp-Cell")?.nextElementSibling;
   while (part) {
+    // A heading inside a widget (`.cl-stage`) doesn't start a new section.
     const heading = part.querySelector(":is(h2, h3, h4):not(.cl-stage *)");
     if (heading) {
+      // The section ends inside this part, so include only what comes before the heading.
       const siblings = [...heading.parentElement!.children];
       return [...parts, ...siblings.slice(0, siblings.indexOf(heading))];
     }

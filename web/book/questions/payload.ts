@@ -1,4 +1,4 @@
-/* The payloads that predict.py builds. */
+/* What Python sends to a question. consensus_book/questions/payload.py has the same types. */
 
 export interface Choice {
   text: string;
@@ -15,9 +15,11 @@ export interface Grade {
 /** A question answered by selecting a message or a step in a figure. */
 export interface Selection {
   kind: "msg" | "step";
+  /** The numbers of the messages or steps that count as correct. */
   correct: number[];
+  /** The correct answer as text. */
   answer: string;
-  /** The grades of wrong answers. Null stands for any other answer. */
+  /** Pairs of a wrong message or step and its grade. Null covers those that aren't listed. */
   wrong: [number | null, Grade][];
 }
 
@@ -27,8 +29,12 @@ export interface PredictPayload {
   why: string;
   choices?: (Choice & Grade)[];
   selection?: Selection;
+  /** The sentence that states each misconception, by the name that `Grade.wrong` has. */
   beliefs: Record<string, string>;
-  /** The figure that refutes each belief. The figure of `selection` has the empty name. */
+  /**
+   * A compressed record of figures. Each key is the name of the misconception that the figure
+   * refutes, except for "", which holds the figure that the reader selects in.
+   */
   packed: string;
 }
 

@@ -17,6 +17,8 @@ export function Quiz({ payload: { questions } }: WidgetProps<{ questions: QuizQu
   const [answers, setAnswers] = useState(store.read);
   const firstUnanswered = questions.findIndex(({ name }) => !(name in answers));
   const [index, setIndex] = useState(firstUnanswered < 0 ? count : INTRO);
+  // On the intro and the results, `index` is out of range and `question` is undefined. `summary` is
+  // empty except on the results. The markup below tests those two to choose a screen.
   const question = questions[index];
   const choices = question && [...question.choices, DONT_KNOW];
   const guess = answers[question?.name]?.answer ?? null;

@@ -31,6 +31,7 @@ export function SelectionField({ payload, selection, guess, onAnswer }: Selectio
   function onStep(k: number) {
     step.current = k;
   }
+  // After a wrong answer, `Feedback` shows a figure that refutes it, and this one is hidden.
   const isRefuted = guess !== null && !!grade(payload, guess).wrong;
   const picked = guess !== null && kind === "msg" ? { msg: guess } : undefined;
 
