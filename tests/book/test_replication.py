@@ -20,11 +20,11 @@ from consensus_lab.protocols import (
     Ship,
     Synod,
     Write,
-    paxos,
     raft,
 )
 from tests.book.variables import load_variables, read_experiment
 from tests.known_bugs import BUGS
+from tests.protocols import paxos_properties
 from tests.protocols.partial_networks import (
     simulate_constrained_election,
     simulate_disruptive_server,
@@ -242,7 +242,7 @@ def test_raft_safety_page():
 def test_majority_across_ballots_is_not_chosen():
     run = load_variables("deeper/raft_safety", "overturned").overturned
     assert ["red", "blue", "red"] in ([node.accepted and node.accepted[1] for node in c] for c in run.configurations)
-    recorded = Run(run.system.replace(protocol=[paxos.with_history(Synod)] * 3), run.events)
+    recorded = Run(run.system.replace(protocol=[paxos_properties.with_history(Synod)] * 3), run.events)
     assert run.decisions == {B: "blue"} and chosen_proposals(recorded.last) == {((3, B), "blue")}
 
 
