@@ -1,8 +1,9 @@
 """Check a protocol against a list of requirements. Exercises, listings and the playground all do.
 
 The grader takes the requirements in order, and stops at the first *new* failure. A *known* failure is one that a
-listing's printed code has on purpose, such as the split vote; those requirements are always checked, to see what became
-of them. A search that runs out of time is kept, and the next call of `Grader.grade` continues it.
+listing's printed code has on purpose, such as the split vote; those requirements are checked even after a new failure,
+to see what became of them. An error stops everything, and so does any result but a pass if the grader is sequential.
+A search that runs out of time is kept, and the next call of `Grader.grade` continues it.
 
 Each requirement has its own `Outcome`. The *shown* outcome is the most serious of them, whose headline and run the
 reader sees. The others contribute only their lines to the list below it.

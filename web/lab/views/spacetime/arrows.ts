@@ -45,13 +45,13 @@ function getReach(outcome: Outcome | null, length: number) {
   return 1 - gap / length;
 }
 
-/** Draw only the line of an arrow, which is dashed if the message never arrives. */
+/** Draw only the line of an arrow, which is dashed if the run ends with it still in flight. */
 export function drawShaft(run: Run, layout: Layout, message: Message) {
   const line = toPath(traceArrow(run, layout, message));
   return path(message.fate ? "arrow" : "arrow.open", line, { "data-slot": message.slot });
 }
 
-/** Draw a whole arrow. With `isAhead`, it doesn't give away what will become of the message. */
+/** Draw a whole arrow. With `isAhead`, it ends in a plain tip, even if the message is lost. */
 export function drawArrow(run: Run, layout: Layout, message: Message, { isAhead = false } = {}) {
   const segment = traceArrow(run, layout, message);
   const { start, end } = segment;
