@@ -16,6 +16,8 @@ from consensus_lab.protocols.state_machines import get_session
 class SameLog(Property):
     """No two servers learn different entries for the same slot."""
 
+    _fields_read = ("log",)
+
     def check(self, configuration: Configuration) -> CheckResult:
         system, seen = configuration.system, {}
         for i in system.servers:
@@ -33,6 +35,8 @@ class SameLog(Property):
 class AnswersStand(Property):
     """A client's latest answer matches the one in the servers' session tables."""
 
+    _fields_read = ("answers", "state")
+
     def check(self, configuration: Configuration) -> CheckResult:
         system = configuration.system
         for client in system.nodes[len(system.servers) :]:
@@ -48,6 +52,8 @@ class AnswersStand(Property):
 
 class NothingTwice(Property):
     """No client has more distinct log entries than it has commands in `System.proposals`."""
+
+    _fields_read = ("log",)
 
     def check(self, configuration: Configuration) -> CheckResult:
         system = configuration.system

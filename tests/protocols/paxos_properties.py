@@ -18,6 +18,8 @@ from consensus_lab.protocols.paxos.synod import Ballot
 from consensus_lab.protocols.quorums import QuorumSystem, majorities
 
 Votes = frozenset[tuple[Ballot, object]]
+# Naming the fields that a property reads lets a search check it once for all the configurations that share them.
+PROPOSAL_FIELDS = ("ballot", "proposal", "vote_history")
 
 
 @cache
@@ -54,6 +56,8 @@ def with_history(protocol: type) -> type:
 class OneValuePerBallot(Property):
     """All proposals and votes in a ballot have the same value."""
 
+    _fields_read = PROPOSAL_FIELDS
+
     def check(self, configuration: Configuration) -> CheckResult:
         values = {}
         for node, ballot, value in issued_proposals(configuration):
@@ -65,6 +69,8 @@ class OneValuePerBallot(Property):
 
 class P2c(Property):
     """A ballot proposes v only if some majority has no earlier vote, or its latest earlier vote is for v."""
+
+    _fields_read = PROPOSAL_FIELDS
 
     def check(self, configuration: Configuration) -> CheckResult:
         cast = votes_by_node(configuration)
@@ -89,6 +95,8 @@ class ValueSafeAtBallot(Property):
     quorums : quorum system, optional
         The quorums of phase 2; by default majorities.
     """
+
+    _fields_read = (*PROPOSAL_FIELDS, "promised")
 
     def __init__(self, quorums: QuorumSystem | None = None) -> None:
         self.quorums = quorums
