@@ -162,7 +162,7 @@ def draw_figures(name, code):
                     run_figure_cell(other, namespace)
                     done.add(other.id)
             figures.append(namespace["figure"])
-            assert any(issubclass(cls, namespace[name]) for cls in figures[-1].run.system.classes)
+            assert any(issubclass(cls, namespace[name]) for cls in figures[-1]._first_run.system.classes)
     return figures
 
 

@@ -13,6 +13,7 @@ from consensus_lab import (
 )
 from consensus_lab.model.text import show
 from consensus_lab.viz.scene.chips import list_parts
+from consensus_lab.viz.scene.types import MessageRow
 
 
 def list_offered(run, k, table):
@@ -106,11 +107,11 @@ def check_scene(data):
             check_view(view, n, texts)
     for k, step in enumerate(steps, 1):
         if step["kind"] in ("deliver", "drop"):
-            message = data["messages"][step["msg"]]
+            message = MessageRow(*data["messages"][step["msg"]])
             assert (message.receiver, message.end, message.fate) == (step["node"], k, step["kind"])
             assert message.sender != message.receiver
         elif step["kind"] == "duplicate":
-            assert data["messages"][step["msg"]].sent == k
+            assert MessageRow(*data["messages"][step["msg"]]).sent == k
     for sender, receiver, label, value, sent, end, fate, fields, content in data["messages"]:
         assert {sender, receiver} <= set(range(n)) and label.isidentifier() and (value is None or value in texts)
         assert 0 <= sent <= len(steps) and (end is None) == (fate is None) and (end is None or sent < end <= len(steps))
