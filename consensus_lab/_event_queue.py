@@ -119,7 +119,7 @@ class EventQueue:
         """Schedule the delivery, loss or duplication of messages that are sent at `time`."""
         for envelope in envelopes:
             departure = self._find_departure(time, envelope.sender, envelope.receiver)
-            if not self.network.faulty:
+            if not self.network.is_lossy:
                 if departure < inf:  # otherwise the partition never heals
                     self._schedule_arrival(departure, envelope)
             elif departure > time or (self.loss and self.rng.random() < self.loss):  # blocked, or lost at random
@@ -132,7 +132,7 @@ class EventQueue:
     def resume(self, time: float, sent_at: float, envelope: Envelope) -> None:
         """Schedule a message that is in flight at `time`. If it was sent over a blocked link, it stays blocked."""
         departure = self._find_departure(sent_at, envelope.sender, envelope.receiver)
-        if self.network.faulty and departure > sent_at:
+        if self.network.is_lossy and departure > sent_at:
             self._schedule_loss(time, envelope)
         elif departure < inf:
             self._schedule_arrival(max(time, departure), envelope)
@@ -165,7 +165,7 @@ class EventQueue:
         """Reschedule the messages held for `node`, ahead of later messages on FIFO channels."""
         # On a FIFO network, a delivery is never scheduled before an earlier one on its channel. So take out those that
         # are still queued, schedule the held messages, and put the others back behind them.
-        later = self._withdraw_deliveries(node) if self.network.ordered else []
+        later = self._withdraw_deliveries(node) if self.network.is_fifo else []
         for envelope in self._held.pop(node, ()):
             self._schedule_delivery(time + self.delay(self.rng), envelope)
         for due, envelope in later:
@@ -200,7 +200,7 @@ class EventQueue:
 
     def _schedule_delivery(self, time: float, envelope: Envelope) -> None:
         """Schedule a delivery, delaying it if needed to preserve FIFO order."""
-        if self.network.ordered:
+        if self.network.is_fifo:
             channel = envelope.sender, envelope.receiver
             time = max(time, self._latest.get(channel, 0.0))
             self._latest[channel] = time
@@ -208,7 +208,7 @@ class EventQueue:
 
     def _count_copies(self, envelope: Envelope, change: int) -> None:
         """Adjust the number of copies of a message that have yet to be delivered or dropped on a lossy network."""
-        if self.network.faulty:
+        if self.network.is_lossy:
             self._in_transit[envelope] += change
 
 

@@ -177,7 +177,7 @@ class Simulation:
 
     def drop_messages(self, time: float, sender: int, receiver: int) -> None:
         """Drop the messages now in flight from `sender` to `receiver` at `time`. Requires a lossy network."""
-        if not self.system.network.faulty:
+        if not self.system.network.is_lossy:
             raise ProtocolError(f'{self.system}: dropping messages requires network="lossy"')
         self.system.validate_node_id(sender)
         self.system.validate_node_id(receiver)
@@ -334,7 +334,7 @@ def _validate_arguments(system: Any, seed: object, delay: object, after: Any, pr
         require(is_same, f"'after' must be a run of the same system ({system})", after, "simulate after.system")
     for name, value in probabilities.items():
         require(isinstance(value, (int, float)) and 0 <= value <= 1, f"{name} must be a probability from 0 to 1", value)
-        if value and not system.network.faulty:
+        if value and not system.network.is_lossy:
             fix = 'use System(..., network="lossy")'
             raise ProtocolError(f"{name}={value!r} is invalid on a {system.network} network; {fix}")
 

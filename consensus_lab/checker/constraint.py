@@ -28,7 +28,7 @@ class Constraint(Property):
         require(bound is None or callable(bound), "bound must be a function of a configuration", bound, example)
         is_valid = capacity is None or (type(capacity) is int and capacity > 0)
         require(is_valid, "capacity must be a positive integer or None", capacity)
-        if capacity and system.network.faulty:
+        if capacity and system.network.is_lossy:
             raise ProtocolError(
                 f"capacity requires a reliable or FIFO network, got {system.network}, on which resending a message "
                 "takes no space; use bound to limit the fields that make messages differ"

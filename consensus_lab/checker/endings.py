@@ -34,7 +34,7 @@ def drain(run: Run, kept: Container[Envelope] = ()) -> Run:
     quiescent. There, this function drops the messages that would have an effect instead, and doesn't use `kept`.
     """
     system = run.system
-    if system.network.faulty:
+    if system.network.is_lossy:
         return run.then(*list_losses(run))
     trace = list(run.trace)
     last = run.last
@@ -57,7 +57,7 @@ def _find_ignored_delivery(system: System, configuration: Configuration, kept: C
 def stall(run: Run) -> Run:
     """Return `run` followed by the losses that leave it quiescent, or `run` itself if losses are not enough."""
     # Losses are enough if, with no messages in flight, no timer would be armed and no proposal would be enabled.
-    can_stall = run.system.network.faulty and run.last.with_messages(()).is_quiescent()
+    can_stall = run.system.network.is_lossy and run.last.with_messages(()).is_quiescent()
     return run.then(*list_losses(run)) if can_stall else run
 
 

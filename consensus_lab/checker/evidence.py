@@ -158,7 +158,7 @@ class Evidence:
             # The first counterexample to a safety property is a shortest one. That to an eventual property may not be,
             # since its length includes a cycle or the deliveries that `drain` adds. So keep searching until every
             # shorter run has been checked, except on a lossy network.
-            may_get_shorter = prop.eventual and not self.system.network.faulty
+            may_get_shorter = prop.eventual and not self.system.network.is_lossy
             if may_get_shorter and len(run) - len(self.start) > self.explored_depth:
                 return False
         return True
@@ -208,7 +208,7 @@ class Evidence:
         until it is covered. On a lossy network every ending is certain, because that message could be lost.
         """
         endings = list(self.monitor.stuck.get(name, ()))
-        if self.system.network.faulty or self.covered == self.search.expanded:
+        if self.system.network.is_lossy or self.covered == self.search.expanded:
             return endings
         unverified = set(self.search.queue[self.covered :])
         return [vector for vector in endings if vector not in unverified]
@@ -239,5 +239,5 @@ class Evidence:
             if best is None or len(run) < len(best):
                 best = run
                 # On a lossy network nearly every configuration may be an ending, so only the nearest are compared.
-                max_depth = depth if self.system.network.faulty else len(run) - 1
+                max_depth = depth if self.system.network.is_lossy else len(run) - 1
         return best

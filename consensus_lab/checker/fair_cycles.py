@@ -157,7 +157,7 @@ class Fairness:
 
     def _is_losable(self, event: Event) -> bool:
         """Return whether an obligation is a message that the network may lose. A node's `StartSignal` is not."""
-        is_lossy = self._search.space.network.faulty
+        is_lossy = self._search.space.network.is_lossy
         return is_lossy and isinstance(event, Deliver) and event.envelope.sender != event.node
 
 
@@ -236,7 +236,7 @@ def may_have_cycle(space: StateSpace, deadline: Deadline) -> bool:
 def _list_repeatable_steps(space: StateSpace) -> dict[Reaction, _Requirement]:
     """Return the reactions so far to the events that no budget limits."""
     repeatable = (Deliver, Timeout) if space.system.budgets.timeouts is None else (Deliver,)
-    consumes_messages = not space.network.faulty  # a lossy network can deliver a message any number of times
+    consumes_messages = not space.network.is_lossy  # a lossy network can deliver a message any number of times
     steps = {}
     for site in set(space.sites.values()):
         for moves in site.moves.values():

@@ -22,7 +22,7 @@ GROWING_SIZES = 12  # a field with more sizes than this may be unbounded
 
 def has_growing_channels(search: Search) -> bool:
     """Return whether some path returns to the same node states with more messages, so that it can repeat forever."""
-    if search.space.network.faulty:
+    if search.space.network.is_lossy:
         return False  # a lossy network keeps no copies, so repeats can't fill it
     size = len(search)
     stride = 1 + size // (2 * SAMPLED_PATHS)

@@ -193,7 +193,7 @@ class LivenessCheck:
     def _build_lasso(self, vector: Vector, cycle: list[Event]) -> Run:
         """Return a *lasso*: a run to `vector` and once around the cycle, with the ignored or lost messages removed."""
         prefix = self._run_to(vector)
-        if not prefix.system.network.faulty:
+        if not prefix.system.network.is_lossy:
             # Deliver only the messages that the search discarded. Those in `vector` belong to the cycle.
             kept = {packet.envelope for site in vector[:-1] for packet in site.inbox}
             prefix = drain(prefix, kept)
@@ -234,7 +234,7 @@ def _number_messages(vector: Vector) -> set[Hashable]:
     For example, two copies of Ping become ``{(Ping, 1), (Ping, 2)}``. With the positions, a subset test compares the
     numbers of copies, or on a FIFO network, tests whether each channel is a prefix of the other's.
     """
-    is_fifo = vector[0].space.network.ordered
+    is_fifo = vector[0].space.network.is_fifo
     lengths: Counter[Hashable] = Counter()
     numbered: set[Hashable] = set()
     for site in vector[:-1]:

@@ -34,7 +34,7 @@ def is_idle(vector: Vector, timers: bool = True) -> bool:
     space = vector[0].space
     for site in vector[:-1]:
         state = site.local.snapshot
-        expects_delivery = not state.started if space.network.faulty else site.inbox
+        expects_delivery = not state.started if space.network.is_lossy else site.inbox
         if (timers and state.timers) or (state.up and expects_delivery):
             return False
     made = vector[-1].proposals
@@ -77,7 +77,7 @@ class Monitor:
 
     def _check_new_states(self) -> None:
         """Run the state tests on the configurations that were found. This loop is hot, so it calls few functions."""
-        is_lossy = self._search.space.network.faulty
+        is_lossy = self._search.space.network.is_lossy
         # `fields` is () if a test is known to read no fields, and None if it may read any.
         field_tests = [test for test in self._state_tests if test.fields != ()]
         for vector in self._search.queue[self._states_checked :]:
@@ -96,7 +96,7 @@ class Monitor:
 
     def _check_new_steps(self) -> None:
         """Run the step tests and the ending tests on the configurations that were expanded."""
-        is_lossy = self._search.space.network.faulty
+        is_lossy = self._search.space.network.is_lossy
         for vector in self._search.queue[self._steps_checked : self._search.expanded]:
             for test in self._step_tests:
                 if test.prop.name not in self.found:

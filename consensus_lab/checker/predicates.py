@@ -122,7 +122,7 @@ class Predicate:
         try:
             result = bool(self._function(*map(self._to_configuration, vectors)))
         except ReadsMessages:
-            if self._system.network.faulty and not self._at_endings:  # an ending has lost its messages
+            if self._system.network.is_lossy and not self._at_endings:  # an ending has lost its messages
                 raise ProtocolError(f"{self.prop.name}: {LOSSY_MESSAGES}") from None
             first_site = vectors[0][0]
             if isinstance(first_site.space, ReducedSpace):
@@ -136,7 +136,7 @@ class Predicate:
         """Return the configuration that the function gets to see."""
         if self.reads_messages:
             configuration = Configuration(self._system, vector)
-            has_lost_messages = self._at_endings and self._system.network.faulty
+            has_lost_messages = self._at_endings and self._system.network.is_lossy
             return configuration.with_messages(()) if has_lost_messages else configuration
         if self._at_endings:
             return _Ending(self._system, vector)

@@ -25,7 +25,7 @@ from consensus_lab.model.transitions import Packet, Site, StateSpace, Vector
 
 def can_discard_messages(system: Parameters) -> bool:
     """Return False if even an ignored message matters, because it holds up a FIFO channel or can use up a loss."""
-    return not (system.network.ordered or system.budgets.losses)
+    return not (system.network.is_fifo or system.budgets.losses)
 
 
 class ReducedSpace(StateSpace):

@@ -72,19 +72,19 @@ def draw_params(system: System, rng: random.Random) -> SchedulerParams:
     if system.budgets.crashes is not None:
         crash_steps = crash_steps[: system.budgets.crashes]
     change_points = [rng.randrange(horizon) for _ in range(MAX_CHANGE_POINTS)]
-    faulty = system.network.faulty
+    is_lossy = system.network.is_lossy
     return SchedulerParams(
         strategy=rng.choice(STRATEGIES),
         length=rng.choice(LENGTHS),
         timeout_rate=rng.choice((0.02, 0.1, 0.3)),
-        loss_rate=rng.choice((0.0, 0.1, 0.3)) if faulty else 0.0,
-        duplicate_rate=rng.choice((0.0, 0.1)) if faulty else 0.0,
+        loss_rate=rng.choice((0.0, 0.1, 0.3)) if is_lossy else 0.0,
+        duplicate_rate=rng.choice((0.0, 0.1)) if is_lossy else 0.0,
         crash_steps=frozenset(crash_steps) if rng.random() < HAS_CRASHES else frozenset(),
         downtime=rng.choice((0, 0, 3, 20)),
         change_points=frozenset(change_points[: rng.randrange(1, MAX_CHANGE_POINTS)]),
         loss_steps=frozenset(rng.randrange(horizon) for _ in range(system.budgets.losses or 0)),
         turn_end_rate=rng.choice((0.05, 0.1, 0.2)),
-        carryover_rate=rng.choice((0.0, 0.0, 0.0, 0.5, 1.0)) if faulty else 1.0,
+        carryover_rate=rng.choice((0.0, 0.0, 0.0, 0.5, 1.0)) if is_lossy else 1.0,
         crash_rate=rng.choice((0.0, 0.05, 0.15)),
         eager_nodes=frozenset(rng.sample(range(system.n), rng.choice((0, 0, min(2, system.n), system.n)))),
     )

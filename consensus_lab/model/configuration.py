@@ -237,7 +237,7 @@ class Configuration:
         if packet is None:
             return False
         site = self.vector[packet.receiver]
-        if self.space.network.ordered:
+        if self.space.network.is_fifo:
             return packet in site.list_ready()
         return packet in site.inbox
 

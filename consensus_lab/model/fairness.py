@@ -71,7 +71,7 @@ def _omit_undeliverable(config: Configuration) -> Configuration:
 
 def omit_delivered(run: RunLike) -> Configuration:
     """Return the last configuration without the messages that a lossy network has delivered and need not repeat."""
-    if not run.system.network.faulty:
+    if not run.system.network.is_lossy:
         return run.last
     undelivered = [record.envelope for record in run.message_records if record.end is None]
     return run.last.with_messages(undelivered)

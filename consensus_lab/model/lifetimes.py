@@ -54,7 +54,7 @@ def track_messages(initial: Configuration, reactions: Iterable[Reaction]) -> tup
         # No copy is outstanding, so a lossy network is delivering or dropping a message that has already arrived.
         if not positions:
             open_record(envelope, first_sent[envelope])
-        drops_every_copy = outcome == "drop" and initial.system.network.faulty
+        drops_every_copy = outcome == "drop" and initial.system.network.is_lossy
         for _ in range(len(positions) if drops_every_copy else 1):
             position = positions.pop(0)
             records[position] = MessageRecord(envelope, records[position].sent, step, outcome)

@@ -31,16 +31,16 @@ class Network:
     ----------
     name : str
         The name used in ``System(network=...)`` and in JSON.
-    faulty : bool
+    is_lossy : bool
         Whether a message can arrive any number of times, or never. Delivering it then leaves it in flight. Such links
         are *fair-loss*: only a message that is sent infinitely often must be delivered.
-    ordered : bool
+    is_fifo : bool
         Whether messages from one node to another arrive in the order sent.
     """
 
     name: str
-    faulty: bool = False
-    ordered: bool = False
+    is_lossy: bool = False
+    is_fifo: bool = False
 
     def __str__(self) -> str:
         return self.name
@@ -48,8 +48,8 @@ class Network:
 
 NETWORKS = {
     "reliable": Network("reliable"),
-    "lossy": Network("lossy", faulty=True),
-    "fifo": Network("fifo", ordered=True),
+    "lossy": Network("lossy", is_lossy=True),
+    "fifo": Network("fifo", is_fifo=True),
 }
 
 

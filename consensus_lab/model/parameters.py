@@ -208,7 +208,7 @@ def _validate_budgets(budgets: Budgets, network: Network) -> None:
     losses = budgets.losses
     is_count = is_int(losses) and losses >= 0
     require(is_count, "losses must be a non-negative integer", losses, 'use network="lossy" for no limit')
-    if losses and network.faulty:
+    if losses and network.is_lossy:
         raise ProtocolError(
             f'a {network} network already allows unlimited losses; omit losses={losses!r} or use network="reliable"'
         )

@@ -178,7 +178,7 @@ class Run(RichDisplayMixin):
         # If both calls failed, the same line counts as the same failure, because pytest rewords a failed assertion.
         if new and old:
             return new.description == old.description or new.line == old.line
-        return describe_difference(expected, actual, self.system.network.ordered) is None
+        return describe_difference(expected, actual, self.system.network.is_fifo) is None
 
     @property
     def last(self) -> Configuration:

@@ -209,7 +209,7 @@ class Runner(Handlers):
             """Make the same call with the same choices in another trial, and describe any difference."""
             with ignore_breakpoints():
                 again = self.call(local, event, pick_values(chosen), other, self.invoke)
-            return describe_difference(reaction, again, self.system.network.ordered)
+            return describe_difference(reaction, again, self.system.network.is_fifo)
 
         self.call_count += 1
         if self.call_count <= INITIAL_REPEATS or self.call_count % REPEAT_INTERVAL == 0:

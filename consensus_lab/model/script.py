@@ -218,7 +218,7 @@ class Script:
                     unreachable.append(envelope)
                 else:
                     reachable.append(envelope)
-            if self.system.network.faulty:
+            if self.system.network.is_lossy:
                 self._drop(unreachable)
             if not reachable:
                 return self
@@ -235,7 +235,7 @@ class Script:
             self.sent_at.append(len(self.events))
         undelivered = [*self.undelivered]  # a caller may be looping over the old list
         match reaction.event:
-            case Drop(envelope) if self.system.network.faulty:  # it loses every copy
+            case Drop(envelope) if self.system.network.is_lossy:  # it loses every copy
                 undelivered = [other for other in undelivered if other != envelope]
             case Deliver(envelope) | Drop(envelope) if envelope in undelivered:
                 undelivered.remove(envelope)
@@ -250,7 +250,7 @@ class Script:
         return self
 
     def _drop(self, envelopes: list[Envelope]) -> Self:
-        if self.system.network.faulty:  # one drop removes all identical messages
+        if self.system.network.is_lossy:  # one drop removes all identical messages
             envelopes = list(dict.fromkeys(envelopes))
         return self._then(*map(Drop, envelopes))
 

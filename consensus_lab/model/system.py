@@ -260,10 +260,10 @@ class System(Parameters, RichDisplayMixin):  # numpydoc ignore=PR02
         """Return the reason the network or the budgets rule out an event, or None."""
         if isinstance(event, (Drop, Duplicate)) and is_start_signal(event):
             return "the signal that starts a node does not cross the network"
-        if isinstance(event, Duplicate) and not self.network.faulty:
+        if isinstance(event, Duplicate) and not self.network.is_lossy:
             return f'a {self.network} network does not duplicate messages; use System(..., network="lossy")'
         if isinstance(event, Drop):
-            if self.network.faulty or event.envelope.sender in config.environment.lossy_senders:
+            if self.network.is_lossy or event.envelope.sender in config.environment.lossy_senders:
                 return None
             if not self.budgets.losses:
                 return f'a {self.network} network does not drop messages; use System(..., losses=1), or network="lossy"'

@@ -135,7 +135,7 @@ class Site:
     def add(self, packet: Packet) -> Site:
         """Return this site with one more message in its inbox."""
         inbox = self.inbox
-        is_redundant = self.space.network.faulty and packet in inbox  # a lossy network can repeat any message anyway
+        is_redundant = self.space.network.is_lossy and packet in inbox  # a lossy network can repeat any message anyway
         if not is_redundant:
             position = bisect_right(inbox, self.space.inbox_order(packet), key=self.space.inbox_order)
             inbox = (*inbox[:position], packet, *inbox[position:])
@@ -145,7 +145,7 @@ class Site:
 
     def list_ready(self) -> list[Packet]:
         """Return the messages that can arrive next: one copy of each, or the oldest in each FIFO channel."""
-        if not self.space.network.ordered:
+        if not self.space.network.is_fifo:
             return list(dict.fromkeys(self.inbox))
         oldest_by_sender = {packet.sender: packet for packet in reversed(self.inbox)}  # older ones overwrite newer
         return sorted(oldest_by_sender.values(), key=attrgetter("number"))
@@ -153,7 +153,7 @@ class Site:
     def list_envelopes(self) -> list[Envelope]:
         """Return the messages in an order that, unlike that of the inbox, is the same in every space."""
         envelopes = [packet.envelope for packet in self.inbox]
-        return envelopes if self.space.network.ordered else sorted(envelopes, key=attrgetter("sort_key"))
+        return envelopes if self.space.network.is_fifo else sorted(envelopes, key=attrgetter("sort_key"))
 
     def list_events(self, environment: Environment) -> list[Event]:
         """Return the events that are enabled here, without choices."""
@@ -194,7 +194,7 @@ class Site:
         space = self.space
         inbox = self.inbox
         # On a lossy network, a delivered message stays in the inbox, since it may arrive again.
-        if isinstance(event, Drop) or (isinstance(event, Deliver) and not space.network.faulty):
+        if isinstance(event, Drop) or (isinstance(event, Deliver) and not space.network.is_lossy):
             position = inbox.index(space.get_packet(event.envelope))
             inbox = inbox[:position] + inbox[position + 1 :]
         if not isinstance(event, Deliver):
@@ -216,7 +216,7 @@ class StateSpace:
         self.runner = runner or Runner(system)
         # An inbox is kept sorted, so that the same messages give the same site in whichever order they were sent. On a
         # FIFO network, the order within a channel matters. The key is then only the sender, and ties stay as sent.
-        self.inbox_order = attrgetter("sender" if self.network.ordered else "number")
+        self.inbox_order = attrgetter("sender" if self.network.is_fifo else "number")
         self.planned = {node: Propose(node, value) for node, value in system.proposals.items()}
         self.sites: dict[tuple[LocalState, tuple[Packet, ...]], Site] = {}
         self.packets: dict[Envelope, Packet] = {}
@@ -262,7 +262,7 @@ class StateSpace:
 
     def is_worth_delivering(self, local: LocalState, packet: Packet) -> bool:
         """Return False if a delivery would change nothing at all, because it is ignored and stays in flight."""
-        return not (self.network.faulty and self.runner.ignores(local, packet.delivery))
+        return not (self.network.is_lossy and self.runner.ignores(local, packet.delivery))
 
     def create_initial(self) -> Vector:
         """Return the state vector after every node has run `start`."""
@@ -276,7 +276,7 @@ class StateSpace:
 
     def sort(self, packets: list[Packet]) -> tuple[Packet, ...]:
         """Return an inbox that holds some packets, which are in the order sent."""
-        if self.network.faulty:  # keep one copy of each
+        if self.network.is_lossy:  # keep one copy of each
             packets = list(dict.fromkeys(packets))
         return tuple(sorted(packets, key=self.inbox_order))
 

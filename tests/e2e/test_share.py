@@ -76,7 +76,7 @@ def test_list_matches_enabled_events(stage, run):
         assert len(rest) == len(set(rest))
         assert set(rest) == {make_event_key(event) for event in run.system.enabled_events(prefix.last)}
         in_flight = {f.envelope for f in run.message_records if f.sent <= k and (f.end is None or f.end > k)}
-        lossy = run.system.network.faulty
+        lossy = run.system.network.is_lossy
         assert {envelope for _, envelope, _ in network} == (in_flight if lossy else set())
 
 

@@ -55,7 +55,7 @@ def test_branching_does_not_modify_original(run, k):
 
 @given(RUNS)
 def test_message_records_match_events(run):
-    records, lossy = run.message_records, run.system.network.faulty
+    records, lossy = run.message_records, run.system.network.is_lossy
     ended = [record for record in records if record.end is not None]
     for record in records:
         assert 0 <= record.sent <= len(run)

@@ -91,9 +91,9 @@ def is_manual_event(system, c, event):
         case Propose(node, value):
             return system.proposals.get(node) != value or value in c.proposed or node not in c.crashed
         case Drop() | Duplicate():
-            return system.network.faulty
+            return system.network.is_lossy
         case Deliver():
-            return system.network.faulty and get_visible_state(system.step(c, event)) == get_visible_state(c)
+            return system.network.is_lossy and get_visible_state(system.step(c, event)) == get_visible_state(c)
     return False
 
 

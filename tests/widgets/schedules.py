@@ -60,7 +60,7 @@ def runs(draw, longest=25, among=None):
     run = Run(system)
     for _ in range(draw(st.integers(0, longest))):
         events = list(system.enabled_events(run.last))
-        if system.network.faulty:
+        if system.network.is_lossy:
             envelopes = run.last.in_flight
             events += [event(envelope) for envelope in envelopes for event in (Drop, Duplicate)]
             events += [

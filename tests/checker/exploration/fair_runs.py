@@ -69,7 +69,7 @@ def make_system(seed, network="lossy"):
 
 
 def is_losable(system, event):
-    return system.network.faulty and isinstance(event, Deliver)
+    return system.network.is_lossy and isinstance(event, Deliver)
 
 
 def naive_status(system, waiting, cut=()):
@@ -86,7 +86,7 @@ def naive_status(system, waiting, cut=()):
                 served = {without_choices(event), *(Timeout(event.node, name) for name, _ in reaction.timer_updates)}
                 steps.append((c, after, sent, served))
                 possible[c] |= set() if after in cut else {without_choices(event)}
-    messages = set().union(*(sent for _, _, sent, _ in steps)) if system.network.faulty else set()
+    messages = set().union(*(sent for _, _, sent, _ in steps)) if system.network.is_lossy else set()
     enabled = {c: set(system.non_fault_events(c)) for c in waiting}
     timers = {c: {Timeout(node.id, name) for node in c for name in node.timers} for c in waiting}
     for resent in (set(subset) for size in range(len(messages) + 1) for subset in combinations(messages, size)):

@@ -246,7 +246,7 @@ def has_fewer_messages(first, second):
 def number_messages(c):
     """Return the messages in flight, each with its position in its FIFO channel or among its identical copies."""
     envelopes = c.in_flight
-    queues = [(e.sender, e.receiver) if c.system.network.ordered else e for e in envelopes]
+    queues = [(e.sender, e.receiver) if c.system.network.is_fifo else e for e in envelopes]
     return {(envelope, queues[:i].count(queues[i])) for i, envelope in enumerate(envelopes)}
 
 
@@ -255,7 +255,7 @@ def check_against_oracle(seed):
     rng = random.Random(seed)
     system = make_system(seed, rng.choice(["reliable", "fifo", "lossy"]))
     bound, step = rng.choice(BOUNDS), rng.choice(STEPS)
-    if system.network.faulty and "in_flight" in bound.__code__.co_names + step.__code__.co_names:
+    if system.network.is_lossy and "in_flight" in bound.__code__.co_names + step.__code__.co_names:
         system = system.replace(network="reliable")  # A lossy one refuses those.
     depths, queue, bad_steps = {system.initial(): 0}, [system.initial()], []
     for c in filter(bound, queue):

@@ -82,7 +82,7 @@ def assert_matches_naive(system, depths, *graphs):
                 assert prop.check(graph.violations[prop.name].last)
                 assert graph.results[prop.name].summary.startswith(f"VIOLATED in {expected} step")
         assert [len(run) for run in graph.stuck] == sorted(len(run) for run in graph.stuck)
-        final_losses = (Drop,) if system.network.faulty else ()
+        final_losses = (Drop,) if system.network.is_lossy else ()
         lengths = [sum(not isinstance(event, final_losses) for event in run.events) for run in graph.stuck]
         assert min(lengths, default=None) == min(stuck.values(), default=None)
         run = graph.violations.get("Termination")  # test_termination.py covers runs that end in a cycle

@@ -39,7 +39,7 @@ PROPERTIES = (
 OPTIONS = (
     *[{}] * 7,
     {"bound": lambda c: c[0].phase + c[1].phase <= 4},
-    {"bound": lambda c: c.system.network.faulty or len(c.in_flight) <= 2},  # a lossy search can't count them
+    {"bound": lambda c: c.system.network.is_lossy or len(c.in_flight) <= 2},  # a lossy search can't count them
     {"properties": [every_step(lambda before, after: not after.has_same_state(before), "NeverStutters")]},
 )
 

@@ -101,7 +101,7 @@ def starts_with_b(votes):
 def is_stuck(system, state, steps):
     """Return whether a live node is undecided after a proposal, and only faults are sure to be possible."""
     is_waiting = len(state.pending) < len(system.proposals) and any(n.up and not n.decisions for n in state.nodes)
-    if system.network.faulty:
+    if system.network.is_lossy:
         can_act = any(n.up and (i in state.pending or not n.started) for i, n in enumerate(state.nodes))
     else:
         can_act = not all(is_fault for is_fault, _ in steps)

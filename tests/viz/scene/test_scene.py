@@ -28,7 +28,7 @@ def test_scene_is_valid_for_arbitrary_runs(run):
 @pytest.mark.parametrize("system", list(systems()), ids=str)
 def test_scene_is_valid_for_simulations(system):
     for seed in range(2):
-        lossy = {"loss": 0.1, "duplication": 0.1} if system.network.faulty else {}
+        lossy = {"loss": 0.1, "duplication": 0.1} if system.network.is_lossy else {}
         run = simulate(system, seed=seed, faults=[(1.0, Crash(0)), (2.0, Restart(0))], **lossy)
         check_scene(build_scene(run))
 
