@@ -18,7 +18,7 @@ from consensus_lab.model.properties import Property
 from consensus_lab.model.run import Run
 from consensus_lab.model.system import System
 from consensus_lab.model.text import format_count
-from consensus_lab.model.transitions import StateSpace
+from consensus_lab.model.transitions import SITES, StateSpace
 
 STOP_REASONS = {
     None: "search incomplete; raise max_states",
@@ -122,7 +122,7 @@ def _explain_tight_bound(evidence: Evidence) -> str:
     outside: set[str] = set()
     for vector in search.queue:
         names = outside if search.is_cut(vector) else inside
-        for site in vector[:-1]:
+        for site in vector[SITES]:
             names.update(type(packet.envelope.message).__name__ for packet in site.inbox)
     if excluded := outside - inside:
         return f"no {min(excluded)} message is ever delivered, because sending one leaves the bound; {advice}"

@@ -13,6 +13,7 @@ from consensus_lab.model.properties import CheckResult, Property
 from consensus_lab.model.source import describe_function
 from consensus_lab.model.system import System
 from consensus_lab.model.text import format_count
+from consensus_lab.model.transitions import SITES
 
 
 class Constraint(Property):
@@ -52,7 +53,7 @@ class Constraint(Property):
     def check(self, configuration: Configuration) -> CheckResult:
         """Return None if `configuration` is within the bound, and otherwise no nodes and some advice."""
         if self.capacity:
-            for site in configuration.vector[:-1]:
+            for site in configuration.vector[SITES]:
                 lengths = Counter(packet.sender for packet in site.inbox if packet.sender != packet.receiver)
                 if max(lengths.values(), default=0) > self.capacity:
                     return (), "raise capacity"

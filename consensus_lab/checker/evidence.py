@@ -30,7 +30,7 @@ from consensus_lab.model.properties import Assertion, Property, add_assertion, e
 from consensus_lab.model.run import Run
 from consensus_lab.model.system import System
 from consensus_lab.model.text import format_count
-from consensus_lab.model.transitions import StateSpace, Vector
+from consensus_lab.model.transitions import ENVIRONMENT, StateSpace, Vector
 
 # Why a search stopped. "violation": a handler failed, or `stop_on_violation` applied. "settled": searching further
 # could change no result; see `Evidence.is_settled`. None: it finished, or reached `max_states`.
@@ -188,7 +188,7 @@ class Evidence:
             return None
         is_waiting = Predicate(prop, partial(evaluate, prop, prop.is_waiting), self.system, self.deadline)
         for vector in self.search.queue:
-            environment = vector[-1]
+            environment = vector[ENVIRONMENT]
             # Only an armed timer keeps this configuration from being idle, and the budget doesn't let it fire.
             is_blocked = environment.budgets.timeouts == 0 and is_idle(vector, timers=False) and not is_idle(vector)
             if is_blocked and not self.search.is_cut(vector) and is_waiting(vector):

@@ -17,6 +17,7 @@ from consensus_lab.model.node import is_protocol
 from consensus_lab.model.properties import CONSENSUS, Property, require_properties
 from consensus_lab.model.run import Run
 from consensus_lab.model.system import System
+from consensus_lab.model.transitions import ENVIRONMENT
 
 DEFAULT_MAX_STATES = 1_000_000
 
@@ -122,7 +123,7 @@ def _replay(system: System, after: Any) -> Run:
     is_same = isinstance(after, Run) and after.system.is_equivalent(system)
     require(is_same, f"'after' must be a Run of the same system ({system})", after)
     # The last item of a state vector is the environment, which records the proposals that have been made.
-    made = after.last.vector[-1].proposals
+    made = after.last.vector[ENVIRONMENT].proposals
     planned = made.intersection(after.last.space.planned.values())
     planned_values = [event.value for event in planned]
     for event in made - planned:  # a value that was proposed as planned may be proposed again

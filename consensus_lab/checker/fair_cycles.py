@@ -29,7 +29,7 @@ from consensus_lab.model.events import Deliver, Event, Timeout, without_choices
 from consensus_lab.model.fairness import get_fulfilled
 from consensus_lab.model.messages import Envelope
 from consensus_lab.model.states import LocalState, Reaction
-from consensus_lab.model.transitions import Move, StateSpace, Vector
+from consensus_lab.model.transitions import SITES, Move, StateSpace, Vector
 
 Graph = dict[Vector, list[Step]]  # part of a search: some configurations, and the steps between them
 
@@ -151,7 +151,7 @@ class Fairness:
         events = {without_choices(move.event) for move, after in steps if after not in self._excused_targets}
         # An armed timer is an obligation even if the timeout budget is spent, in which case it has no step.
         if not self._excuses_timers:
-            for site in vector[:-1]:
+            for site in vector[SITES]:
                 events.update(site.local.timeouts)
         return events
 

@@ -34,7 +34,7 @@ from consensus_lab.model.fairness import is_repeat
 from consensus_lab.model.properties import Property, evaluate
 from consensus_lab.model.run import Run
 from consensus_lab.model.system import System
-from consensus_lab.model.transitions import Vector
+from consensus_lab.model.transitions import SITES, Vector, get_space
 
 LEAVES_BOUND = "a run has to leave the bound while it is still waiting; loosen the bound, or look for a livelock"
 
@@ -195,7 +195,7 @@ class LivenessCheck:
         prefix = self._run_to(vector)
         if not prefix.system.network.is_lossy:
             # Deliver only the messages that the search discarded. Those in `vector` belong to the cycle.
-            kept = {packet.envelope for site in vector[:-1] for packet in site.inbox}
+            kept = {packet.envelope for site in vector[SITES] for packet in site.inbox}
             prefix = drain(prefix, kept)
             return drain(prefix.then(*cycle), kept)
         # Ignored messages stay in flight, so if the first lap sends new ones, only the second returns to its start.
@@ -234,10 +234,10 @@ def _number_messages(vector: Vector) -> set[Hashable]:
     For example, two copies of Ping become ``{(Ping, 1), (Ping, 2)}``. With the positions, a subset test compares the
     numbers of copies, or on a FIFO network, tests whether each channel is a prefix of the other's.
     """
-    is_fifo = vector[0].space.network.is_fifo
+    is_fifo = get_space(vector).network.is_fifo
     lengths: Counter[Hashable] = Counter()
     numbered: set[Hashable] = set()
-    for site in vector[:-1]:
+    for site in vector[SITES]:
         for packet in site.inbox:
             queue = (packet.sender, packet.receiver) if is_fifo else packet
             lengths[queue] += 1

@@ -23,7 +23,7 @@ from consensus_lab.model.conditions import EveryStep, LeadsTo
 from consensus_lab.model.errors import ProtocolError
 from consensus_lab.model.properties import Property
 from consensus_lab.model.system import System
-from consensus_lab.model.transitions import Vector
+from consensus_lab.model.transitions import ENVIRONMENT, SITES, Vector, get_space
 
 
 def is_idle(vector: Vector, timers: bool = True) -> bool:
@@ -31,13 +31,13 @@ def is_idle(vector: Vector, timers: bool = True) -> bool:
 
     A lossy network may lose every message, apart from the signal that starts a node.
     """
-    space = vector[0].space
-    for site in vector[:-1]:
+    space = get_space(vector)
+    for site in vector[SITES]:
         state = site.local.snapshot
         expects_delivery = not state.started if space.network.is_lossy else site.inbox
         if (timers and state.timers) or (state.up and expects_delivery):
             return False
-    made = vector[-1].proposals
+    made = vector[ENVIRONMENT].proposals
     return all(proposal in made or not vector[node].local.up for node, proposal in space.planned.items())
 
 

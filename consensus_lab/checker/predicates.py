@@ -17,7 +17,7 @@ from consensus_lab.model.errors import ProtocolError
 from consensus_lab.model.properties import Property, check_property, evaluate
 from consensus_lab.model.states import LocalState
 from consensus_lab.model.system import System
-from consensus_lab.model.transitions import Vector
+from consensus_lab.model.transitions import ENVIRONMENT, SITES, Vector, get_space
 
 LOSSY_MESSAGES = (
     "reading the messages in flight requires a reliable or FIFO network, got a lossy one, on which a search keeps "
@@ -48,7 +48,7 @@ class _Ending(_HiddenMessages):
 
 def get_view(vector: Vector) -> Hashable:
     """Return everything in a configuration but its messages."""
-    return *[site.local for site in vector[:-1]], vector[-1]
+    return *[site.local for site in vector[SITES]], vector[ENVIRONMENT]
 
 
 class Summarizer:
@@ -63,7 +63,7 @@ class Summarizer:
         """Return a number for each node, followed by the environment. States that look alike get the same number."""
         # This runs for every configuration, so the lookup is inline. Numbers start at 1, so `or` detects only a miss.
         known = self._by_state
-        return *[known.get(site.local) or self._number(site.local) for site in vector[:-1]], vector[-1]
+        return *[known.get(site.local) or self._number(site.local) for site in vector[SITES]], vector[ENVIRONMENT]
 
     def _number(self, local: LocalState) -> int:
         state = local.snapshot
@@ -124,8 +124,7 @@ class Predicate:
         except ReadsMessages:
             if self._system.network.is_lossy and not self._at_endings:  # an ending has lost its messages
                 raise ProtocolError(f"{self.prop.name}: {LOSSY_MESSAGES}") from None
-            first_site = vectors[0][0]
-            if isinstance(first_site.space, ReducedSpace):
+            if isinstance(get_space(vectors[0]), ReducedSpace):
                 raise  # some messages are missing, so the search must start over
             self.reads_messages = True
             return self(*vectors)

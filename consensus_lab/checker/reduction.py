@@ -20,7 +20,7 @@ from consensus_lab.model.events import Restart
 from consensus_lab.model.parameters import Parameters
 from consensus_lab.model.runner import Runner
 from consensus_lab.model.states import LocalState
-from consensus_lab.model.transitions import Packet, Site, StateSpace, Vector
+from consensus_lab.model.transitions import ENVIRONMENT, SITES, Packet, Site, StateSpace, Vector
 
 
 def can_discard_messages(system: Parameters) -> bool:
@@ -135,10 +135,10 @@ class CrashStopSpace(StateSpace):
 def find_vector(space: StateSpace, vector: Vector) -> Vector:
     """Return the version of a state vector that a search of `space` would have visited. This calls no handler."""
     sites: list[Site | None] = []
-    for site in vector[:-1]:
+    for site in vector[SITES]:
         local, inbox = space.translate(site)
         if isinstance(space, ReducedSpace):
             inbox = space.omit_discarded(local, inbox)
         sites.append(space.sites.get((local, inbox)))  # None if the search never saw it
-    environment = vector[-1]
+    environment = vector[ENVIRONMENT]
     return *sites, space.get_environment(environment.budgets, environment.proposals, environment.lossy_senders)

@@ -28,6 +28,7 @@ from consensus_lab.model.node import Options
 from consensus_lab.model.run import Trace
 from consensus_lab.model.runner import pick_first
 from consensus_lab.model.system import System
+from consensus_lab.model.transitions import ENVIRONMENT
 
 MAX_EVENTS = 200  # per schedule
 LENGTHS = (20, 30, 50, 80, 120, MAX_EVENTS)  # most bugs need few events, but some need many
@@ -265,7 +266,7 @@ class RandomScheduler:
             return False
         if len(self.events) in self._params.loss_steps:
             return True
-        environment = self.last.vector[-1]
+        environment = self.last.vector[ENVIRONMENT]
         return sender in environment.lossy_senders and self._rng.random() < LOSE_PARTIAL_BROADCAST
 
     def _list_timeouts(self, nodes: Iterable[int]) -> list[Timeout]:

@@ -9,7 +9,7 @@ if there is one. Values are held as the model's hashable snapshots.
 
 from consensus_lab.checker.search import Search
 from consensus_lab.model.configuration import Configuration
-from consensus_lab.model.transitions import Vector
+from consensus_lab.model.transitions import SITES, Vector
 from consensus_lab.model.values import Frozen, Snapshot, freeze
 
 Values = frozenset[Snapshot]
@@ -33,14 +33,14 @@ def find_possible_deciders(search: Search) -> dict[Vector, frozenset[int]]:
     frontier = set(search.queue[search.expanded :])
 
     def list_deciders(vector: Vector) -> list[int]:
-        return [site.local.node for site in vector[:-1] if site.local.snapshot.decisions or vector in frontier]
+        return [site.local.node for site in vector[SITES] if site.local.snapshot.decisions or vector in frontier]
 
     return search.find_reachable(list_deciders, faults=False)
 
 
 def get_decided(vector: Vector) -> Values:
     """Return the values that have been decided in a configuration."""
-    return frozenset([value for site in vector[:-1] for value in site.local.snapshot.decisions])
+    return frozenset([value for site in vector[SITES] for value in site.local.snapshot.decisions])
 
 
 def get_all_decided(search: Search) -> Values:

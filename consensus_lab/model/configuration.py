@@ -25,7 +25,7 @@ from consensus_lab.model.ordering import Value
 from consensus_lab.model.parameters import Budgets
 from consensus_lab.model.states import LocalState, NodeSnapshot
 from consensus_lab.model.text import show
-from consensus_lab.model.transitions import ENVIRONMENT, SITES, Environment, Site, StateSpace, Vector
+from consensus_lab.model.transitions import ENVIRONMENT, SITES, Environment, Site, StateSpace, Vector, get_space
 from consensus_lab.model.values import freeze, thaw, thaw_set
 
 NodeView = Any  # an instance of a user's Node subclass, whose fields a type checker can't know
@@ -265,7 +265,7 @@ class Configuration:
     @property
     def space(self) -> StateSpace:
         """The space that the state vector belongs to."""
-        return self._vector[0].space
+        return get_space(self._vector)
 
     @property
     def local_states(self) -> list[LocalState]:

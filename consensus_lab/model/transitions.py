@@ -46,6 +46,11 @@ def advance(vector: Vector, move: Move) -> Vector:
     return tuple(after)
 
 
+def get_space(vector: Vector) -> StateSpace:
+    """Return the space that a state vector belongs to. Every site knows it, so the first will do."""
+    return vector[0].space
+
+
 def list_moves(vector: Vector) -> list[Move]:
     """Return the moves that are enabled in a state vector, node by node."""
     environment = vector[ENVIRONMENT]
@@ -283,7 +288,7 @@ class StateSpace:
     def adopt(self, vector: Vector) -> Vector:
         """Return this space's version of a state vector, which may come from any other."""
         # All the sites of a vector belong to one space, so it is enough to look at the first.
-        if vector[0].space is self:
+        if get_space(vector) is self:
             return vector
         environment = vector[ENVIRONMENT]
         sites = [self.get_site(*self.translate(site)) for site in vector[SITES]]
