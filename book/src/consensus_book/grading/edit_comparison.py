@@ -21,10 +21,9 @@ def is_same_code(first: str, second: str) -> bool:
 
 def describe_effect(shown: Outcome, outcomes: Sequence[Outcome], is_edited: bool) -> str:
     """Say what became of the known failures, given the outcome that is shown and that of each requirement."""
-    # `outcome.failure` names the way in which the printed code fails that requirement, whether or not the edit does.
-    known = [outcome for outcome in outcomes if outcome.failure]
-    fixed = " and ".join(outcome.failure for outcome in known if outcome.passed)
-    kept = " and ".join(outcome.failure for outcome in known if outcome.has_failed)
+    known = [outcome for outcome in outcomes if outcome.known_failure]
+    fixed = " and ".join(outcome.known_failure for outcome in known if outcome.passed)
+    kept = " and ".join(outcome.known_failure for outcome in known if outcome.has_failed)
     if known and shown.is_new_failure:
         ending = f", and Check no longer finds {fixed}" if fixed else ""
         return f"Your edit changed the failure: the printed code doesn't have this one{ending}."

@@ -76,7 +76,7 @@ class Case:
         The system and its opening in plain words. Defaults to a list of the parameters.
     shortcut : callable, optional
         Returns likely counterexamples for a system. If one of them is real, it saves a slow search.
-    failure : str, optional
+    known_failure : str, optional
         A name for the way in which a listing's printed code fails, such as "the split vote". The case must then have
         a single property, so that the known failure can't hide another.
     """
@@ -96,7 +96,7 @@ class Case:
     opening: Callable[[System], Run] | None = None
     description: str = ""
     shortcut: Callable[[System], Iterable[Run]] | None = None
-    failure: str = ""
+    known_failure: str = ""
 
     @property
     def about(self) -> str:
@@ -280,7 +280,7 @@ class Exercise:
             Call its `grade` method to start grading.
         """
         namespace = {**(namespace or {}), self.class_name: protocol}
-        return Grader(self.cases, protocol, namespace, self._add_hint, self.evidence, is_sequential=True)
+        return Grader(self.cases, protocol, namespace, self._add_hint, self.evidence, waits_for_pass=True)
 
     def check(self, protocol: type[Node], namespace: Mapping[str, Any] | None = None) -> Outcome:
         """Grade a submission against every case, without a time limit.

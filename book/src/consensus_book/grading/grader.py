@@ -1,25 +1,25 @@
-"""Check a protocol against a list of requirements. Exercises, listings and the playground all do.
+"""Check a protocol against a list of requirements, and choose the one outcome that the reader sees.
 
-The grader takes the requirements in order, and stops at the first *new* failure. A *known* failure is one that a
-listing's printed code has on purpose, such as the split vote; those requirements are checked even after a new failure,
-to see what became of them. An error stops everything, and so does any result but a pass if the grader is sequential.
-A search that runs out of time is kept, and the next call of `Grader.grade` continues it.
+Exercises, listings and the playground all use `Grader`. It checks the requirements in order, and each gives an
+`Outcome` (see `outcome`). The reader sees the headline and the run of the most serious outcome, and a line for each.
 
-Each requirement has its own `Outcome`. The *shown* outcome is the most serious of them, whose headline and run the
-reader sees. The others contribute only their lines to the list below it.
+Two things complicate that loop:
+
+- A search can run out of time. The grader keeps it, and the next call of `Grader.grade` continues it.
+- A chapter may print code that fails a requirement on purpose, as majority voting fails Termination with a split vote.
+  That is a *known failure*, and any other is a *new failure*. After a new failure, the grader checks only the
+  requirements that have a known one, so that it can tell the reader whether their edit fixed those.
 """
 
 from collections.abc import Callable, Iterator, Mapping, Sequence
 from dataclasses import replace
-from typing import Any
+from typing import Any, NamedTuple
 
 from consensus_book.grading.outcome import Check, Outcome, Requirement
 from consensus_lab import Assertion, Node
 
 BRIEF_SECONDS = 1  # for each search that follows a failure or a search that ran out of time
 PROOF = "A complete search is a proof, but only for the small system that it covers."
-# The end of a sentence that `_describe_evidence` begins.
-SAMPLE = "try a sample of schedules, so they are evidence and not a proof."
 
 
 class Grader:
@@ -37,9 +37,9 @@ class Grader:
         Given the outcome to show and those of all the requirements checked, returns the final outcome.
     evidence : str, optional
         Replaces the sentences on what a pass is evidence of.
-    is_sequential : bool, optional
-        Whether to stop at the first requirement that hasn't passed, even if its search only ran out of time. Exercises
-        do. Otherwise, the requirements after an unfinished search get `BRIEF_SECONDS` each.
+    waits_for_pass : bool, optional
+        Whether a requirement is checked only once the one before it has passed, as in an exercise. Otherwise, the
+        grader goes on after a search that ran out of time, and gives each later requirement `BRIEF_SECONDS`.
     """
 
     def __init__(
@@ -49,20 +49,23 @@ class Grader:
         namespace: Mapping[str, Any],
         annotate: Callable[[Outcome, Sequence[Outcome]], Outcome] = lambda shown, outcomes: shown,
         evidence: str = "",
-        is_sequential: bool = False,
+        waits_for_pass: bool = False,
     ) -> None:
         self._requirements = requirements
         self._protocol = protocol
         self._namespace = namespace
         self._annotate = annotate
         self._evidence = evidence
-        self._is_sequential = is_sequential
+        self._waits_for_pass = waits_for_pass
         # Both are by the index of the requirement.
         self._outcomes: dict[int, Outcome] = {}
         self._unfinished: dict[int, Check] = {}
 
     def grade(self, seconds: float | None = None, fuzz_only: bool = False) -> Outcome:
-        """Start or continue each check for about `seconds`. Without a time limit, the outcome is deterministic."""
+        """Start or continue each check for about `seconds`. Without a time limit, the outcome is deterministic.
+
+        With `fuzz_only`, try random schedules instead of searching them all.
+        """
         for _ in self.check_each(seconds, fuzz_only):
             pass
         return self.conclude()
@@ -72,20 +75,27 @@ class Grader:
 
         A requirement that an earlier call finished isn't checked again.
         """
-        has_failed = False
+        has_new_failure = False
         for index, requirement in enumerate(self._requirements):
-            if has_failed and not _get_known_failure(requirement):
+            if has_new_failure and not _get_known_failure(requirement):
                 continue
-            if index not in self._outcomes or index in self._unfinished:
+            if not self._is_finished(index):
                 yield f"Check {index + 1} of {len(self._requirements)}: {requirement.about}"
                 self._check(index, seconds, fuzz_only)
+
             outcome = self._outcomes[index]
-            if outcome.kind == "error" or (self._is_sequential and not outcome.passed):
+            if outcome.kind == "error":
+                return
+            if self._waits_for_pass and not outcome.passed:
                 return
             if outcome.is_new_failure:
-                has_failed = True
-            if seconds and (has_failed or outcome.can_resume):
+                has_new_failure = True
+            # The reader is waiting, and this call can no longer end in a pass. Be quick with what is left.
+            if seconds and (has_new_failure or outcome.can_resume):
                 seconds = min(seconds, BRIEF_SECONDS)
+
+    def _is_finished(self, index: int) -> bool:
+        return index in self._outcomes and index not in self._unfinished
 
     def _check(self, index: int, seconds: float | None, fuzz_only: bool) -> None:
         """Start or continue the check of one requirement, and record its outcome."""
@@ -94,45 +104,64 @@ class Grader:
         if check is None:
             check = requirement.start(self._protocol, self._namespace)
         outcome = check(seconds, fuzz_only)
-        # Label the outcome with the requirement's known failure, so that failing it doesn't count as new. An exception
-        # in a handler, which violates `Assertion`, is always new.
-        has_raised = Assertion.name in outcome.results.counterexamples
-        self._outcomes[index] = replace(outcome, failure="" if has_raised else _get_known_failure(requirement))
         if outcome.can_resume:
             self._unfinished[index] = check
+
+        # The checker reports an exception in a handler as a violation of `Assertion`. Printed code never raises one,
+        # so that is a new failure even in a requirement that has a known one.
+        has_raised = Assertion.name in outcome.results.counterexamples
+        known_failure = "" if has_raised else _get_known_failure(requirement)
+        self._outcomes[index] = replace(outcome, known_failure=known_failure)
 
     def conclude(self) -> Outcome:
         """Return the most serious outcome so far, with a line for each requirement that was checked."""
         outcomes = list(self._outcomes.values())
-        shown = max(outcomes, key=_rank_seriousness)
-        if shown.passed:
+        worst = max(outcomes, key=_rank_seriousness)
+
+        why = worst.why
+        if worst.passed:
             evidence = self._evidence or _describe_evidence(outcomes)
-            shown = replace(shown, why=f"{shown.why} {evidence}".lstrip())
+            why = f"{why} {evidence}".lstrip()
         lines = []
-        if shown.kind != "error":
+        if worst.kind != "error":
             for outcome in outcomes:
                 lines += outcome.lines
-        can_resume = bool(self._unfinished) and not any(outcome.is_new_failure for outcome in outcomes)
-        shown = replace(shown, lines=lines, can_resume=can_resume, resume=self.grade if can_resume else None)
+        has_new_failure = any(outcome.is_new_failure for outcome in outcomes)
+        can_resume = bool(self._unfinished) and not has_new_failure
+        resume = self.grade if can_resume else None
+
+        shown = replace(worst, why=why, lines=lines, can_resume=can_resume, resume=resume)
         return self._annotate(shown, outcomes)
 
 
 def _get_known_failure(requirement: Requirement) -> str:
     """Return the name of the way in which the printed code fails a requirement, or "" if it doesn't."""
-    return getattr(requirement, "failure", "")
+    return getattr(requirement, "known_failure", "")
 
 
-def _rank_seriousness(outcome: Outcome) -> tuple[bool, ...]:
-    """Return a key that is highest for the outcome that the reader should see first. Earlier items count for more."""
-    is_unsafe = any(prop.name in outcome.results.counterexamples and not prop.eventual for prop in outcome.properties)
-    return (
-        outcome.kind == "error",
-        outcome.is_new_failure and outcome.kind == "violated",
-        is_unsafe,  # A safety violation, even a known one, outranks a new stall.
-        outcome.is_new_failure,
-        outcome.has_failed,
-        not outcome.passed,
-        bool(outcome.note),
+class _Seriousness(NamedTuple):
+    """A sort key for outcomes. As in any tuple, the first field that differs decides, and True ranks above False."""
+
+    is_error: bool
+    is_new_violation: bool
+    is_unsafe: bool  # A safety violation, even a known one, outranks a new stall.
+    is_new_failure: bool
+    has_failed: bool
+    lacks_pass: bool  # Among the outcomes that haven't failed, this picks one that is inconclusive.
+    has_note: bool
+
+
+def _rank_seriousness(outcome: Outcome) -> _Seriousness:
+    """Return a key that is highest for the outcome that the reader should see."""
+    violated = [prop for prop in outcome.properties if prop.name in outcome.results.counterexamples]
+    return _Seriousness(
+        is_error=outcome.kind == "error",
+        is_new_violation=outcome.is_new_failure and outcome.kind == "violated",
+        is_unsafe=any(not prop.eventual for prop in violated),
+        is_new_failure=outcome.is_new_failure,
+        has_failed=outcome.has_failed,
+        lacks_pass=not outcome.passed,
+        has_note=bool(outcome.note),
     )
 
 
@@ -141,8 +170,9 @@ def _describe_evidence(outcomes: Sequence[Outcome]) -> str:
     # A `Report` is true only if every property holds, which takes a complete search. The report of a sample of
     # schedules is inconclusive, and so false, even if the outcome is a pass.
     is_complete = [bool(outcome.results) for outcome in outcomes]
-    if not any(is_complete):
-        return f"The checks below {SAMPLE}"
     if all(is_complete):
         return PROOF
-    return f"{PROOF} The other checks {SAMPLE}"
+    caveat = "try a sample of schedules, so they are evidence and not a proof."
+    if any(is_complete):
+        return f"{PROOF} The other checks {caveat}"
+    return f"The checks below {caveat}"

@@ -64,8 +64,9 @@ class Outcome:
         For an edit of a protocol that was already broken, whether it fixed, kept or changed the failure.
     cards : dict
         The "fields" and "roles" to show on each node's card, as in the payload of a `Figure`.
-    failure : str
-        The name of the requirement's known failure, if it has one.
+    known_failure : str
+        If a listing's printed code fails this requirement, how it does, such as "the split vote". It is set whether
+        or not the submission fails too.
     """
 
     kind: OutcomeKind
@@ -81,7 +82,7 @@ class Outcome:
     line: int | None = None
     comparison: str = ""
     cards: Cards = field(default_factory=Cards)
-    failure: str = ""
+    known_failure: str = ""
     note: str = ""
     resume: Callable[[float], "Outcome"] | None = field(default=None, compare=False)
 
@@ -98,8 +99,7 @@ class Outcome:
     @property
     def is_new_failure(self) -> bool:
         """Whether the submission fails a requirement that has no known failure."""
-        # `failure` doesn't describe this outcome. The `Grader` copies it from the requirement, pass or fail.
-        return self.has_failed and not self.failure
+        return self.has_failed and not self.known_failure
 
     @property
     def first_run(self) -> Run | None:
@@ -147,7 +147,7 @@ Check = Callable[[float | None, bool], Outcome]
 class Requirement(Protocol):
     """One thing that a grader verifies, such as a `Case` or some `Schedules`.
 
-    If a listing's printed code fails it, it also has a `failure` that names how, such as "the split vote".
+    If a listing's printed code fails it, it also has a `known_failure` that names how, such as "the split vote".
     """
 
     @property

@@ -11,7 +11,7 @@ every_listing = pytest.mark.parametrize("name", LISTINGS)
 @pytest.mark.ci
 @every_listing
 def test_the_printed_code_fails_exactly_the_requirements_that_name_a_failure(name):
-    result, failures = check_listing(name), [requirement.failure for requirement in LISTINGS[name].requirements]
+    result, failures = check_listing(name), [requirement.known_failure for requirement in LISTINGS[name].requirements]
     assert [status == "violated" for status, _ in result["lines"]] == list(map(bool, failures))
     assert (result["kind"] == "violated") == any(failures)
     assert result["comparison"].startswith("This is what the text describes") == any(failures)

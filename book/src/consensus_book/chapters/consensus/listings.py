@@ -1,6 +1,6 @@
 """The listings in the consensus chapter: what Check verifies about a reader's edit of each, and which edits to suggest.
 
-A case with a ``failure`` is one that the printed code is known to fail, because the chapter is about that flaw.
+A case with a ``known_failure`` is one that the printed code is known to fail, because the chapter is about that flaw.
 """
 
 from functools import partial
@@ -22,7 +22,7 @@ COORDINATOR = Listing(
     requirements=(
         _create_case(SAFETY, "even if a node crashes", crashes=1, sometimes=OUTCOMES),
         _create_case(TERMINATION, "when nothing fails"),
-        _create_case(TERMINATION, "if a node crashes", crashes=1, failure="the single point of failure"),
+        _create_case(TERMINATION, "if a node crashes", crashes=1, known_failure="the single point of failure"),
     ),
     suggestions=(
         Suggestion("take-every-request", "What if C takes every request?", " if self.value is None:", ":"),
@@ -47,7 +47,7 @@ FAILOVER = Listing(
     requirements=(
         _create_case(SAFETY, "when no timer fires", timeouts=0, sometimes=OUTCOMES),
         _create_case((Validity(), *TERMINATION), "even if a node crashes", crashes=1),
-        _create_case((Agreement(),), "when a timer fires although nothing has failed", failure="the split brain"),
+        _create_case((Agreement(),), "when a timer fires although nothing has failed", known_failure="the split brain"),
     ),
     suggestions=(
         Suggestion("wait-longer", "What if nodes wait much longer?", "after=5", "after=5000"),

@@ -39,7 +39,7 @@ class RaftRequirement:
     subject: str
     scope: str
     find_problem: Callable[[type[Node]], Outcome | None]
-    failure: str = ""  # the name of the way in which the printed code fails, if it does
+    known_failure: str = ""  # the name of the way in which the printed code fails, if it does
     properties: tuple[Property, ...] = FIGURE_3
 
     @property
@@ -129,7 +129,7 @@ def _run_ordinarily(protocol: type[Node]) -> Outcome:
     return next(play_each(_Adversary, protocol, [ORDINARY])).explain(protocol)
 
 
-def _list_requirements(failure: str = "") -> tuple[RaftRequirement, ...]:
+def _list_requirements(known_failure: str = "") -> tuple[RaftRequirement, ...]:
     return (
         RaftRequirement(
             "Raft's five safety properties",
@@ -140,7 +140,7 @@ def _list_requirements(failure: str = "") -> tuple[RaftRequirement, ...]:
             "All five",
             f"in Figure 8, on 3 and 5 servers, and in {len(VARIED)} random schedules (a sample, not a proof)",
             partial(_find_violation, [*FIGURE_8, *LATE_FIGURE_8, *VARIED]),
-            failure,
+            known_failure,
         ),
         RaftRequirement(
             "All five", "in a complete search of one election among 3 servers", partial(_search, ({0, 1, 2},), {})

@@ -1,6 +1,6 @@
 """The listings in the voting chapter: what Check verifies about a reader's edit of each, and which edits to suggest.
 
-A case with a ``failure`` is one that the printed code is known to fail, because the chapter is about that flaw.
+A case with a ``known_failure`` is one that the printed code is known to fail, because the chapter is about that flaw.
 """
 
 from consensus_book.grading.exercise import SAFETY
@@ -30,11 +30,11 @@ MAJORITY_VOTE = Listing(
             "4 nodes",
             n=4,
             timeouts=None,
-            failure="the split vote",
+            known_failure="the split vote",
             shortcut=lambda system: (simulate(system, seed, max_events=50) for seed in range(10)),
         ),
         create_case(
-            TERMINATION, "3 nodes, if one crashes", crashes=1, timeouts=None, failure="the stall after a crash"
+            TERMINATION, "3 nodes, if one crashes", crashes=1, timeouts=None, known_failure="the stall after a crash"
         ),
     ),
     suggestions=(
@@ -65,7 +65,7 @@ TIE_BREAK_VOTE = Listing(
             (Agreement(),),
             "when a timer fires although nothing has failed",
             timeouts=None,
-            failure="the disagreement after a timeout",
+            known_failure="the disagreement after a timeout",
         ),
     ),
     suggestions=(
