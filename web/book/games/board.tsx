@@ -71,7 +71,7 @@ export function Board({ game }: { game: GameModel }) {
         display={{
           fields: game.level.value.fields,
           isDetailed: true,
-          isFixed: true,
+          isGame: true,
         }}
         maxHeight={PICTURE_HEIGHT}
         onSelect={select}

@@ -35,7 +35,7 @@ export interface Display {
    * Whether the picture is the board of a game, whose run grows with every move. Every message that
    * can be delivered then gets a pill, and cards keep their width as their contents change.
    */
-  isFixed?: boolean;
+  isGame?: boolean;
 }
 
 /** Return whether a picture has a time axis. */

@@ -50,7 +50,7 @@ function listPlaces(run: Run, isWide: boolean): Place[] {
 
 /** Arrange the cards for a picture that will be displayed at `scale` times its size. */
 export function arrangeCards(context: Context, scale: number): Arrangement {
-  const { run, maxHeight, isFixed } = context;
+  const { run, maxHeight, isGame } = context;
   const width = context.width / scale;
   const isWide = context.width >= WIDE_WIDTH;
   const margin = isWide ? MARGIN.wideX : MARGIN.x;
@@ -65,11 +65,7 @@ export function arrangeCards(context: Context, scale: number): Arrangement {
   const takenHeight = rowHeights.reduce((sum, height) => sum + height, margins);
   const gapCount = Math.max(rowCount - 1, 1); // A single row has half a gap on each side.
   const { least, ideal } = getGapLimits(run, isWide, rowCount);
-  const gap = clamp(
-    (maxHeight / scale - takenHeight) / gapCount,
-    least,
-    isFixed ? Infinity : ideal,
-  );
+  const gap = clamp((maxHeight / scale - takenHeight) / gapCount, least, isGame ? Infinity : ideal);
 
   const boxes = sizes.map((size, node) => {
     const { across, row } = places[node];
@@ -91,10 +87,10 @@ const getTallest = (sizes: Size[]) => Math.max(...sizes.map(({ height }) => heig
 
 /** Return the size of each card. They are equally wide, unless one needs much more room. */
 function measureCards(context: Context, places: Place[], innerWidth: number) {
-  const { run, isFixed } = context;
+  const { run, isGame } = context;
   const isWide = context.width >= WIDE_WIDTH;
   let commonWidth = COMMON_WIDTH.max;
-  if (isWide && !isFixed) {
+  if (isWide && !isGame) {
     const widest = Math.max(...places.map((_, node) => measureNaturalWidth(context, node)));
     commonWidth = clamp(widest, COMMON_WIDTH.min, COMMON_WIDTH.max);
   }
@@ -108,7 +104,7 @@ function measureCards(context: Context, places: Place[], innerWidth: number) {
     const columnWidth = (innerWidth - MIN_COLUMN_GAP * (columns - 1)) / columns;
     const share = isWide ? MAX_SHARE.wide : MAX_SHARE.narrow;
     let maxWidth = Math.min(share * innerWidth, columnWidth);
-    if (isFixed) maxWidth = Math.min(commonWidth, maxWidth);
+    if (isGame) maxWidth = Math.min(commonWidth, maxWidth);
     return measureCard(context, node, commonWidth, Math.floor(maxWidth));
   });
 }

@@ -31,7 +31,7 @@ export function createCards(context: Context): Board {
   }
 
   // In a game, the routes must not change as the run gets more messages.
-  const messages = context.isFixed ? [] : context.run.messages;
+  const messages = context.isGame ? [] : context.run.messages;
   return {
     name: "cl-cards",
     el,

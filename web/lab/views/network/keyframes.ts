@@ -9,7 +9,7 @@
  * There are two focuses here. `setting.focus` is always present, and says what to emphasize.
  * `stop.focus` is present only if an author wrote the stop's caption, so the code tests it to tell
  * whether the stop is narrated. The messages that are shown without being in focus are the
- * "background". In a game (`isFixed`), there are none.
+ * "background". In a game, there are none.
  */
 
 import { isBlocked, isLostAtRandom } from "../../scene/network.ts";
@@ -107,7 +107,7 @@ class KeyframeBuilder {
     const lacksRoom = this.#focused.some(
       (message) => this.#notes.has(message) && this.#lacksPill(message),
     );
-    if (lacksRoom && !this.#context.isFixed) this.#placePills({ keepsPrevious: false });
+    if (lacksRoom && !this.#context.isGame) this.#placePills({ keepsPrevious: false });
 
     const keyframe: Keyframe = new Map();
     for (const [message, note] of this.#notes)
@@ -123,7 +123,7 @@ class KeyframeBuilder {
   /** Return the messages in flight that are shown even if they aren't in focus. */
   #listWaiting() {
     const { k, focus: narratedFocus } = this.#stop;
-    if (this.#context.isFixed) return [];
+    if (this.#context.isGame) return [];
     if (!narratedFocus) return listLatestInFlight(this.#context.run, k);
     // Narration shows only what it names, but then keeps it in view until it arrives.
     const shownBefore = [...(this.#setting.previous?.keys() ?? [])];
@@ -131,12 +131,12 @@ class KeyframeBuilder {
   }
 
   #listShown() {
-    const { run, isFixed, isDetailed } = this.#context;
+    const { run, isGame, isDetailed } = this.#context;
     const { k, focus: narratedFocus } = this.#stop;
     const messages = [...this.#focused, ...this.#background].filter(travels);
     // A counterexample's last picture is about the conflict, and not about what is still in flight.
     const isConflict = run.conflicts.some(({ violated }) => violated === k);
-    if (isConflict && !isFixed && !isDetailed && !narratedFocus)
+    if (isConflict && !isGame && !isDetailed && !narratedFocus)
       return messages.filter(({ end }) => end === k);
     return messages;
   }
@@ -159,7 +159,7 @@ class KeyframeBuilder {
       if (!this.#lacksPill(message)) continue;
       const { curve: route, pill: size } = getShape(message);
       // Leaving its route is a pill's last resort, except in a game, where it names its receiver.
-      const mayStray = this.#context.isFixed || (!keepsPrevious && this.#focused.includes(message));
+      const mayStray = this.#context.isGame || (!keepsPrevious && this.#focused.includes(message));
       const pill = placer.place({
         route,
         size,
@@ -178,7 +178,7 @@ class KeyframeBuilder {
     // The background gets pills only at a stop without narration, and only if it is small.
     if (!this.#focused.includes(message))
       return !this.#stop.focus && this.#background.length <= MAX_BACKGROUND_PILLS;
-    if (this.#context.isFixed) return true;
+    if (this.#context.isGame) return true;
     // One pill is enough for a large broadcast. Its copies are the messages with the same sender,
     // text and note.
     const describe = (copy: Message) =>

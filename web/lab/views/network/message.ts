@@ -88,9 +88,9 @@ export function createMessage(context: Context, board: Board, message: Message, 
   return { el, route: arrow.el, curve, pill, draw };
 }
 
-function getPillText({ run, isFixed }: Context, board: Board, message: Message): PillText {
+function getPillText({ run, isGame }: Context, board: Board, message: Message): PillText {
   if (board.abbreviate) return board.abbreviate(message);
-  if (!isFixed) return message;
+  if (!isGame) return message;
   // In a game, a pill may be far from its route, so it names its receiver.
   const receiver = { word: `→ ${run.names[message.to]}` };
   return { label: message.label, content: [...message.content, receiver] };

@@ -29,9 +29,9 @@ export interface Plan {
 
 /** Draw what lies between the nodes after step k, other than messages. */
 export function drawScenery(context: Context, board: Board, k: number, frame: Omit<Frame, "u">) {
-  const { run, isFixed } = context;
+  const { run, isGame } = context;
   const { stops = [], cuts = findCuts(run, k) } = frame;
-  const focus = isFixed ? getFullFocus(run, k) : (frame.focus ?? getFocus(run, stops, k));
+  const focus = isGame ? getFullFocus(run, k) : (frame.focus ?? getFocus(run, stops, k));
   return { focus, cuts: drawCuts(cuts, board), outlines: drawOutlines(context, board, k, focus) };
 }
 

@@ -1,7 +1,15 @@
 /*
- * Draws a message in the space-time diagram, as an arrow from its sender's lifeline to its
- * receiver's. Its end says what became of it: a tip if it was received, a bar if it had no effect,
- * a cross if it was lost, and a ring if the run ends first.
+ * Draws a message in the space-time diagram. Time runs from left to right, and each node is a
+ * horizontal line, its "lifeline". A message is an arrow from the sender's lifeline toward the
+ * receiver's, whose end shows the message's outcome:
+ *
+ *   Outcome                         The arrow ends               In a
+ *   received                        just before the lifeline     tip
+ *   ignored or rejected             a little earlier             bar
+ *   lost                            part of the way there        cross
+ *   none: the run ends first        part of the way there        ring, after a dashed line
+ *
+ * Times are display times, the diagram's axis (see scene/timeline.ts). Lengths are in pixels.
  */
 
 import { getOutcome, type Outcome, type Run } from "../../scene/run.ts";
@@ -12,11 +20,17 @@ import { crossPath, getArrowTip } from "../glyphs.ts";
 import { attrs, circle, g, path, translate } from "../svg.ts";
 import type { Layout } from "./layout.ts";
 
-const UNDELIVERED_DURATION = 0.95; // in display time
-/** The fraction of the way that an arrow covers, if its message doesn't arrive. */
-const REACH = { undelivered: 0.72, lost: 0.58 };
-/** The pixels between the end of an arrow and its receiver's lifeline, if it does. */
-const GAP = { received: 5, stopped: 11 };
+/** A message that never arrives is drawn as if its trip would take this much display time. */
+const UNDELIVERED_DURATION = 0.95;
+/** The fraction of the trip that the arrow covers, if the message doesn't arrive. */
+const FRACTION_COVERED = { undelivered: 0.72, lost: 0.58 };
+/** The gap between the arrow's end and the receiver's lifeline, if the message arrives. */
+const GAP_BEFORE = { tip: 5, bar: 11 };
+
+const END_SCALE = 0.92; // of a tip or a bar
+const BAR_PATH = "M0-7V7";
+const CROSS_RADIUS = 3.5;
+const RING_RADIUS = 3;
 
 interface Segment {
   start: Point;
@@ -24,54 +38,86 @@ interface Segment {
 }
 
 /** Return the display time at which a message's arrow would reach its receiver. */
-export function getArrival(run: Run, { sent, end }: Message) {
-  if (end !== null) return run.displayTimes[end];
-  return Math.min(run.displayTimes[sent] + UNDELIVERED_DURATION, run.displayEnd);
+export function getArrivalTime(run: Run, message: Message) {
+  const { sent: sendStep, end: endStep } = message;
+  if (endStep !== null) return run.displayTimes[endStep];
+  return Math.min(run.displayTimes[sendStep] + UNDELIVERED_DURATION, run.displayEnd);
 }
 
-/** Return the ends of a message's arrow. */
+/** Return the points at which a message's arrow starts and ends. */
 export function traceArrow(run: Run, { toX, toY }: Layout, message: Message): Segment {
   const start = { x: toX(run.displayTimes[message.sent]), y: toY(message.from) };
-  const target = { x: toX(getArrival(run, message)), y: toY(message.to) };
-  const reach = getReach(getOutcome(run, message), getDistance(start, target) || 1);
-  const { x, y } = mixPoints(start, target, reach);
-  return { start, end: { x: round(x), y: round(y) } };
+  const target = { x: toX(getArrivalTime(run, message)), y: toY(message.to) };
+  const distance = getDistance(start, target) || 1; // never 0, since it's a divisor
+  const fraction = getFractionCovered(getOutcome(run, message), distance);
+  const end = mixPoints(start, target, fraction);
+  return { start, end: { x: round(end.x), y: round(end.y) } };
 }
 
-function getReach(outcome: Outcome | null, length: number) {
-  if (!outcome) return REACH.undelivered;
-  if (outcome === "lost") return REACH.lost;
-  const gap = outcome === "received" ? GAP.received : GAP.stopped;
-  return 1 - gap / length;
+/** Return how much of the distance to the receiver's lifeline an arrow covers, from 0 to 1. */
+function getFractionCovered(outcome: Outcome | null, distance: number) {
+  switch (outcome) {
+    case "received":
+      return 1 - GAP_BEFORE.tip / distance;
+    case "ignored":
+    case "rejected":
+      return 1 - GAP_BEFORE.bar / distance;
+    case "lost":
+      return FRACTION_COVERED.lost;
+    case null:
+      return FRACTION_COVERED.undelivered;
+  }
 }
 
-/** Draw only the line of an arrow, which is dashed if the run ends with it still in flight. */
+/** Draw only the line of an arrow, for a diagram that is too dense for more. */
 export function drawShaft(run: Run, layout: Layout, message: Message) {
   const line = toPath(traceArrow(run, layout, message));
-  return path(message.fate ? "arrow" : "arrow.open", line, { "data-slot": message.slot });
+  return path(getLineClass(message), line, { "data-slot": message.slot }); // The slot is its color.
 }
 
-/** Draw a whole arrow. With `isAhead`, it ends in a plain tip, even if the message is lost. */
-export function drawArrow(run: Run, layout: Layout, message: Message, { isAhead = false } = {}) {
+/**
+ * Draw a whole arrow. With `hidesOutcome`, it ends in a plain tip whatever becomes of the message,
+ * so as not to give away a step that playback hasn't reached.
+ */
+export function drawArrow(
+  run: Run,
+  layout: Layout,
+  message: Message,
+  { hidesOutcome = false } = {},
+) {
   const segment = traceArrow(run, layout, message);
-  const { start, end } = segment;
-  const transform = translate(end.x, end.y);
-  const angle = toDegrees(Math.atan2(end.y - start.y, end.x - start.x));
-  const turned = { transform: `${transform}rotate(${angle})scale(.92)` };
-
-  function drawEnd() {
-    const outcome = getOutcome(run, message);
-    if (isAhead || outcome === "received") return path("tip", getArrowTip(message.slot), turned);
-    if (outcome === "lost") return path("drop-mark", crossPath(3.5), { transform });
-    if (outcome) return path("stop-bar", "M0-7V7", turned);
-    return circle("ring", 3, { transform });
-  }
+  const outcome = hidesOutcome ? "received" : getOutcome(run, message);
   return g(
+    // `data-m` tells a click which message it is on, and `data-slot` chooses the color.
     attrs({ class: "arr", "data-m": message.id, "data-slot": message.slot }),
-    path(message.fate ? "arrow" : "arrow.open", toPath(segment)),
-    drawEnd(),
+    path(getLineClass(message), toPath(segment)),
+    drawEnd(outcome, segment, message),
     path("grab", toPath(segment)), // wide and invisible, for the pointer
   );
+}
+
+/** Draw the mark at the end of an arrow. A tip or a bar is turned to match the arrow. */
+function drawEnd(outcome: Outcome | null, { start, end }: Segment, message: Message) {
+  const angle = toDegrees(Math.atan2(end.y - start.y, end.x - start.x));
+  const upright = { transform: translate(end.x, end.y) };
+  const turned = { transform: `${upright.transform}rotate(${angle})scale(${END_SCALE})` };
+  switch (outcome) {
+    case "received":
+      return path("tip", getArrowTip(message.slot), turned);
+    case "ignored":
+    case "rejected":
+      return path("stop-bar", BAR_PATH, turned);
+    case "lost":
+      return path("drop-mark", crossPath(CROSS_RADIUS), upright);
+    case null:
+      return circle("ring", RING_RADIUS, upright);
+  }
+}
+
+/** Return the CSS classes of an arrow's line, separated by a dot. "open" makes it dashed. */
+function getLineClass(message: Message) {
+  const isDeliveredOrDropped = Boolean(message.fate);
+  return isDeliveredOrDropped ? "arrow" : "arrow.open";
 }
 
 const toPath = ({ start, end }: Segment) => `M${start.x} ${start.y}L${end.x} ${end.y}`;

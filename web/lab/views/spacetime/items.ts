@@ -13,7 +13,7 @@ import { MAJOR_MARKS, MARK_SHAPES, nodeGlyph } from "../glyphs.ts";
 import { attrs, circle, g, path, svg, translate } from "../svg.ts";
 import type { Context } from "../view.ts";
 import { listConflicts, listDecisiveSteps, listMajorities, listPhases } from "./annotations.ts";
-import { drawArrow, drawShaft, getArrival } from "./arrows.ts";
+import { drawArrow, drawShaft, getArrivalTime } from "./arrows.ts";
 import { listBallots } from "./ballots.ts";
 import { createMark, type Item } from "./item.ts";
 import type { Layout } from "./layout.ts";
@@ -99,7 +99,7 @@ function listArrows({ run, isDetailed }: Context, layout: Layout, draw: typeof d
     isDetailed || fate || run.states[run.stepCount][to].state === "crashed";
   return run.messages.filter(isShown).map((message): Item => ({
     first: message.sent,
-    last: message.end ?? run.stepAt(getArrival(run, message)),
+    last: message.end ?? run.stepAt(getArrivalTime(run, message)),
     layer: "arrows",
     draw: () => draw(run, layout, message),
   }));

@@ -44,9 +44,8 @@ export function drawLabels(viewport: Viewport) {
   for (const message of messages) {
     if (message.sent > k) continue;
     const isAhead = !getOutcome(run, message, k);
-    elements.push(
-      svg(isAhead ? "g.focused.ahead" : "g.focused", drawArrow(run, layout, message, { isAhead })),
-    );
+    const arrow = drawArrow(run, layout, message, { hidesOutcome: isAhead });
+    elements.push(svg(isAhead ? "g.focused.ahead" : "g.focused", arrow));
   }
 
   // A label never covers a lifeline, the tip of an arrow, or another label.
