@@ -50,7 +50,7 @@ from consensus_lab.model.values import freeze
 MAX_MEMOIZED = 20_000  # sites and handler results; beyond this, a system starts afresh
 NOT_STARTED = (
     "has not started, because its start handler calls choose; deliver its StartSignal first, as "
-    " Script.deliver(node, node) does"
+    "Script.deliver(node, node) does"
 )
 EVENT_ORDER: list[type] = [Propose, Deliver, Timeout, Crash, Restart, Drop]
 

@@ -166,7 +166,8 @@ def _find_mismatch(log: dict[int, Item], other: dict[int, Item]) -> tuple[int, i
 
 
 def _get_term(item: Item) -> int:
-    return item[0]
+    term, _command = item
+    return term
 
 
 def _get_log_by_index(configuration: Configuration, node: int) -> dict[int, Item]:

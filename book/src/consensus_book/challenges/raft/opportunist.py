@@ -67,7 +67,10 @@ class Opportunist(RaftAdversary):
         return None
 
     def _find_usurper(self, start: Run, servers: list[Fields], committed: tuple) -> RaftAdversary | None:
-        """Let each server that lacks a committed entry campaign, and return a branch in which that does harm."""
+        """Let each server that lacks a committed entry campaign, and return the first branch that violates a property.
+
+        `servers` has each server's fields at the end of `start`, and `committed` is the longest committed log.
+        """
         alive = [node for node in self.system.nodes if node not in start.last.crashed]
         for candidate in alive:
             if tuple(servers[candidate]["log"][: len(committed)]) == committed:

@@ -70,7 +70,7 @@ def overwrite_old_entry(protocol: type[Raft] = CommitsOldTerms) -> Run:
 
 
 def read_from_old_leader(protocol: type[Raft] = LocalReadRaft) -> Run:
-    """Partition the leader and a reader from the rest of the cluster and a writer."""
+    """Return a run in which a client reads from a leader that is cut off, after another client wrote to a new one."""
     reader, writer = 3, 4
     script = RaftScript([protocol] * 3 + [Client] * 2, [*NAMES, "reader", "writer"])
     script.elect(A, B, C)
