@@ -11,6 +11,7 @@ from consensus_book.grading.listing import Suggestion
 from consensus_book.printed import read_printed
 from consensus_book.printed.narration import MOMENT_MOVED, NARRATION_FILE, RUN_CHANGED
 from consensus_lab import ProtocolError
+from consensus_lab.widgets.payloads import get_main_scene
 from tests.book.variables import PAGES, read_cells, read_payloads
 from tools.cells import find_dependencies, find_globals, run_cell
 from tools.notebooks import collect_narration
@@ -114,7 +115,7 @@ def test_titles_roles_and_phases_are_narration_too():
     assert [entry["title"] for entry in figure.payload["entries"]] == ["Run 1", "No coordinator"]
     assert not any(figure.payload["roles"])
     (entry,) = draw("flp", "A run that never decides", ("constant(7)", "constant(1)")).payload["entries"]
-    assert entry["title"] == "RotatingCoordinator" and "phases" not in entry["seeds"][0][0]
+    assert entry["title"] == "RotatingCoordinator" and "phases" not in get_main_scene(entry)
 
 
 def test_readers_caption_always_shows():

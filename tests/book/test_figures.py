@@ -5,6 +5,7 @@ from itertools import pairwise
 
 import pytest
 
+from consensus_lab.widgets.payloads import get_main_scene
 from tests.book.variables import PAGES, read_cells, read_payloads
 
 INVITATION = re.compile(r"(\?|\? (Take a guess|Think about)[^\n]*)$")
@@ -20,7 +21,7 @@ def test_figure_does_not_answer_a_question_by_itself(page):
 def test_voter_is_seen_to_take_the_first_request_and_ignore_the_second():
     races = 0
     for figure in read_payloads(read_cells("voting"), "figure"):
-        scene = figure["entries"][0]["seeds"][0][0]
+        scene = get_main_scene(figure["entries"][0])
         for before, moment in pairwise(figure["moments"][0][0]):
             if claim := re.search(r"(\w) hears about (\w+) first", moment["text"]):
                 winner, loser = scene["steps"][before["k"] : moment["k"]]

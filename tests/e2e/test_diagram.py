@@ -7,6 +7,7 @@ from consensus_lab import Crash, Propose, Script, System, Timeout, constant, sim
 from consensus_lab.protocols import MultiPaxos, RotatingCoordinator, TieBreakVote
 from consensus_lab.protocols.voting import Voted, VoteFor
 from consensus_lab.widgets import Figure, Moment, Stage
+from consensus_lab.widgets.payloads import get_main_scene
 from tests.book.variables import read_cells, read_payloads
 from tests.e2e.figures import seek
 from tests.e2e.legibility import find_defects
@@ -87,7 +88,7 @@ def test_book_diagrams_are_legible_at_every_moment(harness, chapter, width):
         assert payload["still"] == 0
         for i, moment in enumerate(payload["moments"][0][0]):
             seek(page, i)
-            messages = [payload["entries"][0]["seeds"][0][0]["messages"][m] for m in moment["focus"]["messages"]]
+            messages = [get_main_scene(payload["entries"][0])["messages"][m] for m in moment["focus"]["messages"]]
             assert set(page.locator(".cl-time [data-m] .pill-name").all_text_contents()) == {m[2] for m in messages}
             assert find_defects(page.locator(".cl-time")) == []
 

@@ -10,6 +10,7 @@ from consensus_book.worker import handle_request_json
 from consensus_lab import Crash, Run
 from consensus_lab.viz.scene.compression import unpack
 from consensus_lab.widgets.dispatch import handle_request
+from consensus_lab.widgets.payloads import get_main_scene
 from tests.browser import POLL_INTERVAL_MS
 from tests.e2e.sharing import encode_link, expect_branch, expect_step, explore, go_to, list_branches, open_tab, press
 from tests.e2e.worker import connect_pyodide
@@ -23,7 +24,7 @@ def first_run(book):
     html = (book / "book" / "intro.html").read_text(encoding="utf-8")
     kind, data = re.search(STAGE_DATA, html, re.DOTALL).groups()
     payload = unpack(data) if kind == "zlib" else json.loads(data)
-    return payload["entries"][0]["seeds"][0][0]["run"]
+    return get_main_scene(payload["entries"][0])["run"]
 
 
 @pytest.fixture

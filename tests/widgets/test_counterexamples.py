@@ -5,13 +5,14 @@ import pytest
 from consensus_lab import Deliver, verdict
 from consensus_lab.protocols import Coordinator, MajorityVote
 from consensus_lab.widgets.counterexamples import build_report_entries
+from consensus_lab.widgets.payloads import get_main_scene
 from tests.checker.verdict.invented import Waverer
 from tests.widgets.relay import Relay
 
 
 def find_annotation(cls, **options):
     ((run, entry),) = build_report_entries(verdict(cls, **options))
-    return run, entry["seeds"][0][0]["annotation"]
+    return run, get_main_scene(entry)["annotation"]
 
 
 @pytest.mark.parametrize("cls", [Relay, Waverer])

@@ -9,6 +9,7 @@ import pytest
 from consensus_lab import System, simulate
 from consensus_lab.protocols import MajorityVote
 from consensus_lab.widgets import Experiment, Figure
+from consensus_lab.widgets.payloads import get_main_scene
 from consensus_lab.widgets.precompute import PRECOMPUTE_VARIABLE
 
 
@@ -128,7 +129,7 @@ def test_book_output_has_every_run_and_one_picture(monkeypatch):
     monkeypatch.setenv(PRECOMPUTE_VARIABLE, "1")
     html = Experiment(vote, nodes=[1, 2])._repr_mimebundle_()["text/html"]
     frames = json.loads(re.search("<script.*?>(.*)</script>", html)[1])["frames"]
-    assert [frame["figure"]["entries"][0]["seeds"][0][0]["names"] for frame in frames] == [["A"], ["A", "B"]]
+    assert [get_main_scene(frame["figure"]["entries"][0])["names"] for frame in frames] == [["A"], ["A", "B"]]
     assert html.count("<img") == 1
 
 

@@ -11,6 +11,7 @@ import pytest
 from consensus_lab import Propose, Run, System, simulate
 from consensus_lab.protocols import MajorityVote
 from consensus_lab.widgets import Stage
+from consensus_lab.widgets.payloads import get_main_scene
 from tests.model.shared_memory import CheckThenAct, Memory
 from tests.viz.scene.scenes import check_scene
 from tests.widgets.schedules import THREADS
@@ -30,7 +31,7 @@ def test_single_run_payload():
     assert stage.payload["version"] == 1 and stage.payload["open"] == {"entry": 0, "seed": 0, "branch": 0, "step": 3}
     assert (entry["id"], entry["title"], entry["about"]) == ("a-vote", "A vote", "Four nodes vote.")
     assert [len(branches) for branches in entry["seeds"]] == [1]
-    check_scene(entry["seeds"][0][0])
+    check_scene(get_main_scene(entry))
     assert repr(stage) == f"Stage('A vote': MajorityVote, 4 nodes, {len(RUN)} events)"
     assert repr(stage) == repr(Stage(RUN, title="A vote"))
 
@@ -118,7 +119,7 @@ def test_requests_prefer_stage_classes():
         """Shadows the built-in protocol of the same name."""
 
     stage = Stage(simulate(System([Memory, MajorityVote, MajorityVote], **THREADS), seed=1))
-    data = stage.payload["entries"][0]["seeds"][0][0]["run"]
+    data = get_main_scene(stage.payload["entries"][0])["run"]
     reply = stage.request(json.dumps({"type": "seed", "run": data, "seed": 1}))
     assert json.loads(reply)["scene"]["run"] == data
     assert json.loads(stage.request('"?"')) == {"error": "a request must be an object, got '?'"}

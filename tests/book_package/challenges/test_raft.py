@@ -10,6 +10,7 @@ from consensus_book.exercises import CATALOG
 from consensus_book.grading import search
 from consensus_book.grading.submission import find_last_protocol, load_submission
 from consensus_lab import Deliver
+from consensus_lab.widgets.payloads import get_main_scene
 from tests.book_package.challenges.raft_matrix import edit
 from tests.book_package.challenges.raft_mistakes import (
     CACHED_TERM,
@@ -52,7 +53,7 @@ def check_in_page(name, code):
 
 
 def get_scene(result):
-    return result["stage"]["entries"][0]["seeds"][0][0]
+    return get_main_scene(result["stage"]["entries"][0])
 
 
 def test_each_step_follows_the_last_and_shares_its_starter():
@@ -229,7 +230,7 @@ def test_a_failure_plays_and_forks_with_the_readers_class(mistake, violated):
 )
 def test_card_shows_the_field_with_the_bug(mistake, field):
     (entry,) = check_in_page("write_raft", edit(MISTAKES[mistake].edits))["stage"]["entries"]
-    assert field in entry["fields"][entry["seeds"][0][0]["steps"][entry["step"] - 1]["node"]]
+    assert field in entry["fields"][get_main_scene(entry)["steps"][entry["step"] - 1]["node"]]
 
 
 @pytest.mark.parametrize("body", ["return self.log[index][0]", "assert index > 0", "while True: pass"])

@@ -10,6 +10,7 @@ from consensus_book.grading import search
 from consensus_book.grading.editor.outcome_view import OutcomeView
 from consensus_lab import ProtocolError
 from consensus_lab.widgets.dispatch import handle_request
+from consensus_lab.widgets.payloads import get_main_scene
 
 
 def check_in_cell(name, code):
@@ -23,7 +24,7 @@ def check_in_cell(name, code):
 
 def summarize(result):
     """Return a result with only the captions of its runs, whose classes are in different modules."""
-    scenes = [entry["seeds"][0][0] for entry in (result["stage"] or {}).get("entries", ())]
+    scenes = [get_main_scene(entry) for entry in (result["stage"] or {}).get("entries", ())]
     captions = [step["caption"].replace("<your code>", "notebook cell") for scene in scenes for step in scene["steps"]]
     return result | {"stage": captions}
 

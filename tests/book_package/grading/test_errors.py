@@ -7,6 +7,7 @@ import pytest
 from consensus_book.exercises import CATALOG
 from consensus_book.grading.submission import load_submission
 from consensus_lab.widgets.dispatch import handle_request
+from consensus_lab.widgets.payloads import get_main_scene
 from tests.book_package.grading.answers import check_code
 
 PROTOCOL = """\
@@ -44,7 +45,7 @@ def assert_error(result, code, expected):
 
 def get_scene(result):
     (entry,) = result["stage"]["entries"]
-    return entry["seeds"][0][0]
+    return get_main_scene(entry)
 
 
 MISTAKES = [

@@ -20,6 +20,7 @@ from consensus_book.widgets import Exercise, YourProtocol
 from consensus_lab import ProtocolError, System, explore
 from consensus_lab.model.properties import CONSENSUS
 from consensus_lab.widgets.dispatch import handle_request
+from consensus_lab.widgets.payloads import get_main_scene
 from tests.book_package.grading.answers import check_code, grade, read_solution
 from tests.viz.scene.scenes import check_scene
 
@@ -45,7 +46,7 @@ def test_failure_includes_shortest_playable_counterexample():
     reason = "B decided canceled, C decided shipped."
     assert result["why"] == f"{reason} The shortest counterexample in this system has 5 events."
     assert [status for status, _ in result["lines"]] == ["holds", "violated"]
-    scene = result["stage"]["entries"][0]["seeds"][0][0]
+    scene = get_main_scene(result["stage"]["entries"][0])
     check_scene(scene)
     assert len(scene["steps"]) == 5 and [p["name"] for p in scene["properties"]] == [p.name for p in CONSENSUS]
     request = {"type": "continue", "run": scene["run"], "at": 5, "seed": 3}
@@ -187,7 +188,7 @@ def test_submissions_do_not_share_classes():
         check_code(edit_starter("hand_over", ("please initialize", "kindly initialize"))),
     )
     assert json.dumps(first["stage"]) != json.dumps(second["stage"])
-    scene = first["stage"]["entries"][0]["seeds"][0][0]
+    scene = get_main_scene(first["stage"]["entries"][0])
     request = {"type": "continue", "run": scene["run"], "at": 5, "seed": 1}
     reply = handle_request({"type": "with", "code": STARTER, "request": request})
     assert [step["caption"] for step in reply["scene"]["steps"][:5]] == [step["caption"] for step in scene["steps"][:5]]
@@ -348,7 +349,7 @@ def test_outcome_text_and_truthiness():
 def test_submission_can_extend_starter_classes():
     result = check_code(SOLUTION, "hand_over")
     assert result["headline"] == "Passed"
-    run = result["stage"]["entries"][0]["seeds"][0][0]["run"]
+    run = get_main_scene(result["stage"]["entries"][0])["run"]
     request = {"type": "continue", "run": run, "at": 1, "seed": 3}
     assert "scene" in handle_request({"type": "with", "exercise": "hand_over", "code": SOLUTION, "request": request})
     assert "Handover" in check_code(SOLUTION, "playground")["why"], "the playground has no starter classes"

@@ -8,6 +8,7 @@ from consensus_book.question_catalog import QUESTIONS
 from consensus_book.widgets import Predict, Quiz
 from consensus_lab import Run
 from consensus_lab.viz.scene.compression import unpack
+from consensus_lab.widgets.payloads import get_main_scene
 
 
 def render_html(widget):
@@ -25,12 +26,12 @@ def test_each_misconception_has_a_narrated_figure_that_opens_on_its_last_moment(
         [[moments]], [entry] = figure["moments"], figure["entries"]
         assert figure["open"]["step"] == moments[-1]["k"] > 0
         assert all(moment["text"] and len(moment["focus"]["messages"]) <= 3 for moment in moments)
-        Run.from_object(entry["seeds"][0][0]["run"])
+        Run.from_object(get_main_scene(entry)["run"])
 
 
 def test_majority_is_drawn_in_the_refutation_but_not_in_the_question():
     figures = unpack(Predict("when-is-it-settled").payload["packed"])
-    drawn = {name for name, figure in figures.items() if "majorities" in figure["entries"][0]["seeds"][0][0]}
+    drawn = {name for name, figure in figures.items() if "majorities" in get_main_scene(figure["entries"][0])}
     assert drawn == {"settled-when-decided"}
 
 

@@ -14,6 +14,7 @@ from consensus_lab.model.errors import format_error
 from consensus_lab.model.json_values import parse_json
 from consensus_lab.protocols import MajorityVote
 from consensus_lab.widgets.dispatch import HANDLERS, handle_request
+from consensus_lab.widgets.payloads import get_main_scene
 from tests.model.small import examples
 from tests.viz.scene.scenes import check_scene
 
@@ -129,7 +130,7 @@ def test_hostile_code_is_contained(name, assert_unaffected):
     assert "\n" not in result["why"] and not set(result["why"]) & set(map(chr, range(0xD800, 0xE000)))
     assert expected in result["why"] or expected == result["kind"]
     for entry in result.get("stage", {"entries": []})["entries"]:
-        check_scene(entry["seeds"][0][0])
+        check_scene(get_main_scene(entry))
     assert_unaffected()
 
 

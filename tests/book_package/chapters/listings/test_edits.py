@@ -14,6 +14,7 @@ from consensus_book.exercises import read_template
 from consensus_book.grading import search
 from consensus_lab import ProtocolError, Run, explore
 from consensus_lab.checker.valency_along_run import compute_valencies
+from consensus_lab.widgets.payloads import get_main_scene
 from tests.book_package.chapters.listings.cells import (
     check_listing,
     edit_listing,
@@ -59,7 +60,7 @@ def explore_plainly(name, code, case):
 
 
 def get_scene(result):
-    return result["stage"]["entries"][0]["seeds"][0][0]
+    return get_main_scene(result["stage"]["entries"][0])
 
 
 @pytest.mark.parametrize(
@@ -200,4 +201,4 @@ def test_without_an_edit_to_blame_a_run_opens_where_it_went_wrong():
 
     request = {"type": "check", "exercise": "playground", "code": read_template("first_heard")}
     (entry,) = send(request)["check"]["stage"]["entries"]
-    assert 0 < entry["step"] <= entry["seeds"][0][0]["properties"][0]["violated"]
+    assert 0 < entry["step"] <= get_main_scene(entry)["properties"][0]["violated"]

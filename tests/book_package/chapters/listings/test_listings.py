@@ -3,6 +3,7 @@
 import pytest
 
 from consensus_book.catalog import LISTINGS
+from consensus_lab.widgets.payloads import get_main_scene
 from tests.book_package.chapters.listings.cells import check_listing, edit_listing, read_listing, send
 
 every_listing = pytest.mark.parametrize("name", LISTINGS)
@@ -22,7 +23,7 @@ def test_the_printed_code_fails_exactly_the_requirements_that_name_a_failure(nam
 def test_the_run_shows_the_code_and_can_be_forked(name):
     stage = check_listing(name)["stage"]
     assert stage["open"]["step"] == stage["entries"][0]["step"]
-    scene = stage["entries"][0]["seeds"][0][0]
+    scene = get_main_scene(stage["entries"][0])
     assert scene["code"] and len(stage["entries"][0]["fields"]) == len(stage["roles"]) == len(scene["names"])
     inner = {"type": "continue", "run": scene["run"], "at": len(scene["steps"]) - 1, "seed": 1, "limit": 5}
     fork = send({"type": "with", "exercise": name, "code": read_listing(name), "request": inner})["scene"]

@@ -4,6 +4,7 @@ import pytest
 
 from consensus_book.chapters.replication import raft_listings as raft
 from consensus_lab.protocols import Raft
+from consensus_lab.widgets.payloads import get_main_scene
 from tests.book_package.chapters.listings.cells import check_listing, edit_listing, read_suggested_results, send
 from tests.book_package.chapters.listings.raft_edits import EDITS, HEADLINES
 
@@ -22,7 +23,7 @@ SUGGESTIONS = {  # the headline, the number of servers in the run, and how the c
 
 
 def get_scene(result):
-    return result["stage"]["entries"][0]["seeds"][0][0]
+    return get_main_scene(result["stage"]["entries"][0])
 
 
 @pytest.mark.parametrize(
