@@ -2,6 +2,8 @@
 
 These handlers keep no state. A request carries a run as JSON, and the reply is the scene of the new run, which the
 browser adds as a branch or a seed. ``web/lab/requests.md`` lists each request's fields.
+
+A run's *manual steps* are the numbers of the steps that the reader chose, as opposed to the simulator.
 """
 
 import random

@@ -1,6 +1,6 @@
 /*
  * What Python sends to the editor: its payload, and the result of a check.
- * consensus_book/grading/editor/payload.py has the same types.
+ * consensus_book/grading/editor/payload.py builds them.
  */
 
 import type { FigurePayload } from "#lab/figure/payload.ts";
@@ -9,7 +9,7 @@ import type { StagePayload } from "#lab/player/session.ts";
 /**
  * The editor serves three uses, and no field names which. Components test for a field that only one
  * of them has: `class_name` for an exercise, `original` for a listing, and `budgets` for the
- * playground.
+ * playground, in which readers check a protocol of their own.
  */
 export interface ExercisePayload {
   name: string;
@@ -31,7 +31,7 @@ export interface ExercisePayload {
   /** The earlier steps whose code this one starts from, latest first. */
   follows?: string[];
   solution?: string;
-  /** For a whole Raft server, how to run it on real processes. A pass also offers the playground. */
+  /** For a whole Raft server, how to run it on real processes. A pass links to the Raft playground. */
   how_to_run?: string;
   /** For an exercise, the class to complete. */
   class_name?: string;

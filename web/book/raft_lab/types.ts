@@ -57,9 +57,11 @@ export interface Note {
   mission: string | null;
 }
 
-/** A switch in the menu, and the name of the rule that it is part of. */
+/** An item of the "Rule turned off" menu: a variant of Raft that lacks one rule. */
 export interface Rule {
+  /** The variant. `Spec.rule` holds this name. */
   name: string;
+  /** The heading that it is listed under. */
   group: string;
 }
 

@@ -21,6 +21,7 @@ const GLIDE_SECONDS = 0.3;
 const MAX_SKIP_SECONDS = 5;
 
 export interface Timeline {
+  /** The last position. It needn't be a whole number. */
   end: number;
   /** Return the seconds from a stop to the next. */
   getDuration(stop: number): number;
@@ -84,7 +85,7 @@ export class Player {
     batch(() => {
       this.pause();
       if (isReplay) this.seek(loopStart ?? 0);
-      this.#wait = restFirst || isReplay ? this.#getFirstRest() : 0;
+      this.#wait = restFirst || isReplay ? this.#getReadingTime() : 0;
       this.playing.value = true;
     });
     this.#requestFrame();
@@ -199,7 +200,6 @@ export class Player {
       this.#updateLead();
       if (this.#isLeading.value) continue;
       seconds = this.#move(seconds);
-      if (seconds < 0) return;
     }
   }
   /**
@@ -215,22 +215,25 @@ export class Player {
   }
   /**
    * Move toward the next stop and, on reaching it, start the rest there. Return the seconds left
-   * over, or a negative number if the stop is still ahead.
+   * over.
    */
   #move(seconds: number) {
     const { end, getDuration, getRest, isGrowing, loopStart } = this.timeline.value;
     const position = this.position.value;
     const stop = Math.floor(position);
     const next = Math.min(stop + 1, end);
-    const needed = isMotionAllowed() ? (next - position) * getDuration(stop) : 0;
+    const isMotionReduced = !isMotionAllowed();
+    const needed = isMotionReduced ? 0 : (next - position) * getDuration(stop);
     if (seconds < needed) {
       this.#position.value = position + seconds / getDuration(stop);
-      return seconds - needed;
+      return 0;
     }
     this.#position.value = next;
-    // With reduced motion, the time is spent at the stops instead of between them.
-    if (getRest) this.#wait = getRest(Math.floor(next), !isMotionAllowed());
-    else this.#wait = needed ? 0 : getDuration(stop);
+    // With reduced motion there was no lead or trip in which to read the caption, so that time is
+    // spent at the stop.
+    const isUnread = isMotionReduced;
+    if (getRest) this.#wait = getRest(Math.floor(next), isUnread);
+    else this.#wait = isMotionReduced ? getDuration(stop) : 0;
     if (next === end && !isGrowing && loopStart === undefined) this.pause();
     return seconds - needed;
   }
@@ -238,11 +241,14 @@ export class Player {
     const start = this.timeline.value.loopStart;
     if (start === undefined || start >= this.position.value) return this.pause();
     this.#position.value = start;
-    this.#wait = this.#getFirstRest();
+    this.#wait = this.#getReadingTime();
     this.laps.value++;
   }
-  /** Return the seconds to wait for a reader who has only just seen the caption. */
-  #getFirstRest() {
+  /**
+   * Return the seconds to wait for a reader who has only just seen the caption. At a stop, that is
+   * a rest. Once the next stop's caption is up, it is as long as a lead.
+   */
+  #getReadingTime() {
     const { getRest, getLead } = this.timeline.value;
     const position = this.position.value;
     const isResting = Number.isInteger(position) && !this.#isLeading.value;
