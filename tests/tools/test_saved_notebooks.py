@@ -56,3 +56,13 @@ def test_nbval_says_to_store_the_outputs_and_then_passes(tmp_path):
     assert "Run `make notebooks`" in result.stdout and "<div" not in result.stdout
     store(path)
     assert run_nbval(path).returncode == 0
+
+
+def test_nbval_says_how_to_store_an_output_that_has_changed(tmp_path):
+    (tmp_path / "color.txt").write_text("red")
+    path = run_and_save(tmp_path, "print(open('color.txt').read())")
+    store(path)
+    (tmp_path / "color.txt").write_text("blue")
+    result = run_nbval(path)
+    assert result.returncode == 1
+    assert "blue" in result.stdout and "Run `make notebooks` to store" in result.stdout
