@@ -12,11 +12,17 @@ from tools.notebooks import BOOK, NOTEBOOKS
 
 PAGES = [path.relative_to(BOOK).with_suffix("").as_posix() for path in NOTEBOOKS]
 PAYLOAD = re.compile(r'data-widget="(\w+)"[^>]*><script type="application/(\w+)">(.*?)</script>')
+EXERCISE = re.compile(r'^Exercise\("(\w+)"\)$', re.MULTILINE)
 WIDGETS = "Exercise", "Experiment", "Figure", "Predict"
 
 
 def read_cells(page):
     return nbformat.read(BOOK / f"{page}.ipynb", as_version=4).cells
+
+
+def list_exercises(page):
+    """Return the names of the exercises that a page shows, in order."""
+    return EXERCISE.findall("\n".join(cell.source for cell in read_cells(page)))
 
 
 def load_variables(page, names):

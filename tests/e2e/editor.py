@@ -1,9 +1,19 @@
 """Use the editor of an exercise, a listing or the playground as a reader does."""
 
+from pathlib import PurePosixPath
+from urllib.parse import urlsplit
+
 from consensus_book.catalog import LISTINGS
 from consensus_book.widgets import YourProtocol
+from tests.book.variables import list_exercises
 from tests.browser import scroll_to_widget
 from tests.e2e.harness import open_widget
+
+
+def find_exercise(page, name):
+    """Locate an exercise in the chapter that is open, wherever on the page it is."""
+    chapter = PurePosixPath(urlsplit(page.url).path).stem
+    return page.locator("[data-widget=exercise]").nth(list_exercises(chapter).index(name))
 
 
 def enter_code(exercise, code):

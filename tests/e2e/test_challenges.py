@@ -10,10 +10,9 @@ from tests.book_package.challenges.raft_matrix import edit
 from tests.book_package.challenges.raft_mistakes import MISTAKES
 from tests.book_package.grading.answers import read_solution
 from tests.browser import scroll_to_widget
-from tests.e2e.editor import check, download_code, enter_code
+from tests.e2e.editor import check, download_code, enter_code, find_exercise
 
 RAFT_STEPS = "raft_election", "raft_replication", "raft_commit", "write_raft"
-POSITIONS = {"off_by_one": 0, "split_vote": 1, "write_paxos": 6} | {name: i for i, name in enumerate(RAFT_STEPS, 8)}
 
 
 @pytest.fixture
@@ -24,7 +23,7 @@ def challenges(site, new_page):
 
 
 def open_task(page, name):
-    widget = page.locator("[data-widget=exercise]").nth(POSITIONS[name])
+    widget = find_exercise(page, name)
     scroll_to_widget(widget)
     widget.locator(".cm-editor").wait_for()
     expect(widget.locator(".cl-task")).to_have_accessible_name(CATALOG[name].title)
@@ -171,7 +170,7 @@ def test_pass_is_remembered_with_its_code_and_leads_to_the_next_challenge(challe
     challenges.reload()
     task = open_task(challenges, "off_by_one")
     expect(challenges.locator(".cl-passed")).to_have_count(1)
-    following = challenges.locator("[data-widget=exercise]").nth(POSITIONS["split_vote"])
+    following = find_exercise(challenges, "split_vote")
     for is_full_window in False, True, True:
         workspace = open_full_window(task) if is_full_window else task
         workspace.get_by_role("button", name="Next challenge").click()

@@ -7,7 +7,7 @@ from consensus_book.exercises import CATALOG
 from consensus_book.widgets import Exercise, YourProtocol
 from tests.book_package.grading.answers import grade, read_solution
 from tests.browser import page_factory, scroll_to_widget
-from tests.e2e.editor import check, download_code, enter_code, get_headline, wait_for_effects
+from tests.e2e.editor import check, download_code, enter_code, find_exercise, get_headline, wait_for_effects
 from tests.e2e.harness import open_widget
 from tests.e2e.sharing import explore, simulate_branch
 from tests.verdict_table import TABLE
@@ -34,7 +34,7 @@ def chapter(chromium, site):
 @pytest.fixture
 def exercise(chapter):
     """Return the first exercise in the book."""
-    exercise = chapter.locator("[data-widget=exercise]").first
+    exercise = find_exercise(chapter, FIRST_EXERCISE.name)
     scroll_to_widget(exercise)
     exercise.locator(".cm-editor").wait_for()
     return exercise
@@ -202,7 +202,7 @@ def test_textarea_fallback_cancel_and_timeout(site, new_page):
     page.goto(f"{site}/book/consensus.html")
     page.locator("[data-widget] button:visible").first.wait_for()
     assert editor_requests == []  # the editor loads lazily
-    exercise = page.locator("[data-widget=exercise]").first
+    exercise = find_exercise(page, FIRST_EXERCISE.name)
     scroll_to_widget(exercise)
     code = exercise.locator("textarea")
     assert code.input_value() == FIRST_EXERCISE.starter

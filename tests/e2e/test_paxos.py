@@ -6,7 +6,7 @@ import pytest
 
 from consensus_book.exercises import CATALOG
 from tests.browser import scroll_to_widget
-from tests.e2e.editor import check, enter_code, get_headline
+from tests.e2e.editor import check, enter_code, find_exercise, get_headline
 from tests.e2e.sharing import explore
 
 
@@ -14,7 +14,7 @@ from tests.e2e.sharing import explore
 def test_wrong_answer_shows_counterexample(site, new_page):
     page = new_page(reduced_motion="reduce")
     page.goto(f"{site}/book/paxos.html")
-    exercise = page.locator("[data-widget=exercise]").last
+    exercise = find_exercise(page, "withdraw")
     scroll_to_widget(exercise)
     exercise.get_by_role("heading", name=CATALOG["withdraw"].title).wait_for()
     exercise.locator(".cm-editor").wait_for()

@@ -1,21 +1,16 @@
 """The exercises' solutions pass their graders."""
 
-import re
-
-import nbformat
 import pytest
 
 from consensus_book.exercises import CATALOG
 from consensus_book.grading.submission import load_submission
+from tests.book.variables import PAGES, list_exercises
 from tests.book_package.grading.answers import grade, grade_protocol, read_solution
-from tools.notebooks import NOTEBOOKS
-
-GRADED = re.compile(r'^Exercise\("(\w+)"\)$', re.MULTILINE)
 
 
 def test_every_exercise_is_in_a_chapter_and_has_a_solution():
-    sources = [cell.source for path in NOTEBOOKS for cell in nbformat.read(path, as_version=4).cells]
-    assert set(GRADED.findall("\n".join(sources))) == CATALOG.keys() and all(map(read_solution, CATALOG))
+    shown = {name for page in PAGES for name in list_exercises(page)}
+    assert shown == CATALOG.keys() and all(map(read_solution, CATALOG))
 
 
 @pytest.mark.parametrize("name", CATALOG)
