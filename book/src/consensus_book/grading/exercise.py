@@ -67,7 +67,8 @@ class Case:
     properties : tuple of Property
         Properties that must hold in every schedule.
     sometimes : tuple of Sometimes
-        Conditions that must be reachable. Each name should complete "there is no schedule in which ...".
+        Conditions that must be reachable. Each name should complete "there is no schedule in which ...". The
+        default is that red and blue can each be decided, whatever `proposals` is.
     classes : tuple of str
         The class name of each node, if the nodes don't all run the submitted protocol.
     opening : callable, optional
