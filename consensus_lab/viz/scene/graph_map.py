@@ -86,6 +86,9 @@ class GraphMap:
         self.collapsed = len(self.vertices) > MAX_POINTS
         decided = (text for vertex in self.vertices for text in vertex.category.decided)
         self.slots = assign_color_slots(list(dict.fromkeys([*self._proposals, *decided])))
+        # Several values can share the gray slot, so each also gets a position of its own, in palette order.
+        in_palette_order = sorted(self.slots, key=lambda text: self.slots[text])
+        self._positions = {text: position for position, text in enumerate(in_palette_order)}
         self.categories = sorted({vertex.category for vertex in self.vertices}, key=self._rank)
         self.points, self.layers = self._lay_out()
         self.point_of = _index_groups(self.points)
@@ -159,8 +162,8 @@ class GraphMap:
         ones, with ties in palette order.
         """
         is_unknown = category.valency is None
-        possible = [self.slots[text] for text in category.valency or ()]
-        decided = [self.slots[text] for text in category.decided]
+        possible = [self._positions[text] for text in category.valency or ()]
+        decided = [self._positions[text] for text in category.decided]
         return is_unknown, -len(possible), possible, len(decided), decided, category.stuck
 
     def _lay_out(self) -> tuple[list[list[int]], list[int]]:
@@ -191,13 +194,13 @@ class GraphMap:
     def _choose_side(self, category: Category) -> int:
         """Return the category's horizontal rank within a layer.
 
-        The value in slot 0 goes on the left. Each other value gets a rank of its own to the right of the middle.
+        The first value in palette order goes on the left. Each other gets a rank of its own to the right of the middle.
         """
         if category.valency is None or len(category.valency) != 1 or category.stuck:
             return MIDDLE
         [value] = category.valency
-        slot = self.slots[value]
-        return LEFT if slot == 0 else MIDDLE + slot
+        position = self._positions[value]
+        return LEFT if position == 0 else MIDDLE + position
 
     def _label_edges(self, source: int) -> dict[int, str]:
         """Label the edges that leave a point, keyed by target point."""

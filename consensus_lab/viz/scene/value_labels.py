@@ -2,6 +2,9 @@
 
 A *label* is a value's text, such as "red". A *slot* is a position in the palette. The other modules ask `ValueLabels`
 whether the contents of a field or message are such a value, and color the node or message if so.
+
+A value that names a color, such as "green" or "dark red", is never drawn in a different one. It gets its own color if
+the palette has that and no other value has taken it, and is gray otherwise.
 """
 
 import re
@@ -16,8 +19,18 @@ from consensus_lab.model.text import show
 from consensus_lab.model.values import freeze
 from consensus_lab.viz.scene.node_steps import iter_node_steps
 
-COLOR_SLOTS = {"red": 0, "blue": 1, "amber": 2, "violet": 3}  # positions in the palette
-FALLBACK_SLOT = 4  # shared by all remaining values once the palette is exhausted
+COLOR_SLOTS = {"red": 0, "blue": 1, "amber": 2, "violet": 3, "purple": 3}  # positions in the palette
+FALLBACK_SLOT = 4  # gray, which any number of values can share
+OTHER_COLORS = (
+    "aqua", "azure", "beige", "black", "bronze", "brown", "burgundy", "coral", "crimson", "cyan", "emerald", "fuchsia",
+    "gold", "gray", "green", "grey", "indigo", "ivory", "khaki", "lavender", "lilac", "lime", "magenta", "maroon",
+    "mauve", "navy", "olive", "orange", "pink", "scarlet", "silver", "tan", "teal", "turquoise", "white", "yellow",
+)  # fmt: skip
+# A word ends where the letters do, as in "x=red" and "RED_1", or where a capital follows a small letter, as in "isRed".
+WORD_BOUNDARY = r"(?:(?<![^\W\d_])|(?![^\W\d_])|(?<=[a-z])(?=[A-Z]))"
+COLOR_NAME = re.compile(
+    rf"{WORD_BOUNDARY}(?i:(?:(?:dark|light)[ _-]?)?(?P<hue>{'|'.join([*COLOR_SLOTS, *OTHER_COLORS])})){WORD_BOUNDARY}"
+)
 TERM_SLOTS = (1, 2, 3, 0, 4)  # repeated from term 1 on
 MAX_TERMS = 99  # older terms are gray
 
@@ -31,7 +44,7 @@ class ValueLabels:
         Every label, in the order of first use.
     slots : dict of str to int
         The palette position of each label. If the nodes have terms, as in Raft, every value is gray and the terms get
-        the colors, under labels such as "T2". That doesn't apply if any value names a color, such as "red".
+        the colors, under labels such as "T2". That doesn't apply if any value names a color, such as "green".
     """
 
     def __init__(self, run: Run) -> None:
@@ -48,7 +61,7 @@ class ValueLabels:
         self.slots = assign_color_slots(self.texts, commands)
 
         terms = _list_terms(run)
-        if terms and self.slots.keys().isdisjoint(COLOR_SLOTS):
+        if terms and not any(map(COLOR_NAME.search, self.texts)):
             self.slots = dict.fromkeys(self.texts, FALLBACK_SLOT)
             for term in terms:
                 self.slots[f"T{term}"] = TERM_SLOTS[(term - 1) % len(TERM_SLOTS)]
@@ -108,7 +121,10 @@ def _is_command(value: Value) -> bool:
 
 
 def assign_color_slots(texts: Sequence[str], commands: Collection[str] = ()) -> dict[str, int]:
-    """Map value labels to palette slots: color names get the matching slot, and other labels the next free one.
+    """Map value labels to palette slots: one that names a color gets that or gray, and others the next free slot.
+
+    >>> assign_color_slots(["green", "soup", "dark red", "red"])
+    {'green': 4, 'soup': 1, 'dark red': 4, 'red': 0}
 
     `commands` are those of the labels that are state machine commands. If any of them mentions a color, as "Write red"
     does, that color becomes a label too. Then a command that mentions exactly one color gets its slot, and every other
@@ -117,21 +133,37 @@ def assign_color_slots(texts: Sequence[str], commands: Collection[str] = ()) -> 
     >>> assign_color_slots(["Ada", "Write red", "Read"], commands=["Write red", "Read"])
     {'Ada': 1, 'Write red': 0, 'Read': 4, 'red': 0}
     """
-    fixed = dict(COLOR_SLOTS)  # the labels that have no choice of slot
-    labels = list(texts)
     colors_by_command = {command: _list_colors(command) for command in commands}
-    if any(colors_by_command.values()):
-        for command, colors in colors_by_command.items():
-            fixed.setdefault(command, COLOR_SLOTS[colors[0]] if len(colors) == 1 else FALLBACK_SLOT)
-            labels.extend(colors)
+    mentioned = [color for colors in colors_by_command.values() for color in colors]
+    if not mentioned:
+        return _assign_distinct_slots(texts)
+    slots = _assign_distinct_slots([*(text for text in texts if text not in commands), *mentioned])
+    for command, colors in colors_by_command.items():
+        slots[command] = slots[colors[0]] if len(colors) == 1 else FALLBACK_SLOT
+    return {label: slots[label] for label in [*texts, *mentioned]}
 
-    taken = {fixed[label] for label in labels if label in fixed}
-    free = (slot for slot in range(FALLBACK_SLOT) if slot not in taken)
-    slots = {}
-    for label in dict.fromkeys(labels):
-        slots[label] = fixed[label] if label in fixed else next(free, FALLBACK_SLOT)
+
+def _assign_distinct_slots(labels: Sequence[str]) -> dict[str, int]:
+    """Map labels to slots, such that only gray is shared."""
+    slots = dict.fromkeys(labels, FALLBACK_SLOT)
+    free = list(range(FALLBACK_SLOT))
+    # The plainest name has the first claim to a color: "red" comes before "Red", and that before "dark red".
+    for label in sorted(slots, key=lambda label: (label not in COLOR_SLOTS, label.lower() not in COLOR_SLOTS)):
+        slot = _find_named_slot(label)
+        if slot in free:
+            free.remove(slot)
+            slots[label] = slot
+    colorless = [label for label in slots if not COLOR_NAME.search(label)]
+    slots.update(zip(colorless, free))
     return slots
 
 
+def _find_named_slot(label: str) -> int:
+    """Return the slot of the color that a label names. That is gray unless it names just one, from the palette."""
+    slots = {COLOR_SLOTS.get(match["hue"].lower(), FALLBACK_SLOT) for match in COLOR_NAME.finditer(label)}
+    return slots.pop() if len(slots) == 1 else FALLBACK_SLOT
+
+
 def _list_colors(text: str) -> list[str]:
-    return [word for word in re.findall(r"\w+", text) if word in COLOR_SLOTS]
+    """Return the names of colors in a text, as it spells them."""
+    return [match.group() for match in COLOR_NAME.finditer(text)]

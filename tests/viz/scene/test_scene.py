@@ -129,8 +129,8 @@ def test_shared_memory_captions():
 
 
 def test_palette():
-    named = System(MajorityVote, 6, {0: "teal", 1: "blue", 2: "red", 3: "x", 4: "y", 5: "teal"})
-    assert dict(build_scene(Run(named))["values"]) == {"teal": 2, "blue": 1, "red": 0, "x": 3, "y": 4}
+    named = System(MajorityVote, 6, {0: "soup", 1: "blue", 2: "red", 3: "x", 4: "y", 5: "soup"})
+    assert dict(build_scene(Run(named))["values"]) == {"soup": 2, "blue": 1, "red": 0, "x": 3, "y": 4}
 
 
 def test_int_and_bool_values_are_distinct():
