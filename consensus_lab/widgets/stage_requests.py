@@ -67,7 +67,7 @@ def handle_continue(request: Request, context: Context) -> SceneReply:
     until = compute_end_time(prefix.system, now)
     limit = read_int(request, "limit") if "limit" in request else MAX_EVENTS
     run = simulate(prefix.system, seed, after=prefix, until=until, max_events=min(limit, MAX_EVENTS - len(prefix)))
-    return build_scene_reply(request, context, run, read_manual_steps(request, len(prefix)))
+    return build_scene_reply(request, context, run, read_manual_steps(request, len(prefix)), fork=len(prefix))
 
 
 @handler("seed")
@@ -94,7 +94,9 @@ def handle_open(request: Request, context: Context) -> SceneReply:
     return build_scene_reply(request, context, run, read_manual_steps(request, len(run)))
 
 
-def build_scene_reply(request: Request, context: Context, run: Run, manual_steps: Collection[int] = ()) -> SceneReply:
+def build_scene_reply(
+    request: Request, context: Context, run: Run, manual_steps: Collection[int] = (), fork: int = 0
+) -> SceneReply:
     """Return a reply with the run's scene. Unknown names in the request's "properties" are left unchecked."""
     properties = {prop.name: prop for prop in default_properties(run)}
     names = request.get("properties")
@@ -105,6 +107,7 @@ def build_scene_reply(request: Request, context: Context, run: Run, manual_steps
         run,
         properties=properties.values(),
         manual_steps=manual_steps,
+        fork=fork,
         valencies=request.get("valencies") is True,
         max_size=MAX_SCENE_SIZE,
     )

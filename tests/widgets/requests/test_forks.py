@@ -1,4 +1,4 @@
-"""A reader's fork keeps the original run's partitions and properties."""
+"""A reader's fork keeps the original run's partitions and properties, and gets key moments of its own."""
 
 import json
 from math import inf
@@ -6,8 +6,9 @@ from math import inf
 import pytest
 
 from consensus_book.chapters.deeper.real_failures import read_from_old_leader
+from consensus_book.chapters.replication import RaftScript
 from consensus_lab import Deliver, Partition, Run, System, never, simulate
-from consensus_lab.protocols import MajorityVote
+from consensus_lab.protocols import MajorityVote, Put, Raft
 from consensus_lab.widgets import Figure
 from consensus_lab.widgets.dispatch import handle_request
 
@@ -63,3 +64,30 @@ def test_kernel_checks_custom_property():
     figure = Figure(run, moments=[("end", "The end.")], show=[never(lambda c: c.crashed, "No crash")])
     result = figure.handle_request(build_request("extend", run, at=2, event=CRASH_B))["scene"]["properties"][-1]
     assert (result["name"], result["violated"]) == ("No crash", 3)
+
+
+def crash_and_continue(run, at, node):
+    """Send the two requests that a figure sends when a reader crashes a node, and return the scene."""
+    extended = handle_request({"type": "extend", "run": run, "at": at, "event": {"kind": "crash", "node": node}})
+    request = {"type": "continue", "run": extended["scene"]["run"], "at": at + 1, "seed": 1, "limit": 120}
+    return handle_request(json.loads(json.dumps(request)))["scene"]
+
+
+def list_elections(scene):
+    return [majority["step"] for majority in scene["majorities"] if " wins term " in majority["text"]]
+
+
+def test_fork_of_a_fork_has_moments_for_its_election_and_keeps_some_earlier_ones():
+    script = RaftScript(Raft, "ABCDE")
+    script.elect(0, 1, 2, 3, 4)
+    script.settle().propose(0, Put("x", 1)).settle()
+    run, at, leader = json.loads(script.run.to_json()), len(script.run), 0
+    for _ in range(2):
+        scene = crash_and_continue(run, at, leader)
+        crash = at + 1
+        steps = [step for step, _ in scene["moments"]]
+        first_election, *later_elections = list_elections(scene)
+        new_election = min(step for step in later_elections if step > crash)
+        assert {first_election, crash, new_election} <= set(steps)
+        assert 5 <= sum(step > crash for step in steps) <= 6
+        run, at, leader = json.loads(json.dumps(scene["run"])), new_election, scene["steps"][new_election - 1]["node"]
