@@ -1,5 +1,6 @@
 /* Reads a node's fields and what a focus says about it, and makes a drawn node selectable. */
 
+import { chipsText } from "../scene/chips.ts";
 import type { Run } from "../scene/run.ts";
 import type { Chips, Focus, Message, NodeState } from "../scene/types.ts";
 import { attrs, updateAttributes } from "./svg.ts";
@@ -24,6 +25,14 @@ export function getTag({ tags }: Focus, node: number) {
 /** Return whether a node's field is among those that a key moment names. */
 export const isFieldNamed = (named: Focus["fields"], node: number, name: string) =>
   named.some(([owner, field]) => owner === node && field === name);
+
+/** Return a node's name for screen readers: its status, its term, and the values that it shows. */
+export function describeNode(name: string, state: NodeState, values: string[]) {
+  const term = chipsText(getField(state, "current_term"));
+  const phrases = [`${name}: ${state.status}`];
+  if (term) phrases.push(`term ${term}`);
+  return [...new Set([...phrases, ...values])].join(". "); // The term may be among the values.
+}
 
 /** Return the attributes of a node that can be selected. */
 export const nodeButton = (node: number) =>

@@ -11,7 +11,14 @@ import { classes } from "../../shared/values.ts";
 import type { Box } from "../boxes.ts";
 import { createCache } from "../cache.ts";
 import { CHIP_HEIGHT, drawChips, LINE_HEIGHT } from "../chips.ts";
-import { getField, getTag, isFieldNamed, nodeButton, updateNodeButton } from "../nodes.ts";
+import {
+  describeNode,
+  getField,
+  getTag,
+  isFieldNamed,
+  nodeButton,
+  updateNodeButton,
+} from "../nodes.ts";
 import { attrs, g, svg, translate, updateAttributes } from "../svg.ts";
 import type { Context, Frame } from "../view.ts";
 import {
@@ -115,7 +122,7 @@ export class Card {
         state.status === "leader" && "leader",
       ),
       "data-state": state.state,
-      "aria-label": [`${run.names[node]}: ${state.status}`, ...values].join(". "),
+      "aria-label": describeNode(run.names[node], state, values),
     });
   }
 

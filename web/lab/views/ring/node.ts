@@ -9,7 +9,14 @@ import { chipsText } from "../../scene/chips.ts";
 import type { Focus, NodeState } from "../../scene/types.ts";
 import { classes, isPresent } from "../../shared/values.ts";
 import type { Box } from "../boxes.ts";
-import { getField, getTag, listDistinctStates, nodeButton, updateNodeButton } from "../nodes.ts";
+import {
+  describeNode,
+  getField,
+  getTag,
+  listDistinctStates,
+  nodeButton,
+  updateNodeButton,
+} from "../nodes.ts";
 import { attrs, circle, g, svg, translate, updateAttributes } from "../svg.ts";
 import type { Context, Frame } from "../view.ts";
 
@@ -127,7 +134,7 @@ export function createNode(context: Context, node: number, options: NodeOptions)
       ),
       "data-state": state.state,
       "data-slot": run.slot(state.value ?? tint),
-      "aria-label": [`${run.names[node]}: ${state.status}`, ...values].join(". "),
+      "aria-label": describeNode(run.names[node], state, values),
     });
   }
 
