@@ -48,7 +48,7 @@ def time_check(browser, site, open_editor, wait_ms):
         page.wait_for_timeout(wait_ms)
         start = time.perf_counter()
         editor.get_by_role("button", name="Check").click()
-        page.wait_for_function("document.querySelector('.cl-result .cl-toggle')", polling=20, timeout=120_000)
+        page.wait_for_function("document.querySelector('.cl-result .cl-next')", polling=20, timeout=120_000)
         return time.perf_counter() - start
 
 

@@ -98,9 +98,9 @@ def _annotate_violation(run: Run, prop: Property, violated: int) -> Annotation |
     if inevitable == 0:
         return {"caption": "It was inevitable from the start: every schedule ends like this.", "marks": []}
     if inevitable == violated:
-        caption = "It was avoidable until the last step."
+        caption = "It was avoidable until the last event."
     else:
-        caption = f"After step {inevitable} the violation is inevitable."
+        caption = f"After event {inevitable} the violation is inevitable."
     return {"caption": caption, "marks": [StepLabel(inevitable, "too late")]}
 
 

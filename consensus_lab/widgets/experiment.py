@@ -271,7 +271,7 @@ def _open_at_end(figure: Figure) -> FigurePayload:
         "outcome": _describe_outcome(figure),
         "still": len(figure.steps) - 1,
         "open": {"step": figure.steps[-1]},
-        "autoplay": False,
+        "cliffhanger": None,
     }
 
 

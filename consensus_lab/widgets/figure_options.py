@@ -52,6 +52,25 @@ def find_observer(name: str | None, system: System, narrations: Sequence[Sequenc
     return system.names.index(name)
 
 
+def find_still(still: int, count: int) -> int:
+    """Return the index from 0 of the resting moment, among `count` moments."""
+    if type(still) is not int or not -count <= still < count:
+        raise ProtocolError(f"'still' must be the index of one of the {count} moments, got {still!r}; -1 is the last")
+    return still % count
+
+
+def find_cliffhanger(cliffhanger: int | None, count: int) -> int | None:
+    """Return the index from 0 of the cliffhanger, which must leave at least one of `count` moments to reveal."""
+    if cliffhanger is None:
+        return None
+    if type(cliffhanger) is not int or not -count <= cliffhanger < count or cliffhanger % count == count - 1:
+        raise ProtocolError(
+            f"'cliffhanger' must be the index of one of the {count} moments other than the last, got {cliffhanger!r}; "
+            "-2 hides only the last"
+        )
+    return cliffhanger % count
+
+
 def list_roles(roles: Mapping[str, str] | None, system: System) -> list[str]:
     """Return the role of each node, or "" if it has none."""
     return _list_by_node("roles", roles or {}, system, default="")

@@ -34,7 +34,7 @@ class Moment(NamedTuple):
         - ``"start"`` (just after the opening proposals), ``"end"`` or a step number
         - a tuple with one condition per run, in which None keeps that run where it is
     caption : str
-        The text under the picture. If it is empty, the step gets an automatic caption.
+        The text of the numbered step. If it is empty, the step gets an automatic caption.
     focus : list of str or None, optional
         What the caption is about: nodes (``"C"``), fields (``"C.promised"``), log entries (``"C.log[2]"``) and
         messages (``"Accept"`` or ``"A -> C Accept"``) that are in flight or have arrived since the previous moment.

@@ -70,7 +70,7 @@ def find_chromium(playwright: Playwright) -> str | None:
 
 
 def record_png(html: str) -> bytes:
-    """Return a PNG of the figure on a page, as it is when the page opens."""
+    """Return a PNG of the figure on a page, at rest."""
     executable = _require_browser()
     (frame,) = _iterate_in_thread(_capture_still(executable, html, PNG_SCALE))
     return frame.png
@@ -135,12 +135,16 @@ def _iterate_in_thread(frames: Generator[Frame]) -> Generator[Frame]:
 
 
 @contextmanager
-def _open_page(executable: str, html: str, scale: int) -> Iterator[Page]:
+def _open_page(executable: str, html: str, scale: int, *, is_animated: bool) -> Iterator[Page]:
     from playwright.sync_api import sync_playwright
 
     with sync_playwright() as playwright:
         browser = playwright.chromium.launch(executable_path=executable, handle_sigint=False)
-        page = browser.new_page(viewport={"width": WIDTH, "height": HEIGHT}, device_scale_factor=scale)
+        page = browser.new_page(
+            viewport={"width": WIDTH, "height": HEIGHT},
+            device_scale_factor=scale,
+            reduced_motion="no-preference" if is_animated else "reduce",  # With "reduce", the figure stays at rest.
+        )
         page.clock.install(time=0)
         page.clock.pause_at(1)
         page.set_content(html)
@@ -166,12 +170,12 @@ def _wait_for_layout(page: Page) -> None:
 
 
 def _capture_still(executable: str, html: str, scale: int) -> Generator[Frame]:
-    with _open_page(executable, html, scale) as page:
+    with _open_page(executable, html, scale, is_animated=False) as page:
         yield Frame(page.locator(".cl-fig").screenshot(animations="disabled"), 0)
 
 
 def _capture_frames(executable: str, html: str) -> Generator[Frame]:
-    with _open_page(executable, html, scale=1) as page:
+    with _open_page(executable, html, scale=1, is_animated=True) as page:
         page.locator(".cl-fig[data-playing]").wait_for()
         figure = page.locator(".cl-fig")
         area = figure.bounding_box()

@@ -9,13 +9,23 @@ from consensus_lab.widgets.payloads import get_main_scene
 from tests.book.variables import PAGES, read_cells, read_payloads
 
 INVITATION = re.compile(r"(\?|\? (Take a guess|Think about)[^\n]*)$")
+HEADING = re.compile(r"^#+ ", re.MULTILINE)
+# The sentence above each of these only leads into it, and doesn't ask the reader to stop and guess.
+ANSWERS_THE_TEXT = {"C crashed", "Chosen, but never decided", "Two proposers"}
 
 
 @pytest.mark.parametrize("page", PAGES)
-def test_figure_does_not_answer_a_question_by_itself(page):
-    for text, cell in pairwise(read_cells(page)):
+def test_figure_has_a_cliffhanger_exactly_if_a_question_comes_before_it(page):
+    is_below_prediction = False
+    for previous, cell in pairwise(read_cells(page)):
+        if cell.cell_type == "markdown" and HEADING.search(cell.source):
+            is_below_prediction = False
+        if cell.cell_type == "code" and "Predict(" in cell.source:
+            is_below_prediction = True
         for figure in read_payloads([cell], "figure"):
-            assert not (INVITATION.search(text.source) and figure["autoplay"]), figure["entries"][0]["title"]
+            title = figure["entries"][0]["title"]
+            is_invited = bool(INVITATION.search(previous.source)) and title not in ANSWERS_THE_TEXT
+            assert (figure["cliffhanger"] is not None) == (is_below_prediction or is_invited), title
 
 
 def test_voter_is_seen_to_take_the_first_request_and_ignore_the_second():

@@ -25,7 +25,7 @@ def build_figures():
     seven = simulate(System(MajorityVote, 7, PROPOSALS), seed=3)
     options = {"moments": [("start", "It starts."), ("decides", LONG_CAPTION), ("end", "It ends.")], "still": 1}
     return {
-        "ring": Figure(SPLIT, "Split", view="ring", moments=MOMENTS, show=["Termination"], outcomes=True),
+        "ring": Figure(SPLIT, "Split", view="ring", moments=MOMENTS, show=["Termination"], outcomes=True, still=0),
         "spacetime": Figure(late, view="spacetime", **options),
         "ballots": Figure(paxos, history=True, **options),
         "logs": Figure(raft, **options),
@@ -49,7 +49,7 @@ MEASURE_OVERLAP = """figure => {
         obstacles.filter(other => other !== pill).map(other => shared(pill, other) / (pill.width * pill.height))));
 }"""
 
-MAX_CONTROLS = 6
+MAX_CONTROLS = 6  # besides the list of steps
 PAGE_HEADER = 48  # pixels
 every_screen = pytest.mark.parametrize(("width", "height", "limit"), [(1280, 800, 560), (390, 844, 844 - PAGE_HEADER)])
 
@@ -59,7 +59,8 @@ MEASURE_MOMENTS = """async figure => {
         slider.value = i;
         slider.dispatchEvent(new Event("input"));
         await new Promise(resolve => setTimeout(resolve));
-        const controls = [...figure.querySelectorAll("button, input, select, a, [role=slider]")];
+        const controls = [...figure.querySelectorAll("button, input, select, a, [role=slider]")]
+            .filter(control => !control.closest(".cl-moments"));
         moments.push({
             height: figure.offsetHeight,
             overflow: figure.scrollWidth - figure.clientWidth,
@@ -69,10 +70,16 @@ MEASURE_MOMENTS = """async figure => {
     return moments;
 }"""
 
+DRAG = """(slider, position) => {
+    slider.value = position;
+    slider.dispatchEvent(new Event("input"));
+}"""
+
 
 def seek(scope, position):
     """Drag a figure's timeline to a position. Whole numbers are its key moments."""
-    scope.locator(".cl-track input").fill(f"{position:g}")
+    # A phone hides the slider, so Playwright would refuse to fill it.
+    scope.locator(".cl-track input").evaluate(DRAG, position)
 
 
 def assert_fits(figure, limit):

@@ -10,6 +10,7 @@ NEAR = 0.2  # of a route; a dot this close to an end is there
 MAX_JUMP = 0.25  # of a route, in one frame
 MIN_FLIGHT = 0.4  # seconds
 MAX_WORDS_PER_SECOND = 5
+MAX_CAPTION_LEAD = 0.2  # seconds from a new caption to its motion
 
 RECORD = """async (root, [fps, seconds]) => {
     const readPoints = path => path.getAttribute("d").match(/-?[\\d.]+/g)?.map(Number) ?? [];
@@ -33,7 +34,7 @@ RECORD = """async (root, [fps, seconds]) => {
             ripples: svg.querySelectorAll(".ripple").length,
         };
     }
-    const [button, slider] = [".cl-toggle", "[type=range]"].map(part => root.querySelector(part));
+    const [button, slider] = [".cl-play, .cl-toggle", "[type=range]"].map(part => root.querySelector(part));
     root.dispatchEvent(new KeyboardEvent("keydown", { key: "Home", bubbles: true, cancelable: true }));
     for (let i = 0; i < 3; i++) await new Promise(requestAnimationFrame);
 
@@ -123,10 +124,13 @@ def _overlap(a, b):
 
 
 def _check_captions(frames):
+    """Check that each caption after the first arrives with its motion, and stays for long enough to be read."""
     _, *later = [(text, list(group)) for text, group in groupby(frames, lambda frame: frame["caption"])]
     for text, shown in later:
+        opening = shown[: int(MAX_CAPTION_LEAD * FPS)]
+        has_moved = shown[0]["position"] != shown[-1]["position"]
+        if has_moved and opening[0]["position"] == opening[-1]["position"]:
+            yield f"the picture is behind the caption {text!r}"
         reading = len(text.split()) / MAX_WORDS_PER_SECOND
-        if len({frame["position"] for frame in shown[: int(max(reading, 0.6) * FPS)]}) > 1:
-            yield f"the motion starts before there is time to read {text!r}"
         if shown[-1] is not frames[-1] and len(shown) < reading * FPS:
             yield f"there is no time to read {text!r}"

@@ -33,6 +33,7 @@ PAGE = """<!doctype html><html lang="en"><meta charset="utf-8"><title>Widget har
   window.show = async ({ kind, payload, request }) => {
     await loadFonts();
     clear();
+    if (kind === "figure") main.style.maxWidth = "960px"; // as in a chapter, in a window of 1,280 pixels
     const { mount } = consensusLab[%(library_kinds)s.includes(kind) ? "library" : "book"];
     const answer = eval(`(${request})`);
     window.requests = [];

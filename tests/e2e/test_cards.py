@@ -4,6 +4,7 @@ import pytest
 
 from consensus_book.chapters.paxos import ManyBallots
 from consensus_lab import Message, Node, Partition, Propose, Run, Script, System, simulate
+from consensus_lab.protocols import Raft
 from consensus_lab.protocols.paxos import Accept
 from consensus_lab.widgets import Figure
 from tests.e2e.figures import MEASURE_OVERLAP, seek
@@ -130,7 +131,7 @@ def test_text_on_cards_is_readable(show, scheme):
 
 def test_partition_is_fenced_off_and_blocks_messages(show):
     run = simulate(START.system, faults=[Partition(0, 20, [{A}, {B, C}])])
-    page = show(Figure(run, moments=[("B -> C Bid", "Only B's bid arrives.", ["Bid"]), ("end", "")]))
+    page = show(Figure(run, moments=[("B -> C Bid", "Only B's bid arrives.", ["Bid"]), ("end", "")], still=0))
     fence, card = page.locator(".fence rect").bounding_box(), page.locator(".card-frame").first.bounding_box()
     assert 0 < card["x"] - fence["x"] < 12 and 0 < fence["width"] - card["width"] < 24
     assert "Bid amount 1 color red blocked" in read(page, ".msg")
@@ -157,3 +158,11 @@ def test_majority_stays_outlined_until_a_violation_replaces_it(show):
         outlines.append([(label.get_attribute("data-nodes"), label.text_content()) for label in labels])
     red, blue = ("0 2", "red is chosen: 2 of 3 in 1A"), ("1 2", "blue is chosen: 2 of 3 in 1B")
     assert outlines == [[], [red], [red, blue], [("0 1", "A decided red, B decided blue")]]
+
+
+@pytest.mark.parametrize("view", ["cards", "logs", "ring", "cluster"])
+@pytest.mark.parametrize("width", [1280, 390])
+def test_spoken_name_of_a_server_includes_its_term_once(show, view, width):
+    page = show(Figure(simulate(System(Raft, 3, {A: "x"}), seed=0, until=13), view=view), width=width)
+    name = page.locator("[data-node='0']").get_attribute("aria-label")
+    assert name.startswith("A: leader. term 1") and name.count("term 1") == 1

@@ -36,6 +36,6 @@ def test_cycle_repeats_and_counts_rounds(show_verdict):
 
 def test_diagram_marks_where_the_violation_became_inevitable(show_verdict):
     page = show_verdict(verdict(MajorityVote, proposals={0: "red", 1: "blue"}))
-    expect(page.locator(".cl-counterexample")).to_contain_text("After step 5 the violation is inevitable.")
+    expect(page.locator(".cl-counterexample")).to_contain_text("After event 5 the violation is inevitable.")
     open_tab(page, "Diagram")
     expect(page.locator(".cl-time")).to_contain_text("too late")

@@ -5,6 +5,7 @@ from playwright.sync_api import expect
 
 from consensus_book.chapters.paxos.derivation import DETOURS, DRAFTS
 from consensus_book.widgets import Derive
+from tests.browser import load_page
 from tests.e2e.harness import PYTHON
 
 TITLES = {draft.protocol.__name__: draft.title for draft in (*DRAFTS, *DETOURS)}
@@ -160,10 +161,19 @@ def test_keyboard_navigation(derive):
     assert get_title(page) == "Many ballots" and page.evaluate("document.activeElement.tagName") == "H4"
 
 
-def test_counterexample_autoplays_unless_motion_is_reduced(derive):
-    page = derive(reduced_motion="no-preference")
+def test_counterexample_rests_on_its_violation(derive):
+    page = derive()
     page.locator("[data-guess=stuck]").click()
-    page.get_by_role("button", name="Pause").wait_for()
+    expect(page.locator(".cl-picture")).to_contain_text("Stuck forever")
+    page.get_by_role("button", name="Step through").click()
+    expect(page.get_by_label("Timeline")).to_have_value("0")
+
+
+def test_counterexample_keeps_its_buttons_in_a_short_window(site, new_page):
+    page = new_page(width=1366, height=650, reduced_motion="reduce")
+    load_page(page, f"{site}/book/derive_paxos.html")
+    page.locator("[data-guess=stuck]").click()
+    expect(page.get_by_role("button", name="Step through")).to_be_in_viewport(ratio=1)
 
 
 def test_destroy_restores_fallback(derive):

@@ -30,7 +30,7 @@ def test_diagram_labels_what_is_in_focus(show, axe, width):
         ("A -> B Estimate", "B ignores it.", ["B.round", "A -> B Estimate"]),
         ("end", "Nobody decides."),
     ]
-    figure = Figure(run, view="spacetime", fields=["round"], roles={"C": "idle"}, moments=moments)
+    figure = Figure(run, view="spacetime", fields=["round"], roles={"C": "idle"}, moments=moments, still=0)
     page = show(figure, width=width)
     notes = page.locator(".cl-time .note")
     pill = "Estimatered" if width == 1280 else "Estimate"
@@ -85,7 +85,6 @@ def test_book_diagrams_are_legible_at_every_moment(harness, chapter, width):
     harness.emulate(width=width)
     for payload in payloads:
         page = harness.show("figure", payload)
-        assert payload["still"] == 0
         for i, moment in enumerate(payload["moments"][0][0]):
             seek(page, i)
             messages = [get_main_scene(payload["entries"][0])["messages"][m] for m in moment["focus"]["messages"]]

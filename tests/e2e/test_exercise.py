@@ -72,7 +72,7 @@ def test_marks_follow_the_result_and_the_step(show):
         check(page)
         marked = list_marked()
         assert word in page.locator(".cl-why").inner_text() and "self.broadcast(Final(value))" in marked[-1]
-        page.get_by_role("button", name="Previous moment").click()
+        page.get_by_role("button", name="Previous step").click()
         assert list_marked() != marked
         page.get_by_role("button", name="Where it went wrong").click()
         assert list_marked() == marked

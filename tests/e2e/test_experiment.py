@@ -49,9 +49,10 @@ def test_every_slider_shows_another_ending_and_waits_for_play(name, open_experim
             slider.press(key)
             expect(figure.locator(".cl-picture > svg:not([data-old])")).to_be_visible()
             expect(figure.locator(".cl-fig-outcome")).to_be_in_viewport()
-            expect(figure.get_by_role("button", name="Next moment")).to_be_disabled()
+            expect(figure.locator(".cl-moments li:last-child > [aria-current]")).to_be_visible()
+            expect(figure.locator(".cl-stops i:not(.passed)")).to_have_count(0)
             figure.get_by_role("button", name="Play", exact=True).click()
-            expect(figure.get_by_role("button", name="Next moment")).to_be_enabled()
+            expect(figure.locator(".cl-next")).to_have_text("Next")
     assert [url for url in requests if "python" in url or "pyodide" in url] == []
 
 

@@ -6,6 +6,7 @@ from concurrent.futures import ThreadPoolExecutor
 
 import pytest
 from PIL import Image, ImageChops, ImageSequence
+from playwright.sync_api import expect
 
 from consensus_lab import System, simulate
 from consensus_lab.protocols import MajorityVote
@@ -22,7 +23,7 @@ def export_and_open(page, path, stage):
 def test_standalone_html_plays_offline(page, tmp_path):
     run = simulate(System(Raft, 5, {0: "x"}), until=60, seed=3)
     export_and_open(page, tmp_path / "run.html", Stage(run, title="A run <of> mine"))
-    page.get_by_role("button", name="Step forward").click()
+    page.get_by_role("button", name="Next event").click()
     page.locator(".cl-count b", has_text="1").wait_for()
     page.locator(".node").first.click()
     page.locator(".cl-inspector dl").wait_for()
@@ -31,8 +32,8 @@ def test_standalone_html_plays_offline(page, tmp_path):
 def test_standalone_figure_plays_offline(page, tmp_path):
     run = simulate(System(MajorityVote, 3, {0: "red"}))
     export_and_open(page, tmp_path / "run.html", Figure(run, view="spacetime", observer="B"))
-    page.get_by_role("button", name="Next moment").click()
-    page.locator(".cl-narration > [aria-live]", has_text="A proposes red").wait_for()
+    page.get_by_role("button", name="A proposes red").click()
+    expect(page.get_by_label("Timeline")).to_have_value("1")
 
 
 def test_standalone_html_shows_image_without_javascript(new_page, tmp_path):
@@ -85,14 +86,15 @@ def count_different_pixels(first, second):
 
 @pytest.mark.parametrize(("show", "count"), [([], 0), (["Termination"], 1)])
 def test_run_is_called_stuck_only_if_termination_is_shown(page, tmp_path, show, count):
-    export_and_open(page, tmp_path / "run.html", Figure(SPLIT, show=show, still=-1, autoplay=False))
+    page.emulate_media(reduced_motion="reduce")
+    export_and_open(page, tmp_path / "run.html", Figure(SPLIT, show=show))
     assert page.locator(".cl-picture").get_by_text("Stuck forever").count() == count
 
 
 def test_gif_plays_from_the_first_moment_to_the_last_inside_an_event_loop(chromium, tmp_path, monkeypatch, capsys):
     monkeypatch.setattr(recording, "PNG_SCALE", 1)
     moments = [(0, "Before."), ("A proposes", "After.")]
-    figure = Figure(SPLIT, moments=moments, still=-1, autoplay=False, speed=2)
+    figure = Figure(SPLIT, moments=moments, cliffhanger=0, speed=2)
 
     async def save():
         figure.save(tmp_path / "vote.gif")

@@ -10,7 +10,7 @@ from consensus_lab.protocols import Raft
 from consensus_lab.viz.scene.scene import build_scene
 from consensus_lab.widgets import Figure, Stage
 from tests.browser import load_page
-from tests.e2e.figures import MEASURE_OVERLAP, MOMENTS, SPLIT, VOTE, assert_fits, build_figures, every_screen
+from tests.e2e.figures import MEASURE_OVERLAP, MOMENTS, SPLIT, VOTE, assert_fits, build_figures, every_screen, seek
 from tests.e2e.sharing import expect_step, go_to, list_branches, open_tab, press
 
 FAILING_PYTHON = "async () => { throw Object.assign(new Error('No Python.'), { again: true }); }"
@@ -29,15 +29,11 @@ def test_every_view_fits(show, axe, width, height, limit):
         assert axe(page, ".cl-fig") == []
 
 
-def seek(page, position):
-    page.locator(".cl-track input").fill(f"{position:g}")
-
-
 def test_figure_without_moments_describes_every_step(show):
     no_crash = never(lambda nodes: nodes.crashed, "NoCrash")
-    page = show(Figure(explore(VOTE, properties=[no_crash], stop_on_violation=True).violations["NoCrash"]))
+    page = show(Figure(explore(VOTE, properties=[no_crash], stop_on_violation=True).violations["NoCrash"], still=0))
     expect(caption(page)).to_have_text("The run starts here.")
-    press(page, "Next moment")
+    press(page, "Next")
     expect(caption(page)).to_contain_text("A crashes.")
 
 
@@ -51,7 +47,7 @@ def test_empty_and_long_runs_fit_without_moments(show, width, height, limit):
 
 def test_figure_at_rest_shows_only_named_messages_until_they_arrive(show):
     moments = [("A proposes", "A asks.", ["A -> B VoteFor"]), ("D proposes", "So does D.", ["D"]), ("end", "It ends.")]
-    page = show(Figure(SPLIT, view="ring", moments=moments))
+    page = show(Figure(SPLIT, view="ring", moments=moments, still=0))
     expect(page.locator(".msg")).to_have_attribute("aria-label", re.compile("VoteFor.*A to B"))
     seek(page, 1)
     expect(page.locator(".msg")).to_have_class("msg bare")  # A's request is still on its way.
@@ -111,11 +107,11 @@ def test_arrows_move_between_moments_and_play_reaches_the_end(show):
     expect(caption(page)).to_have_text(MOMENTS[0][1])
     assert page.locator(".msg").count() > 0
     assert page.locator(".cl-chip:visible b").all_inner_texts() == ["Termination"]
-    press(page, "Next moment")
+    press(page, "Next")
     caption(page).get_by_text(MOMENTS[1][1]).wait_for()
     expect(page.locator(".node[data-state=crashed]")).to_have_count(1)
     press(page, "Play")
-    page.get_by_role("button", name="Replay").wait_for()
+    page.get_by_role("button", name="Restart").wait_for()
     assert caption(page).inner_text() == MOMENTS[2][1]
     page.keyboard.press("ArrowLeft")
     caption(page).get_by_text(MOMENTS[1][1]).wait_for()
@@ -124,7 +120,7 @@ def test_arrows_move_between_moments_and_play_reaches_the_end(show):
 @pytest.mark.parametrize("name", ["ring", "spacetime", "ballots", "logs", "two rings"])
 def test_fork_replaces_the_narration_until_reset(show, name):
     page = show(build_figures()[name], reduced_motion="reduce")
-    original = caption(page).inner_text()
+    original = caption(page).text_content()
     page.locator(":is([data-node='1'], [data-at='1']):visible").last.click()
     press(page, "Crash")
     caption(page).get_by_text("B crashes").wait_for()
@@ -134,14 +130,13 @@ def test_fork_replaces_the_narration_until_reset(show, name):
     page.keyboard.press("End")
     expect(caption(page)).to_contain_text(re.compile("decide|committed|lead"))
     press(page, "Back to the original run")
-    assert caption(page).inner_text() == original
+    assert caption(page).text_content() == original
 
 
 def test_fork_keeps_the_partition_and_the_chips(show):
     run = simulate(VOTE.replace(links=[{0, 1, 2, 3}, {0, 1, 2, 4}]), faults=[Partition(0, 20, [{0}, {1, 2, 3, 4}])])
-    page = show(
-        Figure(run, view="ring", moments=MOMENTS[::2], show=[never(lambda c: c.crashed, "Up")]), reduced_motion="reduce"
-    )
+    figure = Figure(run, view="ring", moments=MOMENTS[::2], show=[never(lambda c: c.crashed, "Up")], still=0)
+    page = show(figure, reduced_motion="reduce")
     cuts, links = page.locator("[data-link]"), page.locator(".live-wire")
     expect(links).to_have_count(5)  # Half of the ten are down.
     page.locator(".node[data-node='1']").click()
@@ -191,7 +186,7 @@ def test_click_selects_a_card_that_is_redrawn_while_it_is_pressed(show):
 
 def test_two_runs_share_the_timeline(show):
     page = show(build_figures()["two rings"], reduced_motion="reduce")
-    press(page, "Previous moment")
+    press(page, "Previous step")
     assert [pane.locator(".node[data-state=decided]").count() for pane in page.locator(".cl-pane").all()] == [1, 1]
 
 
@@ -225,7 +220,7 @@ def test_explore_fills_the_window_and_escape_returns(show, axe, name):
     page.keyboard.press("Escape")  # closes only the inspector
     assert dialog.is_visible()
     page.keyboard.press("Escape")
-    page.get_by_role("button", name="Replay").wait_for()
+    page.get_by_role("button", name="Restart").wait_for()
     expect(page.get_by_role("button", name="Explore")).to_be_focused()
     assert page.locator(".cl-fig").bounding_box() == before
 
@@ -354,5 +349,5 @@ def test_figure_that_opens_between_two_moments_has_the_caption_of_its_step(show)
     figure = Figure(SPLIT, moments=[("A proposes", "A asks."), ("end", "It ends.")])
     page = show(figure, payload=figure.payload | {"open": {"step": 5}})
     expect(caption(page)).to_have_text(build_scene(SPLIT)["steps"][4]["caption"])
-    press(page, "Next moment")
+    press(page, "Next")
     expect(caption(page)).to_have_text("It ends.")

@@ -14,9 +14,11 @@ def test_reader_steps_through_a_figure_forks_it_and_checks_an_edit(site, new_pag
         scroll_to_widget(widget)
     figure = page.get_by_role("group", name="Ask the coordinator")
     caption = figure.locator(".cl-narration > [aria-live]")
-    first_caption = caption.inner_text()
-    press(figure, "Next moment")
-    expect(caption).not_to_have_text(first_caption)
+    expect(caption).to_contain_text("A's request arrives first")
+    press(figure, "Step through")
+    expect(caption).to_contain_text("A picks Ada")
+    press(figure, "Next")
+    expect(caption).to_contain_text("A's request arrives first")
 
     for node, name in enumerate("AB"):
         figure.locator(f"[data-node='{node}']").click()

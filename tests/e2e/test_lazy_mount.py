@@ -84,7 +84,7 @@ def test_link_selects_widget_by_occurrence(book, site, page):
     page.goto(f"{site}/{LONG_CHAPTER}#run=a-split-vote&nth=3&step=2")
     stage = page.get_by_role("dialog")
     expect_step(stage, 2)
-    press(stage, "Step forward")
+    press(stage, "Next event")
     expect_step(stage, 3)
     query = parse_qs(urlsplit(copy_link(page)).fragment)
     assert (query["nth"], query["step"]) == (["3"], ["3"])

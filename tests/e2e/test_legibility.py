@@ -20,6 +20,20 @@ def test_text_is_legible(site, new_page, name, width):
         pytest.fail("\n".join(report), pytrace=False)
 
 
+@pytest.mark.slow
+@pytest.mark.parametrize("name", list_pages("Figure", "Predict"))
+def test_text_is_legible_in_figures_that_shrink_to_fit_a_short_phone(site, new_page, name):
+    short, tall = {"width": 390, "height": 664}, {"width": 390, "height": VIEWPORT_HEIGHT}
+    page = new_page(**short, reduced_motion="reduce")
+    report = []
+    for figure in visit_figures(page, f"{site}/book/{name}.html"):
+        page.set_viewport_size(tall)  # A figure keeps its size unless its width changes.
+        for caption in visit_moments(figure):
+            report += [f"{caption:.40}: {defect}" for defect in find_defects(figure)]
+        page.set_viewport_size(short)
+    assert report == []
+
+
 def draw(shapes, scale=1):
     return f'<svg width="{200 * scale}" viewBox="0 0 200 100"><text x="20" y="50">Accept</text>{shapes}</svg>'
 

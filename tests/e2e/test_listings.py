@@ -63,7 +63,7 @@ def test_violation_opens_at_the_edited_line(chapter, axe):
         expect(line).to_be_in_viewport()
         expect(editor.locator(".cl-transport")).to_be_in_viewport(ratio=1)
         assert axe(chapter, ".cl-listing-dialog") == []
-        editor.get_by_role("button", name="Next moment").click()
+        editor.get_by_role("button", name="Next").click()
         expect(line).to_have_count(0)
         editor.get_by_role("button", name="Where it went wrong").click()
         expect(line).to_have_count(1)

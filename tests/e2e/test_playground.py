@@ -21,7 +21,7 @@ def test_custom_protocol_can_be_checked(site, new_page, axe):
     page.get_by_label("Crashes").select_option(label="1")
     page.get_by_label("Custom property").fill('never(lambda c: c[0].decided == "red")')
     page.get_by_label("Custom property").press("Enter")
-    page.get_by_role("button", name="Replay").wait_for()  # autoplay has finished
+    page.locator(".cl-result .cl-fig").wait_for()
     assert get_headline(page) == 'Agreement, Termination and “never c[0].decided == "red"” are violated'
     assert 'c[0].decided == "red" is true' in page.locator(".cl-lines").inner_text()
     options = page.get_by_label("Run", exact=True).locator("option").all_inner_texts()

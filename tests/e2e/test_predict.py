@@ -58,7 +58,7 @@ def test_refutation_is_as_wide_as_the_text_and_rests_on_its_key_moment(ask, widt
     page.locator("[data-choice='0']").click()
     figure = page.locator(".cl-refutation .cl-fig")
     expect(figure.locator(".cl-narration > [aria-live]")).to_contain_text("B’s got through the network faster")
-    assert figure.get_by_role("button", name="Replay").is_visible()
+    assert figure.get_by_role("button", name="Step through").is_visible()
     assert figure.bounding_box()["width"] >= page.locator("#here").bounding_box()["width"] - 8
 
 
@@ -77,7 +77,7 @@ FOLLOWING = {"cell": f"{ANSWER}<section>{HEADING}</section>", "jp-Cell": f"<div>
 
 
 @pytest.mark.parametrize("cell", FOLLOWING, ids=["book", "notebook"])
-def test_autoplay_is_held_up_to_the_next_heading(ask, cell):
+def test_answer_reveals_figures_up_to_the_next_heading(ask, cell):
     page = ask("any-rule")
     page.evaluate(
         """([name, following]) => {
@@ -88,12 +88,12 @@ def test_autoplay_is_held_up_to_the_next_heading(ask, cell):
         }""",
         [cell, FOLLOWING[cell]],
     )
-    held = page.locator("[data-holds-autoplay]")
+    revealed = page.locator("[data-question-answered]")
     for _ in range(2):
         page.locator("[data-choice='2']").click()
-        expect(held).to_have_count(0)
+        expect(revealed).to_have_text(["Neither."])
         page.get_by_role("button", name="Ask me again").click()
-        expect(held).to_have_text(["Neither."])
+        expect(revealed).to_have_count(0)
 
 
 def test_text_after_an_unanswered_question_is_visible(site, page):
@@ -102,20 +102,6 @@ def test_text_after_an_unanswered_question_is_visible(site, page):
     scroll_to_widget(question)
     expect(question.locator(".cl-question")).to_be_in_viewport()
     expect(question.locator("~ p").first).to_be_visible()
-
-
-@pytest.mark.parametrize("fragment", ["what-has-to-be-on-disk", "livelock-and-backoff"], ids=["above", "below"])
-def test_figure_waits_for_play_after_a_link_to_a_heading(site, page, fragment):
-    load_page(page, f"{site}/book/paxos.html#{fragment}")
-    expect(page.locator(f"#{fragment}")).to_be_in_viewport()
-    question = page.locator("#what-has-to-be-on-disk > .cell:has(.cl-predict)")
-    figure = question.locator("~ .cell [data-widget=figure]").first
-    scroll_to_widget(figure)
-    question.locator(".cl-question").wait_for()
-    expect(figure.locator(".cl-fig")).to_be_in_viewport(ratio=0.9)
-    page.evaluate("() => new Promise(resolve => new IntersectionObserver(resolve).observe(document.body))")
-    figure.get_by_role("button", name="Play", exact=True).click()
-    expect(figure.get_by_role("button", name="Pause")).to_be_visible()
 
 
 def test_answer_persists_until_reset(ask):
@@ -169,7 +155,7 @@ def test_answer_by_selecting_message(ask):
 def test_answer_by_selecting_step(ask):
     page = ask("when-is-it-settled")
     for _ in range(4):
-        page.locator(".cl-question-stage").get_by_label("Next moment").click()
+        page.locator(".cl-question-stage").get_by_role("button", name="Next").click()
     page.get_by_role("button", name="Pick the current step").click()
     assert "You picked step 5." in page.locator(".cl-field").inner_text() and "Right" in get_feedback(page)
 

@@ -141,7 +141,7 @@ def test_file_url_shows_advice_and_keeps_playback(book, page, link):
     open_tab(stage, "What if")
     press(stage, "Simulate from here")
     expect(note).not_to_contain_text("This link")
-    press(stage, "Step forward")
+    press(stage, "Next event")
     expect_step(stage, 5)
 
 
@@ -154,5 +154,5 @@ def test_load_failure_keeps_playback(site, new_page):
     open_tab(stage, "What if")
     press(stage, "Simulate from here")
     stage.get_by_text("Python could not be loaded").wait_for()
-    press(stage, "Step forward")
+    press(stage, "Next event")
     expect_step(stage, 1)

@@ -192,7 +192,7 @@ def test_undo_reverts_changes_in_order(stage, trigger):
         expect_step(page, k)
         expect(page.locator(".cl-note")).to_contain_text(f"is saved as branch {branch + 1}")
     assert undo.count() == 0 and list_branches(page).count() == 3
-    expect(list_branches(page).nth(1)).to_have_text("Branch 2: C crashes, after step 4 of branch 1")
+    expect(list_branches(page).nth(1)).to_have_text("Branch 2: C crashes, after event 4 of branch 1")
     page.get_by_label("Branch").select_option(index=2)
     open_tab(page, "Events")
     expect(page.locator(".cl-list .ev").nth(4)).to_contain_text("C crashes")
@@ -204,7 +204,7 @@ def test_undo_reverts_changes_in_order(stage, trigger):
 def test_recorded_run_is_linked_by_id(stage):
     page = stage(step=6)
     assert copy_link(page) == f"{page.url}#run=majorityvote&seed=7&branch=1&step=6"
-    expect(page.locator(".cl-note")).to_have_text("Link to this step copied.")
+    expect(page.locator(".cl-note")).to_have_text("Link to this event copied.")
 
 
 def test_user_branch_round_trips_through_link(stage):
@@ -219,7 +219,7 @@ def test_user_branch_round_trips_through_link(stage):
     expect_branch(recipient, 2)
     expect_step(recipient, 8)
     assert sent_requests(recipient) == [{"type": "open", "run": handle_request(request)["scene"]["run"]}]
-    expect(list_branches(recipient).nth(1)).to_have_text("Branch 2: C crashes, after step 4 of branch 1")
+    expect(list_branches(recipient).nth(1)).to_have_text("Branch 2: C crashes, after event 4 of branch 1")
     assert recipient.locator(".ev", has_text="you:").count() == 1, "the sender's action is still marked"
     assert copy_link(recipient) == link, "the link round-trips"
 

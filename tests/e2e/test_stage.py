@@ -120,7 +120,7 @@ def test_reduced_motion_plays_whole_steps(stage):
 
 def test_text_follows_current_step(stage):
     page = stage(sample_payload(), tab="Events", **ANIMATED)
-    press(page, "Step forward")
+    press(page, "Next event")
     expect(page.locator(".cl-narration > [aria-live]")).to_have_text("A proposes red.")
     expect(page.locator(".ev[aria-selected=true] > *")).to_have_text(["1", "A proposes red", "votes red"])
     go_to(page, 8)
@@ -187,7 +187,7 @@ def test_focus_stays_in_stage(stage):
     page.locator(".msg").first.press("End")
     expect_step(page, 16)
     assert page.evaluate(is_focused)
-    page.get_by_role("button", name="Step back").press("Home")
+    page.get_by_role("button", name="Previous event").press("Home")
     expect_step(page, 0)
     assert page.evaluate(is_focused)
 
@@ -211,7 +211,7 @@ def test_long_diagram_draws_only_a_window(stage):
 
 def test_chips_and_events_jump_to_step(stage):
     page = stage(sample_payload(), step=16, tab="Events")
-    press(page, "Agreement violated at step 13")
+    press(page, "Agreement violated at event 13")
     expect_step(page, 13)
     assert page.locator(".node[data-state=decided]").count() == 2
     page.locator(".ev").nth(4).click()
@@ -291,7 +291,7 @@ def test_inspector_respects_fault_model(stage):
 
 def test_switching_branches_keeps_the_last_common_step(stage):
     page = stage(sample_payload(), step=10)
-    page.get_by_label("Branch").select_option("Seed 7. Branch 2: A → C VoteFor red, after step 6 of branch 1")
+    page.get_by_label("Branch").select_option("Seed 7. Branch 2: A → C VoteFor red, after event 6 of branch 1")
     expect_step(page, 6)
     go_to(page, 7)
     expect(page.locator(".cl-narration > [aria-live]")).to_have_text("The vote is lost on the other branch.")
@@ -328,11 +328,11 @@ def test_unrecorded_action_without_python_is_refused(stage):
 def test_rapid_actions_use_target_step(stage):
     """An action applies to the target step even if the animation hasn't reached it yet."""
     page = stage(one_run(), reply_with(split_vote_scene()), tab="What if", **ANIMATED)
-    page.evaluate(CLICK_ALL, ["Step forward", "Step forward", "Step forward", "Simulate from here"])
+    page.evaluate(CLICK_ALL, ["Next event", "Next event", "Next event", "Simulate from here"])
     expect_playing(page)
     go_to(page, 9)
     page.locator(".node").first.click()
-    page.evaluate(CLICK_ALL, ["Step forward", "Crash"])
+    page.evaluate(CLICK_ALL, ["Next event", "Crash"])
     expect_step(page, 11)
     assert [(request["type"], request["at"]) for request in sent_requests(page)] == [("continue", 3), ("extend", 10)]
 
@@ -364,7 +364,7 @@ def test_each_action_forks_at_current_step(stage):
         press(page, label)
         expect_step(page, k + 1)
         first = {8: "A → C VoteFor red", 9: "B restarts"}[k]
-        names.append(f"Branch {len(names) + 1}: {first}, after step {k} of branch 1")
+        names.append(f"Branch {len(names) + 1}: {first}, after event {k} of branch 1")
         expect(list_branches(page)).to_have_text(names)
         page.get_by_label("Branch").select_option(index=0)
     extend = {"type": "extend", "run": {"version": 1, "title": "split"}}

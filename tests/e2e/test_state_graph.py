@@ -105,16 +105,16 @@ def test_click_replays_run_to_configuration(graph, coordinator):
     expect_run_to(page, payload, point)
 
 
-def test_play_button_follows_a_second_run(graph, coordinator):
+def test_main_button_follows_a_second_run(graph, coordinator):
     page, payload = graph(), coordinator.payload
     point = find_unrecorded_point(payload)
     click(page, payload, point)
     expect_run_to(page, payload, point)
-    expect(page.locator(".cl-toggle")).to_have_text("Replay")
+    expect(page.locator(".cl-next")).to_have_text("Step through")
     page.locator(".plot").press("Home")
     page.locator(".plot").press("Enter")
     expect(page.get_by_label("Timeline")).to_have_value("0")
-    expect(page.locator(".cl-toggle")).to_have_text("Play")
+    expect(page.locator(".cl-next")).to_have_text("Next")
 
 
 def test_only_recorded_runs_play_without_python(graph, coordinator):

@@ -60,6 +60,14 @@ def test_search_opens_by_keyboard_and_finds_results(width, site, new_page):
     page.locator("#search-results li a").first.wait_for()
 
 
+def test_each_toggle_in_the_sidebar_is_named_for_what_it_opens(site, page):
+    load_page(page, f"{site}/book/paxos.html")
+    toggles = page.locator(".bd-docs-nav summary")
+    names = toggles.evaluate_all("toggles => toggles.map(toggle => toggle.ariaLabel ?? toggle.textContent.trim())")
+    assert {"Chapters", "Reference", "Subpages of 4. Paxos"} <= set(names)
+    assert len(set(names)) == len(names) and all(names)
+
+
 def assert_buttons_work(frame):
     """Check the color mode, sidebar and search buttons."""
     html = frame.locator("html")

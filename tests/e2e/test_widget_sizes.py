@@ -59,9 +59,10 @@ def test_exercise_counterexample(screen):
     assert_fits(page, ".cl-scene")
 
 
-def test_refutation(screen):
+@pytest.mark.parametrize("size", [{"width": 880, "height": 800}, SCREENS["phone"]], ids=SCREENS)
+def test_refutation(show, size):
     widget = Predict("how-many-splits")
-    page = screen(widget)
+    page = show(widget, reduced_motion="reduce", **size)  # A page with figures has no sidebar for its contents.
     wrong = next(i for i, choice in enumerate(widget.payload["choices"]) if choice["wrong"])
     page.locator(f"[data-choice='{wrong}']").click()
     page.locator(".cl-fig").wait_for()

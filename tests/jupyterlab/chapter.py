@@ -75,7 +75,7 @@ def move_every_slider(page):
                 expect(experiment.locator(".cl-fig:not([data-old]) .cl-view")).to_be_visible()
                 expect(experiment.locator(".cl-fig")).to_have_count(1)
                 expect(experiment.locator(".cl-fig-outcome")).to_be_visible()
-                expect(experiment.get_by_role("button", name="Next moment")).to_be_disabled()
+                expect(experiment.locator(".cl-next")).to_have_text("Step through")
     heights = page.evaluate("heights")
     assert min(heights) > 0.8 * max(heights), "the output collapsed"
 

@@ -31,7 +31,7 @@ def test_cycle_is_described_as_fair(cls):
 
 def test_violation_marks_where_it_became_inevitable():
     _, annotation = find_annotation(MajorityVote, proposals={0: "red", 1: "blue"})
-    assert annotation == {"caption": "After step 5 the violation is inevitable.", "marks": [(5, "too late")]}
+    assert annotation == {"caption": "After event 5 the violation is inevitable.", "marks": [(5, "too late")]}
 
 
 def test_correct_protocol_shows_sample_run():

@@ -60,9 +60,9 @@ test("findBranch matches the same event at the fork, or a later drop", () => {
 
 test("describeBranch names the fork point", () => {
   assert.equal(describeBranch(BRANCHES[0], 0), "Branch 1: the original run");
-  assert.equal(describeBranch(BRANCHES[1], 1), "Branch 2: a delivery, after step 2 of branch 1");
+  assert.equal(describeBranch(BRANCHES[1], 1), "Branch 2: a delivery, after event 2 of branch 1");
   assert.equal(
     describeBranch({ fork: { branch: 0, step: 7 }, steps: [] }, 2),
-    "Branch 3: ends, after step 7 of branch 1",
+    "Branch 3: ends, after event 7 of branch 1",
   );
 });

@@ -33,7 +33,7 @@ export function Derive({ payload }: WidgetProps<DerivePayload>) {
       box.current?.scrollIntoView({ block: "nearest" });
     }),
   );
-  const { at, draft, fix, next, answers, autoplay } = derivation;
+  const { at, draft, fix, next, answers } = derivation;
   const guess = answers[draft.name];
   // While the reader tries a fix, its code and verdict take the place of the draft's.
   const shown = fix ? derivation.find(fix) : draft;
@@ -70,7 +70,7 @@ export function Derive({ payload }: WidgetProps<DerivePayload>) {
           </div>
         )}
         {isRevealed && details?.scene ? (
-          <Counterexample key={shown} scene={details.scene} height={height} autoplay={autoplay} />
+          <Counterexample key={shown} scene={details.scene} height={height} />
         ) : (
           <Code code={details?.excerpt ?? ""} label="Key lines" />
         )}

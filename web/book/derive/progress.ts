@@ -28,7 +28,6 @@ export function useDerivation(
   const store = createStore("localStorage", "derive", (stored) => sanitize(stored, steps));
   const [progress, setProgress] = useState(store.read);
   const [fix, setFix] = useState<string | null>(null);
-  const [autoplay, setAutoplay] = useState(false);
   const { at, reached, answers, tried } = progress;
   const current = steps[at];
   const next = steps.at(at + 1);
@@ -40,7 +39,6 @@ export function useDerivation(
     store.write(updated);
     setProgress(updated);
     setFix(selectedFix);
-    setAutoplay(section === "verdict");
     reveal(section);
   }
   return {
@@ -52,8 +50,6 @@ export function useDerivation(
     next,
     /** The name of the fix that is being tried. */
     fix,
-    /** Whether a counterexample plays from its start, instead of showing its end. */
-    autoplay,
     goTo: (at: number) => change({ at }, "draft"),
     startOver: () => change({ at: 0, reached: 0, answers: {}, tried: {} }, "draft"),
     predict: (kind: VerdictKind) => change({ answers: { ...answers, [current]: kind } }, "verdict"),

@@ -5,10 +5,10 @@ import { NO_SCROLL, useAfterRender } from "#lab/ui/hooks.ts";
 import { Icon } from "#lab/ui/icons.tsx";
 import type { WidgetProps } from "#lab/ui/mount.tsx";
 import { openAnswerStore } from "./answers.ts";
-import { useAutoplayHold } from "./autoplay.ts";
 import { Choices, getFeedback } from "./choices.tsx";
 import { Feedback, grade } from "./feedback.tsx";
 import type { PredictPayload } from "./payload.ts";
+import { useReveal } from "./reveal.ts";
 import { SelectionField } from "./selection.tsx";
 
 const store = openAnswerStore("predictions");
@@ -21,7 +21,7 @@ export function Predict({ payload }: WidgetProps<PredictPayload>) {
   const [guess, setGuess] = useState<number | null>(() => store.read()[name]?.answer ?? null);
   const [expanded, setExpanded] = useState(guess); // the answer whose refutation is open
   const isAnswered = guess !== null;
-  useAutoplayHold(box, isAnswered);
+  useReveal(box, isAnswered);
 
   function save(answer: number | null) {
     const answers = store.read(); // Other questions write to the store too.

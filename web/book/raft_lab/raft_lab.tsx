@@ -55,7 +55,7 @@ export function RaftLab({ payload: { excerpt, drafts } }: WidgetProps<RaftLabPay
           onClose={() => (live.counterexample.value = null)}
         >
           <p>{counterexample.entries[0].about}</p>
-          <Figure payload={counterexample} isRequested />
+          <Figure payload={counterexample} opening="playback" />
         </Dialog>
       )}
     </>

@@ -80,7 +80,7 @@ function Animation({ figure, listings }: { figure: FigurePayload; listings: Code
   const withoutPython = useMemo(() => ({ ...services, request: null }), [services]);
   return (
     <ServicesContext.Provider value={withoutPython}>
-      <Figure payload={payload} />
+      <Figure payload={payload} opening="still" />
     </ServicesContext.Provider>
   );
 }

@@ -16,6 +16,11 @@
  *
  * A figure can also be sent to a step between two stops, as when a notebook sets its `step`. That
  * is an inspected step. The picture then holds still at it, until the player moves.
+ *
+ * Positions from -1 to 0 are the lead-in, which shows the steps that the first caption is about.
+ *
+ * In this code, as in the model, a step is one event of the run. The reader sees other words: the
+ * numbered "steps" of a figure are its moments, and Explore counts "events".
  */
 
 import { computed, type ReadonlySignal } from "@preact/signals";
@@ -33,9 +38,12 @@ export interface PaneModel {
   timing: ReadonlySignal<Timing>;
   /** The position among the stops of `timing`. It is fractional between two of them. */
   position: ReadonlySignal<number>;
+  /** The seconds that the lead-in takes, or 0 if the first moment is the start of the run. */
+  leadIn: ReadonlySignal<number>;
   /**
-   * The timing to draw with. It is `timing`, except while a step is inspected: then it has a single
-   * stop, at that step. `around`, `u` and `k` all follow from this one.
+   * The timing to draw with, from which `around`, `u` and `k` follow. It is usually `timing`. While
+   * a step is inspected, it has a single stop, at that step. In the lead-in, it has one more stop
+   * before the others.
    */
   shown: ReadonlySignal<Timing>;
   /** The stop that the picture is at or has just left, and the next one if there is one. */
@@ -71,26 +79,45 @@ export function createPaneModel(options: PaneOptions): PaneModel {
     return isDiagram(payload) ? placeOnDiagram(run, timing) : timing;
   }
 
-  const timing = computed(() => {
+  const moments = computed(() => {
     const { seed, branch } = session.location.value;
     const run = session.run.value;
     // Captions apply only to the run that they were written for. A seed or a branch that the reader
     // has added has no narration, so it gets its scene's own key moments.
     const narration = seed === 0 ? payload.moments?.[side][branch] : undefined;
-    return plan(run, fillCaptions(run, narration ?? chooseMomentsAfterFork(run)));
+    return fillCaptions(run, narration ?? chooseMomentsAfterFork(run));
+  });
+  const timing = computed(() => plan(session.run.value, moments.value));
+  const timingWithLeadIn = computed(() => {
+    const [first] = moments.value;
+    return plan(session.run.value, [getMomentBefore(first), ...moments.value]);
+  });
+  const leadIn = computed(() => {
+    const [_before, first] = timingWithLeadIn.value.stops;
+    return first.k > 0 ? first.seconds : 0;
   });
   const position = computed(() => Math.min(getPosition(), timing.value.stops.length - 1));
+  const isLeadingIn = computed(() => position.value < 0);
   const shown = computed(() => {
     const step = inspected.value;
     if (step && step.run === session.run.value) return plan(step.run, [{ k: step.k }]);
-    return timing.value;
+    return isLeadingIn.value ? timingWithLeadIn.value : timing.value;
   });
-  const shownPosition = computed(() => Math.min(position.value, shown.value.stops.length - 1));
+  const shownPosition = computed(() => {
+    if (isLeadingIn.value) return position.value + 1;
+    return Math.min(position.value, shown.value.stops.length - 1);
+  });
   const lastStop = computed(() => Math.floor(shownPosition.value));
   const around = computed(() => shown.value.stops.slice(lastStop.value, lastStop.value + 2));
   const u = computed(() => getTime(shown.value.stops, shownPosition.value));
   const k = computed(() => getStep(shown.value, u.value));
-  return { session, timing, position, shown, around, u, k };
+  return { session, timing, position, leadIn, shown, around, u, k };
+}
+
+/** Return the moment from which the lead-in starts. Nothing is in focus, so it shows no messages. */
+function getMomentBefore(first: KeyMoment): KeyMoment {
+  const k = first.focus?.since ?? Math.max(first.k - 1, 0);
+  return { k, focus: { nodes: [], messages: [], fields: [], since: k } };
 }
 
 /**

@@ -1,5 +1,6 @@
 /* The sentence under a picture. */
 
+import type { ComponentChildren } from "preact";
 import { useMemo } from "preact/hooks";
 import { clip } from "../shared/text.ts";
 
@@ -14,9 +15,11 @@ interface Props {
   /** All the texts that it may show. It keeps room for the longest, so that controls never move. */
   texts: string[];
   isPlaying: boolean;
+  /** What follows the text. */
+  children?: ComponentChildren;
 }
 
-export function Caption({ text, texts, isPlaying }: Props) {
+export function Caption({ text, texts, isPlaying, children }: Props) {
   const longest = useMemo(
     () => texts.toSorted((a, b) => b.length - a.length).slice(0, PLACEHOLDERS),
     [texts],
@@ -25,6 +28,7 @@ export function Caption({ text, texts, isPlaying }: Props) {
     <div class="cl-narration cl-stack">
       <div aria-live={isPlaying ? "off" : "polite"}>
         <span>{clip(text)}</span>
+        {children}
       </div>
       {/* These are invisible, and stacked under the text. */}
       {longest.map((text) => (

@@ -15,7 +15,7 @@ import { useSize } from "../ui/hooks.ts";
 
 const STRIP_LINES = 3;
 const BOUNDARY = /^\s*(def |class |match |@|#|$)/; // The strip doesn't extend across these lines.
-const NO_CODE = "No code runs in this step.";
+const NO_CODE = "No code runs in this event.";
 const REMARKS: Record<string, string> = {
   crash: NO_CODE,
   drop: NO_CODE,

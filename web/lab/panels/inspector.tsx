@@ -98,7 +98,7 @@ function inspectMessage(run: Run, k: number, msg: number): Inspection {
   function describeWhereabouts() {
     if (isPending) return isReceiverUp ? "in flight" : "waiting: receiver is down";
     if (k < message.sent) return "not sent yet";
-    return `${message.fate === "drop" ? "lost" : "delivered"} at step ${message.end}`;
+    return `${message.fate === "drop" ? "lost" : "delivered"} at event ${message.end}`;
   }
   return {
     glyph: <Swatch slot={message.slot} />,
@@ -106,7 +106,7 @@ function inspectMessage(run: Run, k: number, msg: number): Inspection {
     subtitle: `${run.names[message.from]} → ${run.names[message.to]}`,
     rows: [
       ...message.fields.map(([name, value]) => ({ name, value })),
-      { name: "sent", value: message.sent ? `step ${message.sent}` : "at the start" },
+      { name: "sent", value: message.sent ? `event ${message.sent}` : "at the start" },
       { name: "now", value: describeWhereabouts() },
     ],
     actions: [

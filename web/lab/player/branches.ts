@@ -80,7 +80,7 @@ function isCloser(a: Match, b: Match) {
 export function describeBranch({ fork, steps }: Scene, index: number) {
   if (!fork) return `Branch ${index + 1}: the original run`;
   const first = steps[fork.step]?.text ?? "ends";
-  return `Branch ${index + 1}: ${first}, after step ${fork.step} of branch ${fork.branch + 1}`;
+  return `Branch ${index + 1}: ${first}, after event ${fork.step} of branch ${fork.branch + 1}`;
 }
 
 /** Describe a move so that it completes the sentence "Asking Python to…". */

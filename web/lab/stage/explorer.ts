@@ -187,7 +187,7 @@ export class Explorer {
     try {
       link = await address.createLink(await createQuery(this.session.value, this.target.value));
       await navigator.clipboard.writeText(link);
-      this.tasks.notify("Link to this step copied.");
+      this.tasks.notify("Link to this event copied.");
     } catch (error) {
       this.tasks.warn(link ? `Copy this link: ${link}` : getErrorMessage(error));
     }

@@ -57,7 +57,7 @@ export function Header({ explorer, address }: ExplorerProps & { address?: Addres
             <Button
               icon="link"
               text="Copy link"
-              title="Copy a link to this step"
+              title="Copy a link to this event"
               onClick={() => explorer.copyLink(address)}
             />
           )}
@@ -127,7 +127,7 @@ export function Properties({ explorer }: ExplorerProps) {
 /** The chip of a violated property, which leads to the step of the violation. */
 function ViolationChip({ explorer, property }: ExplorerProps & { property: Property }) {
   const { name, sign, violated, why } = property;
-  const action = `Go to step ${violated}`;
+  const action = `Go to event ${violated}`;
   return (
     <button
       class="cl-chip violated"
@@ -135,7 +135,7 @@ function ViolationChip({ explorer, property }: ExplorerProps & { property: Prope
       onClick={() => explorer.player.goTo(violated!)}
     >
       <SignIcon sign={sign} />
-      <b>{splitCamelCase(name)}</b> <span>violated at step {violated}</span>
+      <b>{splitCamelCase(name)}</b> <span>violated at event {violated}</span>
     </button>
   );
 }

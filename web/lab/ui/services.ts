@@ -29,7 +29,7 @@ export interface Services {
   load(name: string): Promise<any>;
   /** Start Python before the first request, if that takes long and the reader isn't saving data. */
   preload?(): void;
-  /** Whether figures may start by themselves. In a notebook, they don't. */
+  /** Whether figures make an entrance when they come into view. In a notebook, they don't. */
   canAutoplay?: boolean;
   isNotebook?: boolean;
   /** Return a function that opens the editor for one of these classes, if the page has one. */

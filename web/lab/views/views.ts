@@ -5,7 +5,7 @@
  * with messages moving between nodes that a "board" arranges: as cards, on a ring, or as logs.
  */
 
-import type { Run } from "../scene/run.ts";
+import type { Scene } from "../scene/types.ts";
 import { createCards } from "./cards/cards.ts";
 import { createCluster } from "./cluster/cluster.ts";
 import { createLogs } from "./logs/logs.ts";
@@ -18,12 +18,13 @@ const MAX_CARDS = 5;
 const MAX_VOTERS_AS_CARDS = 3;
 const BOARDS = { cards: createCards, ring: createRing, logs: createLogs, cluster: createCluster };
 
-function chooseBoard(run: Run) {
+/** Return the name of the view that suits a run. */
+export function chooseBoard(run: Pick<Scene, "logs" | "nodes">) {
   if (run.logs) return "logs";
   // Python gives a node the key `vote`, even before it votes, only if the protocol counts votes.
   const countsVotes = "vote" in run.nodes[0];
-  if (run.nodeCount > MAX_CARDS || (countsVotes && run.nodeCount > MAX_VOTERS_AS_CARDS))
-    return "ring";
+  const nodeCount = run.nodes.length;
+  if (nodeCount > MAX_CARDS || (countsVotes && nodeCount > MAX_VOTERS_AS_CARDS)) return "ring";
   return "cards";
 }
 

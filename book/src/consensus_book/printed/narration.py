@@ -54,7 +54,7 @@ class Narration(TypedDict):
 class ChapterFigure(Figure):
     """A figure that drops the book's narration if the reader has changed its run, or the code of its protocol.
 
-    It then plays with automatic captions, and says so. Any caption that the book doesn't have is always shown.
+    It then has automatic captions, and says so. Any caption that the book doesn't have is always shown.
 
     Parameters
     ----------
@@ -186,7 +186,8 @@ def _drop_printed_options(options: Options, runs: list[Run]) -> Options:
     return options | {
         "about": RUN_CHANGED,
         "moments": _drop_printed_moments(options["moments"]),
-        "still": 0,  # the index of the moment to show first, since the original one may be gone
+        "still": -1,  # The moments that these two named may be gone.
+        "cliffhanger": None,
         "branches": (),
         "fields": _drop_unknown_fields(options.get("fields"), runs),
         "roles": {name: role for name, role in roles.items() if not _is_printed(role)},

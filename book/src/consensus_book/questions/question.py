@@ -25,13 +25,12 @@ class Illustration:
     moments : list of tuple
         The key moments, as for `consensus_lab.widgets.Figure`.
     **options
-        Passed to the figure. Unless `still` says otherwise, it opens on its last moment and waits there.
+        Passed to the figure. Unless `still` says otherwise, it rests on its last moment.
     """
 
     def __init__(self, make_run: Callable[[], Run], moments: Sequence[tuple[Any, ...]], **options: Any) -> None:
         self._make_run = make_run
-        # `still` is the index of the moment that the figure opens on, so -1 is the last.
-        self.options = {"moments": moments, "still": -1, "autoplay": False} | options
+        self.options: dict[str, Any] = {"moments": moments} | options
 
     @cached_property
     def run(self) -> Run:

@@ -1,7 +1,7 @@
-/* Keeps the figures below a question from giving its answer away. */
+/* Lets the figures below a question show their endings, once it has been answered. */
 
 import { useLayoutEffect } from "preact/hooks";
-import { holdAutoplay } from "#lab/figure/autoplay.ts";
+import { markAnswered } from "#lab/figure/answer.ts";
 import type { ElementRef } from "#lab/ui/hooks.ts";
 
 /** Return what lies between a question and the next heading, which may be inside a cell. */
@@ -22,11 +22,11 @@ function listFollowing(question: Element) {
   return parts;
 }
 
-/** Hold autoplay between a question and the next heading until the question is answered. */
-export function useAutoplayHold(question: ElementRef, isAnswered: boolean) {
+/** Reveal the figures between a question and the next heading, for as long as it is answered. */
+export function useReveal(question: ElementRef, isAnswered: boolean) {
   useLayoutEffect(() => {
-    const parts = isAnswered ? [] : listFollowing(question.current!);
-    for (const part of parts) holdAutoplay(part, true);
-    return () => parts.forEach((part) => holdAutoplay(part, false));
+    const parts = isAnswered ? listFollowing(question.current!) : [];
+    for (const part of parts) markAnswered(part, true);
+    return () => parts.forEach((part) => markAnswered(part, false));
   }, [isAnswered]);
 }

@@ -1,0 +1,57 @@
+/* Decides where a figure lists its steps, and how tall its pictures are. Lengths are in pixels. */
+
+import { clamp } from "../shared/values.ts";
+import { chooseBoard } from "../views/views.ts";
+import { type FigurePayload, getFirstScene } from "./payload.ts";
+
+const NARROW_WIDTH = 560; // as in figure.css; two runs are stacked below this
+/** The least width at which the steps are listed beside the pictures. */
+const BESIDE_WIDTH = { oneRun: 820, twoRuns: 930 };
+/** The least room in which they are listed below. */
+const BELOW: Room = { width: 620, windowHeight: 700 };
+const MAX_HEIGHT = { wide: 556, aboveList: 480, narrow: 680, stacked: 790 };
+/** A narrow figure shrinks to fit the window, but no further than this. */
+const MIN_NARROW_HEIGHT = 610;
+const PAGE_HEADER_HEIGHT = 50;
+const EXPERIMENT_HEIGHT = { wide: 80, narrow: 135 }; // left for the sliders and the outcome
+
+interface Room {
+  /** The figure's own width. */
+  width: number;
+  windowHeight: number;
+}
+/** Null if the figure shows one caption at a time. */
+type ListPlace = "beside" | "below" | null;
+
+export function placeList({ entries, outcome }: FigurePayload, room: Room): ListPlace {
+  const besideWidth = entries.length > 1 ? BESIDE_WIDTH.twoRuns : BESIDE_WIDTH.oneRun;
+  if (room.width >= besideWidth) return "beside";
+  if (outcome) return null; // An experiment is too tall to have the list below.
+  const fitsBelow = room.width >= BELOW.width && room.windowHeight >= BELOW.windowHeight;
+  return fitsBelow ? "below" : null;
+}
+
+/** Return the height that each pane may take up, above a footer of the given height. */
+export function getPaneHeight(
+  payload: FigurePayload,
+  room: Room,
+  listPlace: ListPlace,
+  footerHeight: number,
+) {
+  const isNarrow = room.width + 2 < NARROW_WIDTH; // The border is a pixel wide.
+  const rows = isNarrow ? payload.entries.length : 1; // In a narrow figure, the panes are stacked.
+  let maxHeight = listPlace === "below" ? MAX_HEIGHT.aboveList : MAX_HEIGHT.wide;
+  if (isNarrow) maxHeight = getNarrowHeight(payload, room);
+  let reserved = footerHeight;
+  if (payload.outcome) reserved += isNarrow ? EXPERIMENT_HEIGHT.narrow : EXPERIMENT_HEIGHT.wide;
+  return Math.floor(((payload.height ?? maxHeight) - reserved) / rows);
+}
+
+function getNarrowHeight(payload: FigurePayload, { windowHeight }: Room) {
+  const available = windowHeight - PAGE_HEADER_HEIGHT;
+  if (payload.entries.length === 1) return clamp(available, MIN_NARROW_HEIGHT, MAX_HEIGHT.narrow);
+  // Of the views that two runs can have, only cards stay legible in less room.
+  const view = payload.view ?? chooseBoard(getFirstScene(payload));
+  if (view !== "cards") return MAX_HEIGHT.stacked;
+  return clamp(available, MIN_NARROW_HEIGHT, MAX_HEIGHT.stacked);
+}
