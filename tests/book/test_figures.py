@@ -11,20 +11,22 @@ from tests.book.variables import PAGES, read_cells, read_payloads
 INVITATION = re.compile(r"(\?|\? (Take a guess|Think about)[^\n]*)$")
 HEADING = re.compile(r"^#+ ", re.MULTILINE)
 # The sentence above each of these only leads into it, and doesn't ask the reader to stop and guess.
-ANSWERS_THE_TEXT = {"C crashed", "Chosen, but never decided", "Two proposers"}
+ANSWERS_THE_TEXT = {"C crashed", "Chosen, but never decided", "Two proposers", "A faulty proposer"}
 
 
 @pytest.mark.parametrize("page", PAGES)
 def test_figure_has_a_cliffhanger_exactly_if_a_question_comes_before_it(page):
     is_below_prediction = False
-    for previous, cell in pairwise(read_cells(page)):
-        if cell.cell_type == "markdown" and HEADING.search(cell.source):
-            is_below_prediction = False
-        if cell.cell_type == "code" and "Predict(" in cell.source:
+    text = ""
+    for cell in read_cells(page):
+        if cell.cell_type == "markdown":
+            text = cell.source
+            is_below_prediction = is_below_prediction and not HEADING.search(text)
+        elif "Predict(" in cell.source:
             is_below_prediction = True
         for figure in read_payloads([cell], "figure"):
             title = figure["entries"][0]["title"]
-            is_invited = bool(INVITATION.search(previous.source)) and title not in ANSWERS_THE_TEXT
+            is_invited = bool(INVITATION.search(text)) and title not in ANSWERS_THE_TEXT
             assert (figure["cliffhanger"] is not None) == (is_below_prediction or is_invited), title
 
 
