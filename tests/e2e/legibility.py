@@ -65,7 +65,11 @@ FIND_DEFECTS = """async (root, minFontSize) => {
             const line = { text, element, edges, left, right, top: top + height / 5, bottom: bottom - height / 5 };
             // A window on something longer, such as the code strip, may leave out whole lines.
             const isLeftOut = edges.some(edge => !isFrame(edge) && getOverlap(line, getBox(edge)) <= 0);
-            if (width && !isLeftOut) lines.push(line);
+            // An experiment's list of steps scrolls, so only its current step has to be wholly in view.
+            const list = element.closest(".cl-fig-outcome ~ .cl-moments ol")?.getBoundingClientRect();
+            const isAtEdge = list && (top < list.top || bottom > list.bottom);
+            const isScrolledAway = isAtEdge && !element.closest("[aria-current]");
+            if (width && !isLeftOut && !isScrolledAway) lines.push(line);
         }
     }
 
