@@ -283,6 +283,22 @@ def test_figure_keeps_its_ending_until_the_question_above_is_answered(open_chapt
         press(question, "Ask me again")
 
 
+@pytest.mark.parametrize("width", [390, 790, 860, 1280])
+def test_picture_is_drawn_once_at_its_final_size(show, harness, width):
+    harness.page.evaluate("""() => {
+        const pictures = window.pictures = [];
+        window.observer = new MutationObserver(changes => {
+            for (const { target, addedNodes } of changes)
+                if (target.matches(".cl-picture")) pictures.push(...addedNodes);
+        });
+        observer.observe(document, { childList: true, subtree: true });
+    }""")
+    page = show(build_figure(show=["Termination"]), width=width)
+    page.evaluate(WAIT_FOR_OBSERVERS)
+    page.evaluate("observer.disconnect()")
+    assert page.evaluate("pictures.length") == 1
+
+
 @pytest.mark.slow
 @pytest.mark.parametrize("screen", [LAPTOP, PHONE], ids=["laptop", "phone"])
 @pytest.mark.parametrize("name", list_pages("Figure"))
