@@ -56,6 +56,16 @@ def test_pyodide_replies_match_cpython(page, site, book, use_snapshot):
     assert ["scene" in reply for reply in replies] == [True, True, True, False, False]
 
 
+@pytest.mark.parametrize("device", ["Macintosh; Intel Mac OS X 10_15_7", "iPhone; CPU iPhone OS 18_5 like Mac OS X"])
+def test_python_starts_once_from_the_snapshot(new_page, site, book, device):
+    page, urls = new_page(user_agent=f"Mozilla/5.0 ({device}) AppleWebKit/605.1.15 Safari/604.1"), []
+    page.context.on("request", lambda request: urls.append(request.url))
+    connect_pyodide(page, site, book)
+    reply = page.evaluate("run => request({ type: 'seed', run, seed: 11 })", first_run(book))
+    assert "scene" in reply
+    assert [sum(url.endswith(suffix) for url in urls) for suffix in (".memory", "pyodide.asm.wasm")] == [1, 1]
+
+
 SPY_ON_WORKER = """{
     const NativeWorker = Worker;
     window.requests = [];

@@ -3,7 +3,12 @@
 
 import { readFileSync, writeFileSync } from "node:fs";
 import { gzipSync } from "node:zlib";
-import { loadPyodide } from "pyodide";
+
+// Pyodide calls C functions through a WebAssembly helper everywhere but on iOS. A snapshot that points
+// to the helper crashes there, while one without it works in every browser. Pyodide reads the user
+// agent when it is imported.
+Object.defineProperty(globalThis, "navigator", { value: { userAgent: "iPhone" } });
+const { loadPyodide } = await import("pyodide");
 
 const [wheel, output] = process.argv.slice(2);
 const python = await loadPyodide({ env: { PYTHONHASHSEED: "0" }, _makeSnapshot: true });
