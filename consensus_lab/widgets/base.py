@@ -28,10 +28,12 @@ from consensus_lab.widgets.dispatch import Context, Reply, Request, handle_json,
 BUNDLE_FOLDERS = [Path(__file__).parent / "bundles"]
 MAX_UNCOMPRESSED_CHARS = 30_000  # longer payloads are compressed
 PAGE = """<!doctype html>
-<html lang="en"><meta charset="utf-8"><meta name="viewport" content="width=device-width, initial-scale=1">
+<html lang="en" data-theme="{theme}">
+<meta charset="utf-8"><meta name="viewport" content="width=device-width, initial-scale=1">
 <title>{title}</title><link rel="icon" href="data:,">
 <style>body {{ margin: 0 auto; max-width: 1000px; padding: 0 8px; font: 16px/1.5 var(--sans) }}
-@media (prefers-color-scheme: dark) {{ body {{ background: #14181e; color: #e9edf1 }} }}
+[data-theme="dark"] body {{ background: #14181e; color: #e9edf1 }}
+@media (prefers-color-scheme: dark) {{ [data-theme="auto"] body {{ background: #14181e; color: #e9edf1 }} }}
 {style}</style>
 <main>{widget}</main>
 <script>{script}consensusLab.page.start({site})</script>
@@ -120,11 +122,12 @@ class BaseWidget(anywidget.AnyWidget, Generic[PayloadT]):
         """
         Path(path).write_bytes(self._render_page().encode())
 
-    def _render_page(self, **overrides: Any) -> str:
+    def _render_page(self, theme: str = "auto", **overrides: Any) -> str:
         """Return a page with the widget, its bundle and the page host. `overrides` replace keys of the payload."""
         payload = {**self.static_payload, **overrides}
         payload.pop("source", None)  # the protocol's code, which only the book's Python worker could run
         return PAGE.format(
+            theme=theme,
             title=escape(repr(self)),
             style=read_styles(self.bundle),
             widget=self.render_html(payload),

@@ -116,3 +116,24 @@ def test_figure_with_one_moment_is_a_still_gif(chromium, tmp_path):
     Figure(SPLIT, moments=[("end", "The end.")]).save(tmp_path / "end.GIF")
     image = Image.open(tmp_path / "end.GIF")
     assert (image.format, image.n_frames, image.width) == ("GIF", 1, 744)
+
+
+@pytest.mark.parametrize("suffix", [".gif", ".png"])
+def test_image_has_the_chosen_theme(chromium, tmp_path, suffix):
+    figure, path = Figure(SPLIT, moments=[("end", "The end.")]), tmp_path / f"end{suffix}"
+    for theme, is_light in (None, True), ("dark", False):
+        figure.save(path, theme=theme)
+        image = Image.open(path).convert("L")
+        assert [image.getpixel(point) > 128 for point in ((0, 0), (20, 20))] == [is_light, is_light]
+
+
+@pytest.mark.parametrize(
+    ("theme", "system", "expected"), [(None, "dark", "dark"), ("light", "dark", "light"), ("dark", "light", "dark")]
+)
+def test_page_follows_the_system_unless_it_has_a_theme(new_page, tmp_path, theme, system, expected):
+    Figure(SPLIT).save(tmp_path / "run.html", theme=theme)
+    page = new_page(color_scheme=system)
+    page.goto((tmp_path / "run.html").as_uri())
+    expect(page.locator(".cl-stage")).to_have_css("color-scheme", expected)
+    background = {"dark": "rgb(20, 24, 30)", "light": "rgba(0, 0, 0, 0)"}[expected]
+    expect(page.locator("body")).to_have_css("background-color", background)

@@ -33,6 +33,7 @@ def test_page_needs_no_extra(figure, tmp_path, monkeypatch):
         ("vote.png", {"moment": 2}, "from -2 to 1, got 2"),
         ("vote.png", {"moment": "end"}, "got 'end'"),
         ("vote.gif", {"moment": 0}, "only to a .png"),
+        ("vote.png", {"theme": "black"}, "must be 'light' or 'dark', got 'black'"),
     ],
 )
 def test_bad_argument_leaves_the_file_alone(figure, tmp_path, name, options, message):
