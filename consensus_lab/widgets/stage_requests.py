@@ -89,9 +89,17 @@ def handle_moves(request: Request, context: Context) -> MovesReply:
 
 @handler("open")
 def handle_open(request: Request, context: Context) -> SceneReply:
-    """Validate and replay an untrusted run from a link or a file, and return its scene."""
+    """Validate and replay an untrusted run from a link or a file, and return its scene.
+
+    If the run was simulated from a fork, "fork" is the number of events before that. It then gets the same key moments
+    as it did from `handle_continue`.
+    """
     run = read_untrusted_run(request, context)
-    return build_scene_reply(request, context, run, read_manual_steps(request, len(run)))
+    manual_steps = read_manual_steps(request, len(run))
+    fork = read_int(request, "fork") if "fork" in request else 0
+    if fork + 1 in manual_steps:  # The simulation began after the reader's event.
+        fork += 1
+    return build_scene_reply(request, context, run, manual_steps, fork)
 
 
 def build_scene_reply(

@@ -49,7 +49,7 @@ MEASURE_OVERLAP = """figure => {
         obstacles.filter(other => other !== pill).map(other => shared(pill, other) / (pill.width * pill.height))));
 }"""
 
-MAX_CONTROLS = 6  # besides the list of steps
+MAX_CONTROLS = 7  # besides the list of steps
 PAGE_HEADER = 48  # pixels
 every_screen = pytest.mark.parametrize(("width", "height", "limit"), [(1280, 800, 560), (390, 844, 844 - PAGE_HEADER)])
 

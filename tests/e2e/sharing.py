@@ -50,10 +50,10 @@ def simulate_branch(stage):
     expect(list_branches(stage)).to_have_count(count + 1)
 
 
-def copy_link(page):
+def copy_link(page, button="Copy link", scope=None):
     """Press "Copy link" and return the link. Tests run in parallel, so they don't share the real clipboard."""
     page.evaluate("() => { window.copied = null; navigator.clipboard.writeText = async text => { copied = text; }; }")
-    press(page, "Copy link")
+    press(scope or page, button)
     return page.wait_for_function("copied").json_value()
 
 

@@ -83,7 +83,9 @@ export function Listing({
   const templates = [{ name: "", title: "" }, ...suggestions]; // The first is the printed code.
   const open = (start: string) => tasks.run(start, "edit", () => openEditor(name, services, start));
   useImperativeHandle(handle ?? null, () => ({
-    openLink: (query) => open(query.get("edit") ?? ""),
+    openLink(query) {
+      open(query.get("edit") ?? "");
+    },
   }));
   useDraftSync();
   const preload = () => loadEditor(name, services).catch(() => {}); // A click reports failures.

@@ -1,13 +1,16 @@
 /*
  * An experiment in the built book. Python has precomputed a frame for every setting of the sliders,
  * which is a figure or some measurements. widgets/experiment_frames.py builds the payload.
+ *
+ * A link to its figure also names each slider's option, as in `figure=ID&step=3&Timeout=4`.
  */
 
-import { useMemo, useState } from "preact/hooks";
+import { useImperativeHandle, useMemo, useRef, useState } from "preact/hooks";
 import { Figure } from "../figure/figure.tsx";
 import type { FigurePayload } from "../figure/payload.ts";
 import type { CodeRow, Scene } from "../scene/types.ts";
-import type { WidgetProps } from "../ui/mount.tsx";
+import { useAfterRender } from "../ui/hooks.ts";
+import type { Address, Handle, WidgetProps } from "../ui/mount.tsx";
 import { ServicesContext, useServices } from "../ui/services.ts";
 
 interface Slider {
@@ -40,10 +43,33 @@ function getFrameIndex(sliders: Slider[], setting: number[]) {
   return index;
 }
 
-export function Experiment({ payload }: WidgetProps<ExperimentPayload>) {
+/** Return an address whose links include a setting. */
+const addSetting = (address: Address, sliders: Slider[], setting: number[]): Address => ({
+  ...address,
+  createLink(query) {
+    for (const [i, { label, options }] of sliders.entries()) query.set(label, options[setting[i]]);
+    return address.createLink(query);
+  },
+});
+
+/** Return the setting that a link names. A slider that lacks the link's option has position -1. */
+const readSetting = (query: URLSearchParams, sliders: Slider[]) =>
+  sliders.map(({ label, options, index }) => options.indexOf(query.get(label) ?? options[index]));
+
+export function Experiment(props: WidgetProps<ExperimentPayload, Pick<Handle, "openLink">>) {
+  const { payload, address, handle } = props;
   const { sliders, frames, listings } = payload;
   const [setting, setSetting] = useState(sliders.map(({ index }) => index));
   const frame = frames[getFrameIndex(sliders, setting)];
+  const figure = useRef<Handle>(null);
+  const afterRender = useAfterRender();
+  function openLink(query: URLSearchParams) {
+    const linked = readSetting(query, sliders);
+    if (linked.includes(-1)) return false;
+    setSetting(linked);
+    afterRender(() => figure.current?.openLink(query));
+  }
+  useImperativeHandle(handle ?? null, () => ({ openLink }));
   return (
     <div class={"figure" in frame ? "cl-trial" : "cl-bench"} role="group" aria-label="Experiment">
       <div class="cl-sliders">
@@ -62,7 +88,12 @@ export function Experiment({ payload }: WidgetProps<ExperimentPayload>) {
         ))}
       </div>
       {"figure" in frame ? (
-        <Animation figure={frame.figure} listings={listings} />
+        <Animation
+          figure={frame.figure}
+          listings={listings}
+          address={address && addSetting(address, sliders, setting)}
+          handle={figure}
+        />
       ) : (
         <Plot {...frame} />
       )}
@@ -70,17 +101,25 @@ export function Experiment({ payload }: WidgetProps<ExperimentPayload>) {
   );
 }
 
+interface AnimationProps extends Pick<WidgetProps<FigurePayload>, "address" | "handle"> {
+  figure: FigurePayload;
+  listings: CodeRow[][];
+}
+
 /**
  * The figure of one frame. The experiment's function may have defined classes that the page's
- * Python lacks, so the figure gets no `request` service, and the reader can't change its run.
+ * Python lacks, so the reader can't change the figure's run or edit its code.
  */
-function Animation({ figure, listings }: { figure: FigurePayload; listings: CodeRow[][] }) {
+function Animation({ figure, listings, address, handle }: AnimationProps) {
   const payload = useMemo(() => restoreCode(figure, listings), [figure]);
   const services = useServices();
-  const withoutPython = useMemo(() => ({ ...services, request: null }), [services]);
+  const withoutPython = useMemo(
+    () => ({ ...services, request: null, findEditor: undefined }),
+    [services],
+  );
   return (
     <ServicesContext.Provider value={withoutPython}>
-      <Figure payload={payload} opening="still" />
+      <Figure payload={payload} address={address} handle={handle} opening="still" />
     </ServicesContext.Provider>
   );
 }

@@ -3,7 +3,6 @@
  * runs give it the same timeline and state, it can't tell them apart, and must act alike in both.
  */
 
-import { useLayoutEffect } from "preact/hooks";
 import type { Run } from "../scene/run.ts";
 import type { Chip, Step } from "../scene/types.ts";
 import { Chips } from "../ui/chips.tsx";
@@ -121,15 +120,6 @@ function Likeness({ model }: { model: FigureModel }) {
 /** The button that switches the view. The narration switches it too. */
 export function ObserverButton({ model }: { model: FigureModel }) {
   const { isObserving } = model;
-  const { around, position } = model.active.value;
-  // An author marks a moment as `observed` to switch to the observer's view. At a stop, that moment
-  // decides. Between two stops, the view is on only if both are marked. The effect runs only when
-  // the answer changes, so the reader's own choice lasts until then.
-  const stops = around.value.slice(0, Number.isInteger(position.value) ? 1 : 2);
-  const isRequested = stops.every((stop) => stop.observed);
-  useLayoutEffect(() => {
-    isObserving.value = isRequested;
-  }, [model, isRequested]);
   return (
     <button
       class="cl-observe"

@@ -1,10 +1,13 @@
 /*
  * Mounts widgets as they approach the viewport. A long chapter has dozens, and mounting them all
- * at once would block a phone for half a minute.
+ * at once would block a phone for half a minute. Mounting changes a widget's height, so
+ * book/_static/reading_place.js keeps the text where it was.
  */
 
 const MAX_PAINT_WAIT_MS = 200;
 const MOUNT_MARGIN = "100% 0px 200%"; // above and below the viewport
+
+export const waitForFrame = () => new Promise(requestAnimationFrame);
 
 /** Wait for the next paint. The timeout covers background tabs, which don't paint. */
 export const waitForPaint = () =>
@@ -19,26 +22,6 @@ const getCell = (element: HTMLElement) => element.closest(".cell") ?? element;
 function getDistanceToViewport(cell: Element) {
   const { top, bottom } = cell.getBoundingClientRect();
   return Math.max(top - innerHeight, -bottom, 0);
-}
-
-/** Call `render`, and scroll by the change in the widget's height if that would move the text. */
-export async function keepScrollPosition<T>(element: HTMLElement, render: () => T) {
-  if (!scrollY) return render(); // Nothing is above the viewport, so don't force a layout.
-  // Measure before and after rendering. Both promises resolve in the same animation frame, so the
-  // reader can't scroll between the measurements. They resolve in separate callbacks, so Preact's
-  // updates, which are microtasks, finish before the second.
-  const before = new Promise(requestAnimationFrame);
-  const after = new Promise(requestAnimationFrame);
-  await before;
-  const cell = getCell(element);
-  const { bottom } = cell.getBoundingClientRect();
-  const result = render();
-  await after;
-  const shift = cell.getBoundingClientRect().bottom - bottom;
-  // If the widget ends above the middle of the viewport, the text below it fills most of the view,
-  // so keep that text where it was.
-  if (bottom < innerHeight / 2) scrollBy({ top: shift, behavior: "instant" });
-  return result;
 }
 
 /** Mount the widgets in the viewport, then resolve and keep mounting those that come near it. */

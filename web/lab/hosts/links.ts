@@ -1,31 +1,62 @@
 /*
- * Links to a run on a page: `#run=ID&nth=2&step=5`. The host finds the widget from `run` and, if
- * several widgets show that run, from `nth`. The widget interprets the rest. A link to a
- * listing's suggested edit, `#edit=ID`, works the same way.
+ * Links to a widget on a page: `#figure=ID&nth=2&step=5`. The host finds the widget from `figure`
+ * and, if several widgets have that ID, from `nth`. The widget interprets the rest. Links to an
+ * event in Explore, `#run=ID`, and to a listing's suggested edit, `#edit=ID`, work the same way.
  */
 
 import type { Mounted } from "../ui/mount.tsx";
+
+const ID_KEYS = ["figure", "run", "edit"];
+const MISSING_TARGET = "Your link is to a figure or an example that is no longer on this page.";
+
+/** The parts of a payload that have IDs. An experiment has `frames`. */
+interface Linkable {
+  entries?: { id: string }[];
+  frames?: { figure?: Linkable }[];
+}
+
+const getId = (query: URLSearchParams) => ID_KEYS.map((key) => query.get(key)).find(Boolean);
+
+function hasId({ entries = [], frames = [] }: Linkable, id?: string | null): boolean {
+  if (entries.some((entry) => entry.id === id)) return true;
+  return frames.some(({ figure }) => figure && hasId(figure, id));
+}
+
+function isInView(element: HTMLElement) {
+  const { top, bottom } = (element.closest(".cell") ?? element).getBoundingClientRect();
+  return top < innerHeight && bottom > 0;
+}
+
+/** Say at the bottom of the window that a link leads nowhere. */
+function showMissingTarget() {
+  const notice = document.createElement("div");
+  notice.className = "cl-stage cl-missing-target";
+  notice.setAttribute("role", "alert");
+  const button = document.createElement("button");
+  button.textContent = "Dismiss";
+  button.addEventListener("click", () => notice.remove());
+  notice.append(MISSING_TARGET, button);
+  document.querySelector("main")!.prepend(notice);
+}
 
 /** Return the page's widgets in document order, apart from those inside another widget. */
 export const listWidgets = () => [
   ...document.querySelectorAll<HTMLElement>("[data-widget]:not([data-widget] *)"),
 ];
 
-export function createLinks(
-  getPayload: (element: HTMLElement) => Promise<{ entries?: { id: string }[] }>,
-) {
-  /** Return the widgets that show a run. An invalid payload is reported when its widget mounts. */
-  async function findWidgets(run: string | null) {
+export function createLinks(getPayload: (element: HTMLElement) => Promise<Linkable>) {
+  /** Return the widgets that have an ID. An invalid payload is reported when its widget mounts. */
+  async function findWidgets(id?: string | null) {
     const elements = listWidgets();
     const payloads = await Promise.all(elements.map((one) => getPayload(one).catch(() => null)));
-    return elements.filter((_, i) => payloads[i]?.entries?.some(({ id }) => id === run));
+    return elements.filter((_, i) => hasId(payloads[i] ?? {}, id));
   }
 
   /** Return a widget's `Address` (see ui/mount.tsx): its key for storage, and a maker of links. */
   const getAddress = (element: HTMLElement) => ({
     key: `${location.pathname} ${listWidgets().indexOf(element)}`,
     async createLink(query: URLSearchParams) {
-      const candidates = await findWidgets(query.get("run"));
+      const candidates = await findWidgets(getId(query));
       const nth = candidates.indexOf(element) + 1;
       const fragment = new URLSearchParams(query);
       if (nth > 1) fragment.set("nth", `${nth}`);
@@ -33,18 +64,26 @@ export function createLinks(
     },
   });
 
-  /** Open the run in the URL's fragment, if any. */
-  async function follow(mount: (element: HTMLElement) => Promise<Mounted | undefined>) {
+  /**
+   * Open the link in the URL's fragment, if any. If the reader `isReturning` to their place, as
+   * after a reload, open it only if they haven't scrolled away from its widget.
+   */
+  async function follow(
+    mount: (element: HTMLElement) => Promise<Mounted | undefined>,
+    { isReturning = false } = {},
+  ) {
+    document.querySelector(".cl-missing-target")?.remove();
     const query = new URLSearchParams(location.hash.slice(1));
-    const id = query.get("run") ?? query.get("edit");
+    const id = getId(query);
     if (!id) return;
     const candidates = await findWidgets(id);
     const nth = Number(query.get("nth")) || 1;
     const element = candidates[nth - 1];
-    if (!element) return;
+    if (!element) return showMissingTarget();
+    if (isReturning && !isInView(element)) return;
     const widget = await mount(element);
-    element.scrollIntoView({ block: "start" });
-    widget?.handle?.openLink(query);
+    if (!isReturning) element.scrollIntoView({ block: "start" });
+    if (widget?.handle?.openLink(query) === false) showMissingTarget();
   }
   return { getAddress, follow };
 }

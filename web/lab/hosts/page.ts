@@ -12,7 +12,7 @@ import { loadFonts } from "../shared/text.ts";
 import { unpack } from "../shared/unpack.ts";
 import type { SendRequest, Services } from "../ui/services.ts";
 import type { Address, Mount, Mounted, MountOptions } from "../ui/mount.tsx";
-import { keepScrollPosition, mountLazily, waitForPaint } from "./lazy_mount.ts";
+import { mountLazily, waitForFrame, waitForPaint } from "./lazy_mount.ts";
 import { createLinks, listWidgets } from "./links.ts";
 import { createLoader } from "./loader.ts";
 
@@ -170,7 +170,9 @@ function createMounter(
     };
     printFallback(element, fallback);
     const kind = element.dataset.widget!;
-    return keepScrollPosition(element, () => bundle.mount(element, kind, payload, options));
+    // Mount after this frame's scroll event, from which the book notes the reader's place.
+    if (scrollY) await waitForFrame();
+    return bundle.mount(element, kind, payload, options);
   }
   function mount(element: HTMLElement) {
     function report(error: unknown): undefined {
@@ -208,7 +210,8 @@ export async function start(site: Site = {}) {
   document.dispatchEvent(new Event("first-frame"));
 
   addEventListener("hashchange", () => links.follow(mount));
-  await links.follow(mount);
+  const [navigation] = performance.getEntriesByType("navigation") as PerformanceNavigationTiming[];
+  await links.follow(mount, { isReturning: /reload|back_forward/.test(navigation?.type) });
   await mountLazily(listWidgets(), mount);
   document.dispatchEvent(new Event("window-drawn"));
   // Fetch the remaining widgets' bundles now, so that they still mount if the reader goes offline

@@ -1,6 +1,8 @@
 /*
- * Links to a step. A link names a recorded run, and holds any other as deflated, base64url JSON:
- * a protocol's name and events, but no code. Python replays that before it is shown.
+ * Links to an event in Explore, and what they share with links to a figure (figure/links.ts).
+ *
+ * A link names a recorded run, and holds any other as deflated, base64url JSON: a protocol's name
+ * and events, but no code. Python replays that before it is shown.
  *
  *     run=ID&seed=7&branch=2&step=5    a run that came with the page; branches count from 1
  *     run=ID&step=5&data=1.eJy...      any other run; "1." is the version of the encoding
@@ -10,7 +12,8 @@
 
 import type { RunJson, Scene } from "../scene/types.ts";
 import { isRecord } from "../shared/store.ts";
-import { clamp } from "../shared/values.ts";
+import { clamp, getErrorMessage } from "../shared/values.ts";
+import type { Tasks } from "../ui/tasks.ts";
 import type { Session } from "./session.ts";
 
 const VERSION = "1.";
@@ -37,6 +40,29 @@ export function readQuery(query: URLSearchParams, seeds: Scene[][]) {
   const seed = named < 0 ? 0 : named;
   const branch = clamp(getInteger("branch") - 1, 0, seeds[seed].length - 1);
   return { location: { seed, branch }, k: getInteger("step"), data: query.get("data") };
+}
+
+/** Copy a link and show `confirmation`, or show the link if the browser won't copy it. */
+export async function copyLink(tasks: Tasks, create: () => Promise<string>, confirmation: string) {
+  let link = "";
+  try {
+    link = await create();
+    await navigator.clipboard.writeText(link);
+    tasks.notify(confirmation);
+  } catch (error) {
+    tasks.warn(link ? `Copy this link: ${link}` : getErrorMessage(error));
+  }
+}
+
+/** Decode a link's run and pass it to `open`. An error from either says that the link failed. */
+export async function openLinkedRun(data: string, open: (run: RunJson) => Promise<void>) {
+  try {
+    await open(await decode(data));
+  } catch (error) {
+    const message = `This link cannot be opened: ${getErrorMessage(error)}`;
+    // `again` says that a second try may work, and makes the notice offer one.
+    throw Object.assign(new Error(message), { again: Object(error).again });
+  }
 }
 
 const pipe = (bytes: BlobPart, stream: CompressionStream | DecompressionStream) =>

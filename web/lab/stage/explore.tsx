@@ -49,9 +49,6 @@ export function Explore({ explorer, display = {}, address }: Props) {
     const element = ref.current!;
     if (element.closest("dialog")) element.focus(NO_SCROLL);
   }, []);
-  // The main picture keeps the figure's view, with two exceptions, for which null selects the run's
-  // default view: a run with logs, and a diagram, since the Diagram tab already has one.
-  const view = run.logs || isDiagram(display) ? null : display.view;
 
   return (
     <section
@@ -70,7 +67,7 @@ export function Explore({ explorer, display = {}, address }: Props) {
             <Outcomes run={run} k={k} />
           </div>
         )}
-        <Canvas explorer={explorer} display={{ ...display, view }} isFitted={isWide} />
+        <Canvas explorer={explorer} display={display} isFitted={isWide} />
         {run.history && <History run={run} k={k} />}
         {run.annotation && <Explanation explorer={explorer} />}
       </div>
@@ -81,7 +78,7 @@ export function Explore({ explorer, display = {}, address }: Props) {
           <SpeedSelect player={player} />
         </Transport>
       </footer>
-      <Details explorer={explorer} />
+      <Details explorer={explorer} display={display} />
       {selected && (
         <Inspector
           key={JSON.stringify(selected)}
@@ -116,8 +113,8 @@ function Narration({ explorer }: ExplorerProps) {
   return <Caption text={text} texts={captions} isPlaying={playing.value} />;
 }
 
-/** The tabs. One whose panel is missing is left out. */
-function Details({ explorer }: ExplorerProps) {
+/** The tabs. One whose panel is missing is left out. `display` is the main picture's. */
+function Details({ explorer, display }: ExplorerProps & { display: Display }) {
   const { player } = explorer;
   const run = explorer.run.value;
   const k = explorer.k.value;
@@ -131,7 +128,10 @@ function Details({ explorer }: ExplorerProps) {
         onHover={(target) => (explorer.hovered.value = target)}
       />
     ),
-    Diagram: <Canvas explorer={explorer} display={{ view: "spacetime" }} isFitted />,
+    Nodes: isDiagram(display) && <Canvas explorer={explorer} display={{}} isFitted />,
+    Diagram: display.view !== "spacetime" && (
+      <Canvas explorer={explorer} display={{ view: "spacetime" }} isFitted />
+    ),
     "What if": <WhatIf explorer={explorer} />,
   };
 
@@ -151,7 +151,7 @@ function Canvas({ explorer, display, isFitted }: CanvasProps) {
   const run = explorer.run.value;
   // The player's position has to become a time, `u`. The diagram needs a time on its own axis,
   // which is `run.displayTimes`. The other views need seconds of playback, from `explorer.steps`.
-  const hasTimeAxis = display.view === "spacetime";
+  const hasTimeAxis = isDiagram(display);
   const diagramTimes = useMemo(() => run.displayTimes.map((u) => ({ u })), [run]);
   const room = Math.min(width / NATURAL_SIZE.width, height / NATURAL_SIZE.height);
   const frame = {

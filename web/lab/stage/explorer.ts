@@ -11,14 +11,13 @@
 
 import { batch, computed, signal } from "@preact/signals";
 import { describeMove, findClosestBranch, getMoveKey, lastCommonStep } from "../player/branches.ts";
-import { createQuery, decode, readQuery } from "../player/links.ts";
+import { copyLink, createQuery, openLinkedRun, readQuery } from "../player/links.ts";
 import { Player } from "../player/player.ts";
 import type { FetchScene, Location, Session } from "../player/session.ts";
 import { chooseMoments, everyStep, listStepStops } from "../player/stops.ts";
 import type { Run } from "../scene/run.ts";
 import { planTiming } from "../scene/timing.ts";
 import type { Move, RunJson, Scene } from "../scene/types.ts";
-import { getErrorMessage } from "../shared/values.ts";
 import type { Address } from "../ui/mount.tsx";
 import type { Tasks } from "../ui/tasks.ts";
 import type { Target } from "../views/view.ts";
@@ -182,15 +181,10 @@ export class Explorer {
 
   /* -- Links -- */
 
-  async copyLink(address: Address) {
-    let link = "";
-    try {
-      link = await address.createLink(await createQuery(this.session.value, this.target.value));
-      await navigator.clipboard.writeText(link);
-      this.tasks.notify("Link to this event copied.");
-    } catch (error) {
-      this.tasks.warn(link ? `Copy this link: ${link}` : getErrorMessage(error));
-    }
+  copyLink(address: Address) {
+    const create = async () =>
+      address.createLink(await createQuery(this.session.value, this.target.value));
+    return copyLink(this.tasks, create, "Link to this event copied.");
   }
   /** Open the run of a link. It is a recorded one, unless the link has the run itself as `data`. */
   openLink(query: URLSearchParams) {
@@ -206,15 +200,9 @@ export class Explorer {
       return;
     }
     this.#switch(open, 0);
-    this.#change("link", "open the linked run", async (session, _, fetch) => {
-      try {
-        await this.#import(session, await decode(data), k, fetch);
-      } catch (error) {
-        const message = `This link cannot be opened: ${getErrorMessage(error)}`;
-        // `again` says that a second try may work, and makes the notice offer one.
-        throw Object.assign(new Error(message), { again: Object(error).again });
-      }
-    });
+    this.#change("link", "open the linked run", (session, _, fetch) =>
+      openLinkedRun(data, (run) => this.#import(session, run, k, fetch)),
+    );
   }
   /**
    * Show a linked run at step k. If it begins like a branch that the session already has, show

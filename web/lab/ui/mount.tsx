@@ -11,7 +11,7 @@ import { useErrorBoundary } from "preact/hooks";
 import type { Run } from "../scene/run.ts";
 import { type Services, ServicesContext } from "./services.ts";
 
-/** A widget's identity on a page. Notebooks have none, and neither do nested widgets. */
+/** A widget's identity on a page. Notebooks have none, and neither do most nested widgets. */
 export interface Address {
   /** Unique to the page and the widget, for storage. */
   key: string;
@@ -22,7 +22,8 @@ export interface Handle {
   goTo(k: number): void;
   play(): void;
   pause(): void;
-  openLink(query: URLSearchParams): void;
+  /** Return false to have the host say that the link's target is gone. */
+  openLink(query: URLSearchParams): void | false;
 }
 export interface WidgetProps<Payload, Controls = Handle> {
   payload: Payload;
