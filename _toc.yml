@@ -37,6 +37,7 @@ parts:
     chapters:
       - file: book/how_to/check_linearizability
       - file: book/how_to/teach_a_class
+      - file: book/how_to/publish_your_copy
   - caption: Reference
     chapters:
       - file: book/reference/paxos_summary
