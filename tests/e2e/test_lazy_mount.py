@@ -29,7 +29,7 @@ def test_widget_mounts_near_viewport_without_shifting_text(site, page):
     page.wait_for_function("document.querySelector('.cl-fig')")
     unmounted = page.locator(UNMOUNTED).count()
     assert unmounted > 10
-    page.add_style_tag(content="html { overflow-anchor: none }")  # some browsers lack scroll anchoring
+    page.add_style_tag(content="* { overflow-anchor: none }")  # some browsers lack scroll anchoring
     after_question = page.locator(".cell:has([data-widget=predict]) + .cell")
     figure = after_question.locator(f"{UNMOUNTED}[data-widget=figure]").last.element_handle()
     paragraph = figure.evaluate_handle(NEXT_PARAGRAPH).as_element()

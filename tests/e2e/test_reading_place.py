@@ -1,0 +1,131 @@
+"""Reloads, links and changes of width leave the reader where they expect to be."""
+
+import pytest
+from playwright.sync_api import expect
+
+from tests.browser import load_page
+
+LAPTOP, PHONE = {"width": 1366, "height": 768}, {"width": 390, "height": 664}
+every_screen = pytest.mark.parametrize("screen", [LAPTOP, PHONE], ids=["laptop", "phone"])
+every_browser = pytest.mark.parametrize("has_anchoring", [True, False], ids=["anchoring", "no anchoring"])
+# Resolves once every widget near the window is mounted, and nothing has moved for 20 frames.
+SETTLE = """async () => {
+    const isWaiting = widget => {
+        const { top, bottom } = widget.closest(".cell")?.getBoundingClientRect() ?? {};
+        const isDrawn = !widget.querySelector(":scope > script")
+            && (widget.dataset.widget !== "exercise" || widget.querySelector(".cm-editor"));
+        return bottom > 0 && top < innerHeight && !isDrawn;
+    };
+    for (let stillFrames = 0, previous; stillFrames < 20; ) {
+        await new Promise(requestAnimationFrame);
+        const now = `${scrollY} ${document.body.offsetHeight}`;
+        const isBusy = now !== previous || [...document.querySelectorAll("[data-widget]")].some(isWaiting);
+        stillFrames = isBusy ? 0 : stillFrames + 1;
+        previous = now;
+    }
+}"""
+NO_ANCHORING = """{ // Safari has no scroll anchoring.
+    const sheet = new CSSStyleSheet();
+    sheet.replaceSync("* { overflow-anchor: none }");
+    document.adoptedStyleSheets = [sheet];
+}"""
+
+
+@pytest.fixture
+def open_page(site, new_page):
+    def open_page(address, screen, has_anchoring=True):
+        page = new_page(**screen, reduced_motion="reduce")
+        if not has_anchoring:
+            page.add_init_script(NO_ANCHORING)
+        load_page(page, f"{site}/book/{address}")
+        page.evaluate(SETTLE)
+        return page
+
+    return open_page
+
+
+def get_top(element):
+    element.page.evaluate(SETTLE)
+    return element.bounding_box()["y"]
+
+
+def scroll_to(element, top):
+    for _ in range(2):  # Mounting changes the heights around it.
+        element.evaluate("(element, top) => scrollBy(0, element.getBoundingClientRect().top - top)", top)
+        element.page.evaluate(SETTLE)
+
+
+@every_browser
+@every_screen
+def test_reload_returns_to_the_same_challenge(open_page, screen, has_anchoring):
+    page = open_page("challenges.html", screen, has_anchoring)
+    exercise = page.locator("#leader-election [data-widget=exercise]")
+    scroll_to(exercise, -200)
+    top = get_top(exercise)
+    for _ in range(2):
+        page.reload()
+        assert get_top(exercise) == pytest.approx(top, abs=3)
+
+
+@pytest.mark.parametrize("fragment", ["#why-paxos-is-safe", "#figure=one-ballot&step=2", "#run=one-ballot&step=2"])
+def test_reload_prefers_the_reader_s_place_to_the_link_that_they_came_by(open_page, fragment):
+    page = open_page(f"paxos.html{fragment}", LAPTOP)
+    page.keyboard.press("Escape")
+    heading = page.locator("#summary > h2")
+    scroll_to(heading, 200)
+    page.reload()
+    assert get_top(heading) == pytest.approx(200, abs=3)
+    expect(page.locator("dialog[open]")).to_have_count(0)
+
+
+def test_back_button_returns_to_the_same_place(open_page, site):
+    page = open_page("paxos.html", LAPTOP)
+    heading = page.locator("#why-paxos-is-safe > h2")
+    scroll_to(heading, 300)
+    page.evaluate("location.hash = 'summary'")
+    assert get_top(page.locator("#summary > h2")) < 150
+    scroll_to(heading, 100)
+    load_page(page, f"{site}/book/glossary.html")
+    page.go_back()
+    assert get_top(heading) == pytest.approx(100, abs=3)
+
+
+@every_browser
+@every_screen
+def test_links_to_headings_end_at_the_heading(open_page, screen, has_anchoring):
+    page = open_page("challenges.html#leader-election", screen, has_anchoring)
+    top = get_top(page.locator("#leader-election > :first-child"))
+    assert 48 < top < 150
+    for section in page.locator("section:has(> .cell [data-widget=exercise])").all()[::-5]:
+        section.evaluate("section => location.hash = section.id")
+        assert 48 < get_top(section.locator("h2, h3").first) < 150
+
+
+@every_browser
+@pytest.mark.parametrize(
+    ("screen", "changed"),
+    [(LAPTOP, {"width": 683, "height": 768}), (PHONE, {"width": 664, "height": 390})],
+    ids=["halved", "rotated"],
+)
+@pytest.mark.parametrize(
+    ("address", "selector"),
+    [("paxos.html", "#why-paxos-is-safe > p"), ("reference/api/widgets.html", "#saving-and-sharing-a-run > p")],
+    ids=["chapter", "reference"],
+)
+def test_text_stays_when_the_width_changes(open_page, address, selector, screen, changed, has_anchoring):
+    page = open_page(address, screen, has_anchoring)
+    paragraph = page.locator(selector).first
+    scroll_to(paragraph, 70)
+    for size in changed, screen, changed:
+        page.set_viewport_size(size)
+        assert get_top(paragraph) == pytest.approx(70, abs=3)
+
+
+def test_reader_can_scroll_away_from_a_link(open_page):
+    page = open_page("paxos.html#why-paxos-is-safe", LAPTOP)
+    heading = page.locator("#why-paxos-is-safe > h2")
+    top = get_top(heading)
+    page.evaluate("scrollBy(0, -40)")
+    assert get_top(heading) == pytest.approx(top + 40, abs=1)
+    page.keyboard.press("End")
+    expect(page.locator(".prev-next-footer")).to_be_in_viewport()
