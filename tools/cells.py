@@ -1,5 +1,6 @@
 """Run selected notebook cells outside Jupyter."""
 
+import ast
 import linecache
 import symtable
 
@@ -35,8 +36,14 @@ def find_globals(code):
 
 
 def run_cell(code, name, namespace):
-    """Run a cell so that `inspect.getsource` finds its functions, as it does in a notebook."""
+    """Run a cell, and return what it would display. As in a notebook, `inspect.getsource` finds its functions."""
     code += "\n"
     file = f"<{name}>"
     linecache.cache[file] = len(code), None, code.splitlines(keepends=True), file
-    exec(compile(code, file, "exec"), namespace)
+    module = ast.parse(code, file)
+    match module.body:
+        case [*statements, ast.Expr(value)]:  # Keep the last expression's value in `_`, as IPython does.
+            module.body = [*statements, ast.copy_location(ast.Assign([ast.Name("_", ast.Store())], value), value)]
+    namespace["_"] = None
+    exec(compile(ast.fix_missing_locations(module), file, "exec"), namespace)
+    return namespace.pop("_", None)

@@ -41,7 +41,6 @@ def configure_site(app, config):
         config.suppress_warnings = [*config.suppress_warnings, "sitemap.configuration"]  # A sitemap needs the address.
         return
     config.html_baseurl = config.ogp_site_url = site
-    config.ogp_image = f"{site}_static/card.png"
     config.notfound_urls_prefix = urlsplit(site).path
 
 

@@ -9,7 +9,6 @@ from consensus_lab import Crash, Partition, Restart, Run, System, explore, never
 from consensus_lab.protocols import Raft
 from consensus_lab.viz.scene.scene import build_scene
 from consensus_lab.widgets import Figure, Stage
-from tests.browser import load_page
 from tests.e2e.figures import MEASURE_OVERLAP, MOMENTS, SPLIT, VOTE, assert_fits, build_figures, every_screen, seek
 from tests.e2e.sharing import expect_step, go_to, list_branches, open_tab, press
 
@@ -276,73 +275,6 @@ def test_stage_description_is_dropped_on_a_branch(show):
     expect(page.locator(".cl-about")).to_have_count(0)
     press(page, "Undo")
     expect(page.locator(".cl-about")).to_have_text("Only C crashes.")
-
-
-@every_screen
-def test_first_screen_moves_and_crashes_without_python(site, new_page, width, height, limit):
-    page = new_page(width=width, height=height)
-    page.goto(f"{site}/book/intro.html")
-    page.get_by_role("button", name="Pause").wait_for()
-    page.get_by_role("button", name="Replay").wait_for()  # It plays once, and stays at its ending.
-    assert "Two against two" in caption(page).inner_text()
-    for part in ".bd-article h1 + p", ".cl-fig", ".cl-start p":
-        expect(page.locator(part).first).to_be_in_viewport(ratio=1)
-    for i, name in enumerate("ABCDE"):
-        page.locator(f".node[data-node='{i}'] .hit").click(force=True)
-        expect(caption(page)).to_contain_text("C stays up" if name == "C" else f"{name} crashes")
-        expect(page.locator(".node[data-state=crashed]")).to_have_count(int(name != "C"))
-        expect(page.locator(f".node[data-state=crashed][data-node='{i}']")).to_have_count(int(name != "C"))
-    assert_fits(page.locator(".cl-fig"), limit)
-    assert not page.workers
-
-
-def test_first_screen_reaches_its_ending_in_about_fifteen_simulated_seconds(site, new_page):
-    page = new_page()
-    page.clock.install(time=0)
-    page.clock.pause_at(1)
-    page.goto(f"{site}/book/intro.html")
-    page.get_by_role("button", name="Pause").wait_for()
-    page.clock.run_for(16_500)
-    expect(page.get_by_role("button", name="Replay")).to_be_visible()
-
-
-@pytest.mark.parametrize(("width", "height"), [(1366, 630), (360, 640)])
-def test_first_screen_plays_in_a_short_window(site, new_page, width, height):
-    page = new_page(width=width, height=height)
-    page.goto(f"{site}/book/intro.html")
-    expect(page.locator(".cl-fig[data-playing]")).to_be_visible()
-
-
-def test_first_screen_rewinds_to_the_race_for_c(site, new_page):
-    page = new_page(reduced_motion="reduce")
-    page.goto(f"{site}/book/intro.html")
-    page.locator(".node[data-node='2'] .hit").click(force=True)
-    expect(page.locator(".node[data-node='2']")).to_have_attribute("data-state", "undecided")
-    expect(page.locator(".msg.focus")).to_have_count(2)
-
-
-def test_first_screen_downloads_python_only_after_a_click(site, new_page):
-    page, urls = new_page(save_data=False, logs=()), []
-    page.context.route("**/pyodide/**", lambda route: route.abort())
-    page.on("request", lambda request: urls.append(request.url))
-    page.goto(f"{site}/book/intro.html")
-    page.get_by_role("button", name="Replay").wait_for()
-    page.mouse.wheel(0, 100)
-    assert not page.workers and not [url for url in urls if "python" in url or "pyodide" in url]
-    with page.expect_worker():
-        page.locator(".node .hit").first.click(force=True)
-
-
-def test_first_screen_on_a_phone_has_three_icons(site, new_page):
-    page = new_page(width=390, height=844)
-    load_page(page, f"{site}/book/intro.html")
-    expect(page.locator(".bd-header-article button:visible")).to_have_count(3)
-
-
-def test_first_screen_shows_its_ending_with_reduced_motion(site, new_page):
-    page = new_page(reduced_motion="reduce")
-    page.goto(f"{site}/book/intro.html")
-    assert page.locator(".cl-toggle").inner_text() == "Replay" and "Two against two" in caption(page).inner_text()
 
 
 def test_figure_that_opens_between_two_moments_has_the_caption_of_its_step(show):

@@ -64,7 +64,14 @@ def build_with_buttons(folder):
     nbformat.write(notebook, folder / "index.ipynb")
     launch = {"binderhub_url": "https://mybinder.org", "jupyterlite_url": "lite", "notebook_interface": "jupyterlab"}
     options = {"repository_branch": "main", "launch_buttons": launch}
-    extensions = "sphinx_book_theme", "notfound.extension", "sphinxext.opengraph", "book_lite", "book_repository"
+    extensions = (
+        "sphinx_book_theme",
+        "notfound.extension",
+        "sphinxext.opengraph",
+        "book_lite",
+        "book_repository",
+        "book_previews",
+    )
     html, _ = build_page(
         folder,
         *extensions,
@@ -86,7 +93,7 @@ def test_page_links_to_the_fork(book_url, origin, prefix, clone, tmp_path, monke
     assert "https://mybinder.org/v2/gh/alice/fork/main?urlpath=lab/tree/index.ipynb" in html
     assert f"{FORK}/issues/new" in html
     assert f'<link rel="canonical" href="{origin}{prefix}index.html"' in html
-    assert f"{origin}{prefix}_static/card.png" in html
+    assert f"{origin}{prefix}_static/previews/intro-card.png" in html
     assert f'href="{prefix}_static/' in (tmp_path / "_build" / "html" / "404.html").read_text(encoding="utf-8")
 
 

@@ -1,0 +1,59 @@
+"""Show each chapter's picture on the front page, and in the previews of links to the chapter.
+
+``book/previews.yml`` lists the pictures, and ``tools/record_pictures.py`` records them. In the introduction's
+notebook, the chapters are a plain list inside ``<div class="cl-chapters">``, which ``book.css`` lays out as cards.
+"""
+
+import re
+from html import escape
+from pathlib import Path
+
+import yaml
+
+PREVIEWS = yaml.safe_load((Path(__file__).resolve().parent.parent / "previews.yml").read_text(encoding="utf-8"))
+CHAPTER_LIST = re.compile(r'<div class="cl-chapters">.*?</div>', re.DOTALL)
+CHAPTER_ITEM = re.compile(r'<li>(?=<p><a class="reference internal" href="(?P<name>[\w/]+)\.html">)')
+
+
+def add_pictures(app, pagename, templatename, context, doctree):
+    """Put a light and a dark picture into each chapter's card. The browser loads only the one that it shows."""
+
+    def add_picture(item):
+        name = item["name"]
+        if name not in PREVIEWS:
+            return item[0]
+        images = ""
+        for theme in "light", "dark":
+            source = context["pathto"](f"_static/previews/{name}-{theme}.webp", resource=True)
+            images += f'<img class="only-{theme}" loading="lazy" src="{source}" alt="{escape(PREVIEWS[name]["alt"])}">'
+        return f'<li><span class="cl-thumbnail">{images}</span>'
+
+    if pagename == app.config.root_doc:
+        context["body"] = CHAPTER_LIST.sub(lambda match: CHAPTER_ITEM.sub(add_picture, match[0]), context["body"])
+
+
+def find_preview(env, pagename):
+    """Return the name of a page's preview: its own, its chapter's, or else the front page's."""
+    relations = env.collect_relations()
+    while pagename in relations:
+        name = pagename.removeprefix("book/")
+        if name in PREVIEWS:
+            return name
+        pagename, _previous, _next = relations[pagename]
+    return "intro"
+
+
+def add_card(app, pagename, templatename, context, doctree):
+    """Give sphinxext-opengraph the page's image. Other sites need its full address, so that must be known."""
+    site = app.config.ogp_site_url
+    if not site:
+        return
+    name = find_preview(app.env, pagename)
+    fields = {"og:image": f"{site}_static/previews/{name}-card.png", "og:image:alt": PREVIEWS[name]["alt"]}
+    context["meta"] = fields | (context.get("meta") or {})
+
+
+def setup(app):
+    app.connect("html-page-context", add_pictures)
+    app.connect("html-page-context", add_card, priority=400)  # before sphinxext-opengraph
+    return {"parallel_read_safe": True, "parallel_write_safe": True}

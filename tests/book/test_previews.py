@@ -1,0 +1,38 @@
+"""The committed pictures match ``book/previews.yml`` and the figures that it names."""
+
+from types import SimpleNamespace
+
+import pytest
+from PIL import Image
+
+from book._extensions.book_previews import PREVIEWS, find_preview
+from tests.book.variables import read_cells, read_payloads
+from tools.cache import ROOT
+
+FOLDER = ROOT / "book" / "_static" / "previews"
+MAX_BYTES = 40_000
+ADVICE = "run `python -m tools.record_pictures`"
+
+
+@pytest.mark.parametrize("name", PREVIEWS)
+def test_preview_names_a_step_of_a_figure_and_has_a_card(name):
+    preview = PREVIEWS[name]
+    figures = {payload["entries"][0]["title"]: payload for payload in read_payloads(read_cells(name), "figure")}
+    assert 1 <= preview["step"] <= len(figures[preview["figure"]]["moments"][0][0])
+    assert Image.open(FOLDER / f"{name}-card.png").size == (1200, 630), ADVICE
+
+
+def test_pictures_are_small():
+    assert [path.name for path in FOLDER.iterdir() if path.stat().st_size > MAX_BYTES] == []
+
+
+def test_introduction_stores_the_recorded_picture():
+    (output,) = [output for cell in read_cells("intro") for output in cell.get("outputs", ())]
+    assert "image/png" in output.data and "image/svg+xml" not in output.data, ADVICE
+    assert 'src="data:image/png' in output.data["text/html"]
+
+
+def test_page_has_its_own_preview_or_its_chapter_s_or_the_front_page_s():
+    parents = {"book/intro": None, "book/paxos": "book/intro", "book/part": "book/paxos", "book/glossary": "book/intro"}
+    env = SimpleNamespace(collect_relations=lambda: {page: (parent, None, None) for page, parent in parents.items()})
+    assert [find_preview(env, page) for page in [*parents, "search"]] == ["intro", "paxos", "paxos", "intro", "intro"]
