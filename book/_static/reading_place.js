@@ -6,6 +6,7 @@
 // Whenever the page changes size, we scroll that point back to that height.
 (() => {
   const article = document.querySelector("article");
+  if (!article) return; // the search page
   const BLOCKS = "section > :not(section, .cell), section > .cell > *";
   const HEADER_HEIGHT = 48; // pixels
   const STORAGE_KEY = `consensus-lab place ${location.pathname}`;

@@ -250,6 +250,9 @@ def scroll_into_window(widget, share):
 @pytest.mark.parametrize("screen", [LAPTOP, PHONE], ids=["laptop", "phone"])
 def test_entrance_plays_once_when_the_figure_comes_into_view(open_chapter, screen):
     widget = find_widget(open_chapter("paxos", **screen), "A promise")
+    # Approach as a reader does. After a jump, the figures above would shrink and pull this one into view.
+    widget.evaluate("widget => scrollBy(0, widget.getBoundingClientRect().top - 2.5 * innerHeight)")
+    widget.locator(".cl-picture > svg").wait_for(state="attached")
     scroll_into_window(widget, 0.1)
     assert get_position(widget) == 1
     scroll_into_window(widget, 1)
