@@ -4,6 +4,7 @@ The browser keeps the state, so a request carries its whole run as JSON, which i
 have been written by anyone, and `read_untrusted_run` limits its size.
 """
 
+from math import inf
 from typing import Any
 
 from consensus_lab.model.errors import ProtocolError
@@ -44,9 +45,17 @@ def read_run(request: Request, context: Context, length: int | None = None) -> R
 
 
 def read_prefix(request: Request, context: Context) -> Run:
-    """Replay the request's run up to the step in its "at" field."""
+    """Replay the request's run up to the step in its "at" field.
+
+    A fork inherits none of the run's later faults, so the network stays as it is at that step. Otherwise a partition
+    would begin or end in the middle of the fork, with no event to explain it.
+    """
     step = read_int(request, "at")
-    return read_run(request, context, step).rewind(step)
+    run = read_run(request, context, step).rewind(step)
+    now = max(run.times, default=0)
+    begun = [outage for outage in run.outages if outage.start <= now]
+    outages = tuple(outage if outage.end <= now else outage._replace(end=inf) for outage in begun)
+    return run.derive(run.trace, outages=outages)
 
 
 def read_untrusted_run(request: Request, context: Context) -> Run:

@@ -136,7 +136,7 @@ def test_fork_keeps_the_partition_and_the_chips(show):
     run = simulate(VOTE.replace(links=[{0, 1, 2, 3}, {0, 1, 2, 4}]), faults=[Partition(0, 20, [{0}, {1, 2, 3, 4}])])
     figure = Figure(run, view="ring", moments=MOMENTS[::2], show=[never(lambda c: c.crashed, "Up")], still=0)
     page = show(figure, reduced_motion="reduce")
-    cuts, links = page.locator("[data-link]"), page.locator(".live-wire")
+    links = page.locator(".live-wire")
     expect(links).to_have_count(5)  # Half of the ten are down.
     page.locator(".node[data-node='1']").click()
     press(page, "Crash")
@@ -144,7 +144,8 @@ def test_fork_keeps_the_partition_and_the_chips(show):
     assert links.count() == 5
     assert "not checked" in page.locator(".cl-chip:visible").inner_text()
     page.keyboard.press("End")
-    expect(cuts).to_have_count(1)  # D and E never have a link.
+    expect(page.locator(".cl-next")).to_have_text("Restart")
+    assert links.count() == 5  # The original run's partition heals, but no event of the fork would say so.
 
 
 @pytest.mark.slow
