@@ -34,7 +34,8 @@ def check_scene(scene: Scene, options: FigureOptions) -> None:
     protocol = scene["protocol"]
     if options["history"] and "history" not in scene:
         raise ProtocolError(f"history requires ballots, got a run of {protocol}, which has none")
-    if options["view"] == "ballots" and "history" not in scene:
+    has_terms = any(name == "current_term" for name, _ in scene["nodes"][0]["fields"])
+    if options["view"] == "ballots" and "history" not in scene and not has_terms:
         raise ProtocolError(
             f"this view requires ballots, got a run of {protocol} with none; add a proposal, or choose another view"
         )

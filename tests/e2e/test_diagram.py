@@ -1,10 +1,13 @@
 """Tests for the space-time diagram, and for the view of a single node."""
 
+import re
+
 import pytest
 from playwright.sync_api import expect
 
+from consensus_book.chapters.replication import RaftScript
 from consensus_lab import Crash, Propose, Script, System, Timeout, constant, simulate
-from consensus_lab.protocols import MultiPaxos, RotatingCoordinator, TieBreakVote
+from consensus_lab.protocols import MajorityVote, MultiPaxos, Put, Raft, RotatingCoordinator, TieBreakVote
 from consensus_lab.protocols.voting import Voted, VoteFor
 from consensus_lab.widgets import Figure, Moment, Stage
 from consensus_lab.widgets.payloads import get_main_scene
@@ -128,3 +131,37 @@ def test_observer_follows_the_narration_and_the_keyboard(show, axe, width):
     expect(button).to_have_attribute("aria-pressed", "false")
     button.press("Space")
     expect(view).to_be_visible()
+
+
+def test_runs_with_one_time_limit_share_an_axis(show):
+    def read_ticks(delay):
+        run = simulate(System(MajorityVote, 3, {0: "red"}), delay=constant(delay), until=12)
+        ticks = show(Figure(run, view="spacetime")).locator(".tick").all()
+        return [(tick.text_content(), tick.get_attribute("x")) for tick in ticks]
+
+    assert read_ticks(1) == read_ticks(4)
+    assert read_ticks(1)[-1][0] == "10"
+
+
+def test_timeline_has_a_bar_for_each_candidacy(show):
+    script = RaftScript(Raft, "ABC").crash(0).fire(1, "election").fire(2, "election").settle()
+    page = show(Figure(script.fire(2, "election").settle().run, view="ballots"))
+    expect(page.locator(".ballot")).to_have_count(3)
+    expect(page.locator(".ballot:has(.gave-up)")).to_have_count(2)
+    expect(page.locator(".ballot:has([data-slot])")).to_have_count(1)
+    expect(page.locator(".cl-time")).to_contain_text("C wins term 2: 2 of 3")
+
+
+def test_leader_flag_is_shown_as_a_word(show):
+    run = simulate(System(MultiPaxos, 3), faults=[(0, Propose(0, Put("x", 1)))], until=10)
+    page = show(Figure(run, view="spacetime", fields=["is_leader"]))
+    expect(page.locator(".field")).to_have_text(["leader"])
+
+
+@pytest.mark.parametrize("view", ["logs", "cards", "cluster"])
+def test_figure_gives_raft_s_messages_short_labels(show, view):
+    script = RaftScript(Raft, "ABC")
+    script.elect(0, 1, 2)
+    run = script.settle().propose(0, Put("x", 1)).settle().fire(0, "heartbeat").run
+    page = show(Figure(run, view=view, moments=[("end", "A heartbeat.", ["A -> B AppendEntries"])]))
+    expect(page.locator(".as-pill:visible")).to_have_text(re.compile(r"^heartbeat\s*T1$"))

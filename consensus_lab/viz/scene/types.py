@@ -352,6 +352,7 @@ class Scene(TypedDict):
     protocol: str  # the names of its classes
     network: str
     seed: int | str | None
+    until: NotRequired[float]  # the time limit of a simulation, at which a linear time axis ends
     names: list[str]  # of the nodes
     values: list[ValueColor]
     nodes: list[NodeState]  # at step 0

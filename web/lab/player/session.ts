@@ -47,7 +47,9 @@ export class Session {
     // A diagram's axis is proportional to simulated time, with two exceptions. A run without a
     // seed, such as a script, has arbitrary times. A run with phases has them drawn equally wide.
     const isLinear = this.#hasTimeAxis && scene.seed !== null && !scene.phases;
-    return isLinear ? indexScene(scene, buildLinearTimeline(scene.steps)) : indexScene(scene);
+    return isLinear
+      ? indexScene(scene, buildLinearTimeline(scene.steps, scene.until))
+      : indexScene(scene);
   });
   readonly isOriginal = computed(() => {
     const { seed, branch } = this.location.value;

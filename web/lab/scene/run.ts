@@ -48,7 +48,7 @@ export interface Run extends Omit<Scene, "messages" | "valency">, StepTimes {
 }
 
 export function indexScene(scene: Scene, times: StepTimes = buildTimeline(scene.steps)): Run {
-  const { simulatedTimes, displayTimes } = times;
+  const { simulatedTimes, displayTimes, horizon } = times;
   const { steps } = scene;
   const stepCount = steps.length;
   const slots = new Map(scene.values);
@@ -72,8 +72,9 @@ export function indexScene(scene: Scene, times: StepTimes = buildTimeline(scene.
     nodeCount: scene.names.length,
     simulatedTimes,
     displayTimes,
+    horizon,
     displayStart: displayTimes[0],
-    displayEnd: displayTimes[stepCount] + TAIL,
+    displayEnd: Math.max(displayTimes[stepCount], horizon ?? -Infinity) + TAIL,
     hasTimeouts: steps.some(({ kind }) => kind === "timeout"),
     hasCrashes: steps.some(({ kind }) => kind === "crash"),
     states: listStates(scene),

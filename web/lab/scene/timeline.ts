@@ -24,6 +24,8 @@ const BLOCK_SIZE = 32; // steps
 export interface StepTimes {
   simulatedTimes: number[];
   displayTimes: number[];
+  /** The time to which the axis goes on after the last step. It is both simulated and display time. */
+  horizon?: number;
 }
 
 const listSimulatedTimes = (steps: { t: number }[]) => [0, ...steps.map(({ t }) => t)];
@@ -46,11 +48,14 @@ export function buildTimeline(steps: { t: number }[]): StepTimes {
   return { simulatedTimes: listSimulatedTimes(steps), displayTimes };
 }
 
-/** Return display times that equal the simulated ones, so that durations can be compared by eye. */
-export function buildLinearTimeline(steps: { t: number }[]): StepTimes {
+/**
+ * Return display times that equal the simulated ones, so that durations can be compared by eye. Runs
+ * with the same `horizon` get the same axis, however soon their last steps come.
+ */
+export function buildLinearTimeline(steps: { t: number }[], horizon?: number): StepTimes {
   const displayTimes = [-LEAD];
   for (const { t } of steps) displayTimes.push(Math.max(t, displayTimes.at(-1)! + INSTANT));
-  return { simulatedTimes: listSimulatedTimes(steps), displayTimes };
+  return { simulatedTimes: listSimulatedTimes(steps), displayTimes, horizon };
 }
 
 /** Return the index of the last element <= x in a sorted list, or 0 if there is none. */

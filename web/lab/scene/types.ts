@@ -146,6 +146,8 @@ export interface Scene {
   network: string;
   /** Null if the run wasn't simulated, as for a script. */
   seed: number | null;
+  /** The time limit of a simulation, at which a linear time axis ends. */
+  until?: number;
   names: string[];
   values: [value: string, slot: number][];
   /** The values that the user can propose, if not all of `values`. */

@@ -42,8 +42,8 @@ export interface Board extends Size {
    */
   getBorder?(group: number[]): Curve | undefined;
   maxPillWidth: number;
-  /** Return a shorter text for a pill, if the board has no room for whole messages. */
-  abbreviate?(message: Message): PillText;
+  /** Whether it has no room for whole messages, even in a detailed picture. */
+  isCramped?: boolean;
   /** The most copies of a broadcast that get a pill each. If more are in focus, only one does. */
   maxCopies: number;
   /** Present if the nodes are the rows of a table. */

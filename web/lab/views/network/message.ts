@@ -18,6 +18,7 @@ import type { Board, PillText } from "./board.ts";
 import { getOpacity, getPillState, isInFocusAt } from "./fades.ts";
 import { getNote } from "./keyframes.ts";
 import { getProgress, type Leg, type Trip } from "./trips.ts";
+import { abbreviate, isRaftMessage } from "./raft_labels.ts";
 
 const TRAIL = 0.14; // of a route, behind a dot
 const DOT_RADIUS = { prominent: 7.5, other: 5 };
@@ -88,8 +89,12 @@ export function createMessage(context: Context, board: Board, message: Message, 
   return { el, route: arrow.el, curve, pill, draw };
 }
 
-function getPillText({ run, isGame }: Context, board: Board, message: Message): PillText {
-  if (board.abbreviate) return board.abbreviate(message);
+function getPillText(
+  { run, isGame, isDetailed }: Context,
+  board: Board,
+  message: Message,
+): PillText {
+  if (board.isCramped || (isRaftMessage(message) && !isDetailed)) return abbreviate(message);
   if (!isGame) return message;
   // In a game, a pill may be far from its route, so it names its receiver.
   const receiver = { word: `→ ${run.names[message.to]}` };

@@ -4,6 +4,7 @@
  */
 
 import type { Run } from "../../scene/run.ts";
+import type { Majority } from "../../scene/types.ts";
 import { attrs, circle, path, svg, translate } from "../svg.ts";
 import type { Context } from "../view.ts";
 import { createMark, type Item } from "./item.ts";
@@ -12,8 +13,8 @@ import { ANNOTATION_HEIGHT, type Layout } from "./layout.ts";
 const BRACKET = { top: 38, bottom: 43, baseline: 33, lineHeight: 15 };
 
 /** List a band across the lifelines of each majority, with a ring on each member. */
-export const listMajorities = (run: Run, { toX, toY }: Layout) =>
-  (run.majorities ?? []).map(({ step, nodes, value }) =>
+export const listMajorities = (majorities: Majority[], run: Run, { toX, toY }: Layout) =>
+  majorities.map(({ step, nodes, value }) =>
     createMark(step, () => {
       const x = toX(run.displayTimes[step]);
       const ys = nodes.map(toY);

@@ -2,6 +2,8 @@
  * The "ballots" variant of the space-time diagram, for Paxos runs with too many arrows to read.
  * Each ballot that a node leads is a bar on its lifeline, which takes the color of the proposed
  * value in phase 2. It is read from the node's `ballot` and `proposal` fields.
+ *
+ * In Raft, a candidacy is drawn like a ballot, and takes its term's color once it has won.
  */
 
 import { chipsText } from "../../scene/chips.ts";
@@ -18,7 +20,7 @@ const BAR_HEIGHT = 14;
 const BAR_GAP = 2;
 const FONT_SIZE = 12;
 const KEY_Y = 20;
-const KEY_SPACING = 80;
+const KEY_SPACING = { paxos: 80, raft: 96 };
 
 /**
  * A ballot that a node starts in step `first` and leaves in step `last`, which may be past the end.
@@ -38,12 +40,25 @@ function readField({ state, fields }: NodeState, name: string) {
   return state === "crashed" || text === "none" ? "" : text;
 }
 
+/** Return whether a run's bars are Raft's candidacies. */
+export const hasElections = (run: Run) =>
+  run.nodes[0].fields.some(([name]) => name === "current_term");
+
+/** Return the name of the ballot that a node is running, and its value in phase 2. Either may be "". */
+function readBallot(run: Run, state: NodeState) {
+  if (!hasElections(run))
+    return { name: readField(state, "ballot"), value: readField(state, "proposal") };
+  const role = readField(state, "role");
+  const name =
+    role === "candidate" || role === "leader" ? `T${readField(state, "current_term")}` : "";
+  return { name, value: role === "leader" ? name : "" };
+}
+
 function findBallots(run: Run, node: number) {
   const ballots: Ballot[] = [];
   let current: Ballot | undefined;
   for (const [k, states] of run.states.entries()) {
-    const state = states[node];
-    const name = readField(state, "ballot");
+    const { name, value } = readBallot(run, states[node]);
     if (current && current.name !== name) {
       current.last = k;
       current = undefined;
@@ -53,7 +68,6 @@ function findBallots(run: Run, node: number) {
       current = { name, first: k, last: run.stepCount + 1 };
       ballots.push(current);
     }
-    const value = readField(state, "proposal");
     if (value) current.proposal ??= { step: k, value };
   }
   return ballots;
@@ -77,7 +91,9 @@ export function listBallots({ run, ruler }: Context, { toX, toY }: Layout, node:
   for (const { first, last, name, proposal } of findBallots(run, node)) {
     const start = toX(run.displayTimes[first]);
     const end = toX(run.displayTimes[last] ?? run.displayEnd) - BAR_GAP;
-    const hasFailed = last <= run.stepCount && run.states[last][node].state !== "decided";
+    const hasEnded = last <= run.stepCount;
+    const hasWon = hasElections(run) ? !!proposal : run.states[last]?.[node].state === "decided";
+    const hasFailed = hasEnded && !hasWon;
     const draw = () =>
       svg(
         "g.ballot",
@@ -101,20 +117,29 @@ export function listBallots({ run, ruler }: Context, { toX, toY }: Layout, node:
   return items;
 }
 
+/** Return the majorities to mark: each election that is won, or else the first choice of a value. */
+export function listWins(run: Run) {
+  const { majorities = [] } = run;
+  if (!hasElections(run)) return majorities.slice(0, 1);
+  return majorities.filter(({ index }) => index === undefined); // The others commit an entry.
+}
+
 /** Draw the key to the bars, above the diagram. */
-export function drawKey({ edge }: Layout) {
+export function drawKey(run: Run, { edge }: Layout) {
   const colors = [0, 1].map((slot) =>
     g(attrs({ "data-slot": slot }), drawBar(10 * slot, 10 * slot + 10, 0)),
   );
-  const entries = {
-    "phase 1": drawBar(0, 20, 0),
-    "phase 2": colors,
-    "gives up": [drawBar(0, 20, 0), drawCross(13, 0)],
-    decides: g(attrs({ transform: translate(12, 0) }), nodeGlyph("decided", 0, 6)),
-  };
+  const plain = drawBar(0, 20, 0);
+  const crossed = [drawBar(0, 20, 0), drawCross(13, 0)];
+  const decides = g(attrs({ transform: translate(12, 0) }), nodeGlyph("decided", 0, 6));
+  const isRaft = hasElections(run);
+  const entries = isRaft
+    ? { candidate: plain, leader: colors, "gives up": crossed }
+    : { "phase 1": plain, "phase 2": colors, "gives up": crossed, decides };
+  const spacing = isRaft ? KEY_SPACING.raft : KEY_SPACING.paxos;
   return Object.entries(entries).map(([text, sample], i) =>
     g(
-      attrs({ transform: translate(edge + KEY_SPACING * i, KEY_Y) }),
+      attrs({ transform: translate(edge + spacing * i, KEY_Y) }),
       sample,
       svg("text.ballot-name", attrs({ x: 25, y: 4 }), text),
     ),

@@ -14,7 +14,7 @@ import { attrs, circle, g, path, svg, translate } from "../svg.ts";
 import type { Context } from "../view.ts";
 import { listConflicts, listDecisiveSteps, listMajorities, listPhases } from "./annotations.ts";
 import { drawArrow, drawShaft, getArrivalTime } from "./arrows.ts";
-import { listBallots } from "./ballots.ts";
+import { listBallots, listWins } from "./ballots.ts";
 import { createMark, type Item } from "./item.ts";
 import type { Layout } from "./layout.ts";
 import { lifelineSpans, timerSpans } from "./spans.ts";
@@ -35,7 +35,7 @@ export function listItems(context: Context, layout: Layout): Item[] {
   const visibleShare = layout.span / (run.displayEnd - run.displayStart);
   const isDense =
     visibleShare * (lines.length + run.messages.length + run.stepCount) > MAX_DETAILED_ITEMS;
-  const majorities = isDetailed ? [] : listMajorities(run, layout);
+  const majorities = isDetailed ? [] : listMajorities(run.majorities ?? [], run, layout);
   return [
     ...listPhases(context, layout),
     ...majorities,
@@ -50,7 +50,7 @@ export function listItems(context: Context, layout: Layout): Item[] {
 /** List the parts of a timeline of ballots, which leaves out the messages and the votes. */
 function listBallotItems(context: Context, layout: Layout) {
   const { run } = context;
-  const items = listMajorities(run, layout).slice(0, 1);
+  const items = listMajorities(listWins(run), run, layout);
   for (const node of run.names.keys()) {
     const guide = `M0 ${layout.toY(node)}H${layout.toX(run.displayEnd)}`;
     items.push({

@@ -17,6 +17,7 @@ import { getTag } from "../nodes.ts";
 import { attrs, g, svg, translate } from "../svg.ts";
 import { NARROW_WIDTH } from "../view.ts";
 import { drawArrow, traceArrow } from "./arrows.ts";
+import { listWins } from "./ballots.ts";
 import type { Viewport } from "./layout.ts";
 
 const EVENT_OFFSET = 23; // from a lifeline to the middle of a label
@@ -69,11 +70,11 @@ export function drawLabels(viewport: Viewport) {
   return elements;
 }
 
-/** Label the step at which a value is first chosen, under the last lifeline. */
+/** Label the step at which a value is first chosen, or the latest election is won, under the last lifeline. */
 export function drawChoice(viewport: Viewport) {
   const { run, layout, k, left, right } = viewport;
-  const majority = run.majorities?.[0];
-  if (!majority || majority.step > k) return [];
+  const majority = listWins(run).findLast(({ step }) => step <= k);
+  if (!majority) return [];
   const { el, width } = labelMajority(viewport, majority);
   const x = clamp(layout.toX(run.displayTimes[majority.step]), left + width / 2, right - width / 2);
   const y = layout.toY(run.nodeCount - 1) + EVENT_OFFSET + 2;

@@ -106,11 +106,17 @@ export function listFields({ fields, roles }: Display, node: number, state: Node
   for (const name of fields?.[node] ?? []) {
     const value = values.get(name);
     if (!value || chipsText(value) === "none") continue;
-    // A role speaks for itself, so it has no label.
-    const chips = name === "role" ? [{ word: chipsText(value) }] : [{ word: name }, ...value];
-    rows.push({ name, chips });
+    const chips = formatField(name, value);
+    if (chips.length) rows.push({ name, chips });
   }
   return rows;
+}
+
+/** A role speaks for itself, so it has no label. */
+function formatField(name: string, value: Chips): Chips {
+  if (name === "role") return [{ word: chipsText(value) }];
+  if (name === "is_leader") return chipsText(value) === "True" ? [{ word: "leader" }] : [];
+  return [{ word: name }, ...value];
 }
 
 /** Make the left margin wide enough for every name, and for the fields in every state. */

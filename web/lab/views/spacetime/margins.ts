@@ -44,7 +44,7 @@ export function drawTicks({ run, layout, left, right }: Viewport) {
   const findStep = (x: number) =>
     bisect(run.displayTimes, run.displayStart + x / layout.pixelsPerUnit);
   const start = run.simulatedTimes[findStep(left)];
-  const end = run.simulatedTimes[Math.min(findStep(right) + 1, run.stepCount)];
+  const end = run.simulatedTimes[findStep(right) + 1] ?? run.horizon ?? run.simulatedTimes.at(-1)!;
 
   const elements = [];
   let freeFrom = left;
@@ -74,6 +74,7 @@ function listRoundTimes(start: number, end: number) {
 
 /** Convert a simulated time, in proportion between the steps before and after it. */
 function interpolateDisplayTime(run: Run, time: number) {
+  if (run.horizon !== undefined) return time;
   const k = Math.min(bisect(run.simulatedTimes, time - EPSILON) + 1, run.stepCount); // the first step at or after it
   if (k === 0 || run.simulatedTimes[k] <= time) return run.displayTimes[k];
   const remaining =

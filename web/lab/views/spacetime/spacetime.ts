@@ -65,7 +65,7 @@ export class SpacetimeView implements View {
       path("axis", `M${left} ${axis}H${right}m-6 -3.5l6 3.5l-6 3.5`),
       svg("text.axis-name", attrs({ x: right, y: axis + 17 }), "time"),
       clip(layout, labels),
-      context.view === "ballots" && drawKey(layout),
+      context.view === "ballots" && drawKey(context.run, layout),
     );
   }
 
