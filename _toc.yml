@@ -8,8 +8,6 @@ parts:
       - file: book/voting
       - file: book/flp
       - file: book/paxos
-        sections:
-          - file: book/derive_paxos
       - file: book/replication
         sections:
           - file: book/raft_rules
@@ -18,6 +16,7 @@ parts:
     chapters:
       - file: book/raft_playground
       - file: book/your_protocol
+      - file: book/derive_paxos
   - caption: Going deeper
     chapters:
       - file: book/deeper/flp_proof

@@ -1,5 +1,7 @@
 """Browser tests for the Derive widget."""
 
+import re
+
 import pytest
 from playwright.sync_api import expect
 
@@ -167,6 +169,25 @@ def test_counterexample_rests_on_its_violation(derive):
     expect(page.locator(".cl-picture")).to_contain_text("Stuck forever")
     page.get_by_role("button", name="Step through").click()
     expect(page.get_by_label("Timeline")).to_have_value("0")
+
+
+def test_ending_names_paxos_with_the_reader_s_rules_and_a_run_that_succeeds(derive):
+    page = derive()
+    for right in STEPS[1:]:
+        page.locator("[data-guess=holds]").click()
+        expect(page.get_by_label("Timeline")).to_have_attribute("max", re.compile("^[2-4]$"))  # a few steps
+        assert "Paxos" not in page.locator(".cl-derive-box").inner_text()
+        page.locator(f"[data-fix={right}]").click()
+        page.locator("[data-go]").click()
+    page.locator("[data-guess=stuck]").click()
+    for _ in range(2):  # before and after trying a simplification
+        expect(page.get_by_role("heading", name="You’ve invented Paxos")).to_be_visible()
+        expect(page.locator(".cl-ending li b")).to_have_text([f"{TITLES[name]}." for name in STEPS[1:]])
+        expect(page.locator(".cl-ending li").first).to_contain_text("left everyone stuck")
+        expect(page.locator(".cl-ending .node[data-state=decided]")).to_have_count(3)
+        page.locator("[data-fix=AdoptAny]").click()
+        expect(page.locator(".cl-ending")).to_have_count(0)
+        page.locator("[data-fix=AdoptAny]").click()
 
 
 def test_counterexample_keeps_its_buttons_in_a_short_window(site, new_page):

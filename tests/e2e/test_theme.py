@@ -9,7 +9,7 @@ from tests.browser import STORAGE_BLOCKED, STORAGE_FULL, load_page, scroll_to_wi
 from tests.e2e.pages import WIDGET_PAGES
 
 
-@pytest.mark.parametrize("name", [WIDGET_PAGES[0], "book/glossary.html"])
+@pytest.mark.parametrize("name", ["book/consensus.html", "book/glossary.html"])
 def test_icons_menus_and_tooltips_render(name, site, page):
     load_page(page, f"{site}/{name}")
     page.wait_for_function("[...document.fonts].some(font => font.family === 'Icons' && font.status === 'loaded')")
@@ -64,7 +64,7 @@ def test_each_toggle_in_the_sidebar_is_named_for_what_it_opens(site, page):
     load_page(page, f"{site}/book/paxos.html")
     toggles = page.locator(".bd-docs-nav summary")
     names = toggles.evaluate_all("toggles => toggles.map(toggle => toggle.ariaLabel ?? toggle.textContent.trim())")
-    assert {"Chapters", "Reference", "Subpages of 4. Paxos"} <= set(names)
+    assert {"Chapters", "Reference", "Subpages of 5. State machine replication"} <= set(names)
     assert len(set(names)) == len(names) and all(names)
 
 

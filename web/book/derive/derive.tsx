@@ -12,6 +12,7 @@ import { NO_SCROLL, useAfterRender, useSize, useUnpacked } from "#lab/ui/hooks.t
 import type { WidgetProps } from "#lab/ui/mount.tsx";
 import { Code, Counterexample } from "./code.tsx";
 import { Details } from "./details.tsx";
+import { Ending } from "./ending.tsx";
 import type { DerivePayload, DraftDetails } from "./payload.ts";
 import { useDerivation } from "./progress.ts";
 import { Fixes, Header, Prediction, Success, Verdict } from "./sections.tsx";
@@ -48,6 +49,14 @@ export function Derive({ payload }: WidgetProps<DerivePayload>) {
   const isCrowded = width < NARROW_WIDTH && !fix;
   const height = isCrowded ? FIGURE_HEIGHT.crowded : FIGURE_HEIGHT.normal;
 
+  function renderEvidence() {
+    if (isRevealed && kind === "holds")
+      return <Ending {...derivation} failures={payload.failures} details={details} />;
+    if (isRevealed && details)
+      return <Counterexample key={shown} details={details} height={height} />;
+    return <Code code={details?.excerpt ?? ""} label="Key lines" />;
+  }
+
   return (
     <section ref={box} class="cl-derive-box" aria-label={payload.title}>
       <Header {...derivation} title={payload.title} />
@@ -69,11 +78,7 @@ export function Derive({ payload }: WidgetProps<DerivePayload>) {
             )}
           </div>
         )}
-        {isRevealed && details?.scene ? (
-          <Counterexample key={shown} scene={details.scene} height={height} />
-        ) : (
-          <Code code={details?.excerpt ?? ""} label="Key lines" />
-        )}
+        {renderEvidence()}
         {guess ? <Fixes {...derivation} /> : <Prediction {...derivation} />}
         <Details
           key={`${shown.name} ${guess}`}

@@ -1,5 +1,6 @@
 /* The payload that derive_widget.py builds. derive_requests.py describes the fields. */
 
+import type { FigurePayload } from "#lab/figure/payload.ts";
 import type { Scene } from "#lab/scene/types.ts";
 
 export const VERDICTS = {
@@ -28,11 +29,12 @@ export interface DraftSummary {
   fixes: string[];
 }
 
-/** A draft's code and counterexample. */
+/** A draft's code, and its counterexample or, for the last draft, a run that succeeds. */
 export interface DraftDetails {
   excerpt: string;
   code: string;
-  scene: Scene | null;
+  scene: Scene;
+  narration?: Pick<FigurePayload, "moments" | "fields">;
 }
 
 export interface DerivePayload {
@@ -40,6 +42,8 @@ export interface DerivePayload {
   /** The names of the drafts that lead to the synod. The other drafts are wrong turns. */
   steps: string[];
   drafts: DraftSummary[];
+  /** What goes wrong with each of `steps`. */
+  failures: Record<string, string>;
   /** The details of each draft, by name. */
   packed: string;
 }

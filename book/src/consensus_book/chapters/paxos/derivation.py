@@ -191,7 +191,7 @@ DRAFTS = (
     ),
     Draft(
         drafts.Paxos,
-        "The synod",
+        "Keep both on disk",
         "A node writes its promise and its vote to disk.",
         predecessor=drafts.PromiseAndAdopt,
         violates=None,

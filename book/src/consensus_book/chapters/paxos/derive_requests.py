@@ -11,8 +11,6 @@ from consensus_book.chapters.paxos.derivation import DETOURS, DRAFTS, Draft, fin
 from consensus_book.grading.exercise import Case
 from consensus_lab import ProtocolError
 from consensus_lab.model.text import format_count
-from consensus_lab.viz.scene.scene import build_scene
-from consensus_lab.viz.scene.types import Scene
 from consensus_lab.widgets.dispatch import Context, Request, handler
 
 DRAFTS_BY_NAME = {draft.protocol.__name__: draft for draft in (*DRAFTS, *DETOURS)}
@@ -39,14 +37,6 @@ class DraftSummary(TypedDict):
     checked: str  # the system, in words
     found: SearchResult
     fixes: list[str]  # the names of the drafts that try to fix it
-
-
-class DraftDetails(TypedDict):
-    """A draft's code and counterexample."""
-
-    code: str  # a diff against its predecessor
-    excerpt: str  # the key lines, also as a diff
-    scene: Scene | None
 
 
 class DraftReply(TypedDict):
@@ -86,18 +76,6 @@ def summarize_draft(draft: Draft) -> DraftSummary:
         "found": summarize_search(draft),
         "fixes": [fix.protocol.__name__ for fix in fixes],
     }
-
-
-def build_draft_details(draft: Draft) -> DraftDetails:
-    """Return a draft's diff, its key lines and the scene of its shortest counterexample, if any."""
-    if draft.predecessor:
-        code = draft.diff()
-    else:  # Show the whole of the first draft, as the unchanged lines of a diff.
-        code = "\n".join(f" {line}" for line in draft.source().splitlines())
-    scene = None
-    if draft.counterexample is not None:
-        scene = build_scene(draft.counterexample, draft.title, properties=draft.properties, moves=True)
-    return {"code": code, "excerpt": draft.excerpt(), "scene": scene}
 
 
 def describe_bounds(draft: Draft) -> str:

@@ -1,21 +1,42 @@
 """The widget "Derive it", in which the reader arrives at Paxos by fixing one draft at a time.
 
-`derivation` lists the drafts, `derive_requests` describes them as JSON, and ``web/book/derive/`` draws them.
+`derivation` lists the drafts, `derive_stories` narrates them, `derive_requests` describes them as JSON, and
+``web/book/derive/`` draws them.
 """
 
-from typing import TypedDict
+from typing import NotRequired, TypedDict
 
-from consensus_book.chapters.paxos.derivation import DETOURS, DRAFTS, find_draft
+from consensus_book.chapters.paxos.derivation import DETOURS, DRAFTS, Draft, find_draft
 from consensus_book.chapters.paxos.derive_requests import (
     DRAFTS_BY_NAME,
     DraftSummary,
-    build_draft_details,
     summarize_draft,
 )
+from consensus_book.chapters.paxos.derive_stories import STORIES, build_success
 from consensus_book.chapters.paxos.drafts import ManyBallots
 from consensus_lab.viz import Picture, draw_run
 from consensus_lab.viz.scene.compression import pack
+from consensus_lab.viz.scene.scene import build_scene
+from consensus_lab.viz.scene.types import Scene
 from consensus_lab.widgets.base import BaseWidget
+from consensus_lab.widgets.moments import locate_moments
+from consensus_lab.widgets.payloads import KeyMoment
+
+
+class Narration(TypedDict):
+    """The options of the figure that tells a draft's `Story`."""
+
+    moments: list[list[list[KeyMoment]]]  # by run and branch
+    fields: list[list[str]]  # by node
+
+
+class DraftDetails(TypedDict):
+    """A draft's code, and its counterexample or, for the last draft, a run that succeeds."""
+
+    code: str  # a diff against its predecessor
+    excerpt: str  # the key lines, also as a diff
+    scene: Scene
+    narration: NotRequired[Narration]  # A wrong turn has automatic captions instead.
 
 
 class DerivePayload(TypedDict):
@@ -25,6 +46,7 @@ class DerivePayload(TypedDict):
     title: str
     steps: list[str]  # the names of the drafts that lead to Paxos; the others are wrong turns
     drafts: list[DraftSummary]
+    failures: dict[str, str]  # what goes wrong with each of `steps`
     packed: str  # the `DraftDetails` of each draft by name, compressed
 
 
@@ -46,6 +68,7 @@ class Derive(BaseWidget[DerivePayload]):
                 "title": "Derive it",
                 "steps": [draft.protocol.__name__ for draft in DRAFTS],
                 "drafts": [summarize_draft(draft) for draft in drafts],
+                "failures": {protocol.__name__: story.failure for protocol, story in STORIES.items()},
                 "packed": pack({draft.protocol.__name__: build_draft_details(draft) for draft in drafts}),
             }
         )
@@ -71,6 +94,21 @@ class Derive(BaseWidget[DerivePayload]):
                 fix = summarize_draft(DRAFTS_BY_NAME[fix_name])
                 lines.append(f"   - {_format_draft(fix)}")
         return "\n".join(lines)
+
+
+def build_draft_details(draft: Draft) -> DraftDetails:
+    """Return a draft's diff, its key lines and its run."""
+    if draft.predecessor:
+        code = draft.diff()
+    else:  # Show the whole of the first draft, as the unchanged lines of a diff.
+        code = "\n".join(f" {line}" for line in draft.source().splitlines())
+    run = build_success() if draft.counterexample is None else draft.counterexample
+    scene = build_scene(run, draft.title, properties=draft.properties, moves=True)
+    details: DraftDetails = {"code": code, "excerpt": draft.excerpt(), "scene": scene}
+    if story := STORIES.get(draft.protocol):
+        moments = locate_moments([run], story.moments, lambda _: draft.properties)
+        details["narration"] = {"moments": [moments], "fields": [list(story.fields)] * draft.n}
+    return details
 
 
 def _format_draft(draft: DraftSummary) -> str:
