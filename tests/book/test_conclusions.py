@@ -1,13 +1,20 @@
 """The book's conclusions hold with other seeds and other message delays than the ones on the page."""
 
+from collections import namedtuple
+from statistics import fmean
+
 import pytest
 
 from consensus_book.chapters.deeper import measure_costs
 from consensus_book.chapters.paxos import ForgetsVote
-from consensus_lab import Agreement, Deliver, System, exponential, fuzz, simulate, uniform
+from consensus_book.chapters.replication import RaftScript
+from consensus_lab import Agreement, Crash, Deliver, System, exponential, fuzz, simulate, uniform
+from consensus_lab.protocols import Raft
 from tests.book.variables import evaluate, load_variables, read_experiment
 
 pytestmark = pytest.mark.slow
+
+Counts = namedtuple("Counts", ["kept", "replaced"])
 
 
 def small_jitter(mean):
@@ -63,27 +70,43 @@ def test_rotating_coordinator_is_fastest_with_moderate_timeout(first_seed, distr
     ("first_seed", "distribution"), [(1000, small_jitter), (2000, large_jitter), (3000, exponential)]
 )
 def test_loss_narrows_range_of_good_election_timeouts(first_seed, distribution):
-    tune = load_experiment("replication", "tune", first_seed, delay=distribution(1))
-    assert tune(timeout=2)["Kept (%)"] <= 10
-    assert min(tune(timeout=8).values()) >= 90
-    assert tune(timeout=32)["Replaced (%)"] == 0
-    assert tune(timeout=8, loss_percent=20)["Kept (%)"] < tune(timeout=8)["Kept (%)"]
-    assert tune(timeout=16, loss_percent=20)["Replaced (%)"] < tune(timeout=16)["Replaced (%)"]
+    def count(timeout, loss=0.0):
+        """Return how many of 40 runs keep a healthy leader, and how many replace a crashed one, by time 30."""
+
+        class Tuned(Raft):
+            timeouts = tuple(timeout * k for k in (2, 1, 1.5, 1.25, 1.75))
+
+        script = RaftScript(Tuned, "ABC")
+        script.elect(0, 1, 2)
+        options = {"after": script.run, "until": 30, "loss": loss, "delay": distribution(1)}
+        kept = replaced = 0
+        with script.system.memoize():
+            for seed in range(first_seed, first_seed + 40):
+                kept += simulate(script.system, seed, **options).last[0].is_leader_of(1)
+                _, *survivors = simulate(script.system, seed, faults=[(0, Crash(0))], **options).last
+                replaced += any(server.role == "leader" for server in survivors)
+        return Counts(kept, replaced)
+
+    assert count(2).kept <= 4
+    assert min(count(8)) >= 36
+    assert count(32).replaced == 0
+    assert count(8, loss=0.2).kept < count(8).kept
+    assert count(16, loss=0.2).replaced < count(16).replaced
 
 
 @pytest.mark.parametrize(
     ("first_seed", "distribution"), [(1000, small_jitter), (2000, large_jitter), (3000, exponential)]
 )
-def test_only_a_wide_spread_makes_split_votes_rare(first_seed, distribution):
-    simulate_election = load_experiment("replication", "simulate_election", 0, delay=distribution(1))
-    has_leader = simulate_election.__globals__["has_leader"]
+def test_wider_spread_makes_split_votes_rarer_but_not_rare(first_seed, distribution):
+    simulate_failover = load_experiment("replication", "simulate_failover", 0, delay=distribution(1))
 
-    def count_failures(spread):
-        runs = [simulate_election(spread, first_seed + seed) for seed in range(200)]
-        return sum(not has_leader(run, term=1) for run in runs)
+    def measure_failure_rate(spread):
+        runs = [simulate_failover(spread, first_seed + seed, 25 + spread)[0] for seed in range(200)]
+        return fmean(not any(server.is_leader_of(2) for c in run.configurations for server in c) for run in runs)
 
-    assert count_failures(1.5) > 200 / 3
-    assert count_failures(10) < 200 / 20
+    assert measure_failure_rate(1.5) > 0.5
+    assert 0.1 < measure_failure_rate(10) < 0.3
+    assert 0 < measure_failure_rate(40) < 0.1
 
 
 @pytest.mark.parametrize(("distribution", "mean"), [(small_jitter, 2), (large_jitter, 4), (large_jitter, 16)])

@@ -22,6 +22,7 @@ from consensus_lab.protocols import (
     Write,
     raft,
 )
+from consensus_lab.widgets.dispatch import handle_request
 from tests.book.variables import load_variables, read_experiment
 from tests.known_bugs import BUGS
 from tests.protocols import paxos_properties
@@ -127,7 +128,7 @@ def test_leader_resends_an_entry_and_answers_only_after_the_commit():
 
 
 def test_write_is_applied_everywhere(chapter):
-    assert list_values(chapter.write) == [1, 1, 1]
+    assert list_values(chapter.write) == [1] * 5
 
 
 @pytest.mark.parametrize(
@@ -196,7 +197,7 @@ def test_client_reaches_the_leader_through_a_follower_or_a_retry():
 
 def test_follower_lags_behind_a_committed_write(chapter):
     committed = next(c for c in chapter.write.configurations if c[A].commit_index)
-    assert [dict(server.state[0]) for server in committed] == [{"x": 1}, {}, {}]
+    assert [dict(server.state[0]) for server in committed] == [{"x": 1}, {}, {}, {}, {}]
 
 
 def test_overlapping_quorums_let_both_clients_win():
@@ -224,11 +225,39 @@ def test_figures_run_the_listings(rules):
     assert set(rules.overwritten.system.classes) == {rules.CountsCopies}
 
 
-def test_timeout_trades_elections_for_failover_time():
-    tune = read_experiment("replication", "tune")  # percent kept and replaced, by timeout and percentage lost
-    assert tune(2, 0)[0] == 0 and tune(32, 0) == (100, 0)
-    assert tune(4, 0) == tune(8, 0) == tune(16, 0) == (100, 100)
-    assert tune(4, 20)[0] < 50 and tune(16, 20)[1] < 90
+def test_one_in_five_first_elections_fails_with_the_library_s_spread():
+    count_failures = read_experiment("replication", "count_failures")
+    assert (min(Raft.timeouts), max(Raft.timeouts)) == (10, 20)
+    assert 15 <= count_failures(10)[0] <= 25 and count_failures(1.5)[0] > 50 and count_failures(40)[0] > 0
+
+
+def test_old_leader_forwards_the_write_that_it_discards(chapter):
+    last = chapter.partition.reaction(len(chapter.partition)).envelopes
+    (forward,) = [envelope for envelope in last if isinstance(envelope.message, raft.Forward)]
+    assert (forward.sender, forward.receiver, forward.message.entry.command) == (A, chapter.D, Put("x", 2))
+
+
+class CountsOldVotes(Raft):
+    def on_request_vote_reply(self, voter, reply):
+        if reply.vote_granted and self.role == "candidate":
+            self.votes.add(voter)
+            self.count_votes()
+
+
+@pytest.mark.parametrize(("protocol", "leaders"), [(Raft, [B]), (CountsOldVotes, [A, B])])
+def test_vote_from_an_old_term_must_be_ignored(protocol, leaders):
+    script = RaftScript(protocol, "ABC").fire(A, "election").deliver(A, B, raft.RequestVote).fire(A, "election")
+    script.fire(B, "election").exchange(B, C, raft.RequestVote).deliver(B, A, raft.RequestVoteReply)
+    assert [node for node in (A, B, C) if script.last[node].is_leader_of(2)] == leaders
+
+
+@pytest.mark.parametrize(("moment", "is_split"), [("healthy", False), ("committed", True)])
+def test_fork_of_the_partition_keeps_the_network_as_it_is(chapter, moment, is_split):
+    at = vars(load_variables("replication", moment))[moment]
+    crash = {"kind": "crash", "node": chapter.D}
+    crashed = handle_request({"type": "extend", "run": chapter.partition.to_object(), "at": at, "event": crash})
+    fork = handle_request({"type": "continue", "run": crashed["scene"]["run"], "at": at + 1, "seed": 1})["scene"]
+    assert [end for _start, end, _links in fork["run"].get("outages", [])] == ([None] if is_split else [])
 
 
 def test_raft_safety_page():

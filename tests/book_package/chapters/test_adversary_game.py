@@ -68,7 +68,7 @@ def test_moves_cover_exactly_the_enabled_events(cls):
 def test_opening_leaves_only_messages_that_matter():
     run = build_opening(make_system(MajorityVote))
     assert [(node.vote, len(node.votes)) for node in run.last] == [("red", 1), ("blue", 1), (None, 0)]
-    assert len(run.last.in_flight) == 6 and judge(run).score == ["0 moves", "0 fair rounds"]
+    assert len(run.last.in_flight) == 6 and judge(run).score == ["0 moves", "0 points"]
 
 
 def test_game_ends_exactly_when_bivalence_is_lost():
@@ -125,7 +125,7 @@ def test_unfair_play_scores_no_round_and_gets_a_reminder(monkeypatch):
     run = build_opening(make_system(RotatingCoordinator)).then(*[Timeout(1, "retry")] * 5)
     assert judge(run).remark == ""
     run = run.then(Timeout(1, "retry"))
-    assert judge(run).score == ["6 moves", "0 fair rounds"] and judge(run).remark.startswith("Waiting for 6 moves: A")
+    assert judge(run).score == ["6 moves", "0 points"] and judge(run).remark.startswith("Waiting for 6 moves: A")
     monkeypatch.setattr(positions, "MAX_EVENTS", len(run))
     status = build_position(run, judge)["status"]
     assert status["ending"]["title"] == "Still undecided" and status["moves"] == []

@@ -71,6 +71,13 @@ def test_suggestions_have_the_intended_outcome(name):
         assert_answer(result, *answer)
 
 
+@pytest.mark.parametrize("name", LISTINGS)
+def test_suggestion_that_passes_says_why(name):
+    for suggestion, result in zip(LISTINGS[name].suggestions, read_suggested_results(name), strict=True):
+        assert bool(suggestion.why_safe) == (result["kind"] == "passed")
+        assert result["why"].startswith(suggestion.why_safe)
+
+
 @pytest.mark.ci
 @pytest.mark.parametrize("edit", EDITS, ids=lambda edit: f"{edit[0]}: {edit[2][:40]}")
 def test_an_edit_gets_the_same_answer_as_from_explore(edit):

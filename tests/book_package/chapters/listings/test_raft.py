@@ -36,13 +36,6 @@ def test_each_suggestion_has_its_outcome(name, i):
     assert len(get_scene(result)["steps"]) <= 40
 
 
-@pytest.mark.parametrize("listing", raft.LISTINGS, ids=lambda listing: listing.name)
-def test_suggestion_that_passes_says_why(listing):
-    for suggestion, result in zip(listing.suggestions, read_suggested_results(listing.name), strict=True):
-        assert bool(suggestion.why_safe) == (result["kind"] == "passed")
-        assert result["why"].startswith(suggestion.why_safe)
-
-
 @pytest.mark.ci
 @pytest.mark.parametrize("edit", EDITS, ids=[f"{name}: {new}" for name, _, new in EDITS])
 def test_a_mistake_is_caught(edit):

@@ -1,7 +1,8 @@
 """The rules of the adversary game, in which the player schedules events to keep a run bivalent, and its requests.
 
 A run is *bivalent* while two different values can still be decided. `outlook` works that out, and `adversary` finds
-the hints. This module puts their results into words, and keeps score in moves and in the fair rounds of `fairness`.
+the hints. This module puts their results into words, and keeps score in moves, and in points: one for each fair
+round of `fairness`. The reader sees "point", because "round" means a protocol's round in this chapter.
 """
 
 from collections.abc import Iterable
@@ -79,7 +80,7 @@ def judge(run: Run) -> Judgment:
     start = len(build_opening(run.system))  # The opening's events aren't the player's moves.
     last_scored_step = len(run) - 1 if ending else len(run)  # the losing move completes no round
     rounds = [step for step in find_round_boundaries(run) if start < step <= last_scored_step]
-    score = [format_count(len(run) - start, "move"), format_count(len(rounds), "fair round")]
+    score = [format_count(len(run) - start, "move"), format_count(len(rounds), "point")]
     if ending:
         return Judgment(_describe_outlook(values), score, ending=ending)
     # The player picks an event, but not its coin flips, so the variants of an event count as one move.

@@ -111,6 +111,8 @@ PAXOS = Listing(
             "What if it promises the same ballot twice?",
             "ballot > self.promised",
             "ballot >= self.promised",
+            why_safe="This edit is safe. A ballot number includes its proposer's ID, so a repeated promise goes to the "
+            "same proposer, which counts each acceptor only once.",
         ),
     ),
     fields=FIELDS,
@@ -149,7 +151,12 @@ TAKES_OVER = Listing(
     ),
     suggestions=(
         Suggestion(
-            "drop-own-value", "What if a node drops its own client's value?", " and self.client_value is None", ""
+            "drop-own-value",
+            "What if a node drops its own client's value?",
+            " and self.client_value is None",
+            "",
+            why_safe="This edit is safe. The value in an Accept also came from a client, and Paxos may choose any "
+            "client's value.",
         ),
         Suggestion(
             "decide-as-asked",
