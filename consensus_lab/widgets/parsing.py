@@ -54,8 +54,8 @@ def read_prefix(request: Request, context: Context) -> Run:
     run = read_run(request, context, step).rewind(step)
     now = max(run.times, default=0)
     begun = [outage for outage in run.outages if outage.start <= now]
-    outages = tuple(outage if outage.end <= now else outage._replace(end=inf) for outage in begun)
-    return run.derive(run.trace, outages=outages)
+    run.outages = tuple(outage if outage.end <= now else outage._replace(end=inf) for outage in begun)
+    return run
 
 
 def read_untrusted_run(request: Request, context: Context) -> Run:

@@ -22,7 +22,10 @@ EDITS = [(name, edit) for name, listing in LISTINGS.items() for edit in listing.
     ("Paxos", Suggestion("", "no messages", "self.broadcast(Prepare(self.ballot))", "pass")),
 ]
 UNPLAYABLE = "What if it ignores the previous entry's term?"  # The follower accepts a request that it should reject.
-FIGURE_PAGES = [page for page in PAGES if any(read_payloads(read_cells(page), "figure"))]
+# The how-to guides use only the library, whose figures have no printed captions to keep.
+FIGURE_PAGES = [
+    page for page in PAGES if not page.startswith("how_to/") and any(read_payloads(read_cells(page), "figure"))
+]
 
 
 def list_code_cells(page):
@@ -94,7 +97,7 @@ def test_figures_keep_their_captions_when_they_are_run_again(page):
         ("flp", "A run that never decides", "constant(7)", "constant(1)"),
         ("paxos", "A restart", "delay_accept(ForgetsPromise", "delay_accept(Paxos"),
         ("paxos", "The two phases of Paxos", "max(reported)[1]", "min(reported)[1]"),  # the run stays the same
-        ("replication", "An ordinary election", "Raft, 3", "Raft, 5"),
+        ("replication", "An ordinary election", "Raft, 5", "Raft, 3"),
         ("deeper/flp_proof", "B's input is", 'in "red", "blue"', 'in "red", "amber"'),  # B never proposes it
         ("deeper/flp_proof", "Only e", "elif self.decided is None", "elif not self.decided"),
     ],
@@ -143,10 +146,10 @@ def test_script_that_no_longer_fits_names_its_line_and_its_step(capsys):
     shell = InteractiveShell()
     for cell in list_code_cells("replication"):
         if cell.source.startswith("from ") or "An ordinary write" in cell.source:
-            shell.run_cell(cell.source.replace("replicate(A, C, B)", "replicate(B, C)"))
+            shell.run_cell(cell.source.replace("script.deliver(A, B).deliver(A, E)", "script.replicate(B, C)  # "))
     shell.restore_sys_module_state()
     line, error = capsys.readouterr().out.strip().splitlines()
-    assert line == "In notebook cell, line 5: script.replicate(B, C)"
+    assert line.startswith("In notebook cell, line 5: script.replicate(B, C)")
     assert "B → C AppendEntries, is not possible: no matching message is in flight; that link has none" in error
 
 

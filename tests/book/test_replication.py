@@ -22,6 +22,7 @@ from consensus_lab.protocols import (
     Write,
     raft,
 )
+from consensus_lab.protocols.raft.messages import Forward
 from consensus_lab.widgets.dispatch import handle_request
 from tests.book.variables import load_variables, read_experiment
 from tests.known_bugs import BUGS
@@ -233,7 +234,7 @@ def test_one_in_five_first_elections_fails_with_the_library_s_spread():
 
 def test_old_leader_forwards_the_write_that_it_discards(chapter):
     last = chapter.partition.reaction(len(chapter.partition)).envelopes
-    (forward,) = [envelope for envelope in last if isinstance(envelope.message, raft.Forward)]
+    (forward,) = [envelope for envelope in last if isinstance(envelope.message, Forward)]
     assert (forward.sender, forward.receiver, forward.message.entry.command) == (A, chapter.D, Put("x", 2))
 
 

@@ -126,7 +126,7 @@ def test_introduction_runs_and_stage_forks(lite):
     save_and_reopen(lite)
     lite.locator("[data-widget=figure] img").first.wait_for()
     assert lite.get_by_text("model not found").count() == 0
-    follow_link(lite, "consensus", "book/glossary.md")
+    follow_link(lite, re.compile("^consensus$"), "book/glossary.md")
     lite.evaluate(f"{NOTEBOOK}.dispose()")
     lite.wait_for_function(f"{NOTEBOOK}?.sessionContext", polling=POLL_INTERVAL_MS)
 

@@ -8,10 +8,10 @@ from consensus_book.chapters.paxos import Paxos, SharedBallots, VoteAsBefore
 from consensus_book.chapters.paxos.derivation import DETOURS, DRAFTS, find_draft, find_fixes
 from consensus_book.chapters.paxos.derive_requests import (
     DRAFTS_BY_NAME,
-    build_draft_details,
     describe_bounds,
     summarize_search,
 )
+from consensus_book.chapters.paxos.derive_widget import build_draft_details
 from consensus_book.widgets import Derive
 from consensus_lab import Run
 from consensus_lab.viz.scene.compression import pack, unpack
@@ -58,7 +58,8 @@ def test_counterexample_replays_and_violates_property(payload, draft):
         (violated,) = [chip for chip in details["scene"]["properties"] if chip["name"] == draft.violates]
         assert violated["violated"] == len(run)
     else:
-        assert details["scene"] is None and draft.protocol is Paxos
+        assert draft.protocol is Paxos
+        assert list(Run.from_object(details["scene"]["run"], [Paxos]).decisions.values()) == ["red"] * 3
 
 
 def test_only_the_synod_holds(payload):

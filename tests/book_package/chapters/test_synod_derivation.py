@@ -23,7 +23,7 @@ from consensus_book.chapters.paxos import (
     bugs,
 )
 from consensus_book.chapters.paxos.derivation import DETOURS, DRAFTS, find_draft, find_fixes
-from consensus_book.chapters.paxos.derive_requests import build_draft_details
+from consensus_book.chapters.paxos.derive_widget import build_draft_details
 from consensus_book.printed import read_printed
 from consensus_lab import Agreement, Crash, Deliver, Propose, Restart, Run, System, explore, verdict
 from consensus_lab.protocols.paxos.synod import Accept, Promise, within

@@ -7,8 +7,8 @@ The last draft has no counterexample, and shows a run that needs every rule inst
 from typing import NamedTuple
 
 from consensus_book.chapters.paxos import drafts
-from consensus_book.chapters.paxos.derivation import RESTART
-from consensus_lab import Run, Script, System
+from consensus_book.chapters.paxos.derivation import find_draft
+from consensus_lab import Run, Script
 from consensus_lab.protocols.paxos import Accept, Decided, Prepare
 from consensus_lab.widgets import Moment
 
@@ -25,7 +25,7 @@ class Story(NamedTuple):
 
 def build_success() -> Run:
     """Return a run of Paxos in which a second proposer adopts a vote that has survived a restart."""
-    script = Script(System(drafts.Paxos, 3, {A: "red", B: "blue"}, **RESTART))
+    script = Script(find_draft(drafts.Paxos).system())
     script.propose(A, "red").exchange(A, C, Prepare).deliver(A, C, Accept)
     script.crash(C).restart(C)
     script.propose(B, "blue").exchange(B, C, Prepare).exchange(B, C, Accept)
