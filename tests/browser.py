@@ -27,6 +27,8 @@ CHROMIUM_FLAGS = (
     "--disable-component-update",
     "--host-resolver-rules=MAP * ~NOTFOUND, EXCLUDE 127.0.0.1",
 )
+# anywidget raises this if a widget takes two seconds to load, as on a busy machine. The widget recovers.
+SLOW_WIDGET = "[anywidget] Failed to initialize model."
 SHARED_MEMORY = Path("/dev/shm")
 STORAGE_BLOCKED = """
     for (const name of ["localStorage", "sessionStorage"])
@@ -135,6 +137,10 @@ def page_factory(chromium):
         if message.type in logs:
             problems.append(f"logged: {message.text} ({message.location})")
 
+    def on_error(error):
+        if SLOW_WIDGET not in str(error):
+            problems.append(f"raised: {error}")
+
     def new_page(width=1280, height=900, logs=("error", "warning"), save_data=True, **options):
         context = chromium.new_context(viewport={"width": width, "height": height}, **options)
         context.set_default_timeout(TIMEOUT_MS)
@@ -144,7 +150,7 @@ def page_factory(chromium):
         context.on("request", on_request)
         page = context.new_page()
         page.on("console", lambda message: on_console(message, logs))
-        page.on("pageerror", lambda error: problems.append(f"raised: {error}"))
+        page.on("pageerror", on_error)
         return page
 
     def check():

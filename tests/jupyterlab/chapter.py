@@ -7,7 +7,6 @@ from tests.e2e.sharing import expect_step, explore, go_to, list_branches, open_t
 
 NOTEBOOK = "jupyterapp.shell.currentWidget"
 FINISHED_CELLS = f"[...{NOTEBOOK}.content.model.cells].filter(cell => cell.executionCount).length"
-DISABLE_WIDGET_TIMEOUT = "AbortSignal.timeout = () => new AbortController().signal"  # anywidget allows only 2 seconds.
 # If a test closes a notebook during an autosave, an error dialog opens and keeps the focus from the next notebook.
 DISABLE_AUTOSAVE = """async () => {
     const command = "docmanager:toggle-autosave";
@@ -20,7 +19,6 @@ RECORD_HEIGHTS = """element => {
 
 
 def open_chapter(page, url):
-    page.add_init_script(DISABLE_WIDGET_TIMEOUT)
     page.goto(url)
     wait_for_kernel(page)
     page.evaluate(DISABLE_AUTOSAVE)

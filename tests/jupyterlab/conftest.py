@@ -55,6 +55,15 @@ from consensus_lab.widgets import Experiment
 
 Experiment(lambda nodes: {"Majority": nodes // 2 + 1}, nodes=[3, 5])
 """
+SLOW_START = """
+from consensus_book.widgets import Exercise
+from consensus_lab import System, simulate
+from consensus_lab.protocols import MajorityVote
+from consensus_lab.widgets import Experiment, Figure
+
+display(Exercise("off_by_one"))
+Experiment(lambda nodes: Figure(simulate(System(MajorityVote, nodes, {0: "red"}))), nodes=[3, 5])
+"""
 RAFT = "from consensus_book.widgets import Exercise\nExercise('write_raft')"
 ANSWER = f"""{CATALOG["hand_over"].starter}
 from consensus_book.exercises import CATALOG
@@ -71,7 +80,14 @@ def lab(tmp_path_factory):
         nbformat.v4.new_code_cell(f"from consensus_book import widgets\nwidgets.{widget}") for widget in COURSE_WIDGETS
     ]
     nbformat.write(nbformat.v4.new_notebook(cells=cells, metadata=METADATA), home / "files" / "course_widgets.ipynb")
-    sources = {"linked": LINKED_WIDGETS, "sliders": SLIDERS, "plot": PLOT, "answer": ANSWER, "raft": RAFT}
+    sources = {
+        "linked": LINKED_WIDGETS,
+        "sliders": SLIDERS,
+        "plot": PLOT,
+        "answer": ANSWER,
+        "raft": RAFT,
+        "slow_start": SLOW_START,
+    }
     for name, source in sources.items():
         notebook = nbformat.v4.new_notebook(cells=[nbformat.v4.new_code_cell(source)], metadata=METADATA)
         nbformat.write(notebook, home / "files" / f"{name}.ipynb")

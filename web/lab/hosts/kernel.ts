@@ -15,6 +15,8 @@ import type { SendRequest } from "../ui/services.ts";
 interface Model {
   get(name: string): any;
   set(name: string, value: unknown): void;
+  /** In Jupyter, this returns the widget manager's own model, for which anywidget's is a proxy. */
+  set(values: object): any;
   save_changes(): void;
   on(name: string, listener: (message?: any) => void): void;
   off(name: string, listener: (message?: any) => void): void;
@@ -33,12 +35,30 @@ const WIDGET_VIEW = "application/vnd.jupyter.widget-view+json";
 const KERNEL_LOST =
   "The kernel has restarted or stopped. Run the cells above this one, and then this cell again.";
 
+function initialize({ model }: { model: Model }) {
+  bypassLoadTimeout(model);
+  saveAsStaticHtml(model);
+}
+
+/**
+ * Receive the kernel's messages even if the widget was slow to load. anywidget holds each one until
+ * the widget is ready, but gives up after two seconds, and from then on drops them all. The widget
+ * has loaded by now, so hand them straight to the handler that anywidget's model overrides.
+ */
+function bypassLoadTimeout(model: Model) {
+  if (!model.widget_manager) return;
+  const base = model.set({});
+  if (!base?.comm) return;
+  const handleMessage = Object.getPrototypeOf(Object.getPrototypeOf(base))._handle_comm_msg;
+  if (handleMessage) base.comm.on_msg(handleMessage.bind(base));
+}
+
 /**
  * Make JupyterLab save our widgets as their static HTML. A saved view outlives its kernel, and
  * then shows "model not found" in place of the picture. Saving the widgets' state doesn't help:
  * a second save discards it, and JupyterLite may never load it.
  */
-function initialize({ model }: { model: Model }) {
+function saveAsStaticHtml(model: Model) {
   const notebook = model.widget_manager?.context?.model;
   // `savesStaticWidgets` is our own flag, not JupyterLab's. It makes sure that only the first
   // widget in a notebook wraps `toJSON`.
