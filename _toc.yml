@@ -34,6 +34,7 @@ parts:
       - file: book/posttest
   - caption: How-to guides
     chapters:
+      - file: book/how_to/analyze_a_run
       - file: book/how_to/check_linearizability
       - file: book/how_to/teach_a_class
       - file: book/how_to/publish_your_copy

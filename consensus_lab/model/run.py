@@ -5,7 +5,8 @@ system and the events. Its *trace* is the node's reaction and the configuration 
 use by replaying the events. Whoever has just taken those steps assigns `Run.trace` instead, which saves the replay.
 
 The larger jobs are done by modules that know nothing of `Run`, and work on what it passes them: `transcript` formats
-it, `serialization` saves and loads it, and `lifetimes` follows its messages and timers.
+it, `serialization` saves and loads it, `lifetimes` follows its messages and timers, and `happens_before` orders its
+events.
 """
 
 from __future__ import annotations
@@ -13,7 +14,7 @@ from __future__ import annotations
 from collections.abc import Callable, Iterable
 from functools import cached_property
 from itertools import accumulate
-from typing import Any
+from typing import TYPE_CHECKING, Any
 
 from consensus_lab.model import serialization
 from consensus_lab.model.class_lookup import Protocols
@@ -28,7 +29,8 @@ from consensus_lab.model.errors import (
     is_int,
     require,
 )
-from consensus_lab.model.events import Event, without_choices
+from consensus_lab.model.events import Event, describe, without_choices
+from consensus_lab.model.happens_before import get_location, iter_message_edges, iter_order_edges
 from consensus_lab.model.lifetimes import MessageRecord, TimerRecord, track_messages, track_timers
 from consensus_lab.model.network import Outage
 from consensus_lab.model.notebook import RichDisplayMixin
@@ -38,6 +40,9 @@ from consensus_lab.model.runner import describe_difference, pick_indices
 from consensus_lab.model.states import Reaction
 from consensus_lab.model.system import System
 from consensus_lab.model.transcript import Transcript
+
+if TYPE_CHECKING:
+    import networkx
 
 Trace = list[tuple[Reaction | None, Configuration]]  # the reaction and the configuration at each step, from step 0
 
@@ -235,6 +240,53 @@ class Run(RichDisplayMixin):
     @property
     def _options(self) -> dict[str, Any]:
         return {"seed": self.seed, "properties": self.properties, "outages": self.outages}
+
+    def to_networkx(self) -> networkx.DiGraph[int]:
+        """Return the happens-before graph, in which an event can have affected exactly those that it has a path to.
+
+        Returns
+        -------
+        networkx.DiGraph
+            It has a node for each event, numbered from 1 as in the transcript. Their attributes are `event`, its
+            `label`, its virtual `time`, and `node`, the ID of the node at which it happens. An edge's `kind` is
+            "message" from a send to its delivery, and "order" between two successive events at one node.
+
+        Raises
+        ------
+        ModuleNotFoundError
+            If networkx isn't installed.
+
+        Notes
+        -----
+        No node sees a message being dropped or duplicated, so those events have no edges, and their `node` is None. The
+        delivery of a copy has an edge from the original send. Equal messages are taken to arrive in the order sent. A
+        message that is sent by ``start`` has no edge, because ``start`` isn't an event.
+
+        References
+        ----------
+        L. Lamport, Time, clocks, and the ordering of events in a distributed system, Communications of the ACM 21
+        (1978), https://doi.org/10.1145/359545.359563.
+
+        Examples
+        --------
+        >>> from consensus_lab import System, simulate
+        >>> from consensus_lab.protocols import MajorityVote
+        >>> graph = simulate(System(MajorityVote, 2, {0: "red"})).to_networkx()
+        >>> graph.nodes[1]["label"]
+        'A proposes red'
+        >>> graph.edges[1, 2]
+        {'kind': 'message'}
+        """
+        import networkx
+
+        graph: networkx.DiGraph[int] = networkx.DiGraph()
+        for step, (event, time) in enumerate(zip(self.events, self.times), 1):
+            graph.add_node(
+                step, event=event, label=describe(event, self.system.names), time=time, node=get_location(event)
+            )
+        graph.add_edges_from(iter_order_edges(self.events), kind="order")
+        graph.add_edges_from(iter_message_edges(self.events, self.message_records), kind="message")
+        return graph
 
     def skip(self, k: int) -> Run:
         """Return the run without its first `k` events. The result can be drawn, but not replayed or saved."""
