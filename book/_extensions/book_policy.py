@@ -3,19 +3,28 @@
 The Pyodide worker is created from a Blob URL, so it inherits the policy, and so does the reader's code. Static hosts
 can't set headers, hence the ``<meta>`` element. JupyterLite is left out: it loads matplotlib from Pyodide's CDN, and
 its kernel is a worker with a URL of its own, which only a header could restrict.
+
+The setting ``embed_hosts`` lists other hosts for frames, video, audio and pictures. A worker can load none of those, so
+the reader's code gains nothing. The build warns about whatever else a page asks for.
 """
 
 import base64
 import hashlib
 import re
+from fnmatch import fnmatch
 from html.parser import HTMLParser
 from pathlib import Path
+from urllib.parse import urlsplit
+
+from sphinx.errors import ConfigError
+from sphinx.util import logging
 
 OWN = "'self' file:"  # Browsers disagree about what 'self' means for a page opened from disk.
 POLICY = (
     "default-src 'none'; "
     f"script-src {OWN} 'wasm-unsafe-eval' 'unsafe-hashes'{{hashes}}; "
-    f"style-src {OWN} 'unsafe-inline'; img-src {OWN} data:; font-src {OWN} data:; connect-src {OWN}; "
+    f"style-src {OWN} 'unsafe-inline'; font-src {OWN} data:; connect-src {OWN}; "
+    f"img-src {OWN} data:{{hosts}}; media-src {OWN} data:{{hosts}}; frame-src {OWN}{{hosts}}; "
     f"worker-src blob:; form-action {OWN}; base-uri 'none'"
 )
 # The theme's onclick attributes and script links. Every page allows all, because the search page parses the others.
@@ -23,6 +32,10 @@ EVENT_HANDLERS = ("toggleFullScreen()", "window.print()", "javascript:SphinxHigh
 TAG = '<meta http-equiv="Content-Security-Policy" content="{}" />'
 # The charset must be within the first kilobyte, so the policy goes after it, in place of an earlier build's.
 POSITION = re.compile(rf"(<meta charset=[^>]*>|\A(?!.*<meta charset=))(?:{TAG.format('[^>]*')})?", re.DOTALL)
+HOST = re.compile(r"(\*\.)?[\w-]+(\.[\w-]+)*(:\d+)?")
+EMBEDDING_TAGS = ("audio", "iframe", "img", "source", "track", "video")
+
+logger = logging.getLogger(__name__)
 
 
 class InlineScripts(HTMLParser):
@@ -44,11 +57,51 @@ class InlineScripts(HTMLParser):
         self.is_in_script = False
 
 
-def add_policy(html):
+class BlockedContent(HTMLParser):
+    """Describe each part of some HTML that the policy blocks, and how to fix it."""
+
+    def __init__(self, html, hosts):
+        super().__init__()
+        self.problems, self._hosts = [], hosts
+        self.feed(html)
+
+    def handle_starttag(self, tag, attrs):
+        if tag in ("embed", "object"):
+            self.problems.append(f"<{tag}>; use <iframe> instead")
+            return
+        for name, value in attrs:
+            if name.startswith("on"):
+                self.problems.append(f"the attribute {name!r} of <{tag}>; move its code to a <script>")
+            elif name in ("src", "poster") or (tag, name) == ("link", "href"):
+                self._check_address(tag, value or "")
+
+    def _check_address(self, tag, address):
+        parts = urlsplit(address)
+        if parts.scheme == "data" and tag in ("iframe", "link", "script"):
+            self.problems.append(f"a data: address in <{tag}>; save it as a file beside the page")
+        elif parts.netloc and tag not in EMBEDDING_TAGS:
+            self.problems.append(f"<{tag}> from {address!r:.200}; save it in book/_static, and load it from there")
+        elif parts.netloc and not any(fnmatch(parts.netloc, host) for host in self._hosts):
+            self.problems.append(f"<{tag}> from {address!r:.200}; add {parts.netloc} to embed_hosts in _config.yml")
+
+
+def report_blocked_content(app, pagename, templatename, context, doctree):
+    for problem in BlockedContent(context.get("body", ""), app.config.embed_hosts).problems:
+        logger.warning(f"the page's security policy will block {problem}", location=pagename)
+
+
+def check_hosts(app, config):
+    hosts = config.embed_hosts
+    if not isinstance(hosts, list) or not all(isinstance(host, str) and HOST.fullmatch(host) for host in hosts):
+        raise ConfigError(f"embed_hosts must be a list of host names, got {hosts!r}; for example, [www.youtube.com]")
+
+
+def add_policy(html, hosts=()):
     """Return a page with a policy that allows the inline scripts that it has now, and no others."""
     digests = {hashlib.sha256(source.encode()).digest() for source in (*EVENT_HANDLERS, *InlineScripts(html).sources)}
     hashes = "".join(f" 'sha256-{base64.b64encode(digest).decode()}'" for digest in sorted(digests))
-    return POSITION.sub(lambda match: match[1] + TAG.format(POLICY.format(hashes=hashes)), html, count=1)
+    policy = POLICY.format(hashes=hashes, hosts="".join(f" {host}" for host in hosts))
+    return POSITION.sub(lambda match: match[1] + TAG.format(policy), html, count=1)
 
 
 def write_policies(app, exception):
@@ -57,9 +110,12 @@ def write_policies(app, exception):
     root = Path(app.outdir)
     for path in root.rglob("*.html"):
         if path.relative_to(root).parts[0] not in ("lite", "_static"):
-            path.write_text(add_policy(path.read_text(encoding="utf-8")), encoding="utf-8")
+            path.write_text(add_policy(path.read_text(encoding="utf-8"), app.config.embed_hosts), encoding="utf-8")
 
 
 def setup(app):
+    app.add_config_value("embed_hosts", [], "html")
+    app.connect("config-inited", check_hosts)
+    app.connect("html-page-context", report_blocked_content)
     app.connect("build-finished", write_policies, priority=950)
     return {"parallel_read_safe": True, "parallel_write_safe": True}

@@ -1,9 +1,15 @@
 """The page and the reader's code can't reach other origins, and that code can't reach the site's storage."""
 
+import nbformat
 import pytest
+from playwright.sync_api import expect
 
+from consensus_lab.widgets import Figure
 from tests.browser import load_page, serve_directory
 from tests.e2e.editor import check, enter_code
+from tests.e2e.figures import SPLIT
+from tests.tools.small_book import build_page
+from tools.notebooks import METADATA
 from tools.serve import Handler
 
 REQUEST_FROM_PAGE = """async url => {
@@ -99,3 +105,22 @@ def test_readers_code_has_no_storage_and_no_workers(site, new_page):
         enter_code(page, LIST_NAMES.format(names=STORAGE_AND_WORKERS | {present}))
         check(page)
         assert page.locator(".cl-output pre").inner_text().split() == [present]
+
+
+def test_author_s_formula_frame_and_allowed_host_work(new_page, other_origin, tmp_path_factory):
+    url, received = other_origin
+    folder = tmp_path_factory.mktemp("book")
+    Figure(SPLIT).save(folder / "vote.html")
+    text = '# Title\n\nA majority is $\\lfloor n/2 \\rfloor + 1$.\n\n<iframe src="vote.html" title="A vote"></iframe>'
+    notebook = nbformat.v4.new_notebook(cells=[nbformat.v4.new_markdown_cell(text)], metadata=METADATA)
+    nbformat.write(notebook, folder / "index.ipynb")
+    settings = {"myst_enable_extensions": ["dollarmath"], "embed_hosts": [url.split("/")[2]]}
+    build_page(folder, "book_embeds", "book_policy", **settings)
+    page = new_page(logs=())
+    with serve_directory(folder / "_build" / "html", Handler) as site:
+        page.goto(f"{site}/index.html")
+        expect(page.locator("mjx-container svg")).to_be_visible()
+        expect(page.frame_locator("iframe").locator(".node")).to_have_count(5)
+        can_fetch, can_run_script, _is_valid_image = page.evaluate(REQUEST_FROM_PAGE, url)
+    assert not can_fetch and not can_run_script
+    assert len(received) == 1  # the request for a picture

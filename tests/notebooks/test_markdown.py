@@ -18,7 +18,6 @@ MYST = re.compile(
     | [])`]\{[.\#]                  # inline attributes
     | (?<![\w\]])\[\]\(             # link whose text Sphinx fills in
     | \]\((?!https?:)\w+:           # custom URL scheme
-    | \$.+\$                        # JupyterLab typesets this as math, even if it is escaped
     """,
     re.MULTILINE | re.VERBOSE,
 )

@@ -5,12 +5,14 @@ import io
 from sphinx.application import Sphinx
 from sphinx.util.docutils import docutils_namespace
 
+PIXEL = "iVBORw0KGgoAAAANSUhEUgAAAAEAAAABCAYAAAAfFcSJAAAADUlEQVR42mNk+M9QDwADhgGAWjR9awAAAABJRU5ErkJggg=="  # a PNG
+
 
 def build_page(folder, *extensions, **settings):
     """Build ``index.ipynb`` in a folder, and return its HTML and the build's warnings."""
     settings |= {
         "extensions": ["myst_nb", *extensions],
-        "exclude_patterns": ["_build"],
+        "exclude_patterns": ["_build", ".*"],
         "nb_execution_mode": "off",
         "nb_mime_priority_overrides": [["html", "text/html", 5]],
     }

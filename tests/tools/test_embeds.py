@@ -1,0 +1,80 @@
+"""A page can have pictures, frames and formulas, and the build names whatever won't work."""
+
+import nbformat
+import pytest
+from book_policy import BlockedContent
+from sphinx.errors import ConfigError
+
+from tests.tools.small_book import PIXEL, build_page
+from tools.notebooks import METADATA
+
+pytestmark = pytest.mark.ci
+
+
+def build(folder, markdown, attachments=None, **settings):
+    cell = nbformat.v4.new_markdown_cell(f"# Title\n\n{markdown}")
+    if attachments:
+        cell.attachments = attachments
+    nbformat.write(nbformat.v4.new_notebook(cells=[cell], metadata=METADATA), folder / "index.ipynb")
+    return build_page(folder, "book_embeds", "book_policy", myst_enable_extensions=["dollarmath"], **settings)
+
+
+def test_pasted_pictures_are_in_the_page(tmp_path):
+    attachments = {name: {"image/png": PIXEL} for name in ("a.png", "my board.png")}
+    markdown = '![One](attachment:a.png) <img src="attachment:my%20board.png" alt="Two" width="9">'
+    html, warnings = build(tmp_path, markdown, attachments)
+    assert not warnings and html.count(f"data:image/png;base64,{PIXEL}") == 2
+
+
+def test_embedded_file_is_copied_unchanged(tmp_path):
+    (tmp_path / "vote.html").write_text("<p>A saved figure</p>")
+    for _ in range(2):
+        _, warnings = build(tmp_path, '<iframe src="vote.html#figure=vote" title="A vote"></iframe>')
+        assert not warnings
+        assert (tmp_path / "_build" / "html" / "vote.html").read_text() == "<p>A saved figure</p>"
+
+
+@pytest.mark.parametrize(
+    ("path", "problem"),
+    [("gone.html", "must exist"), ("../up.html", "must be in the repository"), ("index.html", "a page's name")],
+)
+def test_file_that_cannot_be_embedded_is_reported(tmp_path, path, problem):
+    (tmp_path / "index.html").touch()
+    _, warnings = build(tmp_path, f'<iframe src="{path}"></iframe>')
+    assert problem in warnings and "index.ipynb" in warnings
+
+
+@pytest.mark.parametrize(("markdown", "has_math"), [("A majority is $n/2 + 1$.", True), (r"It costs \$5.", False)])
+def test_mathjax_comes_from_the_site_and_only_with_a_formula(tmp_path, markdown, has_math):
+    html, _ = build(tmp_path, markdown)
+    assert ('src="_static/mathjax/tex-svg-full.js' in html) == has_math and "cdn" not in html
+    assert (tmp_path / "_build" / "html" / "_static" / "mathjax").exists() == has_math
+
+
+def test_other_host_is_named_until_it_is_allowed(tmp_path):
+    markdown = '<iframe src="https://video.example/1"></iframe>'
+    _, warnings = build(tmp_path, markdown)
+    assert "add video.example to embed_hosts" in warnings
+    html, warnings = build(tmp_path, markdown, embed_hosts=["video.example"])
+    policy = html.split('Policy" content="')[1].partition('"')[0]
+    allowing = {directive.split()[0] for directive in policy.split(";") if "video.example" in directive}
+    assert not warnings and allowing == {"frame-src", "img-src", "media-src"}
+
+
+@pytest.mark.parametrize("hosts", ["video.example", ["https://video.example/1"], ["a; connect-src *"]])
+def test_malformed_hosts_are_refused(tmp_path, hosts):
+    with pytest.raises(ConfigError, match="must be a list of host names"):
+        build(tmp_path, "Text", embed_hosts=hosts)
+
+
+@pytest.mark.parametrize(
+    ("html", "count"),
+    [
+        ('<img src="https://a.allowed.example/x.png"><video src="data:video/mp4,"><a href="https://b.example">', 0),
+        ('<img src="//b.example/x.png"><video poster="https://b.example/p"><source src="https://b.example/v">', 3),
+        ('<script src="https://a.allowed.example/x.js"></script><link href="https://b.example/x.css">', 2),
+        ('<button onclick="go()"><object data="a.pdf"><iframe src="data:text/html,">', 3),
+    ],
+)
+def test_blocked_content_is_found(html, count):
+    assert len(BlockedContent(html, ["*.allowed.example"]).problems) == count
