@@ -1,5 +1,6 @@
 """Finding, installing and doing without a browser or the development tools."""
 
+import os
 import subprocess
 import sys
 from types import SimpleNamespace
@@ -78,18 +79,23 @@ def test_stops_installing_once_there_is_a_browser(playwright, tmp_path, monkeypa
     assert not (tmp_path / "unnecessary").exists()
 
 
-def collect_without_development_tools(*arguments):
-    script = "import sys, pytest; sys.modules.update(playwright=None); sys.exit(pytest.main())"
-    command = [sys.executable, "-c", script, "--collect-only", *arguments]
-    return subprocess.run(command, cwd=ROOT, capture_output=True, text=True)
+def run_without_development_tools(*arguments, ci=""):
+    hidden = dict.fromkeys(prerequisites.DEVELOPMENT_MODULES)
+    script = f"import sys, pytest; sys.modules.update({hidden}); sys.exit(pytest.main())"
+    command = [sys.executable, "-c", script, "-p", "nbval.plugin", "-p", "pytest_timeout", *arguments]
+    environment = os.environ | {"CI": ci, "PYTEST_DISABLE_PLUGIN_AUTOLOAD": "1"}
+    return subprocess.run(command, cwd=ROOT, env=environment, capture_output=True, text=True)
 
 
-def test_bare_pytest_says_in_one_line_what_to_install():
-    result = collect_without_development_tools()
-    [line] = (result.stdout + result.stderr).splitlines()
-    assert result.returncode and "pip install -r requirements-dev.txt" in line
+@pytest.mark.ci
+def test_pytest_runs_what_it_can_and_says_in_one_line_what_the_rest_needs():
+    files = "tests/model/test_script.py", "tests/model/test_step.py"
+    result = run_without_development_tools(*files)
+    assert result.returncode == 0 and " passed" in result.stdout
+    assert result.stdout.count("pip install -r requirements-dev.txt") == 1
+    assert run_without_development_tools(*files, ci="true").returncode
 
 
 def test_nbval_needs_no_development_tools():
-    result = collect_without_development_tools("--nbval", "book/")
+    result = run_without_development_tools("--collect-only", "--nbval", "book/")
     assert result.returncode == 0 and "paxos.ipynb" in result.stdout
