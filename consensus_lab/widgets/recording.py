@@ -101,7 +101,7 @@ def _require_browser() -> str:
         if find_spec(module) is None:
             raise ModuleNotFoundError(
                 f"saving an image requires {name}, which isn't installed; "
-                "run pip install '.[export]' in a clone of Consensus Lab, or save the figure as .html",
+                "run pip install -e '.[export]' in a clone of Consensus Lab, or save the figure as .html",
                 name=module,
             )
     with ThreadPoolExecutor(max_workers=1) as thread:

@@ -5,6 +5,7 @@ import re
 import nbformat
 import pytest
 
+from tests.book.variables import read_payloads
 from tools.notebooks import NOTEBOOKS, find_problems
 
 every_notebook = pytest.mark.parametrize("path", NOTEBOOKS, ids=lambda path: path.stem)
@@ -32,3 +33,11 @@ def test_pictures_have_alternative_text(path):
                 if "aria-label" not in picture and "aria-hidden" not in picture:
                     missing_alt.append(f"{cell.id}: {picture[:80]}")
     assert missing_alt == []
+
+
+@every_notebook
+def test_collapsed_figure_is_named_by_its_first_line(path):
+    for cell in nbformat.read(path, as_version=4).cells:
+        is_figure = any(any(read_payloads([cell], kind)) for kind in ("figure", "stage", "experiment"))
+        if is_figure and cell.metadata.get("jupyter", {}).get("source_hidden"):
+            assert cell.source.startswith("# Figure: "), cell.id

@@ -44,7 +44,7 @@ def test_bad_argument_leaves_the_file_alone(figure, tmp_path, name, options, mes
 @pytest.mark.parametrize("missing", ["playwright", "PIL"])
 def test_missing_extra_leaves_the_file_alone(figure, tmp_path, monkeypatch, name, missing):
     monkeypatch.setattr(recording, "find_spec", lambda module: None if module == missing else object())
-    assert_refused(figure, tmp_path / name, ModuleNotFoundError, r"pip install '\.\[export\]'")
+    assert_refused(figure, tmp_path / name, ModuleNotFoundError, r"pip install -e '\.\[export\]'")
 
 
 def test_missing_browser_leaves_the_file_alone(figure, tmp_path, monkeypatch):

@@ -47,7 +47,7 @@ HOW_TO_RUN = (
     "**Download** to get `write_raft.py`, and save this next to it as `run_raft.py`:"
     f"\n\n```python\n{SCRIPT}```\n\n"
     "Then run `python run_raft.py`. It needs this book's package, which Binder already has: use the rocket button at "
-    "the top of the page. On your own machine, run `pip install .` in a clone of the book's repository, with Python "
+    "the top of the page. On your own machine, run `pip install -e .` in a clone of the book's repository, with Python "
     "3.11 or newer on Linux, macOS or WSL."
 )
 
