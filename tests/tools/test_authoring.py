@@ -1,5 +1,7 @@
 """Storing a notebook keeps its author's work, and shows standard ipywidgets as they first appear."""
 
+import re
+
 import nbformat
 import pytest
 from nbformat.v4 import new_code_cell, new_markdown_cell, new_notebook
@@ -79,3 +81,13 @@ def test_standard_widgets_are_stored_checked_and_built(tmp_path, capsys):
     assert run_nbval(path).returncode == 0
     html, warnings = build_page(tmp_path, "book_outputs")
     assert not warnings and "Here, n = 5." in html and html.count('data-widget="figure"') == 4
+
+
+@pytest.mark.ci
+def test_nbval_ignores_the_addresses_of_objects(tmp_path):
+    path = tmp_path / "index.ipynb"
+    nbformat.write(new_notebook(cells=[new_code_cell("from IPython.display import IFrame\nIFrame('a', 1, 1)")]), path)
+    store(path)
+    text, count = re.subn("at 0x[0-9a-f]+", "at 0x1", path.read_text(encoding="utf-8"))
+    path.write_text(text, encoding="utf-8")
+    assert count == 1 and run_nbval(path).returncode == 0

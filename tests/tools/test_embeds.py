@@ -44,7 +44,9 @@ def test_file_that_cannot_be_embedded_is_reported(tmp_path, path, problem):
     assert problem in warnings and "index.ipynb" in warnings
 
 
-@pytest.mark.parametrize(("markdown", "has_math"), [("A majority is $n/2 + 1$.", True), (r"It costs \$5.", False)])
+@pytest.mark.parametrize(
+    ("markdown", "has_math"), [("A majority is $n/2 + 1$.", True), (r"<span>\$</span>5 or <span>\$</span>9", False)]
+)
 def test_mathjax_comes_from_the_site_and_only_with_a_formula(tmp_path, markdown, has_math):
     html, _ = build(tmp_path, markdown)
     assert ('src="_static/mathjax/tex-svg-full.js' in html) == has_math and "cdn" not in html

@@ -7,8 +7,8 @@ const [{ css, file }] = await new PurgeCSS().purge({
   css: ["_static/theme.css"],
   content: ["*.html", "book/**/*.html", "_static/*.js", "_static/scripts/*-theme.js"],
   skippedContentGlobs: ["_static/module-*.js", "_static/widgets-*.js"],
-  // Bootstrap sets these at run time. Scanning its script would keep every Bootstrap rule.
-  safelist: ["active", "disabled", "fade", "show", /^drop(up|down)/, /tooltip/],
+  // Bootstrap and MathJax set these at run time. Scanning their scripts would keep too much.
+  safelist: ["active", "disabled", "fade", "show", /^drop(up|down)/, /tooltip/, /^mjx-/],
   dynamicAttributes: ["data-bs-popper", "data-popper-placement"],
   keyframes: true,
 });
