@@ -100,7 +100,8 @@ def add_policy(html, hosts=()):
     """Return a page with a policy that allows the inline scripts that it has now, and no others."""
     digests = {hashlib.sha256(source.encode()).digest() for source in (*EVENT_HANDLERS, *InlineScripts(html).sources)}
     hashes = "".join(f" 'sha256-{base64.b64encode(digest).decode()}'" for digest in sorted(digests))
-    policy = POLICY.format(hashes=hashes, hosts="".join(f" {host}" for host in hosts))
+    sources = "".join(f" http://{host}" for host in hosts)  # In a policy, this scheme also matches https.
+    policy = POLICY.format(hashes=hashes, hosts=sources)
     return POSITION.sub(lambda match: match[1] + TAG.format(policy), html, count=1)
 
 
