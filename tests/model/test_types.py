@@ -7,6 +7,7 @@ import sys
 from pathlib import Path
 
 import jedi
+import pyright
 import pytest
 
 from tests.model.contract import CONTRACT
@@ -71,7 +72,7 @@ def diagnostics(tmp_path_factory):
     for name, script in scripts.items():
         (folder / f"{name}.py").write_text(script, encoding="utf-8")
     process = subprocess.run(
-        [sys.executable, "-m", "pyright", "--pythonpath", sys.executable, "--outputjson", folder],
+        [sys.executable, "-m", pyright.__name__, "--pythonpath", sys.executable, "--outputjson", folder],
         cwd=folder,
         env=os.environ | {"PYTHONPATH": str(ROOT)},
         capture_output=True,
