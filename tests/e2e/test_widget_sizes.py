@@ -31,7 +31,8 @@ def test_derive(screen):
     for fix in [*widget.payload["steps"][1:], "HalvesSynod"]:
         for button in ("[data-guess=holds]", f"[data-fix={fix}]", "[data-go], [data-fix][aria-pressed=true]"):
             page.locator(button).first.click()
-            assert_fits(page)
+            # The ending's rules and run share a screen. The optional simplifications may need a scroll.
+            assert_fits(page, ".cl-ending" if page.locator(".cl-ending").count() else "#here")
 
 
 @pytest.mark.slow
