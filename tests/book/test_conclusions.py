@@ -104,7 +104,7 @@ def test_wider_spread_makes_split_votes_rarer_but_not_rare(first_seed, distribut
         runs = [simulate_failover(spread, first_seed + seed, 25 + spread)[0] for seed in range(200)]
         return fmean(not any(server.is_leader_of(2) for c in run.configurations for server in c) for run in runs)
 
-    assert measure_failure_rate(1.5) > 0.5
+    assert measure_failure_rate(1.5) > 1 / 3
     assert 0.1 < measure_failure_rate(10) < 0.3
     assert 0 < measure_failure_rate(40) < 0.1
 

@@ -34,15 +34,17 @@ def send(kind, run, **fields):
 def test_no_message_crosses_the_partition(network, end):
     original = isolate_proposer(network, end)
     forks = [send("continue", send("extend", original, at=k, event=CRASH_B), at=k + 1, seed=1) for k in range(6)]
-    for run in [*forks, send("seed", original, seed=2), send("open", original)]:
+    whole_runs = send("seed", original, seed=2), send("open", original)
+    # A fork is made during the partition, so it keeps that forever.
+    for run, healed in [*((fork, inf) for fork in forks), *((run, end) for run in whole_runs)]:
         crossings = [
             time
             for event, time in zip(run.events, run.times)
             if isinstance(event, Deliver) and 0 in (event.envelope.sender, event.envelope.receiver)
         ]
-        assert run.outages == original.outages
-        assert all(time > end for time in crossings)
-        assert bool(crossings) == (end < inf and network != "lossy")
+        assert run.outages == tuple(outage._replace(end=healed) for outage in original.outages)
+        assert all(time > healed for time in crossings)
+        assert bool(crossings) == (healed < inf and network != "lossy")
 
 
 @pytest.mark.parametrize("outages", [7, [7], [[2, 1, []]], [[0, 10**400, []]], [[0, 1, [[0, 9]]]], [[0, 1, [[[], 1]]]]])
