@@ -1,7 +1,7 @@
 """Measure how long `fuzz` takes to find each known bug.
 
 Each buggy protocol gets two proposals and a fault budget. The figures are medians over three seeds. Times are CPU
-seconds and include shrinking.
+seconds and include shrinking. The last column is the length of the shrunk counterexample.
 
 Usage: ``python -m benchmarks.fuzz [protocol ...]``
 """
@@ -35,22 +35,22 @@ def build_case(protocol):
 
 
 def measure(protocol):
-    """Return the median number of schedules and of seconds, counting a miss as infinite."""
+    """Return the median number of schedules, seconds and steps, counting a miss as infinite."""
     samples = []
     for seed in SEEDS:
         system, properties = build_case(protocol)
         start = process_time()
         result = fuzz(system, seconds=3600, schedules=MAX_SCHEDULES, seed=seed, properties=properties)
-        samples.append((result.schedules, process_time() - start) if result.run else (inf, inf))
+        samples.append((result.schedules, process_time() - start, len(result.run)) if result.run else (inf, inf, inf))
     return map(median, zip(*samples))
 
 
 def main(names):
-    print(f"{'protocol':20}{'schedules':>10}{'seconds':>10}")
+    print(f"{'protocol':20}{'schedules':>10}{'seconds':>10}{'steps':>10}")
     for protocol in (*KNOWN_BUGS[Raft], *KNOWN_BUGS[Paxos]):
         if not names or protocol.__name__ in names:
-            count, seconds = measure(protocol)
-            print(f"{protocol.__name__:20}{count:10}{seconds:10.1f}", flush=True)
+            count, seconds, steps = measure(protocol)
+            print(f"{protocol.__name__:20}{count:10}{seconds:10.1f}{steps:10}", flush=True)
 
 
 if __name__ == "__main__":

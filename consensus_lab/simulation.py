@@ -73,7 +73,8 @@ def simulate(
     Parameters
     ----------
     system : System
-        The system to simulate.
+        The system to simulate. Its budgets, such as ``crashes=1``, only say what a search may try: a simulation never
+        crashes a node unless `faults` says so.
     seed : int or str
         The seed for all delays, losses and choices.
     delay : callable

@@ -1,32 +1,28 @@
-"""Check batches of random schedules for `fuzz`, in this thread or in an executor.
+"""Check batches of random schedules for `fuzz`.
 
-A `Batch` has all that a worker process needs, and a `BatchResult` holds only plain events, so both can be sent between
-processes. Results are read in order, which makes the first counterexample the same with any number of workers.
+A schedule is determined by the seed and its number, so a batch has the same result wherever it is checked. Results are
+read in order, which makes the first counterexample the same with any number of workers.
 """
 
 from __future__ import annotations
 
 import random
-from collections import deque
-from collections.abc import Iterable, Iterator, Sequence
+from collections.abc import Generator, Iterable, Iterator, Sequence
 from dataclasses import dataclass
-from typing import TYPE_CHECKING, NamedTuple
+from typing import NamedTuple
 
 from consensus_lab.checker.deadline import Deadline
 from consensus_lab.checker.endings import stall
 from consensus_lab.checker.predicates import Predicate, create_test
 from consensus_lab.checker.schedulers import MAX_EVENTS, LeaderScheduler, RandomScheduler
 from consensus_lab.checker.shrinking import is_state_property
-from consensus_lab.model.events import Event
-from consensus_lab.model.properties import Property
+from consensus_lab.model.events import Deliver, Event, Timeout
+from consensus_lab.model.node import handles_proposals
+from consensus_lab.model.properties import Property, evaluate
 from consensus_lab.model.run import Run
 from consensus_lab.model.system import System
 
-if TYPE_CHECKING:
-    from concurrent.futures import Executor, Future
-
 BATCH_SIZE = 25  # schedules per executor task
-MAX_PENDING_BATCHES = 16
 LEADER_INTERVAL = 3  # every third schedule comes from a LeaderScheduler
 
 
@@ -49,48 +45,48 @@ class Counterexample(NamedTuple):
     schedule: list[Event]
 
 
+@dataclass(frozen=True)
+class Coverage:
+    """What some schedules have tested. Add two to combine them."""
+
+    schedules: int = 0
+    events: int = 0
+    has_timers: bool = False  # whether any node armed a timer
+    exercised: frozenset[str] = frozenset()  # the properties that were put to the test; see `_list_exercised`
+
+    def __add__(self, other: Coverage) -> Coverage:
+        return Coverage(
+            schedules=self.schedules + other.schedules,
+            events=self.events + other.events,
+            has_timers=self.has_timers or other.has_timers,
+            exercised=self.exercised | other.exercised,
+        )
+
+
 class BatchResult(NamedTuple):
-    """The first counterexample in a batch, if any, and how many schedules and events were checked."""
+    """The first counterexample in a batch, if any, and what was checked up to and including it."""
 
     counterexample: Counterexample | None
-    schedules: int
-    events: int
+    coverage: Coverage
 
 
-def generate_batches(
-    system: System, properties: Sequence[Property], seed: int, schedules: int | None
-) -> Iterator[Batch]:
-    """Yield batches with `schedules` schedules in all, or without end if that is None."""
+def split_into_batches(schedules: int | None) -> Iterator[range]:
+    """Yield the schedule numbers of each batch: `schedules` of them in all, or without end if that is None."""
     first = 0
     while schedules is None or first < schedules:
         size = BATCH_SIZE if schedules is None else min(BATCH_SIZE, schedules - first)
-        yield Batch(system, properties, seed, range(first, first + size))
+        yield range(first, first + size)
         first += size
 
 
-def run_serially(batches: Iterable[Batch], deadline: Deadline) -> Iterator[BatchResult]:
-    """Check one batch after another in this thread, until the deadline."""
-    for batch in batches:
+def run_serially(
+    system: System, properties: Sequence[Property], seed: int, ranges: Iterable[range], deadline: Deadline
+) -> Generator[BatchResult]:
+    """Check a batch for each range of schedule numbers, one after another, until the deadline."""
+    for numbers in ranges:
         if deadline.remaining == 0:
             return
-        yield check_batch(batch, deadline)
-
-
-def run_in_executor(batches: Iterable[Batch], deadline: Deadline, executor: Executor) -> Iterator[BatchResult]:
-    """Submit batches until the deadline, and yield their results in the same order."""
-    pending: deque[Future[BatchResult]] = deque()
-    try:
-        for batch in batches:
-            if deadline.remaining == 0:
-                break
-            pending.append(executor.submit(check_batch, batch))
-            if len(pending) == MAX_PENDING_BATCHES:
-                yield pending.popleft().result()
-        while pending:
-            yield pending.popleft().result()
-    finally:
-        for future in pending:
-            future.cancel()
+        yield check_batch(Batch(system, properties, seed, numbers), deadline)
 
 
 def check_batch(batch: Batch, deadline: Deadline | None = None) -> BatchResult:
@@ -104,16 +100,41 @@ def check_batch(batch: Batch, deadline: Deadline | None = None) -> BatchResult:
             run_properties.append(prop)
 
     found = None
-    schedules = 0
-    events = 0
+    coverage = Coverage()
     for number in batch.numbers:
         scheduler = _create_scheduler(batch, number)
         found = _check_each_step(scheduler, state_tests) or _check_whole_run(scheduler, run_properties)
-        schedules += 1
-        events += len(scheduler.events)
+        unexercised = [prop for prop in batch.properties if prop.name not in coverage.exercised]
+        has_timers = coverage.has_timers or _has_timers(scheduler)
+        coverage += Coverage(1, len(scheduler.events), has_timers, _list_exercised(scheduler, unexercised))
         if found is not None or (deadline is not None and deadline.remaining == 0):
             break
-    return BatchResult(found, schedules, events)
+    return BatchResult(found, coverage)
+
+
+def _has_timers(scheduler: RandomScheduler) -> bool:
+    """Return whether a timer is armed at any point of a schedule."""
+    _, initial = scheduler.trace[0]
+    states = [*initial.local_states, *(reaction.local for reaction, _ in scheduler.trace if reaction)]
+    return any(local.snapshot.timers for local in states)
+
+
+def _list_exercised(scheduler: RandomScheduler, properties: Sequence[Property]) -> frozenset[str]:
+    """Return the names of the properties that a schedule puts to the test, if that depends on a proposal.
+
+    It can only if the nodes handle proposals and none is planned. Then the nodes must act of their own accord, and the
+    premise of the property must occur.
+    """
+    system = scheduler.system
+    if system.proposals or not any(map(handles_proposals, system.classes)):
+        return frozenset(prop.name for prop in properties)
+    if not any(isinstance(event, (Deliver, Timeout)) for event in scheduler.events):
+        return frozenset()
+    names = []
+    for prop in properties:
+        if any(evaluate(prop, prop.is_exercised, configuration) for _, configuration in scheduler.trace):
+            names.append(prop.name)
+    return frozenset(names)
 
 
 def _create_scheduler(batch: Batch, number: int) -> RandomScheduler:

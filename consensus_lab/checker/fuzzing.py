@@ -4,16 +4,17 @@ Prefer `explore` whenever it can finish. `fuzz` samples schedules that tend to e
 that violates a property. Its counterexamples are ordinary runs, but finding none proves nothing.
 
 Schedules are numbered, and each is determined by the seed and its number. They are checked in *batches*, which an
-executor can run in parallel. Checking one batch is the job of `batches`, drawing a schedule that of `schedulers`, and
-making a counterexample shorter that of `shrinking`.
+executor can run in parallel. `schedulers` draws a schedule, `batches` checks a batch, `workers` sends one to another
+process, and `shrinking` makes a counterexample shorter.
 """
 
 from collections.abc import Iterable
+from contextlib import closing
 from dataclasses import dataclass, field
 from functools import partial
-from typing import TYPE_CHECKING
+from typing import TYPE_CHECKING, NamedTuple
 
-from consensus_lab.checker.batches import Batch, check_batch, generate_batches, run_in_executor, run_serially
+from consensus_lab.checker.batches import Batch, Coverage, check_batch, run_serially, split_into_batches
 from consensus_lab.checker.conclusions import describe_missing_crash
 from consensus_lab.checker.deadline import Deadline
 from consensus_lab.checker.limits import GRACE_FACTOR, collect_less_garbage
@@ -25,12 +26,13 @@ from consensus_lab.model.node import Node
 from consensus_lab.model.properties import CONSENSUS, Property, add_assertion, require_properties
 from consensus_lab.model.run import Run
 from consensus_lab.model.system import System
-from consensus_lab.model.text import format_count
+from consensus_lab.model.text import format_count, join_words
 
 if TYPE_CHECKING:
     from concurrent.futures import Executor
 
 SHORTENING_ATTEMPTS = 300  # extra schedules drawn in search of a shorter counterexample
+SHORTENING_TIME_SHARE = 0.5  # of the time for shrinking; the rest is for delta debugging
 MIN_SHRINK_SECONDS = 1  # even a very short search gets time to shrink what it finds
 
 
@@ -53,6 +55,8 @@ class FuzzResult(ReportDisplayMixin):
         The random seed.
     original_length : int or None
         The number of events in the counterexample before shrinking.
+    shrinking_timed_out : bool
+        Whether the time limit stopped the counterexample from being shrunk further.
     interrupted : bool
         Whether Ctrl-C stopped the search.
     system : System
@@ -74,7 +78,9 @@ class FuzzResult(ReportDisplayMixin):
     interrupted: bool = False
     system: System = field(kw_only=True, compare=False, repr=False)
     properties: tuple[Property, ...] = field(kw_only=True, compare=False, repr=False)
+    shrinking_timed_out: bool = field(default=False, kw_only=True, compare=False, repr=False)
     limits: tuple[str, ...] = field(default=(), kw_only=True, compare=False, repr=False)
+    missing_argument: str = field(default="", kw_only=True, compare=False, repr=False)  # `fuzz` raises it instead
     results: Report = field(init=False, compare=False, repr=False)
 
     def __post_init__(self) -> None:
@@ -103,7 +109,10 @@ class FuzzResult(ReportDisplayMixin):
                 results[prop.name] = Result.from_counterexample(prop, run)
         if self.interrupted:
             coverage = f"interrupted after {coverage}"
-        return Report(tuple(results.values()), self.system, coverage, self._describe_unused_handlers())
+        notes = self._describe_unused_handlers()
+        if self.shrinking_timed_out:
+            notes += ("Shrinking ran out of time; raise seconds for a shorter counterexample",)
+        return Report(tuple(results.values()), self.system, coverage, notes)
 
     def _describe_unused_handlers(self) -> tuple[str, ...]:
         budgets = self.system.budgets
@@ -115,8 +124,8 @@ class FuzzResult(ReportDisplayMixin):
         return tuple(notes)
 
     def _explain_inconclusive(self, prop: Property) -> str:
-        if obstacle := describe_missing_crash(Run(self.system)):
-            return obstacle
+        if self.missing_argument:
+            return self.missing_argument
         if not self.limits:
             return "no violation found"
         proof = "" if prop.needs_history else ", or use explore for a proof"
@@ -124,7 +133,6 @@ class FuzzResult(ReportDisplayMixin):
 
 
 @hide_library_frames
-@collect_less_garbage()
 def fuzz(
     system: System,
     *,
@@ -149,9 +157,9 @@ def fuzz(
     schedules : int, optional
         The maximum number of schedules to check.
     executor : concurrent.futures.Executor, optional
-        Runs batches in parallel, for example a process pool or Dask's ``Client.get_executor()``. The workers must be
-        able to import the node classes, and a process pool can't send them a property that contains a lambda. By
-        default the search runs in the calling thread.
+        Checks schedules in up to 16 other processes, for example a process pool or Dask's ``Client.get_executor()``.
+        Code from a notebook or script is copied to the workers, but they must have the same version of every module
+        that it imports. Threads give no speedup. By default the search runs in the calling thread.
 
     Returns
     -------
@@ -161,7 +169,9 @@ def fuzz(
     Raises
     ------
     ProtocolError
-        If an argument is invalid or a handler violates a rule of the model.
+        If an argument is invalid or a handler violates a rule of the model. If no violation is found and `system` lacks
+        an argument that the test needs: `proposals`, `timeouts` for a protocol that sets timers, or `crashes` for
+        restarts or non-atomic broadcasts. If a worker is lost, or doesn't get the same result as this process.
     KeyboardInterrupt
         After Ctrl-C. The exception's ``result`` attribute holds the result so far.
 
@@ -175,10 +185,27 @@ def fuzz(
     properties = _validate_arguments(system, properties, seed, seconds, schedules)
     is_executor = executor is None or hasattr(executor, "submit")
     require(is_executor, "executor must be a concurrent.futures.Executor or None", executor)
+    result = search_randomly(system, properties, seconds=seconds, seed=seed, schedules=schedules, executor=executor)
+    if result.missing_argument:
+        raise ProtocolError(f"{system}: fuzz() found no violation, but {result.missing_argument}")
+    return result
+
+
+@collect_less_garbage()
+def search_randomly(
+    system: System,
+    properties: Iterable[Property],
+    *,
+    seconds: float,
+    seed: int,
+    schedules: int | None,
+    executor: "Executor | None" = None,
+) -> FuzzResult:
+    """Like `fuzz`, for valid arguments. If `system` lacks an argument, the result is inconclusive, as in `explore`."""
     search = partial(_search, seconds=seconds, seed=seed, schedules=schedules, executor=executor)
     try:
         with system.memoize():
-            return search(system, properties)
+            return search(system, add_assertion(system, properties))
     except HandlerError:  # repeat the search, this time reporting a failed handler as a violation of Assertion
         system = system.replace(halt_on_error=True)
         with system.memoize():
@@ -196,43 +223,65 @@ def _search(
     schedules: int | None,
     executor: "Executor | None",
 ) -> FuzzResult:
-    """Run `fuzz` with validated arguments."""
+    """Search until the first violation or limit. A failed handler raises, unless the system halts on errors."""
     deadline = Deadline(seconds)
     shrink_deadline = Deadline(max(MIN_SHRINK_SECONDS, GRACE_FACTOR * seconds))
-    batches = generate_batches(system, properties, seed, schedules)
-    results = run_serially(batches, deadline) if executor is None else run_in_executor(batches, deadline, executor)
+    ranges = split_into_batches(schedules)
+    if executor is None:
+        results = run_serially(system, properties, seed, ranges, deadline)
+    else:
+        from consensus_lab.checker.workers import run_in_executor  # it imports cloudpickle
+
+        results = run_in_executor(system, properties, seed, ranges, deadline, executor)
     create_result = partial(FuzzResult, seed=seed, system=system, properties=properties)
 
-    checked = 0
-    events = 0
+    coverage = Coverage()
     found = None
     try:
-        for batch_result in results:
-            checked += batch_result.schedules
-            events += batch_result.events
-            found = batch_result.counterexample
-            if found is not None:
-                break
+        with closing(results):  # which cancels the batches that an executor hasn't started
+            for batch_result in results:
+                coverage += batch_result.coverage
+                found = batch_result.counterexample
+                if found is not None:
+                    break
     except KeyboardInterrupt:
-        raise build_interrupt(create_result(None, None, checked, events, interrupted=True)) from None
+        result = create_result(None, None, coverage.schedules, coverage.events, interrupted=True)
+        raise build_interrupt(result) from None
 
+    create_result = partial(create_result, schedules=coverage.schedules, events=coverage.events)
     if found is None:
         limits = []
         if deadline.remaining == 0:
             limits.append("seconds")
-        if checked == schedules:
+        if coverage.schedules == schedules:
             limits.append("schedules")
-        return create_result(None, None, checked, events, limits=tuple(limits))
+        missing = _describe_missing_argument(system, properties, coverage)
+        return create_result(None, None, limits=tuple(limits), missing_argument=missing)
 
     prop = next(prop for prop in properties if prop.name == found.property_name)
-    shortest, interrupted = _minimize(system, found.schedule, prop, seed, shrink_deadline)
-    run = Run(system, shortest, properties=(prop,))
+    shrunk = _minimize(system, found.schedule, prop, seed, shrink_deadline)
     result = create_result(
-        run, prop.name, checked, events, original_length=len(found.schedule), interrupted=interrupted
+        Run(system, shrunk.schedule, properties=(prop,)),
+        prop.name,
+        original_length=len(found.schedule),
+        interrupted=shrunk.is_interrupted,
+        shrinking_timed_out=shrunk.has_timed_out,
     )
-    if interrupted:
+    if shrunk.is_interrupted:
         raise build_interrupt(result)
     return result
+
+
+def _describe_missing_argument(system: System, properties: tuple[Property, ...], coverage: Coverage) -> str:
+    """Say which argument of `system` must be given before any number of schedules can test it, or return ""."""
+    if obstacle := describe_missing_crash(Run(system)):
+        return obstacle
+    if coverage.has_timers and system.has_default_timeouts:
+        return "timers never fired, because timeouts was left out; pass timeouts=None, or timeouts=0 to keep them off"
+    untested = [prop.name for prop in properties if prop.name not in coverage.exercised]
+    if untested and coverage.schedules:
+        return f'no schedule tested {join_words(untested)}, because nothing is proposed; pass proposals={{0: "red"}}'
+    return ""
 
 
 def _validate_arguments(
@@ -254,24 +303,33 @@ def _validate_arguments(
     return listed
 
 
-def _minimize(
-    system: System, schedule: list[Event], prop: Property, seed: int, deadline: Deadline
-) -> tuple[list[Event], bool]:
-    """Shrink a counterexample, then fuzz for a shorter one.
+class _Shrunk(NamedTuple):
+    """The shortest counterexample found, and what stopped the search for a shorter one, if anything."""
 
-    Return the shortest schedule found and whether Ctrl-C was pressed.
+    schedule: list[Event]
+    has_timed_out: bool = False
+    is_interrupted: bool = False
+
+
+def _minimize(system: System, schedule: list[Event], prop: Property, seed: int, deadline: Deadline) -> _Shrunk:
+    """Fuzz for shorter counterexamples, and then shrink the shortest.
+
+    Delta debugging comes second because its cost grows with the square of the length, and because it can't remove
+    events that later ones depend on, such as the elections that raise a term.
     """
-    best = schedule
+    time_left = deadline.remaining
+    drawing_deadline = Deadline(None if time_left is None else SHORTENING_TIME_SHARE * time_left)
+    has_timed_out = False
     try:
-        best = shrink(system, schedule, prop, deadline)
-        for index in range(SHORTENING_ATTEMPTS):
-            if not best or deadline.remaining == 0:
+        for number in range(SHORTENING_ATTEMPTS):
+            has_timed_out = drawing_deadline.remaining == 0
+            if has_timed_out or not schedule:
                 break
-            numbers = range(index, index + 1)
-            batch = Batch(system, (prop,), f"{seed}, shorter", numbers, max_events=len(best) - 1, uses_leaders=False)
-            found = check_batch(batch).counterexample
-            if found is not None:
-                best = min(best, shrink(system, found.schedule, prop, deadline), key=len)
+            numbers = range(number, number + 1)
+            batch = Batch(system, (prop,), f"{seed}, shorter", numbers, len(schedule) - 1, uses_leaders=False)
+            if found := check_batch(batch).counterexample:
+                schedule = min(schedule, found.schedule, key=len)  # the losses that end a run can make it longer
+        schedule = shrink(system, schedule, prop, deadline)
     except KeyboardInterrupt:
-        return best, True
-    return best, False
+        return _Shrunk(schedule, is_interrupted=True)
+    return _Shrunk(schedule, has_timed_out or deadline.remaining == 0)

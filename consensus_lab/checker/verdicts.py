@@ -15,13 +15,13 @@ from typing import Any
 from consensus_lab.checker.conclusions import describe_unused_handlers, list_called_handlers
 from consensus_lab.checker.constraint import Constraint
 from consensus_lab.checker.deadline import Deadline
-from consensus_lab.checker.fuzzing import fuzz
+from consensus_lab.checker.fuzzing import search_randomly
 from consensus_lab.checker.limits import MAX_COUNT, MAX_SECONDS, validate_limits
 from consensus_lab.checker.model_checker import ModelChecker, Runners
 from consensus_lab.checker.results import Report, Result, build_interrupt
 from consensus_lab.model.conditions import Condition
 from consensus_lab.model.errors import ProtocolError, hide_library_frames
-from consensus_lab.model.node import Node
+from consensus_lab.model.node import Node, handles_proposals
 from consensus_lab.model.ordering import Value
 from consensus_lab.model.properties import (
     CONSENSUS,
@@ -191,7 +191,7 @@ class _Checks:
                 time_left = MAX_SECONDS if deadline.remaining is None else deadline.remaining
                 seconds = time_left * (count / schedules_left)
                 try:
-                    found = fuzz(system, properties=unviolated, schedules=count, seconds=seconds, seed=index)
+                    found = search_randomly(system, unviolated, schedules=count, seconds=seconds, seed=index)
                 except KeyboardInterrupt as interrupt:
                     partial_result = getattr(interrupt, "result", None)
                     if partial_result is not None:
@@ -250,7 +250,7 @@ def _validate_values(values: Iterable[Value]) -> tuple[Value, ...]:
 
 def _list_assignments(system: System, values: Sequence[Value]) -> tuple[list[dict[int, Value]], int]:
     """Return the assignments to check, those with the fewest proposers first, and how many there are in all."""
-    nodes = [i for i, cls in enumerate(system.classes) if cls.handles_proposals]
+    nodes = [i for i, cls in enumerate(system.classes) if handles_proposals(cls)]
     if system.proposals or not nodes:
         return [system.proposals], 1
     total = (len(values) + 1) ** len(nodes) - 1  # each node proposes a value or nothing, but not all nothing

@@ -88,8 +88,7 @@ class ClassResolver:
         return cls(*fields)
 
     def _find_message_class(self, name: Json) -> type[Message]:
-        # Each message class is created twice, and only the finished one has `_fields`; see `MessageMeta`.
-        candidates = [cls for cls in _find_subclasses(Message) if cls.__name__ == name and "_fields" in vars(cls)]
+        candidates = [cls for cls in _find_subclasses(Message) if cls.__name__ == name]
         require_valid(candidates, f"unknown message class {short_repr(name)}", "define that class first")
         # Prefer a class that the protocol's modules define or import, then one from a module that they import something
         # else from, and then any. Among equals, take the last, since Python lists subclasses in order of definition.

@@ -77,7 +77,7 @@ class Node:
     Then define the handlers that you need: `start`, `propose`, `receive`, `timeout` and `restart`. A handler returns
     nothing. It changes the node's fields, and takes these actions:
 
-    - ``self.send(to, message)`` sends a message to one node, and ``self.broadcast(message)`` to all, including itself.
+    - ``self.send(to, message)`` sends a message to one node, and ``self.broadcast(message)`` to all of ``self.nodes``.
     - ``self.set_timer(name, after)`` arms or resets a timer, and ``self.clear_timer(name)`` disarms it.
     - ``self.choose(options)`` returns one option: a random one in a simulation, and each in turn in a search.
     - ``self.decide(value)`` records the node's decision.
@@ -101,6 +101,12 @@ class Node:
         The smallest number that is more than half of ``len(nodes)``.
     decided : object or None
         A copy of this node's decision, or None.
+    client : bool
+        Set ``client = True`` on a class whose nodes use the protocol without being part of it. They aren't counted in
+        `nodes` or `majority`, so no broadcast reaches them, not even their own. List them last in a `System`.
+    decides : bool
+        Set ``decides = False`` on a class whose nodes never call `decide`, such as a client or a storage server.
+        `Termination` then doesn't wait for them.
     state_defaults : dict
         On the class, the default of each declared field by name.
     """
@@ -113,21 +119,17 @@ class Node:
     _effects: Effects
 
     durable: ClassVar[tuple[str, ...]] = ()
-    decides: ClassVar[bool] = True  # False exempts a passive node, such as a storage server, from Termination
-    client: ClassVar[bool] = False  # True excludes the node from `nodes` and `majority`
+    decides: ClassVar[bool] = True
+    client: ClassVar[bool] = False
 
     # Set by `__init_subclass__` and `__new__`.
     state_defaults: ClassVar[dict[str, Value]] = {}
-    handles_proposals: ClassVar[bool]
     _arguments: ClassVar[Snapshot] = freeze(((), {}))  # for `__init__`
-    _variants: ClassVar[dict[Snapshot, type[Node]]]  # the subclass for each set of arguments so far
 
     def __init_subclass__(cls, **options: Any) -> None:
         super().__init_subclass__(**options)
         _validate_members(cls)
         cls.state_defaults = read_defaults(cls)
-        cls._variants = {}
-        cls.handles_proposals = cls.propose is not Node.propose
         if "durable" not in vars(cls):
             inherited = [name for base in cls.__bases__ for name in getattr(base, "durable", ())]
             cls.durable = tuple(dict.fromkeys(inherited))
@@ -149,15 +151,16 @@ class Node:
         positional = bound.args[1:]  # without the None that stands for `self`
         named = dict(sorted(bound.kwargs.items()))
         snapshot = freeze((positional, named), f"an argument of {cls.__name__}")
-        if snapshot not in cls._variants:
-            members = {
-                "__module__": cls.__module__,
-                "__qualname__": f"{cls.__qualname__}(...)",
-                "__doc__": cls.__doc__,
-                "_arguments": snapshot,
-            }
-            cls._variants[snapshot] = type(cls.__name__, (cls,), members)
-        return cls._variants[snapshot]
+        for subclass in cls.__subclasses__():
+            if vars(subclass).get("_arguments") == snapshot:  # the same arguments give the same protocol
+                return subclass
+        members = {
+            "__module__": cls.__module__,
+            "__qualname__": f"{cls.__qualname__}(...)",
+            "__doc__": cls.__doc__,
+            "_arguments": snapshot,
+        }
+        return type(cls.__name__, (cls,), members)
 
     def __reduce__(self) -> tuple[Any, ...]:
         return object.__new__, (type(self),), self.__getstate__()  # for `copy`, since `__new__` returns a class
@@ -222,11 +225,9 @@ class Node:
             effects.sent.append((int(to), snapshot))
 
     def broadcast(self, message: Message) -> None:
-        """Send `message` to every node, including this one."""
+        """Send `message` to each of `nodes`. That includes the sender, unless it is a client."""
         for to in self.nodes:
-            if to != self.id:
-                self.send(to, message)
-        self.send(self.id, message)
+            self.send(to, message)
 
     def decide(self, value: Value) -> None:
         """Decide `value` irrevocably; deciding a different value later violates Agreement."""
@@ -300,6 +301,11 @@ def _is_hashable_value(value: Value) -> bool:
 def is_protocol(cls: object) -> TypeGuard[type[Node]]:
     """Return whether a value is a subclass of Node."""
     return isinstance(cls, type) and issubclass(cls, Node)
+
+
+def handles_proposals(cls: type[Node]) -> bool:
+    """Return whether a protocol defines `Node.propose`."""
+    return cls.propose is not Node.propose
 
 
 def split_arguments(cls: type[Node]) -> tuple[type[Node], Value]:

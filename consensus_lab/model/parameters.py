@@ -15,7 +15,7 @@ from consensus_lab.model.class_versions import record_use
 from consensus_lab.model.decisions import is_same_decision, show_decision
 from consensus_lab.model.errors import SURROGATE, ProtocolError, as_tuple, is_int, require
 from consensus_lab.model.network import NETWORKS, Links, Network
-from consensus_lab.model.node import Node, is_protocol
+from consensus_lab.model.node import Node, handles_proposals, is_protocol
 from consensus_lab.model.ordering import Value
 from consensus_lab.model.text import short_repr
 from consensus_lab.model.values import copy_value, strict_equal
@@ -146,7 +146,7 @@ class Parameters:
             raise ProtocolError(f"{proposer}: None cannot be proposed because it means undecided")
         if isinstance(value, str) and SURROGATE.search(value):
             raise ProtocolError(f"{proposer}: proposals must not contain Unicode surrogates, got {value!r}")
-        if not cls.handles_proposals:
+        if not handles_proposals(cls):
             raise ProtocolError(f"{proposer}: cannot propose {value!r}; define propose(self, value)")
         for other in *earlier, *self.proposals.values():
             # For example, 1 and True. A protocol's `==` would confuse them, but Agreement would not.

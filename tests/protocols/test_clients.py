@@ -2,7 +2,7 @@
 
 import pytest
 
-from consensus_lab import Crash, Message, Node, ProtocolError, Restart, Run, System, explore, simulate
+from consensus_lab import Crash, Message, Node, ProtocolError, Restart, Run, System, explore, never, simulate
 from consensus_lab.protocols import state_machines
 from consensus_lab.protocols.replication.clients import Answer, Client, Request
 from consensus_lab.protocols.state_machines import Add, Counter, Entry, ExactlyOnce, Get, KeyValue, Put
@@ -64,6 +64,23 @@ def test_broadcast_skips_clients():
 
     envelopes = System([Shout, Shout, ClientCensus]).initial().in_flight
     assert {(envelope.sender, envelope.receiver) for envelope in envelopes} == {(0, 1), (1, 0)}
+
+
+class ShoutingClient(ClientCensus):
+    heard: bool = False
+
+    def propose(self, value):
+        self.broadcast(Mail())
+
+    def receive(self, sender, message):
+        self.heard = True
+
+
+def test_client_does_not_hear_its_own_broadcast():
+    system = System([Census, Census, ShoutingClient], proposals={2: "red"})
+    run = simulate(system)
+    assert {event.node for event in run.events[1:]} == {0, 1} and not run.last[2].heard
+    assert explore(system, properties=[never(lambda c: c[2].heard)])
 
 
 @pytest.mark.parametrize("classes", [[Client], [Client, Server], [Server, Client, Server]])

@@ -26,6 +26,7 @@ from consensus_book.grading.outcome import ENDLESS, NO_PROGRESS, Check, Outcome
 from consensus_lab import Assertion, Deliver, Envelope, Node, Property, Propose, Report, Result, Run, Script, System
 from consensus_lab.checker.shrinking import delta_debug
 from consensus_lab.model.events import Event, without_choices
+from consensus_lab.model.node import handles_proposals
 from consensus_lab.model.text import capitalize
 
 NAMES = "ABCDE"
@@ -76,7 +77,7 @@ class Adversary(Script):
         """Apply those events that are enabled, with the first option of every choice, and return what they send."""
         sent = []
         for event in events:
-            if self.violated or (isinstance(event, Propose) and not self.system.classes[event.node].handles_proposals):
+            if self.violated or (isinstance(event, Propose) and not handles_proposals(self.system.classes[event.node])):
                 continue
             before = self.last
             sent += super().apply(without_choices(event))

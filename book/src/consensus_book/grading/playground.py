@@ -23,6 +23,7 @@ from consensus_book.printed import read_printed
 from consensus_lab import Configuration, Node, Property, ProtocolError, Report, StateGraph, Termination, verdict
 from consensus_lab.checker.results import Status
 from consensus_lab.model.network import NETWORKS
+from consensus_lab.model.node import handles_proposals
 from consensus_lab.model.properties import CONSENSUS
 from consensus_lab.model.text import join_words, show
 
@@ -139,7 +140,7 @@ def create_grader(protocol: type[Node], case: Case, user_properties: Sequence[Pr
     if protocol.decides:
         taken_names = {prop.name for prop in user_properties}
         properties = tuple(prop for prop in CONSENSUS if prop.name not in taken_names) + properties
-    if not protocol.handles_proposals:
+    if not handles_proposals(protocol):
         case = replace(case, proposals=())
     requirements: list[Requirement] = [ChosenSystem(case, properties)]
     if protocol.decides and case.proposals:

@@ -28,10 +28,10 @@ from consensus_lab import (
     StateGraph,
     System,
     explore,
-    fuzz,
     simulate,
 )
 from consensus_lab.checker.deadline import Deadline
+from consensus_lab.checker.fuzzing import search_randomly
 from consensus_lab.checker.results import Status
 from consensus_lab.model.conditions import LeadsTo
 from consensus_lab.model.text import capitalize, format_count
@@ -136,7 +136,7 @@ class CaseSearch:
         properties = [prop for prop in self.case.properties if not (prop.sometimes or isinstance(prop, LeadsTo))]
         if not properties:
             return
-        found = fuzz(self.system, seconds=seconds, schedules=schedules, seed=self._fuzz_seed, properties=properties)
+        found = search_randomly(self.system, properties, seconds=seconds, schedules=schedules, seed=self._fuzz_seed)
         self._fuzz_seed += 1
         self.fuzzed_schedules += found.schedules
         self.fuzz_violations = [result for result in found.results if result.status == "violated"]

@@ -23,6 +23,7 @@ from consensus_book.challenges.raft.scripts import needs_five_servers
 from consensus_book.grading.adversary import FAULTS, NAMES, Adversary
 from consensus_book.grading.outcome import Outcome
 from consensus_lab import Assertion, Deliver, Envelope, Node, Propose, Run, System, Timeout
+from consensus_lab.model.node import handles_proposals
 from consensus_lab.protocols.raft import FIGURE_3, AppendEntries, AppendEntriesReply, RequestVote, with_history
 from consensus_lab.protocols.raft.history import has_history
 from consensus_lab.protocols.raft.messages import InTerm
@@ -321,7 +322,7 @@ class RaftAdversary(Adversary):
         outcome = super().explain(without_history)
         system = self.system.replace(protocol=[protocol] * self.system.n)
         for title, run in outcome.runs.items():
-            events = [event for event in run.events if protocol.handles_proposals or not isinstance(event, Propose)]
+            events = [event for event in run.events if handles_proposals(protocol) or not isinstance(event, Propose)]
             outcome.runs = {title: Run(system, events, properties=())}
         return outcome
 

@@ -12,6 +12,7 @@ from functools import lru_cache
 from typing import Any
 
 from consensus_lab import Message, Node, ProtocolError
+from consensus_lab.model.node import handles_proposals
 from consensus_lab.model.ordering import canonical_key
 from consensus_lab.protocols.raft import AppendEntries, AppendEntriesReply, RequestVote, RequestVoteReply
 
@@ -57,7 +58,7 @@ def with_contract(protocol: Any, draw: Draw) -> type[Node]:
             return result
 
         def propose(self, command: str) -> object:
-            if not protocol.handles_proposals:
+            if not handles_proposals(protocol):
                 raise ProtocolError("a server must handle commands; define propose(self, command)")
             result = super().propose(command)
             _require_fields(self)
