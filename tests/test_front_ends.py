@@ -1,11 +1,13 @@
 """One table of protocols, checked through every front end. They must all give the same answer."""
 
+from functools import partial
+
 import pytest
 
 from consensus_book.editor_requests import handle_check
 from consensus_book.grading.exercise import Case, Exercise
 from consensus_book.grading.submission import load_submission
-from consensus_lab import explore, fuzz, verdict
+from consensus_lab import ProtocolError, explore, fuzz, verdict
 from consensus_lab.model.properties import CONSENSUS
 from tests.verdict_table import TABLE, Row
 
@@ -61,7 +63,12 @@ def test_verdict(row, graph):
 
 @rows_with_properties
 def test_fuzz_finds_violations_but_proves_nothing(row, graph):
-    report = fuzz(graph.system, properties=graph.properties, schedules=50, seconds=600).results
+    search = partial(fuzz, graph.system, properties=graph.properties, schedules=50, seconds=600)
+    if row.status == "inconclusive" and graph.system.budgets.restarts and not graph.system.budgets.crashes:
+        with pytest.raises(ProtocolError, match="raise crashes"):
+            search()
+        return
+    report = search().results
     assert_matches(report, row._replace(status="inconclusive") if row.status == "holds" else row)
 
 

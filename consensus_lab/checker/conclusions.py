@@ -20,6 +20,7 @@ from consensus_lab.model.system import System
 from consensus_lab.model.text import format_count
 from consensus_lab.model.transitions import SITES, StateSpace
 
+GROWING_CHANNELS = "search incomplete: the channels can grow forever; limit them, for example with capacity=2"
 STOP_REASONS = {
     None: "search incomplete; raise max_states",
     "time": "search incomplete; raise seconds",
@@ -163,7 +164,7 @@ def _describe_growth(evidence: Evidence) -> str:
     if evidence.constraint.is_bounded:
         return ""
     if has_growing_channels(evidence.search):
-        return "search incomplete: the channels can grow forever; limit them, for example with capacity=2"
+        return GROWING_CHANNELS
     for node, name in enumerate(evidence.system.names):
         if field := find_growing_field(evidence.search.space, node):
             advice = STOP_REASONS[evidence.stop_reason]

@@ -22,7 +22,7 @@ from consensus_lab.checker.results import Report, ReportDisplayMixin, Result, bu
 from consensus_lab.checker.shrinking import shrink
 from consensus_lab.model.errors import HandlerError, ProtocolError, as_tuple, hide_library_frames, require, require_seed
 from consensus_lab.model.events import Event
-from consensus_lab.model.node import Node
+from consensus_lab.model.node import Node, handles_proposals
 from consensus_lab.model.properties import CONSENSUS, Property, add_assertion, require_properties
 from consensus_lab.model.run import Run
 from consensus_lab.model.system import System
@@ -117,6 +117,8 @@ class FuzzResult(ReportDisplayMixin):
     def _describe_unused_handlers(self) -> tuple[str, ...]:
         budgets = self.system.budgets
         notes = []
+        if not self.system.proposals and any(map(handles_proposals, self.system.classes)):
+            notes.append("The propose handler never ran (no proposals)")
         for handler, budget in ("timeout", budgets.timeouts), ("restart", budgets.restarts):
             is_defined = any(getattr(cls, handler) is not getattr(Node, handler) for cls in self.system.classes)
             if is_defined and budget == 0:
@@ -169,9 +171,10 @@ def fuzz(
     Raises
     ------
     ProtocolError
-        If an argument is invalid or a handler violates a rule of the model. If no violation is found and `system` lacks
-        an argument that the test needs: `proposals`, `timeouts` for a protocol that sets timers, or `crashes` for
-        restarts or non-atomic broadcasts. If a worker is lost, or doesn't get the same result as this process.
+        If an argument is invalid or a handler violates a rule of the model. If no violation is found and an argument
+        that the test needs is missing: `proposals`, `timeouts` for a protocol that sets timers, `crashes` for restarts
+        or non-atomic broadcasts, or `properties` for nodes that don't decide. If a worker is lost, hasn't replied a
+        minute after the time limit, or doesn't get the same result as this process.
     KeyboardInterrupt
         After Ctrl-C. The exception's ``result`` attribute holds the result so far.
 
@@ -273,14 +276,18 @@ def _search(
 
 
 def _describe_missing_argument(system: System, properties: tuple[Property, ...], coverage: Coverage) -> str:
-    """Say which argument of `system` must be given before any number of schedules can test it, or return ""."""
+    """Say which argument must be given before any number of schedules can test `system`, or return ""."""
+    if properties == CONSENSUS and not any(cls.decides for cls in system.classes):
+        return "the default properties are about decisions, and every class has decides = False; pass properties"
     if obstacle := describe_missing_crash(Run(system)):
         return obstacle
     if coverage.has_timers and system.has_default_timeouts:
         return "timers never fired, because timeouts was left out; pass timeouts=None, or timeouts=0 to keep them off"
     untested = [prop.name for prop in properties if prop.name not in coverage.exercised]
     if untested and coverage.schedules:
-        return f'no schedule tested {join_words(untested)}, because nothing is proposed; pass proposals={{0: "red"}}'
+        proposer = next(node for node, cls in enumerate(system.classes) if handles_proposals(cls))
+        fix = f"pass proposals={{{proposer}: ...}}"
+        return f"no schedule tested {join_words(untested)}, because nothing is proposed; {fix}"
     return ""
 
 

@@ -10,27 +10,31 @@ again in this process, which must fail too. So counterexamples and tracebacks al
 
 from __future__ import annotations
 
+import io
 import os
 import platform
 import threading
 from collections import deque
-from collections.abc import Generator, Hashable, Iterable, Sequence
+from collections.abc import Callable, Generator, Hashable, Iterable, Sequence
 from concurrent.futures import Executor, Future
 from contextlib import ExitStack, contextmanager, suppress
 from dataclasses import dataclass
 from functools import lru_cache
-from typing import NamedTuple
+from types import CodeType
+from typing import Any, NamedTuple
 
 import cloudpickle
 
 from consensus_lab.checker.batches import Batch, BatchResult, Coverage, check_batch
 from consensus_lab.checker.deadline import Deadline
 from consensus_lab.checker.limits import collect_less_garbage
+from consensus_lab.model.class_versions import forget_uses
 from consensus_lab.model.errors import ProtocolError, format_error
 from consensus_lab.model.properties import Property
 from consensus_lab.model.shared_state import SharedState, VariablesWatch
 from consensus_lab.model.system import System
-from consensus_lab.model.values import freeze
+from consensus_lab.model.text import stable_repr
+from consensus_lab.model.values import freeze, thaw
 
 MAX_PENDING_BATCHES = 16
 PATIENCE = 60  # seconds to wait for a batch once the time limit has passed
@@ -50,6 +54,12 @@ class Definition(NamedTuple):
 
     name: str
     contents: Hashable
+
+    @property
+    def key(self) -> Hashable:
+        """What to compare. A copy of an object may list its attributes in another order, which its repr hides."""
+        is_code = isinstance(self.contents, CodeType)
+        return self.name, self.contents if is_code else stable_repr(thaw(self.contents))
 
 
 @dataclass(frozen=True)
@@ -104,15 +114,29 @@ def run_in_executor(
             future.cancel()
 
 
+class _Pickler(cloudpickle.Pickler):
+    """Also copies a notebook's cached functions, to which cloudpickle would refer by name."""
+
+    def reducer_override(self, obj: Any) -> Any:
+        if type(obj) is type(_unpack) and obj.__module__ == "__main__":  # `_unpack` is a cached function too
+            return _add_cache, (obj.__wrapped__, obj.cache_parameters())
+        return super().reducer_override(obj)
+
+
+def _add_cache(function: Callable[..., Any], options: dict[str, Any]) -> Callable[..., Any]:
+    return lru_cache(**options)(function)
+
+
 def _pack(system: System, properties: Sequence[Property]) -> Parcel:
+    file = io.BytesIO()
     try:
-        data = cloudpickle.dumps((system, properties, _list_definitions(system, properties)))
+        _Pickler(file).dump((system, properties, _list_definitions(system, properties)))
     except Exception as error:  # an object's own __reduce__ can raise anything
         raise ProtocolError(
             f"the protocol and its properties must be serializable to reach the workers, got {format_error(error)}; "
-            "move the code that uses that object to a module that the workers can import"
+            "if they use a lock, a file or singledispatch, move that code to a module that the workers can import"
         ) from error
-    return Parcel(data, _name_process(), os.urandom(16))
+    return Parcel(file.getvalue(), _name_process(), os.urandom(16))
 
 
 @contextmanager
@@ -177,15 +201,16 @@ def _check_in_worker(parcel: Parcel, seed: int, numbers: range) -> Reply:
 @lru_cache(maxsize=1)
 def _unpack(parcel: Parcel) -> tuple[System, Sequence[Property]]:
     """Load a system and its properties. Raise ProtocolError unless their code is the same as the sender's."""
+    forget_uses()  # A forked worker inherits the sender's classes, and copies of them must not count as redefinitions.
     try:
         system, properties, expected = cloudpickle.loads(parcel.data)
     except Exception as error:  # importing a module can raise anything
         raise ProtocolError(
             f"the workers must be able to load the protocol and its properties, got {format_error(error)}; {MOVE_HINT}"
         ) from None
-    loaded = set(_list_definitions(system, properties))
+    loaded = {definition.key for definition in _list_definitions(system, properties)}
     for definition in expected:
-        if definition not in loaded:
+        if definition.key not in loaded:
             raise ProtocolError(
                 f"the workers must run the same code as this process, but one has another version of "
                 f"{definition.name}; {RESTART_HINT}"

@@ -32,6 +32,11 @@ def record_use(cls: type) -> None:
         _previous_classes[base] = {}
 
 
+def forget_uses() -> None:
+    """Stop preserving the classes that have been used so far, in a process that has no runs of them."""
+    _previous_classes.clear()
+
+
 def record_definition(cls: type) -> None:
     """Preserve the class that a new Node or Message class is about to replace, if any.
 

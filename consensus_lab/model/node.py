@@ -355,6 +355,9 @@ def _validate_members(cls: type[Node]) -> None:
     fields = [name for _, name in _list_annotated(cls)]
     reserved = [name for name in ("id", "nodes", "majority", "_effects") if name in members]
     for name in fields + reserved:
+        if name in ("client", "decides") and isinstance(members.get(name), bool):
+            setting = f"{name} = {members[name]}"
+            raise ProtocolError(f"{cls.__name__}.{name} is a setting and not a field; write {setting}, without a type")
         if hasattr(Node, name):
             raise ProtocolError(f"{cls.__name__}.{name} shadows an attribute of Node; choose another name")
     durable = members.get("durable", ())

@@ -8,7 +8,9 @@ from collections.abc import Hashable, Iterator
 from dataclasses import dataclass
 from typing import Any, NamedTuple, Protocol
 
+from consensus_lab.model.configuration import Configuration
 from consensus_lab.model.errors import ProtocolError
+from consensus_lab.model.parameters import Parameters
 from consensus_lab.model.run import Run
 from consensus_lab.model.text import show
 
@@ -110,10 +112,24 @@ def extract_history(run: Run) -> tuple[Operation, ...]:
     return tuple(history)
 
 
+def has_records(configuration: Configuration) -> bool:
+    """Return whether any node of a configuration has recorded a call."""
+    for node, cls in _find_recorders(configuration.system).items():
+        blank = configuration.space.runner.get_blank(node)
+        if list(cls.diff_records(blank.copy_fields(), configuration.local_states[node].copy_fields())):
+            return True
+    return False
+
+
+def _find_recorders(system: Parameters) -> dict[int, Any]:
+    """Return the class of each node that records operations."""
+    return {node: cls for node, cls in enumerate(system.classes) if hasattr(cls, "diff_records")}
+
+
 def _iter_records_by_step(run: Run) -> Iterator[list[_NodeRecord]]:
     """For each step of a run, starting with 0, yield the records that appeared in it."""
     system = run.system
-    recorders: dict[int, Any] = {i: cls for i, cls in enumerate(system.classes) if hasattr(cls, "diff_records")}
+    recorders = _find_recorders(system)
     if not recorders:
         raise ProtocolError(
             f"{system}: no node records operations, so there is no history to check; derive your client from "

@@ -7,7 +7,7 @@ dict, or answer with an object of its own, so the property wraps it in a `_Hasha
 from collections.abc import Hashable
 from typing import Any
 
-from consensus_lab.checker.linearizability.history import Specification, extract_history
+from consensus_lab.checker.linearizability.history import Specification, extract_history, has_records
 from consensus_lab.checker.linearizability.linearization import linearize
 from consensus_lab.model.configuration import Configuration
 from consensus_lab.model.decisions import is_same_decision
@@ -40,6 +40,10 @@ class Linearizable(Property):
 
     def check(self, configuration: Configuration) -> None:
         raise ProtocolError("a single configuration has no history; use fuzz() or run.check()")
+
+    def is_exercised(self, configuration: Configuration) -> bool:
+        """Return whether any client has started an operation."""
+        return has_records(configuration)
 
     def violation(self, run: Run) -> Violation | None:
         """Find the first response that no sequential order explains.

@@ -5,6 +5,7 @@ import multiprocessing
 import os
 import re
 import signal
+import subprocess
 import sys
 import threading
 from concurrent.futures import Executor, Future, ProcessPoolExecutor, ThreadPoolExecutor
@@ -126,6 +127,55 @@ def test_process_pool_gives_the_serial_result():
         check_cases(pool)
 
 
+SCRIPT = """
+import multiprocessing
+import sys
+from concurrent.futures import ProcessPoolExecutor
+from dataclasses import dataclass
+from functools import cache
+
+from consensus_lab import Agreement, Message, Node, System, fuzz
+
+if __name__ == "__main__":  # so that, as with a notebook, a worker can't import any of this
+
+    @dataclass(frozen=True, slots=True)
+    class Ballot:
+        round: int = 0
+        node: int = 0
+
+    class Suggest(Message):
+        value: str
+        ballot: Ballot = Ballot()
+
+    @cache
+    def get_leader(size):
+        return get_leader(size - 1) if size > 3 else LEADER
+
+    class Base(Node):
+        def propose(self, value):
+            self.broadcast(Suggest(value))
+
+    class Follower(Base):
+        def receive(self, sender, message):
+            if self.decided is None and get_leader(5) in (sender, None):
+                self.decide(message.value)
+
+    with ProcessPoolExecutor(1, multiprocessing.get_context(sys.argv[1])) as pool:
+        for LEADER in 0, None, 0:
+            get_leader.cache_clear()
+            system = System(Follower, 3, {0: "red", 1: "blue"})
+            options = {"properties": [Agreement()], "schedules": 75, "seconds": 600}
+            found = fuzz(system, executor=pool, **options)
+            assert found == fuzz(system, **options) and bool(found.run) == (LEADER is None)
+"""
+
+
+@pytest.mark.parametrize("method", ["fork", "spawn"])
+def test_code_from_the_main_module_is_copied_on_every_call(tmp_path, method):
+    (tmp_path / "script.py").write_text(SCRIPT)
+    subprocess.run([sys.executable, tmp_path / "script.py", method], check=True)
+
+
 def test_threads_give_the_serial_result_and_leave_the_classes_alone():
     protocol = define_local_protocol()
     members = dict(vars(protocol))
@@ -167,7 +217,7 @@ def test_module_that_workers_cannot_import_is_an_error(module, tmp_path):
 
 def test_value_that_cannot_be_sent_is_an_error():
     lock = threading.Lock()
-    with start_pool() as pool, pytest.raises(ProtocolError, match="must be serializable.*lock.*; move the code"):
+    with start_pool() as pool, pytest.raises(ProtocolError, match="must be serializable.*lock.*move that code"):
         fuzz(System(MajorityVote, 3, PROPOSALS), properties=[always(lambda c: not lock.locked())], executor=pool)
 
 
