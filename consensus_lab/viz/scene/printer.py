@@ -21,7 +21,7 @@ from enum import Enum, auto
 from functools import lru_cache
 
 from consensus_lab.model.messages import Message
-from consensus_lab.model.node_fields import find_node_fields
+from consensus_lab.model.node_fields import KEYED_TYPES, find_node_fields
 from consensus_lab.model.ordering import Value, get_attributes, sort_canonically
 from consensus_lab.model.run import Run
 from consensus_lab.model.text import MANY_NODES, ONE_NODE, show
@@ -99,10 +99,14 @@ class Printer:
         # False means doubtful, and a field that gives no such evidence is absent.
         self._evidence = find_node_fields(run.events, run.configurations)
 
-    def to_chips(self, value: Value, name: str = "") -> Chips:
-        """Print any value. `name` is the field, variable or expression that holds it, such as ``self.promised``."""
+    def to_chips(self, value: Value, name: str = "", is_item: bool = False) -> Chips:
+        """Print any value. `name` is the field, variable or expression that holds it, such as ``self.promised``.
+
+        If `is_item`, the value isn't the field itself, but is looked up in it, as in ``voter in self.votes``.
+        """
         name = name.split(".")[-1]
         meanings = _get_meanings(name)
+        holds_nodes = self._holds_nodes(name, value, is_item)
         substitute = self._apply_hooks(name, value)
         # A dict with a key for each server is taken to be keyed by node in two cases: if a `format_field` made it, as
         # Raft's does for `next_index`, or if the run gives some evidence and the name doesn't suggest slots or terms. A
@@ -117,7 +121,7 @@ class Printer:
         elif Meaning.NODE in meanings and isinstance(value, dict):
             has_nodes = False  # `voted_for = {term: node}` is keyed by term
         else:
-            has_nodes = self._holds_nodes(name) or (may_be_by_server and self._is_by_server(value))
+            has_nodes = holds_nodes or (may_be_by_server and self._is_by_server(value))
         return self._print(value, has_nodes, depth=0)
 
     def _apply_hooks(self, name: str, value: Value) -> Value:
@@ -129,12 +133,13 @@ class Printer:
                     return substitute
         return value
 
-    def _holds_nodes(self, name: str) -> bool:
-        """Return whether a field holds node IDs, going by its name and by how the run fills it."""
+    def _holds_nodes(self, name: str, value: Value, is_item: bool = False) -> bool:
+        """Return whether a value holds node IDs, going by its name and by how the run fills the field of that name."""
         meanings = _get_meanings(name)
         if Meaning.NODE in meanings or Meaning.NODES in meanings or Meaning.NODE_OR_NODES in meanings:
             return True
-        if name not in self._evidence:
+        # The evidence is about a set or a dict. Anything else, such as a count of its items, only shares its name.
+        if name not in self._evidence or not (is_item or isinstance(value, KEYED_TYPES)):
             return False
         return self._evidence[name] or Meaning.BY_SENDER in meanings
 
@@ -229,7 +234,8 @@ class Printer:
         is_plain_object = cls.__str__ is object.__str__ and not callable(value)
         if is_plain_object and (attributes := get_attributes(value)):
             # An object that doesn't define `__str__` prints as one box for each of its attributes.
-            return [to_box(self._print(item, self._holds_nodes(name), depth + 1)) for name, item in attributes.items()]
+            items = attributes.items()
+            return [to_box(self._print(item, self._holds_nodes(name, item), depth + 1)) for name, item in items]
         return [show(value)]
 
     def _print_collection(self, collection: Value, has_nodes: bool, depth: int) -> Chips:

@@ -94,8 +94,9 @@ class NoteWriter:
                 return f"{abbreviate_source(left)} is {self._format(test.operands[0], get_name(left))}"
 
         name = _name_operands(node)
-        texts = [self._format(value, name) for value in test.operands]
         operators = [type(operator) for operator in node.ops]
+        is_lookup = operators[0] in (ast.In, ast.NotIn) and get_name(node.comparators[0]) == name
+        texts = [self._format(value, name, is_item=is_lookup) for value in test.operands]
         if len(operators) == 1 and operators[0] in WORDS:
             words = WORDS if test.is_true else OPPOSITE_WORDS
             return f" {words[operators[0]]} ".join(texts)
@@ -112,17 +113,17 @@ class NoteWriter:
             return text
         return f"not ({text})" if outcome else f"{text} is false"
 
-    def _print(self, value: Value, name: str) -> Chips:
+    def _print(self, value: Value, name: str, is_item: bool = False) -> Chips:
         try:
-            return self._view_model.to_chips(value, name)
+            return self._view_model.to_chips(value, name, is_item)
         except Exception:  # unlike a field, a local variable can hold anything
             return [UNPRINTABLE]
 
-    def _format(self, value: Value, name: str) -> str:
+    def _format(self, value: Value, name: str, is_item: bool = False) -> str:
         """Print a value as a short piece of a sentence."""
         if isinstance(value, COLLECTIONS) and not value:
             return "[]"
-        chips = self._print(value, name)
+        chips = self._print(value, name, is_item)
         text = to_text(chips, ", ")
         if len(text) > MAX_TEXT:
             text = f"{text[: MAX_TEXT - 1]}…"

@@ -58,9 +58,9 @@ class RunViewModel:
         self._rules = {cls: self._create_rules(cls) for cls in self.defaults}
         self._cache: dict[tuple[str, int], tuple[Any, Value]] = {}
 
-    def to_chips(self, value: Value, name: str = "") -> Chips:
+    def to_chips(self, value: Value, name: str = "", is_item: bool = False) -> Chips:
         """Print any value, which may be mutable; see `Printer.to_chips`."""
-        return self._printer.to_chips(value, name)
+        return self._printer.to_chips(value, name, is_item)
 
     def print_field(self, name: str, value: Value) -> Chips:
         """Print a field of a node or message. The value must not change, because the result is cached."""
