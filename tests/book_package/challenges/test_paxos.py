@@ -327,3 +327,12 @@ def test_answering_every_decision_fails():
     answer = "self.decide(value)\n                if sender != self.id: self.send(sender, Decided(value))"
     outcome = grade("write_paxos", edit("write_paxos", (r"self.decide\(value\)", answer)))
     assert outcome.headline == "The messages never stop" and "A Decided needs none" in outcome.hint
+
+
+@pytest.mark.parametrize(
+    "is_stuck", ["len(self.promises) == 2 < self.majority", "len(self.votes) == 2 < self.majority"]
+)
+def test_proposer_retries_however_many_replies_it_has(is_stuck):
+    retry = "def timeout(self, name):\n"
+    solution = read_solution("write_paxos").replace(retry, f"{retry}        if {is_stuck}:\n            return\n")
+    assert grade("write_paxos", f"{CATALOG['write_paxos'].starter}\n{solution}").headline == "Not enough progress"

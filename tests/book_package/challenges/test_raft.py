@@ -100,6 +100,32 @@ def test_the_run_for_a_pass_has_one_leader_and_no_crash(name):
     assert not any(configuration.crashed for configuration in run.configurations)
 
 
+@pytest.mark.parametrize("name", STEPS)
+@pytest.mark.parametrize(
+    ("old", "new"),
+    [
+        ("AppendEntriesReply(self.current_term, False, 0)", "RequestVoteReply(self.current_term, False)"),
+        ("RequestVoteReply(self.current_term, granted)", "AppendEntriesReply(self.current_term, granted, 0)"),
+    ],
+)
+@pytest.mark.ci
+def test_reply_of_the_wrong_kind_gets_a_verdict(name, old, new):
+    assert grade(name, edit({old: new})).kind != "error"
+
+
+@pytest.mark.ci
+@pytest.mark.parametrize(
+    "edits",
+    [
+        {"self.commit_index = index": "self.commit_index = self.log.index(self.log[index - 1]) + 1"},
+        {'"leader":\n            self.log.append(': '"leader" and command not in dict(self.log).values():\n'
+         "            self.log.append("},
+    ],
+)  # fmt: skip
+def test_equal_commands_must_both_be_committed(edits):
+    assert grade("raft_commit", edit(edits)).headline == "Not enough progress"
+
+
 def test_backing_up_past_the_start_of_the_log_fails():
     outcome = grade("raft_replication", read_solution("raft_replication").replace("] < reply", "] <= reply"))
     assert "loses an entry that it had acknowledged" in outcome.why

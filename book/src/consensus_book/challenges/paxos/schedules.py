@@ -165,7 +165,6 @@ RESTARTS = (
 # flight. The nodes that it names must still decide, which usually takes a timer and a higher ballot.
 RECOVERY = (
     (3, "propose A; expect A"),
-    (3, "lead A C; expect A"),
     (3, "lead A C; send A C Accept; crash B; expect A"),
     (3, "lead A B; crash B; expect A"),
     (3, f"propose A; {'start A; ' * 20}expect A"),
@@ -257,6 +256,17 @@ def list_survivors(n: int, count: int) -> Iterator[Scenario]:
         crashes = "".join(f"crash {name}; " for name in NAMES[:n] if name not in survivors)
         for proposer in survivors:
             yield n, f"{crashes}request {proposer}; expect {' '.join(survivors)}"
+
+
+def list_unfinished_ballots(*sizes: int) -> Iterator[Scenario]:
+    """Yield runs in which a lone proposer's ballot stops after each number of promises, and then of votes."""
+    for n in sizes:
+        others = NAMES[1:n]
+        needed = n // 2  # besides the proposer
+        for promises in range(n):
+            phase_1 = f"lead A {' '.join(others[:promises])}"
+            for votes in range(needed if promises >= needed else 1):
+                yield n, f"{phase_1}; win A {' '.join(others[:votes])}; expect A"
 
 
 def list_rivals() -> Iterator[Scenario]:

@@ -37,6 +37,7 @@ SCRIPTED = (
     ),
     require(
         "Progress: a proposer recovers from lost messages, crashes and higher ballots ({} scripted schedules)",
+        schedules.list_unfinished_ballots(3, 4, 5),
         schedules.RECOVERY,
     ),
 )

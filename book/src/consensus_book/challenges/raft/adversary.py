@@ -47,6 +47,7 @@ class RaftAdversary(Adversary):
     def __init__(self, start: System | Run) -> None:
         super().__init__(start)
         self.command = ""  # the command that was proposed last
+        self.entries_expected = 1  # how many entries with that command `recover` requires
         if Assertion().check(self.last):  # A `start` handler has raised an exception.
             self.violated = Assertion()
 
@@ -112,7 +113,13 @@ class RaftAdversary(Adversary):
     def propose(self, node: int) -> list[Envelope]:
         """Give a server a new command, and return what it sends, at once or else with its next heartbeat."""
         self.command = COMMANDS[len(self.last.proposed)]
+        self.entries_expected = 1
         return self.repropose(node)
+
+    def propose_equal(self, leader: int) -> None:
+        """Give a leader another command that equals the latest, which it already has. Both must end up in its log."""
+        self.entries_expected += 1
+        self.repropose(leader)
 
     def repropose(self, node: int) -> list[Envelope]:
         """Give a server the latest command, as a client does when it retries."""
@@ -290,8 +297,11 @@ class RaftAdversary(Adversary):
             return ""
 
         log = list(leader.log)
-        if self.command not in map(_get_command, log):
+        entries = list(map(_get_command, log)).count(self.command)
+        if entries == 0:
             return f"the command {self.command} isn't in the leader's log"
+        if entries < self.entries_expected:
+            return f"the second command {self.command} isn't in the leader's log"
         for server in others:
             if list(server.log) != log:
                 return f"{NAMES[server.id]}'s log doesn't come to match the leader's"

@@ -77,5 +77,5 @@ def _explain_split_votes(monitor: Monitor) -> str:
         return ""
     return (
         f"Every election timeout in this run is {timeouts.pop():g}, so the servers keep splitting the "
-        "vote. Each election timeout is chosen at random."
+        "vote. Each election timeout must be chosen at random."
     )

@@ -172,7 +172,7 @@ class Monitor:
         return [name for node, name in enumerate(self.names) if node != step.node and node not in reached]
 
     def _check_delivery(self, step: Step, sender: int, message: Any) -> Iterator[Breach]:
-        reply = _find_reply(step, sender)
+        reply = _find_reply(step, sender, message)
         self.leaders.record_answer(step, message, reply)
         if isinstance(message, AppendEntriesReply):
             self.leaders.record_reply(step, sender, message)
@@ -229,10 +229,11 @@ class Monitor:
             yield from self.leaders.check_sent_request(step, receiver, message)
 
 
-def _find_reply(step: Step, requester: int) -> Any:
-    """Return the first reply of either kind that a step sends to a server, or None."""
+def _find_reply(step: Step, requester: int, request: Any) -> Any:
+    """Return the first reply of the right kind that a step sends for a request, or None."""
+    kind = RequestVoteReply if isinstance(request, RequestVote) else AppendEntriesReply
     for receiver, message in step.sent:
-        if receiver == requester and isinstance(message, (RequestVoteReply, AppendEntriesReply)):
+        if receiver == requester and isinstance(message, kind):
             return message
     return None
 

@@ -4,6 +4,9 @@ Many mistakes leave a committed entry exposed for only a step or two, and which 
 code. So a script doesn't have to predict them. Wherever the logs changed, the opportunist starts a *branch* in which a
 server that lacks a committed entry campaigns. It doesn't work out who could win: the submitted code answers. In correct
 Raft, no such server is ever elected.
+
+A script can also ask for branches, with `Opportunist.try_messages`. That reaches every kind of message, from an older,
+equal or newer term, in whichever role the receiver has at that point, without a script for each.
 """
 
 from collections.abc import Iterator
@@ -12,9 +15,9 @@ from typing import Any
 from consensus_book.challenges.raft.adversary import RaftAdversary
 from consensus_book.challenges.raft.contract import DECLARATIONS
 from consensus_book.challenges.raft.durability import DURABILITY
-from consensus_lab import Deliver, Run
+from consensus_lab import Configuration, Deliver, Run, System
 from consensus_lab.model.events import Event
-from consensus_lab.protocols.raft import FIGURE_3, AppendEntries
+from consensus_lab.protocols.raft import FIGURE_3, AppendEntries, RequestVoteReply
 from consensus_lab.protocols.raft.properties import LogMatching
 
 Fields = dict[str, Any]  # of one server
@@ -28,22 +31,53 @@ class Opportunist(RaftAdversary):
     properties = ()
     requires_silence = True
 
+    def __init__(self, start: System | Run) -> None:
+        super().__init__(start)
+        self._failed_branch: RaftAdversary | None = None
+
     def play(self, script: str) -> RaftAdversary:
         """Make the calls in a script, and return the schedule up to its first violation, or a branch that has one."""
         played = super().play(script)  # this adversary, or another that shows an exchange that never ends
+        failure = self._find_violation(start=0) or self._failed_branch
+        self.properties = FIGURE_3
+        return failure or played
+
+    def try_messages(self, node: int, *rivals: int) -> None:
+        """Deliver each message ever sent to a server, on a branch of its own, and look for harm that follows.
+
+        The latest requests of the `rivals` arrive next, and then the replies. The script itself isn't affected.
+        """
+        start = self.run
+        seen: list[Configuration] = [self.last]
+        for envelope in dict.fromkeys(envelope for envelope in self.sent if envelope.receiver == node):
+            if self.violated or self._failed_branch:
+                return
+            branch = type(self)(start)
+            replies = branch.apply(Deliver(envelope))
+            for rival in rivals:
+                branch.ask(rival, node)
+                branch._deliver_votes(node)
+                branch.send(rival, node)
+            branch.apply(*map(Deliver, replies))
+            if not any(map(branch.last.has_same_state, seen)):
+                seen.append(branch.last)
+                self._failed_branch = branch._find_violation(len(start))
+
+    def _deliver_votes(self, node: int) -> None:
+        """Deliver the votes that were granted to a server in its current term."""
+        vote = RequestVoteReply(self.last[node].current_term, True)
+        self.apply(*(Deliver(sent) for sent in self.undelivered if sent.receiver == node and sent.message == vote))
+
+    def _find_violation(self, start: int) -> RaftAdversary | None:
+        """Return the first violation that is in the run after step `start`, or that branches off it there."""
         # Once violated, all the properties but Log Matching stay violated, so checking the end is enough for them.
         if self.violated or any(prop.check(self.last) for prop in FIGURE_3):
             return self._replay_with_checks(len(self.events))
-        self.properties = FIGURE_3
-        return self._look_back() or played
-
-    def _look_back(self) -> RaftAdversary | None:
-        """Go through the steps of the run, and return the first violation that is in it or branches off it."""
         run = self.run
         loss = DURABILITY.violation(run)
-        servers = [run.configurations[0].state(node) for node in self.system.nodes]
-        committed = ()  # the longest run of entries from index 1 that any server now considers committed
-        for step, event in enumerate(run.events, 1):
+        servers = [run.configurations[start].state(node) for node in self.system.nodes]
+        committed = _find_committed(servers)
+        for step, event in enumerate(run.events[start:], start + 1):
             configuration = run.configurations[step]
             before = servers[event.node]
             after = configuration.state(event.node)
@@ -59,7 +93,7 @@ class Opportunist(RaftAdversary):
                 return replay
 
             committed_before = committed
-            committed = max((tuple(server["log"][: server["commit_index"]]) for server in servers), key=len)
+            committed = _find_committed(servers)
             # Elections are slow to try, so try them only after a step that may change who can win, or what is at stake.
             if has_log_changed or len(committed) > len(committed_before) or _may_have_cached(event, before, after):
                 if branch := self._find_usurper(run.rewind(step), servers, committed):
@@ -108,6 +142,11 @@ class RestartingOpportunist(Opportunist):
         yield []
         yield voters
         yield [candidate]
+
+
+def _find_committed(servers: list[Fields]) -> tuple:
+    """Return the longest run of entries from index 1 that any server considers committed."""
+    return max((tuple(server["log"][: server["commit_index"]]) for server in servers), key=len)
 
 
 def _may_have_cached(event: Event, before: Fields, after: Fields) -> bool:

@@ -9,6 +9,11 @@ from consensus_book.challenges.raft.scripts import FIGURE_8, LATE_FIGURE_8, ORDI
 
 # Task 1: elections
 
+# In term 3, B is a candidate that needs only C's vote. C led term 1 and A led term 2, so C has old requests and replies
+# of every kind, and A has refused C's.
+_ONE_VOTE_SHORT = "elect C A D; send C A; elect A D E; repeat C A; campaign B; campaign B; campaign B; ask B D"
+# D leads term 4, and refuses C's old requests. Neither B nor C has heard of that.
+_NEWER_TERM = "elect D A E; repeat C D"
 UNOPPOSED = "elect A B C"
 ELECTIONS = (
     UNOPPOSED,
@@ -40,6 +45,18 @@ ELECTIONS = (
     "elect A B; campaign A; campaign E; elect E B D; ask A C; repeat B A",
     # B and D follow a leader, and still must not vote for its rival.
     "campaign A; campaign E; campaign D; ask A B C; send A B D; ask E B D",
+    # No message makes C give a second vote in term 3: as a follower, as a candidate whose votes are on their way, or as
+    # the leader.
+    f"{_ONE_VOTE_SHORT}; campaign E; ask E C A; repeat C E; {_NEWER_TERM}; try_messages C B; campaign C; "
+    "try_messages C B",
+    f"{_ONE_VOTE_SHORT}; campaign C; repeat C D; repeat C A -1; repeat C E -1; {_NEWER_TERM}; try_messages C B; "
+    "repeat A C -1; repeat E C -1; try_messages C B",
+    # C is asked twice in term 2, which it first hears of as a candidate, or from a refusal.
+    *(
+        f"campaign C; campaign A; campaign A; campaign B; campaign B; {refusal}ask A C; ask B C"
+        for refusal in ("", "ask C A; ")
+    ),
+    "crash C; campaign A; campaign B; campaign A; campaign B",  # a second split vote needs a third election
 )
 
 # Task 2: replication
@@ -85,6 +102,7 @@ REPLICATION = (
     # Equal commands are still different entries.
     "elect A B; propose A; repropose A; copy A B; elect B C",
     "elect A B; propose A; elect B C; repropose B; propose B; copy B A",
+    "elect A B C; propose A; copy A B C; propose_equal A; recover replicate 0",
     "elect A B E; propose A; copy A B; fill A 4; copy A B; repeat A B",  # while B's entries are uncommitted
     # A request to C and a reply from B are lost. The 0 tells `recover` not to propose another command, so the leader
     # has to retry without being prompted by one.
@@ -100,6 +118,8 @@ REPLICATION = (
     "elect A B; propose A; copy A B; campaign B; campaign A; campaign B; ask A C; send A C; ask B C",
     "elect A B; propose A; copy A B; neglect A; propose A; repeat B A; beat A; send A B; elect C B",  # A may resign
     "elect A B; propose A; neglect A; crash C",  # and then be the only one that can win
+    # A's old requests match neither the follower's log nor the leader's.
+    "elect A B; propose A; campaign B; elect A B; propose A; elect C B; try_messages B; try_messages C",
     "elect A B" + "; propose A" * 17,  # more than one batch
     *SCRIPTS["a long stale log"],
     *SCRIPTS["a replaced leader"],
@@ -113,6 +133,15 @@ REPLICATION = (
 _STORED = "elect A C; propose A; copy A C"
 # The start of Figure 8 (see `scripts`): A and B have an entry of term 1, E has one of term 2, and A leads term 3.
 _OLD_ENTRY = "elect A B C; propose A; copy A B; elect E C D; propose E; elect A B C"
+# A goes from the leader of term 1 to a follower in term 2, and then a candidate in terms 3 and 4. B leads term 4.
+_IN_EVERY_ROLE = "try_messages A; depose A; try_messages A; campaign A; try_messages A; campaign A; try_messages A"
+# B wins term 4, and commits an entry without A.
+_TERM_4 = "elect C B; elect B C; propose B; copy B C; beat B"
+# A led term 3, and added an entry that nobody has. C leads term 5, and has committed another. B has refused A.
+_REFUSED = (
+    "elect A B; propose A; sync A B C; elect B A; elect A B; propose A; campaign B; elect C B; propose C; sync C B; "
+    "sync C B; repeat A B"
+)
 COMMITMENT = (
     f"{_STORED}; elect B A",
     f"{_STORED}; fire A election; crash C; elect B A",  # only the deposed leader can win
@@ -170,6 +199,30 @@ COMMITMENT = (
     # A leader that resigns must keep its term, and the entries that it doesn't know to be committed.
     "elect B C; propose B; elect A C; propose A; copy A C; neglect A; beat B; copy B A",
     "elect B A; propose B; copy B A; elect A B; neglect A",
+    # Equal commands are each committed, in one term and in two.
+    "elect A B C; propose A; propose_equal A; recover commit 0",
+    f"{ORDINARY}; elect B C; propose_equal B; recover commit 0",
+    # Each rule holds in each role. B's requests match before A's stale entries, at one of them, or beyond A's log.
+    f"elect A B; propose A; propose A; elect B C; {_TERM_4}; propose B; {_IN_EVERY_ROLE}",
+    f"elect A B; propose A; elect B C; propose B; copy B C; {_TERM_4}; {_IN_EVERY_ROLE}",
+    f"elect A B; elect B C; propose B; copy B C; {_TERM_4}; {_IN_EVERY_ROLE}",
+    # A's requests from term 1 would overwrite an entry that the candidate C has committed, and A leads again.
+    f"{_REPLACED}; sync B A C; sync B A C; elect A B; propose A; campaign C; try_messages C",
+    # A must adopt E's term, as a leader or a candidate, or B's request overwrites the entry that E has committed.
+    "elect A C D; campaign B; campaign B; elect B C D; propose B; elect E C D; propose E; copy E C D; beat E; "
+    "try_messages A B; campaign A; try_messages A B",
+    # A candidate that is behind deposes the leader A, which must not vote for its old rival either.
+    "elect B A; propose B; copy B A; campaign A; send B A; campaign B; campaign A; ask A C; campaign C; "
+    "try_messages A B",
+    # The candidate C refuses an old request, so A backs up to before entries that only the two of them have committed.
+    f"{_STORED}; copy A B; propose A; propose A; copy A C; campaign B; elect A B; campaign C; campaign C; "
+    "resend A C 2; rewind A C",
+    # A former leader must not retry when its requests are refused, as a follower or a candidate.
+    *(f"{_REFUSED}; {change}; try_messages A" for change in ("ask C A", "campaign A")),
+    # A lagging candidate asks again in the same term, and then asks another candidate.
+    f"{_STORED}; copy A B; propose A; copy A C; elect B C; ask B C; campaign C; elect B C",
+    f"{_REPLACED}; elect A C; ask A C; campaign C; elect A C",
+    f"{_STORED}; campaign B; campaign B; ask A B; crash C",  # a refused vote deposes the only server that can win
     *SCRIPTS["a lagging candidate"],
     *SCRIPTS["a delayed AppendEntries"],
     *FIGURE_8,
@@ -189,6 +242,9 @@ RESTARTS = (
     "reboot A; reboot B; reboot C",
     *SCRIPTS["a restarted voter"],
     "campaign A; campaign B; ask A C; reboot A; ask B A",
+    "campaign A; campaign B; ask A C; send A C; reboot A; try_messages A B",
+    "campaign A; campaign B; ask A C; campaign C; reboot C; ask B C",
+    "crash C; campaign A; campaign B; reboot A; reboot B",
     "elect A C; elect B C; reboot C; ask A C; elect A C",
     "elect A C; elect B C; propose B; copy B C; reboot C; propose A; send A C",
     "elect A B; reboot A; repeat B A; propose A",
