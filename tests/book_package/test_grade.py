@@ -1,14 +1,26 @@
 """The command that grades a folder of submissions."""
 
 import csv
+import re
+import signal
 import subprocess
 import sys
+import time
+from threading import Event
+from zipfile import ZipFile
 
+import nbformat
+import psutil
 import pytest
+from nbclient import NotebookClient
 
+from consensus_book.chapters.consensus import exercises
 from consensus_book.exercises import CATALOG
-from consensus_book.grade import grade_file, to_cell
+from consensus_book.grade.report import to_cell
+from consensus_book.grade.submissions import Answer
+from consensus_book.grade.workers import grade_answer
 from tests.book_package.grading.answers import check_code, read_solution
+from tools.notebooks import BOOK
 
 WRONG = CATALOG["off_by_one"].starter
 RIGHT = WRONG.replace(">= len", "> len")
@@ -27,7 +39,16 @@ ODD_FILES = {
     "notepad.py": (RIGHT.replace("\n", "\r\n").encode("utf-8-sig"), "passed"),
     "latin.py": (f"{RIGHT}# é".encode("latin-1"), "unreadable"),
     "halts.py": (f"{RIGHT}\nimport os\nos._exit(0)".encode(), "crashed"),
+    "eve.py.txt": (RIGHT.encode(), "not graded"),
 }
+OLD_ATTEMPT = """
+class FirstTry(Node):
+    def propose(self, value):
+        self.decide(value)
+
+    def receive(self, sender, message):
+        pass
+"""
 
 
 def run_command(folder, *arguments):
@@ -50,7 +71,6 @@ def test_each_file_gets_the_editors_verdict_and_affects_no_other(tmp_path):
     files = {name: (code.encode(), verdict) for name, (code, verdict) in ANSWERS.items()} | ODD_FILES
     for name, (data, _) in files.items():
         write_file(tmp_path / "submissions" / name, data)
-    write_file(tmp_path / "submissions" / "eve.txt", RIGHT.encode())
     write_file(tmp_path / "submissions" / "._ada.py", b"\xff")
 
     process = run_command(tmp_path, "off_by_one", "submissions/")
@@ -64,8 +84,8 @@ def test_each_file_gets_the_editors_verdict_and_affects_no_other(tmp_path):
         assert rows[name]["headline"] == check_code(code, "off_by_one")["headline"]
     pages = {path.relative_to(output).as_posix() for path in output.rglob("*.html")}
     assert pages == {row["page"] for row in rows.values() if row["verdict"] != "passed"}
-    assert "3 of 10 passed" in process.stdout
-    for text in "no sandbox", "Skipping eve.txt", "Graded 10 of 10":
+    assert "3 of 11 passed" in process.stdout
+    for text in "no sandbox", "Graded 11 of 11":
         assert text in process.stderr
 
 
@@ -78,26 +98,131 @@ def test_grading_again_removes_the_page_of_a_fixed_answer(tmp_path):
 
 
 @pytest.mark.ci
-def test_same_file_gets_the_same_result_whatever_the_hash_seed(tmp_path, monkeypatch):
-    write_file(tmp_path / "sets.py", b"raise ValueError(list(set('abcdefgh')))")
+def test_same_file_gets_the_same_result_whatever_the_hash_seed(monkeypatch):
+    answer = Answer("raise ValueError(list(set('abcdefgh')))")
     results = []
     for seed in "1", "2":
         monkeypatch.setenv("PYTHONHASHSEED", seed)
-        results.append(grade_file("off_by_one", tmp_path / "sets.py", seconds=600))
+        results.append(grade_answer("off_by_one", answer, 600, Event()))
     assert results[0]["kind"] == "error"
     assert results[0] == results[1]
 
 
 @pytest.mark.ci
-def test_endless_loop_is_neither_a_pass_nor_a_wrong_answer(tmp_path):
-    write_file(tmp_path / "loops.py", f"{RIGHT}\nsum(iter(int, 1))".encode())
-    assert grade_file("off_by_one", tmp_path / "loops.py", seconds=3)["kind"] == "timeout"
+def test_endless_loop_is_neither_a_pass_nor_a_wrong_answer():
+    assert grade_answer("off_by_one", Answer(f"{RIGHT}\nsum(iter(int, 1))"), 3, Event())["kind"] == "timeout"
+
+
+def build_notebook(*cells):
+    return nbformat.v4.new_notebook(cells=[nbformat.v4.new_code_cell(cell) for cell in cells])
+
+
+def write_check(class_name, exercise="off_by_one"):
+    return f'\nfrom consensus_book.exercises import CATALOG\nCATALOG["{exercise}"].check({class_name})'
+
+
+@pytest.mark.ci
+def test_everything_in_a_zip_file_has_a_row(tmp_path):
+    def write_notebook(*cells):
+        return nbformat.writes(build_notebook(*cells))
+
+    check = write_check("TidyVote")
+    files = {  # the contents, the verdict and the class
+        "ada.py": (WRONG, "failed", "TidyVote"),
+        "ada.ipynb": (write_notebook("1 / 0", RIGHT + check, WRONG + check), "failed", "TidyVote"),
+        "bob/a.ipynb": (write_notebook(WRONG + check, f"%%time\n{RIGHT}{OLD_ATTEMPT}{check}"), "passed", "TidyVote"),
+        "cy/a.ipynb": (write_notebook(RIGHT, check, write_check("Other", "tie_break")), "passed", "TidyVote"),
+        "dee/a.ipynb": (write_notebook('Exercise("off_by_one")'), "not graded", ""),
+        "eve/a.ipynb": ("{", "unreadable", ""),
+        "fay/a.py": (RIGHT + OLD_ATTEMPT, "failed", "FirstTry"),
+        "gus/work.zip": ("", "not graded", ""),
+        "../../hal.py": (WRONG, "failed", "TidyVote"),
+        "ian/": ("", "not graded", ""),
+    }
+    folder = tmp_path / "course" / "week"
+    folder.mkdir(parents=True)
+    with ZipFile(folder / "export.zip", "w") as archive:
+        for name, (text, _, _) in files.items():
+            archive.writestr(name, text)
+        archive.writestr("__MACOSX/._ada.py", "")
+        archive.writestr("jo/.DS_Store", "")
+
+    assert run_command(folder, "off_by_one", "export.zip", "--output", "out").returncode == 0
+    rows = read_grades(folder / "out")
+    expected = {name.strip("./"): (verdict, class_name) for name, (_, verdict, class_name) in files.items()}
+    expected["jo"] = "not graded", ""
+    assert {name: (row["verdict"], row["class_name"]) for name, row in rows.items()} == expected
+    assert rows["ada.py"]["page"] != rows["ada.ipynb"]["page"]
+    assert all(folder / "out" in path.parents for path in tmp_path.rglob("*.*") if path.name != "export.zip")
+
+
+@pytest.mark.ci
+def test_results_inside_the_folder_are_not_submissions(tmp_path):
+    write_file(tmp_path / "ada.py", WRONG.encode())
+    (tmp_path / "bob").mkdir()
+    for _ in range(2):
+        run_command(tmp_path, "off_by_one", ".")
+        assert list(read_grades(tmp_path / "grades" / "off_by_one")) == ["ada.py", "bob"]
+
+
+@pytest.mark.ci
+@pytest.mark.parametrize(("name", "code", "status"), [("a.py", RIGHT, 0), ("a.py", WRONG, 1), ("a.txt", RIGHT, 1)])
+def test_exit_status_is_the_verdict_of_a_single_file(tmp_path, name, code, status):
+    write_file(tmp_path / name, code.encode())
+    assert run_command(tmp_path, "off_by_one", name).returncode == status
+
+
+@pytest.mark.ci
+def test_sigterm_stops_the_workers(tmp_path):
+    for name in "ada", "bob", "cy":
+        write_file(tmp_path / "in" / f"{name}.py", b"sum(iter(int, 1))")
+    command = [sys.executable, "-m", "consensus_book.grade", "off_by_one", "in", "--jobs=2", "--timeout=9000"]
+    with subprocess.Popen(command, cwd=tmp_path, stderr=subprocess.DEVNULL) as process:
+        while len(workers := psutil.Process(process.pid).children()) < 2:
+            time.sleep(0.05)
+        process.send_signal(signal.SIGTERM)
+    assert process.returncode != 0
+    assert not any(worker.is_running() for worker in workers)
+
+
+@pytest.mark.ci
+def test_teachers_guide_works_from_handout_to_grades(tmp_path):
+    cells = [cell.source for cell in nbformat.read(BOOK / "how_to" / "teach_a_class.ipynb", as_version=4).cells]
+    starter, solutions = (next(cell for cell in cells if f"class {name}(" in cell) for name in ("Kitchen", "Careful"))
+    homework, handout, secret = re.findall(r"```python\n(.*?)```", cells[-1], re.DOTALL)
+    [arguments] = re.findall(r"^python -m consensus_book.grade (my_exercises.*)", "".join(cells), re.MULTILINE)
+    for name, code in {"kitchen.py": starter, "homework.py": homework, "my_exercises.py": secret}.items():
+        write_file(tmp_path / name, code.encode())
+
+    answer = f"{starter}\n{solutions.partition('for solution')[0]}"
+    write_file(tmp_path / "submissions" / "careful.py", answer.encode())
+    notebook = build_notebook(handout, answer + write_check("Forgetful", "last_slice"))
+    NotebookClient(notebook, resources={"metadata": {"path": tmp_path}}).execute()
+    assert "Careful" not in str(notebook.cells[0].outputs)
+    assert notebook.cells[1].outputs[0].data["text/plain"].startswith("Passed")
+    nbformat.write(notebook, tmp_path / "submissions" / "forgetful.ipynb")
+
+    assert run_command(tmp_path, *arguments.split()).returncode == 0
+    rows = read_grades(tmp_path / "grades" / "last_slice").values()
+    assert [(row["class_name"], row["verdict"]) for row in rows] == [("Careful", "passed"), ("Forgetful", "failed")]
+
+    write_file(tmp_path / "homework.py", homework.replace("node: node.eats", "node: nod.eats").encode())
+    run_command(tmp_path, *arguments.split())
+    for row in read_grades(tmp_path / "grades" / "last_slice").values():
+        assert row["verdict"] == "grader error" and "homework.py, line" in row["why"]
 
 
 @pytest.mark.ci
 @pytest.mark.parametrize(
     ("arguments", "message"),
-    [(["raft", "."], "write_raft"), (["write_raft", "nowhere"], "existing folder"), (["write_raft", "."], "has none")],
+    [
+        (["raft", "."], "write_raft"),
+        (["write_raft", "nowhere"], "existing folder"),
+        (["write_raft", "."], "has none"),
+        (["mine.py:cake", "."], "with an existing file"),
+        ([f"{BOOK.parent / 'README.md'}:cake", "."], "must run without an error"),
+        ([f"{exercises.__file__}:cake", "."], "choose from hand_over, single_coordinator"),
+    ],
 )
 def test_bad_arguments_are_explained(tmp_path, arguments, message):
     process = run_command(tmp_path, *arguments)

@@ -170,3 +170,21 @@ def test_guarded_code_is_traced():
     scene = get_scene(check_code(in_handler(body), "off_by_one"))
     lines = {scene["code"][row][1].strip() for step in scene["steps"] for row, *_ in step.get("lines", ())}
     assert lines >= {line.strip() for line in body.splitlines()}
+
+
+def test_error_in_the_grader_is_not_blamed_on_the_code(monkeypatch):
+    monkeypatch.setattr("consensus_book.grading.search.select_runs", lambda report: report.missing)
+    reply = handle_request({"type": "check", "exercise": "off_by_one", "code": CATALOG["off_by_one"].starter})
+    assert "AttributeError" in reply["error"] and "not a verdict on your code" in reply["error"]
+
+
+def test_missing_field_is_blamed_on_the_code():
+    result = check_code(in_handler("pass").replace("Greeter", "Impatient"), "withdraw")
+    assert result["kind"] == "error" and "withdrawn" in result["why"]
+
+
+@in_each_editor
+def test_result_names_the_last_protocol(editor):
+    code = in_handler("pass") + "class Second(Greeter):\n    pass\n"
+    assert check_code(code, editor)["class_name"] == "Second"
+    assert check_code(f"{code}    receive = Node.receive\n", editor)["class_name"] == "Second"

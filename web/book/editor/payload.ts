@@ -82,6 +82,8 @@ export interface CheckResult {
   comparison?: string;
   /** What the code printed as it loaded. */
   output?: string;
+  /** The protocol that was checked, for code that may define several. */
+  class_name?: string;
 }
 
 /** The runs that a result replays. */

@@ -26,6 +26,7 @@ export function Result(props: ReplayProps & { children?: ComponentChildren }) {
   const isStale = model.isStale.value;
   // The playground has no title above the result, so the headline gets a higher heading level.
   const isPlayground = !!model.payload.budgets;
+  const isInEditor = checked.code !== "";
   const element = useRef<HTMLDivElement>(null);
 
   useEffect(() => {
@@ -64,6 +65,12 @@ export function Result(props: ReplayProps & { children?: ComponentChildren }) {
       {props.children}
       {comparison && <p class="cl-comparison">{comparison}</p>}
       <p class="cl-why">{linkSteps(why)}</p>
+      {checked.class_name && (
+        <p class="cl-checked-class">
+          Checked <code>{checked.class_name}</code>
+          {isInEditor ? ", the last protocol in your code." : "."}
+        </p>
+      )}
       {output && (
         <div class="cl-output">
           Your code printed:

@@ -27,6 +27,7 @@ export const Task = ({ model: { payload, draft } }: ModelProps) => (
       <Prose text={payload.task} />
       <details class="cl-bounds">
         <summary>What is checked</summary>
+        <p>Check grades the last protocol in your code, so keep earlier attempts above it.</p>
         <BoundsList bounds={payload.bounds} />
       </details>
     </div>

@@ -15,7 +15,7 @@ from typing import Any
 from consensus_book.grading.grader import Grader
 from consensus_book.grading.outcome import Check, Outcome, Requirement
 from consensus_book.grading.search import CaseSearch, sort_counterexamples
-from consensus_lab import Agreement, Node, Property, ProtocolError, Run, Sometimes, System, Validity
+from consensus_lab import Agreement, Configuration, Node, Property, ProtocolError, Run, Sometimes, System, Validity
 from consensus_lab.model.network import Links
 from consensus_lab.model.node import is_protocol
 from consensus_lab.model.properties import CONSENSUS
@@ -80,6 +80,9 @@ class Case:
     known_failure : str, optional
         A name for the way in which a listing's printed code fails, such as "the split vote". The case must then have
         a single property, so that the known failure can't hide another.
+    timeouts_if_resending : int, optional
+        With unlimited timeouts, code that resends messages on a timer fills a reliable network without end. Such code
+        is searched with one copy of each message in flight at a time, or if that is too much, with this many timeouts.
     """
 
     n: int = 3
@@ -98,6 +101,7 @@ class Case:
     description: str = ""
     shortcut: Callable[[System], Iterable[Run]] | None = None
     known_failure: str = ""
+    timeouts_if_resending: int | None = None
 
     @property
     def about(self) -> str:
@@ -126,8 +130,22 @@ class Case:
         callable
             Starts or continues the search, given a time limit in seconds and whether to only fuzz.
         """
+        search = self._create_search(protocol, namespace)
+        may_pile_up = self.timeouts is None and self.network != "lossy"
+        if not (may_pile_up and search.is_hopeless()):
+            return search.check
+        # The code resends on a timer, so there is no end to the copies in flight. Search a finite part, and say which.
+        system = self.description or self
+        if self.timeouts_if_resending is None:
+            limited = replace(self, description=f"{system}, with one copy of each message in flight at a time")
+            return limited._create_search(protocol, namespace, bound=_has_no_copies).check
+        timeouts = self.timeouts_if_resending
+        description = f"{system}, with at most {format_count(timeouts, 'timeout')} because your code resends"
+        return replace(self, timeouts=timeouts, description=description)._create_search(protocol, namespace).check
+
+    def _create_search(self, protocol: type[Node], namespace: Mapping[str, Any], **options: Any) -> CaseSearch:
         system = self.system(protocol, namespace)
-        return CaseSearch(self, system, stop_on_violation=True, after=self._find_start(system)).check
+        return CaseSearch(self, system, stop_on_violation=True, after=self._find_start(system), **options)
 
     def _find_start(self, system: System) -> Run | None:
         """Return the run to search on from: a shortcut that is a real counterexample, or else the opening."""
@@ -312,6 +330,11 @@ class Exercise:
         if namespace is None and protocol.__module__ in sys.modules:
             namespace = vars(sys.modules[protocol.__module__])
         return self.create_grader(protocol, namespace).grade()
+
+
+def _has_no_copies(configuration: Configuration) -> bool:
+    in_flight = configuration.in_flight
+    return len(set(in_flight)) == len(in_flight)
 
 
 def _read_if_path(source: str | Path) -> str:

@@ -30,6 +30,7 @@ from consensus_lab import (
     explore,
     simulate,
 )
+from consensus_lab.checker.conclusions import GROWING_CHANNELS
 from consensus_lab.checker.deadline import Deadline
 from consensus_lab.checker.fuzzing import search_randomly
 from consensus_lab.checker.results import Status
@@ -37,6 +38,7 @@ from consensus_lab.model.conditions import LeadsTo
 from consensus_lab.model.text import capitalize, format_count
 
 MAX_STATES = 200_000  # for searches without a time limit
+PROBE_STATES = 2_000  # enough to see that messages pile up
 MAX_SCHEDULES = 300  # for fuzzing without a time limit
 MAX_STATES_TIMED = 5_000_000  # caps memory for searches with a time limit
 MAX_EVENTS = 500  # in a simulated run
@@ -109,17 +111,32 @@ class CaseSearch:
         else:
             self._fuzz(seconds=max(deadline.remaining or 0, MIN_FUZZ_FRACTION * seconds), schedules=None)
 
+    def is_hopeless(self) -> bool:
+        """Begin the search, and return whether messages pile up forever, with no violation in sight."""
+        try:
+            self._start_graph(None, PROBE_STATES)
+            if not _has_growing_channels(self.graph.results):
+                return False
+            self._fuzz(seconds=inf, schedules=MAX_SCHEDULES)
+        except ProtocolError:  # `resume` starts over, and reports it.
+            self._graph = None
+            return False
+        return not self.results.counterexamples
+
     def _explore(self, seconds: float | None) -> None:
         time_limit = None if seconds is None else SEARCH_TIME_FRACTION * seconds
         max_states = MAX_STATES if seconds is None else MAX_STATES_TIMED
         if self._graph is None:
-            properties = *self.case.properties, *self.case.sometimes
-            self._graph = explore(
-                self.system, properties=properties, seconds=time_limit, max_states=max_states, **self._options
-            )
-        elif not self.graph.complete:
+            self._start_graph(time_limit, max_states)
+        elif not (self.graph.complete or self.results.counterexamples):
             self.graph.resume(seconds=time_limit, max_states=max_states)
         self.seconds += seconds or 0
+
+    def _start_graph(self, seconds: float | None, max_states: int) -> None:
+        properties = *self.case.properties, *self.case.sometimes
+        self._graph = explore(
+            self.system, properties=properties, seconds=seconds, max_states=max_states, **self._options
+        )
 
     def _search_for_error(self, seconds: float | None) -> None:
         """Start over, and look for a run in which a handler breaks a rule of the model, so that it can be replayed."""
@@ -134,6 +151,8 @@ class CaseSearch:
         """Try random schedules, with a new seed each time."""
         # Only the state graph is used for `sometimes` and `leads_to` properties.
         properties = [prop for prop in self.case.properties if not (prop.sometimes or isinstance(prop, LeadsTo))]
+        if self._options.get("after"):  # A random schedule skips the opening, on which progress may depend.
+            properties = [prop for prop in properties if not prop.eventual]
         if not properties:
             return
         found = search_randomly(self.system, properties, seconds=seconds, schedules=schedules, seed=self._fuzz_seed)
@@ -190,11 +209,14 @@ class CaseSearch:
 
     def _explain_incomplete(self, report: Report) -> Outcome:
         size = format_count(len(self.graph), "configuration")
+        if "bound" in self._options or _has_growing_channels(report):  # `Case.start` sets a bound on copies.
+            advice = "Every message that you resend multiplies the schedules. Can you resend fewer of them?"
+        else:
+            advice = "Does one of your fields, such as a counter or a set, grow without bound?"
         return Outcome(
             kind="inconclusive",
             headline="Search incomplete: too many configurations",
-            why=f"No violation found so far, but the search hit its limit. {self.describe_coverage()} "
-            "Does one of your fields, such as a counter or a set, grow without bound?",
+            why=f"No violation found so far, but the search hit its limit. {self.describe_coverage()} {advice}",
             results=report,
             properties=self.case.properties,
             lines=[("inconclusive", f"{self.case.about} (search incomplete after {size})")],
@@ -247,6 +269,10 @@ class CaseSearch:
         is_liveness = any(self.results[prop.name].run is run for prop in self.graph.properties if prop.eventual)
         is_shortest = self._options.get("after") is None and not is_liveness
         return f" The shortest counterexample in this system has {size}." if is_shortest else ""
+
+
+def _has_growing_channels(report: Report) -> bool:
+    return any(result.reason == GROWING_CHANNELS for result in report)
 
 
 def sort_counterexamples(report: Report) -> dict[str, Run]:

@@ -15,13 +15,14 @@ from types import ModuleType
 from typing import Any
 
 from consensus_book.grading.loop_guard import GUARD_GLOBALS, InfiniteLoopError, add_loop_guards
-from consensus_lab import HandlerError, Node
+from consensus_lab import HandlerError, Node, ProtocolError
 from consensus_lab.model.errors import Failure, describe_mistake
 from consensus_lab.user_code import LINE_END, find_error_line, find_protocols, list_calls, register_source
 
 # The file names that tracebacks show.
 SUBMISSION_FILE = "<your code>"
 STARTER_FILE = "<starter code>"
+PROPERTY_FILE = "<your property>"
 MAX_CODE_LENGTH = 100_000  # characters
 SURROGATE = re.compile("[\ud800-\udfff]")  # JavaScript strings can contain unpaired UTF-16 surrogates
 
@@ -134,6 +135,34 @@ def add_callers(why: str, error: BaseException, file: str) -> str:
     callers = ", which was called from ".join(f"line {line} in {name}" for line, name in reversed(calls))
     sentence = why if why.endswith((".", "?")) else f"{why}."
     return f"{sentence} That is in {method}, which was called from {callers}."
+
+
+def is_grader_error(error: BaseException) -> bool:
+    """Return whether an exception from a check is a fault in the check itself, such as a property that fails.
+
+    It isn't if the submitted code was running, broke a rule of the model, or lacks a field that the check reads.
+    """
+    errors = _list_causes(error)
+    original = errors[-1]
+    if any(isinstance(cause, HandlerError) for cause in errors) or isinstance(original, ProtocolError):
+        return False
+    if isinstance(original, AttributeError) and isinstance(original.obj, Node):
+        return False
+    return not any(list_calls(error, file) for file in (SUBMISSION_FILE, STARTER_FILE, PROPERTY_FILE))
+
+
+def describe_grader_error(error: BaseException) -> str:
+    """Say where a check itself failed, without blaming the submitted code."""
+    failure = Failure.from_exception(_list_causes(error)[-1])
+    return f"the grader {failure}. That is a fault in the grader, and not a verdict on your code. Please report it."
+
+
+def _list_causes(error: BaseException) -> list[BaseException]:
+    """Return an exception, its cause, the cause of that, and so on."""
+    errors = [error]
+    while (cause := errors[-1].__cause__) and cause not in errors:
+        errors.append(cause)
+    return errors
 
 
 def to_submission_error(error: BaseException, code: str, file: str = SUBMISSION_FILE) -> SubmissionError:

@@ -147,7 +147,9 @@ withdraw = Exercise(
     "Impatient",
     (
         Case(proposals=((A, "red"),), timeouts=2, properties=(*PROPERTIES, IS_FINAL), sometimes=can_decide("red")),
-        Case(timeouts=None, properties=PROPERTIES, sometimes=_require_progress(A, "red", "blue")),
+        Case(
+            timeouts=None, timeouts_if_resending=1, properties=PROPERTIES, sometimes=_require_progress(A, "red", "blue")
+        ),
         Case(
             proposals=((B, "Ada"), (C, "Grace")),
             timeouts=1,

@@ -21,6 +21,7 @@ TIE = Case(
     n=4,
     proposals=((0, "red"), (1, "blue"), (2, "red"), (3, "blue")),
     timeouts=None,
+    timeouts_if_resending=1,
     sometimes=(),
     opening=_propose_all,
     description="4 nodes that have voted two against two",

@@ -10,11 +10,16 @@ from dataclasses import dataclass
 from typing import NamedTuple
 
 from consensus_book.grading.editor.check_result import encode_error, encode_outcome
-from consensus_book.grading.editor.payload import CheckReply, CheckResult, ProgressReply
+from consensus_book.grading.editor.payload import CheckReply, ProgressReply
 from consensus_book.grading.editor.targets import Submission, Target
 from consensus_book.grading.grader import Grader
 from consensus_book.grading.playground import case_from_settings
-from consensus_book.grading.submission import SubmissionError, to_submission_error
+from consensus_book.grading.submission import (
+    SubmissionError,
+    describe_grader_error,
+    is_grader_error,
+    to_submission_error,
+)
 from consensus_lab import ProtocolError
 from consensus_lab.widgets.dispatch import Request
 
@@ -82,9 +87,11 @@ def check_code(target: Target, request: CheckRequest) -> CheckReply | ProgressRe
     paused = _paused.pop(key, None)
     _discard_unfinished_searches()
     output = ""
+    protocol = None
     try:
         # Even a resumed check loads its code, because its replays need the source.
         output = target.load(submission.code).output
+        protocol = target.find_protocol(submission)
         if paused and request.resume:
             grader, steps = paused
         else:
@@ -101,13 +108,21 @@ def check_code(target: Target, request: CheckRequest) -> CheckReply | ProgressRe
         outcome = grader.conclude()
         if outcome.can_resume:
             _paused[key] = _PausedCheck(grader, None)
-        return _build_reply(encode_outcome(outcome, target.has_fixed_cards), output)
+        result = encode_outcome(outcome, target.has_fixed_cards)
     except SubmissionError as error:
-        return _build_reply(encode_error(error), output or error.output)
+        result = encode_error(error)
+        output = output or error.output
     except KeyboardInterrupt:  # the reader interrupted the kernel
         raise ProtocolError("the check was interrupted") from None
     except BaseException as error:  # user code can raise anything, including SystemExit
-        return _build_reply(encode_error(to_submission_error(error, submission.code or "")), output)
+        if is_grader_error(error):
+            raise ProtocolError(describe_grader_error(error)) from None
+        result = encode_error(to_submission_error(error, submission.code or ""))
+    if output:  # What a handler prints is in its step's caption.
+        result["output"] = output
+    if protocol:
+        result["class_name"] = protocol.__name__
+    return {"check": result}
 
 
 def _discard_unfinished_searches() -> None:
@@ -115,10 +130,3 @@ def _discard_unfinished_searches() -> None:
     for key, paused in list(_paused.items()):
         if paused.steps is None:
             del _paused[key]
-
-
-def _build_reply(result: CheckResult, output: str) -> CheckReply:
-    """Add what the code printed as it loaded. What a handler prints is in its step's caption."""
-    if output:
-        result["output"] = output
-    return {"check": result}

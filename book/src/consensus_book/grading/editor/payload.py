@@ -39,6 +39,7 @@ class CheckResult(TypedDict):
     stage: NotRequired[CheckRuns | None]
     note: NotRequired[str]  # If the code passed but broke a rule, the headline says where, and this says the rest.
     output: NotRequired[str]  # what the code printed as it loaded
+    class_name: NotRequired[str]  # of the protocol that was checked, for code that may define several
 
 
 class CheckReply(TypedDict):

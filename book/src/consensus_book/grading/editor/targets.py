@@ -21,8 +21,9 @@ from consensus_book.grading.submission import (
     find_last_protocol,
     load_submission,
 )
-from consensus_lab import Property
+from consensus_lab import Node, Property
 from consensus_lab.model.debugging import CapturedOutput
+from consensus_lab.model.node import is_protocol
 from consensus_lab.model.properties import require_properties
 from consensus_lab.user_code import register_source
 
@@ -78,23 +79,36 @@ class Target(ABC):
         register_source(code or "", SUBMISSION_FILE)
         return loaded
 
+    def find_protocol(self, submission: Submission) -> type[Node] | None:
+        """Return the one class that is checked, if there is one. Raise SubmissionError if the code lacks it."""
+        return find_last_protocol(self.load(submission.code).namespace)
+
     @abstractmethod
     def create_grader(self, submission: Submission) -> Grader:
         """Load a submission and create its grader, raising SubmissionError if it can't be graded."""
 
 
 class ExerciseTarget(Target):
-    """Checks the last protocol that the code defines against an exercise's cases."""
+    """Checks the last protocol that the code defines, or the one called `class_name`, against an exercise's cases."""
 
-    def __init__(self, exercise: Exercise) -> None:
+    def __init__(self, exercise: Exercise, class_name: str | None = None) -> None:
         self._exercise = exercise
+        self._class_name = class_name
         self.name = exercise.name
         self.starter = str(exercise.starter)
         self.properties = exercise.cases[0].properties
 
-    def create_grader(self, submission: Submission) -> Grader:
+    def find_protocol(self, submission: Submission) -> type[Node]:
         namespace = self.load(submission.code).namespace
-        return self._exercise.create_grader(find_last_protocol(namespace), namespace)
+        if self._class_name is None:
+            return find_last_protocol(namespace)
+        protocol = namespace.get(self._class_name)
+        if not is_protocol(protocol):
+            raise SubmissionError(f"{self._class_name} isn't a protocol. Write class {self._class_name}(Node): ...")
+        return protocol
+
+    def create_grader(self, submission: Submission) -> Grader:
+        return self._exercise.create_grader(self.find_protocol(submission), self.load(submission.code).namespace)
 
 
 class ListingTarget(Target):
@@ -108,6 +122,9 @@ class ListingTarget(Target):
         self.name = listing.name
         self.starter = listing.context
         self.properties = listing.properties
+
+    def find_protocol(self, submission: Submission) -> None:
+        """Return None, because a listing knows its classes by name."""
 
     def create_grader(self, submission: Submission) -> Grader:
         # The printed code goes first, so that the reader's source is the one that stays registered.

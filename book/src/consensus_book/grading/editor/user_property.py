@@ -7,11 +7,10 @@ reader's code, with the same trust as that code.
 import linecache
 from typing import Any
 
-from consensus_book.grading.submission import SubmissionError
+from consensus_book.grading.submission import PROPERTY_FILE, SubmissionError
 from consensus_lab import Property, always, at_most_one, leads_to, never, sometimes
 from consensus_lab.model.errors import format_error
 
-FILENAME = "<your property>"
 MAX_LENGTH = 1_000  # characters
 CONSTRUCTORS = {function.__name__: function for function in (always, never, sometimes, at_most_one, leads_to)}
 EXAMPLE = "never(lambda c: len(c.decisions) == 2)"
@@ -38,9 +37,9 @@ def parse_properties(text: object, namespace: dict[str, Any]) -> tuple[Property,
 def _evaluate(text: str, namespace: dict[str, Any]) -> Any:
     # A property takes its name from the source of its lambda, as in "never c.crashed". This text is in no file, so put
     # it in `linecache`, whose entries are (size, mtime, lines, file name).
-    linecache.cache[FILENAME] = len(text), None, [text], FILENAME
+    linecache.cache[PROPERTY_FILE] = len(text), None, [text], PROPERTY_FILE
     try:
-        expression = compile(text, FILENAME, "eval", dont_inherit=True)
+        expression = compile(text, PROPERTY_FILE, "eval", dont_inherit=True)
         return eval(expression, CONSTRUCTORS | namespace)
     except KeyboardInterrupt:
         raise
