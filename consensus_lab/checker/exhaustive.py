@@ -7,6 +7,7 @@ from collections.abc import Callable, Iterable
 from typing import Any
 
 from consensus_lab.checker.constraint import Constraint
+from consensus_lab.checker.growth import has_growing_channels
 from consensus_lab.checker.limits import validate_limits
 from consensus_lab.checker.model_checker import ModelChecker
 from consensus_lab.checker.results import build_interrupt
@@ -20,6 +21,7 @@ from consensus_lab.model.system import System
 from consensus_lab.model.transitions import ENVIRONMENT
 
 DEFAULT_MAX_STATES = 1_000_000
+PROBE_STATES = 1_500
 
 
 @hide_library_frames
@@ -107,6 +109,14 @@ def explore(
     if graph.interrupted:
         raise build_interrupt(graph)
     return graph
+
+
+def fills_channels(start: Run) -> bool:
+    """Return whether a brief search from the end of a run finds that the messages in flight can grow forever."""
+    checker = ModelChecker(start, (), Constraint(start.system, None, None))
+    checker.run(PROBE_STATES)
+    search = checker.evidence.search
+    return not search.is_finished and has_growing_channels(search)
 
 
 def _validate_system(system: Any) -> None:

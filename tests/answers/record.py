@@ -24,7 +24,8 @@ import consensus_lab
 from consensus_book.catalog import CATALOG, LISTINGS
 from consensus_book.grading.playground import TEMPLATE_SETTINGS, TEMPLATES, read_template
 from consensus_book.worker import handle_request_json
-from consensus_lab import FuzzResult, StateGraph
+from consensus_lab import FuzzResult, StateGraph, explore, fuzz, verdict
+from consensus_lab.checker.fuzzing import search_randomly
 from consensus_lab.model.text import format_count, show
 from consensus_lab.viz.scene.compression import unpack
 from tests.book.variables import PAGES, PAYLOAD, read_cells
@@ -57,20 +58,21 @@ def describe_search(name, found):
 def log_searches(lines):
     """Make each search of the book add its description to `lines`. This can't be undone."""
 
-    def log(search):
+    def log(name, search):
         @wraps(search)
         def logged(*arguments, **options):
             found = search(*arguments, **options)
-            lines.append(describe_search(search.__name__, found))
+            lines.append(describe_search(name, found))
             return found
 
         return logged
 
     modules = [consensus_lab, *(module for name, module in sys.modules.items() if name.startswith("consensus_book."))]
-    for search in consensus_lab.explore, consensus_lab.verdict, consensus_lab.fuzz:
+    searches = [(search.__name__, search) for search in (explore, verdict, fuzz)]
+    for name, search in *searches, ("fuzz", search_randomly):  # The graders call the latter.
         for module in modules:
             if vars(module).get(search.__name__) is search:
-                setattr(module, search.__name__, log(search))
+                setattr(module, search.__name__, log(name, search))
 
 
 def describe_widgets(cell):

@@ -206,10 +206,27 @@ def test_teachers_guide_works_from_handout_to_grades(tmp_path):
     rows = read_grades(tmp_path / "grades" / "last_slice").values()
     assert [(row["class_name"], row["verdict"]) for row in rows] == [("Careful", "passed"), ("Forgetful", "failed")]
 
-    write_file(tmp_path / "homework.py", homework.replace("node: node.eats", "node: nod.eats").encode())
-    run_command(tmp_path, *arguments.split())
-    for row in read_grades(tmp_path / "grades" / "last_slice").values():
-        assert row["verdict"] == "grader error" and "homework.py, line" in row["why"]
+    for typo in "nod.eats", "node.eets":
+        write_file(tmp_path / "homework.py", homework.replace("node: node.eats", f"node: {typo}").encode())
+        run_command(tmp_path, *arguments.split())
+        for row in read_grades(tmp_path / "grades" / "last_slice").values():
+            assert row["verdict"] == "grader error" and "homework.py, line" in row["why"]
+
+    # A mistake in a case is reported at once, even if the working directory has another module of that name.
+    write_file(tmp_path / "homework.py", homework.replace("Case(**checks)", 'Case(network="slow")').encode())
+    write_file(tmp_path / "elsewhere" / "homework.py", homework.encode())
+    assert "got 'slow'" in run_command(tmp_path / "elsewhere", "../my_exercises.py:last_slice", ".").stderr
+
+
+@pytest.mark.ci
+def test_late_submission_keeps_the_other_grades(tmp_path):
+    for name in "ada.py", "bob.py":
+        write_file(tmp_path / "in" / name, WRONG.encode())
+    run_command(tmp_path, "off_by_one", "in")
+    write_file(tmp_path / "bob.py", RIGHT.encode())
+    run_command(tmp_path, "off_by_one", "bob.py")
+    rows = read_grades(tmp_path / "grades" / "off_by_one")
+    assert {name: row["verdict"] for name, row in rows.items()} == {"ada.py": "failed", "bob.py": "passed"}
 
 
 @pytest.mark.ci

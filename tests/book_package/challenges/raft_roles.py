@@ -39,13 +39,20 @@ APPENDING = (
     "commits only after the check",
     "acknowledges only what matches",
 )
-STEPPING_DOWN = "notices the term", "adopts the term", "becomes a follower", "clears its vote", "starts its timer"
+STEPPING_DOWN = "notices the term", "adopts the term", "becomes a follower", "clears its vote", "has a timer"
 RULES = {
     **{(kind, "newer"): STEPPING_DOWN for kind in KINDS},
     ("RequestVote", "older"): ("rejects it", "keeps its term", "keeps its vote", "keeps its role"),
     ("RequestVote", "equal"): (*VOTING, "keeps its vote", "keeps its role"),
     ("RequestVote", "newer"): (*STEPPING_DOWN, *VOTING[1:]),
-    ("AppendEntries", "older"): ("rejects it", "keeps its term", "keeps its vote", "keeps its role", "says no"),
+    ("AppendEntries", "older"): (
+        "rejects it",
+        "keeps its term",
+        "keeps its vote",
+        "keeps its role",
+        "says no",
+        "leaves its timer",
+    ),
     ("AppendEntries", "equal"): (*APPENDING, "becomes a follower", "keeps its vote"),
     ("AppendEntries", "newer"): (*STEPPING_DOWN, *APPENDING),
     ("RequestVoteReply", "older"): ("rejects it", "keeps its term", "keeps its vote", "keeps its role"),
@@ -66,8 +73,8 @@ def is_applicable(omission):
         return False
     if rule in ("becomes a follower", "keeps its role"):
         return role != "follower"
-    if rule == "starts its timer" and event != "restart":
-        return role == "leader"
+    if rule == "leaves its timer":
+        return role != "leader"
     if (event, term) == ("RequestVote", "equal") and rule in VOTING[1:]:
         return role == "follower"  # The others have voted for themselves.
     if event in READERS and rule in ("rejects it", "checks the answer", "checks its role"):
@@ -147,6 +154,8 @@ class Server(Node):
             self.current_term = message.term
         if missing == "keeps its vote":
             self.voted_for = None
+        if missing == "leaves its timer":
+            self.reset_election_timer()
         if missing == "keeps its role":
             self.become_follower(missing)
         is_old = message.term < self.current_term and missing != "rejects it"
@@ -175,7 +184,9 @@ class Server(Node):
             self.become_follower(missing)
 
     def become_follower(self, missing):
-        if self.role == "leader" and missing != "starts its timer":
+        if missing == "has a timer":
+            self.clear_timer("election")
+        elif self.role == "leader":
             self.reset_election_timer()
         self.role = "follower"
 

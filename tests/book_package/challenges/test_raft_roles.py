@@ -59,7 +59,7 @@ def explain_harmless(omission):
         return "It withholds its vote in one election, and is a follower in the next."
     if rule == "resets its timer" and event == "AppendEntries" and (role, term) != ("follower", "equal"):
         return "The leader's next request resets it."
-    if (rule, event) == ("starts its timer", "AppendEntries"):
+    if (rule, event) == ("has a timer", "AppendEntries"):
         return "The request itself starts it."
     if (rule, term) == ("truncates only at a conflict", "newer"):
         return "A leader's first request covers every entry from an earlier term that may be committed."

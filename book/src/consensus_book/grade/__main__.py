@@ -8,7 +8,7 @@ from pathlib import Path
 from zipfile import BadZipFile
 
 from consensus_book.catalog import CATALOG
-from consensus_book.grade.report import build_grade, choose_pages, print_grades, save_page, write_csv
+from consensus_book.grade.report import build_grade, choose_pages, print_grades, read_csv, save_page, write_csv
 from consensus_book.grade.submissions import is_collection, read_submissions
 from consensus_book.grade.workers import grade_submissions, load_exercise
 from consensus_lab import ProtocolError
@@ -67,7 +67,8 @@ def main() -> int:
     for name, page, result in zip(names, choose_pages(names), results):
         grades.append(build_grade(name, result, save_page(output, page, name.as_posix(), result)))
     csv_path = output / "grades.csv"
-    write_csv(csv_path, grades)
+    earlier = [] if is_collection(path) else read_csv(csv_path)  # One late submission doesn't replace the class.
+    write_csv(csv_path, [grade for grade in earlier if grade.file != grades[0].file] + grades)
     print_grades(grades, csv_path)
     return 0 if is_collection(path) or grades[0].verdict == "passed" else 1
 

@@ -105,6 +105,14 @@ def build_grade(name: PurePosixPath, result: Result, page: str) -> Grade:
     )
 
 
+def read_csv(path: Path) -> list[Grade]:
+    """Return the grades that an earlier run has saved, if there are any."""
+    if not path.exists():
+        return []
+    with path.open(encoding="utf-8-sig", errors="replace", newline="") as file:
+        return [Grade._make(row.get(column, "") for column in Grade._fields) for row in csv.DictReader(file)]
+
+
 def write_csv(path: Path, grades: list[Grade]) -> None:
     """Save the grades, under a row of headings."""
     with path.open("w", encoding="utf-8-sig", newline="") as file:  # Excel needs a byte order mark to read UTF-8.

@@ -53,7 +53,7 @@ def load_exercise(reference: str) -> Exercise:
             f"exercise must be FILE.py:NAME with an existing file, or one of the book's, got {reference!r}; "
             f"the book's are {', '.join(CATALOG)}"
         )
-    sys.path.append(str(path.parent))  # so that the file can import its neighbors
+    sys.path.insert(0, str(path.parent))  # so that the file can import its neighbors
     try:
         namespace = runpy.run_path(str(path))
     except Exception as error:

@@ -20,6 +20,7 @@ from consensus_lab.model.network import Links
 from consensus_lab.model.node import is_protocol
 from consensus_lab.model.properties import CONSENSUS
 from consensus_lab.model.text import format_count, join_words, show
+from consensus_lab.protocols import Coordinator
 
 # The fields of `Case` that are passed to `System` under the same names.
 SYSTEM_OPTIONS = ("network", "links", "crashes", "restarts", "timeouts", "losses", "names")
@@ -258,6 +259,9 @@ class Exercise:
     def __post_init__(self) -> None:
         if not self.cases:
             raise ValueError(f"an exercise needs at least one case, got {self.cases!r}; try cases=(Case(),)")
+        for case in self.cases:
+            if isinstance(case, Case):  # Build its system now, so that a mistake in it isn't blamed on an answer.
+                replace(case, classes=()).system(Coordinator)
         # The dataclass is frozen, so plain assignment is refused.
         object.__setattr__(self, "starter", _read_if_path(self.starter))
         object.__setattr__(self, "solution", _read_if_path(self.solution))

@@ -32,13 +32,13 @@ from consensus_lab import (
 )
 from consensus_lab.checker.conclusions import GROWING_CHANNELS
 from consensus_lab.checker.deadline import Deadline
+from consensus_lab.checker.exhaustive import fills_channels
 from consensus_lab.checker.fuzzing import search_randomly
 from consensus_lab.checker.results import Status
 from consensus_lab.model.conditions import LeadsTo
 from consensus_lab.model.text import capitalize, format_count
 
 MAX_STATES = 200_000  # for searches without a time limit
-PROBE_STATES = 2_000  # enough to see that messages pile up
 MAX_SCHEDULES = 300  # for fuzzing without a time limit
 MAX_STATES_TIMED = 5_000_000  # caps memory for searches with a time limit
 MAX_EVENTS = 500  # in a simulated run
@@ -112,31 +112,26 @@ class CaseSearch:
             self._fuzz(seconds=max(deadline.remaining or 0, MIN_FUZZ_FRACTION * seconds), schedules=None)
 
     def is_hopeless(self) -> bool:
-        """Begin the search, and return whether messages pile up forever, with no violation in sight."""
+        """Return whether messages pile up forever, and a few random schedules find no violation."""
         try:
-            self._start_graph(None, PROBE_STATES)
-            if not _has_growing_channels(self.graph.results):
+            if not fills_channels(self._options.get("after") or Run(self.system)):
                 return False
             self._fuzz(seconds=inf, schedules=MAX_SCHEDULES)
-        except ProtocolError:  # `resume` starts over, and reports it.
-            self._graph = None
+        except ProtocolError:  # `resume` finds it again, and reports it.
             return False
-        return not self.results.counterexamples
+        return not self.fuzz_violations
 
     def _explore(self, seconds: float | None) -> None:
         time_limit = None if seconds is None else SEARCH_TIME_FRACTION * seconds
         max_states = MAX_STATES if seconds is None else MAX_STATES_TIMED
         if self._graph is None:
-            self._start_graph(time_limit, max_states)
-        elif not (self.graph.complete or self.results.counterexamples):
+            properties = *self.case.properties, *self.case.sometimes
+            self._graph = explore(
+                self.system, properties=properties, seconds=time_limit, max_states=max_states, **self._options
+            )
+        elif not self.graph.complete:
             self.graph.resume(seconds=time_limit, max_states=max_states)
         self.seconds += seconds or 0
-
-    def _start_graph(self, seconds: float | None, max_states: int) -> None:
-        properties = *self.case.properties, *self.case.sometimes
-        self._graph = explore(
-            self.system, properties=properties, seconds=seconds, max_states=max_states, **self._options
-        )
 
     def _search_for_error(self, seconds: float | None) -> None:
         """Start over, and look for a run in which a handler breaks a rule of the model, so that it can be replayed."""
@@ -209,7 +204,8 @@ class CaseSearch:
 
     def _explain_incomplete(self, report: Report) -> Outcome:
         size = format_count(len(self.graph), "configuration")
-        if "bound" in self._options or _has_growing_channels(report):  # `Case.start` sets a bound on copies.
+        has_growing_channels = any(result.reason == GROWING_CHANNELS for result in report)
+        if "bound" in self._options or has_growing_channels:  # `Case.start` sets a bound on copies.
             advice = "Every message that you resend multiplies the schedules. Can you resend fewer of them?"
         else:
             advice = "Does one of your fields, such as a counter or a set, grow without bound?"
@@ -269,10 +265,6 @@ class CaseSearch:
         is_liveness = any(self.results[prop.name].run is run for prop in self.graph.properties if prop.eventual)
         is_shortest = self._options.get("after") is None and not is_liveness
         return f" The shortest counterexample in this system has {size}." if is_shortest else ""
-
-
-def _has_growing_channels(report: Report) -> bool:
-    return any(result.reason == GROWING_CHANNELS for result in report)
 
 
 def sort_counterexamples(report: Report) -> dict[str, Run]:

@@ -10,7 +10,7 @@ import hashlib
 import re
 import symtable
 import sys
-from collections.abc import Mapping
+from collections.abc import Callable, Mapping
 from types import ModuleType
 from typing import Any
 
@@ -137,16 +137,16 @@ def add_callers(why: str, error: BaseException, file: str) -> str:
     return f"{sentence} That is in {method}, which was called from {callers}."
 
 
-def is_grader_error(error: BaseException) -> bool:
+def is_grader_error(error: BaseException, requires_field: Callable[[str], bool]) -> bool:
     """Return whether an exception from a check is a fault in the check itself, such as a property that fails.
 
-    It isn't if the submitted code was running, broke a rule of the model, or lacks a field that the check reads.
+    It isn't if the submitted code was running, broke a rule of the model, or lacks a field that it was told to have.
     """
     errors = _list_causes(error)
     original = errors[-1]
     if any(isinstance(cause, HandlerError) for cause in errors) or isinstance(original, ProtocolError):
         return False
-    if isinstance(original, AttributeError) and isinstance(original.obj, Node):
+    if isinstance(original, AttributeError) and isinstance(original.obj, Node) and requires_field(str(original.name)):
         return False
     return not any(list_calls(error, file) for file in (SUBMISSION_FILE, STARTER_FILE, PROPERTY_FILE))
 

@@ -184,6 +184,7 @@ RECOVERY = (
     (3, "lead A C; reboot A; crash B; request A; expect A"),
     (3, "propose A; start B; start B; start B; ask B C; crash B; expect A"),
     (5, f"{_ONE_RED_VOTE}; win B D; crash B; crash E; expect A"),
+    (5, "lead A D E; lead B D E; lead C D E; crash D; crash E; expect A"),  # each survivor has a different vote
 )
 
 

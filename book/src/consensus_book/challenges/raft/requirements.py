@@ -145,6 +145,7 @@ WHOLE_PROTOCOL = (
                 "tie; expect commit; crash A; crash B; crash C; restart; expect commit; stream",
                 "ask E; expect elect; isolate leader follower; tempt; expect commit; heal; expect commit",
                 "ask E; expect elect; isolate leader; expect elect; deafen; crash leader; expect commit",
+                "elect A B C; campaign B; campaign C | isolate A; deafen; expect elect",  # after a split vote
             ],
             draw_in_favor_of_a: [
                 "isolate A; expect commit; crash leader; heal; expect commit",

@@ -222,7 +222,13 @@ COMMITMENT = (
     # A lagging candidate asks again in the same term, and then asks another candidate.
     f"{_STORED}; copy A B; propose A; copy A C; elect B C; ask B C; campaign C; elect B C",
     f"{_REPLACED}; elect A C; ask A C; campaign C; elect A C",
-    f"{_STORED}; campaign B; campaign B; ask A B; crash C",  # a refused vote deposes the only server that can win
+    # A is the only server that can win, and a refusal tells it of a later term: as a leader, a follower or a candidate.
+    f"{_STORED}; campaign B; campaign B; ask A B; crash C",
+    *(
+        f"{_STORED}; crash C; campaign B; campaign B; {change} A; campaign B; campaign B; {request} A B"
+        for change in ("depose", "campaign")
+        for request in ("ask", "send")
+    ),
     *SCRIPTS["a lagging candidate"],
     *SCRIPTS["a delayed AppendEntries"],
     *FIGURE_8,

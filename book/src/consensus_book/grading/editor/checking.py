@@ -115,7 +115,7 @@ def check_code(target: Target, request: CheckRequest) -> CheckReply | ProgressRe
     except KeyboardInterrupt:  # the reader interrupted the kernel
         raise ProtocolError("the check was interrupted") from None
     except BaseException as error:  # user code can raise anything, including SystemExit
-        if is_grader_error(error):
+        if is_grader_error(error, target.requires_field):
             raise ProtocolError(describe_grader_error(error)) from None
         result = encode_error(to_submission_error(error, submission.code or ""))
     if output:  # What a handler prints is in its step's caption.

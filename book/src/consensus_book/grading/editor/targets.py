@@ -4,6 +4,7 @@ The same editor serves an exercise, a chapter's listing and the playground. A *t
 the code that the reader's code builds on, and how to create its `Grader`.
 """
 
+import re
 from abc import ABC, abstractmethod
 from dataclasses import dataclass
 from functools import lru_cache
@@ -83,6 +84,10 @@ class Target(ABC):
         """Return the one class that is checked, if there is one. Raise SubmissionError if the code lacks it."""
         return find_last_protocol(self.load(submission.code).namespace)
 
+    def requires_field(self, name: str) -> bool:
+        """Return whether the reader is to blame if a check reads this field, and the code has none."""
+        return True
+
     @abstractmethod
     def create_grader(self, submission: Submission) -> Grader:
         """Load a submission and create its grader, raising SubmissionError if it can't be graded."""
@@ -106,6 +111,9 @@ class ExerciseTarget(Target):
         if not is_protocol(protocol):
             raise SubmissionError(f"{self._class_name} isn't a protocol. Write class {self._class_name}(Node): ...")
         return protocol
+
+    def requires_field(self, name: str) -> bool:
+        return not self.starter or name in re.findall(r"\w+", f"{self.starter} {self._exercise.task}")
 
     def create_grader(self, submission: Submission) -> Grader:
         return self._exercise.create_grader(self.find_protocol(submission), self.load(submission.code).namespace)
