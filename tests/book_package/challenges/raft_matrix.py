@@ -9,6 +9,7 @@ from concurrent.futures import ProcessPoolExecutor
 from itertools import product
 from typing import NamedTuple
 
+from consensus_book.challenges.raft.adversary import needs_five_servers
 from consensus_book.exercises import CATALOG, Schedules
 from consensus_book.grading.submission import find_last_protocol, load_submission
 from tests.book_package.challenges.raft_mistakes import ADVANCE, ANY_REJECTION, BACK_UP, DECREMENT, MISTAKES, PIPELINED
@@ -161,7 +162,7 @@ def list_scripts(case):
     """Return, for each script of a requirement in the order played, the argument with which only that one is."""
     (scripts,) = case.play.args
     groups = scripts.items() if isinstance(scripts, dict) else [(None, scripts)]
-    ordered = [(draw, script) for draw, group in groups for script in sorted(group, key=lambda text: "E" in text)]
+    ordered = [(draw, script) for draw, group in groups for script in sorted(group, key=needs_five_servers)]
     return [{draw: [script]} if draw else [script] for draw, script in ordered]
 
 

@@ -7,6 +7,7 @@ import pytest
 from consensus_book.exercises import CATALOG, Adversary, Case, Exercise, Schedules
 from consensus_book.grading import search
 from consensus_book.grading.adversary import FAULTS
+from consensus_book.grading.calls import B, C, E, defer
 from consensus_book.grading.exercise import SAFETY
 from consensus_book.grading.grader import Grader
 from consensus_book.grading.submission import find_last_protocol, load_submission
@@ -24,20 +25,27 @@ IMPATIENT_E = CODE.replace(
 class Client(Adversary):
     properties = SAFETY
 
-    def propose(self, node, value):
-        self.settle(self.apply(Propose(node, value)), self.system.nodes)
+    def request(self, node, value):
+        self.deliver_among(self.system.nodes, self.apply(Propose(node, value)))
         if node not in self.last.decisions:
             self.stall = 0, "The proposer doesn't decide."
 
 
-def create_schedules(script):
+request = defer(Client.request)
+crash = defer(Client.crash)
+reboot = defer(Client.reboot)
+
+
+def create_schedules(*script):
     def play(protocol):
         yield Client(System(protocol, 5, halt_on_error=True, **FAULTS)).play(script)
 
     return Schedules("One script", play, SAFETY)
 
 
-MIXED = Exercise("mixed", "Mixed", "", "Mine", (Case(), create_schedules("propose B red; reboot C; propose E blue")))
+MIXED = Exercise(
+    "mixed", "Mixed", "", "Mine", (Case(), create_schedules(request(B, "red"), reboot(C), request(E, "blue")))
+)
 
 
 def load(code):
@@ -126,7 +134,7 @@ def test_scripted_counterexample_is_shrunk_and_diagnosed():
 
 
 def test_stalled_script_fails():
-    outcome = replace(MIXED, cases=(create_schedules("crash E; propose B red"),)).check(Coordinator)
+    outcome = replace(MIXED, cases=(create_schedules(crash(E), request(B, "red")),)).check(Coordinator)
     assert (outcome.kind, outcome.why) == ("unreachable", "The proposer doesn't decide.")
 
 

@@ -1,26 +1,22 @@
 """Test a protocol with selected schedules, in systems that are too large to search.
 
-An `Adversary` builds one schedule, and checks the safety properties after every event. Its subclasses add calls such as
-"elect" for one protocol, and a *script* is a list of such calls, as in ``"elect A B; reboot A"``. A script can't assume
-that the submitted code behaves in any particular way, so an event that isn't enabled is skipped.
+An `Adversary` builds one schedule, and checks the safety properties after every event. Its subclasses add methods such
+as ``elect`` for one protocol, and a *script* is a list of calls of those; see `calls`. A script can't assume that the
+submitted code behaves in any particular way, so an event that isn't enabled is skipped.
 
 A schedule fails if it violates a property, or if it *stalls*: the script expected progress, and there was none.
 `Schedules` is the requirement that none of a fixed sample of schedules fails.
 
-`Adversary.play` interprets a script. Semicolons separate the calls. The first word of a call names a method of the
-adversary, and the other words are its arguments, with A to E standing for nodes 0 to 4. The script above therefore runs
-``adversary.elect(0, 1)`` and then ``adversary.reboot(0)``. To learn what a call does, read that method, in the subclass
-(such as ``challenges/raft/adversary.py``) or in `consensus_lab.Script`.
-
-An *exchange* is some messages, the replies to them, the replies to those, and so on. `Adversary.settle` delivers one.
+An *exchange* is some messages, the replies to them, the replies to those, and so on; see `Adversary.deliver_among`.
 """
 
 import re
-from collections.abc import Callable, Collection, Iterable, Mapping
+from collections.abc import Callable, Collection, Iterable, Mapping, Sequence
 from dataclasses import dataclass, replace
 from functools import partial
 from typing import Any, Self
 
+from consensus_book.grading.calls import Calls
 from consensus_book.grading.handler_errors import explain_handler_error
 from consensus_book.grading.outcome import ENDLESS, NO_PROGRESS, Check, Outcome
 from consensus_lab import Assertion, Deliver, Envelope, Node, Property, Propose, Report, Result, Run, Script, System
@@ -30,7 +26,7 @@ from consensus_lab.model.node import handles_proposals
 from consensus_lab.model.text import capitalize
 
 NAMES = "ABCDE"
-MAX_DELIVERIES = 200  # in one call of `settle`, because the submitted nodes may never stop sending
+MAX_DELIVERIES = 200  # in one call of `deliver_among`, because the submitted nodes may never stop sending
 # An exchange counts as endless after this many rounds of replies. A correct one can be long: repairing a Raft log one
 # entry at a time takes 4 rounds for each entry.
 MAX_HOPS = 200
@@ -49,7 +45,7 @@ class Adversary(Script):
     properties : tuple of Property
         The safety properties to check after each event.
     requires_silence : bool
-        Whether it is a failure if the nodes answer each other forever in `settle`.
+        Whether it is a failure if the nodes answer each other forever in `deliver_among`.
     violated : Property or None
         The property that the schedule violates.
     stall : (int, str) or None
@@ -60,11 +56,6 @@ class Adversary(Script):
 
     properties: tuple[Property, ...] = ()
     requires_silence = False
-    # `Script` implements these three. The loose types let a subclass override them with other parameters, for example
-    # to choose the value or the node itself.
-    propose: Callable[..., Any]
-    crash: Callable[..., Any]
-    restart: Callable[..., Any]
 
     def __init__(self, start: System | Run) -> None:
         super().__init__(start, strict=False)
@@ -90,25 +81,21 @@ class Adversary(Script):
                     break
         return sent
 
-    def play(self, script: str) -> Self:
-        """Make the calls in a script. A capital letter is a node, a number is an integer, and other words are text.
+    def play(self, script: Calls) -> Self:
+        """Make the calls in a script.
 
         Return this adversary, unless it violates nothing and has found an exchange that doesn't end.
         """
-        for call in script.split(";"):
-            if not call.strip():
-                continue
-            method, *words = call.split()
-            arguments = [_parse_word(word) for word in words]
-            getattr(self, method)(*arguments)
+        for call in script:
+            call.make(self)
         if self._endless and not self.violated:
             return self._endless
         return self
 
-    def settle(self, queue: list[Envelope], nodes: Collection[int]) -> None:  # pyright: ignore[reportIncompatibleMethodOverride]
-        """Deliver only `queue` and what it causes, only to `nodes`, and no duplicates. The rest stays in flight."""
+    def deliver_among(self, nodes: Collection[int], envelopes: Sequence[Envelope]) -> None:
+        """Deliver only `envelopes` and what they cause, only to `nodes`, and no duplicates. The rest stay in flight."""
         start = len(self.events)
-        initial_queue = list(queue)
+        queue = list(envelopes)
         delivered = set()
         held = []  # messages for `nodes` that stay in flight, because they are repeats or are over the limit
         for envelope in queue:  # which grows as the nodes answer
@@ -122,7 +109,7 @@ class Adversary(Script):
         # If messages were held back, find out on a copy whether delivering them would ever end. The script continues
         # either way, since it may yet find a violation, which `play` reports in preference.
         if held and self.requires_silence and not self._endless and self._is_endless(held, nodes):
-            self._endless = self._show_exchange(start, initial_queue, nodes)
+            self._endless = self._show_exchange(start, list(envelopes), nodes)
 
     def _is_endless(self, envelopes: list[Envelope], nodes: Collection[int]) -> bool:
         """Return whether delivering some messages among `nodes`, then the answers, and so on, would go on forever."""
@@ -268,11 +255,3 @@ class Schedules:
             return outcome
         _, step, text = best_note
         return replace(outcome, step=step, note=text)
-
-
-def _parse_word(word: str) -> int | str:
-    if len(word) == 1 and word in NAMES:
-        return NAMES.index(word)
-    if word.lstrip("-").isdecimal():
-        return int(word)
-    return word

@@ -1,7 +1,7 @@
 """An adversary that drives any Paxos through the phases of its ballots, as long as it uses the chapter's messages.
 
-Its methods are the calls of the scripts in `schedules`: ``"lead A C; win A C"`` runs ``lead(0, 2)`` and then
-``win(0, 2)``. It sees only messages, decisions and armed timers, so it works whatever the fields and timers are called.
+Its methods are the calls of the scripts in `schedules`, such as ``lead(A, C)``. It sees only messages, decisions and
+armed timers, so it works whatever the fields and timers are called.
 To *stall* is to record that expected progress didn't happen, which fails the submission.
 
 The calls ``crash`` and ``restart`` are inherited, as are `play`, which runs a script, and `apply`, which skips any
@@ -13,12 +13,12 @@ from typing import Any, Self
 
 from consensus_book.grading.adversary import NAMES, Adversary
 from consensus_book.grading.exercise import SAFETY
-from consensus_lab import Deliver, Drop, Envelope, Propose, System, Timeout
+from consensus_lab import Deliver, Drop, Envelope, Message, Propose, System, Timeout
 from consensus_lab.model.ordering import canonical_key
 from consensus_lab.model.text import join_words
 from consensus_lab.protocols.paxos import Accept, Accepted, Decided, Prepare, Promise
 
-MESSAGES = {kind.__name__: kind for kind in (Prepare, Promise, Accept, Accepted, Decided)}
+MESSAGES = Prepare, Promise, Accept, Accepted, Decided
 COLORS = "red", "blue", "amber", "green", "violet"
 # The first three colors are in descending order, and these are in ascending order, so code that compares values instead
 # of ballots can't be lucky with both. The value 0 catches code that writes `if value` for `if value is not None`.
@@ -42,15 +42,17 @@ class PaxosAdversary(Adversary):
         """Propose numbers instead of colors."""
         self._values = NUMBERS
 
-    def propose(self, node: int) -> list[Envelope]:
+    def propose_next(self, node: int) -> list[Envelope]:
         """Give a node a client's value, and return what it sends."""
         self._has_client.add(node)
-        value = self._values[len(self.last.proposed) % len(self._values)]
-        return self.apply(Propose(node, value))
+        return self.apply(Propose(node, self._choose_value(node)))
+
+    def _choose_value(self, node: int) -> Any:
+        return self._values[len(self.last.proposed) % len(self._values)]
 
     def request(self, node: int) -> None:
         """Give a node a client's value, and deliver everything that follows."""
-        self.settle(self.propose(node), self.system.nodes)
+        self.deliver_among(self.system.nodes, self.propose_next(node))
 
     def reboot(self, node: int) -> Self:
         """Crash and restart a node, which loses its client."""
@@ -67,7 +69,7 @@ class PaxosAdversary(Adversary):
         anyway.
         """
         earlier = _list_ballots(self.sent)
-        sent = [] if node in self._has_client else self.propose(node)
+        sent = [] if node in self._has_client else self.propose_next(node)
         for _ in range(MAX_TIMEOUTS):
             for ballot in _list_ballots(sent):
                 if all(ballot > other for other in earlier):
@@ -92,26 +94,26 @@ class PaxosAdversary(Adversary):
 
     # Late and duplicate messages
 
-    def send(self, node: int, to: int, kind: str) -> None:
+    def send(self, node: int, to: int, kind: type[Message]) -> None:
         """Deliver the latest message of one kind, but not the reply."""
         sent = [envelope for envelope in self._list_sent_to(to, kind) if envelope.sender == node]
         if sent:
             self.apply(Deliver(sent[-1]))
 
-    def replay(self, node: int, kind: str = "") -> None:
+    def replay(self, node: int, kind: type[Message] | None = None) -> None:
         """Deliver again all that a node was ever sent, oldest first: one kind of message, or all but Decided."""
         distinct = dict.fromkeys(self._list_sent_to(node, kind))
         self.apply(*map(Deliver, distinct))
 
-    def rewind(self, node: int, kind: str) -> None:
+    def rewind(self, node: int, kind: type[Message]) -> None:
         """Deliver again every message of one kind that a node was ever sent, newest first."""
         distinct = dict.fromkeys(self._list_sent_to(node, kind))
         self.apply(*map(Deliver, reversed(distinct)))
 
-    def _list_sent_to(self, node: int, kind: str) -> list[Envelope]:
+    def _list_sent_to(self, node: int, kind: type[Message] | None) -> list[Envelope]:
         sent = [envelope for envelope in self.sent if envelope.receiver == node]
         if kind:
-            return [envelope for envelope in sent if isinstance(envelope.message, MESSAGES[kind])]
+            return [envelope for envelope in sent if isinstance(envelope.message, kind)]
         return [envelope for envelope in sent if not isinstance(envelope.message, Decided)]
 
     # Expecting progress
@@ -142,7 +144,7 @@ class PaxosAdversary(Adversary):
                 self.stall = start, f"{_describe_waiting(waiting)}, {why}"
                 return
             sent = self.apply(timeouts[turn % len(timeouts)])
-            self.settle(sent, self.system.nodes)
+            self.deliver_among(self.system.nodes, sent)
             turn += 1
             if turn == SHOWN_TIMEOUTS:
                 shown_until = len(self.events)

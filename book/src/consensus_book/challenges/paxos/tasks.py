@@ -7,12 +7,13 @@ schedule of a small system. The scripts come first, because they are fast and th
 from pathlib import Path
 
 from consensus_book.challenges.paxos import schedules
+from consensus_book.challenges.paxos.calls import crash, expect, lead, win
 from consensus_book.challenges.paxos.hints import diagnose, diagnose_quorums
 from consensus_book.challenges.paxos.schedules import require
+from consensus_book.grading.calls import A, B, C, D
 from consensus_book.grading.exercise import SAFETY, Case, Exercise
 
 FOLDER = Path(__file__).parent
-A, B, C = range(3)
 THROUGH_C = (A, C), (C, A), (B, C), (C, B)  # the links of a network in which A and B can't reach each other
 
 SCRIPTED = (
@@ -166,12 +167,14 @@ flexible_quorums = Exercise(
     (
         require(
             "Agreement and Validity: any two nodes vote, and the other two hold a ballot ({} scripted schedules)",
-            schedules.permute(4, "lead A B C D; win A B; lead C D; win C D", "lead A C D B; lead C D B; win C D"),
+            schedules.permute(
+                4, [lead(A, B, C, D), win(A, B), lead(C, D), win(C, D)], [lead(A, C, D, B), lead(C, D, B), win(C, D)]
+            ),
         ),
         require("Progress: any three nodes decide without the fourth ({} runs)", schedules.list_survivors(4, 3)),
         require(
             "Progress: after phase 1, any two votes choose a value ({} runs)",
-            schedules.permute(4, "lead A B C D; crash C; crash D; win A B; expect A"),
+            schedules.permute(4, [lead(A, B, C, D), crash(C), crash(D), win(A, B), expect(A)]),
         ),
         Case(
             n=4,

@@ -10,17 +10,17 @@ Four calls deliver a leader's entries, from the least help to the most: `send` d
 and `sync` delivers everything that follows from a heartbeat. Two calls deliver old messages: `resend` picks one
 AppendEntries and also delivers the reply, while `repeat` delivers messages of any kind and no replies.
 
-The base classes provide `play`, which parses a script, and the calls `crash`, `reboot` and `fire`. They also keep
+The base classes provide `play`, which runs a script, and the calls `crash`, `reboot` and `fire`. They also keep
 ``self.last``, the current configuration, in which ``self.last[node]`` has a server's fields.
 """
 
 from collections.abc import Callable, Iterable, Iterator
 from dataclasses import replace
 from itertools import cycle, islice
-from typing import Any, Literal, TypeVar
+from typing import Any, Literal, Self, TypeVar
 
-from consensus_book.challenges.raft.scripts import needs_five_servers
 from consensus_book.grading.adversary import FAULTS, NAMES, Adversary
+from consensus_book.grading.calls import Calls, E
 from consensus_book.grading.outcome import Outcome
 from consensus_lab import Assertion, Deliver, Envelope, Node, Propose, Run, System, Timeout
 from consensus_lab.model.node import handles_proposals
@@ -51,9 +51,10 @@ class RaftAdversary(Adversary):
         if Assertion().check(self.last):  # A `start` handler has raised an exception.
             self.violated = Assertion()
 
-    def start(self) -> None:
+    def start(self) -> Self:
         """Start the servers whose `start` handler makes a choice, and deliver nothing else."""
         self.apply(*(Deliver(envelope) for envelope in self.last.in_flight if envelope.sender == envelope.receiver))
+        return self
 
     # Elections
 
@@ -110,7 +111,7 @@ class RaftAdversary(Adversary):
 
     # Replication
 
-    def propose(self, node: int) -> list[Envelope]:
+    def propose_next(self, node: int) -> list[Envelope]:
         """Give a server a new command, and return what it sends, at once or else with its next heartbeat."""
         self.command = COMMANDS[len(self.last.proposed)]
         self.entries_expected = 1
@@ -158,7 +159,7 @@ class RaftAdversary(Adversary):
         replies = self.apply(*map(Deliver, chosen))
         return [Deliver(reply) for reply in replies if reply.receiver == node]
 
-    def resend(self, node: int, to: int, position: int) -> None:
+    def resend(self, node: int, to: int, *, position: int) -> None:
         """Deliver the AppendEntries at this position among all that `node` has sent to a server, and the reply.
 
         The position is a list index, so 0 is the oldest and -1 is the latest. Nothing happens if it is out of range.
@@ -189,7 +190,7 @@ class RaftAdversary(Adversary):
         for follower in followers:
             self.apply(*self.store(node, follower))
 
-    def repeat(self, sender: int, receiver: int, position: int | None = None) -> None:
+    def repeat(self, sender: int, receiver: int, *, position: int | None = None) -> None:
         """Deliver the message at this position among all on a link, or else each in turn, and no replies."""
         sent = self._list_sent(sender, receiver)
         if position is None:
@@ -206,7 +207,7 @@ class RaftAdversary(Adversary):
 
         If the follower hasn't rejected anything in this term, it gets the leader's oldest request again.
         """
-        self.resend(leader, follower, 0)
+        self.resend(leader, follower, position=0)
         rejections = [
             envelope
             for envelope in self._list_sent(follower, leader)
@@ -222,26 +223,26 @@ class RaftAdversary(Adversary):
             self.beat(leader)
         self.send(leader, follower)
 
-    def fill(self, leader: int, length: int) -> None:
+    def fill(self, leader: int, *, length: int) -> None:
         """Repeat the latest command until a leader's log has this length."""
         for _ in range(length - len(self.last[leader].log)):
             self.apply(Propose(leader, self.command))
 
     def sync(self, node: int, *followers: int) -> None:
         """Send heartbeats, and deliver everything that follows among these servers."""
-        self.settle(self.beat(node), (node, *followers))
+        self.deliver_among((node, *followers), self.beat(node))
 
     def flush(self) -> None:
         """Deliver every message that hasn't arrived yet, and everything that follows."""
-        self.settle([*self.undelivered], self.system.nodes)
+        self.deliver_among(self.system.nodes, self.undelivered)
 
     # Progress
 
-    def recover(self, goal: Goal = "commit", proposes: bool = True) -> None:
+    def recover(self, goal: Goal = "commit", *, proposes: bool = True) -> None:
         """Stop interfering, and stall unless the servers that are up can reach a goal.
 
         To *stall* is to set ``self.stall``, which makes the schedule fail for lack of progress.
-        With `proposes`, which a script writes as 1 or 0, the leader first gets a new command.
+        With `proposes`, the leader first gets a new command.
         """
         if self.stall:
             return
@@ -258,13 +259,13 @@ class RaftAdversary(Adversary):
         """Elect a leader and let it work. Return whether it resigned, as it may after a silence with CheckQuorum."""
         for node in islice(cycle(nodes), 3 * len(nodes)):  # Each server gets three chances.
             if self.find_leader(nodes) is None:
-                self.settle(self.apply(Timeout(node, "election")), nodes)
+                self.deliver_among(nodes, self.apply(Timeout(node, "election")))
         leader = self.find_leader(nodes)
         if leader is None:
             return False
         term = self.last[leader].current_term
         if proposes and goal != "elect":
-            self.settle(self.propose(leader), nodes)
+            self.deliver_among(nodes, self.propose_next(leader))
         others = [node for node in nodes if node != leader]
         for _ in range(MAX_HEARTBEATS):
             before = self.last
@@ -347,7 +348,7 @@ AdversaryT = TypeVar("AdversaryT", bound=RaftAdversary)
 
 
 def play_each(
-    create: Callable[[System], AdversaryT], protocol: type[Node], scripts: Iterable[str]
+    create: Callable[[System], AdversaryT], protocol: type[Node], scripts: Iterable[Calls]
 ) -> Iterator[AdversaryT]:
     """Play each script with a new adversary, starting with those for three servers."""
     three_servers = _create_system(protocol, 3)
@@ -355,7 +356,12 @@ def play_each(
     with three_servers.memoize(), five_servers.memoize():
         for script in sorted(scripts, key=needs_five_servers):
             system = five_servers if needs_five_servers(script) else three_servers
-            yield create(system).play(f"start;{script}")
+            yield create(system).start().play(script)
+
+
+def needs_five_servers(script: Calls) -> bool:
+    """Return whether a script is for five servers, as opposed to three."""
+    return any(E in call.nodes for call in script)
 
 
 def explain_counterexample(
@@ -367,7 +373,7 @@ def explain_counterexample(
     """
     system = _create_system(checked, 3)
     with system.memoize():
-        adversary = create(system).play("start")
+        adversary = create(system).start()
         adversary.apply(*run.events)
         return adversary.explain(shown) if adversary.violated else None
 

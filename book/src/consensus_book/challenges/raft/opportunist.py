@@ -15,6 +15,7 @@ from typing import Any
 from consensus_book.challenges.raft.adversary import RaftAdversary
 from consensus_book.challenges.raft.contract import DECLARATIONS
 from consensus_book.challenges.raft.durability import DURABILITY
+from consensus_book.grading.calls import Calls
 from consensus_lab import Configuration, Deliver, Run, System
 from consensus_lab.model.events import Event
 from consensus_lab.protocols.raft import FIGURE_3, AppendEntries, RequestVoteReply
@@ -35,7 +36,7 @@ class Opportunist(RaftAdversary):
         super().__init__(start)
         self._failed_branch: RaftAdversary | None = None
 
-    def play(self, script: str) -> RaftAdversary:
+    def play(self, script: Calls) -> RaftAdversary:
         """Make the calls in a script, and return the schedule up to its first violation, or a branch that has one."""
         played = super().play(script)  # this adversary, or another that shows an exchange that never ends
         failure = self._find_violation(start=0) or self._failed_branch
@@ -118,7 +119,7 @@ class Opportunist(RaftAdversary):
                 if trial.violated or trial.find_leader(alive) == candidate:
                     # The trial ran without checks. Repeat it with them, and let the winner spread a new entry.
                     branch = trial._replay_with_checks(len(trial.events))
-                    branch.propose(candidate)
+                    branch.propose_next(candidate)
                     branch.copy(candidate, *voters)
                     if branch.violated:
                         return branch

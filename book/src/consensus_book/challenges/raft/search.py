@@ -11,6 +11,7 @@ from typing import Any
 from consensus_book.challenges.raft.adversary import RaftAdversary, explain_counterexample
 from consensus_book.challenges.raft.contract import draw_first, with_contract
 from consensus_book.grading.adversary import FAULTS
+from consensus_book.grading.calls import Calls
 from consensus_book.grading.exercise import Case
 from consensus_book.grading.outcome import Check, Outcome
 from consensus_book.grading.search import CaseSearch
@@ -29,7 +30,7 @@ class Search:
     """
 
     scope: str  # what the search covers, in words that continue "Safety on 3 servers"
-    opening: str  # the script to play first; see `scripts`
+    opening: Calls  # the script to play first; see `scripts`
     timeouts: int = 0  # after the opening
     restarts: int = 0
     lost: tuple[type[Message], ...] = ()
@@ -54,7 +55,7 @@ class Search:
     def _create_search(self, protocol: type[Node]) -> CaseSearch:
         server = with_history(_with_losses(with_contract(protocol, draw_first), self.lost))
         adversary = RaftAdversary(System(server, 3, halt_on_error=True, **FAULTS))
-        opening = adversary.play(f"start; {self.opening}").events
+        opening = adversary.start().play(self.opening).events
         # The limits of a case apply to the whole run, so they have to allow for the opening's commands and timeouts.
         case = Case(
             proposals=tuple((event.node, event.value) for event in opening if isinstance(event, Propose)),

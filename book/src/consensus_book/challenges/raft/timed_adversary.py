@@ -1,7 +1,7 @@
 """Scripts in simulated time, which test what the others can't: when a server sets its timers.
 
 An ordinary script fires whichever timer it likes. Here a `Simulation` fires each one when it is due, and the script
-only injects faults and says what it then expects, as in "expect commit; crash leader; expect commit". The adversary
+only injects faults and says what it then expects, such as a commit after the leader is killed. The adversary
 looks at the servers once per `TICK`, and reports a stall if they haven't reached the goal within its `PATIENCE`.
 
 The ``draw_`` functions limit which election timeouts a server can choose; see `Draw` in `contract`. They get the
@@ -14,6 +14,7 @@ from math import inf
 from typing import Any, Self
 
 from consensus_book.challenges.raft.adversary import COMMANDS, Goal, RaftAdversary
+from consensus_book.grading.calls import Call, Calls
 from consensus_book.grading.outcome import Outcome
 from consensus_lab import Assertion, Crash, Cut, Drop, Node, Propose, Restart, Run, Simulation, System
 from consensus_lab.model.events import Event
@@ -47,8 +48,7 @@ def draw_in_reverse(node: int, options: list[Any]) -> list[Any]:
 class TimedAdversary(RaftAdversary):
     """A schedule in which timers fire when they are due, and messages take from 0.5 to 1.5 units of time.
 
-    A script names a server by its letter, or as "leader" or "follower". It may open with calls of `RaftAdversary` and
-    a "|", at which the messages in flight are lost and the clock starts.
+    A script names a server by its letter, or as "leader" or "follower".
     """
 
     def __init__(self, system: System) -> None:
@@ -56,6 +56,7 @@ class TimedAdversary(RaftAdversary):
         self.simulation = Simulation(system)
         self.isolated: set[int] = set()
         self.deaf_leaders: set[int] = set()  # see `deafen`
+        self._failed_opening: RaftAdversary | None = None
 
     @property
     def run(self) -> Run:
@@ -68,29 +69,33 @@ class TimedAdversary(RaftAdversary):
         excused = self.last.crashed | self.isolated
         return [node for node in self.system.nodes if node not in excused]
 
-    def play(self, script: str) -> RaftAdversary:
+    def play(self, script: Calls) -> RaftAdversary:
         """Make the calls in a script, up to the first failure."""
-        opening, _, calls = script.rpartition("|")
-        if opening:
-            untimed = RaftAdversary(self.system).play(opening)
-            if untimed.violated:
-                return untimed
-            self.simulation = Simulation(self.system, after=untimed.drop().run)
-            self._advance(self.simulation.time)
-        for call in calls.split(";"):
-            if not (self.violated or self.stall):
-                super().play(call)
+        for call in script:
+            if self._failed_opening or self.violated or self.stall:
+                break
+            call.make(self)
+        return self._failed_opening or self
+
+    def start(self) -> Self:
+        """Leave it to the simulation to start the servers."""
         return self
 
-    def start(self) -> None:
-        """Leave it to the simulation to start the servers."""
+    def open_with(self, *calls: Call) -> None:
+        """Make some calls of `RaftAdversary` without a clock. Then lose the messages in flight, and start the clock."""
+        untimed = RaftAdversary(self.system).start().play(calls)
+        if untimed.violated:
+            self._failed_opening = untimed
+            return
+        self.simulation = Simulation(self.system, after=untimed.drop().run)
+        self._advance(self.simulation.time)
 
     def tie(self) -> None:
         """Start the servers so that all of them make the same first choices.
 
         If they choose their election timeouts at random, all of the first timers are then due at once.
         """
-        events = RaftAdversary(self.system).play("start").events
+        events = RaftAdversary(self.system).start().events
         if events:
             times = [0] * len(events)
             self.simulation = Simulation(self.system, after=Run(self.system, events, times))
@@ -163,11 +168,11 @@ class TimedAdversary(RaftAdversary):
         situation = f"{since}, {names} are up and connected for {elapsed} time units"
         self.stall = start_step, f"{situation}, and yet {problem}. The run shows how this begins."
 
-    def crash(self, node: int | str) -> None:
+    def kill(self, node: int | str) -> None:
         """Crash a server."""
         self._inject(Crash(self._find(node)))
 
-    def restart(self) -> None:
+    def restart_all(self) -> None:
         """Restart every server that is down."""
         for node in sorted(self.last.crashed):
             self._inject(Restart(node))

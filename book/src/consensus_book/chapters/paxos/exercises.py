@@ -11,38 +11,18 @@ from collections.abc import Iterator
 from pathlib import Path
 
 from consensus_book.challenges.paxos.adversary import COLORS, PaxosAdversary
+from consensus_book.challenges.paxos.calls import lead, propose, replay, send, win
 from consensus_book.challenges.paxos.schedules import permute
 from consensus_book.grading.adversary import FAULTS, Schedules
+from consensus_book.grading.calls import A, B, C, defer
 from consensus_book.grading.exercise import SAFETY, Case, Exercise, can_decide
-from consensus_lab import Configuration, Envelope, Node, Property, Propose, Sometimes, System, every_step
+from consensus_lab import Configuration, Node, Property, Sometimes, System, every_step
 from consensus_lab.model.properties import CheckResult
 from consensus_lab.model.text import show
-from consensus_lab.protocols.paxos import Accept, Prepare
+from consensus_lab.protocols.paxos import Accept, Prepare, Promise
 
 FOLDER = Path(__file__).parent
-A, B, C = range(3)
 ROUNDS = 2  # as in the starter code
-# Each script is a list of calls to a `_WithdrawalAdversary`, in the language of
-# `consensus_book.challenges.paxos.schedules`. A proposes red, B blue and C amber. ``expire A`` fires A's timer, which
-# is when A must either withdraw or try again.
-SCRIPTS = (
-    # A must not withdraw in these two, because C's ballot finds a vote for red and gets it chosen. In the first, A
-    # offers red, and then adopts blue in its second ballot. This catches code that looks only at the current ballot.
-    "lead A C; lead B C; expire A; send A B Prepare; propose C; send C A Prepare; replay A Promise; expire A; "
-    "replay C Promise; win C A",
-    # A offers red after it has promised B's ballot, so only C votes for it. This catches code that looks only at the
-    # node's own vote.
-    "propose A; send A C Prepare; propose B; send B A Prepare; replay A Promise; send A C Accept; propose C; "
-    "send C B Prepare; replay B Promise; send B A Accept; expire A; replay C Promise; win C B",
-    # A must withdraw in these four, because it never offers red. The first three end with A still in phase 1, and in
-    # the fourth it has adopted blue.
-    "propose A; lead B A; expire A",
-    "propose A; lead B A; send B A Accept; expire A",
-    "lead B A; send B A Accept; propose A; expire A",
-    "lead B A; send B A Accept; lead A B; propose C; send C A Prepare; expire A",
-    # A has offered red when B overtakes it, so it must try again.
-    "lead A C; lead B A; expire A",
-)
 
 
 class Withdrawal(Property):
@@ -98,9 +78,8 @@ class _WithdrawalAdversary(PaxosAdversary):
 
     properties = PROPERTIES
 
-    def propose(self, node: int) -> list[Envelope]:
-        self._has_client.add(node)
-        return self.apply(Propose(node, self.system.proposals[node]))
+    def _choose_value(self, node: int) -> str:
+        return self.system.proposals[node]
 
     def expire(self, node: int) -> None:
         """Fire a node's timer, and record a stall if it doesn't do what the exercise requires.
@@ -126,6 +105,37 @@ class _WithdrawalAdversary(PaxosAdversary):
 def _get_round(ballot: tuple[int, int]) -> int:
     round, *_ = ballot
     return round
+
+
+expire = defer(_WithdrawalAdversary.expire)
+
+# See `consensus_book.challenges.paxos.schedules` for how to read a script. A proposes red, B blue and C amber.
+# ``expire(A)`` fires A's timer, which is when A must either withdraw or try again.
+# fmt: off
+SCRIPTS = (
+    # A must not withdraw in these two, because C's ballot finds a vote for red and gets it chosen. In the first, A
+    # offers red, and then adopts blue in its second ballot. This catches code that looks only at the current ballot.
+    [
+        lead(A, C), lead(B, C), expire(A), send(A, B, Prepare), propose(C), send(C, A, Prepare), replay(A, Promise),
+        expire(A), replay(C, Promise), win(C, A),
+    ],
+    # A offers red after it has promised B's ballot, so only C votes for it. This catches code that looks only at the
+    # node's own vote.
+    [
+        propose(A), send(A, C, Prepare), propose(B), send(B, A, Prepare), replay(A, Promise), send(A, C, Accept),
+        propose(C), send(C, B, Prepare), replay(B, Promise), send(B, A, Accept), expire(A), replay(C, Promise),
+        win(C, B),
+    ],
+    # A must withdraw in these four, because it never offers red. The first three end with A still in phase 1, and in
+    # the fourth it has adopted blue.
+    [propose(A), lead(B, A), expire(A)],
+    [propose(A), lead(B, A), send(B, A, Accept), expire(A)],
+    [lead(B, A), send(B, A, Accept), propose(A), expire(A)],
+    [lead(B, A), send(B, A, Accept), lead(A, B), propose(C), send(C, A, Prepare), expire(A)],
+    # A has offered red when B overtakes it, so it must try again.
+    [lead(A, C), lead(B, A), expire(A)],
+)
+# fmt: on
 
 
 def _play(protocol: type[Node]) -> Iterator[_WithdrawalAdversary]:

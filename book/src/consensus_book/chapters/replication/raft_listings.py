@@ -14,7 +14,9 @@ from functools import partial
 from typing import Any
 
 from consensus_book.challenges.raft.adversary import RaftAdversary, explain_counterexample, play_each
+from consensus_book.challenges.raft.calls import crash, recover
 from consensus_book.challenges.raft.scripts import FIGURE_8, LATE_FIGURE_8, ORDINARY, SCRIPTS, vary
+from consensus_book.grading.calls import C, Calls
 from consensus_book.grading.listing import Listing, Suggestion
 from consensus_book.grading.outcome import NO_PROGRESS, Check, Outcome
 from consensus_lab import Node, Property, System, explore, simulate
@@ -25,7 +27,7 @@ from consensus_lab.protocols.raft import FIGURE_3, with_history, within
 MAX_STATES = 50_000  # correct Raft needs 8,000
 SCRIPTED = [script for scripts in SCRIPTS.values() for script in scripts]
 # Each of these must end in a commit. With the empty script, `recover` starts from servers that have just booted.
-RECOVERIES = [f"{script};recover" for script in ("", "crash C", *SCRIPTED)]
+RECOVERIES = [[*script, recover()] for script in ([], [crash(C)], *SCRIPTED)]
 VARIED = vary([*SCRIPTED, *FIGURE_8], 50, random.Random(0))
 
 
@@ -78,7 +80,7 @@ class _Adversary(RaftAdversary):
         self.reboot(leader)
 
 
-def _find_violation(scripts: Iterable[str], protocol: type[Node]) -> Outcome | None:
+def _find_violation(scripts: Iterable[Calls], protocol: type[Node]) -> Outcome | None:
     for adversary in play_each(_Adversary, protocol, scripts):
         if adversary.violated:
             return adversary.explain(protocol)

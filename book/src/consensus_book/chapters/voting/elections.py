@@ -65,7 +65,7 @@ class Election(Adversary):
     def finish(self, rng: random.Random, breaks_ties: bool) -> None:
         """Deliver every message. If nobody has crashed, a unanimous vote must decide, or any vote if `breaks_ties`."""
         self.deliver_randomly(rng)
-        self.settle(self.sent.copy(), self.system.nodes)  # This delivers the replies too. `settle` extends its list.
+        self.deliver_among(self.system.nodes, self.sent)  # This delivers the replies too.
         is_unanimous = len(set(self.system.proposals.values())) == 1
         if not self.last.crashed and (breaks_ties or is_unanimous):
             self.expect_decisions(self.system.nodes, "Every vote has arrived")
