@@ -1,273 +1,403 @@
-"""A second, naive implementation of the model and of breadth-first search, which shares no code with the library.
+"""The whole model and its search, written to be read rather than to be fast.
 
-It runs a protocol's own handlers, on deep copies, and replaces every action of `Node`. From a `System` it reads only
-the constructor's arguments. It discards no message, and knows nothing of errors.
+A *state* holds each node's fields, the messages in flight, and how many more faults may happen. An *event* leads from
+one state to the next: a node handles a proposal, a timeout or a message, or something fails. To check a protocol is to
+visit every state that some sequence of events can reach.
+
+The file goes from the outside in: the state, the search, the events, and then one call of a protocol's handler.
+
+It shares no code with the library, and the tests require both to find the same states and steps. It runs a protocol's
+own handlers, but replaces every action of `Node`. From a `System`, it reads only the arguments.
 """
 
-from collections import Counter, deque
+from collections import deque
 from copy import deepcopy
-from dataclasses import Field
+from dataclasses import Field, dataclass, field
 from enum import Enum
 from functools import cache
 from typing import NamedTuple
 
-
-class TooManyStates(Exception):
-    """Raised when a reference search exceeds its state limit."""
+# -- States --
 
 
-def identify(value, ordered=True):
-    """Return a hashable key that tells values apart by type and contents, and by the order of dicts if `ordered`."""
-    if isinstance(value, dict):
-        return "dict", (tuple if ordered else frozenset)(identify(item, ordered) for item in value.items())
-    if isinstance(value, (set, frozenset)):
-        return isinstance(value, set), frozenset(identify(item, ordered) for item in value)
-    if isinstance(value, (tuple, list, deque)):
-        return type(value).__name__, *(identify(item, ordered) for item in value)
-    if hasattr(value, "__dataclass_fields__"):  # which includes messages
-        return type(value).__name__, *(identify(getattr(value, name), ordered) for name in value.__dataclass_fields__)
-    if hasattr(value, "__dict__") and not isinstance(value, Enum):
-        return type(value).__name__, identify(vars(value), ordered)
-    return repr(value)
-
-
-class Box:
-    """A private copy of a value, which is compared by `identify`."""
+class Snapshot:
+    """A private copy of a value, which can be hashed even if the value is a list or a dict."""
 
     def __init__(self, value, ordered=True):
-        self.value, self.key = deepcopy(value), identify(value, ordered)
-        self._hash = hash(self.key)
+        self.value = deepcopy(value)
+        self.key = identify(value, ordered)
+        self.hash = hash(self.key)
 
     def __eq__(self, other):
         return self.key == other.key
 
     def __hash__(self):
-        return self._hash
+        return self.hash
 
 
-class Local(NamedTuple):
-    fields: Box
-    decisions: tuple = ()
-    timers: frozenset = frozenset()
+def identify(value, ordered=True):
+    """Return a key that tells values apart by type and contents, and by the order of their dicts if `ordered`."""
+    if isinstance(value, dict):
+        items = [identify(item, ordered) for item in value.items()]
+        return "dict", tuple(items) if ordered else frozenset(items)
+    if isinstance(value, (set, frozenset)):
+        kind = "set" if isinstance(value, set) else "frozenset"
+        return kind, frozenset(identify(item, ordered) for item in value)
+    kind = type(value).__name__
+    if isinstance(value, (tuple, list, deque)):
+        return kind, tuple(identify(item, ordered) for item in value)
+    if hasattr(value, "__dataclass_fields__"):  # which includes messages
+        return kind, tuple(identify(getattr(value, name), ordered) for name in value.__dataclass_fields__)
+    if hasattr(value, "__dict__") and not isinstance(value, Enum):
+        return kind, identify(vars(value), ordered)
+    return repr(value)
+
+
+class NodeState(NamedTuple):
+    fields: Snapshot  # of a dict
+    decisions: tuple = ()  # snapshots; more than one violates Agreement
+    timers: frozenset = frozenset()  # snapshots of their names; there is no clock, so any can fire next
     up: bool = True
     started: bool = True
 
 
+class Budgets(NamedTuple):
+    """How many more events of each kind may happen. None means that there is no limit."""
+
+    crashes: int | None
+    restarts: int | None
+    timeouts: int | None
+    losses: int
+
+
+class Channel(NamedTuple):
+    """The messages in flight from one node to another."""
+
+    sender: int
+    receiver: int
+    messages: tuple  # snapshots
+
+
 class State(NamedTuple):
-    nodes: tuple
-    channels: frozenset  # a ((sender, receiver), messages) pair for each channel that isn't empty
-    pending: frozenset  # the nodes that have yet to propose
-    budgets: tuple  # crashes, restarts, timeouts and losses
+    nodes: tuple  # a NodeState for each
+    channels: frozenset  # those that aren't empty
+    proposers: frozenset  # the nodes that have yet to propose
+    budgets: Budgets
+
+    def with_node(self, node, node_state):
+        nodes = list(self.nodes)
+        nodes[node] = node_state
+        return self._replace(nodes=tuple(nodes))
+
+    def get_messages(self, sender, receiver):
+        for channel in self.channels:
+            if channel.sender == sender and channel.receiver == receiver:
+                return channel.messages
+        return ()
+
+    def with_messages(self, sender, receiver, messages):
+        channels = self.channels - {Channel(sender, receiver, self.get_messages(sender, receiver))}
+        if messages:
+            channels |= {Channel(sender, receiver, tuple(messages))}
+        return self._replace(channels=channels)
+
+    def spend(self, budget):
+        remaining = getattr(self.budgets, budget)
+        if remaining is None:
+            return self
+        return self._replace(budgets=self.budgets._replace(**{budget: remaining - 1}))
 
 
-class NeedsChoice(BaseException):
-    """Raised, with the number of options, by a choice that the script doesn't cover."""
+class Step(NamedTuple):
+    """Where an event leads."""
+
+    after: State
+    is_fault: bool = False
+
+
+# -- The search --
+
+
+class TooManyStates(Exception):
+    """Raised when a search exceeds its limit."""
+
+
+def explore(model, max_states):
+    """Search breadth-first. Return two dicts: how many events it takes to reach each state, and the steps from each."""
+    initial = model.create_initial_state()
+    depths = {initial: 0}
+    steps = {}
+    queue = deque([initial])
+    while queue:
+        state = queue.popleft()
+        steps[state] = model.find_steps(state)
+        for step in steps[state]:
+            if step.after not in depths:
+                depths[step.after] = depths[state] + 1
+                queue.append(step.after)
+        if len(depths) > max_states:
+            raise TooManyStates
+    return depths, steps
+
+
+# -- Events --
+
+# A `start` handler that makes a choice can't be part of the one initial state, so it runs when this message arrives.
+START_SIGNAL = Snapshot("the signal that starts a node")
+
+
+class Model:
+    """The states of a system and the steps between them. Unless `ordered`, the order of dicts is ignored."""
+
+    def __init__(self, system, ordered=True):
+        self.system = system
+        self.network = system.network.name  # "reliable", "fifo" or "lossy"
+        self.programs = [Program(system, node, ordered) for node in range(len(system.classes))]
+
+    def create_initial_state(self):
+        """Return the state after every node has started."""
+        nodes = tuple(program.blank for program in self.programs)
+        state = State(nodes, frozenset(), frozenset(self.system.proposals), Budgets(*self.system.budgets))
+        for node, program in enumerate(self.programs):
+            state = self.apply(state, node, program.start())
+        return state
+
+    def find_steps(self, state):
+        """Return every step that can come next."""
+        steps = set()
+        for node in range(len(state.nodes)):
+            steps.update(self.propose(state, node))
+            steps.update(self.time_out(state, node))
+            steps.update(self.crash(state, node))
+            steps.update(self.restart(state, node))
+        for sender, receiver, messages in state.channels:
+            can_be_next = messages[:1] if self.network == "fifo" else messages
+            for message in can_be_next:
+                steps.update(self.deliver(state, sender, receiver, message))
+                steps.update(self.drop(state, sender, receiver, message))
+        return steps
+
+    # Each event yields no step if it isn't enabled, and several if its handler makes a choice.
+
+    def propose(self, state, node):
+        if node in state.proposers and state.nodes[node].up:
+            state = state._replace(proposers=state.proposers - {node})
+            value = Snapshot(self.system.proposals[node])
+            for reaction in self.programs[node].react(state.nodes[node], "propose", value):
+                yield Step(self.apply(state, node, reaction))
+
+    def time_out(self, state, node):
+        if state.budgets.timeouts != 0:
+            before = state.nodes[node]
+            for name in before.timers:
+                disarmed = before._replace(timers=before.timers - {name})
+                for reaction in self.programs[node].react(disarmed, "timeout", name):
+                    yield Step(self.apply(state.spend("timeouts"), node, reaction))
+
+    def crash(self, state, node):
+        if state.nodes[node].up and state.budgets.crashes != 0:
+            crashed = self.programs[node].crash(state.nodes[node])
+            yield Step(state.spend("crashes").with_node(node, crashed), is_fault=True)
+
+    def restart(self, state, node):
+        if not state.nodes[node].up and state.budgets.restarts != 0:
+            for reaction in self.programs[node].react(state.nodes[node], "restart"):
+                yield Step(self.apply(state.spend("restarts"), node, reaction), is_fault=True)
+
+    def deliver(self, state, sender, receiver, message):
+        before = state.nodes[receiver]
+        if not before.up:
+            return
+        reactions = self.programs[receiver].react(before, "receive", Snapshot(sender), message)
+        # A lossy network keeps every message, so it may arrive again. It loses one by never delivering it.
+        if self.network != "lossy":
+            state = remove_message(state, sender, receiver, message)
+        elif all(reaction == Reaction(before) for reaction in reactions):
+            return  # Nothing at all would change.
+        for reaction in reactions:
+            yield Step(self.apply(state, receiver, reaction))
+
+    def drop(self, state, sender, receiver, message):
+        if message == START_SIGNAL:
+            return
+        after = remove_message(state, sender, receiver, message)
+        if not state.nodes[sender].up and not self.system.atomic_broadcast:  # It crashed before this was sent.
+            yield Step(after, is_fault=True)
+        elif state.budgets.losses != 0:
+            yield Step(after.spend("losses"), is_fault=True)
+
+    def apply(self, state, node, reaction):
+        """Return the state after a node has changed, and has sent its messages."""
+        state = state.with_node(node, reaction.after)
+        for receiver, message in reaction.sent:
+            messages = [*state.get_messages(node, receiver), message]
+            if self.network == "lossy":  # One copy is as good as many.
+                messages = set(messages)
+            if self.network != "fifo":  # The order doesn't matter, so always use the same one.
+                messages = sorted(messages, key=hash)
+            state = state.with_messages(node, receiver, messages)
+        return state
+
+
+def remove_message(state, sender, receiver, message):
+    messages = list(state.get_messages(sender, receiver))
+    messages.remove(message)
+    return state.with_messages(sender, receiver, messages)
+
+
+# -- Running a protocol's code --
+
+
+class Reaction(NamedTuple):
+    """What a node does in one step."""
+
+    after: NodeState
+    sent: tuple = ()  # pairs of a receiver and a snapshot of a message
+    has_set_timer: bool = False
+    choices: tuple = ()  # the index of each option that it took
+
+
+@dataclass
+class Effects:
+    """What a running handler has done so far, apart from changing fields."""
+
+    decisions: list
+    timers: set
+    choices: list  # those that it has yet to take
+    sent: list = field(default_factory=list)
+    sent_to_self: deque = field(default_factory=deque)
+    has_set_timer: bool = False
+
+
+class NeedsChoice(BaseException):  # not an Exception, which a handler might catch
+    """Raised when a handler makes one more choice than it was given."""
+
+    def __init__(self, options):
+        self.options = options
 
 
 class Actions:
-    """Replaces the actions of `Node`. A node's `step` is kept on its class, so that `vars` has only its fields."""
+    """Replaces the actions of `Node`. They only take notes, in `effects`."""
+
+    effects: Effects  # set on the class, so that an instance has nothing but its fields
 
     def send(self, to, message):
-        self.step.sent.append((to, Box(message)))
+        if to == self.id:
+            self.effects.sent_to_self.append(deepcopy(message))
+        else:
+            self.effects.sent.append((to, Snapshot(message)))
 
     def broadcast(self, message):
-        for to in sorted(self.nodes, key=lambda node: node == self.id):
+        for to in self.nodes:
             self.send(to, message)
 
+    def set_timer(self, name, after=1.0):
+        self.effects.timers.add(Snapshot(name))
+        self.effects.has_set_timer = True
+
+    def clear_timer(self, name):
+        self.effects.timers.discard(Snapshot(name))
+
     def decide(self, value):
-        if all(identify(value, False) != identify(other.value, False) for other in self.step.decisions):
-            self.step.decisions.append(Box(value))
+        earlier = [identify(decision.value, ordered=False) for decision in self.effects.decisions]
+        if identify(value, ordered=False) not in earlier:
+            self.effects.decisions.append(Snapshot(value))
 
     @property
     def decided(self):
-        return deepcopy(self.step.decisions[0].value) if self.step.decisions else None
-
-    def set_timer(self, name, after=1.0):
-        self.step.timers.add(Box(name))
-        self.step.has_set_timer = True
-
-    def clear_timer(self, name):
-        self.step.timers.discard(Box(name))
+        return deepcopy(self.effects.decisions[0].value) if self.effects.decisions else None
 
     def choose(self, options):
         options = sorted(options) if isinstance(options, (set, frozenset)) else list(options)
-        if not self.step.script:
-            raise NeedsChoice(len(options))
-        return options[self.step.script.pop(0)]
+        if not self.effects.choices:
+            raise NeedsChoice(options)
+        return options[self.effects.choices.pop(0)]
 
 
-class Step:
-    def __init__(self, local, script):
-        self.decisions, self.timers, self.script = [*local.decisions], {*local.timers}, [*script]
-        self.sent, self.has_set_timer = [], False
+class Program:
+    """The code of one node, as a function from a state and an event to the possible reactions."""
 
-
-SIGNAL = Box("the signal that starts a node")
-
-
-class Reference:
-    """The configurations of a system, as `State` tuples. Unless `ordered`, the order of dicts is ignored."""
-
-    def __init__(self, system, ordered=True):
-        self.system, self.network, self.ordered = system, system.network.name, ordered
-        self.classes = [type(f"Reference{cls.__name__}", (Actions, cls), {}) for cls in system.classes]
-        self.blanks = [self._initialize(node) for node in range(len(self.classes))]
+    def __init__(self, system, node, ordered):
+        protocol = system.classes[node]
+        self.cls = type(f"Reference{protocol.__name__}", (Actions, protocol), {})
+        self.node = node
+        self.servers = range(len([cls for cls in system.classes if not cls.client]))
+        self.links = system.links.pairs  # None if all nodes are connected
+        self.ordered = ordered
         self.react = cache(self.react)
 
-    def _create(self, node, fields):
-        instance, servers = object.__new__(self.classes[node]), range(sum(not cls.client for cls in self.classes))
-        instance.id, instance.nodes, instance.majority = node, servers, len(servers) // 2 + 1
+        instance = self.create_instance(read_defaults(protocol))
+        instance.__init__()
+        self.blank = NodeState(Snapshot(vars(instance)), started=False)
+
+    def start(self):
+        """Return the reaction to being started, or if that takes a choice, one that leaves it for later."""
+        reactions = self.react(self.blank, "receive", Snapshot(self.node), START_SIGNAL)
+        if not reactions[0].choices:
+            return reactions[0]
+        # Until then, the node also has those of its new fields that don't depend on the choice.
+        outcomes = [reaction.after.fields.value for reaction in reactions]
+        certain = dict(item for item in outcomes[0].items() if all(item in fields.items() for fields in outcomes))
+        waiting = NodeState(self.save(certain | self.blank.fields.value), started=False)
+        return Reaction(waiting, sent=((self.node, START_SIGNAL),))
+
+    def crash(self, before):
+        """Return the state after a crash, which keeps only the durable fields and the decision."""
+        if not before.started:
+            return before._replace(up=False)
+        durable = {name: value for name, value in before.fields.value.items() if name in self.cls.durable}
+        return NodeState(self.save(self.blank.fields.value | durable), before.decisions, up=False)
+
+    def react(self, before, handler, *arguments, choices=()):
+        """Return a reaction for each way in which a handler can run, after it has made some first `choices`."""
+        try:
+            return [self.run(before, handler, arguments, choices)]
+        except NeedsChoice as needed:  # Run it again from the beginning, once with each option.
+            reactions = []
+            for index in range(len(needed.options)):
+                reactions += self.react(before, handler, *arguments, choices=(*choices, index))
+            return reactions
+
+    def run(self, before, handler, arguments, choices):
+        """Call a handler once, on a copy of the node."""
+        effects = Effects(list(before.decisions), set(before.timers), list(choices))
+        self.cls.effects = effects
+        instance = self.create_instance(before.fields.value if before.started else self.blank.fields.value)
+
+        def call(method, *values):
+            method(*values)
+            while effects.sent_to_self:  # These arrive at once, as part of the same step.
+                instance.receive(self.node, effects.sent_to_self.popleft())
+
+        if not before.started:
+            call(instance.start)
+        only_starts = START_SIGNAL in arguments or (handler == "restart" and not before.started)
+        if not only_starts:
+            call(getattr(instance, handler), *(deepcopy(argument.value) for argument in arguments))
+
+        after = NodeState(self.save(vars(instance)), tuple(effects.decisions), frozenset(effects.timers))
+        sent = [(to, message) for to, message in effects.sent if self.links is None or (self.node, to) in self.links]
+        return Reaction(after, tuple(sent), effects.has_set_timer, choices)
+
+    def create_instance(self, fields):
+        instance = object.__new__(self.cls)
+        instance.id = self.node
+        instance.nodes = self.servers
+        instance.majority = len(self.servers) // 2 + 1
         vars(instance).update(deepcopy(fields))
         return instance
 
-    def _initialize(self, node):
-        cls = self.system.classes[node]
-        names = [name for base in reversed(cls.__mro__[:-2]) for name in vars(base).get("__annotations__", ())]
-        defaults = {name: getattr(cls, name) for name in names if hasattr(cls, name)}
-        defaults |= {name: value.default_factory() for name, value in defaults.items() if isinstance(value, Field)}
-        instance = self._create(node, defaults)
-        instance.__init__()
-        return Local(Box(vars(instance)), started=False)
-
-    def react(self, node, local, call, script=()):
-        """Return (next state, messages, whether it set a timer, choices) for each way that a handler can run."""
-        handler, *arguments = call
-        instance = self._create(node, (local if local.started else self.blanks[node]).fields.value)
-        self.classes[node].step = step = Step(local, script)
-        calls = [] if local.started else [("start",)]
-        if handler == "timeout":
-            step.timers.remove(arguments[0])
-        if SIGNAL not in arguments[1:] and (local.started or handler != "restart"):
-            calls.append(call)
-        try:
-            for first in calls:
-                queue = [first]
-                for handler, *arguments in queue:
-                    getattr(instance, handler)(*(deepcopy(box.value) for box in arguments))
-                    queue += [("receive", Box(node), message) for to, message in step.sent if to == node]
-                    step.sent = [pair for pair in step.sent if pair[0] != node]
-        except NeedsChoice as choice:
-            return [result for i in range(choice.args[0]) for result in self.react(node, local, call, (*script, i))]
-        links = self.system.links.pairs
-        sent = [(to, message) for to, message in step.sent if links is None or (node, to) in links]
-        after = Local(
-            Box(dict(sorted(vars(instance).items())), self.ordered), tuple(step.decisions), frozenset(step.timers)
-        )
-        return [(after, sent, step.has_set_timer, script)]
-
-    def create_initial(self):
-        state = State((), frozenset(), frozenset(self.system.proposals), tuple(self.system.budgets))
-        for node, blank in enumerate(self.blanks):
-            outcomes = self.react(node, blank, ("receive", Box(node), SIGNAL))
-            local, sent, _, script = outcomes[0]
-            if script:
-                first, *others = [after.fields.value for after, *_ in outcomes]
-                certain = dict(item for item in first.items() if all(item in other.items() for other in others))
-                fields = dict(sorted((certain | blank.fields.value).items()))
-                local, sent = Local(Box(fields, self.ordered), started=False), [(node, SIGNAL)]
-            state = self._send(state._replace(nodes=(*state.nodes, local)), node, sent)
-        return state
-
-    def iter_successors(self, state):
-        """Yield whether each enabled event is a fault, and the state that it leads to."""
-        for node, local in enumerate(state.nodes):
-            if local.up and node in state.pending:
-                before = state._replace(pending=state.pending - {node})
-                yield from self._handle(before, node, "propose", Box(self.system.proposals[node]))
-            for name in local.timers if state.budgets[2] != 0 else ():
-                yield from self._handle(spend(state, 2), node, "timeout", name)
-            if local.up and state.budgets[0] != 0:
-                yield True, replace_node(spend(state, 0), node, self._crash(node, local))
-            if not local.up and state.budgets[1] != 0:
-                yield from ((True, after) for _, after in self._handle(spend(state, 1), node, "restart"))
-        for (sender, node), messages in state.channels:
-            for message in messages[:1] if self.network == "fifo" else set(messages):
-                rest = list(messages)
-                rest.remove(message)
-                without = replace_channel(state, (sender, node), rest)
-                if state.nodes[node].up:
-                    before = state if self.network == "lossy" else without
-                    yield from self._handle(before, node, "receive", Box(sender), message)
-                if sender != node and not (self.system.atomic_broadcast or state.nodes[sender].up):
-                    yield True, without
-                elif sender != node and state.budgets[3]:
-                    yield True, spend(without, 3)
-
-    def _handle(self, state, node, *call):
-        results = self.react(node, state.nodes[node], call)
-        is_ignored = all(after == state.nodes[node] and not (sent or timer) for after, sent, timer, _ in results)
-        if not (is_ignored and call[0] == "receive" and self.network == "lossy"):
-            for after, sent, _, _ in results:
-                yield False, self._send(replace_node(state, node, after), node, sent)
-
-    def _crash(self, node, local):
-        if not local.started:
-            return local._replace(up=False)
-        kept = {name: value for name, value in local.fields.value.items() if name in self.classes[node].durable}
-        fields = dict(sorted((self.blanks[node].fields.value | kept).items()))
-        return Local(Box(fields, self.ordered), local.decisions, up=False)
-
-    def _send(self, state, sender, sent):
-        for to, message in sent:
-            messages = [*dict(state.channels).get((sender, to), ()), message]
-            if self.network != "fifo":
-                messages = sorted(set(messages) if self.network == "lossy" else messages, key=hash)
-            state = replace_channel(state, (sender, to), messages)
-        return state
-
-    def explore(self, max_states):
-        """Return the depth of every reachable state, and its successors; see `iter_successors`."""
-        depths, edges = {self.create_initial(): 0}, {}
-        queue = list(depths)
-        for state in queue:
-            edges[state] = set(self.iter_successors(state))
-            for _, after in edges[state]:
-                if after not in depths:
-                    depths[after] = depths[state] + 1
-                    queue.append(after)
-            if len(queue) > max_states:
-                raise TooManyStates
-        return depths, edges
-
-    def describe(self, state):
-        """Return what `describe` does for the same configuration."""
-        nodes = [
-            (local.fields.value, [box.value for box in local.decisions], [box.value for box in local.timers], local.up)
-            for local in state.nodes
-        ]
-        messages = [(*channel, box.value) for channel, boxes in state.channels for box in boxes]
-        return _describe(nodes, messages, state.pending, state.budgets, self.network)
+    def save(self, fields):
+        return Snapshot(dict(sorted(fields.items())), self.ordered)
 
 
-def spend(state, kind):
-    budgets = tuple(count - 1 if count and i == kind else count for i, count in enumerate(state.budgets))
-    return state._replace(budgets=budgets)
-
-
-def replace_node(state, node, local):
-    return state._replace(nodes=(*state.nodes[:node], local, *state.nodes[node + 1 :]))
-
-
-def replace_channel(state, channel, messages):
-    channels = dict(state.channels) | {channel: tuple(messages)}
-    return state._replace(channels=frozenset(item for item in channels.items() if item[1]))
-
-
-def describe(c):
-    """Return what the public API shows of a configuration, as a hashable value that ignores the order of dicts."""
-    nodes = [(c.fields(i), [*c.decided_values(i)], c.timers(i), i not in c.crashed) for i in c.system.nodes]
-    messages = [(e.sender, e.receiver, SIGNAL.value if e.sender == e.receiver else e.message) for e in c.in_flight]
-    pending = frozenset(node for node, _ in c.pending)
-    return _describe(nodes, messages, pending, tuple(c.remaining_budgets), c.system.network.name)
-
-
-def _describe(nodes, messages, pending, budgets, network):
-    nodes = [
-        (identify((fields, decided), False), frozenset(map(identify, timers)), up)
-        for fields, decided, timers, up in nodes
-    ]
-    if network == "fifo":
-        in_flight = identify(sorted(messages, key=lambda message: message[:2]))
-    else:
-        in_flight = frozenset(Counter(map(identify, messages)).items())
-    return tuple(nodes), in_flight, pending, budgets
+def read_defaults(protocol):
+    """Return the default of each field that a protocol or one of its bases declares."""
+    *own_classes, _node, _object = protocol.__mro__
+    defaults = {}
+    for cls in reversed(own_classes):
+        for name in vars(cls).get("__annotations__", ()):
+            if hasattr(protocol, name):
+                default = getattr(protocol, name)
+                defaults[name] = default.default_factory() if isinstance(default, Field) else default
+    return defaults

@@ -11,7 +11,9 @@ from dataclasses import dataclass, field
 import pytest
 
 from consensus_lab import Agreement, Message, Node, System, Termination, explore, never, simulate
-from tests.model.reference import Reference, TooManyStates, describe
+from tests.model import reference
+from tests.model.comparison import describe_configuration, describe_state
+from tests.model.reference import TooManyStates
 from tests.model.small import examples
 
 BATCH_SIZE, MAX_STATES = 20, 1_500
@@ -100,19 +102,19 @@ def starts_with_b(votes):
 
 def is_stuck(system, state, steps):
     """Return whether a live node is undecided after a proposal, and only faults are sure to be possible."""
-    is_waiting = len(state.pending) < len(system.proposals) and any(n.up and not n.decisions for n in state.nodes)
+    is_waiting = len(state.proposers) < len(system.proposals) and any(n.up and not n.decisions for n in state.nodes)
     if system.network.is_lossy:
-        can_act = any(n.up and (i in state.pending or not n.started) for i, n in enumerate(state.nodes))
+        can_act = any(n.up and (i in state.proposers or not n.started) for i, n in enumerate(state.nodes))
     else:
-        can_act = not all(is_fault for is_fault, _ in steps)
+        can_act = not all(step.is_fault for step in steps)
     return is_waiting and not can_act and not any(n.timers for n in state.nodes)
 
 
 def compare(seed):
     """Assert that every search of one random system agrees with the reference, and return the properties violated."""
-    reference = Reference(system := build_system(seed))
+    system = build_system(seed)
     try:
-        depths, edges = reference.explore(MAX_STATES)
+        depths, edges = reference.explore(reference.Model(system), MAX_STATES)
     except TooManyStates:
         return set()
     tests = {
@@ -121,18 +123,20 @@ def compare(seed):
     }
     shortest = {name: min((depths[s] for s in filter(test, depths)), default=None) for name, test in tests.items()}
     can_stick = any(is_stuck(system, state, edges[state]) for state in depths)
-    configurations = set(map(reference.describe, depths))
+    configurations = {describe_state(system, state) for state in depths}
     by_order = never(lambda c: starts_with_b(c[0].book.votes), "B first")
     for reduce in True, False:
         for properties in [Agreement(), Termination()], [by_order]:
             graph = explore(system, properties=properties, reduce=reduce).resume()
-            assert graph.complete and {d[0] for d in map(describe, graph)} == {d[0] for d in configurations}, seed
-            assert reduce or set(map(describe, graph)) == configurations, seed
+            assert graph.complete and {d.nodes for d in map(describe_configuration, graph)} == {
+                d.nodes for d in configurations
+            }, seed
+            assert reduce or set(map(describe_configuration, graph)) == configurations, seed
             for name in {prop.name for prop in properties} & shortest.keys():
                 assert (run := graph.violations.get(name)) is None is shortest[name] or len(run) == shortest[name], seed
             assert by_order in properties or bool(graph.stuck) == can_stick == ("Termination" in graph.violations), seed
     if system.budgets.timeouts is None:  # a simulation ignores the budget
-        assert set(map(describe, simulate(system, seed).configurations)) <= configurations, seed
+        assert set(map(describe_configuration, simulate(system, seed).configurations)) <= configurations, seed
     return {name for name, length in shortest.items() if length} | ({"Termination"} if can_stick else set())
 
 
