@@ -1,7 +1,7 @@
 """What an exhaustive search has found so far, and the counterexamples in it.
 
-A `ModelChecker` adds to the `Evidence`, and replaces it whenever it starts over. `build_report` and `StateGraph` read
-it. Three terms recur:
+`ModelChecker` extends `Evidence` with the loop that adds to it. `build_report` and `StateGraph` only read it.
+Three terms recur:
 
 - A configuration is *covered* once its successors have been found and checked, and it is certain that discarding a
   message lost none of them. Only the covered part of a search can show that a property holds.
@@ -10,7 +10,7 @@ it. Three terms recur:
 - The *prefix* is the run that the search starts from. It is empty unless `explore` was given ``after``.
 """
 
-from collections.abc import Iterable
+from collections.abc import Hashable, Iterable
 from functools import cached_property, partial
 from math import inf
 from typing import Literal
@@ -21,7 +21,7 @@ from consensus_lab.checker.endings import drain
 from consensus_lab.checker.fair_cycles import may_have_cycle
 from consensus_lab.checker.liveness import LivenessCheck, has_timers
 from consensus_lab.checker.monitor import Monitor, is_idle
-from consensus_lab.checker.predicates import Predicate, create_test
+from consensus_lab.checker.predicates import Predicate, create_test, get_view
 from consensus_lab.checker.reduction import ReducedSpace
 from consensus_lab.checker.results import Result
 from consensus_lab.checker.search import Search
@@ -42,10 +42,12 @@ PARTIAL_LEADS_TO_STATES = 50_000
 
 
 class Evidence:
-    """A search of `space` from the end of the run `start`, and what it shows about some `properties`.
+    """A search from the end of the run `start`, and what it shows about some `properties`.
 
     Attributes
     ----------
+    space : StateSpace
+        The space that is being searched. `start_over` sets it, and everything else that the search finds.
     search : Search
         The configurations found so far.
     monitor : Monitor
@@ -58,24 +60,22 @@ class Evidence:
         Whether every configuration is covered, and there was time to check every property. `build_report` sets it.
     """
 
-    def __init__(
-        self,
-        space: StateSpace,
-        start: Run,
-        properties: tuple[Property, ...],
-        constraint: Constraint,
-        deadline: Deadline,
-    ) -> None:
-        self.space = space
+    def __init__(self, start: Run, properties: tuple[Property, ...], constraint: Constraint) -> None:
         self.constraint = constraint
-        self.deadline = deadline
+        # The predicates share this object, so a new time limit changes its `end` instead of replacing it.
+        self.deadline = Deadline()
         self._start = start
         self._properties = properties
-        self._is_cut = create_test(constraint, start.system, deadline) if constraint.is_bounded else None
+
+    def start_over(self, space: StateSpace) -> None:
+        """Forget what has been found, and prepare to search `space`."""
+        start = self._start
+        self.space = space
+        self._is_cut = create_test(self.constraint, start.system, self.deadline) if self.constraint.is_bounded else None
         # These two are placeholders, which `begin` replaces. Even the first configuration of a reduced space needs
         # handlers to be called, and those calls may raise or be interrupted.
         self.search = Search(StateSpace(start.system), start.last.vector)
-        self.monitor = Monitor(self.search, start.system, [], deadline)
+        self.monitor = Monitor(self.search, start.system, [], self.deadline)
         self.covered = 0
         self.is_complete = False
         self.stop_reason: StopReason = None
@@ -83,7 +83,7 @@ class Evidence:
 
     def begin(self) -> Search:
         """Queue the first configuration, unless the search is being resumed."""
-        # The placeholder from `__init__` has a space of its own, so this is true only if `begin` has already run.
+        # The placeholder from `start_over` has a space of its own, so this is true only if `begin` has already run.
         if self.search.space is self.space:
             return self.search
         start = self._start
@@ -212,6 +212,15 @@ class Evidence:
             return endings
         unverified = set(self.search.queue[self.covered :])
         return [vector for vector in endings if vector not in unverified]
+
+    def list_distinct_endings(self) -> list[Vector]:
+        """Return the nearest certain ending, of any property, for each state of the nodes."""
+        endings = {vector for name in self.monitor.stuck for vector in self.list_endings(name)}
+        nearest_by_view: dict[Hashable, Vector] = {}
+        for vector in self.search.queue:
+            if vector in endings:
+                nearest_by_view.setdefault(get_view(vector), vector)
+        return list(nearest_by_view.values())
 
     def _check_eventual(self, prop: Property) -> Result:
         """Look for a run that stops or loops forever while `prop` is waiting."""

@@ -115,7 +115,7 @@ def fills_channels(start: Run) -> bool:
     """Return whether a brief search from the end of a run finds that the messages in flight can grow forever."""
     checker = ModelChecker(start, (), Constraint(start.system, None, None))
     checker.run(PROBE_STATES)
-    search = checker.evidence.search
+    search = checker.search
     return not search.is_finished and has_growing_channels(search)
 
 

@@ -49,14 +49,8 @@ class _DiscardedByMistake(Exception):
     """Raised when some discarded messages have an effect later."""
 
 
-class ModelChecker:
-    """A resumable search of the runs that extend `start`. See `explore` for the options.
-
-    Attributes
-    ----------
-    evidence : Evidence
-        What the search has found since it last started over.
-    """
+class ModelChecker(Evidence):
+    """A resumable search of the runs that extend `start`. See `explore` for the options."""
 
     def __init__(
         self,
@@ -68,9 +62,7 @@ class ModelChecker:
         runners: Runners | None = None,
     ) -> None:
         _reject_history_properties(properties)
-        self._start = _halt_if_needed(start)
-        self._properties = properties
-        self._constraint = constraint
+        super().__init__(_halt_if_needed(start), properties, constraint)
         self._reduce = reduce
         self._stop_on_violation = stop_on_violation
         self._runners = {} if runners is None else runners
@@ -80,18 +72,16 @@ class ModelChecker:
         # A record of the code as it is now, so that `unedited_code` can detect and temporarily undo later edits.
         self._code = SharedState([*start.system.classes, *properties, constraint.bound])
         require_one_version(self._code.classes)
-        # The evidence and its predicates share this object, so `run` changes its `end` instead of replacing it.
-        self._deadline = Deadline()
         # The two guesses.
         self._discards = reduce and can_discard_messages(start.system)
         self._sorts_dicts = True
-        self.evidence = self._create_evidence(self._create_space())
+        self.start_over(self._create_space())
 
     def run(self, max_states: float, seconds: float | None = None, progress: Progress | None = None) -> Report:
         """Search until there are `max_states` configurations, time runs out or every result is known."""
-        max_states = max(max_states, len(self.evidence.search))  # what has been found is kept
+        max_states = max(max_states, len(self.search))  # what has been found is kept
         # A search that is resumed after it stopped early continues to its limit.
-        may_stop_early = self.evidence.stop_reason not in ("violation", "settled")
+        may_stop_early = self.stop_reason not in ("violation", "settled")
         end = Deadline(seconds).end
         grace = 0 if seconds is None else (GRACE_FACTOR - 1) * seconds
         with self.unedited_code() as edited, collect_less_garbage():
@@ -99,12 +89,12 @@ class ModelChecker:
                 raise ProtocolError(f"resuming requires the same code, but {edited[0]} has changed; call explore again")
             while True:
                 try:
-                    self._deadline.end = end
-                    self.evidence.stop_reason = self._run_rounds(max_states, may_stop_early, progress)
-                    self._deadline.end = end + grace
+                    self.deadline.end = end
+                    self.stop_reason = self._run_rounds(max_states, may_stop_early, progress)
+                    self.deadline.end = end + grace
                     return self._build_report()
                 except _DiscardedByMistake:
-                    space = self.evidence.space  # `_verify` has told it to keep those messages from now on
+                    space = self.space  # `_verify` has told it to keep those messages from now on
                 except ReadsMessages:
                     self._discards = False
                     space = self._create_space()
@@ -115,9 +105,8 @@ class ModelChecker:
                     end = Deadline(seconds).end  # this is a different and larger search, so it gets the full time
                     space = self._create_space()
                 finally:
-                    self._deadline.end = inf  # for later queries
-                # A guess was wrong, so start over.
-                self.evidence = self._create_evidence(space)
+                    self.deadline.end = inf  # for later queries
+                self.start_over(space)  # A guess was wrong.
                 may_stop_early = True
 
     @contextmanager
@@ -133,16 +122,12 @@ class ModelChecker:
         runner = self._runners[self._sorts_dicts]
         return ReducedSpace(system, runner) if self._discards else StateSpace(system, runner)
 
-    def _create_evidence(self, space: StateSpace) -> Evidence:
-        return Evidence(space, self._start, self._properties, self._constraint, self._deadline)
-
     def _run_rounds(self, max_states: float, may_stop_early: bool, progress: Progress | None) -> StopReason:
         """Run rounds, and return why they stopped early, or None if the search finished or reached its size limit."""
-        evidence = self.evidence
-        evidence.space.runner.max_reactions = None if max_states == inf else int(max(max_states, MIN_REACTIONS))
+        self.space.runner.max_reactions = None if max_states == inf else int(max(max_states, MIN_REACTIONS))
         limit = FIRST_ROUND if self._reduce else inf
         try:
-            search = evidence.begin()
+            search = self.begin()
             while limit <= len(search):  # a resumed search skips the rounds that it has done
                 limit *= ROUND_FACTOR
             while True:
@@ -152,7 +137,7 @@ class ModelChecker:
                     return "violation"
                 if search.is_finished or limit >= max_states:
                     return None
-                if may_stop_early and evidence.is_settled():
+                if may_stop_early and self.is_settled():
                     return "settled"
                 limit *= ROUND_FACTOR
         # One event has more than `max_reactions` outcomes, which is reported as reaching `max_states`.
@@ -165,15 +150,14 @@ class ModelChecker:
 
     def _run_round(self, limit: float, may_stop_early: bool, progress: Progress | None) -> bool:
         """Search until there are `limit` configurations. Return True if a violation ends the round sooner."""
-        evidence = self.evidence
-        search = evidence.search
+        search = self.search
         chunk_size = int(min(MAX_CHUNK, 1 + limit / CHUNKS_PER_ROUND))
         level_end = 0  # where the configurations of the current depth end in the queue; a chunk stops there too
         is_full = False
         while True:
-            evidence.monitor.catch_up()
-            if not evidence.has_discarded:  # there is nothing to verify
-                evidence.covered = search.expanded
+            self.monitor.catch_up()
+            if not self.has_discarded:  # there is nothing to verify
+                self.covered = search.expanded
             if may_stop_early and self._should_stop_at_violation():
                 return True
             if search.is_finished or is_full:
@@ -183,34 +167,34 @@ class ModelChecker:
                 level_end = len(search)
             chunk_end = min(search.expanded + chunk_size, level_end)
             old_size = len(search)
-            search.expand(limit, chunk_end - search.expanded, self._deadline)
+            search.expand(limit, chunk_end - search.expanded, self.deadline)
             is_full = search.expanded != chunk_end  # only the limit stops a chunk short
             if progress and len(search) // PROGRESS_INTERVAL > old_size // PROGRESS_INTERVAL:
                 progress(len(search), len(search) - search.expanded)
 
     def _should_stop_at_violation(self) -> bool:
         """Return whether a handler has failed, or with `stop_on_violation`, whether any property is violated."""
-        violated = self.evidence.list_violated()
+        violated = self.list_violated()
         return bool(violated) if self._stop_on_violation else Assertion.name in violated
 
     def _verify(self) -> None:
         """Check what has been discarded. Only then does the part that was expanded count as `covered`."""
-        space = self.evidence.space
+        space = self.space
         if isinstance(space, ReducedSpace):
-            mistakes = space.find_mistakes(self._deadline)
+            mistakes = space.find_mistakes(self.deadline)
             if mistakes:
                 space.keep(mistakes)
                 raise _DiscardedByMistake
-        self.evidence.covered = self.evidence.search.expanded
+        self.covered = self.search.expanded
 
     def _build_report(self) -> Report:
         """Build the report now, so that editing the code for the next search can't change it."""
         try:
-            return build_report(self.evidence)
+            return build_report(self)
         except KeyboardInterrupt:
-            self.evidence.stop_reason = "interrupted"
-            self._deadline.end = -inf  # report only what takes no more work
-            return build_report(self.evidence)
+            self.stop_reason = "interrupted"
+            self.deadline.end = -inf  # report only what takes no more work
+            return build_report(self)
 
 
 def _reject_history_properties(properties: tuple[Property, ...]) -> None:

@@ -108,6 +108,18 @@ class Search:
         moves = self.list_moves(vector)
         return [(move, advance(vector, move)) for move in moves if faults or not isinstance(move.event, FAULTS)]
 
+    def list_known_steps(self, index: int) -> list[Step]:
+        """Return the steps from the configuration at an index of the queue to others that have been found.
+
+        A configuration that hasn't been expanded has no known steps, with one exception: a limit may have stopped the
+        search partway through expanding it. If that added any configurations, it is the parent of the last one in the
+        queue, which is how it is recognized here.
+        """
+        vector = self.queue[index]
+        if index >= self.expanded and self.parents[self.queue[-1]] is not vector:
+            return []
+        return [(move, after) for move, after in self.list_steps(vector) if after in self.parents]
+
     def find_path(self, vector: Vector) -> list[Vector]:
         """Return the configurations on a shortest path from a root to `vector`, including both."""
         path = [vector]

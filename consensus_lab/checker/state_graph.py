@@ -1,15 +1,15 @@
 """What `explore` returns: the report of a search, and queries about the configurations that it visited.
 
-The queries read the breadth-first `Search`. It holds each configuration as a *state vector*, the model's internal
-tuple, so they convert to and from the public `Configuration`. It stores no edges, so a query that needs them applies
-the events again, with the code as it was during the search. An unfinished search is reliable only in the *covered*
-part of its queue; see `evidence`.
+A graph wraps the `ModelChecker` that made it, and most queries read that checker's breadth-first `Search`. It holds
+each configuration as a *state vector*, the model's internal tuple, so they convert to and from the public
+`Configuration`. It stores no edges, so a query that needs them applies the events again, with the code as it was during
+the search. An unfinished search is reliable only in the *covered* part of its queue; see `evidence`.
 """
 
 from __future__ import annotations
 
 import sys
-from collections.abc import Hashable, Iterator
+from collections.abc import Iterator
 from functools import cached_property
 from math import inf
 from typing import TYPE_CHECKING, Any, NamedTuple
@@ -18,10 +18,8 @@ from consensus_lab.checker.decision_steps import TwoWayStep, find_two_way_steps
 from consensus_lab.checker.endings import drain
 from consensus_lab.checker.limits import validate_limits
 from consensus_lab.checker.model_checker import ModelChecker, Progress
-from consensus_lab.checker.predicates import get_view
 from consensus_lab.checker.reduction import find_vector
 from consensus_lab.checker.results import Report, ReportDisplayMixin, build_interrupt
-from consensus_lab.checker.search import Step
 from consensus_lab.checker.valency import UNKNOWN, find_valencies
 from consensus_lab.model.configuration import Configuration
 from consensus_lab.model.errors import ProtocolError, hide_library_frames, require
@@ -78,13 +76,12 @@ class StateGraph(ReportDisplayMixin):
 
     def _update(self, results: Report) -> None:
         """Take on what the checker has found, and forget whatever was computed from an earlier search."""
-        self._evidence = self._checker.evidence
-        self._search = self._evidence.search
-        self.system = self._evidence.system
-        self.properties = self._evidence.properties
+        self._search = self._checker.search
+        self.system = self._checker.system
+        self.properties = self._checker.properties
         self.results = results
-        self.complete = self._evidence.is_complete
-        self.interrupted = self._evidence.stop_reason == "interrupted"
+        self.complete = self._checker.is_complete
+        self.interrupted = self._checker.stop_reason == "interrupted"
         # A `cached_property` stores its value in the instance's dict, so removing that entry clears the cache.
         for name, attribute in vars(StateGraph).items():
             if isinstance(attribute, cached_property):
@@ -162,16 +159,8 @@ class StateGraph(ReportDisplayMixin):
         the messages that have no effect, or loses the rest if the network is lossy. Unless the graph is `complete`,
         some may be missing.
         """
-        evidence = self._evidence
-        endings: set[Vector] = set()
-        for name in evidence.monitor.stuck:
-            endings.update(evidence.list_endings(name))
-        nearest_by_view: dict[Hashable, Vector] = {}
-        for vector in self._search.queue:
-            if vector in endings:
-                nearest_by_view.setdefault(get_view(vector), vector)
         with self._checker.unedited_code():
-            runs = [drain(evidence.run_to(vector)) for vector in nearest_by_view.values()]
+            runs = [drain(self._checker.run_to(vector)) for vector in self._checker.list_distinct_endings()]
         return tuple(sorted(runs, key=len))
 
     @cached_property
@@ -181,7 +170,7 @@ class StateGraph(ReportDisplayMixin):
         For a `sometimes` property that never happens, the counterexample is the empty run. A property that is missing
         here may still be inconclusive; see `results`.
         """
-        start = self._evidence.start
+        start = self._checker.start
         properties = {prop.name: prop for prop in self.properties}
         violations = {}
         for result in self.results:
@@ -201,7 +190,7 @@ class StateGraph(ReportDisplayMixin):
     @property
     def explored_depth(self) -> int | None:
         """The number of events up to which all schedules were checked, or None if the search is complete."""
-        return None if self.complete else self._evidence.explored_depth
+        return None if self.complete else self._checker.explored_depth
 
     def valency(self, configuration: Configuration) -> frozenset[Value]:
         """Return the values that can still be decided from a configuration.
@@ -241,7 +230,7 @@ class StateGraph(ReportDisplayMixin):
         tuple of TwoWayStep
             At most one per configuration and node, in breadth-first order.
         """
-        covered = self._search.queue[: self._evidence.covered]
+        covered = self._search.queue[: self._checker.covered]
         with self._checker.unedited_code():
             return find_two_way_steps(self._search, covered, self._valencies, self.system, self.run_to)
 
@@ -259,7 +248,7 @@ class StateGraph(ReportDisplayMixin):
             A run at whose end `prop` is still waiting and only a timer could help, or None if there is none.
         """
         with self._checker.unedited_code():
-            return self._evidence.find_blocked_run(prop)
+            return self._checker.find_blocked_run(prop)
 
     def run_to(self, configuration: Configuration) -> Run:
         """Return a shortest run to a configuration.
@@ -275,7 +264,7 @@ class StateGraph(ReportDisplayMixin):
             A run that ends in `configuration`, apart from messages that can no longer have an effect.
         """
         with self._checker.unedited_code():
-            return self._evidence.run_to(self._require_vector(configuration))
+            return self._checker.run_to(self._require_vector(configuration))
 
     def spanning_tree(self) -> Iterator[TreeEntry]:
         """Iterate over the breadth-first spanning tree, in which every path is a valid run.
@@ -297,7 +286,7 @@ class StateGraph(ReportDisplayMixin):
         edges: list[dict[int, Event]] = []  # the successors of each configuration so far
         for index, vector in enumerate(search.queue):
             successors: dict[int, Event] = {}
-            for move, after in self._list_known_steps(index):
+            for move, after in self._search.list_known_steps(index):
                 successors.setdefault(indices[after], move.event)
             edges.append(successors)
 
@@ -306,7 +295,7 @@ class StateGraph(ReportDisplayMixin):
             if parent_vector is not None:
                 parent = indices[parent_vector]
                 event = edges[parent][index]
-            is_expanded = bool(successors) or (index < self._evidence.covered and not search.is_cut(vector))
+            is_expanded = bool(successors) or (index < self._checker.covered and not search.is_cut(vector))
             yield TreeEntry(parent, event, Configuration(self.system, vector), successors if is_expanded else None)
 
     def to_networkx(self, text: bool = False) -> networkx.MultiDiGraph:
@@ -334,10 +323,10 @@ class StateGraph(ReportDisplayMixin):
         indices = {vector: index for index, vector in enumerate(self._search.queue)}
         # To compute `exact`, take each step again in a space that discards no messages, and compare the results.
         whole = StateSpace(self.system, self._search.space.runner)
-        for index, vector in enumerate(self._search.queue[: self._evidence.covered]):
+        for index, vector in enumerate(self._search.queue[: self._checker.covered]):
             source = whole.adopt(vector)
             results = {move.event: advance(source, move) for move in list_moves(source)}
-            for move, after in self._list_known_steps(index):
+            for move, after in self._search.list_known_steps(index):
                 attributes: dict[str, object] = {
                     "label": describe(move.event, self.system.names),
                     "exact": results[move.event] == whole.adopt(after),
@@ -347,28 +336,15 @@ class StateGraph(ReportDisplayMixin):
                 graph.add_edge(index, indices[after], **attributes)
         return graph
 
-    def _list_known_steps(self, index: int) -> list[Step]:
-        """Return the steps from a configuration to others in the graph.
-
-        A configuration that hasn't been expanded has no known steps, with one exception: a limit may have stopped the
-        search partway through expanding it. If that added any configurations, it is the parent of the last one in the
-        queue, which is how it is recognized here.
-        """
-        search = self._search
-        vector = search.queue[index]
-        if index >= search.expanded and search.parents[search.queue[-1]] is not vector:
-            return []
-        return [(move, after) for move, after in search.list_steps(vector) if after in search.parents]
-
     @cached_property
     def _valencies(self) -> dict[Vector, frozenset[Snapshot]]:
-        return find_valencies(self._search, self._evidence.covered)
+        return find_valencies(self._search, self._checker.covered)
 
     def _explain_missing(self) -> str:
         """Explain why the graph may lack a reachable configuration, and what to do about it."""
         if self.complete:
             return "the search was bounded; loosen the bound"
-        advice = "raise max_states" if self._evidence.stop_reason is None else "call resume() to continue"
+        advice = "raise max_states" if self._checker.stop_reason is None else "call resume() to continue"
         return f"search stopped at {len(self):,} configurations; {advice}"
 
     def _require_vector(self, configuration: Any) -> Vector:
@@ -377,7 +353,7 @@ class StateGraph(ReportDisplayMixin):
         require(isinstance(configuration, Configuration), "expected Configuration", configuration, fix)
         vector = find_vector(self._search.space, configuration.vector)
         if vector not in self._search.parents:
-            is_unreachable = self.complete and not self._evidence.has_cut
+            is_unreachable = self.complete and not self._checker.has_cut
             reason = "no schedule leads to it" if is_unreachable else self._explain_missing()
             raise ProtocolError(f"{configuration!r} is not in the graph: {reason}")
         return vector

@@ -172,12 +172,11 @@ class _Checks:
             # Iterating over a `Report` yields its results, one for each property.
             self._results += checker.run(limit, seconds)
 
-            evidence = checker.evidence
-            if evidence.stop_reason == "interrupted":
+            if checker.stop_reason == "interrupted":
                 raise KeyboardInterrupt
-            self._called_handlers |= list_called_handlers(evidence.space)
-            self._state_count += len(evidence.search)
-            if evidence.is_complete:
+            self._called_handlers |= list_called_handlers(checker.space)
+            self._state_count += len(checker.search)
+            if checker.is_complete:
                 self._finished_count += 1
             else:
                 self._unfinished.append(system)
