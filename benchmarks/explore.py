@@ -1,6 +1,6 @@
 """Compare the time that `explore` takes to answer a question with Spin, TLC and a naive Python search.
 
-The model is P(2,1) from `tests/checker/exploration/reference_paxos.py` on a lossy network. Every search without a
+The model is P(2,1) from `tests/checker/exhaustive/reference_paxos.py` on a lossy network. Every search without a
 reduction must find exactly 600,921 configurations, or the benchmark fails. The Spin and TLC versions are in
 `benchmarks/models` and use one worker. Times are CPU times. Each trial runs the tools in turn, so that machine load
 affects them equally, and the table shows the median of the per-trial ratios. TLC and the naive search run only once.
@@ -30,7 +30,7 @@ from consensus_lab.protocols import Raft, Synod
 from consensus_lab.protocols.raft.history import with_history
 from consensus_lab.protocols.raft.properties import FIGURE_3
 from consensus_lab.protocols.raft.raft import with_fixed_timeout
-from tests.checker.exploration.reference_paxos import COUNTS, paxos_system
+from tests.checker.exhaustive.reference_paxos import COUNTS, paxos_system
 
 ROOT = Path(__file__).resolve().parent.parent
 MODELS = ROOT / "benchmarks" / "models"

@@ -20,7 +20,7 @@ from statistics import median
 
 from playwright.sync_api import sync_playwright
 
-from consensus_lab.widgets.recording import find_chromium
+from consensus_lab.widgets.figure.export import find_chromium
 from tests.browser import CHROMIUM_FLAGS, serve_directory
 from tools.serve import Handler
 

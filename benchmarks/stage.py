@@ -16,8 +16,8 @@ from consensus_lab.protocols import MajorityVote
 from consensus_lab.protocols.raft.raft import Raft
 from consensus_lab.protocols.replication.clients import Client
 from consensus_lab.protocols.state_machines import Put
-from consensus_lab.viz.scene.scene import build_scene
-from consensus_lab.widgets.recording import find_chromium
+from consensus_lab.viz.scene.build import build_scene
+from consensus_lab.widgets.figure.export import find_chromium
 from tests.browser import CHROMIUM_FLAGS, serve_directory
 from tests.e2e.harness import WidgetHarness, write_page
 from tests.e2e.stage_payloads import entry, gossip_scene, payload

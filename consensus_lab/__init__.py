@@ -2,20 +2,28 @@
 
 from importlib import import_module
 
-from consensus_lab.checker.exhaustive import explore
-from consensus_lab.checker.fuzzing import FuzzResult, fuzz
+from consensus_lab.checker.exhaustive.explore import explore
+from consensus_lab.checker.exhaustive.state_graph import StateGraph
+from consensus_lab.checker.fuzzing.fuzz import FuzzResult, fuzz
+from consensus_lab.checker.linearizability.recording_node import RecordingNode
 from consensus_lab.checker.results import Report, Result
-from consensus_lab.checker.state_graph import StateGraph
 from consensus_lab.checker.verdicts import verdict
-from consensus_lab.model.conditions import Sometimes, always, at_most_one, every_step, leads_to, never, sometimes
 from consensus_lab.model.configuration import Configuration
 from consensus_lab.model.errors import HandlerError, ProtocolError
 from consensus_lab.model.events import Crash, Deliver, Drop, Duplicate, Propose, Restart, Timeout
 from consensus_lab.model.messages import Envelope, Message
 from consensus_lab.model.node import Node
-from consensus_lab.model.notebook import set_renderer
-from consensus_lab.model.properties import Agreement, Assertion, Property, Termination, Validity, Violation
-from consensus_lab.model.recording_node import RecordingNode
+from consensus_lab.model.properties.definitions import Agreement, Assertion, Property, Termination, Validity, Violation
+from consensus_lab.model.properties.temporal import (
+    Sometimes,
+    always,
+    at_most_one,
+    every_step,
+    leads_to,
+    never,
+    sometimes,
+)
+from consensus_lab.model.rich_display import set_renderer
 from consensus_lab.model.run import Run
 from consensus_lab.model.script import Script
 from consensus_lab.model.system import System
@@ -34,7 +42,7 @@ __all__ = [
 
 def _render_widget(obj: object) -> object:
     """Return the MIME bundle of an object's widget, or None if the widget dependencies are not installed."""
-    try:  # on first use, because the widgets need anywidget and the core doesn't; see `consensus_lab.model.notebook`
+    try:  # on first use, because the widgets need anywidget and the core doesn't; see `consensus_lab.model.rich_display`
         display = import_module("consensus_lab.widgets.display")
     except ImportError:
         return None

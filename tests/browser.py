@@ -13,7 +13,7 @@ from urllib.parse import urlsplit
 import pytest
 from playwright.sync_api import Frame, Page, expect, sync_playwright
 
-from consensus_lab.widgets.recording import find_chromium
+from consensus_lab.widgets.figure.export import find_chromium
 from tests.prerequisites import NO_BROWSER, skip_or_fail
 from tools.serve import Handler
 

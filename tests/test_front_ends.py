@@ -8,7 +8,7 @@ from consensus_book.editor_requests import handle_check
 from consensus_book.grading.exercise import Case, Exercise
 from consensus_book.grading.submission import load_submission
 from consensus_lab import ProtocolError, explore, fuzz, verdict
-from consensus_lab.model.properties import CONSENSUS
+from consensus_lab.model.properties.definitions import CONSENSUS
 from tests.verdict_table import TABLE, Row
 
 REGISTER = """

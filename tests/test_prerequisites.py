@@ -7,7 +7,7 @@ from types import SimpleNamespace
 
 import pytest
 
-from consensus_lab.widgets import recording
+from consensus_lab.widgets.figure import export as recording
 from tests import prerequisites
 from tools import install_browser
 from tools.cache import ROOT

@@ -12,7 +12,7 @@ import sys
 
 from playwright.sync_api import sync_playwright
 
-from consensus_lab.widgets.recording import find_chromium
+from consensus_lab.widgets.figure.export import find_chromium
 
 APT_INSTALL = ["apt-get", "-qq", "-y", "install", "--no-install-recommends", "fonts-dejavu-core"]
 

@@ -18,7 +18,7 @@ from book._extensions.book_previews import PREVIEWS
 from consensus_book.printed.narration import PICTURE_FOLDER
 from consensus_lab.widgets import Figure
 from consensus_lab.widgets.base import read_bundle
-from consensus_lab.widgets.recording import find_chromium
+from consensus_lab.widgets.figure.export import find_chromium
 from tools import notebooks
 from tools.cache import ROOT
 from tools.cells import run_cell

@@ -20,7 +20,7 @@ jobs:
         with:
           python-version: "3.13"
       - run: make setup
-      - run: .venv/bin/pytest -n 4 --timeout=0 -m '' tests/checker/exploration/test_reference.py tests/checker/exploration/test_reduction_differential.py tests/checker/exploration/test_explore.py tests/checker/verdict/test_against_naive_search.py
+      - run: .venv/bin/pytest -n 4 --timeout=0 -m '' tests/checker/exhaustive/test_reference.py tests/checker/exhaustive/test_reduction_differential.py tests/checker/exhaustive/test_explore.py tests/checker/verdict/test_against_naive_search.py
         env:
           EXAMPLES: "20000"
       - run: make test-all

@@ -1,5 +1,5 @@
 ------------------------------- MODULE Paxos -------------------------------
-(* Model P of tests/checker/exploration/reference_paxos.py on a lossy network, for TLC. *)
+(* Model P of tests/checker/exhaustive/reference_paxos.py on a lossy network, for TLC. *)
 EXTENDS Naturals, FiniteSets
 
 CONSTANTS Tries0, Tries1

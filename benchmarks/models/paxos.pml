@@ -1,4 +1,4 @@
-/* Model P(TRIES0, TRIES1) of tests/checker/exploration/reference_paxos.py on a lossy network, for Spin.
+/* Model P(TRIES0, TRIES1) of tests/checker/exhaustive/reference_paxos.py on a lossy network, for Spin.
 
    Sent messages stay in flight forever, so they are stored as flags: one bit per prepared ballot and, per acceptor and
    ballot, the promise (1 + 3 * accepted ballot + accepted value) and whether the ballot was accepted. */

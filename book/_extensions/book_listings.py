@@ -13,8 +13,8 @@ from docutils import nodes
 from sphinx.errors import ExtensionError
 
 from consensus_book.catalog import LISTINGS
-from consensus_lab.viz.scene.compression import pack, unpack
 from consensus_lab.widgets.base import render_payload_script
+from consensus_lab.widgets.compression import pack, unpack
 
 BOOK = Path(__file__).resolve().parent.parent
 RECORDED = BOOK / "recorded" / "suggestions"

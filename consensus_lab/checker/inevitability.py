@@ -11,17 +11,17 @@ import random
 from collections import Counter, defaultdict
 from collections.abc import Iterator
 
-from consensus_lab.checker.bounded_valency import list_inputs, list_timeouts
-from consensus_lab.checker.exhaustive import explore
-from consensus_lab.checker.reduction import CrashStopSpace
-from consensus_lab.checker.search import Search
-from consensus_lab.model.conditions import Sometimes
+from consensus_lab.checker.exhaustive.explore import explore
+from consensus_lab.checker.search.bfs import Search
+from consensus_lab.checker.search.reduction import CrashStopSpace
+from consensus_lab.checker.valency.bounded import list_inputs, list_timeouts
 from consensus_lab.model.configuration import Configuration
+from consensus_lab.model.engine.transitions import Vector
 from consensus_lab.model.errors import ProtocolError
-from consensus_lab.model.properties import Property, check_property
+from consensus_lab.model.properties.definitions import Property, check_property
+from consensus_lab.model.properties.temporal import Sometimes
 from consensus_lab.model.run import Run
 from consensus_lab.model.script import Script
-from consensus_lab.model.transitions import Vector
 
 SAMPLE_SIZE = 6  # random continuations to try before an exhaustive search
 MAX_SAMPLE_EVENTS = 150

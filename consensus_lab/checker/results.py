@@ -11,12 +11,13 @@ from dataclasses import dataclass, replace
 from typing import Any, Literal
 
 from consensus_lab.model.errors import REPLAY_HINT
+from consensus_lab.model.events import Crash
 from consensus_lab.model.node import Node
-from consensus_lab.model.notebook import RichDisplayMixin
-from consensus_lab.model.properties import Assertion, Property
+from consensus_lab.model.properties.definitions import Assertion, Property
+from consensus_lab.model.rich_display import RichDisplayMixin
 from consensus_lab.model.run import Run
 from consensus_lab.model.system import System
-from consensus_lab.model.text import format_count, join_words
+from consensus_lab.model.values.text import format_count, join_words
 
 Status = Literal["violated", "inconclusive", "holds"]
 NO_PROPERTIES = "Inconclusive: there are no properties to check"
@@ -261,3 +262,15 @@ def describe_scope(system: System, bound: str = "") -> str:
     if bound:
         parts.append(bound)
     return ", ".join(parts)
+
+
+def describe_missing_crash(start: Run) -> str:
+    """Say which allowed fault can't happen in any run that extends `start` because no node crashes, or return ""."""
+    system = start.system
+    if system.budgets.crashes != 0 or any(isinstance(event, Crash) for event in start.events):
+        return ""
+    if system.budgets.restarts != 0:
+        return "no node can restart, because none can crash (crashes=0); raise crashes"
+    if not system.atomic_broadcast:
+        return "no broadcast can be cut short, because no node can crash (crashes=0); raise crashes"
+    return ""

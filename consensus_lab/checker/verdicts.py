@@ -12,18 +12,16 @@ from itertools import product
 from math import inf
 from typing import Any
 
-from consensus_lab.checker.conclusions import describe_unused_handlers, list_called_handlers
-from consensus_lab.checker.constraint import Constraint
-from consensus_lab.checker.deadline import Deadline
-from consensus_lab.checker.fuzzing import search_randomly
-from consensus_lab.checker.limits import MAX_COUNT, MAX_SECONDS, validate_limits
-from consensus_lab.checker.model_checker import ModelChecker, Runners
+from consensus_lab.checker.exhaustive.conclusions import describe_unused_handlers, list_called_handlers
+from consensus_lab.checker.exhaustive.constraint import Constraint
+from consensus_lab.checker.exhaustive.model_checker import ModelChecker, Runners
+from consensus_lab.checker.fuzzing.fuzz import search_randomly
 from consensus_lab.checker.results import Report, Result, build_interrupt
-from consensus_lab.model.conditions import Condition
+from consensus_lab.checker.search.deadline import Deadline
+from consensus_lab.checker.search.limits import MAX_COUNT, MAX_SECONDS, validate_limits
 from consensus_lab.model.errors import ProtocolError, hide_library_frames
 from consensus_lab.model.node import Node, handles_proposals
-from consensus_lab.model.ordering import Value
-from consensus_lab.model.properties import (
+from consensus_lab.model.properties.definitions import (
     CONSENSUS,
     Agreement,
     Assertion,
@@ -32,10 +30,12 @@ from consensus_lab.model.properties import (
     add_assertion,
     require_properties,
 )
+from consensus_lab.model.properties.temporal import Condition
 from consensus_lab.model.run import Run
 from consensus_lab.model.system import System
-from consensus_lab.model.text import format_count, short_repr
-from consensus_lab.model.values import copy_value, freeze
+from consensus_lab.model.values import Value
+from consensus_lab.model.values.snapshots import copy_value, freeze
+from consensus_lab.model.values.text import format_count, short_repr
 
 DEFAULT_MAX_STATES = 100_000
 MAX_ASSIGNMENTS = 80  # enough for four proposers and two values

@@ -16,17 +16,17 @@ from functools import cached_property
 from operator import attrgetter
 from typing import Any, Self
 
+from consensus_lab.model.engine.handlers import explain_erased
+from consensus_lab.model.engine.states import LocalState, NodeSnapshot
+from consensus_lab.model.engine.transitions import ENVIRONMENT, SITES, Environment, Site, StateSpace, Vector, get_space
 from consensus_lab.model.errors import Failure, ProtocolError
 from consensus_lab.model.events import Deliver, Event, Propose, Timeout
-from consensus_lab.model.handlers import explain_erased
 from consensus_lab.model.messages import Envelope
 from consensus_lab.model.node import Effects
-from consensus_lab.model.ordering import Value
 from consensus_lab.model.parameters import Budgets
-from consensus_lab.model.states import LocalState, NodeSnapshot
-from consensus_lab.model.text import show
-from consensus_lab.model.transitions import ENVIRONMENT, SITES, Environment, Site, StateSpace, Vector, get_space
-from consensus_lab.model.values import freeze, thaw, thaw_set
+from consensus_lab.model.values import Value
+from consensus_lab.model.values.snapshots import freeze, thaw, thaw_set
+from consensus_lab.model.values.text import show
 
 NodeView = Any  # an instance of a user's Node subclass, whose fields a type checker can't know
 

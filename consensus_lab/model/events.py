@@ -14,9 +14,9 @@ from functools import cached_property
 from typing import Any, cast, get_args
 
 from consensus_lab.model.messages import Envelope, Message, StartSignal
-from consensus_lab.model.ordering import Value
-from consensus_lab.model.text import show, show_field
-from consensus_lab.model.values import Snapshot, copy_value, freeze
+from consensus_lab.model.values import Value
+from consensus_lab.model.values.snapshots import Snapshot, copy_value, freeze
+from consensus_lab.model.values.text import show, show_field
 
 
 class _Event:

@@ -10,9 +10,9 @@ from collections.abc import Iterable, Sequence
 from typing import Literal, NamedTuple
 
 from consensus_lab.model.configuration import Configuration
+from consensus_lab.model.engine.states import Reaction
 from consensus_lab.model.events import Crash, Deliver, Drop, Duplicate, Event, Timeout, without_choices
 from consensus_lab.model.messages import Envelope
-from consensus_lab.model.states import Reaction
 
 
 class MessageRecord(NamedTuple):

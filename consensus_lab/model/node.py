@@ -18,12 +18,13 @@ from dataclasses import MISSING, Field
 from inspect import CO_ASYNC_GENERATOR, CO_COROUTINE, CO_GENERATOR, signature
 from typing import Any, ClassVar, TypeGuard, TypeVar, cast
 
-from consensus_lab.model.class_versions import record_definition
-from consensus_lab.model.decisions import is_same_decision
 from consensus_lab.model.errors import ProtocolError, require
+from consensus_lab.model.introspection.class_versions import record_definition
 from consensus_lab.model.messages import Message
-from consensus_lab.model.ordering import Value, sort_canonically
-from consensus_lab.model.values import Snapshot, copy_value, freeze, thaw
+from consensus_lab.model.values import Value
+from consensus_lab.model.values.decisions import is_same_decision
+from consensus_lab.model.values.ordering import sort_canonically
+from consensus_lab.model.values.snapshots import Snapshot, copy_value, freeze, thaw
 
 HANDLERS = ("start", "propose", "receive", "timeout", "restart")
 SETUP_METHODS = ("__init__", "__post_init__", "start")  # they can create fields

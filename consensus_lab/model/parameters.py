@@ -11,14 +11,14 @@ from string import ascii_uppercase
 from types import EllipsisType
 from typing import Any, NamedTuple, Self
 
-from consensus_lab.model.class_versions import record_use
-from consensus_lab.model.decisions import is_same_decision, show_decision
 from consensus_lab.model.errors import SURROGATE, ProtocolError, as_tuple, is_int, require
+from consensus_lab.model.introspection.class_versions import record_use
 from consensus_lab.model.network import NETWORKS, Links, Network
 from consensus_lab.model.node import Node, handles_proposals, is_protocol
-from consensus_lab.model.ordering import Value
-from consensus_lab.model.text import short_repr
-from consensus_lab.model.values import copy_value, strict_equal
+from consensus_lab.model.values import Value
+from consensus_lab.model.values.decisions import is_same_decision, show_decision
+from consensus_lab.model.values.snapshots import copy_value, strict_equal
+from consensus_lab.model.values.text import short_repr
 
 MAX_NODES = 100_000
 OPTIONS = ("network", "links", "atomic_broadcast", "names", "halt_on_error")  # stored under their own names

@@ -16,10 +16,9 @@ from functools import cached_property
 from itertools import accumulate
 from typing import TYPE_CHECKING, Any
 
-from consensus_lab.model import serialization
-from consensus_lab.model.class_lookup import Protocols
 from consensus_lab.model.configuration import Configuration
-from consensus_lab.model.debugging import ignore_breakpoints
+from consensus_lab.model.engine.memo import describe_difference, pick_indices
+from consensus_lab.model.engine.states import Reaction
 from consensus_lab.model.errors import (
     REPLAY_HINT,
     DisabledEventError,
@@ -30,16 +29,17 @@ from consensus_lab.model.errors import (
     require,
 )
 from consensus_lab.model.events import Event, describe, without_choices
-from consensus_lab.model.happens_before import get_location, iter_message_edges, iter_order_edges
+from consensus_lab.model.formats import json_runs as serialization
+from consensus_lab.model.formats.class_lookup import Protocols
+from consensus_lab.model.formats.happens_before import get_location, iter_message_edges, iter_order_edges
+from consensus_lab.model.formats.transcript import Transcript
+from consensus_lab.model.introspection.debugging import ignore_breakpoints
 from consensus_lab.model.lifetimes import MessageRecord, TimerRecord, track_messages, track_timers
 from consensus_lab.model.network import Outage
-from consensus_lab.model.notebook import RichDisplayMixin
-from consensus_lab.model.ordering import Value
-from consensus_lab.model.properties import CONSENSUS, Property, Violation, add_assertion, require_properties
-from consensus_lab.model.runner import describe_difference, pick_indices
-from consensus_lab.model.states import Reaction
+from consensus_lab.model.properties.definitions import CONSENSUS, Property, Violation, add_assertion, require_properties
+from consensus_lab.model.rich_display import RichDisplayMixin
 from consensus_lab.model.system import System
-from consensus_lab.model.transcript import Transcript
+from consensus_lab.model.values import Value
 
 if TYPE_CHECKING:
     import networkx
@@ -374,7 +374,7 @@ class Run(RichDisplayMixin):
         return self._transcript.list_effects(step)
 
     def to_json(self) -> str:
-        """Serialize the run; `consensus_lab.model.serialization` documents the format."""
+        """Serialize the run; `consensus_lab.model.formats.json_runs` documents the format."""
         return serialization.dump_run(self)
 
     def to_object(self) -> serialization.RunJson:

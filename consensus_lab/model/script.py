@@ -12,6 +12,8 @@ from math import inf
 from typing import Self
 
 from consensus_lab.model.configuration import Configuration
+from consensus_lab.model.engine.memo import pick_first, pick_values
+from consensus_lab.model.engine.states import Reaction
 from consensus_lab.model.errors import DisabledEventError, hide_library_frames
 from consensus_lab.model.events import (
     Crash,
@@ -28,12 +30,10 @@ from consensus_lab.model.events import (
 )
 from consensus_lab.model.messages import Envelope, Message, filter_channel
 from consensus_lab.model.network import Partition, to_outage
-from consensus_lab.model.ordering import Value
 from consensus_lab.model.run import DEFAULT_TIME_STEP, Run
-from consensus_lab.model.runner import pick_first, pick_values
-from consensus_lab.model.states import Reaction
 from consensus_lab.model.system import NOT_STARTED, System
-from consensus_lab.model.values import freeze
+from consensus_lab.model.values import Value
+from consensus_lab.model.values.snapshots import freeze
 
 MAX_DELIVERIES = 1_000  # per call of `settle`, because nodes may answer each other forever
 

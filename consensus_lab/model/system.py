@@ -20,6 +20,9 @@ from contextlib import contextmanager
 from typing import Any, NoReturn
 
 from consensus_lab.model.configuration import Configuration
+from consensus_lab.model.engine.memo import pick_values
+from consensus_lab.model.engine.states import Reaction
+from consensus_lab.model.engine.transitions import BUDGET_BY_EVENT, ENVIRONMENT, StateSpace, Vector, advance, list_moves
 from consensus_lab.model.errors import DisabledEventError, ProtocolError, hide_library_frames, require
 from consensus_lab.model.events import (
     EVENTS,
@@ -38,14 +41,11 @@ from consensus_lab.model.events import (
 )
 from consensus_lab.model.messages import Envelope, filter_channel
 from consensus_lab.model.node import Pick, require_fields
-from consensus_lab.model.notebook import RichDisplayMixin
-from consensus_lab.model.ordering import Value
 from consensus_lab.model.parameters import Parameters
-from consensus_lab.model.runner import pick_values
-from consensus_lab.model.states import Reaction
-from consensus_lab.model.text import show
-from consensus_lab.model.transitions import BUDGET_BY_EVENT, ENVIRONMENT, StateSpace, Vector, advance, list_moves
-from consensus_lab.model.values import freeze
+from consensus_lab.model.rich_display import RichDisplayMixin
+from consensus_lab.model.values import Value
+from consensus_lab.model.values.snapshots import freeze
+from consensus_lab.model.values.text import show
 
 MAX_MEMOIZED = 20_000  # sites and handler results; beyond this, a system starts afresh
 NOT_STARTED = (

@@ -4,7 +4,7 @@ This package exports the protocol classes, state machines and quorum systems. Th
 protocols are exported by `voting`, `paxos` and `raft`.
 """
 
-from consensus_lab.model.class_lookup import register_protocols
+from consensus_lab.model.formats.class_lookup import register_protocols
 from consensus_lab.protocols.paxos.synod import Synod
 from consensus_lab.protocols.paxos.synod_proposers import BackoffSynod, EagerSynod, LeaderSynod
 from consensus_lab.protocols.quorums import at_least, has_quorum, majorities

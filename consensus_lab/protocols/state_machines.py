@@ -12,7 +12,7 @@ from dataclasses import dataclass
 from typing import Any
 
 from consensus_lab import Message
-from consensus_lab.model.text import show
+from consensus_lab.model.values.text import show
 
 
 class Read(Message):

@@ -20,10 +20,10 @@ from pathlib import Path
 from typing import Any, Self
 
 from consensus_lab.model.errors import ProtocolError
-from consensus_lab.model.json_values import decode_value, encode_arguments, encode_value, find_named_classes
+from consensus_lab.model.formats.json_values import decode_value, encode_arguments, encode_value, find_named_classes
 from consensus_lab.model.node import Node, split_arguments
-from consensus_lab.model.ordering import Value
 from consensus_lab.model.system import System
+from consensus_lab.model.values import Value
 from consensus_lab.runtime.node_process import HostSettings, NodeProcess
 from consensus_lab.runtime.registry import ClassRegistry, get_import_path
 from consensus_lab.runtime.write_once import WriteOnceProvider, require_service

@@ -18,14 +18,14 @@ from collections.abc import Callable
 from functools import partial
 from typing import Any, NoReturn
 
+from consensus_lab.model.engine.standalone import StandaloneNode
+from consensus_lab.model.engine.states import Reaction
 from consensus_lab.model.errors import ProtocolError
 from consensus_lab.model.events import Deliver, Propose, Timeout
-from consensus_lab.model.json_values import bind_arguments, decode_value, encode_value
+from consensus_lab.model.formats.json_values import bind_arguments, decode_value, encode_value
 from consensus_lab.model.messages import Envelope
-from consensus_lab.model.ordering import Value
-from consensus_lab.model.standalone import StandaloneNode
-from consensus_lab.model.states import Reaction
 from consensus_lab.model.system import System
+from consensus_lab.model.values import Value
 from consensus_lab.runtime.node_process import HostSettings
 from consensus_lab.runtime.registry import ClassRegistry, import_class
 from consensus_lab.runtime.storage import Storage

@@ -10,12 +10,12 @@ from collections.abc import Sequence
 from operator import attrgetter
 from typing import Any
 
-from consensus_lab.model.class_lookup import collect_value_classes
 from consensus_lab.model.errors import ProtocolError
+from consensus_lab.model.formats.class_lookup import collect_value_classes
 from consensus_lab.model.messages import Message, StartSignal
 from consensus_lab.model.node import Node
-from consensus_lab.model.ordering import Value
-from consensus_lab.model.text import short_repr
+from consensus_lab.model.values import Value
+from consensus_lab.model.values.text import short_repr
 
 IMPORT_HINT = "define it at the top level of a module, such as my_protocol.py, and import it from there"
 

@@ -5,9 +5,9 @@ from concurrent.futures import Future
 from typing import Any
 
 from consensus_lab.model.events import Crash, Restart
-from consensus_lab.model.ordering import Value
 from consensus_lab.model.run import Run
 from consensus_lab.model.system import System
+from consensus_lab.model.values import Value
 from consensus_lab.runtime.write_once import WriteOnceProvider, require_service
 from consensus_lab.simulation import Simulation
 

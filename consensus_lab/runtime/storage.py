@@ -17,9 +17,9 @@ from operator import is_
 from pathlib import Path
 
 from consensus_lab.model.errors import ProtocolError
-from consensus_lab.model.json_values import MessageClasses, decode_value, encode_value
-from consensus_lab.model.ordering import Value
-from consensus_lab.model.values import strict_equal
+from consensus_lab.model.formats.json_values import MessageClasses, decode_value, encode_value
+from consensus_lab.model.values import Value
+from consensus_lab.model.values.snapshots import strict_equal
 
 SCHEMA = """
 CREATE TABLE marker (owner TEXT, saves INTEGER);

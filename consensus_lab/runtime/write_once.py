@@ -11,8 +11,8 @@ from abc import ABC, abstractmethod
 from concurrent.futures import Future
 
 from consensus_lab.model.errors import ProtocolError
-from consensus_lab.model.ordering import Value
 from consensus_lab.model.system import System
+from consensus_lab.model.values import Value
 from consensus_lab.protocols.replication.clients import Client
 from consensus_lab.protocols.state_machines import Get, PutIfAbsent
 

@@ -16,16 +16,16 @@ from importlib import import_module
 from typing import TYPE_CHECKING, Any
 
 if TYPE_CHECKING:
-    from consensus_lab.widgets.experiment import Experiment as Experiment
-    from consensus_lab.widgets.figure import Figure as Figure
+    from consensus_lab.widgets.experiment.experiment import Experiment as Experiment
+    from consensus_lab.widgets.figure.figure import Figure as Figure
+    from consensus_lab.widgets.figure.moments import Moment as Moment
     from consensus_lab.widgets.graph_view import GraphView as GraphView
-    from consensus_lab.widgets.moments import Moment as Moment
     from consensus_lab.widgets.stage import Stage as Stage
 
 _MODULES = {
-    "Experiment": "experiment",
-    "Figure": "figure",
-    "Moment": "moments",
+    "Experiment": "experiment.experiment",
+    "Figure": "figure.figure",
+    "Moment": "figure.moments",
     "Stage": "stage",
     "GraphView": "graph_view",
 }

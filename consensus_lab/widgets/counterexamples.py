@@ -11,12 +11,12 @@ from typing import NamedTuple
 from consensus_lab.checker.inevitability import find_inevitable_step
 from consensus_lab.checker.results import Report
 from consensus_lab.model.events import Deliver, Event
-from consensus_lab.model.fairness import describe_fair_cycle, is_repeat
-from consensus_lab.model.properties import Property, Termination
+from consensus_lab.model.properties.definitions import Property, Termination
+from consensus_lab.model.properties.fairness import describe_fair_cycle, is_repeat
 from consensus_lab.model.run import Run
-from consensus_lab.model.text import capitalize, join_words
+from consensus_lab.model.values.text import capitalize, join_words
 from consensus_lab.simulation import simulate
-from consensus_lab.viz.scene.scene import build_scene, default_properties
+from consensus_lab.viz.scene.build import build_scene, default_properties
 from consensus_lab.viz.scene.types import Annotation, Scene, StepLabel
 from consensus_lab.widgets.payloads import Entry, build_entry
 

@@ -1,12 +1,12 @@
 """Choose the widget that shows a system, run, report or state graph when it is the last value of a notebook's cell.
 
-Those classes lie below the widgets, so they reach `build_mime_bundle` through the hook in ``model/notebook.py``.
+Those classes lie below the widgets, so they reach `build_mime_bundle` through the hook in ``model/rich_display.py``.
 """
 
 from typing import Any
 
+from consensus_lab.checker.exhaustive.state_graph import StateGraph
 from consensus_lab.checker.results import Report
-from consensus_lab.checker.state_graph import StateGraph
 from consensus_lab.model.run import Run
 from consensus_lab.model.system import System
 from consensus_lab.widgets.base import BaseWidget

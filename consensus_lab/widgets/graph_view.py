@@ -8,19 +8,19 @@ them by index. It includes the scenes of a few runs; `graph_requests` replays th
 import json
 from typing import Any, Generic, TypeVar
 
-from consensus_lab.checker.state_graph import StateGraph
+from consensus_lab.checker.exhaustive.state_graph import StateGraph
 from consensus_lab.model.errors import ProtocolError
 from consensus_lab.model.events import Event
 from consensus_lab.model.node import Node
 from consensus_lab.model.run import Run
 from consensus_lab.model.system import System
-from consensus_lab.model.text import format_count
+from consensus_lab.model.values.text import format_count
 from consensus_lab.user_code import collect_source
-from consensus_lab.viz.figures.graph_picture import draw_graph_map
-from consensus_lab.viz.figures.picture import Picture
-from consensus_lab.viz.scene.graph_map import Category, GraphMap, describe_category, label_category
-from consensus_lab.viz.scene.scene import build_scene
+from consensus_lab.viz.pictures.graph_picture import draw_graph_map
+from consensus_lab.viz.pictures.picture import Picture
+from consensus_lab.viz.scene.build import build_scene
 from consensus_lab.viz.scene.types import GraphPayload, Kind, Recording, TwoWayPoint, ValueColor
+from consensus_lab.viz.state_graph.layout import Category, GraphMap, describe_category, label_category
 from consensus_lab.widgets.base import BaseWidget
 
 MAX_CONFIGURATIONS = 100_000

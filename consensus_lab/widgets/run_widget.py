@@ -14,10 +14,10 @@ import traitlets
 
 from consensus_lab.model.node import Node
 from consensus_lab.model.run import Run
-from consensus_lab.model.text import format_count
+from consensus_lab.model.values.text import format_count
 from consensus_lab.user_code import collect_source
-from consensus_lab.viz.figures.picture import Picture
-from consensus_lab.viz.figures.spacetime import draw_scene
+from consensus_lab.viz.pictures.picture import Picture
+from consensus_lab.viz.pictures.spacetime import draw_scene
 from consensus_lab.widgets.base import BaseWidget
 from consensus_lab.widgets.payloads import Entry, StagePayload, get_main_scene
 

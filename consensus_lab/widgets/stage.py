@@ -7,7 +7,7 @@ from collections.abc import Mapping, Sequence
 
 from consensus_lab.checker.results import Report
 from consensus_lab.model.run import Run
-from consensus_lab.viz.scene.scene import build_scene
+from consensus_lab.viz.scene.build import build_scene
 from consensus_lab.widgets.counterexamples import build_report_entries
 from consensus_lab.widgets.payloads import Entry, StagePayload
 from consensus_lab.widgets.run_widget import RunGroup, RunWidget, build_stage_payload, group_runs, make_entry_ids

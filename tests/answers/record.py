@@ -25,9 +25,9 @@ from consensus_book.catalog import CATALOG, LISTINGS
 from consensus_book.grading.playground import TEMPLATE_SETTINGS, TEMPLATES, read_template
 from consensus_book.worker import handle_request_json
 from consensus_lab import FuzzResult, StateGraph, explore, fuzz, verdict
-from consensus_lab.checker.fuzzing import search_randomly
-from consensus_lab.model.text import format_count, show
-from consensus_lab.viz.scene.compression import unpack
+from consensus_lab.checker.fuzzing.fuzz import search_randomly
+from consensus_lab.model.values.text import format_count, show
+from consensus_lab.widgets.compression import unpack
 from tests.book.variables import PAGES, PAYLOAD, read_cells
 from tests.book_package.grading.answers import read_solution
 from tools.cells import run_cell

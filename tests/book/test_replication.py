@@ -23,7 +23,7 @@ from consensus_lab.protocols import (
     raft,
 )
 from consensus_lab.protocols.raft.messages import Forward
-from consensus_lab.widgets.dispatch import handle_request
+from consensus_lab.widgets.requests.dispatch import handle_request
 from tests.book.variables import load_variables, read_experiment
 from tests.known_bugs import BUGS
 from tests.protocols import paxos_properties

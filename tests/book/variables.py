@@ -6,7 +6,7 @@ from types import SimpleNamespace
 
 import nbformat
 
-from consensus_lab.viz.scene.compression import unpack
+from consensus_lab.widgets.compression import unpack
 from tools.cells import find_dependencies, run_cell
 from tools.notebooks import BOOK, NOTEBOOKS
 

@@ -3,7 +3,7 @@
 import inspect
 from itertools import count
 
-from consensus_lab.checker.deadline import Deadline
+from consensus_lab.checker.search.deadline import Deadline
 
 
 def set_clock(monkeypatch, read=None):

@@ -6,7 +6,7 @@ import pytest
 from hypothesis import given, settings
 
 from consensus_lab import Crash, Node, Propose, Run, System, explore, simulate
-from consensus_lab.checker.valency_along_run import compute_valencies
+from consensus_lab.checker.valency.along_run import compute_valencies
 from consensus_lab.protocols import Coordinator, MajorityVote, TieBreakVote
 from consensus_lab.protocols.voting import VoteFor
 from tests.model.shared_memory import CheckThenAct, LockThenAct, Memory

@@ -5,7 +5,7 @@ import shutil
 
 import consensus_book.widgets  # noqa: F401  adds the book's bundles
 from consensus_lab.widgets.base import find_bundles, read_styles
-from consensus_lab.widgets.dispatch import handle_request
+from consensus_lab.widgets.requests.dispatch import handle_request
 
 LIBRARY_KINDS = ["figure", "stage", "state_graph", "experiment"]
 PYTHON = "async message => JSON.parse(await window.python(JSON.stringify(message)))"

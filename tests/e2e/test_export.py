@@ -11,7 +11,8 @@ from playwright.sync_api import expect
 from consensus_lab import System, simulate
 from consensus_lab.protocols import MajorityVote
 from consensus_lab.protocols.raft.raft import Raft
-from consensus_lab.widgets import Figure, Stage, recording
+from consensus_lab.widgets import Figure, Stage
+from consensus_lab.widgets.figure import export as recording
 
 
 def export_and_open(page, path, stage):

@@ -7,7 +7,7 @@ from playwright.sync_api import expect
 
 from consensus_lab import Crash, Partition, Restart, Run, System, explore, never, simulate
 from consensus_lab.protocols import Raft
-from consensus_lab.viz.scene.scene import build_scene
+from consensus_lab.viz.scene.build import build_scene
 from consensus_lab.widgets import Figure, Stage
 from tests.e2e.figures import MEASURE_OVERLAP, MOMENTS, SPLIT, VOTE, assert_fits, build_figures, every_screen, seek
 from tests.e2e.sharing import expect_step, go_to, list_branches, open_tab, press

@@ -8,9 +8,9 @@ from playwright.sync_api import expect
 
 from consensus_book.worker import handle_request_json
 from consensus_lab import Crash, Run
-from consensus_lab.viz.scene.compression import unpack
-from consensus_lab.widgets.dispatch import handle_request
+from consensus_lab.widgets.compression import unpack
 from consensus_lab.widgets.payloads import get_main_scene
+from consensus_lab.widgets.requests.dispatch import handle_request
 from tests.browser import POLL_INTERVAL_MS
 from tests.e2e.sharing import encode_link, expect_branch, expect_step, explore, go_to, list_branches, open_tab, press
 from tests.e2e.worker import connect_pyodide

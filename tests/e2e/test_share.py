@@ -9,7 +9,7 @@ from playwright.sync_api import expect
 from consensus_lab import Deliver, Run, System, simulate
 from consensus_lab.protocols import MajorityVote, TieBreakVote
 from consensus_lab.widgets import Stage
-from consensus_lab.widgets.dispatch import handle_request
+from consensus_lab.widgets.requests.dispatch import handle_request
 from tests.e2e.harness import PYTHON
 from tests.e2e.sharing import (
     copy_link,

@@ -5,7 +5,7 @@ from random import Random
 from zlib import crc32
 
 from consensus_lab import Message, Node, Simulation, System, explore
-from consensus_lab.model.values import strict_equal
+from consensus_lab.model.values.snapshots import strict_equal
 from tests.model.mutable import Box
 
 WORDS = ("ant", "bee", "cat")

@@ -1,7 +1,7 @@
 """Compare configurations through the model's public API."""
 
 from consensus_lab import Crash, Drop, Restart
-from consensus_lab.model.ordering import canonical_key
+from consensus_lab.model.values.ordering import canonical_key
 
 FAULTS = Crash, Restart, Drop
 

@@ -8,7 +8,7 @@ import pytest
 from consensus_book.editor_requests import handle_check
 from consensus_book.grading.submission import load_submission
 from consensus_lab import HandlerError, Node, Run, System, explore, fuzz, simulate, verdict
-from consensus_lab.viz.scene.scene import build_scene
+from consensus_lab.viz.scene.build import build_scene
 
 SOURCE = """from consensus_lab import Message, Node
 class Put(Message):

@@ -7,7 +7,7 @@ import sys
 import pytest
 
 from consensus_lab import Agreement, Crash, Node, ProtocolError, Restart, Run, System, always, explore, fuzz, simulate
-from consensus_lab.viz.scene.scene import build_scene
+from consensus_lab.viz.scene.build import build_scene
 
 
 class Base(Node):

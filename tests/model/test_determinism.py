@@ -17,7 +17,7 @@ from consensus_lab import (Crash, Message, Node, Partition, Propose, Restart, Ru
                            exponential, simulate)
 from consensus_lab.protocols import MajorityVote, TieBreakVote
 from tests.model.shared_memory import CheckThenAct, LockThenAct, Memory
-from consensus_lab.viz.scene.graph_map import GraphMap
+from consensus_lab.viz.state_graph.layout import GraphMap
 
 class Heard(Message):
     words: frozenset

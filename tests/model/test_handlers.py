@@ -21,8 +21,8 @@ from consensus_lab import (
     simulate,
     verdict,
 )
-from consensus_lab.viz.scene.scene import build_scene
-from consensus_lab.widgets.dispatch import handle_request
+from consensus_lab.viz.scene.build import build_scene
+from consensus_lab.widgets.requests.dispatch import handle_request
 
 
 class Note(Message):

@@ -43,7 +43,7 @@ import consensus_book
 import greeters
 from consensus_book.chapters.paxos import PromiseAgain
 from consensus_lab import ProtocolError, System, explore
-from consensus_lab.model.class_lookup import collect_value_classes
+from consensus_lab.model.formats.class_lookup import collect_value_classes
 
 
 class Derived(greeters.Leaky):

@@ -32,10 +32,10 @@ from consensus_lab import (
     simulate,
     verdict,
 )
-from consensus_lab.model.ordering import canonical_key
-from consensus_lab.model.text import show
-from consensus_lab.model.values import freeze, strict_equal, thaw
-from consensus_lab.viz.scene.scene import build_scene
+from consensus_lab.model.values.ordering import canonical_key
+from consensus_lab.model.values.snapshots import freeze, strict_equal, thaw
+from consensus_lab.model.values.text import show
+from consensus_lab.viz.scene.build import build_scene
 from tests.model.failures import assert_proposal_fails, make_protocol
 from tests.model.mutable import VALUES, Box, CoinCourier, Courier, Parcel
 from tests.model.small import explore_naively

@@ -11,7 +11,7 @@ from types import SimpleNamespace
 import pytest
 
 from consensus_lab import Agreement, Message, Node, ProtocolError, Run, System, explore, fuzz, never, simulate
-from consensus_lab.model.values import freeze
+from consensus_lab.model.values.snapshots import freeze
 from consensus_lab.protocols import Synod
 from consensus_lab.protocols.paxos import within
 

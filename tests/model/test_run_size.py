@@ -6,7 +6,7 @@ import tracemalloc
 import pytest
 
 from consensus_lab import Message, Node, ProtocolError, Run
-from consensus_lab.model.json_values import parse_json
+from consensus_lab.model.formats.json_values import parse_json
 
 
 class Shout(Message):

@@ -21,7 +21,7 @@ from consensus_lab import (
     simulate,
     verdict,
 )
-from consensus_lab.viz.scene.scene import build_scene
+from consensus_lab.viz.scene.build import build_scene
 
 Status = Enum("Status", "ALIVE SUSPECT")
 Level = IntEnum("Level", "LOW HIGH")

@@ -5,8 +5,8 @@ from collections import deque
 import pytest
 
 from consensus_lab import Message, Node, Propose, ProtocolError, Run, Simulation, System, explore, simulate
-from consensus_lab.model.ordering import canonical_key
-from consensus_lab.model.values import strict_equal
+from consensus_lab.model.values.ordering import canonical_key
+from consensus_lab.model.values.snapshots import strict_equal
 from tests.model.small import explore_naively
 
 PAIRS = [

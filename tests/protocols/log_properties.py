@@ -7,8 +7,8 @@ from collections.abc import Mapping
 from typing import Any
 
 from consensus_lab import Configuration, Property
-from consensus_lab.model.properties import CheckResult
-from consensus_lab.model.text import show
+from consensus_lab.model.properties.definitions import CheckResult
+from consensus_lab.model.values.text import show
 from consensus_lab.protocols.replication.properties import SameStates
 from consensus_lab.protocols.state_machines import get_session
 

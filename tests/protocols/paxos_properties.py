@@ -12,8 +12,8 @@ to make the value safe at that ballot: no other value has been or can still be c
 from functools import cache
 
 from consensus_lab import Configuration, Property
-from consensus_lab.model.properties import CheckResult
-from consensus_lab.model.text import show
+from consensus_lab.model.properties.definitions import CheckResult
+from consensus_lab.model.values.text import show
 from consensus_lab.protocols.paxos.synod import Ballot
 from consensus_lab.protocols.quorums import QuorumSystem, majorities
 

@@ -4,7 +4,7 @@ from consensus_book.chapters.paxos import Paxos
 from consensus_book.printed.edits import edit
 from consensus_book.protocols.raft_extensions import LeaseReadRaft, QuorumReadRaft
 from consensus_lab import Message, Node
-from consensus_lab.model.class_lookup import register_protocols
+from consensus_lab.model.formats.class_lookup import register_protocols
 from consensus_lab.protocols import Client, Raft, ReplicatedLog
 from consensus_lab.protocols.paxos import Accept, Accepted, Decided, Prepare, Promise  # noqa: F401  for `edit`
 

@@ -3,7 +3,7 @@
 import json
 import time
 
-from consensus_lab.model.json_values import encode_value
+from consensus_lab.model.formats.json_values import encode_value
 
 TIMEOUT = 20  # seconds; generous, for busy machines
 

@@ -7,7 +7,7 @@ from types import ModuleType
 import pytest
 
 from consensus_lab import Propose, ProtocolError, Run
-from consensus_lab.model.values import strict_equal
+from consensus_lab.model.values.snapshots import strict_equal
 from consensus_lab.protocols import Coordinator, Synod
 from consensus_lab.protocols.paxos.synod import NO_BALLOT
 from consensus_lab.runtime import Cluster

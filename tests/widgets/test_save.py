@@ -4,7 +4,8 @@ import pytest
 
 from consensus_lab import ProtocolError, System, simulate
 from consensus_lab.protocols import MajorityVote
-from consensus_lab.widgets import Figure, recording
+from consensus_lab.widgets import Figure
+from consensus_lab.widgets.figure import export as recording
 
 
 @pytest.fixture(scope="module")

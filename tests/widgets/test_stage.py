@@ -141,7 +141,7 @@ sys.meta_path.insert(0, Block())
 import consensus_lab
 import consensus_book.worker
 from consensus_lab.protocols import MajorityVote
-from consensus_lab.widgets.dispatch import handle_request
+from consensus_lab.widgets.requests.dispatch import handle_request
 from consensus_lab.viz import Picture, draw_run
 run = consensus_lab.simulate(consensus_lab.System(MajorityVote, 3, {0: "red"}), seed=1)
 draw_run(run)

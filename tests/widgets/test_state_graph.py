@@ -8,11 +8,11 @@ from hypothesis import given
 from hypothesis import strategies as st
 
 from consensus_lab import Node, ProtocolError, System, explore
-from consensus_lab.model.text import show
+from consensus_lab.model.values.text import show
 from consensus_lab.protocols import Coordinator, MajorityVote, TieBreakVote
-from consensus_lab.viz.scene.graph_map import MAX_POINTS, GraphMap
+from consensus_lab.viz.state_graph.layout import MAX_POINTS, GraphMap
 from consensus_lab.widgets import GraphView
-from consensus_lab.widgets.dispatch import handle_request
+from consensus_lab.widgets.requests.dispatch import handle_request
 from tests.model.states import node_states
 
 VOTE = {"n": 3, "proposals": {0: "red", 2: "blue"}}

@@ -15,6 +15,6 @@ const python = await loadPyodide({ env: { PYTHONHASHSEED: "0" }, _makeSnapshot: 
 python.unpackArchive(new Uint8Array(readFileSync(wheel)), "wheel");
 // Pyodide can't load a snapshot of more than its initial 30 MB, and all the handlers would need more.
 python.runPython(`
-import consensus_lab.widgets.dispatch, consensus_lab.widgets.stage_requests
+import consensus_lab.widgets.requests.dispatch, consensus_lab.widgets.requests.runs
 import consensus_book.chapters.paxos, consensus_book.chapters.replication, consensus_book.exercises`);
 writeFileSync(output, gzipSync(python.makeMemorySnapshot()));

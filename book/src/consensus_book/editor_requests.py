@@ -15,7 +15,7 @@ from consensus_book.grading.editor.targets import PLAYGROUND, ExerciseTarget, Li
 from consensus_book.grading.submission import SubmissionError
 from consensus_lab import ProtocolError
 from consensus_lab.model.node import is_protocol
-from consensus_lab.widgets.dispatch import Context, Reply, Request, dispatch, handler
+from consensus_lab.widgets.requests.dispatch import Context, Reply, Request, dispatch, handler
 
 
 @handler("check")

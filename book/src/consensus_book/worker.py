@@ -15,14 +15,14 @@ import consensus_book.chapters.paxos.derive_requests
 import consensus_book.chapters.replication.raft_lab.playground_requests
 import consensus_book.editor_requests
 import consensus_book.protocols
-import consensus_lab.widgets.graph_requests
-import consensus_lab.widgets.stage_requests
+import consensus_lab.widgets.requests.graphs
+import consensus_lab.widgets.requests.runs
 from consensus_book.chapters import deeper, paxos, replication, voting
 from consensus_lab import Node
-from consensus_lab.model.class_lookup import register_protocols
+from consensus_lab.model.formats.class_lookup import register_protocols
 from consensus_lab.model.node import is_protocol
 from consensus_lab.user_code import load_source
-from consensus_lab.widgets.dispatch import Context, dispatch, handle_json
+from consensus_lab.widgets.requests.dispatch import Context, dispatch, handle_json
 
 
 def handle_request_json(text: str, source: str = "") -> str:

@@ -12,7 +12,7 @@ from consensus_lab.model.configuration import Configuration
 from consensus_lab.model.errors import ProtocolError
 from consensus_lab.model.parameters import Parameters
 from consensus_lab.model.run import Run
-from consensus_lab.model.text import show
+from consensus_lab.model.values.text import show
 
 
 class Specification(Protocol):

@@ -10,11 +10,11 @@ from typing import Any
 from consensus_lab.checker.linearizability.history import Specification, extract_history, has_records
 from consensus_lab.checker.linearizability.linearization import linearize
 from consensus_lab.model.configuration import Configuration
-from consensus_lab.model.decisions import is_same_decision
 from consensus_lab.model.errors import ProtocolError
-from consensus_lab.model.properties import Property, Violation
+from consensus_lab.model.properties.definitions import Property, Violation
 from consensus_lab.model.run import Run
-from consensus_lab.model.values import copy_value, freeze, thaw
+from consensus_lab.model.values.decisions import is_same_decision
+from consensus_lab.model.values.snapshots import copy_value, freeze, thaw
 
 
 class Linearizable(Property):

@@ -22,7 +22,7 @@ from consensus_lab.checker.linearizability.conflicts import find_minimal_conflic
 from consensus_lab.checker.linearizability.history import Operation, Specification
 from consensus_lab.checker.linearizability.wing_gong import LinearizationSearch
 from consensus_lab.checker.results import Result
-from consensus_lab.model.text import format_count
+from consensus_lab.model.values.text import format_count
 
 MAX_STATES = 1_000_000  # per object, before the search gives up
 QUICK_STATES = 10_000  # per object, in a first attempt

@@ -11,8 +11,8 @@ A `check` returns None, or the servers that are responsible and the reason. An *
 from itertools import combinations
 
 from consensus_lab import Configuration, Property, ProtocolError, Run, Violation
-from consensus_lab.model.properties import CheckResult, check_property
-from consensus_lab.model.text import show
+from consensus_lab.model.properties.definitions import CheckResult, check_property
+from consensus_lab.model.values.text import show
 from consensus_lab.protocols.raft.history import has_history, is_raft, replay_with_history
 
 Item = tuple[int, object]

@@ -1,8 +1,8 @@
 """The safety property of a replicated state machine: applying the same log leads to the same state."""
 
 from consensus_lab import Configuration, Property
-from consensus_lab.model.properties import CheckResult
-from consensus_lab.model.text import show
+from consensus_lab.model.properties.definitions import CheckResult
+from consensus_lab.model.values.text import show
 
 
 class SameStates(Property):

@@ -17,10 +17,10 @@ from typing import NamedTuple
 
 from consensus_lab.model.configuration import Configuration
 from consensus_lab.model.node import Node
-from consensus_lab.model.ordering import Value
 from consensus_lab.model.system import System
-from consensus_lab.model.text import show
-from consensus_lab.viz.scene.value_labels import ValueLabels
+from consensus_lab.model.values import Value
+from consensus_lab.model.values.text import show
+from consensus_lab.viz.scene.printing.value_labels import ValueLabels
 
 VOTE_FIELDS = ("vote", "voted", "accepted")
 

@@ -16,11 +16,12 @@ from collections import defaultdict
 from typing import NamedTuple
 
 from consensus_lab.model.events import Deliver
-from consensus_lab.model.ordering import Value, sort_canonically
-from consensus_lab.model.values import freeze, thaw
+from consensus_lab.model.values import Value
+from consensus_lab.model.values.ordering import sort_canonically
+from consensus_lab.model.values.snapshots import freeze, thaw
 from consensus_lab.protocols.quorums import has_quorum
-from consensus_lab.viz.scene.chips import NONE, to_box, to_text
 from consensus_lab.viz.scene.logs import has_log
+from consensus_lab.viz.scene.printing.chips import NONE, to_box, to_text
 from consensus_lab.viz.scene.types import Chip, Chips, HistoryChange, HistoryTable
 from consensus_lab.viz.scene.view_model import RunViewModel
 

@@ -15,7 +15,7 @@ from consensus_lab.model.events import Deliver, Drop, Duplicate, Event, Propose,
 from consensus_lab.model.lifetimes import MessageRecord
 from consensus_lab.model.messages import Envelope
 from consensus_lab.model.run import Run
-from consensus_lab.model.text import show
+from consensus_lab.model.values.text import show
 from consensus_lab.viz.scene.types import EventKind, LabeledMoveRow, Move, MoveRow, Moves, PlainMoveRow
 
 MAX_TOTAL_IN_FLIGHT = 200_000  # in-flight messages, summed over all steps

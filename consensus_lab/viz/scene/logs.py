@@ -15,8 +15,8 @@ that a server knows to be committed. Its `log` has one of two shapes:
 from collections.abc import Iterable, Iterator
 from typing import NamedTuple
 
-from consensus_lab.model.ordering import Value
-from consensus_lab.viz.scene.chips import list_parts, to_text
+from consensus_lab.model.values import Value
+from consensus_lab.viz.scene.printing.chips import list_parts, to_text
 from consensus_lab.viz.scene.types import LogChange, LogRemoval, Logs, LogWords, LogWrite
 from consensus_lab.viz.scene.view_model import RunViewModel
 

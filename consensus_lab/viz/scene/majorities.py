@@ -16,7 +16,7 @@ from collections.abc import Collection, Iterable, Iterator
 from typing import Any
 
 from consensus_lab.model.messages import Envelope
-from consensus_lab.model.values import freeze
+from consensus_lab.model.values.snapshots import freeze
 from consensus_lab.viz.scene.ballot_table import BallotTable
 from consensus_lab.viz.scene.logs import SNAPSHOT, Change, Entry, list_servers
 from consensus_lab.viz.scene.types import Majority

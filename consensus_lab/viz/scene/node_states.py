@@ -10,12 +10,12 @@ from consensus_lab.model.events import Timeout
 from consensus_lab.model.lifetimes import TimerRecord
 from consensus_lab.model.node import Node
 from consensus_lab.model.run import Run
-from consensus_lab.model.text import show
-from consensus_lab.model.values import strict_equal
+from consensus_lab.model.values.snapshots import strict_equal
+from consensus_lab.model.values.text import show
 from consensus_lab.viz.scene.appearance import can_decide
-from consensus_lab.viz.scene.chips import to_text
 from consensus_lab.viz.scene.logs import has_log
-from consensus_lab.viz.scene.phrases import get_field_verbs
+from consensus_lab.viz.scene.printing.chips import to_text
+from consensus_lab.viz.scene.printing.phrases import get_field_verbs
 from consensus_lab.viz.scene.types import Field, NodeExtras, NodeShape, NodeState, Step, Timer
 from consensus_lab.viz.scene.view_model import RunViewModel
 

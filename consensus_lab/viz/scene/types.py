@@ -15,7 +15,7 @@ Three kinds of number occur throughout:
 
 from typing import Any, Literal, NamedTuple, NotRequired, TypedDict
 
-from consensus_lab.model.serialization import RunJson
+from consensus_lab.model.formats.json_runs import RunJson
 
 # Printed values
 

@@ -2,7 +2,7 @@
 
 import re
 
-from consensus_lab.model import properties
+from consensus_lab.model.properties import definitions as properties
 from consensus_lab.model.run import Run
 from consensus_lab.viz.scene.types import Property, Sign
 

@@ -15,15 +15,15 @@ from typing import Any, TypeVar
 
 from consensus_lab.model.events import Deliver, Event, Propose, describe
 from consensus_lab.model.messages import Message
-from consensus_lab.model.ordering import Value
 from consensus_lab.model.run import Run
+from consensus_lab.model.values import Value
 from consensus_lab.viz.scene.appearance import Appearance, AppearanceRules, NodeData
-from consensus_lab.viz.scene.chips import list_parts, to_text
 from consensus_lab.viz.scene.node_steps import iter_node_steps
-from consensus_lab.viz.scene.phrases import isolate_bidi
-from consensus_lab.viz.scene.printer import Printer
+from consensus_lab.viz.scene.printing.chips import list_parts, to_text
+from consensus_lab.viz.scene.printing.phrases import isolate_bidi
+from consensus_lab.viz.scene.printing.printer import Printer
+from consensus_lab.viz.scene.printing.value_labels import ValueLabels
 from consensus_lab.viz.scene.types import Chips, Stopped
-from consensus_lab.viz.scene.value_labels import ValueLabels
 
 T = TypeVar("T")
 

@@ -14,13 +14,13 @@ from consensus_book.protocols import BenOr
 from consensus_book.widgets import AdversaryGame
 from consensus_book.worker import handle_request_json
 from consensus_lab import Crash, Message, Node, ProtocolError, Run, Script, System, Timeout, explore
-from consensus_lab.model.text import show
+from consensus_lab.model.values.text import show
 from consensus_lab.protocols import Coordinator, MajorityVote, RotatingCoordinator, TieBreakVote
 from consensus_lab.protocols.voting import VoteFor
+from consensus_lab.viz.scene.build import build_scene
 from consensus_lab.viz.scene.enabled_events import tabulate_enabled_events
-from consensus_lab.viz.scene.scene import build_scene
-from consensus_lab.widgets import stage_requests as random_choice
-from consensus_lab.widgets.dispatch import handle_request
+from consensus_lab.widgets.requests import runs as random_choice
+from consensus_lab.widgets.requests.dispatch import handle_request
 from tests.viz.scene.scenes import list_offered
 from tests.widgets.precompute import precomputing
 

@@ -14,8 +14,8 @@ from consensus_book.chapters.paxos.derive_requests import (
 from consensus_book.chapters.paxos.derive_widget import build_draft_details
 from consensus_book.widgets import Derive
 from consensus_lab import Run
-from consensus_lab.viz.scene.compression import pack, unpack
-from consensus_lab.widgets.dispatch import handle_request
+from consensus_lab.widgets.compression import pack, unpack
+from consensus_lab.widgets.requests.dispatch import handle_request
 
 every_draft = pytest.mark.parametrize("draft", [*DRAFTS, *DETOURS], ids=lambda draft: draft.protocol.__name__)
 

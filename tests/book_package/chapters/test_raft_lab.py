@@ -15,8 +15,8 @@ from consensus_book.chapters.replication.raft_lab.variants import VARIANTS
 from consensus_book.chapters.replication.raft_lab.widget import OPENING
 from consensus_book.widgets import RaftLab
 from consensus_lab import Deliver, Drop, Timeout
-from consensus_lab.viz.scene.scene import build_scene
-from consensus_lab.widgets.dispatch import handle_request
+from consensus_lab.viz.scene.build import build_scene
+from consensus_lab.widgets.requests.dispatch import handle_request
 from tests.book.variables import read_cells
 from tests.book_package.chapters.raft_specs import make_spec, simulate_spec
 

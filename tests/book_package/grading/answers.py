@@ -5,7 +5,7 @@ from dataclasses import replace
 
 from consensus_book.exercises import CATALOG
 from consensus_book.grading.submission import find_last_protocol, load_submission
-from consensus_lab.widgets.dispatch import handle_request
+from consensus_lab.widgets.requests.dispatch import handle_request
 
 CODE = re.compile(r"^```python\n(.*?)^```$", re.MULTILINE | re.DOTALL)
 

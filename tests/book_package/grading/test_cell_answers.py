@@ -9,8 +9,8 @@ from consensus_book.exercises import CATALOG
 from consensus_book.grading import search
 from consensus_book.grading.editor.outcome_view import OutcomeView
 from consensus_lab import ProtocolError
-from consensus_lab.widgets.dispatch import handle_request
 from consensus_lab.widgets.payloads import get_main_scene
+from consensus_lab.widgets.requests.dispatch import handle_request
 
 
 def check_in_cell(name, code):

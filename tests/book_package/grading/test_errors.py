@@ -6,8 +6,8 @@ import pytest
 
 from consensus_book.exercises import CATALOG
 from consensus_book.grading.submission import load_submission
-from consensus_lab.widgets.dispatch import handle_request
 from consensus_lab.widgets.payloads import get_main_scene
+from consensus_lab.widgets.requests.dispatch import handle_request
 from tests.book_package.grading.answers import check_code
 
 PROTOCOL = """\

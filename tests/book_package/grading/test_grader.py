@@ -14,7 +14,7 @@ from consensus_book.grading.submission import find_last_protocol, load_submissio
 from consensus_book.widgets import Exercise as ExerciseWidget
 from consensus_lab import Propose, System
 from consensus_lab.protocols import Coordinator
-from consensus_lab.widgets.dispatch import handle_request
+from consensus_lab.widgets.requests.dispatch import handle_request
 from tests.book_package.grading.noted import CODE, NOTED, NotedCase
 
 IMPATIENT_E = CODE.replace(

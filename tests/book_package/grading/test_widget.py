@@ -18,9 +18,9 @@ from consensus_book.grading.playground import (
 from consensus_book.grading.submission import find_last_protocol, load_submission
 from consensus_book.widgets import Exercise, YourProtocol
 from consensus_lab import ProtocolError, System, explore
-from consensus_lab.model.properties import CONSENSUS
-from consensus_lab.widgets.dispatch import handle_request
+from consensus_lab.model.properties.definitions import CONSENSUS
 from consensus_lab.widgets.payloads import get_main_scene
+from consensus_lab.widgets.requests.dispatch import handle_request
 from tests.book_package.grading.answers import check_code, grade, read_solution
 from tests.viz.scene.scenes import check_scene
 

@@ -7,7 +7,7 @@ import pytest
 from consensus_book.question_catalog import QUESTIONS
 from consensus_book.widgets import Predict, Quiz
 from consensus_lab import Run
-from consensus_lab.viz.scene.compression import unpack
+from consensus_lab.widgets.compression import unpack
 from consensus_lab.widgets.payloads import get_main_scene
 
 

@@ -9,7 +9,7 @@ from consensus_book.chapters.voting import questions as voting
 from consensus_book.question_catalog import CHAPTERS, QUESTIONS
 from consensus_book.questions.question import PointAndClickQuestion, Question
 from consensus_lab import Deliver, Run, simulate
-from consensus_lab.checker.valency_along_run import compute_valencies
+from consensus_lab.checker.valency.along_run import compute_valencies
 from consensus_lab.protocols import MajorityVote
 
 MISCONCEPTIONS = {belief.name: belief for question in QUESTIONS.values() for belief in question.misconceptions}

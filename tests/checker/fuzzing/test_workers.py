@@ -15,7 +15,7 @@ import pytest
 from nbclient import NotebookClient
 
 from consensus_lab import Agreement, Message, Node, ProtocolError, System, always, fuzz, never
-from consensus_lab.checker import workers
+from consensus_lab.checker.fuzzing import workers
 from consensus_lab.protocols import MajorityVote, Raft, Synod
 from consensus_lab.protocols.paxos import within
 from consensus_lab.protocols.raft.history import with_history
@@ -254,7 +254,7 @@ def test_executor_without_workers_is_an_error(monkeypatch):
             return Future()
 
     monkeypatch.setattr(workers, "PATIENCE", 0)
-    monkeypatch.setattr("consensus_lab.checker.deadline.monotonic", lambda: 0)
+    monkeypatch.setattr("consensus_lab.checker.search.deadline.monotonic", lambda: 0)
     with pytest.raises(ProtocolError, match="make sure that the executor has workers"):
         fuzz(System(MajorityVote, 3, PROPOSALS), executor=Idle(), seconds=0.01)
 

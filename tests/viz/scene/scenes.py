@@ -11,8 +11,8 @@ from consensus_lab import (
     Timeout,
     simulate,
 )
-from consensus_lab.model.text import show
-from consensus_lab.viz.scene.chips import list_parts
+from consensus_lab.model.values.text import show
+from consensus_lab.viz.scene.printing.chips import list_parts
 from consensus_lab.viz.scene.types import MessageRow
 
 

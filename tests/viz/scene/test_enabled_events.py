@@ -7,9 +7,9 @@ from hypothesis import given
 
 from consensus_lab import Crash, Deliver, Propose, Restart, Run, System, Timeout, simulate
 from consensus_lab.protocols import MajorityVote, TieBreakVote
+from consensus_lab.viz.scene.build import build_scene
 from consensus_lab.viz.scene.enabled_events import tabulate_enabled_events
-from consensus_lab.viz.scene.scene import build_scene
-from consensus_lab.widgets.dispatch import handle_request
+from consensus_lab.widgets.requests.dispatch import handle_request
 from tests.viz.scene.scenes import as_lists, list_offered, make_event_key
 from tests.widgets.schedules import Coin, runs
 

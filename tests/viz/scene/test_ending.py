@@ -5,7 +5,7 @@ import pytest
 from consensus_book.chapters.voting import hold_vote
 from consensus_lab import Crash, Message, Node, Partition, Restart, Run, System, constant, simulate
 from consensus_lab.protocols import Coordinator, MajorityVote, Raft, Synod, TieBreakVote
-from consensus_lab.viz.scene.scene import build_scene
+from consensus_lab.viz.scene.build import build_scene
 from consensus_lab.widgets import Figure
 
 A, B, C, D, E = range(5)

@@ -7,10 +7,10 @@ from hypothesis import given
 
 from consensus_lab import Crash, Deliver, Drop, Message, Node, Property, Propose, Restart, Run, System, simulate
 from consensus_lab.model.events import without_choices
-from consensus_lab.model.properties import CONSENSUS
+from consensus_lab.model.properties.definitions import CONSENSUS
 from consensus_lab.protocols import Coordinator, MajorityVote, TieBreakVote
+from consensus_lab.viz.scene.build import build_scene
 from consensus_lab.viz.scene.enabled_events import event_to_request
-from consensus_lab.viz.scene.scene import build_scene
 from tests.model.shared_memory import CheckThenAct, LockThenAct, Memory
 from tests.viz.scene.scenes import check_scene
 from tests.widgets.schedules import THREADS, Coin, runs, systems

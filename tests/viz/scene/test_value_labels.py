@@ -5,9 +5,9 @@ import pytest
 from consensus_book.protocols import Register
 from consensus_lab import System, explore, simulate
 from consensus_lab.protocols import Client, MajorityVote, Put, Raft, Read, Write
-from consensus_lab.viz.figures.style import SLOTS
-from consensus_lab.viz.scene.graph_map import GraphMap
-from consensus_lab.viz.scene.scene import build_scene
+from consensus_lab.viz.pictures.style import SLOTS
+from consensus_lab.viz.scene.build import build_scene
+from consensus_lab.viz.state_graph.layout import GraphMap
 
 
 def read_colors(run):

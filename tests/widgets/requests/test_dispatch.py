@@ -9,8 +9,8 @@ from hypothesis import strategies as st
 
 from consensus_lab import Crash, Run, System, simulate
 from consensus_lab.protocols import MajorityVote, TieBreakVote
-from consensus_lab.viz.scene.scene import build_scene
-from consensus_lab.widgets.dispatch import HANDLERS, handle_request
+from consensus_lab.viz.scene.build import build_scene
+from consensus_lab.widgets.requests.dispatch import HANDLERS, handle_request
 from tests.model.small import examples
 from tests.viz.scene.scenes import check_scene
 from tests.widgets.schedules import Coin, runs

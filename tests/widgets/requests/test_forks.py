@@ -10,7 +10,7 @@ from consensus_book.chapters.replication import RaftScript
 from consensus_lab import Deliver, Partition, Run, System, never, simulate
 from consensus_lab.protocols import MajorityVote, Put, Raft
 from consensus_lab.widgets import Figure
-from consensus_lab.widgets.dispatch import handle_request
+from consensus_lab.widgets.requests.dispatch import handle_request
 
 CRASH_B = {"kind": "crash", "node": 1}
 

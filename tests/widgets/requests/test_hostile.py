@@ -11,10 +11,10 @@ from consensus_book.grading.submission import SubmissionError, load_submission
 from consensus_book.worker import handle_request_json
 from consensus_lab import Node, ProtocolError, Run, System, simulate
 from consensus_lab.model.errors import format_error
-from consensus_lab.model.json_values import parse_json
+from consensus_lab.model.formats.json_values import parse_json
 from consensus_lab.protocols import MajorityVote
-from consensus_lab.widgets.dispatch import HANDLERS, handle_request
 from consensus_lab.widgets.payloads import get_main_scene
+from consensus_lab.widgets.requests.dispatch import HANDLERS, handle_request
 from tests.model.small import examples
 from tests.viz.scene.scenes import check_scene
 

@@ -11,10 +11,10 @@ from hypothesis import strategies as st
 from consensus_lab import Crash, ProtocolError, System, explore, simulate
 from consensus_lab.protocols import MajorityVote
 from consensus_lab.protocols.raft.raft import Raft
-from consensus_lab.viz.scene.captions import Narrator
-from consensus_lab.viz.scene.scene import build_scene
-from consensus_lab.widgets.dispatch import handle_request
-from consensus_lab.widgets.parsing import MAX_EVENTS
+from consensus_lab.viz.scene.build import build_scene
+from consensus_lab.viz.scene.captions.full import Narrator
+from consensus_lab.widgets.requests.dispatch import handle_request
+from consensus_lab.widgets.requests.parsing import MAX_EVENTS
 from tests.model.damage import damage
 from tests.model.small import examples
 from tests.widgets.schedules import Coin, runs
@@ -110,7 +110,7 @@ def test_open_run_handles_arbitrary_json(value):
 def test_message_flood_is_rejected_before_building_scene(monkeypatch):
     flood = [["propose", 0.0, k % 30, "red"] for k in range(666)]
     system = simulate(System(MajorityVote, 30, {0: "red"}), max_events=0).to_object()["system"]
-    monkeypatch.delattr("consensus_lab.widgets.stage_requests.build_scene_reply")
+    monkeypatch.delattr("consensus_lab.widgets.requests.runs.build_scene_reply")
     assert "too many messages in flight" in open_run(DATA | {"system": system, "events": flood})["error"]
 
 
@@ -128,7 +128,7 @@ def test_request_that_follows_a_link_is_capped_too(kind, monkeypatch):
     run = explore(System(MajorityVote, 2, {0: "red", 1: "blue"})).results["Termination"].run
     request = {"type": kind, "run": run.to_object(), "at": 1, "seed": 1, "event": {"kind": "deliver", "msg": 0}}
     assert "scene" in handle_request(request)
-    monkeypatch.setattr("consensus_lab.widgets.stage_requests.MAX_SCENE_SIZE", 1000)
+    monkeypatch.setattr("consensus_lab.widgets.requests.runs.MAX_SCENE_SIZE", 1000)
     assert "needs more than 0.001 MB to draw" in handle_request(request)["error"]
 
 

@@ -1,6 +1,6 @@
 /*
  * An experiment in the built book. Python has precomputed a frame for every setting of the sliders,
- * which is a figure or some measurements. widgets/experiment_frames.py builds the payload.
+ * which is a figure or some measurements. widgets/experiment/frames.py builds the payload.
  *
  * A link to its figure also names each slider's option, as in `figure=ID&step=3&Timeout=4`.
  */

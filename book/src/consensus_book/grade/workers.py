@@ -23,10 +23,10 @@ from consensus_book.grading.editor.payload import CheckResult
 from consensus_book.grading.editor.targets import ExerciseTarget
 from consensus_book.grading.exercise import Exercise
 from consensus_lab import ProtocolError
-from consensus_lab.checker.deadline import Deadline
+from consensus_lab.checker.search.deadline import Deadline
 from consensus_lab.model.errors import Failure
-from consensus_lab.model.text import capitalize
-from consensus_lab.widgets.dispatch import handle_json
+from consensus_lab.model.values.text import capitalize
+from consensus_lab.widgets.requests.dispatch import handle_json
 
 MAX_MEMORY = 4 * 2**30  # bytes per process
 POLL_SECONDS = 0.05

@@ -20,10 +20,10 @@ from consensus_book.grading.calls import Calls
 from consensus_book.grading.handler_errors import explain_handler_error
 from consensus_book.grading.outcome import ENDLESS, NO_PROGRESS, Check, Outcome
 from consensus_lab import Assertion, Deliver, Envelope, Node, Property, Propose, Report, Result, Run, Script, System
-from consensus_lab.checker.shrinking import delta_debug
+from consensus_lab.checker.fuzzing.shrinking import delta_debug
 from consensus_lab.model.events import Event, without_choices
 from consensus_lab.model.node import handles_proposals
-from consensus_lab.model.text import capitalize
+from consensus_lab.model.values.text import capitalize
 
 NAMES = "ABCDE"
 MAX_DELIVERIES = 200  # in one call of `deliver_among`, because the submitted nodes may never stop sending

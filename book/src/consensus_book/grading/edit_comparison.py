@@ -11,7 +11,7 @@ from dataclasses import replace
 from consensus_book.grading.outcome import Outcome
 from consensus_lab import Configuration, Crash, Deliver, Drop, Duplicate, Node, ProtocolError, Run
 from consensus_lab.model.events import Event
-from consensus_lab.model.text import stable_repr
+from consensus_lab.model.values.text import stable_repr
 
 
 def is_same_code(first: str, second: str) -> bool:

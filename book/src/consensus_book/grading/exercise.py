@@ -18,8 +18,8 @@ from consensus_book.grading.search import CaseSearch, sort_counterexamples
 from consensus_lab import Agreement, Configuration, Node, Property, ProtocolError, Run, Sometimes, System, Validity
 from consensus_lab.model.network import Links
 from consensus_lab.model.node import is_protocol
-from consensus_lab.model.properties import CONSENSUS
-from consensus_lab.model.text import format_count, join_words, show
+from consensus_lab.model.properties.definitions import CONSENSUS
+from consensus_lab.model.values.text import format_count, join_words, show
 from consensus_lab.protocols import Coordinator
 
 # The fields of `Case` that are passed to `System` under the same names.

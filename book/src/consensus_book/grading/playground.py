@@ -24,8 +24,8 @@ from consensus_lab import Configuration, Node, Property, ProtocolError, Report, 
 from consensus_lab.checker.results import Status
 from consensus_lab.model.network import NETWORKS
 from consensus_lab.model.node import handles_proposals
-from consensus_lab.model.properties import CONSENSUS
-from consensus_lab.model.text import join_words, show
+from consensus_lab.model.properties.definitions import CONSENSUS
+from consensus_lab.model.values.text import join_words, show
 
 MAX_VERDICT_STATES = 20_000  # keeps the verdict from dominating the running time
 VERDICT_TIME_FRACTION = 0.3  # of the time limit, on top of it

@@ -30,13 +30,13 @@ from consensus_lab import (
     explore,
     simulate,
 )
-from consensus_lab.checker.conclusions import GROWING_CHANNELS
-from consensus_lab.checker.deadline import Deadline
-from consensus_lab.checker.exhaustive import fills_channels
-from consensus_lab.checker.fuzzing import search_randomly
+from consensus_lab.checker.exhaustive.conclusions import GROWING_CHANNELS
+from consensus_lab.checker.exhaustive.explore import fills_channels
+from consensus_lab.checker.fuzzing.fuzz import search_randomly
 from consensus_lab.checker.results import Status
-from consensus_lab.model.conditions import LeadsTo
-from consensus_lab.model.text import capitalize, format_count
+from consensus_lab.checker.search.deadline import Deadline
+from consensus_lab.model.properties.temporal import LeadsTo
+from consensus_lab.model.values.text import capitalize, format_count
 
 MAX_STATES = 200_000  # for searches without a time limit
 MAX_SCHEDULES = 300  # for fuzzing without a time limit

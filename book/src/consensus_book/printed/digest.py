@@ -12,7 +12,7 @@ from hashlib import sha256
 from types import FunctionType
 
 from consensus_lab import Run
-from consensus_lab.model.text import stable_repr
+from consensus_lab.model.values.text import stable_repr
 
 
 def compute_digest(runs: Iterable[Run]) -> str:

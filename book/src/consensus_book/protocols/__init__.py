@@ -7,7 +7,7 @@ from consensus_book.protocols import raft_extensions
 from consensus_book.protocols.ben_or import BenOr, Report, Suggest
 from consensus_book.protocols.caspaxos import Register
 from consensus_book.protocols.quorums import QuorumSynod
-from consensus_lab.model.class_lookup import register_protocols
+from consensus_lab.model.formats.class_lookup import register_protocols
 from consensus_lab.model.node import is_protocol
 
 __all__ = ["BenOr", "QuorumSynod", "Register", "Report", "Suggest"]

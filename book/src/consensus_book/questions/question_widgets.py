@@ -17,9 +17,9 @@ from html import escape
 
 from consensus_book.questions import payload
 from consensus_book.questions.question import Choice, Illustration, PointAndClickQuestion, Question, QuizQuestion
-from consensus_lab.viz.scene.compression import pack
 from consensus_lab.widgets import Figure
 from consensus_lab.widgets.base import BaseWidget, PayloadT
+from consensus_lab.widgets.compression import pack
 from consensus_lab.widgets.payloads import FigurePayload, get_main_scene
 
 

@@ -13,7 +13,7 @@ from consensus_book.editor_requests import load_namespace
 from consensus_book.exercises import read_template
 from consensus_book.grading import search
 from consensus_lab import ProtocolError, Run, explore
-from consensus_lab.checker.valency_along_run import compute_valencies
+from consensus_lab.checker.valency.along_run import compute_valencies
 from consensus_lab.widgets.payloads import get_main_scene
 from tests.book_package.chapters.listings.cells import (
     check_listing,

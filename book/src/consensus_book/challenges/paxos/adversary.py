@@ -14,8 +14,8 @@ from typing import Any, Self
 from consensus_book.grading.adversary import NAMES, Adversary
 from consensus_book.grading.exercise import SAFETY
 from consensus_lab import Deliver, Drop, Envelope, Message, Propose, System, Timeout
-from consensus_lab.model.ordering import canonical_key
-from consensus_lab.model.text import join_words
+from consensus_lab.model.values.ordering import canonical_key
+from consensus_lab.model.values.text import join_words
 from consensus_lab.protocols.paxos import Accept, Accepted, Decided, Prepare, Promise
 
 MESSAGES = Prepare, Promise, Accept, Accepted, Decided

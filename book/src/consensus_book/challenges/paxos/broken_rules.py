@@ -9,8 +9,8 @@ from collections.abc import Callable, Iterator
 from typing import Any
 
 from consensus_book.challenges.paxos.history import Ballot, History, Vote, is_higher
-from consensus_lab.model.ordering import canonical_key
-from consensus_lab.model.text import show
+from consensus_lab.model.values.ordering import canonical_key
+from consensus_lab.model.values.text import show
 from consensus_lab.protocols.paxos import Accept, Accepted, Decided, Prepare, Promise
 
 ONE_VALUE = "A ballot must never have two values"

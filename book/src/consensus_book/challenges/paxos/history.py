@@ -8,8 +8,8 @@ from collections.abc import Iterable
 from typing import Any, NamedTuple
 
 from consensus_lab import Deliver, Restart, Run
-from consensus_lab.model.ordering import canonical_key
-from consensus_lab.model.text import join_words, show
+from consensus_lab.model.values.ordering import canonical_key
+from consensus_lab.model.values.text import join_words, show
 from consensus_lab.protocols.paxos import Accept, Accepted, Prepare, Promise
 
 Ballot = Any  # the reader's choice: an integer or a tuple

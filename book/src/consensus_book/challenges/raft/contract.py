@@ -13,7 +13,7 @@ from typing import Any
 
 from consensus_lab import Message, Node, ProtocolError
 from consensus_lab.model.node import handles_proposals
-from consensus_lab.model.ordering import canonical_key
+from consensus_lab.model.values.ordering import canonical_key
 from consensus_lab.protocols.raft import AppendEntries, AppendEntriesReply, RequestVote, RequestVoteReply
 
 DECLARATIONS = {

@@ -16,7 +16,7 @@ from consensus_book.challenges.raft.observations import (
     Step,
     get_term,
 )
-from consensus_lab.model.text import join_words
+from consensus_lab.model.values.text import join_words
 from consensus_lab.protocols.raft import RequestVote, RequestVoteReply
 
 

@@ -16,7 +16,7 @@ from consensus_book.challenges.raft.observations import IGNORE_OLD_REPLIES, Brea
 from consensus_book.challenges.raft.replication_rules import FollowerRules, LeaderRules
 from consensus_lab import Crash, Deliver, Propose, Restart, Run, Timeout
 from consensus_lab.model.messages import StartSignal
-from consensus_lab.model.text import join_words
+from consensus_lab.model.values.text import join_words
 from consensus_lab.protocols.raft import AppendEntries, AppendEntriesReply, RequestVote, RequestVoteReply
 
 

@@ -19,7 +19,7 @@ from consensus_book.challenges.raft.observations import (
     Step,
     get_term,
 )
-from consensus_lab.model.text import format_count, join_words
+from consensus_lab.model.values.text import format_count, join_words
 from consensus_lab.protocols.raft import AppendEntries, AppendEntriesReply
 
 

@@ -17,7 +17,7 @@ from consensus_book.grading.outcome import Check, Outcome
 from consensus_book.grading.search import CaseSearch
 from consensus_lab import Message, Node, Property, Propose, Run, System, Timeout
 from consensus_lab.model.events import Event
-from consensus_lab.model.text import capitalize, format_count, join_words
+from consensus_lab.model.values.text import capitalize, format_count, join_words
 from consensus_lab.protocols.raft import FIGURE_3, with_history
 
 

@@ -21,9 +21,9 @@ from typing import NamedTuple
 from consensus_book.chapters.flp.fairness import is_round_over, pending_events, update_pending
 from consensus_book.chapters.flp.outlook import EVENT_BUDGET, MAX_STATES, Outlook
 from consensus_lab import Configuration, Crash, ProtocolError, Run, System
-from consensus_lab.checker.graphs import iter_shortest_paths
+from consensus_lab.checker.search.graph_algorithms import iter_shortest_paths
 from consensus_lab.model.events import Event, describe
-from consensus_lab.model.ordering import canonical_key
+from consensus_lab.model.values.ordering import canonical_key
 
 MAX_DETOUR_STATES = 400  # configurations to search for each detour
 

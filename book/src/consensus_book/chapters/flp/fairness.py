@@ -7,8 +7,8 @@ event that was pending at its start has happened, so a scheduler that keeps comp
 from collections.abc import Iterator
 
 from consensus_lab import Configuration, Run, Timeout
+from consensus_lab.model.engine.states import Reaction
 from consensus_lab.model.events import Event, without_choices
-from consensus_lab.model.states import Reaction
 
 Pending = dict[Event, int]  # each pending event and the step at which it became pending, oldest first
 

@@ -14,13 +14,13 @@ from consensus_book.chapters.flp.outlook import Outlook
 from consensus_book.games.positions import Ending, Hint, Judgment, Position, build_position
 from consensus_lab import Crash, Deliver, Propose, Run, System
 from consensus_lab.model.events import describe, without_choices
-from consensus_lab.model.ordering import Value
-from consensus_lab.model.text import format_count, join_words, show
+from consensus_lab.model.values import Value
+from consensus_lab.model.values.text import format_count, join_words, show
 from consensus_lab.viz.scene.enabled_events import event_to_request
 from consensus_lab.viz.scene.types import Chips
-from consensus_lab.widgets.dispatch import Context, Request, handler
-from consensus_lab.widgets.parsing import read_event, read_prefix
-from consensus_lab.widgets.stage_requests import apply_with_random_choices
+from consensus_lab.widgets.requests.dispatch import Context, Request, handler
+from consensus_lab.widgets.requests.parsing import read_event, read_prefix
+from consensus_lab.widgets.requests.runs import apply_with_random_choices
 
 LONG_WAIT = 6  # the number of events after which the player is reminded of the oldest one
 

@@ -18,7 +18,7 @@ from consensus_lab.protocols import Coordinator, MajorityVote, TieBreakVote
 from consensus_lab.user_code import collect_source
 from consensus_lab.viz import Picture, draw_run
 from consensus_lab.widgets.base import BaseWidget
-from consensus_lab.widgets.stage_requests import apply_with_random_choices
+from consensus_lab.widgets.requests.runs import apply_with_random_choices
 
 OPPONENTS = {
     "Coordinator": Coordinator,

@@ -14,9 +14,9 @@ from collections.abc import Sequence
 from itertools import permutations
 
 from consensus_lab import Configuration, Deliver, Envelope, Termination, Timeout
-from consensus_lab.checker.bounded_valency import BoundedValency
+from consensus_lab.checker.valency.bounded import BoundedValency
 from consensus_lab.model.events import Event
-from consensus_lab.model.ordering import Value
+from consensus_lab.model.values import Value
 
 MAX_STATES = 6_000  # the largest graph that is explored exhaustively
 MAX_NEARBY_STATES = 600  # the same, when only asking whether one configuration is blocked

@@ -11,7 +11,7 @@ from collections.abc import Iterator
 from typing import NamedTuple
 
 from consensus_lab import Crash, Propose, Restart, Run
-from consensus_lab.model.text import join_words
+from consensus_lab.model.values.text import join_words
 from consensus_lab.widgets import Moment
 
 __all__ = ["narrate_ballots"]

@@ -17,7 +17,7 @@ from typing import Any
 from consensus_book.chapters.paxos import bugs, drafts
 from consensus_book.printed.edits import get_source
 from consensus_lab import Configuration, Node, Property, Run, StateGraph, System, explore
-from consensus_lab.model.properties import CONSENSUS, CheckResult
+from consensus_lab.model.properties.definitions import CONSENSUS, CheckResult
 from consensus_lab.protocols.paxos import within
 
 

@@ -10,8 +10,8 @@ from typing import Literal, TypedDict
 from consensus_book.chapters.paxos.derivation import DETOURS, DRAFTS, Draft, find_fixes
 from consensus_book.grading.exercise import Case
 from consensus_lab import ProtocolError
-from consensus_lab.model.text import format_count
-from consensus_lab.widgets.dispatch import Context, Request, handler
+from consensus_lab.model.values.text import format_count
+from consensus_lab.widgets.requests.dispatch import Context, Request, handler
 
 DRAFTS_BY_NAME = {draft.protocol.__name__: draft for draft in (*DRAFTS, *DETOURS)}
 SAFETY = ("Agreement", "Validity")

@@ -15,11 +15,11 @@ from consensus_book.chapters.paxos.derive_requests import (
 from consensus_book.chapters.paxos.derive_stories import STORIES, build_success
 from consensus_book.chapters.paxos.drafts import ManyBallots
 from consensus_lab.viz import Picture, draw_run
-from consensus_lab.viz.scene.compression import pack
-from consensus_lab.viz.scene.scene import build_scene
+from consensus_lab.viz.scene.build import build_scene
 from consensus_lab.viz.scene.types import Scene
 from consensus_lab.widgets.base import BaseWidget
-from consensus_lab.widgets.moments import locate_moments
+from consensus_lab.widgets.compression import pack
+from consensus_lab.widgets.figure.moments import locate_moments
 from consensus_lab.widgets.payloads import KeyMoment
 
 

@@ -17,8 +17,8 @@ from consensus_book.grading.adversary import FAULTS, Schedules
 from consensus_book.grading.calls import A, B, C, defer
 from consensus_book.grading.exercise import SAFETY, Case, Exercise, can_decide
 from consensus_lab import Configuration, Node, Property, Sometimes, System, every_step
-from consensus_lab.model.properties import CheckResult
-from consensus_lab.model.text import show
+from consensus_lab.model.properties.definitions import CheckResult
+from consensus_lab.model.values.text import show
 from consensus_lab.protocols.paxos import Accept, Prepare, Promise
 
 FOLDER = Path(__file__).parent

@@ -10,7 +10,7 @@ works if a reader's edit changes what the nodes send. `consensus_book.grading.ex
 from consensus_book.grading.exercise import SAFETY
 from consensus_book.grading.listing import TERMINATION, Listing, Suggestion, can_all_decide, create_case
 from consensus_lab import Configuration, Crash, Property, Run, Script, System, explore
-from consensus_lab.model.properties import CONSENSUS, CheckResult
+from consensus_lab.model.properties.definitions import CONSENSUS, CheckResult
 
 A, B, C, D, E = range(5)
 IMPORTS = (

@@ -8,7 +8,7 @@ from collections import Counter
 from collections.abc import Iterator
 
 from consensus_lab import Configuration, Crash, Run, Timeout
-from consensus_lab.model.text import format_count, join_words
+from consensus_lab.model.values.text import format_count, join_words
 from consensus_lab.widgets import Moment
 
 

@@ -10,7 +10,7 @@ from typing import Any
 
 from consensus_book.grading.exercise import Case, Exercise
 from consensus_lab import Configuration, Property, Sometimes, leads_to
-from consensus_lab.model.text import format_count, show
+from consensus_lab.model.values.text import format_count, show
 
 FOLDER = Path(__file__).parent
 CUSTOMER = 1

@@ -11,10 +11,10 @@ from itertools import combinations, pairwise, permutations
 from typing import Any, Literal, NamedTuple, TypedDict
 
 from consensus_lab.checker import Operation
-from consensus_lab.model.text import show
+from consensus_lab.model.values.text import show
 from consensus_lab.viz import Picture
-from consensus_lab.viz.figures.glyphs import draw_text, render_svg
-from consensus_lab.viz.figures.style import FONT, SLOTS
+from consensus_lab.viz.pictures.glyphs import draw_text, render_svg
+from consensus_lab.viz.pictures.style import FONT, SLOTS
 from consensus_lab.viz.scene.types import Chips, ValueColor
 from consensus_lab.widgets.base import BaseWidget
 

@@ -10,8 +10,8 @@ from typing import Any
 from consensus_book.grading.exercise import Case
 from consensus_book.grading.listing import Listing, Suggestion, create_case
 from consensus_lab import Configuration, Property, Run, Script, Sometimes, System, Violation
-from consensus_lab.model.conditions import EveryStep
-from consensus_lab.model.properties import CheckResult
+from consensus_lab.model.properties.definitions import CheckResult
+from consensus_lab.model.properties.temporal import EveryStep
 
 A, B, LOCK, STORAGE = range(4)
 TOKENS = {"old": 1, "new": 2, "newer": 2}  # the token that each text is written with

@@ -1,7 +1,7 @@
 """A replicated log whose commands aren't deterministic."""
 
 from consensus_lab import Message
-from consensus_lab.model.text import show
+from consensus_lab.model.values.text import show
 from consensus_lab.protocols import PutIfAbsent, ReplicatedLog
 from consensus_lab.protocols.state_machines import Entry
 

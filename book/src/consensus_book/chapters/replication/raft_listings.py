@@ -21,7 +21,7 @@ from consensus_book.grading.listing import Listing, Suggestion
 from consensus_book.grading.outcome import NO_PROGRESS, Check, Outcome
 from consensus_lab import Node, Property, System, explore, simulate
 from consensus_lab.checker.results import Status
-from consensus_lab.model.text import join_words
+from consensus_lab.model.values.text import join_words
 from consensus_lab.protocols.raft import FIGURE_3, with_history, within
 
 MAX_STATES = 50_000  # correct Raft needs 8,000

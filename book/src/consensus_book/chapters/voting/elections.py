@@ -14,7 +14,7 @@ from itertools import combinations_with_replacement
 from consensus_book.grading.adversary import Adversary, Schedules
 from consensus_book.grading.exercise import SAFETY
 from consensus_lab import Crash, Deliver, Node, Propose, System, Timeout
-from consensus_lab.model.text import join_words
+from consensus_lab.model.values.text import join_words
 
 SIZES = range(2, 8)  # a quorum that is capped at three first fails with six nodes
 

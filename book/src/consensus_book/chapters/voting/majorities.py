@@ -11,8 +11,8 @@ from typing import Literal, NamedTuple, TypedDict
 from consensus_lab import System
 from consensus_lab.protocols import MajorityVote
 from consensus_lab.viz import Picture
-from consensus_lab.viz.figures.glyphs import draw_text, render_svg
-from consensus_lab.viz.figures.style import FONT, SLOTS
+from consensus_lab.viz.pictures.glyphs import draw_text, render_svg
+from consensus_lab.viz.pictures.style import FONT, SLOTS
 from consensus_lab.widgets.base import BaseWidget
 
 SIZES = range(3, 8)

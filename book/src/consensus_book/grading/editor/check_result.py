@@ -9,7 +9,7 @@ import re
 from consensus_book.grading.editor.payload import CheckEntry, CheckResult, CheckRuns
 from consensus_book.grading.outcome import Outcome
 from consensus_book.grading.submission import SubmissionError
-from consensus_lab.viz.scene.scene import build_scene
+from consensus_lab.viz.scene.build import build_scene
 from consensus_lab.viz.scene.types import Scene, Step
 from consensus_lab.widgets.counterexamples import explain_run
 from consensus_lab.widgets.payloads import build_entry

@@ -21,7 +21,7 @@ from consensus_book.grading.submission import (
     to_submission_error,
 )
 from consensus_lab import ProtocolError
-from consensus_lab.widgets.dispatch import Request
+from consensus_lab.widgets.requests.dispatch import Request
 
 MAX_SECONDS = 30  # The page abandons a request after a minute; see REQUEST_TIMEOUT_MS in pyodide_client.ts.
 

@@ -1,8 +1,8 @@
 """A picture of an editor's starter code, for places where the editor can't run, such as GitHub and print."""
 
 from consensus_lab.viz import Picture
-from consensus_lab.viz.figures.glyphs import draw_text, render_svg
-from consensus_lab.viz.figures.style import FONT
+from consensus_lab.viz.pictures.glyphs import draw_text, render_svg
+from consensus_lab.viz.pictures.style import FONT
 
 # In pixels.
 WIDTH = 700

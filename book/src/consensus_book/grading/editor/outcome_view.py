@@ -11,7 +11,7 @@ from consensus_book.grading.outcome import Outcome
 from consensus_lab import Property
 from consensus_lab.viz import draw_run
 from consensus_lab.widgets.base import BaseWidget
-from consensus_lab.widgets.dispatch import Reply
+from consensus_lab.widgets.requests.dispatch import Reply
 
 
 class OutcomeView(BaseWidget[OutcomePayload]):

@@ -23,9 +23,9 @@ from consensus_book.grading.submission import (
     load_submission,
 )
 from consensus_lab import Node, Property
-from consensus_lab.model.debugging import CapturedOutput
+from consensus_lab.model.introspection.debugging import CapturedOutput
 from consensus_lab.model.node import is_protocol
-from consensus_lab.model.properties import require_properties
+from consensus_lab.model.properties.definitions import require_properties
 from consensus_lab.user_code import register_source
 
 PLAYGROUND = "playground"  # takes the place of an exercise's name in requests and in the keys of drafts

@@ -6,7 +6,7 @@ from typing import TypedDict
 from consensus_book.grading.handler_errors import find_error
 from consensus_book.grading.submission import SUBMISSION_FILE, to_submission_error
 from consensus_lab import Assertion, ProtocolError, Run
-from consensus_lab.model.text import humanize_class_name
+from consensus_lab.model.values.text import humanize_class_name
 from consensus_lab.protocols.raft import FIGURE_3
 
 

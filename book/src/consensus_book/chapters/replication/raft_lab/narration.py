@@ -10,7 +10,7 @@ from typing import Any, NamedTuple, TypedDict
 
 from consensus_book.chapters.replication.raft_lab.votes import Votes
 from consensus_lab import Crash, Propose, Restart, Run, Timeout
-from consensus_lab.model.text import join_words, show
+from consensus_lab.model.values.text import join_words, show
 from consensus_lab.protocols import Raft
 from consensus_lab.protocols.raft import RequestVote, RequestVoteReply
 from consensus_lab.protocols.raft.messages import NoOp

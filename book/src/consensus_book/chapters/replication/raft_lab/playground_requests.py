@@ -9,9 +9,9 @@ from consensus_book.chapters.replication.raft_lab.variants import get_variant
 from consensus_book.chapters.replication.raft_scenarios import SCENARIOS
 from consensus_lab import ProtocolError
 from consensus_lab.protocols import Raft
-from consensus_lab.viz.scene.scene import build_scene
-from consensus_lab.widgets.dispatch import Context, Request, handler
+from consensus_lab.viz.scene.build import build_scene
 from consensus_lab.widgets.payloads import Entry, build_entry
+from consensus_lab.widgets.requests.dispatch import Context, Request, handler
 
 
 class LiveReply(TypedDict):

@@ -15,10 +15,10 @@ from consensus_book.chapters.replication.raft_lab.spec import Spec
 from consensus_book.chapters.replication.raft_lab.variants import get_variant
 from consensus_book.grading.adversary import FAULTS
 from consensus_lab import Assertion, Node, ProtocolError, Run, System
-from consensus_lab.model.text import humanize_class_name
+from consensus_lab.model.values.text import humanize_class_name
 from consensus_lab.protocols.raft import FIGURE_3
 from consensus_lab.protocols.raft.raft import with_fixed_timeout
-from consensus_lab.viz.scene.scene import build_scene
+from consensus_lab.viz.scene.build import build_scene
 from consensus_lab.viz.scene.types import Scene
 
 BOOK_FIELDS = {"role", "current_term", "voted_for", "commit_index", "next_index", "match_index"}

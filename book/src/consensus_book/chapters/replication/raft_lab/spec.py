@@ -7,8 +7,8 @@ declares the same types.
 from typing import Literal, NotRequired, TypedDict, get_args
 
 from consensus_lab import ProtocolError
-from consensus_lab.widgets.dispatch import Request
-from consensus_lab.widgets.parsing import read_int
+from consensus_lab.widgets.requests.dispatch import Request
+from consensus_lab.widgets.requests.parsing import read_int
 
 NodeActionKind = Literal["command", "crash", "restart", "timeout", "isolate", "reconnect"]
 LinkActionKind = Literal["block", "unblock", "drop"]

@@ -1,0 +1,1 @@
+"""`explore`: check every schedule."""

@@ -1,0 +1,72 @@
+"""Finish a run in which nothing more is sure to happen, so that it visibly violates a property such as Termination.
+
+Such a property is judged only once a run is *quiescent*, with no message left to arrive. A search or the fuzzer may
+stop before that, while messages that are ignored or can be lost are still in flight. These functions append the
+deliveries or the losses that dispose of them. A message is *ignored* if delivering it would change nothing, send
+nothing and set no timer.
+
+- Use `drain` on a run from an exhaustive search, which has already established that the run can end here. It works on
+  any network, and doesn't check that the result is quiescent.
+- Use `stall` on a run that may have stopped anywhere, such as a random schedule. It first checks that the run can end
+  here, and it only loses messages, so it changes nothing unless the network is lossy.
+"""
+
+from collections.abc import Container
+
+from consensus_lab.model.configuration import Configuration
+from consensus_lab.model.events import Deliver, Drop
+from consensus_lab.model.messages import Envelope
+from consensus_lab.model.properties.fairness import omit_delivered
+from consensus_lab.model.run import Run
+from consensus_lab.model.system import System
+
+
+def drain(run: Run, kept: Container[Envelope] = ()) -> Run:
+    """Return `run` followed by every delivery that has no effect, other than those of the `kept` messages.
+
+    A search discards ignored messages (see `reduction`), so the paths that it finds never deliver them. When such a
+    path is replayed as a run, they are still in flight, and the run isn't quiescent until they have arrived.
+
+    `kept` is for a run that ends in a cycle. The messages that are in flight when the cycle starts must stay in flight,
+    because the cycle may deliver them, and has to end in the configuration in which it started.
+
+    On a lossy network, the delivery of an ignored message is not an enabled event, so it doesn't keep a run from being
+    quiescent. There, this function drops the messages that would have an effect instead, and doesn't use `kept`.
+    """
+    system = run.system
+    if system.network.is_lossy:
+        return run.then(*list_losses(run))
+    trace = list(run.trace)
+    last = run.last
+    while delivery := _find_ignored_delivery(system, last, kept):
+        first_variant = system.expand_choices(last, delivery)[0]  # it is ignored whatever the handler chooses
+        trace.append(system.react(last, first_variant))
+        _, last = trace[-1]
+    return run.derive(trace)
+
+
+def _find_ignored_delivery(system: System, configuration: Configuration, kept: Container[Envelope]) -> Deliver | None:
+    for event in system.non_fault_events(configuration):
+        if isinstance(event, Deliver) and event.envelope not in kept:
+            receiver = configuration.vector[event.node].local
+            if configuration.space.runner.ignores(receiver, event):
+                return event
+    return None
+
+
+def stall(run: Run) -> Run:
+    """Return `run` followed by the losses that leave it quiescent, or `run` itself if losses are not enough."""
+    # Losses are enough if, with no messages in flight, no timer would be armed and no proposal would be enabled.
+    can_stall = run.system.network.is_lossy and run.last.with_messages(()).is_quiescent()
+    return run.then(*list_losses(run)) if can_stall else run
+
+
+def list_losses(run: Run) -> list[Drop]:
+    """Return a drop for each message that a lossy network has yet to deliver, unless its receiver would ignore it."""
+    # A lossy network keeps a message in flight after delivering it, and `omit_delivered` removes those.
+    # `non_fault_events` then leaves out the messages to crashed nodes and the ignored ones; the test for the latter is
+    # `StateSpace.is_worth_delivering`.
+    events = run.system.non_fault_events(omit_delivered(run))
+    deliveries = [event for event in events if isinstance(event, Deliver)]
+    # The only message in flight from a node to itself is its `StartSignal`, which can't be lost.
+    return [Drop(event.envelope) for event in deliveries if event.envelope.sender != event.node]

@@ -1,0 +1,1 @@
+"""Which values can still be decided, as in FLP."""

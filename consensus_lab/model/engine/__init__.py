@@ -1,0 +1,1 @@
+"""Take one step: call a handler, remember the result, and apply it to a configuration."""

@@ -1,0 +1,180 @@
+"""Check that a handler or property is a pure function: it changes nothing outside its node, and is deterministic.
+
+A global, a closure or a class attribute is shared by all nodes and by all branches of a search, so writing to one
+makes the answer meaningless. `handlers` and `properties` therefore make each call inside ``with guard:``. The `Guard`
+compares those objects before and after; `shared_state` finds them. If the code can reach `random`, `time` or `hash`,
+the guard also watches for calls to those, with Python's profiling hook.
+
+This catches accidents; it isn't a sandbox. Anything else that varies is left to the `Runner`, which repeats a sample of
+calls.
+"""
+
+# pyright: reportUnknownArgumentType=false, reportUnknownMemberType=false, reportUnknownVariableType=false
+
+import os
+import random
+import sys
+import time
+from collections.abc import Iterable, Iterator
+from contextlib import suppress
+from io import IOBase
+from types import FrameType, FunctionType, ModuleType
+from typing import Any
+
+from consensus_lab.model.engine.shared_state import SharedState
+from consensus_lab.model.errors import ProtocolError
+from consensus_lab.model.introspection.source import has_statement, list_names
+from consensus_lab.model.values.snapshots import Frozen, Snapshot, freeze
+
+# The advice with which each error ends.
+SHARED = "which all nodes and schedules share; keep it in a field instead (name: type = default)"
+RANDOM = "which the checker can't control; use self.choose(options)"
+CLOCK = "but the model has no clock; use self.set_timer(name, after) or a counter"
+HASH = "which varies between processes; use zlib.crc32(text.encode())"
+STATELESS = (
+    "but a property must depend only on its argument, because configurations are checked in no particular order; to "
+    "remember the past, record it in a field of the node"
+)
+IMPURE_MODULES = ("random", "secrets", "uuid", "time", "datetime")
+DATETIME_CLOCKS = ("datetime.now", "datetime.utcnow", "datetime.today", "date.today")
+GLOBAL_GENERATOR: Any = random.randrange.__self__  # pyright: ignore  # the one behind the functions of `random`
+
+
+class Guard:
+    """A context for calling the code of some `roots`, such as protocols, that raises ProtocolError if it isn't pure.
+
+    Changes are undone, so that repeating the call raises the same error.
+
+    Attributes
+    ----------
+    shared : SharedState
+        What the code can reach.
+    """
+
+    def __init__(self, roots: Iterable[Any]) -> None:
+        self._roots = tuple({id(root): root for root in roots}.values())
+        self._has_rescanned = False
+        self._scan()
+
+    def __enter__(self) -> None:
+        # The guarded code isn't running, so a change was made by something else, such as another notebook cell. That is
+        # allowed, and the new state becomes the one that `__exit__` compares with.
+        if self.shared.has_changed():
+            self._has_rescanned = True
+            self._scan()
+        if self._watches_calls and sys.getprofile() is None:  # a running profiler takes precedence
+            sys.setprofile(self._check_call)
+
+    def __exit__(self, error_type: object, *_: object) -> None:
+        if self._watches_calls and sys.getprofile() == self._check_call:
+            sys.setprofile(None)
+        if self.shared.has_changed():
+            changed = self.shared.undo()
+            # If the call raised an exception of its own, let that one propagate.
+            if changed and error_type is None:
+                raise self._make_error(f"changes {changed[0]}", SHARED)
+
+    def is_edited(self) -> bool:
+        """Return whether the code, or anything that it reads, has changed since this guard was created."""
+        return self._has_rescanned or self.shared.has_changed()
+
+    def reject_copies(self, snapshot: Snapshot) -> None:
+        """Raise ProtocolError if a snapshot holds a copy of a constant that compares by identity.
+
+        Such a constant is called a *sentinel* here. An example is ``LEADER = Role()``, where ``Role`` has no
+        ``__eq__``. After ``self.role = LEADER``, the field is frozen and thawed, so in the next step it holds a copy,
+        and ``self.role == LEADER`` would be silently false.
+
+        The search descends into tuples, so a caller can pass several snapshots in one tuple.
+        """
+        if not self._sentinels or not isinstance(snapshot, (tuple, frozenset)):
+            return
+        if isinstance(snapshot, Frozen) and snapshot in self._sentinels:
+            raise ProtocolError(
+                f"{self._sentinels[snapshot]} compares by identity, so the copy of it in a field or message would "
+                f"never equal it; make {snapshot.cls.__name__} an Enum or a @dataclass, or use None or a string as a "
+                "sentinel"
+            )
+        for part in snapshot:
+            self.reject_copies(part)
+
+    def _scan(self) -> None:
+        """Find out what the code can reach now."""
+        self.shared = SharedState(self._roots)
+        self._sentinels = self._find_sentinels()
+        objects = [value for _, value in self.shared.objects]
+        # A generator that a handler creates with a fixed seed is deterministic, but a shared one is not.
+        self._generators = [GLOBAL_GENERATOR, *(value for value in objects if issubclass(type(value), random.Random))]
+        # Watching calls is slow, so it is done only if there may be something to find.
+        reaches_impure = any(map(_may_be_impure, objects))
+        self._watches_calls = reaches_impure or any(map(_may_import_impure, self.shared.functions))
+
+    def _find_sentinels(self) -> dict[Snapshot, str]:
+        """Return the names of the user's constants that compare by identity, by the snapshot that a copy would have."""
+        names: dict[Snapshot, str] = {}
+        for name, value in self.shared.constants:
+            cls = type(value)
+            if cls.__eq__ is not object.__eq__ or self.shared.is_library(cls.__module__) or value in self._roots:
+                continue
+            with suppress(ProtocolError):  # it can't be copied at all
+                for snapshot in freeze(value), freeze(value, sort=True):  # a search may sort its dicts
+                    # `Frozen` uses the class `object` for a value that is stored itself instead of being copied, such
+                    # as an enum member. Comparing one of those by identity works.
+                    if snapshot.cls is not object:
+                        names[snapshot] = name
+        return names
+
+    def _check_call(self, frame: FrameType, event: str, function: Any) -> None:
+        """Reject a call of a built-in function that isn't deterministic. This is a callback for `sys.setprofile`."""
+        if event != "c_call":
+            return
+        owner = function.__self__  # the module of a function, or the object or class of a method
+        is_shared_generator = issubclass(type(owner), random.Random) and owner in self._generators
+        if is_shared_generator or function is os.urandom:  # which `secrets` and `uuid` call
+            raise self._make_error("uses random numbers", RANDOM)
+        is_clock = owner is time or (isinstance(owner, type) and function.__qualname__ in DATETIME_CLOCKS)
+        if not is_clock and function is not hash:
+            return
+        if self.shared.is_library(frame.f_globals.get("__name__")):
+            return  # a library may have its reasons, as when logging reads the clock
+        if is_clock:
+            raise self._make_error(f"calls {function.__qualname__}()", CLOCK)
+        if frame.f_code.co_name != "__hash__":
+            raise self._make_error("calls hash()", HASH)
+
+    def _make_error(self, problem: str, advice: str) -> ProtocolError:
+        """Return an error about "it". The caller of the guarded code adds which handler or property that is."""
+        return ProtocolError(f"it {problem}, {advice}")
+
+
+class PropertyGuard(Guard):
+    """A `Guard` for a property. A search skips the calls whose result it knows, so a property must remember nothing."""
+
+    def __init__(self, prop: object) -> None:
+        # The roots are the property, its class, and any function that it stores, such as the condition of `always`.
+        super().__init__([prop, type(prop), *filter(callable, vars(prop).values())])
+        for name, value in self.shared.objects:
+            if issubclass(type(value), Iterator) and not isinstance(value, IOBase):
+                raise ProtocolError(f"it uses {name}, an iterator, which the first check would use up; make it a list")
+
+    def _make_error(self, problem: str, advice: str) -> ProtocolError:
+        # The advice for a handler, such as to use `self.choose`, doesn't apply to a property, except that on hash().
+        return super()._make_error(problem, advice if advice is HASH else STATELESS)
+
+
+def _may_be_impure(value: object) -> bool:
+    """Return whether a value is `hash`, one of `IMPURE_MODULES`, or a class or function from one."""
+    if type(value) is ModuleType:  # the scan also leads here from a built-in function, as in `from time import time`
+        return value.__name__ in IMPURE_MODULES
+    if value is hash:
+        return True
+    return issubclass(type(value), (type, FunctionType)) and value.__module__ in IMPURE_MODULES
+
+
+def _may_import_impure(function: FunctionType) -> bool:
+    """Return whether a function may import one of `IMPURE_MODULES`. The name could also be that of a field."""
+    code = function.__code__
+    if set(IMPURE_MODULES).isdisjoint(list_names(code)):
+        return False
+    found = {has_statement(code, "import"), has_statement(code, "from")}
+    return True in found or None in found  # None means that there is no source to look at

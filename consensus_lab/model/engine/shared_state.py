@@ -1,0 +1,327 @@
+"""Find the mutable objects that some code can reach from outside its node, so that `purity` can watch them.
+
+The scan starts at a class, follows its methods, looks up the globals that they use, and so on. It stops at libraries.
+For each thing that could change, it makes a *watch*, which keeps a copy of the original, and can put that back. The
+copy is shallow, because a nested container gets a watch of its own. Both kinds of watch have the same three members:
+``read()`` returns the current contents, ``original`` is the copy, and ``put(contents)`` overwrites the contents.
+
+Here, a *library* is Python, this package or an installed package (see `SharedState.is_library`), and the *roots* are
+the objects at which the scan starts.
+
+=========  ===========================  ==========================================
+Object     Watched                      Followed
+=========  ===========================  ==========================================
+class      its attributes               bases, methods, attributes, field defaults
+function   its globals and closure      their values, and default arguments
+container  its items, if it is mutable  its items
+instance   its attributes               its class and attributes
+=========  ===========================  ==========================================
+"""
+
+# This module inspects arbitrary objects, whose types are unknown.
+# pyright: reportUnknownArgumentType=false, reportUnknownMemberType=false, reportUnknownVariableType=false
+
+import sys
+from collections import deque
+from collections.abc import Callable, Collection, Generator, Iterable, Mapping
+from contextlib import contextmanager, suppress
+from enum import Enum
+from functools import cached_property, partial
+from operator import call
+from types import BuiltinFunctionType, CellType, FunctionType, MethodType, ModuleType, SimpleNamespace
+from typing import Any
+
+from consensus_lab.model.introspection.source import is_written_by_dataclass, list_globals, list_names, unwrap
+from consensus_lab.model.node import Node, split_arguments
+from consensus_lab.model.values.ordering import get_attributes
+from consensus_lab.model.values.snapshots import MessageBase
+
+References = Iterable[tuple[str, Any]]  # objects, each with what an error message should call it
+ATOMIC_TYPES = frozenset({int, str, bool, type(None)})
+MISSING = object()
+
+
+class ContainerWatch:
+    """A list, dict, set or deque, with a copy of its `original` items."""
+
+    def __init__(self, name: str, container: Any) -> None:
+        self.name = name
+        self.read = lambda: container  # a function, to match `VariablesWatch.read`
+        self.original = container.copy()
+
+    def put(self, items: Any) -> list[str]:
+        """Replace the container's items, and return its name if that changed it."""
+        container = self.read()
+        if not _differs(container, items):
+            return []
+        container.clear()
+        if hasattr(container, "update"):
+            container.update(items)
+        else:
+            container.extend(items)
+        return [self.name]
+
+
+class VariablesWatch:
+    """Some globals, attributes or closure variables, with a copy of their `original` values.
+
+    `read` returns them by name. ``write(name, value)`` assigns one, or deletes it if the value is MISSING.
+    """
+
+    def __init__(self, prefix: str, read: Callable[[], Any], write: Callable[[str, Any], None]) -> None:
+        self.prefix = prefix
+        self.read = read
+        self.write = write
+        self.original = read().copy()
+
+    def put(self, values: Mapping[str, Any]) -> list[str]:
+        """Replace the variables, and return the names of those that changed."""
+        current = self.read()
+        changed: list[str] = []
+        for name in sorted({*current, *values}):
+            old, new = current.get(name, MISSING), values.get(name, MISSING)
+            if new is not old and _differs(new, old) and not _is_internal(name):
+                self.write(name, new)
+                changed.append(self.prefix + name)
+        return changed
+
+
+class SharedState:
+    """Everything that the code of some `roots`, such as protocols, can reach.
+
+    Attributes
+    ----------
+    watches : list of ContainerWatch or VariablesWatch
+        The parts of it that can change.
+    objects : list of (str, object)
+        Every object that was reached, with its name.
+    constants : list of (str, object)
+        Those of them that aren't just the default of a field.
+    classes : list of type
+        The classes among them.
+    functions : list of function
+        The functions among them, other than those of libraries.
+    """
+
+    def __init__(self, roots: Collection[Any]) -> None:
+        bases = (base for root in roots for base in getattr(root, "__mro__", [root]))
+        self._own_packages = {_get_package(getattr(base, "__module__", None)) for base in bases}
+        self.watches: list[ContainerWatch | VariablesWatch] = []
+        self.functions: list[FunctionType] = []
+        self._globals: dict[int, tuple[dict[str, Any], set[str]]] = {}  # by id: a namespace, and the names used in it
+        self._defaults: list[tuple[str, Any]] = []
+        self._seen: dict[int, tuple[str, Any]] = {}
+        # There are two scans, so that `constants` can leave out what is reachable only as a field's default or as a
+        # constructor argument. Code gets copies of those, and `purity` looks for sentinels only among the rest. The
+        # first scan sets them aside in `_defaults`. The second visits them, and returns the objects of both scans.
+        self.constants = self._scan((getattr(root, "__name__", "self"), root) for root in roots)
+        self.objects = self._scan(self._defaults)
+        self.classes: list[type] = [value for _, value in self.objects if issubclass(type(value), type)]
+        # Each module gets one watch, for just the globals that the scanned functions name.
+        for namespace, names in self._globals.values():
+            read = partial(_read_globals, namespace, names)
+            self.watches.append(VariablesWatch("", read, partial(_write_global, namespace)))
+        self._readers = [watch.read for watch in self.watches]
+        self._originals = [watch.original for watch in self.watches]
+
+    def has_changed(self) -> bool:
+        """Return whether anything differs from when it was scanned."""
+        return _differs(list(map(call, self._readers)), self._originals)  # one comparison, as this runs for every call
+
+    def undo(self) -> list[str]:
+        """Put back whatever has changed since the scan, and return the names."""
+        changed: list[str] = []
+        for watch in self.watches:
+            changed += watch.put(watch.original)
+        return changed
+
+    @contextmanager
+    def as_scanned(self) -> Generator[list[str]]:
+        """Put back whatever has changed since the scan, but only within this context, which gives the names."""
+        edits = [(watch, watch.read().copy()) for watch in self.watches if _differs(watch.read(), watch.original)]
+        try:
+            changed: list[str] = []
+            for watch, _ in edits:
+                changed += watch.put(watch.original)
+            yield changed
+        finally:
+            for watch, edited in edits:
+                watch.put(edited)
+
+    def is_library(self, module: str | None) -> bool:
+        """Return whether a module belongs to Python, this package or an installed package, and so is trusted.
+
+        An installed package that defines one of the roots is not, so that installing it changes no result.
+        """
+        package = _get_package(module)
+        if package == _get_package(__name__) or package in sys.stdlib_module_names:
+            return True
+        file = getattr(sys.modules.get(package), "__file__", None) or ""
+        is_installed = "site-packages" in file or "dist-packages" in file
+        return is_installed and package != "__main__" and package not in self._own_packages
+
+    def _scan(self, roots: References) -> list[tuple[str, Any]]:
+        """Visit whatever `roots` lead to, breadth first, and return everything that has been visited so far."""
+        queue = deque(roots)
+        while queue:
+            name, value = queue.popleft()
+            if type(value) not in ATOMIC_TYPES and id(value) not in self._seen:
+                self._seen[id(value)] = name, value
+                queue += self._visit(name, value)
+        return list(self._seen.values())
+
+    def _visit(self, name: str, value: Any) -> References:
+        """Watch a value if it is mutable, and return the objects that it refers to."""
+        cls = type(value)
+        if issubclass(cls, type):
+            return self._visit_class(value)
+        if cls is FunctionType and not self.is_library(value.__globals__.get("__name__")):
+            return self._visit_function(value)
+        if cls in (MethodType, BuiltinFunctionType):  # such as ``append = LOG.append``
+            return [(name, value.__self__), (name, getattr(value, "__func__", None))]
+        if cls is partial:
+            return [(name, part) for part in (value.func, *value.args, *value.keywords.values())]
+        if function := unwrap(value):  # the function inside @property, @staticmethod or a library's decorator
+            return [(name, function)]
+        if issubclass(cls, (dict, list, set, deque, tuple, frozenset)):
+            if not issubclass(cls, (tuple, frozenset)):
+                self.watches.append(ContainerWatch(name, value))
+            items = [*dict.keys(value), *dict.values(value)] if issubclass(cls, dict) else value
+            return [(name, item) for item in (cls, *items)]
+        if issubclass(cls, Enum):
+            name = f"{cls.__name__}.{value.name}"
+        return self._visit_object(name, value)
+
+    def _visit_object(self, name: str, value: object) -> References:
+        cls = type(value)
+        yield name, cls
+        if cls.__module__ == "consensus_lab.model.properties.temporal":  # such as always(f), which holds user code
+            yield from get_attributes(value).items()
+        if isinstance(value, MessageBase):  # a message, whose fields can't be reassigned
+            yield name, value._values()  # pyright: ignore[reportPrivateUsage]
+        elif cls is SimpleNamespace or not self.is_library(cls.__module__):
+            # Reading a `cached_property` adds an attribute, which must not count as a change. `_read_attributes` leaves
+            # those out, and also handles objects that have slots instead of a `__dict__`.
+            is_plain = hasattr(value, "__dict__") and not any(_is_cached(cls, key) for key in dir(cls))
+            self._watch_attributes(name, value, vars if is_plain else _read_attributes)  # `vars` is much faster
+            for key, item in get_attributes(value).items():
+                yield f"{name}.{key}", item
+
+    def _visit_class(self, cls: Any) -> References:
+        for base in cls.__bases__:
+            yield base.__name__, base
+        is_node = issubclass(cls, Node) and cls is not Node
+        is_library = self.is_library(cls.__module__)
+        if is_node:
+            _, arguments = split_arguments(cls)
+            self._defaults.append((cls.__name__, arguments))
+        # The attributes of a protocol are watched even if it is built in, but library code is never followed.
+        if is_node or not is_library:
+            self._watch_attributes(cls.__name__, cls, vars)
+        if is_library:
+            return
+        for key, member in vars(cls).items():
+            if is_node and key in cls.state_defaults:
+                self._defaults.append((f"{cls.__name__}.{key}", member))
+            elif type(member) is FunctionType or not _is_bookkeeping(key):
+                yield f"{cls.__name__}.{key}", member
+        for key, field in vars(cls).get("__dataclass_fields__", {}).items():
+            yield f"{cls.__name__}.{key}", field.default_factory
+
+    def _visit_function(self, function: FunctionType) -> References:
+        code = function.__code__
+        if is_written_by_dataclass(code) or code.co_name == "__annotate__":  # Python 3.14 writes the latter
+            return
+        self.functions.append(function)
+        # Catch state that is kept on the function itself, as in ``helper.calls += 1``. Only top-level functions are
+        # watched, which have no dot in their qualified name. Methods are numerous and rarely have attributes.
+        if "." not in code.co_qualname:
+            self._watch_attributes(code.co_name, function, vars)
+        yield from self._visit_globals(function)
+        if function.__closure__:
+            cells = dict(zip(code.co_freevars, function.__closure__))
+            self.watches.append(VariablesWatch("", partial(_read_cells, cells), partial(_write_cell, cells)))
+            yield from _read_cells(cells).items()
+        yield f"a default argument of {code.co_name}", (function.__defaults__, function.__kwdefaults__)
+        yield code.co_name, unwrap(function)  # if this is a decorator's wrapper, the function that it wraps
+
+    def _visit_globals(self, function: FunctionType) -> References:
+        """Look up a function's globals. In one of the user's own modules, look up every attribute that it names."""
+        names = list_globals(function.__code__)
+        self._watch_globals(function.__globals__, names)
+        for name in names:
+            value = function.__globals__.get(name, function.__builtins__.get(name))
+            yield name, value
+            if type(value) is ModuleType and not self.is_library(value.__name__):
+                attributes = list_names(function.__code__)
+                self._watch_globals(vars(value), attributes)
+                for attribute in attributes:
+                    yield attribute, vars(value).get(attribute)
+
+    def _watch_globals(self, namespace: dict[str, Any], names: Iterable[str]) -> None:
+        _, watched = self._globals.setdefault(id(namespace), (namespace, set()))
+        watched.update(names)
+
+    def _watch_attributes(self, name: str, owner: object, read: Callable[[Any], Any]) -> None:
+        self.watches.append(VariablesWatch(f"{name}.", partial(read, owner), partial(_write_attribute, owner)))
+
+
+def _differs(first: object, second: object) -> bool:
+    try:
+        return bool(first != second)
+    except ValueError:  # a NumPy array has been replaced, and comparing arrays gives no single answer
+        return True
+
+
+def _get_package(module: str | None) -> str:
+    return (module or "").partition(".")[0]
+
+
+def _is_internal(name: str) -> bool:
+    """Return whether an attribute belongs to Python, like ``__slotnames__`` or an enum's ``_value_``."""
+    return name.startswith("_") and name.endswith("_")
+
+
+def _is_bookkeeping(name: str) -> bool:
+    """Return whether a class attribute is set by Python or by `Node`."""
+    return _is_internal(name) or name in Node.__annotations__
+
+
+def _read_globals(namespace: dict[str, Any], names: set[str]) -> dict[str, Any]:
+    return {name: namespace[name] for name in namespace.keys() & names}
+
+
+def _write_global(namespace: dict[str, Any], name: str, value: object) -> None:
+    if value is MISSING:
+        del namespace[name]
+    else:
+        namespace[name] = value
+
+
+def _read_cells(cells: dict[str, CellType]) -> dict[str, Any]:
+    values: dict[str, Any] = {}
+    for name, cell in cells.items():
+        with suppress(ValueError):  # not assigned yet
+            values[name] = cell.cell_contents
+    return values
+
+
+def _write_cell(cells: dict[str, CellType], name: str, value: object) -> None:
+    cells[name].cell_contents = None if value is MISSING else value
+
+
+def _is_cached(cls: type, name: str) -> bool:
+    return type(getattr(cls, name, None)) is cached_property
+
+
+def _read_attributes(owner: object) -> dict[str, Any]:
+    """Return the attributes of an instance, other than those that `functools.cached_property` adds."""
+    items = get_attributes(owner).items()
+    return {name: value for name, value in items if not _is_cached(type(owner), name)}
+
+
+def _write_attribute(owner: object, name: str, value: object) -> None:
+    if value is MISSING:
+        delattr(owner, name)
+    else:
+        setattr(owner, name, value)

@@ -1,0 +1,1 @@
+"""A run as JSON, and as text."""

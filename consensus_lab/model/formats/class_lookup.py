@@ -1,0 +1,152 @@
+"""Find the classes that a saved run names: its protocols, their messages, and the classes of other values.
+
+A saved run has only bare names, such as ``"Paxos"``, and loading one never imports anything. So a name is looked up
+among the classes that exist already, of which several may share it: the library's Paxos, a chapter's and a reader's.
+
+- A protocol is the one that the caller passed, or else a registered one, or else the one that was defined last.
+- A message is preferably one that the protocols' modules define or import.
+- Any other class must be one that the protocols use, or that is in their modules.
+"""
+
+from __future__ import annotations
+
+import sys
+from collections.abc import Iterable, Sequence
+from dataclasses import is_dataclass
+from enum import Enum
+from types import SimpleNamespace
+from typing import Any, TypeVar
+
+from consensus_lab.model.engine.shared_state import SharedState
+from consensus_lab.model.errors import ProtocolError, as_tuple
+from consensus_lab.model.formats.json_values import Json, make_error, require_valid
+from consensus_lab.model.introspection.source import unwrap
+from consensus_lab.model.messages import Message
+from consensus_lab.model.node import Node, is_protocol, split_arguments
+from consensus_lab.model.values import Value
+from consensus_lab.model.values.text import short_repr
+
+Protocols = type[Node] | Sequence[type[Node]]  # classes that take precedence in name lookup
+Class = TypeVar("Class", bound=type)
+
+PROTOCOL_REQUIREMENT = "protocol must be a Node subclass or a list of them"
+_registered: list[type[Node]] = []
+
+
+def register_protocols(classes: Iterable[type[Node]]) -> None:
+    """Give these classes precedence over others of the same name when runs are loaded."""
+    _registered.extend(classes)
+
+
+class ClassResolver:
+    """Resolver for the class names in a serialized run."""
+
+    def __init__(self, protocol: Protocols | None) -> None:
+        preferred: tuple[Any, ...]
+        if isinstance(protocol, type):
+            preferred = (protocol,)
+        else:
+            preferred = as_tuple(protocol or (), PROTOCOL_REQUIREMENT)
+        for cls in preferred:
+            if not is_protocol(cls):
+                raise ProtocolError(f"{PROTOCOL_REQUIREMENT}, got {short_repr(cls)}")
+        self._protocols: dict[str, type[Node]] = {}
+        for cls in [*_find_subclasses(Node), *_registered, *preferred]:  # a later one takes precedence
+            without_arguments, _ = split_arguments(cls)
+            self._protocols[cls.__name__] = without_arguments
+        self._used: list[type[Node]] = []  # the protocols that have been looked up
+        self._modules = {base.__module__ for cls in preferred for base in cls.__mro__}  # and later those of `_used`
+        # These two are caches, which depend on `_used`.
+        self._value_classes: dict[str, type] | None = None
+        self._messages: dict[str, type[Message]] = {}
+
+    def find_protocol(self, name: Json) -> type[Node]:
+        """Return the named Node class; raise ProtocolError if it is unknown."""
+        cls = self._protocols.get(name) if isinstance(name, str) else None
+        if cls is None:
+            raise make_error(f"unknown protocol {short_repr(name)}", "define that class first, or pass it as protocol=")
+        self._modules.update(base.__module__ for base in cls.__mro__)
+        self._used.append(cls)
+        self._value_classes = None
+        self._messages = {}
+        return cls
+
+    def find_value_class(self, name: str) -> type | None:
+        """Look up a value class by name among the classes that the loaded protocols use."""
+        if self._value_classes is None:
+            self._value_classes = collect_value_classes(self._used)
+        return self._value_classes.get(name)
+
+    def message(self, name: Json, fields: Sequence[Value]) -> Message:
+        """Build a message of the named class, preferring classes that the protocol's modules define or import."""
+        cls = self._messages.get(name) if isinstance(name, str) else None
+        if cls is None:
+            cls = self._find_message_class(name)
+            self._messages[cls.__name__] = cls
+        field_count = len(cls.__match_args__)
+        require_valid(len(fields) == field_count, f"a {name} has {len(fields)} fields", f"expected {field_count}")
+        return cls(*fields)
+
+    def _find_message_class(self, name: Json) -> type[Message]:
+        candidates = [cls for cls in _find_subclasses(Message) if cls.__name__ == name]
+        require_valid(candidates, f"unknown message class {short_repr(name)}", "define that class first")
+        # Prefer a class that the protocol's modules define or import, then one from a module that they import something
+        # else from, and then any. Among equals, take the last, since Python lists subclasses in order of definition.
+        related = [cls for cls in candidates if cls.__module__ in self._modules or self._is_imported(cls)]
+        if not related:
+            related = [cls for cls in candidates if self._is_dependency(cls.__module__)]
+        return related[-1] if related else candidates[-1]
+
+    def _is_imported(self, cls: type) -> bool:
+        """Return whether one of the protocol's modules imports the class."""
+        modules = (sys.modules.get(name) for name in self._modules)
+        return any(getattr(module, cls.__name__, None) is cls for module in modules)
+
+    def _is_dependency(self, name: str) -> bool:
+        """Return whether one of the protocol's modules imports anything from the module `name`."""
+        modules = [sys.modules[module] for module in self._modules if module in sys.modules]
+        for module in modules:
+            if any(getattr(value, "__module__", None) == name for value in vars(module).values()):
+                return True
+        return False
+
+
+def collect_value_classes(protocols: Iterable[type[Node]]) -> dict[str, type]:
+    """Return the classes that JSON data may instantiate: those the protocols use, and their neighbors.
+
+    A *neighbor* is a class in the globals of a protocol's module, even if no handler names it. A library's class is
+    allowed only if it is a *record*: a dataclass, an enum or a tuple. The model's own classes never are.
+    """
+    shared = SharedState(list(protocols))
+    allowed: dict[str, type] = {"SimpleNamespace": SimpleNamespace}
+    for cls in [*_list_neighbors(shared.classes), *shared.classes]:  # a later one takes precedence
+        if cls.__module__.startswith("consensus_lab.model."):
+            continue
+        if _is_record(cls) or not shared.is_library(cls.__module__):
+            allowed[cls.__name__] = cls
+    return allowed
+
+
+def _is_record(cls: type) -> bool:
+    return is_dataclass(cls) or issubclass(cls, (Enum, tuple))
+
+
+def _list_neighbors(classes: Iterable[type]) -> list[type]:
+    """List the classes in the globals of the methods of the protocols among `classes`."""
+    namespaces: dict[int, dict[str, Any]] = {}  # by id(), since a dict can't be hashed
+    for cls in classes:
+        if issubclass(cls, Node) and cls is not Node:
+            for member in vars(cls).values():
+                if function := unwrap(member):
+                    namespaces[id(function.__globals__)] = function.__globals__
+    neighbors: list[type] = []
+    for namespace in namespaces.values():
+        neighbors += [value for value in namespace.values() if isinstance(value, type)]
+    return neighbors
+
+
+def _find_subclasses(cls: Class) -> list[Class]:
+    subclasses: list[Class] = []
+    for sub in cls.__subclasses__():
+        subclasses += [sub, *_find_subclasses(sub)]
+    return subclasses

@@ -1,0 +1,319 @@
+"""Convert values and messages to and from JSON, without losing their types. `serialization` documents the format.
+
+JSON has no tuples, sets or classes, so such a value is *tagged*: it becomes an object with one key, the tag, which
+holds its items. ``(1, 2)`` is ``{"tuple": [1, 2]}``. Saved runs use this, and so do real processes, on sockets and
+on disk.
+
+The JSON that is decoded may come from a stranger's link. It can name only classes that a `MessageClasses` finds, such
+as the `ClassResolver` of `class_lookup`, or that this process has itself encoded. Its depth and the size of its numbers
+are limited.
+"""
+
+# This module inspects arbitrary values, whose types are unknown.
+# pyright: reportUnknownArgumentType=false, reportUnknownMemberType=false, reportUnknownVariableType=false
+
+from __future__ import annotations
+
+import json
+import re
+import sys
+from collections import Counter, OrderedDict, defaultdict, deque
+from collections.abc import Iterable, Iterator, Sequence
+from dataclasses import is_dataclass
+from enum import Enum
+from itertools import accumulate
+from math import isfinite, isnan
+from types import SimpleNamespace
+from typing import Any, Protocol, TypeAlias
+from weakref import WeakValueDictionary
+
+from consensus_lab.model.errors import ProtocolError
+from consensus_lab.model.messages import Message
+from consensus_lab.model.node import Node, split_arguments
+from consensus_lab.model.values import Value
+from consensus_lab.model.values.ordering import get_attributes, sort_canonically
+from consensus_lab.model.values.snapshots import (
+    BUILT_IN_DICTS,
+    DefaultFactory,
+    copy_value,
+    create_object,
+    freeze,
+    is_frozen_dataclass,
+)
+from consensus_lab.model.values.text import short_repr
+
+Json: TypeAlias = "None | bool | int | float | str | list[Json] | dict[str, Json]"
+MAX_VALUE_DEPTH = 20
+MAX_JSON_DEPTH = 200  # nested arrays and objects; a run needs about ten
+MAX_SAFE_INT = 2**53 - 1  # the largest integer that JavaScript handles exactly
+MAX_DIGITS = 1_000  # for larger integers, which are encoded as strings
+MAX_FLOAT_LENGTH = 29  # characters; more than the repr of any float
+CONTAINERS: dict[str, type] = {
+    "list": list, "deque": deque, "mutable_set": set,
+    "dict": dict, "counter": Counter, "defaultdict": defaultdict, "ordered_dict": OrderedDict,
+}  # fmt: skip
+CONTAINER_TAGS = {cls: tag for tag, cls in CONTAINERS.items()}
+CLASS_TAGS = ("class", "enum", "named_tuple", "object")  # their first item is the name of a class
+COMPOUND_TAGS = {"tuple", "set", "bytes", *CLASS_TAGS, *CONTAINERS}
+
+_INTEGER = re.compile(r"-?[0-9]+")
+_FLOAT = re.compile(r"-?(inf|[0-9]+(\.[0-9]+)?(e[+-]?[0-9]+)?)")
+# These two reduce JSON text to its brackets, for `_is_too_deep`: `[1, {"a": "[["}]` becomes `[{}]`. The first matches a
+# string literal, including escapes such as \". Its closing quote is optional and its quantifiers never backtrack
+# (`*+`), so an unclosed string is scanned only once. The second matches a run of anything but brackets and braces.
+_STRINGS = re.compile(r'"[^"\\]*+(?:\\.[^"\\]*+)*+"?', re.DOTALL)
+_NO_BRACKETS = re.compile(r"[^][{}]+")
+
+# Every class whose name this process has written to JSON. Decoding falls back on these, so a process can read its own
+# output even if the protocol doesn't use the class, as with a value that is only proposed.
+_encoded_classes: WeakValueDictionary[str, type] = WeakValueDictionary()
+
+
+class MessageClasses(Protocol):
+    """An object that resolves the class names in JSON data."""
+
+    def message(self, name: Json, fields: Sequence[Value]) -> Message:
+        """Build a message of the named class; raise ProtocolError if the class is unknown."""
+        ...
+
+    def find_value_class(self, name: str) -> type | None:
+        """Return the named enum, named tuple, dataclass or helper class, if it is known."""
+        ...
+
+
+def parse_json(text: object, max_depth: int = MAX_JSON_DEPTH) -> Any:
+    """Parse JSON text; raise ProtocolError if it is malformed or nested deeper than `max_depth`.
+
+    The depth is checked first, because a stack overflow in the recursive parser would crash Pyodide.
+
+    Examples
+    --------
+    >>> parse_json('[1, {"a": "[[[["}]', max_depth=2)
+    [1, {'a': '[[[['}]
+    >>> parse_json("[" * 5000 + "]" * 5000)
+    Traceback (most recent call last):
+    consensus_lab.model.errors.ProtocolError: invalid JSON: nested more than 200 levels deep
+    """
+    if not isinstance(text, str):
+        raise ProtocolError(f"invalid JSON: expected a string, got {type(text).__name__}")
+    if _is_too_deep(text, max_depth):
+        raise ProtocolError(f"invalid JSON: nested more than {max_depth} levels deep")
+    try:
+        return json.loads(text)
+    except ValueError as error:
+        raise ProtocolError(f"invalid JSON: {error}") from None
+
+
+def _is_too_deep(text: str, max_depth: int) -> bool:
+    """Return whether JSON text is nested deeper than `max_depth`, without using recursion."""
+    if text.count("[") + text.count("{") <= max_depth:
+        return False
+    brackets = _NO_BRACKETS.sub("", _STRINGS.sub("", text))
+    depths = accumulate(1 if bracket in "[{" else -1 for bracket in brackets)
+    return max(depths, default=0) > max_depth
+
+
+# -- Encoding --
+
+
+def encode_value(value: Value) -> Json:
+    """Convert a value to JSON data."""
+    return _encode(copy_value(value))
+
+
+def _encode(value: Value) -> Json:
+    if type(value) not in (int, str):  # the most common values skip this slow test
+        tagged = _to_tagged_items(value)
+        if tagged:
+            tag, items = tagged
+            return {tag: [*map(_encode, items)]}
+    if value is None or isinstance(value, (bool, str)):
+        return value
+    if isinstance(value, int) and abs(value) <= MAX_SAFE_INT:
+        return value
+    if isinstance(value, float) and isfinite(value) and not value.is_integer():
+        return value
+    if type(value) is int and abs(value) < 10**MAX_DIGITS:
+        return {"int": str(value)}
+    if isinstance(value, float) and not isnan(value):
+        return {"float": repr(value)}  # JavaScript would turn 10.0 into 10
+    if isinstance(value, Message):
+        return {"message": encode_message(value)}
+    raise ProtocolError(
+        f"{short_repr(value)}, a {type(value).__name__}, cannot be written as JSON; use strings, numbers, "
+        "None, containers, enums, dataclasses and plain objects"
+    )
+
+
+def _to_tagged_items(value: Value) -> tuple[str, Iterable[Value]] | None:
+    """Return the tag and the items that represent a compound value other than a message."""
+    cls = type(value)
+    if cls is tuple or cls is bytes or cls is list:
+        return cls.__name__, value
+    if cls is deque:
+        return "deque", [value.maxlen, *value]
+    if cls in BUILT_IN_DICTS:
+        tag = CONTAINER_TAGS[BUILT_IN_DICTS[cls]]
+        if isinstance(value, defaultdict):
+            # The default is wrapped in a tuple, so that a default of None differs from having no factory.
+            default = None if value.default_factory is None else (value.default_factory(),)
+            return tag, [default, *value.items()]
+        return tag, list(value.items())
+    if issubclass(cls, set):
+        return "mutable_set", sort_canonically(value)
+    if issubclass(cls, frozenset):
+        return "set", sort_canonically(value)
+    if issubclass(cls, type):
+        return "class", [_register_class(value)]
+    if issubclass(cls, Enum):
+        return "enum", [_register_class(cls), value.value]
+    if issubclass(cls, tuple):
+        return "named_tuple", [_register_class(cls), *value]
+    if not issubclass(cls, Message) and (cls is SimpleNamespace or _is_users(cls)):
+        attributes = list(get_attributes(value).items())
+        if is_frozen_dataclass(cls):
+            attributes.sort()
+        return "object", [_register_class(cls), *attributes]
+    return None
+
+
+def _is_users(cls: type) -> bool:
+    return cls.__module__.partition(".")[0] not in sys.stdlib_module_names or is_dataclass(cls)
+
+
+def find_named_classes(value: Value) -> Iterator[type]:
+    """Yield the classes that are needed to decode a value."""
+    items: Iterable[Value] = ()
+    if isinstance(value, Message):
+        yield value.__class__
+        items = value._values()  # pyright: ignore[reportPrivateUsage]
+    elif tagged := _to_tagged_items(value):
+        tag, items = tagged
+        if tag in CLASS_TAGS:
+            name, *items = items
+            yield _encoded_classes[name]
+    for item in items:
+        yield from find_named_classes(item)
+
+
+def _register_class(cls: type) -> str:
+    _encoded_classes[cls.__name__] = cls
+    return cls.__name__
+
+
+def encode_message(message: Message) -> list[Json]:
+    """Encode a message as a list of its class name and field values."""
+    return [type(message).__name__, *map(encode_value, message._values())]  # pyright: ignore[reportPrivateUsage]
+
+
+# -- Decoding --
+
+
+def decode_value(data: Json, classes: MessageClasses, depth: int = 0) -> Value:
+    """Convert JSON data back to a value."""
+    require_valid(depth < MAX_VALUE_DEPTH, "a value is nested too deeply", f"the limit is {MAX_VALUE_DEPTH}")
+    if data is None or isinstance(data, (bool, str)):
+        return data
+    if isinstance(data, (int, float)):
+        is_exact = isfinite(data) if isinstance(data, float) else abs(data) <= MAX_SAFE_INT
+        require_valid(is_exact, "a number is too large", "use a string")
+        return data
+    if isinstance(data, dict) and len(data) == 1:
+        ((tag, items),) = data.items()
+        if tag == "int" and isinstance(items, str) and len(items) <= MAX_DIGITS + 1 and _INTEGER.fullmatch(items):
+            return int(items)
+        if tag == "float" and isinstance(items, str) and len(items) <= MAX_FLOAT_LENGTH and _FLOAT.fullmatch(items):
+            return float(items)
+        if tag == "message" and isinstance(items, list):
+            name = items[0] if items else None
+            fields = [decode_value(item, classes, depth + 1) for item in items[1:]]
+            return copy_value(classes.message(name, fields))
+        if tag in COMPOUND_TAGS and isinstance(items, list):
+            values = [decode_value(item, classes, depth + 1) for item in items]
+            try:
+                if tag in CLASS_TAGS:
+                    return copy_value(_build_from_class(tag, values, classes))
+                return copy_value(_build_container(tag, values))
+            except ProtocolError:
+                raise
+            except (AttributeError, LookupError, OverflowError, TypeError, ValueError):
+                pass  # the items don't fit the tag
+    raise make_error(
+        f"{short_repr(data)} is not a valid value",
+        'write null, true, 3, "red", {"tuple": [...]}, {"set": [...]} or {"message": [...]}',
+    )
+
+
+def _build_container(tag: str, items: list[Value]) -> Value:
+    """Rebuild a built-in container from its tag and items."""
+    match tag:
+        case "tuple":
+            return tuple(items)
+        case "set":
+            return frozenset(items)
+        case "bytes":
+            return bytes(items)
+        case "deque":
+            max_length, *rest = items
+            return deque(rest, max_length)
+        case "defaultdict":
+            default, *pairs = items
+            if default is None:
+                return defaultdict(None, pairs)
+            (value,) = default
+            return defaultdict(DefaultFactory(freeze(value)), pairs)
+        case "counter":
+            return Counter(dict(items))
+        case _:
+            return CONTAINERS[tag](items)
+
+
+def _build_from_class(tag: str, items: list[Value], classes: MessageClasses) -> Value:
+    """Rebuild a value that names its class. Objects are restored without calling their constructors."""
+    name, *parts = items
+    cls: Any = classes.find_value_class(name) or _encoded_classes.get(name)
+    require_valid(cls, f"unknown class {short_repr(name)}", "define that class next to the protocol")
+    if tag == "class":
+        return cls
+    if tag == "enum" and issubclass(cls, Enum):
+        (value,) = parts
+        return cls(value)
+    if issubclass(cls, (Enum, Message, Node)):  # these can't be made from attributes
+        raise TypeError(name)
+    if tag == "named_tuple":
+        return cls._make(parts)
+    return create_object(cls, parts)
+
+
+# -- The arguments of a protocol --
+
+
+def encode_arguments(cls: type[Node]) -> Json:
+    """Encode the arguments of a protocol such as ``Store(fencing=True)``, or return None if it has none."""
+    _, arguments = split_arguments(cls)
+    return encode_value(arguments)
+
+
+def bind_arguments(cls: Any, data: Json, classes: MessageClasses) -> type[Node]:
+    """Apply the result of `encode_arguments` to a protocol class."""
+    match decode_value(data, classes):
+        case None:
+            return cls
+        case ([*arguments], dict() as keywords) if all(isinstance(name, str) for name in keywords):
+            return cls(*arguments, **keywords)
+        case _:
+            raise make_error(f"the arguments are {short_repr(data)}", "expected a pair of a tuple and a dict")
+
+
+# -- Errors --
+
+
+def require_valid(condition: object, problem: str, hint: str) -> None:
+    """Raise an "invalid run" error unless the condition holds."""
+    if not condition:
+        raise make_error(problem, hint)
+
+
+def make_error(problem: str, hint: str) -> ProtocolError:
+    """Build an "invalid run" error from a problem and a suggested fix."""
+    return ProtocolError(f"invalid run: {problem}; {hint}")

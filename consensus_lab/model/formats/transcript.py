@@ -1,0 +1,162 @@
+"""Format a run as text: a line per event, with the changes that it made written as Python statements.
+
+::
+
+       1     0.50  A proposes red: vote = red; votes[A] = red
+
+`Run.transcript` and `Run.effects` call this. To keep a line short, a change is narrowed to the part of the field that
+differs, which is named by a *path* such as ``log[2].term``. `node_fields` decides which numbers print as node names.
+"""
+
+# This module inspects arbitrary values, whose types are unknown.
+# pyright: reportUnknownArgumentType=false, reportUnknownMemberType=false, reportUnknownVariableType=false
+
+from collections import deque
+from collections.abc import Iterator, Sequence
+
+from consensus_lab.model.configuration import Configuration
+from consensus_lab.model.events import Event, describe, get_choices
+from consensus_lab.model.formats.node_fields import find_node_fields, list_field_changes
+from consensus_lab.model.values import Value
+from consensus_lab.model.values.ordering import sort_canonically
+from consensus_lab.model.values.snapshots import strict_equal
+from consensus_lab.model.values.text import MANY_NODES, get_fields, show, show_field, show_node
+
+OUTPUT_PREFIX = " " * 15 + "| "  # aligns printed text with the events
+MAX_WHOLE_TUPLE = 40  # characters; a shorter tuple, such as a ballot, reads best as one value
+
+
+class Transcript:
+    """The text of a run, given its events and the configurations that they pass through."""
+
+    def __init__(self, events: Sequence[Event], configurations: Sequence[Configuration]) -> None:
+        self._events = events
+        self._configurations = configurations
+        self._system = configurations[0].system
+        found = find_node_fields(events, configurations)
+        self._node_fields = MANY_NODES | {name for name, is_certain in found.items() if is_certain}
+
+    def list_lines(self, times: Sequence[float], outputs: Sequence[str], is_stuck: bool) -> list[str]:
+        """Return the title, each event with what it printed, and the final state if the run `is_stuck`."""
+        lines = [str(self._system), *_indent_output(outputs[0])]
+        for step, time in enumerate(times, 1):
+            lines.append(f"{step:4} {time:8.2f}  {self._describe_step(step)}")
+            lines += _indent_output(outputs[step])
+        if is_stuck:
+            lines.append("Final state:")
+            lines += [self._describe_final_state(node) for node in self._system.nodes]
+        return lines
+
+    def list_effects(self, step: int) -> list[str]:
+        """Describe each change that event number `step` made to its node."""
+        node = self._events[step - 1].node
+        before, after = self._configurations[step - 1 : step + 1]
+        effects: list[str] = []
+        if node in after.decisions and node not in before.decisions:
+            effects.append(f"decides {show(after.decisions[node])}")
+        for name, old, new in list_field_changes(before, after, node):
+            effects += self._list_changes(name, old, new)
+        if node in after.crashed:  # a crash removes the fields that only `start` creates
+            kept = after.fields(node)
+            effects += [f"del {name}" for name in before.fields(node) if name not in kept]
+        return effects
+
+    def _describe_step(self, step: int) -> str:
+        """Describe an event, with its choices and its effects."""
+        event = self._events[step - 1]
+        text = describe(event, self._system.names)
+        if choices := get_choices(event):
+            text += f" {show(list(choices))}"
+        if effects := self.list_effects(step):
+            text += f": {'; '.join(effects)}"
+        return text
+
+    def _describe_final_state(self, node: int) -> str:
+        last = self._configurations[-1]
+        is_up = node not in last.crashed
+        durable = self._system.classes[node].durable
+        parts = [] if is_up else ["crashed"]
+        parts += [f"decided {show(value)}" for value in last.decided_values(node)]
+        for name, value in last.fields(node).items():
+            if is_up or name in durable:
+                parts.append(f"{name} = {self._show(name, value)}")
+        parts += [f"timer {show(name)} is set" for name in last.timers(node)]
+        return f"  {self._system.names[node]}: {'; '.join(parts) or 'running'}"
+
+    def _show(self, path: str, value: Value) -> str:
+        _, _, name = path.rpartition(".")
+        return show_field(name, value, self._system.names, has_nodes=path in self._node_fields)
+
+    def _list_changes(self, path: str, old: Value, new: Value) -> list[str]:
+        """Describe how the value at `path` changed: part by part, unless that takes longer than its new value."""
+        if strict_equal(old, new):
+            return []
+        parts = list(self._iter_changed_parts(path, old, new)) if type(old) is type(new) else []
+        # A single changed part is always shown by itself, however long it is.
+        if len(parts) == 1:
+            return parts
+        whole = f"{path} = {self._show(path, new)}"
+        if parts and len("".join(parts)) < len(whole):
+            return parts
+        return [whole]
+
+    def _iter_changed_parts(self, path: str, old: Value, new: Value) -> Iterator[str]:
+        """Yield a statement per part that differs between two values of one class, or nothing if `new` is empty."""
+        before = get_fields(old)
+        after = get_fields(new)
+        if before and after and before.keys() == after.keys():
+            for name in after:
+                yield from self._list_changes(f"{path}.{name}", before[name], after[name])
+        elif isinstance(new, dict) and new:
+            yield from self._iter_changed_keys(path, old, new)
+        elif isinstance(new, (set, frozenset)) and new:
+            for operator, items in ("-=", old - new), ("|=", new - old):
+                if items:
+                    yield f"{path} {operator} {self._show(path, items)}"
+        elif isinstance(new, (list, tuple)) and new:
+            yield from self._iter_changed_items(path, old, new)
+        elif isinstance(new, deque) and new:
+            yield from self._iter_changed_items(path, list(old), list(new))
+
+    def _iter_changed_keys(self, path: str, old: Value, new: Value) -> Iterator[str]:
+        """Yield the statements that turn one dict into another."""
+        names = self._system.names if path in self._node_fields else ()  # without names, a key prints as a number
+        for key in sort_canonically({*old.keys(), *new.keys()}):
+            item = f"{path}[{show_node(key, names)}]"
+            if key not in new:
+                yield f"del {item}"
+            elif key not in old:
+                yield f"{item} = {show(new[key])}"
+            else:
+                yield from self._list_changes(item, old[key], new[key])
+
+    def _iter_changed_items(self, path: str, old: Value, new: Value) -> Iterator[str]:
+        """Yield the statements that turn one list or tuple into another, or nothing if it reads better whole."""
+        # `start` is the first index at which they differ. The comment on each branch shows the statement that it
+        # yields. If nothing is yielded, `_list_changes` prints the whole new value.
+        start = _count_common_prefix(old, new)
+        removed = len(old) - len(new)
+        is_extended = start == len(old) < len(new)
+        if is_extended and (old or isinstance(new, list)):  # log += [c]
+            yield f"{path} += {show(new[start:])}"
+        elif isinstance(new, tuple) and len(show(new)) <= MAX_WHOLE_TUPLE:
+            return
+        elif removed == 0:  # log[1] = c
+            for i in range(start, len(new)):
+                yield from self._list_changes(f"{path}[{i}]", old[i], new[i])
+        elif removed > 0 and all(map(strict_equal, old[start + removed :], new[start:])):  # del log[1:3]
+            yield f"del {path}[{start}:{start + removed}]" if removed > 1 else f"del {path}[{start}]"
+        elif start:  # log[1:] = [c, d]
+            yield f"{path}[{start}:] = {show(new[start:])}"
+
+
+def _indent_output(output: str) -> list[str]:
+    return [OUTPUT_PREFIX + line for line in output.splitlines()]
+
+
+def _count_common_prefix(old: Sequence[Value], new: Sequence[Value]) -> int:
+    """Return the number of items at the start of two sequences that are the same."""
+    for position, (old_item, new_item) in enumerate(zip(old, new)):
+        if not strict_equal(old_item, new_item):
+            return position
+    return min(len(old), len(new))

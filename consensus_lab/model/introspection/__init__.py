@@ -1,0 +1,1 @@
+"""Look at users' Python: its source, its redefinitions, and what it prints."""

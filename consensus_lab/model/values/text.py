@@ -1,0 +1,161 @@
+"""Format values, node IDs and English phrases for transcripts, captions and errors.
+
+There are three ways to format a value. `show` is for readers, and leaves out quotes. `stable_repr` is for code in an
+error message or a digest, and `short_repr` is for an argument that may be huge. The first two give the same text in
+every process. A node ID is a plain int, so `show_field` goes by a field's name to print it as a node's name.
+"""
+
+# This module inspects arbitrary values, whose types are unknown.
+# pyright: reportUnknownArgumentType=false, reportUnknownMemberType=false, reportUnknownVariableType=false
+
+import re
+import reprlib
+from collections import deque
+from collections.abc import Iterable, Sequence
+from dataclasses import fields, is_dataclass
+from enum import Enum
+from types import SimpleNamespace
+
+from consensus_lab.model.values import Value
+from consensus_lab.model.values.ordering import get_attributes, sort_canonically
+
+# The conventional names of a field that holds one node, and of a set of nodes or a dict by node.
+ONE_NODE = frozenset({
+    "sender", "client", "server", "node", "leader", "follower", "voter", "coordinator", "owner", "holder", "member",
+    "peer", "voted_for", "transfer_target",
+})  # fmt: skip
+MANY_NODES = frozenset({"servers", "followers", "voters", "members", "peers", "active_followers"})
+
+_SHORT = reprlib.Repr()
+_SHORT.maxstring = 60
+_SHORT.maxother = 60
+
+
+def show(value: Value) -> str:
+    """Format a value for display, with sets sorted, enums by name, and the fields of objects named.
+
+    >>> show({"votes": {"red", "blue"}, "leader": None})
+    '{votes: {blue, red}, leader: none}'
+    """
+    if isinstance(value, Enum):
+        return value.name or str(value)  # an empty Flag has no name
+    named_parts = get_fields(value)
+    if named_parts is not None:
+        parts = [f"{name}={show(item)}" for name, item in named_parts.items()]
+        return f"{type(value).__name__}({', '.join(parts)})"
+    if isinstance(value, (set, frozenset)):
+        return "{" + ", ".join(map(show, sort_canonically(value))) + "}"
+    if isinstance(value, dict):
+        return "{" + ", ".join(f"{show(key)}: {show(item)}" for key, item in value.items()) + "}"
+    if isinstance(value, (list, deque)):
+        return "[" + ", ".join(map(show, value)) + "]"
+    if isinstance(value, tuple):
+        return "(" + ", ".join(map(show, value)) + ")"
+    return "none" if value is None else str(value)
+
+
+def get_fields(value: Value) -> dict[str, Value] | None:
+    """Return the fields of a named tuple, dataclass or plain object, unless it defines ``__str__``; otherwise None."""
+    cls = type(value)
+    if cls.__str__ is not object.__str__ or value is None or isinstance(value, type):
+        return None
+    if is_dataclass(cls):
+        return {field.name: getattr(value, field.name, None) for field in fields(cls)}
+    if issubclass(cls, tuple) and hasattr(cls, "_asdict"):
+        return value._asdict()
+    # A plain object is an instance of an ordinary class that doesn't define `__eq__`, or a SimpleNamespace.
+    is_plain = (cls.__eq__ is object.__eq__ and cls.__module__ != "builtins") or issubclass(cls, SimpleNamespace)
+    return dict(sorted(get_attributes(value).items())) if is_plain else None
+
+
+def stable_repr(value: Value) -> str:
+    """Return a repr that is the same in every process: sets are sorted, and no object shows its address."""
+    cls = type(value)
+    if cls in (set, frozenset) and value:
+        text = "{" + ", ".join(map(stable_repr, sort_canonically(value))) + "}"
+        return text if cls is set else f"frozenset({text})"
+    if cls is dict:
+        return "{" + ", ".join(f"{stable_repr(key)}: {stable_repr(item)}" for key, item in value.items()) + "}"
+    if cls is list:
+        return "[" + ", ".join(map(stable_repr, value)) + "]"
+    if cls is tuple:
+        items = ", ".join(map(stable_repr, value))
+        return f"({items},)" if len(value) == 1 else f"({items})"
+    if cls.__repr__ is object.__repr__:
+        parts = (f"{name}={stable_repr(item)}" for name, item in sorted(get_attributes(value).items()))
+        return f"{cls.__name__}({', '.join(parts)})"
+    return repr(value)
+
+
+def short_repr(value: object) -> str:
+    """Return a truncated repr for use in error messages."""
+    return _SHORT.repr(value)
+
+
+def show_node(value: Value, names: Sequence[str]) -> str:
+    """Format a node ID, or a pair that starts with one, by name. Any other value is formatted as usual."""
+    if type(value) is tuple and len(value) == 2:
+        node, other = value
+        return f"({show_node(node, names)}, {show(other)})"
+    if type(value) is int and 0 <= value < len(names):
+        return names[value]
+    return show(value)
+
+
+def show_field(name: str, value: Value, names: Sequence[str], has_nodes: bool = False) -> str:
+    """Format the value of the field `name`. If `has_nodes`, its keys are node IDs whatever it is called.
+
+    >>> show_field("leader", 1, "AB"), show_field("term", 1, "AB"), show_field("members", {1: 0}, "AB")
+    ('B', '1', '{B: 0}')
+    """
+    if name in ONE_NODE and type(value) is int:
+        return show_node(value, names)
+    if has_nodes or name in MANY_NODES:
+        if isinstance(value, dict):
+            return "{" + ", ".join(f"{show_node(key, names)}: {show(item)}" for key, item in value.items()) + "}"
+        if isinstance(value, (set, frozenset)):
+            return "{" + ", ".join(show_node(item, names) for item in sort_canonically(value)) + "}"
+    return show(value)
+
+
+def join_words(words: Iterable[str], *, serial_comma: bool = False) -> str:
+    """Join one or more words or phrases into an English list.
+
+    With `serial_comma`, "and" follows a comma if there are three or more items or the first item is itself a list.
+
+    >>> join_words("ABC"), join_words("ABC", serial_comma=True)
+    ('A, B and C', 'A, B, and C')
+    """
+    *leading, last = words
+    if not leading:
+        return last
+    head = ", ".join(leading)
+    comma = "," if serial_comma and (", " in head or " and " in head) else ""
+    return f"{head}{comma} and {last}"
+
+
+def format_count(count: int, noun: str, plural: str | None = None) -> str:
+    """Format a count with its noun, such as "1 event" or "2,000 events"."""
+    if count != 1:
+        noun = plural or f"{noun}s"
+    return f"{count:,} {noun}"
+
+
+def capitalize(text: str) -> str:
+    """Uppercase the first character, leaving the rest unchanged (unlike `str.capitalize`)."""
+    return text[:1].upper() + text[1:]
+
+
+def humanize_class_name(name: str) -> str:
+    """Convert a CamelCase name to sentence case.
+
+    >>> humanize_class_name("ElectionSafety")
+    'Election safety'
+    """
+    # Split at each capital that has lowercase letters on both sides, which leaves acronyms alone.
+    return re.sub("(?<=[a-z])[A-Z](?=[a-z])", lambda match: f" {match[0].lower()}", name)
+
+
+def shorten(text: str, max_length: int) -> str:
+    """Truncate text to `max_length` characters, ending with an ellipsis."""
+    return text if len(text) <= max_length else text[: max_length - 1] + "…"

@@ -1,0 +1,335 @@
+"""Convert a run to a scene: JSON with all the states, captions and verdicts that a widget draws.
+
+The JavaScript implements no protocol rules, so everything that it displays is computed here. `build_scene` assembles
+the parts that the other modules of this package make, and `types` gives the format.
+"""
+
+import json
+from collections.abc import Collection, Iterable, Iterator
+from math import isfinite
+from typing import TypeVar
+
+from consensus_lab.checker.valency.along_run import compute_valencies
+from consensus_lab.model.errors import ProtocolError
+from consensus_lab.model.events import Deliver, Drop, Duplicate, Propose, Timeout
+from consensus_lab.model.formats.json_runs import RunJson
+from consensus_lab.model.lifetimes import MessageRecord
+from consensus_lab.model.properties.definitions import CONSENSUS, Property, Termination, add_assertion
+from consensus_lab.model.run import Run
+from consensus_lab.model.system import System
+from consensus_lab.model.values.text import show
+from consensus_lab.protocols.raft.history import is_raft
+from consensus_lab.protocols.raft.properties import FIGURE_3
+from consensus_lab.viz.scene.appearance import can_decide
+from consensus_lab.viz.scene.ballot_table import BallotTable
+from consensus_lab.viz.scene.captions.ending import describe_ending
+from consensus_lab.viz.scene.captions.full import Narrator
+from consensus_lab.viz.scene.captions.key_moments import choose_key_moments
+from consensus_lab.viz.scene.captions.short import tell_story
+from consensus_lab.viz.scene.enabled_events import get_event_kind, tabulate_enabled_events
+from consensus_lab.viz.scene.logs import encode_logs, iter_changes
+from consensus_lab.viz.scene.majorities import list_majorities
+from consensus_lab.viz.scene.node_states import NodeStateBuilder, select_card_fields
+from consensus_lab.viz.scene.tracing.tracer import RunTracer
+from consensus_lab.viz.scene.types import (
+    CodeRow,
+    Field,
+    MessageRow,
+    Scene,
+    Step,
+    StepSubject,
+    StepSummary,
+    ValencyChange,
+    ValueColor,
+)
+from consensus_lab.viz.scene.verdicts import build_verdict
+from consensus_lab.viz.scene.view_model import RunViewModel
+
+T = TypeVar("T")
+
+
+def build_scene(
+    run: Run,
+    title: str = "",
+    *,
+    properties: Iterable[Property] | None = None,
+    manual_steps: Collection[int] = (),
+    fork: int = 0,
+    valencies: bool = False,
+    code: bool = True,
+    moves: bool = False,
+    max_size: int | None = None,
+) -> Scene:
+    """Build the JSON from which a widget draws a run. `types.Scene` gives the format.
+
+    Parameters
+    ----------
+    run : Run
+        The run to draw.
+    title : str, optional
+        Defaults to the protocol's name.
+    properties : iterable of Property, optional
+        The properties to check. Defaults to those of consensus, or of Raft for a Raft protocol.
+    manual_steps : collection of int
+        The steps that the user chose.
+    fork : int
+        The step from which the run was continued, if it was. The steps after it get key moments of their own.
+    valencies : bool
+        Whether to include the values that can still be decided at each step. That takes a search, which costs far
+        more than the rest of the scene.
+    code : bool
+        Whether to include the source and the lines that ran.
+    moves : bool
+        Whether to include the events that are enabled at each step, as "next".
+    max_size : int, optional
+        The most characters that the scene may take as JSON. A scene repeats each value many times, so it can be
+        thousands of times as large as its run.
+
+    Raises
+    ------
+    ProtocolError
+        If the scene is larger than `max_size`.
+    """
+    system = run.system
+    view_model = RunViewModel(run)
+    verdicts = [build_verdict(prop, run) for prop in add_assertion(system, properties or default_properties(run))]
+    node_states = NodeStateBuilder(view_model)
+    step_builder = _StepBuilder(view_model, node_states, Narrator(view_model, verdicts), manual_steps)
+    steps = _collect(map(step_builder.build, range(1, len(run) + 1)), max_size)
+    code_rows: list[CodeRow] = []
+    if code:
+        tracer = RunTracer(view_model)
+        steps = _collect(_add_traces(steps, tracer), max_size)
+        code_rows = tracer.code
+
+    protocol = " and ".join(cls.__name__ for cls in dict.fromkeys(system.classes))
+    scene: Scene = {
+        "title": title or protocol,
+        "protocol": protocol,
+        "network": system.network.name,
+        "seed": run.seed,
+        "names": list(view_model.names),
+        "values": _list_colors(view_model, steps),
+        "nodes": [node_states.build(0, node) for node in system.nodes],
+        "durable": [[name for name in cls.durable if name in view_model.defaults[cls]] for cls in system.classes],
+        "shown": select_card_fields(view_model, steps),
+        "steps": steps,
+        "messages": _collect(_encode_messages(view_model), max_size),
+        "properties": verdicts,
+        "valency": _list_valency_changes(view_model) if valencies and _has_decider(system) else None,
+        "budgets": _encode_budgets(system),
+        "run": _encode_run(run, manual_steps),
+    }
+    if run.until is not None and isfinite(run.until):
+        scene["until"] = run.until
+    if code_rows:
+        scene["code"] = code_rows
+    # "values" can also give colors to text that can't be proposed, such as the term "T2". In that case, list what can
+    # be.
+    if len(view_model.labels.texts) < len(scene["values"]):
+        scene["proposals"] = view_model.labels.texts
+    if clients := [node for node, cls in enumerate(system.classes) if cls.client]:
+        scene["clients"] = clients
+    _add_progress(scene, view_model)
+    scene["moments"] = choose_key_moments(scene, fork)
+    if moves:
+        scene["next"] = tabulate_enabled_events(run)
+    _collect(scene.items(), max_size)  # only to check the total size
+    return scene
+
+
+def _collect(parts: Iterable[T], max_size: int | None) -> list[T]:
+    """List some parts of a scene, but stop building them as soon as their JSON exceeds `max_size` characters."""
+    if max_size is None:
+        return list(parts)
+    collected = []
+    size = 0
+    for part in parts:
+        size += len(json.dumps(part, ensure_ascii=False, separators=(",", ":"))) + len(",")
+        if size > max_size:
+            raise ProtocolError(
+                f"this run needs more than {max_size / 1e6:g} MB to draw, which is the limit here; "
+                "use shorter values, or fewer nodes or events"
+            )
+        collected.append(part)
+    return collected
+
+
+def default_properties(run: Run) -> tuple[Property, ...]:
+    """Return the properties to display for a run.
+
+    The consensus properties apply unless every class has ``decides = False``, but Termination only if some method calls
+    ``decide``, or the run is a counterexample to it. Raft also uses its own safety properties, and Raft with clients
+    uses only those.
+    """
+    system = run.system
+    # `Run.properties` defaults to the CONSENSUS tuple itself, so any other object means that the run's creator chose
+    # the properties, as the checker does for a counterexample.
+    own = () if run.properties is CONSENSUS else run.properties
+    consensus = CONSENSUS if _has_decider(system) else ()
+    if not can_decide(system) and not any(isinstance(prop, Termination) for prop in own):
+        consensus = tuple(prop for prop in consensus if not isinstance(prop, Termination))
+    if not any(map(is_raft, system.classes)):
+        return consensus
+    if any(cls.client for cls in system.classes):
+        return tuple(FIGURE_3)
+    return (*FIGURE_3, *consensus)
+
+
+def _has_decider(system: System) -> bool:
+    return any(cls.decides for cls in system.classes)
+
+
+class _StepBuilder:
+    """Builder for the steps of one run, which must be built in order."""
+
+    def __init__(
+        self,
+        view_model: RunViewModel,
+        node_states: NodeStateBuilder,
+        narrator: Narrator,
+        manual_steps: Collection[int],
+    ) -> None:
+        self._view_model = view_model
+        self._node_states = node_states
+        self._narrator = narrator
+        self._manual_steps = manual_steps
+        # Both map a step to an index into the scene's "messages": that of the first message that the step sent, and
+        # that of the first one that it delivered or dropped.
+        self._message_sent_at: dict[int, int] = {}
+        self._message_ended_at: dict[int, int] = {}
+        for index, record in enumerate(view_model.run.message_records):
+            self._message_sent_at.setdefault(record.sent, index)
+            if record.end is not None:
+                self._message_ended_at.setdefault(record.end, index)
+
+    def build(self, number: int) -> Step:
+        run = self._view_model.run
+        event = run.events[number - 1]
+        caption = self._narrator.build_caption(number)
+        summary: StepSummary = {}
+        if caption.effect:
+            summary["effect"] = caption.effect
+        if caption.mark:
+            summary["mark"] = caption.mark
+        step: Step = {
+            "t": round(run.times[number - 1], 3),
+            "kind": get_event_kind(event),
+            "node": event.node,
+            **self._identify_event(number),
+            "text": caption.label,
+            **summary,
+            "caption": caption.text,
+        }
+        if story := tell_story(self._view_model, number):
+            step["story"] = story
+        if stopped := self._view_model.find_stop(number):
+            step["stopped"] = stopped
+        if not isinstance(event, (Drop, Duplicate)):
+            update = self._node_states.build_update(number, event.node)
+            if update:
+                step["set"] = {str(event.node): update}
+        if number in self._manual_steps:
+            step["by"] = "reader"
+        return step
+
+    def _identify_event(self, number: int) -> StepSubject:
+        match self._view_model.run.events[number - 1]:
+            case Deliver() | Drop() if number in self._message_ended_at:
+                return {"msg": self._message_ended_at[number]}
+            case Duplicate() if number in self._message_sent_at:
+                return {"msg": self._message_sent_at[number]}
+            case Propose(_, value):
+                label = show(value)
+                printed = self._view_model.format_proposal(value)
+                return {"value": label} if printed == label else {"value": label, "printed": printed}
+            case Timeout(_, name):
+                return {"name": show(name)}
+        return {}
+
+
+def _add_traces(steps: Iterable[Step], tracer: RunTracer) -> Iterator[Step]:
+    """Yield each step with the keys of its `StepTrace` added. This also fills in ``tracer.code``."""
+    for number, step in enumerate(steps, 1):
+        yield {**step, **tracer.trace_step(number)}
+
+
+def _add_progress(scene: Scene, view_model: RunViewModel) -> None:
+    """Add the ballots, logs and majorities that the run has, and its ending."""
+    ballots = BallotTable(view_model)
+    log_changes = list(iter_changes(view_model))
+    if history := ballots.encode():
+        scene["history"] = history
+    if logs := encode_logs(view_model, log_changes):
+        scene["logs"] = logs
+    if majorities := list_majorities(view_model, ballots, log_changes):
+        scene["majorities"] = majorities
+    scene["ending"] = describe_ending(view_model, scene["properties"], ballots, log_changes)
+
+
+def _list_colors(view_model: RunViewModel, steps: Iterable[Step]) -> list[ValueColor]:
+    slots = dict(view_model.labels.slots)
+    for step in steps:
+        if "value" in step and "printed" in step:  # A command has the same color however it is written.
+            slots.setdefault(step["printed"], slots[step["value"]])
+    return [ValueColor(label, slot) for label, slot in slots.items()]
+
+
+def _encode_budgets(system: System) -> dict[str, int | None]:
+    budgets = system.budgets
+    limits = {
+        "crash": budgets.crashes,
+        "restart": budgets.restarts,
+        "timeout": budgets.timeouts,
+        "drop": budgets.losses,
+    }
+    return {kind: limit for kind, limit in limits.items() if limit != 0}
+
+
+def _encode_run(run: Run, manual_steps: Collection[int]) -> RunJson:
+    data = run.to_object()
+    if manual_steps:
+        data["manual_steps"] = sorted(manual_steps)
+    return data
+
+
+def _encode_messages(view_model: RunViewModel) -> Iterator[MessageRow]:
+    run = view_model.run
+    sends = set()
+    for record in run.message_records:
+        is_copied = record.sent > 0 and isinstance(run.events[record.sent - 1], Duplicate)
+        # A lossy network may deliver one send several times, and each delivery has a record.
+        is_redelivered = run.system.network.is_lossy and (record.envelope, record.sent) in sends
+        yield _encode_message(view_model, record, is_copied or is_redelivered)
+        sends.add((record.envelope, record.sent))
+
+
+def _encode_message(view_model: RunViewModel, record: MessageRecord, is_duplicate: bool) -> MessageRow:
+    message = record.envelope.message
+    content = list(view_model.print_content(message))
+    if is_duplicate:
+        content.append({"word": "(duplicate)"})
+    return MessageRow(
+        sender=record.envelope.sender,
+        receiver=record.envelope.receiver,
+        label=type(message).__name__,
+        value=view_model.find_message_value(message),
+        sent=record.sent,
+        end=record.end,
+        fate=record.outcome,
+        fields=[Field(name, view_model.print_field(name, getattr(message, name))) for name in message._fields],
+        content=content,
+    )
+
+
+def _list_valency_changes(view_model: RunViewModel) -> list[ValencyChange] | None:
+    """Return the valency at the start and at each step that changes it, or None if it is never known."""
+    changes: list[ValencyChange] = []
+    for step, values in enumerate(compute_valencies(view_model.run)):
+        outcomes = None
+        if values is not None:
+            labels = set(map(show, values))
+            outcomes = [label for label in view_model.labels.slots if label in labels]
+        if not changes or outcomes != changes[-1].outcomes:
+            changes.append(ValencyChange(step, outcomes))
+    return None if changes == [ValencyChange(0, None)] else changes

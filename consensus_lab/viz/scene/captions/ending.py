@@ -1,0 +1,208 @@
+"""Say in one sentence how a run ended, such as "Two against two: nobody can decide".
+
+A run that was cut off says what had happened by then. Only a run in which nothing more can happen says "can't".
+A run doesn't record the faults that were scheduled for after its end, so it can say that nothing more can happen even
+though a longer simulation would have restarted a node.
+"""
+
+from collections.abc import Sequence
+from math import ceil, floor
+
+from consensus_lab.model.events import Crash, Drop
+from consensus_lab.model.properties.definitions import Termination
+from consensus_lab.model.properties.fairness import omit_delivered
+from consensus_lab.model.values.text import capitalize, format_count, humanize_class_name
+from consensus_lab.viz.scene.appearance import can_decide
+from consensus_lab.viz.scene.ballot_table import BallotTable
+from consensus_lab.viz.scene.logs import Change, list_servers
+from consensus_lab.viz.scene.printing.chips import to_text
+from consensus_lab.viz.scene.printing.phrases import join_phrases
+from consensus_lab.viz.scene.types import Property
+from consensus_lab.viz.scene.view_model import RunViewModel
+
+NUMBERS = "zero", "one", "two", "three", "four", "five", "six", "seven", "eight", "nine"
+MAX_NAMES = 4  # More nodes than this are counted instead.
+
+
+def describe_ending(
+    view_model: RunViewModel, verdicts: Sequence[Property], ballots: BallotTable, changes: Sequence[Change]
+) -> str:
+    """Return the scene's "ending"; `verdicts` is its "properties" entry."""
+    violations = [verdict for verdict in verdicts if verdict["violated"] is not None]
+    safety_violations = [verdict for verdict in violations if verdict["name"] != "Termination"]
+    if safety_violations:
+        first = min(safety_violations, key=lambda verdict: verdict["violated"] or 0)
+        return f"{humanize_class_name(first['name'])} is violated: {first['why']}."
+    # Any violation that remains is one of Termination.
+    ending = _Ending(view_model, is_endless=bool(violations))
+    if list_servers(view_model):
+        sentence = ending.describe_logs(changes)
+    elif not ending.deciders:
+        sentence = ending.describe_fields()
+    elif any(view_model.get_decisions(ending.step, node) for node in ending.deciders):
+        sentence = ending.describe_decisions()
+    elif violations or can_decide(view_model.system):
+        sentence = ending.describe_indecision(ballots)
+    else:
+        sentence = ending.describe_fields()
+    return f"{capitalize(sentence)}."
+
+
+class _Ending:
+    """The last step of a run. `is_endless` says whether the run violates Termination."""
+
+    def __init__(self, view_model: RunViewModel, is_endless: bool) -> None:
+        self.view_model = view_model
+        self.is_endless = is_endless
+        self.run = view_model.run
+        self.step = len(self.run)
+        self.deciders = [node for node, cls in enumerate(self.run.system.classes) if cls.decides]
+
+    def describe_decisions(self) -> str:
+        """Say who has decided what, and who hasn't."""
+        nodes_by_value: dict[str, list[int]] = {}
+        for node in self.deciders:
+            for value in self.view_model.get_state(self.step, node).decisions:
+                nodes_by_value.setdefault(to_text(self.view_model.to_chips(value)), []).append(node)
+        decided = join_phrases(f"{self._name(nodes)} decided {value}" for value, nodes in nodes_by_value.items())
+        waiting = Termination().undecided(self.run.last)
+        if waiting and self._is_quiescent() and not self._has_faults():
+            return f"{decided}, and nothing more can happen"  # Perhaps only some nodes are meant to decide.
+        if waiting and self._is_quiescent():
+            return f"{decided}, but {self._name(waiting)} can’t decide"
+        if waiting:
+            verb = "hasn’t" if len(waiting) == 1 else "haven’t"
+            return f"{decided}, but {self._name(waiting)} {verb} {self._describe_cutoff()}"
+        if self.run.seed is None:  # Only a simulated run has a seed, and times that are worth reporting.
+            return decided
+        # Round up to a tenth, so that "by time ..." is true. Remove floating-point noise first, or `ceil` would turn
+        # 3.0000000001 tenths into 4.
+        tenths = round(self._find_last_decision_time() * 10, 6)
+        return f"{decided} by time {ceil(tenths) / 10:g}"
+
+    def describe_indecision(self, ballots: BallotTable) -> str:
+        """Say that nobody has decided, and why if that is clear."""
+        is_stuck = Termination().is_waiting(self.run.last) and self._is_quiescent()
+        if is_stuck:
+            outcome = "nobody can decide"
+        elif self.is_endless:
+            outcome = "nobody has decided, and this can go on forever"
+        else:
+            outcome = f"nobody has decided {self._describe_cutoff()}"
+        if ballots.choices:
+            return f"{outcome}: {ballots.choices[0].value} is chosen, but no node knows it"
+        if not is_stuck:
+            return outcome
+        if split := self._describe_split():
+            return f"{split}: {outcome}"
+        down = sorted(self.run.last.crashed)
+        if down:
+            return f"{self._name(down)} crashed, and {outcome}"
+        return f"nothing more can happen, so {outcome}"
+
+    def describe_logs(self, changes: Sequence[Change]) -> str:
+        """Say who leads, and how much of the log is committed."""
+        committed = {change.position for change in changes if change.entry and change.entry.is_committed}
+        leadership = self._describe_leadership()
+        if leadership and committed:
+            return f"{leadership}, and entry {max(committed)} is committed"
+        if committed:
+            return f"the run ends with {format_count(len(committed), 'slot')} of the log decided"
+        return leadership or f"no server has learned of a decision {self._describe_cutoff()}"
+
+    def describe_fields(self) -> str:
+        """For a protocol that doesn't decide, name a field that has changed to the same value at every live node."""
+        outcome = "nothing more can happen" if self._is_quiescent() else "the run is cut off here"
+        live = self._list_live()
+        if not live:
+            return outcome
+        for name, initial in self.view_model.get_fields(0, live[0]).items():
+            value, *others = [self.view_model.get_fields(self.step, node).get(name, initial) for node in live]
+            chips = self.view_model.print_field(name, value)
+            if len(chips) == 1 and value != initial and others.count(value) == len(others):
+                return f"{outcome}, and {name} is {to_text(chips)} at {self._name(live)}"
+        return outcome
+
+    def _describe_split(self) -> str:
+        """Return the count of a vote that no value has won, such as "two against two", or "" if there was none."""
+        n = self.run.system.n
+        # A vote still counts after its node has restarted and forgotten it.
+        voters_by_value: dict[str, set[int]] = {}
+        for step, node, _ in self.view_model.iter_fields(range(n)):
+            vote = self.view_model.get_vote(step, node)
+            if vote is not None:
+                voters_by_value.setdefault(vote, set()).add(node)
+        counts = sorted(map(len, voters_by_value.values()), reverse=True)
+        # It is not a split vote if too few nodes voted for any majority to form, or if a value did get one.
+        if sum(counts) <= n // 2 or max(counts) > n // 2:
+            return ""
+        score = " against ".join(map(_spell, counts))
+        is_tie = counts.count(max(counts)) > 1
+        return score if is_tie else f"{score} is no majority of {_spell(n)}"
+
+    def _describe_leadership(self) -> str:
+        """Say who leads the latest term, or return "" if the servers have no terms."""
+        terms: dict[int, int] = {}  # by server
+        won: set[int] = set()  # the terms that have had a leader
+        for step, node, fields in self.view_model.iter_fields(list_servers(self.view_model)):
+            term = fields.get("current_term")
+            if not isinstance(term, int) or "role" not in fields:
+                return ""
+            terms[node] = term
+            if self.view_model.get_role(step, node) == "leader":
+                won.add(term)
+        live = [node for node in self._list_live() if node in terms]
+        leaders = [node for node in live if self.view_model.get_role(self.step, node) == "leader"]
+        if not won:
+            return f"nobody has won an election {self._describe_cutoff()}"
+        if not leaders:
+            return "the run ends without a leader"
+        leader = max(leaders, key=lambda node: terms[node])
+        if any(terms[node] > terms[leader] for node in live):
+            return f"{self.view_model.names[leader]} still thinks it leads term {terms[leader]}"
+        outcome = f"{self.view_model.names[leader]} leads term {terms[leader]}"
+        earlier = [term for term in won if term < terms[leader]]
+        # Each term between the last one that had a leader and this leader's was an election that nobody won.
+        failed = terms[leader] - max(earlier, default=0) - 1
+        if failed > 0:
+            return f"{outcome} after {format_count(failed, 'failed election')}"
+        return outcome
+
+    def _describe_cutoff(self) -> str:
+        """Return the words that follow a phrase like "nobody has decided": "by time 12", or "yet".
+
+        The time of the last step is rounded down, because the run says nothing about what happens after it.
+        """
+        if self.run.until is not None:
+            return f"by time {self.run.until:g}"
+        if self.run.seed is None or not self.step:
+            return "yet"
+        return f"by time {floor(self.run.times[-1] * 10) / 10:g}"
+
+    def _find_last_decision_time(self) -> float:
+        for step in range(self.step, 0, -1):
+            node = self.run.events[step - 1].node
+            if self.view_model.get_decisions(step, node) != self.view_model.get_decisions(step - 1, node):
+                return self.run.times[step - 1]
+        return 0
+
+    def _has_faults(self) -> bool:
+        return bool(self.run.outages) or any(isinstance(event, (Crash, Drop)) for event in self.run.events)
+
+    def _is_quiescent(self) -> bool:
+        """Return whether only faults can still happen, not counting a second delivery by a lossy network."""
+        return self.run.system.is_quiescent(omit_delivered(self.run))
+
+    def _list_live(self) -> list[int]:
+        return [node for node in self.run.system.nodes if self.view_model.is_up(self.step, node)]
+
+    def _name(self, nodes: Sequence[int]) -> str:
+        if len(nodes) == self.run.system.n:
+            return "every node"
+        if len(nodes) > MAX_NAMES:
+            return f"{_spell(len(nodes))} nodes"
+        return join_phrases(self.view_model.names[node] for node in nodes)
+
+
+def _spell(number: int) -> str:
+    return NUMBERS[number] if number < len(NUMBERS) else str(number)

@@ -1,0 +1,317 @@
+"""Choose the few steps at which a run without narration pauses, and caption them.
+
+Some steps are always kept, such as the opening proposals, the first decision and the end. The others are ranked by what
+they do, and chosen one at a time. A step loses rank if it repeats a step of the same *kind*, such as another vote for
+red. Among equals, the one that is farthest from those already chosen wins, which spreads the moments over the run.
+
+A counterexample starts like any other run and goes wrong late. So there, the steps that lead to the violation rank
+highest (see `causes`), and the last step of each kind counts for more than the first.
+
+The steps between two moments play without a pause. This module reads only the finished scene.
+"""
+
+from collections import Counter
+from collections.abc import Hashable, Iterator, Sequence
+from enum import IntEnum
+from typing import NamedTuple
+
+from consensus_lab.model.values.text import capitalize, humanize_class_name
+from consensus_lab.viz.scene.causes import find_causes, find_late_delivery, find_sending_step, find_violating_step
+from consensus_lab.viz.scene.printing.phrases import count_words, join_phrases
+from consensus_lab.viz.scene.types import MomentRow, Scene, Step
+
+MAX_SHORT_RUN = 8  # steps; such a run pauses at every one
+MAX_MOMENTS = 6  # besides the start; a counterexample gets one more
+MAX_MOMENTS_BEFORE_FORK = 4  # unless more steps than that are essential
+MAX_WORDS = 17  # A caption mentions earlier steps only within this length.
+MAJOR_MARKS = ("decide", "crash", "restart")
+
+
+class Rank(IntEnum):
+    """How much a step matters. The lowest ranks are kept."""
+
+    CRITICAL = 0  # it sends the message that causes a violation, or is the stale delivery or last commit before it
+    MAJOR = 1  # a decision, a fault, a majority or a violation
+    NOTABLE = 2  # a proposal, a new role, or an effect such as a vote
+    MINOR = 3  # it changes a field
+    TRIVIAL = 4
+
+
+class _Candidate(NamedTuple):
+    """A step that could be a key moment."""
+
+    step: int
+    kind: Hashable
+    rank: int  # a `Rank`, plus one for each reason to prefer other steps
+
+
+class _Action(NamedTuple):
+    """What a node does, as in "votes red"."""
+
+    verb: str
+    value: str = ""
+
+
+def choose_key_moments(scene: Scene, fork: int = 0) -> list[MomentRow]:
+    """Return the steps at which to pause, from step 0 on, with their captions.
+
+    If the run was continued from step `fork`, the steps after that get as many moments as a run of their own.
+    """
+    last = len(scene["steps"])
+    if not 0 < fork < last:
+        chosen = _choose_steps(scene, range(1, last + 1), MAX_MOMENTS)
+    else:
+        chosen = _choose_steps(scene, range(1, fork + 1), MAX_MOMENTS_BEFORE_FORK)
+        chosen += _choose_steps(scene, range(fork + 1, last + 1), MAX_MOMENTS)
+    moments = []
+    previous = 0
+    for step in [0, *chosen]:
+        moments.append(MomentRow(step, narrate_moment(scene, previous, step)))
+        previous = step
+    return moments
+
+
+def narrate_moment(scene: Scene, since: int, number: int) -> str:
+    """Return the automatic caption of a moment at step `number`, which follows one at step `since`.
+
+    The caption is the step's story (see `stories`), preceded by a summary of as many of the latest skipped steps as fit
+    in `MAX_WORDS`. At the last step it is the run's ending. The story precedes that only if no step was skipped, and in
+    a long run only if both fit.
+    """
+    if number == 0:
+        return "The run starts here."
+    steps = scene["steps"]
+    step = steps[number - 1]
+    skipped = steps[since : number - 1]
+    story = step.get("story", step["caption"])
+    if number == find_late_delivery(scene):
+        story = story.replace(" hears ", " finally hears ", 1)
+    if number == len(steps):
+        ending = scene.get("ending") or ""
+        has_failed = step.get("effect") == "fails"  # Then the ending gives the error.
+        has_room = len(steps) <= MAX_SHORT_RUN or count_words(story) + count_words(ending) <= MAX_WORDS
+        return f"{story} {ending}" if number == since + 1 and has_room and not has_failed else ending
+    for verdict in scene["properties"]:
+        if verdict["violated"] == number:
+            return f"{story} {humanize_class_name(verdict['name'])} is violated."
+    if skipped and all(each["kind"] == "propose" for each in [*skipped, step]):
+        return " ".join(_summarize(scene, [*skipped, step]))
+    for sentence in reversed(_summarize(scene, skipped)):
+        if count_words(sentence) + count_words(story) > MAX_WORDS:
+            break
+        story = f"{sentence} {story}"
+    return story
+
+
+def _choose_steps(scene: Scene, part: range, limit: int) -> list[int]:
+    """Return the steps at which to pause in a part of a run, in order."""
+    if len(part) <= MAX_SHORT_RUN:
+        return list(part)
+    candidates = _list_candidates(scene, part)
+    chosen = set(_iter_essential_steps(scene, part))
+    end = part.stop - 1
+    violation = find_violating_step(scene)
+    if violation in part:
+        candidates = _favor_causes(scene, candidates)
+        end = violation
+        limit += 1
+    else:
+        candidates = _favor_firsts(candidates)
+
+    # The second half gets a moment even if little happens in it. What follows a violation doesn't count.
+    second_half = range((part.start - 1 + end) // 2 + 1, end)
+    if chosen.isdisjoint(second_half):
+        remaining = _rank_remaining(candidates, chosen, part)
+        chosen.update([candidate.step for candidate in remaining if candidate.step in second_half][:1])
+    while len(chosen) < limit:
+        best = next(iter(_rank_remaining(candidates, chosen, part)), None)
+        if best is None or best.rank > Rank.TRIVIAL:
+            break
+        chosen.add(best.step)
+    return sorted(chosen)
+
+
+def _iter_essential_steps(scene: Scene, part: range) -> Iterator[int]:
+    """Yield the steps in a part of a run that are always moments."""
+    yield part.stop - 1
+    opening = _count_opening_steps(scene)
+    if opening in part:
+        yield opening
+    for mark in "decide", "crash":
+        for number in part:
+            if _get_step(scene, number).get("mark") == mark:
+                yield number + 1 if number + 1 in part and _is_brief_crash(scene, number) else number
+                break
+    violation = find_violating_step(scene)
+    if violation in part:
+        yield violation
+        return
+    for majority in scene.get("majorities", ()):
+        is_election = "value" not in majority and "index" not in majority
+        if is_election and majority["step"] in part:
+            yield majority["step"]
+            break
+
+
+def _list_candidates(scene: Scene, part: range) -> list[_Candidate]:
+    """Return the steps that could be moments, each ranked by what it does."""
+    majorities = _classify_majorities(scene)
+    violations = {verdict["violated"] for verdict in scene["properties"]}
+    opening = _count_opening_steps(scene)
+    candidates = []
+    for number in part:
+        if number <= opening or _is_brief_crash(scene, number):
+            continue
+        step = _get_step(scene, number)
+        if number in violations:
+            candidates.append(_Candidate(number, ("violation", number), Rank.MAJOR))
+        elif number in majorities:
+            candidates.append(_Candidate(number, majorities[number], Rank.MAJOR))
+        else:
+            candidates.append(_Candidate(number, _classify(scene, step), _rank(step)))
+    return candidates
+
+
+def _favor_firsts(candidates: Sequence[_Candidate]) -> list[_Candidate]:
+    """Demote each step that isn't the first of its kind."""
+    seen = set()
+    ranked = []
+    for step, kind, rank in candidates:
+        ranked.append(_Candidate(step, kind, rank + (kind in seen)))
+        seen.add(kind)
+    return ranked
+
+
+def _favor_causes(scene: Scene, candidates: Sequence[_Candidate]) -> list[_Candidate]:
+    """Promote the steps that lead to the violation, and demote the others."""
+    violation = find_violating_step(scene)
+    causes = find_causes(scene)
+    commits = [majority["step"] for majority in scene.get("majorities", ()) if "index" in majority]
+    last_commit = max((step for step in commits if step < violation), default=None)
+    critical = find_sending_step(scene, violation), find_late_delivery(scene), last_commit
+    seen = set()
+    ranked = []
+    for step, kind, rank in reversed(candidates):
+        if step in critical:
+            rank = Rank.CRITICAL
+        elif step > violation:
+            rank += 2
+        else:
+            # If a node does the same thing again, only the later step explains the state that it ends in.
+            action = _get_step(scene, step)["node"], kind
+            rank += (action in seen) + (step not in causes)
+            seen.add(action)
+        ranked.append(_Candidate(step, kind, rank))
+    return ranked
+
+
+def _rank_remaining(candidates: Sequence[_Candidate], chosen: set[int], part: range) -> list[_Candidate]:
+    """Return the candidates that aren't chosen, best first. Each is demoted once for every chosen step of its kind."""
+    repeats = Counter(candidate.kind for candidate in candidates if candidate.step in chosen)
+    pauses = [part.start - 1, *chosen]
+
+    def get_sort_key(candidate: _Candidate) -> tuple[int, int, int]:
+        distance = min(abs(candidate.step - pause) for pause in pauses)
+        return candidate.rank, -distance, -candidate.step
+
+    remaining = [_Candidate(step, kind, rank + repeats[kind]) for step, kind, rank in candidates if step not in chosen]
+    return sorted(remaining, key=get_sort_key)
+
+
+def _classify_majorities(scene: Scene) -> dict[int, Hashable]:
+    """Return the kind of each step that elects a leader, commits an entry, or first gives a value a majority."""
+    kinds: dict[int, Hashable] = {}
+    for majority in scene.get("majorities", ()):
+        number = majority["step"]
+        if "index" in majority:
+            kinds[number] = "commit", _get_step(scene, number)["node"]  # A new leader's first commit is news.
+        elif "value" not in majority:
+            kinds[number] = "election", number  # So is every election.
+        elif ("choice", majority["value"]) not in kinds.values():
+            kinds[number] = "choice", majority["value"]
+    return kinds
+
+
+def _get_step(scene: Scene, number: int) -> Step:
+    return scene["steps"][number - 1]
+
+
+def _is_brief_crash(scene: Scene, number: int) -> bool:
+    """Return whether a step crashes a node that restarts in the next one, whose caption then mentions both."""
+    if number == len(scene["steps"]):
+        return False
+    step, following = _get_step(scene, number), _get_step(scene, number + 1)
+    return step["kind"] == "crash" and following["kind"] == "restart" and step["node"] == following["node"]
+
+
+def _count_opening_steps(scene: Scene) -> int:
+    """Count the steps at the beginning in which nodes only start or propose. Together they are one moment."""
+    for count, step in enumerate(scene["steps"]):
+        if step["kind"] != "propose" and not _is_start(scene, step):
+            return count
+    return len(scene["steps"])
+
+
+def _is_start(scene: Scene, step: Step) -> bool:
+    """Return whether a step starts a node, which the model does with a message from the node to itself."""
+    if "msg" not in step:
+        return False
+    message = scene["messages"][step["msg"]]
+    return message.sender == message.receiver
+
+
+def _classify(scene: Scene, step: Step) -> Hashable:
+    """Return a key that is equal for steps of the same kind."""
+    if step.get("mark") in MAJOR_MARKS:
+        return step.get("mark"), step.get("effect")
+    subject = scene["messages"][step["msg"]].label if "msg" in step else step.get("name")
+    return step["kind"], subject, step.get("effect"), tuple(_list_changed_fields(step))
+
+
+def _rank(step: Step) -> Rank:
+    if step.get("mark") in MAJOR_MARKS:
+        return Rank.MAJOR
+    fields = _list_changed_fields(step)
+    has_new_role = "role" in fields or "is_leader" in fields
+    if step["kind"] == "propose" or has_new_role or step.get("effect") not in (None, "ignored"):
+        return Rank.NOTABLE
+    return Rank.MINOR if fields else Rank.TRIVIAL
+
+
+def _list_changed_fields(step: Step) -> list[str]:
+    return [field.name for state in step.get("set", {}).values() for field in state["fields"]]
+
+
+def _summarize(scene: Scene, steps: Sequence[Step]) -> list[str]:
+    """Return sentences that say who proposes, votes, decides, crashes or restarts in some steps."""
+    actors: dict[_Action, list[str]] = {}
+    for step in steps:
+        if action := _describe_action(step):
+            names = actors.setdefault(action, [])
+            name = scene["names"][step["node"]]
+            if name not in names:
+                names.append(name)
+    sentences = []
+    for action, names in actors.items():
+        verb = action.verb if len(names) == 1 else _make_plural(action.verb)
+        sentence = f"{join_phrases(names)} {verb} {action.value}".strip()
+        sentences.append(f"{capitalize(sentence)}.")
+    return sentences
+
+
+def _make_plural(verb: str) -> str:
+    return "crash" if verb == "crashes" else verb.removesuffix("s")
+
+
+def _describe_action(step: Step) -> _Action | None:
+    """Return what a step does, if a few words can say that."""
+    if step["kind"] == "propose" and "value" in step:
+        return _Action("proposes", step.get("printed", step["value"]))
+    if step["kind"] == "crash":
+        return _Action("crashes")
+    if step["kind"] == "restart":
+        return _Action("restarts")
+    if step.get("mark") in ("vote", "decide") and "effect" in step:
+        verb, _, value = step["effect"].partition(" ")
+        return _Action(verb, value)
+    return None

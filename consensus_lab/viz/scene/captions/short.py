@@ -1,0 +1,106 @@
+"""Tell the *story* of a step: the short caption that figures use.
+
+A figure's cards already show the state, so a story says only who heard what, and what it did: "B hears Prepare 1A from
+A and replies with Promise." Explore and the editor show the full caption instead; see `captions`.
+"""
+
+from collections.abc import Iterator
+
+from consensus_lab.model.events import Crash, Deliver, Drop, Duplicate, Event, Timeout
+from consensus_lab.model.messages import Message
+from consensus_lab.model.values.text import capitalize, show
+from consensus_lab.viz.scene.captions.step_phrases import (
+    describe_changes,
+    describe_trigger,
+    is_broadcast,
+    summarize_step,
+)
+from consensus_lab.viz.scene.printing.phrases import (
+    count_words,
+    end_sentence,
+    join_phrases,
+    share_verbs,
+)
+from consensus_lab.viz.scene.view_model import RunViewModel
+
+MAX_ACTIONS = 2
+MAX_PHRASE_WORDS = 4  # for a quotation or a change
+MAX_LABEL_WORDS = 3  # for a message with its fields, such as "Accept 1B blue"
+
+
+def tell_story(view_model: RunViewModel, step: int) -> str | None:
+    """Return the story of `step`, or None for a fault or an error, whose full caption serves as one."""
+    run = view_model.run
+    event = run.events[step - 1]
+    if isinstance(event, (Drop, Duplicate, Crash)) or run.configurations[step].failure(event.node):
+        return None
+    actions = list(_tell_actions(view_model, step, event))[:MAX_ACTIONS]
+    if not actions and (change := _tell_change(view_model, step, event)):
+        actions = [change]
+    phrases = [_tell_trigger(view_model, step, event), *share_verbs(actions)]
+    return end_sentence(capitalize(join_phrases(phrases)))
+
+
+def _tell_trigger(view_model: RunViewModel, step: int, event: Event) -> str:
+    name = view_model.names[event.node]
+    match event:
+        case Timeout():
+            return f"{name} times out"
+        case Deliver(envelope) if envelope.sender != envelope.receiver:
+            message = _name_message(view_model, envelope.message)
+            return f"{name} hears {message} from {view_model.names[envelope.sender]}"
+    return describe_trigger(view_model, step)
+
+
+def _name_message(view_model: RunViewModel, message: Message) -> str:
+    """Return the first that is short enough of a message's caption, its name with its fields, and its name."""
+    quotation = view_model.quote_message(message)
+    if 0 < count_words(quotation) <= MAX_PHRASE_WORDS:
+        return quotation
+    label = view_model.format_message(message)
+    return label if count_words(label) <= MAX_LABEL_WORDS else type(message).__name__
+
+
+def _tell_actions(view_model: RunViewModel, step: int, event: Event) -> Iterator[str]:
+    """Yield a verb phrase for each thing that the node does, most important first."""
+    stop = view_model.find_stop(step)
+    if stop:
+        yield "ignores it" if stop == "ignored" else "rejects it"
+    role = view_model.get_role(step, event.node)
+    if role and role != view_model.get_role(step - 1, event.node):
+        yield f"becomes {role}"
+    if stop:
+        return
+    if effect := summarize_step(view_model, step).effect:
+        yield effect
+    yield from _tell_sends(view_model, step, event)
+
+
+def _tell_sends(view_model: RunViewModel, step: int, event: Event) -> Iterator[str]:
+    receivers_by_kind: dict[str, set[int]] = {}
+    for receiver, message in view_model.run.reaction(step).sent:
+        receivers_by_kind.setdefault(type(message).__name__, set()).add(receiver)
+    for kind, receivers in receivers_by_kind.items():
+        if isinstance(event, Deliver) and receivers == {event.envelope.sender} and len(receivers_by_kind) == 1:
+            yield f"replies with {kind}"
+        elif is_broadcast(view_model, receivers):
+            yield f"sends {kind} to everyone"
+        else:
+            yield f"sends {kind} to {join_phrases(view_model.names[node] for node in sorted(receivers))}"
+
+
+def _tell_change(view_model: RunViewModel, step: int, event: Event) -> str | None:
+    """Return a verb phrase for a step that only changes the node's state, if a few words can say how."""
+    if not isinstance(event, (Deliver, Timeout)):
+        return None  # A proposal or a restart is news enough.
+    old_tally = view_model.get_tally(step - 1, event.node) or []
+    new_tally = view_model.get_tally(step, event.node) or []
+    if new_tally.count(None) < old_tally.count(None):
+        return "counts the vote"
+    for timer, delay in view_model.run.reaction(step).timer_updates:
+        if delay is not None:
+            return f"starts its {show(timer)} timer"
+    for change in describe_changes(view_model, step):
+        if count_words(change) <= MAX_PHRASE_WORDS and not change.startswith("clears"):
+            return change
+    return None

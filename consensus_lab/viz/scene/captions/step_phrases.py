@@ -1,0 +1,115 @@
+"""Phrases about one step that both its full caption (see `captions`) and its story (see `stories`) use."""
+
+from collections.abc import Sized
+from typing import NamedTuple
+
+from consensus_lab.model.events import Deliver, Propose, Restart, Timeout
+from consensus_lab.model.values import Value
+from consensus_lab.model.values.text import show
+from consensus_lab.viz.scene.printing.chips import NONE, list_parts, to_text
+from consensus_lab.viz.scene.printing.phrases import abbreviate, get_field_verbs
+from consensus_lab.viz.scene.types import Chips, Mark
+from consensus_lab.viz.scene.view_model import RunViewModel
+
+MAX_CHANGES = 3  # a caption names at most this many fields
+
+
+class Summary(NamedTuple):
+    """What a step amounts to."""
+
+    effect: str  # a few words, such as "votes red", or ""
+    mark: Mark | None  # its marker in the space-time diagram
+
+
+def summarize_step(view_model: RunViewModel, step: int) -> Summary:
+    """Sum up a step in which a node runs."""
+    event = view_model.run.events[step - 1]
+    if isinstance(event, Restart):
+        return Summary("", "restart")
+    before = view_model.get_appearance(step - 1, event.node)
+    after = view_model.get_appearance(step, event.node)
+    if after.decided != before.decided:
+        return Summary(f"decides {abbreviate(format_decision(view_model, step))}", "decide")
+    if after.held and after.held != before.held:
+        verb = get_field_verbs(after.held.field).action
+        if isinstance(event, Propose) and verb == "takes":  # It goes without saying that it takes its own proposal.
+            return Summary("", "vote")
+        return Summary(f"{verb} {abbreviate(after.held.label)}", "vote")
+    return Summary(view_model.find_stop(step) or "", None)
+
+
+def format_decision(view_model: RunViewModel, step: int) -> str:
+    """Return the value that is decided in a step."""
+    node = view_model.run.events[step - 1].node
+    return to_text(view_model.to_chips(view_model.get_state(step, node).decisions[-1]))
+
+
+def describe_trigger(view_model: RunViewModel, step: int) -> str:
+    """Say what makes a node run, as in "B receives Vote red from A"."""
+    event = view_model.run.events[step - 1]
+    name = view_model.names[event.node]
+    match event:
+        case Timeout(_, timer):
+            return f"{name}’s timer “{show(timer)}” goes off"
+        case Deliver(envelope) if envelope.sender == envelope.receiver:
+            return f"{name} starts"
+        case Deliver(envelope):
+            sender = view_model.names[envelope.sender]
+            if not view_model.is_up(step, envelope.sender):
+                sender += ", which has crashed"
+            if quotation := view_model.quote_message(envelope.message):
+                return f"{name} hears from {sender}: {quotation}"
+            return f"{name} receives {view_model.format_message(envelope.message)} from {sender}"
+    return view_model.describe_event(event)
+
+
+def is_broadcast(view_model: RunViewModel, receivers: Sized) -> bool:
+    """Return whether to call these receivers "everyone": they are all the other nodes, and there are several."""
+    return len(receivers) == view_model.system.n - 1 and len(receivers) > 1
+
+
+def describe_changes(view_model: RunViewModel, step: int) -> list[str]:
+    """Return a verb phrase for each of the first `MAX_CHANGES` fields that a step changes.
+
+    If the role or any of the class's ``card_fields`` changes, the other fields are left out.
+    """
+    node = view_model.run.events[step - 1].node
+    before, after = view_model.run.configurations[step - 1 : step + 1]
+    new_fields = view_model.get_fields(step, node)
+    # A restarting node begins from its durable state, not from its state before the crash.
+    old_fields = view_model.get_fields(step - 1, node) if view_model.is_up(step - 1, node) else before.fields(node)
+    changes = {}
+    for name in after.list_changed_fields(before, node):
+        if phrase := _describe_change(view_model, name, old_fields.get(name), new_fields.get(name)):
+            changes[name] = phrase
+
+    on_card = ["role", *(view_model.get_card_fields(node) or ())]
+    phrases = [phrase for name, phrase in changes.items() if name in on_card] or list(changes.values())
+    return phrases[:MAX_CHANGES]
+
+
+def _describe_change(view_model: RunViewModel, name: str, old: Value, new: Value) -> str | None:
+    """Return a verb phrase for the change of one field, or None if it prints the same as before."""
+    old_chips = view_model.print_field(name, old)
+    new_chips = view_model.print_field(name, new)
+    if new_chips == old_chips:
+        return None
+    # Compare the printed items. A chip that is a dict is an unboxed word such as "none" or "3 more", not an item.
+    added: Chips = [chip for chip in new_chips if chip not in old_chips and not isinstance(chip, dict)]
+    # A tuple is usually one value, such as a (ballot, value) pair. It counts as a collection only if it was empty.
+    is_collection = isinstance(new, (list, set, frozenset, dict)) or old == ()
+    # Say "adds" only if the collection grew by exactly the new items, so that nothing was replaced or removed.
+    if is_collection and added and _count_growth(old, new) == len(added):
+        return f"adds {to_text(added, ', ')} to {name}"
+    has_same_keys = isinstance(old, dict) and isinstance(new, dict) and old.keys() == new.keys()
+    # If one item of a larger dict changed, name only that item, as in "sets next_index[B] to 4".
+    if has_same_keys and len(new_chips) > 2 and len(added) == 1:
+        key, *parts = list_parts(added)
+        return f"sets {name}[{key}] to {' '.join(parts)}"
+    if new_chips == NONE:
+        return f"clears {name}"
+    return f"sets {name} to {to_text(new_chips, ', ' if is_collection else ' ')}"
+
+
+def _count_growth(old: Value, new: Value) -> int:
+    return len(new) - len(old) if isinstance(old, Sized) and isinstance(new, Sized) else 0

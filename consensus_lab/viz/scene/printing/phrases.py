@@ -1,0 +1,73 @@
+"""Small pieces of English for captions and alt text: verbs, lists and the ends of sentences."""
+
+from collections.abc import Iterable
+from itertools import groupby
+from typing import NamedTuple
+from unicodedata import bidirectional
+
+from consensus_lab.model.values.text import join_words
+
+FIRST_STRONG_ISOLATE = "\u2068"
+POP_DIRECTIONAL_ISOLATE = "\u2069"
+MAX_SHORT_LABEL = 10  # characters
+
+
+class FieldVerbs(NamedTuple):
+    """The verbs for a node and the value in one of its fields."""
+
+    action: str  # for storing the value, as in "A votes red"
+    state: str  # for having stored it, as in "voted red"
+
+
+def get_field_verbs(field: str | None) -> FieldVerbs:
+    """Return the verbs that suit the name of a field."""
+    if field == "accepted":
+        return FieldVerbs("accepts", "accepted")
+    if field in ("vote", "voted"):
+        return FieldVerbs("votes", "voted")
+    return FieldVerbs("takes", "holds")
+
+
+def isolate_bidi(name: str) -> str:
+    """Wrap a right-to-left name in bidi isolates so that it does not reorder the surrounding text."""
+    if any(bidirectional(char) in ("R", "AL") for char in name):
+        return FIRST_STRONG_ISOLATE + name + POP_DIRECTIONAL_ISOLATE
+    return name
+
+
+def end_sentence(sentence: str) -> str:
+    """Append a period unless the sentence ends with a punctuated quotation."""
+    return sentence if sentence.endswith(("!”", "?”", ".”")) else sentence + "."
+
+
+def join_phrases(phrases: Iterable[str]) -> str:
+    """Join phrases into an English list with a serial comma."""
+    return join_words(phrases, serial_comma=True)
+
+
+def share_verbs(phrases: Iterable[str]) -> list[str]:
+    """Merge consecutive phrases with the same verb.
+
+    >>> share_verbs(["sets a to 1", "sets b to 2", "decides red"])
+    ['sets a to 1 and b to 2', 'decides red']
+    """
+    merged = []
+    for verb, group in groupby(phrases, key=_get_first_word):
+        objects = [phrase.removeprefix(f"{verb} ") for phrase in group]
+        merged.append(f"{verb} {join_phrases(objects)}")
+    return merged
+
+
+def _get_first_word(phrase: str) -> str:
+    word, _, _ = phrase.partition(" ")
+    return word
+
+
+def count_words(text: str) -> int:
+    """Return the number of words in `text`."""
+    return len(text.split())
+
+
+def abbreviate(text: str) -> str:
+    """Replace a long value label with "it"; the color swatch next to it identifies the value."""
+    return text if len(text) <= MAX_SHORT_LABEL else "it"

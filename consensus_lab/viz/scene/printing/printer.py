@@ -1,0 +1,317 @@
+"""Print values as chips, the short boxes of text on cards, pills and code annotations.
+
+Most of the printing goes by a value's structure: a collection has one chip per item, and a pair shares a box. But
+structure can't tell node 1 from slot 1, or the ballot ``(1, 0)`` from any other pair. For that, the printer goes by the
+*name* of the field or variable that holds the value, so that a reader's protocol looks right without any tuning.
+
+`CONVENTIONS` is the table of all those names. Each row gives a `Meaning`, and a pattern for the names that have it.
+
+The run itself gives *evidence* too: `find_node_fields` looks for sets and dicts to which nodes only ever add themselves
+or a message's sender. That evidence can be uncertain, because in a short run the keys 0 and 1 may just as well be slot
+numbers. The rows `BY_SENDER` and `BY_NUMBER` apply only to such doubtful fields.
+
+A class can override all of this with ``format_field`` (see `Node`), and a message with ``label`` (see `Message`).
+"""
+
+import re
+from collections import OrderedDict, deque
+from collections.abc import Callable, Iterable, Sequence
+from contextlib import suppress
+from enum import Enum, auto
+from functools import lru_cache
+
+from consensus_lab.model.formats.node_fields import KEYED_TYPES, find_node_fields
+from consensus_lab.model.messages import Message
+from consensus_lab.model.run import Run
+from consensus_lab.model.values import Value
+from consensus_lab.model.values.ordering import get_attributes, sort_canonically
+from consensus_lab.model.values.text import MANY_NODES, ONE_NODE, show
+from consensus_lab.viz.scene.node_steps import iter_node_steps
+from consensus_lab.viz.scene.printing.chips import NONE, to_box, to_text
+from consensus_lab.viz.scene.types import Chip, Chips
+
+MAX_ITEMS = 8  # a longer collection is cut to its last items
+MAX_NESTING = 6
+COLLECTIONS = (tuple, list, deque, set, frozenset, dict)
+UNCLEAR = re.compile(r"-?[\d.]+|True|False")  # text that doesn't say what it stands for
+# A message's label is a series of tokens: a word that has a {field} in it, or several words that have none. For
+# example, "{ballot} after slot {after}" has the tokens "{ballot}", "after slot" and "{after}".
+LABEL_TOKEN = re.compile(r"\S*\{\S*|[^\s{]+(?: [^\s{]+(?!\S))*")
+LABEL_FIELD = re.compile(r"{(\w+)")
+
+
+class Meaning(Enum):
+    """What a name says about the value that it holds."""
+
+    BALLOT = auto()  # A (round, node) pair that is ever held here prints as "1A", wherever else it occurs too.
+    NODE = auto()  # An int is a node, and prints as its name. But the keys of a dict aren't: it has a node per term.
+    NODES = auto()  # The items or keys are nodes. But an int isn't: it is a number of nodes.
+    NODE_OR_NODES = auto()  # An int is a node, and so are items and keys.
+    BY_SENDER = auto()  # If the run leaves it open whether the items or keys are nodes, they are.
+    BY_NUMBER = auto()  # If the run leaves it open, they aren't, even if there is one for each server.
+    VARIABLES = auto()  # A set of (identifier, value) pairs is a state machine's variables, and prints as "x=1".
+
+
+def _exactly(names: Iterable[str]) -> re.Pattern[str]:
+    """Return a pattern that matches only these whole names."""
+    return re.compile(rf"\A({'|'.join(sorted(names))})\Z")
+
+
+CONVENTIONS = {
+    Meaning.BALLOT: _exactly(["ballot", "promised"]),
+    Meaning.NODE: _exactly(ONE_NODE),  # leader, sender, voted_for and others, as in transcripts
+    Meaning.NODES: _exactly(MANY_NODES),  # members, peers, voters and others, as in transcripts
+    Meaning.NODE_OR_NODES: _exactly(["to", "candidate", "waiting"]),
+    Meaning.BY_SENDER: re.compile(
+        "vote|promises|^acks|accept(ance)?s|agreed|answers|confirm|echo|heard|received|replie|sender"
+    ),
+    Meaning.BY_NUMBER: re.compile("log|slot|term|round"),
+    Meaning.VARIABLES: _exactly(["state"]),
+}
+
+
+@lru_cache(maxsize=4096)
+def _get_meanings(name: str) -> tuple[Meaning, ...]:
+    """Look a name up in `CONVENTIONS`."""
+    return tuple(meaning for meaning, pattern in CONVENTIONS.items() if pattern.search(name))
+
+
+class Printer:
+    """The printer for the values of one run.
+
+    Parameters
+    ----------
+    run : Run
+        The run, which shows which values are ballots and which fields hold node IDs.
+    names : sequence of str
+        The name of each node.
+    get_label : callable
+        Returns the text of a proposed or decided value, which is never split into chips, or else None.
+    """
+
+    def __init__(self, run: Run, names: Sequence[str], get_label: Callable[[Value], str | None]) -> None:
+        self._names = names
+        self._get_label = get_label
+        self._servers = [node for node, cls in enumerate(run.system.classes) if not cls.client]
+        hooks = [getattr(cls, "format_field", None) for cls in dict.fromkeys(run.system.classes)]
+        self._hooks = [hook for hook in hooks if callable(hook)]
+        self._ballots = self._name_ballots(run)
+        # The keys are the fields that the run may be filling with node IDs. The value is True if that is certain, so
+        # False means doubtful, and a field that gives no such evidence is absent.
+        self._evidence = find_node_fields(run.events, run.configurations)
+
+    def to_chips(self, value: Value, name: str = "", is_item: bool = False) -> Chips:
+        """Print any value. `name` is the field, variable or expression that holds it, such as ``self.promised``.
+
+        If `is_item`, the value isn't the field itself, but is looked up in it, as in ``voter in self.votes``.
+        """
+        name = name.split(".")[-1]
+        meanings = _get_meanings(name)
+        holds_nodes = self._holds_nodes(name, value, is_item)
+        substitute = self._apply_hooks(name, value)
+        # A dict with a key for each server is taken to be keyed by node in two cases: if a `format_field` made it, as
+        # Raft's does for `next_index`, or if the run gives some evidence and the name doesn't suggest slots or terms. A
+        # hook declines a value by returning that very object, which is why this compares identity.
+        may_be_by_server = substitute is not value or (name in self._evidence and Meaning.BY_NUMBER not in meanings)
+        value = substitute
+        if Meaning.VARIABLES in meanings and _has_variables(value):
+            value = [f"{key}={to_text(self.to_chips(item))}" for key, item in sort_canonically(value)]
+
+        if Meaning.NODES in meanings and type(value) is int:
+            has_nodes = False  # `voters = 3` is a count, not node 3
+        elif Meaning.NODE in meanings and isinstance(value, dict):
+            has_nodes = False  # `voted_for = {term: node}` is keyed by term
+        else:
+            has_nodes = holds_nodes or (may_be_by_server and self._is_by_server(value))
+        return self._print(value, has_nodes, depth=0)
+
+    def _apply_hooks(self, name: str, value: Value) -> Value:
+        """Return what the first ``format_field`` that handles a value makes of it, or else the value itself."""
+        for hook in self._hooks:
+            with suppress(Exception):  # a variable may share a field's name without sharing its type
+                substitute = hook(name, value)
+                if substitute is not value:
+                    return substitute
+        return value
+
+    def _holds_nodes(self, name: str, value: Value, is_item: bool = False) -> bool:
+        """Return whether a value holds node IDs, going by its name and by how the run fills the field of that name."""
+        meanings = _get_meanings(name)
+        if Meaning.NODE in meanings or Meaning.NODES in meanings or Meaning.NODE_OR_NODES in meanings:
+            return True
+        # The evidence is about a set or a dict. Anything else, such as a count of its items, only shares its name.
+        if name not in self._evidence or not (is_item or isinstance(value, KEYED_TYPES)):
+            return False
+        return self._evidence[name] or Meaning.BY_SENDER in meanings
+
+    def _is_by_server(self, value: Value) -> bool:
+        """Return whether a value is a dict with a key for each server, or for all but one."""
+        if not isinstance(value, dict):
+            return False
+        return len(value) >= max(2, len(self._servers) - 1) and value.keys() <= set(self._servers)
+
+    def print_content(self, message: Message) -> Chips:
+        """Print what follows a message's name: its ``label`` if it has a valid one, or else its fields.
+
+        The fields are preceded by their names only if they would be unclear without them; see `_need_names`.
+        """
+        label = self._print_label(message)
+        if label is not None:
+            return label
+        fields = self._print_fields(message)
+        with_names = _need_names(fields)
+        chips: Chips = []
+        for name, field in fields.items():
+            if with_names:
+                chips.append({"word": name})
+            chips.extend(field)
+        return chips
+
+    def format_message(self, message: Message) -> str:
+        """Format a message as plain text, such as ``Accept 1A red`` or ``State(pred=1, succs=[3, 0])``."""
+        fields = self._print_fields(message)
+        if not _need_names(fields) or self._print_label(message) is not None:
+            return to_text([type(message).__name__, *self.print_content(message)])
+        parts = []
+        for name, chips in fields.items():
+            text = to_text(chips, ", ")
+            is_collection = isinstance(getattr(message, name), (list, set, dict))
+            if len(chips) > 1 or (is_collection and chips != NONE):
+                text = f"[{text}]"
+            parts.append(f"{name}={text}")
+        return f"{type(message).__name__}({', '.join(parts)})"
+
+    def _print_fields(self, message: Message) -> dict[str, Chips]:
+        return {name: self.to_chips(getattr(message, name), name) for name in message._fields}
+
+    def _print_label(self, message: Message) -> Chips | None:
+        """Fill in a message's label, or return None if it has no valid one."""
+        # If the message has a field called "label", then `message.label` is its data rather than a template.
+        if "label" in message._fields:
+            return None
+        chips: Chips = []
+        try:
+            template = getattr(message, "label", None)
+            if not isinstance(template, str):
+                return None
+            for token in LABEL_TOKEN.findall(template):
+                chips.extend(self._print_token(token, message))
+        except (AttributeError, LookupError, TypeError, ValueError):
+            return None
+        return chips
+
+    def _print_token(self, token: str, message: Message) -> Chips:
+        """Fill in one token of a label. Text that touches a field, as in ``T{term}``, shares its box."""
+        fields = {name: self.to_chips(getattr(message, name), name) for name in LABEL_FIELD.findall(token)}
+        if not fields:
+            return [{"word": token}]
+        template = token.rstrip(",;:")
+        name = template.removeprefix("{").removesuffix("}")
+        if name in fields:  # The token is just one field.
+            return fields[name]
+        return [template.format_map({name: to_text(chips) for name, chips in fields.items()})]
+
+    def _print(self, value: Value, has_nodes: bool, depth: int) -> Chips:
+        """Print a value by its structure. If `has_nodes`, it is a node ID or a collection of them."""
+        cls = type(value)
+        if value is None:
+            return NONE
+        if cls is int and has_nodes and 0 <= value < len(self._names):
+            return [self._names[int(value)]]
+        if cls in (str, int, bool, float):
+            return [str(value) or '""']
+        if _is_int_pair(value) and value in self._ballots:
+            return self._ballots[value]
+        if label := self._get_label(value):
+            return [label]
+        if isinstance(value, Enum):
+            return [value.name]
+        if isinstance(value, Message):
+            return [to_box(self._print_label(value) or [cls.__name__, *self.print_content(value)])]
+        if depth == MAX_NESTING:
+            return ["…"]
+        if isinstance(value, COLLECTIONS):
+            return self._print_collection(value, has_nodes, depth + 1)
+        is_plain_object = cls.__str__ is object.__str__ and not callable(value)
+        if is_plain_object and (attributes := get_attributes(value)):
+            # An object that doesn't define `__str__` prints as one box for each of its attributes.
+            items = attributes.items()
+            return [to_box(self._print(item, self._holds_nodes(name, item), depth + 1)) for name, item in items]
+        return [show(value)]
+
+    def _print_collection(self, collection: Value, has_nodes: bool, depth: int) -> Chips:
+        """Print one chip per item. If `has_nodes`, the items, or the first part of each pair, are node IDs."""
+        items = _list_items(collection)
+        if not items:
+            return NONE
+        chips: Chips = []
+        if len(items) > MAX_ITEMS:
+            chips.append({"word": f"{len(items) - MAX_ITEMS} more"})
+        for item in items[-MAX_ITEMS:]:
+            if isinstance(collection, dict) or (has_nodes and _is_pair(item)):
+                chips.append(self._print_pair(item, has_nodes, depth))
+            else:
+                chips.append(to_box(self._print(item, has_nodes, depth)))
+        return chips
+
+    def _print_pair(self, pair: Value, is_by_node: bool, depth: int) -> Chip:
+        key, value = pair
+        return to_box(self._print(key, is_by_node, depth) + self._print(value, False, depth))
+
+    def _name_ballots(self, run: Run) -> dict[Value, Chips]:
+        """Return how to print each of the run's ballots. Round 0 means no ballot.
+
+        The ballot ``(1, 0)`` prints as "1A", or as "1 Ada" if any server has a name of more than one letter.
+        """
+        pairs = _find_ballots(run)
+        if not pairs:
+            return {}
+        separator = "" if all(len(self._names[node]) == 1 for node in self._servers) else " "
+        ballots: dict[Value, Chips] = {(0, 0): NONE}
+        for round, node in pairs:
+            if round <= 0:
+                ballots[round, node] = NONE
+            elif node in self._servers:
+                ballots[round, node] = [f"{round}{separator}{self._names[node]}"]
+        return ballots
+
+
+def _find_ballots(run: Run) -> set[tuple[int, int]]:
+    """Return the (round, node) pairs that are in a message's ``ballot``, or in a node's field for ballots."""
+    values: list[Value] = [getattr(record.envelope.message, "ballot", None) for record in run.message_records]
+    for step, node in iter_node_steps(run, run.system.nodes):
+        fields = run.configurations[step].fields(node)
+        values.extend(value for name, value in fields.items() if Meaning.BALLOT in _get_meanings(name))
+    return {value for value in values if _is_int_pair(value)}
+
+
+def _need_names(fields: dict[str, Chips]) -> bool:
+    """Return whether the fields of a message would be unclear in a row, as ``1 3 0`` is and ``1A red`` is not."""
+    others = [chips for name, chips in fields.items() if Meaning.BALLOT not in _get_meanings(name)]
+    return len(others) > 1 and any(len(chips) > 1 or UNCLEAR.fullmatch(to_text(chips)) for chips in others)
+
+
+def _list_items(collection: Value) -> list[Value]:
+    """List the items of a collection, or the pairs of a dict, in an order that is the same for equal collections."""
+    if isinstance(collection, OrderedDict):
+        return list(collection.items())
+    if isinstance(collection, dict):
+        return [(key, collection[key]) for key in sort_canonically(collection)]
+    if isinstance(collection, (set, frozenset)):
+        return sort_canonically(collection)
+    return list(collection)
+
+
+def _has_variables(state: Value) -> bool:
+    """Return whether a state machine's state is a set of variables and their values."""
+    if not isinstance(state, (set, frozenset)) or not all(map(_is_pair, state)):
+        return False
+    return all(type(name) is str and name.isidentifier() for name, _ in state)
+
+
+def _is_pair(value: Value) -> bool:
+    return type(value) is tuple and len(value) == 2
+
+
+def _is_int_pair(value: Value) -> bool:
+    return _is_pair(value) and all(type(part) is int for part in value)

@@ -1,0 +1,169 @@
+"""Give a label and a color to each value that a run proposes or decides, so that it looks the same everywhere.
+
+A *label* is a value's text, such as "red". A *slot* is a position in the palette. The other modules ask `ValueLabels`
+whether the contents of a field or message are such a value, and color the node or message if so.
+
+A value that names a color, such as "green" or "dark red", is never drawn in a different one. It gets its own color if
+the palette has that and no other value has taken it, and is gray otherwise.
+"""
+
+import re
+from collections.abc import Collection, Hashable, Iterator, Sequence
+
+from consensus_lab.model.errors import ProtocolError
+from consensus_lab.model.events import Propose
+from consensus_lab.model.messages import Message
+from consensus_lab.model.run import Run
+from consensus_lab.model.values import Value
+from consensus_lab.model.values.snapshots import freeze
+from consensus_lab.model.values.text import show
+from consensus_lab.viz.scene.node_steps import iter_node_steps
+
+COLOR_SLOTS = {"red": 0, "blue": 1, "amber": 2, "violet": 3, "purple": 3}  # positions in the palette
+FALLBACK_SLOT = 4  # gray, which any number of values can share
+OTHER_COLORS = (
+    "aqua", "azure", "beige", "black", "bronze", "brown", "burgundy", "coral", "crimson", "cyan", "emerald", "fuchsia",
+    "gold", "gray", "green", "grey", "indigo", "ivory", "khaki", "lavender", "lilac", "lime", "magenta", "maroon",
+    "mauve", "navy", "olive", "orange", "pink", "scarlet", "silver", "tan", "teal", "turquoise", "white", "yellow",
+)  # fmt: skip
+# A word ends where the letters do, as in "x=red" and "RED_1", or where a capital follows a small letter, as in "isRed".
+WORD_BOUNDARY = r"(?:(?<![^\W\d_])|(?![^\W\d_])|(?<=[a-z])(?=[A-Z]))"
+COLOR_NAME = re.compile(
+    rf"{WORD_BOUNDARY}(?i:(?:(?:dark|light)[ _-]?)?(?P<hue>{'|'.join([*COLOR_SLOTS, *OTHER_COLORS])})){WORD_BOUNDARY}"
+)
+TERM_SLOTS = (1, 2, 3, 0, 4)  # repeated from term 1 on
+MAX_TERMS = 99  # older terms are gray
+
+
+class ValueLabels:
+    """The labels and colors of the values of one run.
+
+    Attributes
+    ----------
+    texts : list of str
+        Every label, in the order of first use.
+    slots : dict of str to int
+        The palette position of each label. If the nodes have terms, as in Raft, every value is gray and the terms get
+        the colors, under labels such as "T2". That doesn't apply if any value names a color, such as "green".
+    """
+
+    def __init__(self, run: Run) -> None:
+        self._labels: dict[Hashable, str] = {}
+        self._kinds: set[type] = set()
+        commands = []
+        for value in _iter_values(run):
+            label = self._labels.setdefault(_make_key(value), show(value))
+            self._kinds.add(_get_kind(value))
+            if _is_command(value):
+                commands.append(label)
+        self._commands = set(commands)
+        self.texts = list(dict.fromkeys(self._labels.values()))
+        self.slots = assign_color_slots(self.texts, commands)
+
+        terms = _list_terms(run)
+        if terms and not any(map(COLOR_NAME.search, self.texts)):
+            self.slots = dict.fromkeys(self.texts, FALLBACK_SLOT)
+            for term in terms:
+                self.slots[f"T{term}"] = TERM_SLOTS[(term - 1) % len(TERM_SLOTS)]
+
+    def get(self, value: Value) -> str | None:
+        """Return the label of a proposed or decided value, or None for any other value."""
+        if _get_kind(value) not in self._kinds:  # saves making a key for most values
+            return None
+        try:
+            return self._labels.get(_make_key(value))
+        except ProtocolError:  # a variable can hold anything, such as a function
+            return None
+
+    def get_indivisible(self, value: Value) -> str | None:
+        """Like `get`, but None for a command, which reads better field by field. A label is never split into chips."""
+        text = self.get(value)
+        return None if text in self._commands else text
+
+
+def _get_kind(value: Value) -> type:
+    """Return the type of a value, counting all sets as one type, and all dicts."""
+    if isinstance(value, (set, frozenset)):
+        return set
+    if isinstance(value, dict):
+        return dict
+    return type(value)
+
+
+def _make_key(value: Value) -> Hashable:
+    """Return a key that tells True from 1, but not a set from a frozenset."""
+    kind = _get_kind(value)
+    return freeze(kind(value) if kind in (set, dict) else value, sort=True)
+
+
+def _iter_values(run: Run) -> Iterator[Value]:
+    """Yield every planned, proposed and decided value of a run."""
+    yield from run.system.proposals.values()
+    yield from (event.value for event in run.events if isinstance(event, Propose))
+    for node in run.system.nodes:
+        yield from run.last.decided_values(node)
+
+
+def _list_terms(run: Run) -> list[int]:
+    """Return the terms up to the highest one that a server with a log reaches."""
+    start = run.configurations[0]
+    servers = [node for node in run.system.nodes if {"current_term", "log"} <= start.fields(node).keys()]
+    terms = (run.configurations[step].fields(node).get("current_term") for step, node in iter_node_steps(run, servers))
+    last = max((term for term in terms if type(term) is int), default=0)
+    return list(range(max(1, last - MAX_TERMS), last + 1))
+
+
+def _is_command(value: Value) -> bool:
+    """Return whether a proposed value is a state machine's command, or a client's sequence of them."""
+    if isinstance(value, tuple) and value:
+        return isinstance(value[0], Message)
+    return isinstance(value, Message)
+
+
+def assign_color_slots(texts: Sequence[str], commands: Collection[str] = ()) -> dict[str, int]:
+    """Map value labels to palette slots: one that names a color gets that or gray, and others the next free slot.
+
+    >>> assign_color_slots(["green", "soup", "dark red", "red"])
+    {'green': 4, 'soup': 1, 'dark red': 4, 'red': 0}
+
+    `commands` are those of the labels that are state machine commands. If any of them mentions a color, as "Write red"
+    does, that color becomes a label too. Then a command that mentions exactly one color gets its slot, and every other
+    command is gray.
+
+    >>> assign_color_slots(["Ada", "Write red", "Read"], commands=["Write red", "Read"])
+    {'Ada': 1, 'Write red': 0, 'Read': 4, 'red': 0}
+    """
+    colors_by_command = {command: _list_colors(command) for command in commands}
+    mentioned = [color for colors in colors_by_command.values() for color in colors]
+    if not mentioned:
+        return _assign_distinct_slots(texts)
+    slots = _assign_distinct_slots([*(text for text in texts if text not in commands), *mentioned])
+    for command, colors in colors_by_command.items():
+        slots[command] = slots[colors[0]] if len(colors) == 1 else FALLBACK_SLOT
+    return {label: slots[label] for label in [*texts, *mentioned]}
+
+
+def _assign_distinct_slots(labels: Sequence[str]) -> dict[str, int]:
+    """Map labels to slots, such that only gray is shared."""
+    slots = dict.fromkeys(labels, FALLBACK_SLOT)
+    free = list(range(FALLBACK_SLOT))
+    # The plainest name has the first claim to a color: "red" comes before "Red", and that before "dark red".
+    for label in sorted(slots, key=lambda label: (label not in COLOR_SLOTS, label.lower() not in COLOR_SLOTS)):
+        slot = _find_named_slot(label)
+        if slot in free:
+            free.remove(slot)
+            slots[label] = slot
+    colorless = [label for label in slots if not COLOR_NAME.search(label)]
+    slots.update(zip(colorless, free))
+    return slots
+
+
+def _find_named_slot(label: str) -> int:
+    """Return the slot of the color that a label names. That is gray unless it names just one, from the palette."""
+    slots = {COLOR_SLOTS.get(match["hue"].lower(), FALLBACK_SLOT) for match in COLOR_NAME.finditer(label)}
+    return slots.pop() if len(slots) == 1 else FALLBACK_SLOT
+
+
+def _list_colors(text: str) -> list[str]:
+    """Return the names of colors in a text, as it spells them."""
+    return [match.group() for match in COLOR_NAME.finditer(text)]

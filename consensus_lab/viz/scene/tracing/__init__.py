@@ -1,0 +1,1 @@
+"""Find the lines of code that ran in each step."""

@@ -1,0 +1,109 @@
+"""Check the arguments of a `Figure` against its runs, and convert node names to the IDs that its payload uses."""
+
+from collections.abc import Mapping, Sequence
+from typing import TypeVar, get_args
+
+from consensus_lab.model.errors import ProtocolError
+from consensus_lab.model.system import System
+from consensus_lab.viz.scene.types import Scene
+from consensus_lab.widgets.figure.moments import Moment
+from consensus_lab.widgets.payloads import FigureOptions, View
+
+T = TypeVar("T")
+Fields = Sequence[str] | Mapping[str, Sequence[str]] | None  # for all nodes, or by node name
+MAX_CARDS = 5
+MAX_NODES_WITH_FIELDS = 12  # on the ring
+
+
+def check_view(view: View | None, fields: Fields, systems: Sequence[System]) -> None:
+    """Check that a view exists, and has room for the nodes and their fields."""
+    size = max(system.n for system in systems)
+    if view == "cards" and size > MAX_CARDS:
+        raise ProtocolError(f'cards show at most {MAX_CARDS} nodes, got {size}; use view="ring"')
+    if fields and size > MAX_NODES_WITH_FIELDS and view in (None, "ring", "cluster"):
+        raise ProtocolError(
+            f'a ring shows fields for at most {MAX_NODES_WITH_FIELDS} nodes, got {size}; use view="spacetime", or '
+            "omit fields and click a node to see them"
+        )
+    if view not in (None, *get_args(View)):
+        raise ProtocolError(f"view must be one of {', '.join(map(repr, get_args(View)))}, got {view!r}")
+
+
+def check_scene(scene: Scene, options: FigureOptions) -> None:
+    """Check that a scene has the ballots or the logs that the options ask to show."""
+    protocol = scene["protocol"]
+    if options["history"] and "history" not in scene:
+        raise ProtocolError(f"history requires ballots, got a run of {protocol}, which has none")
+    has_terms = any(name == "current_term" for name, _ in scene["nodes"][0]["fields"])
+    if options["view"] == "ballots" and "history" not in scene and not has_terms:
+        raise ProtocolError(
+            f"this view requires ballots, got a run of {protocol} with none; add a proposal, or choose another view"
+        )
+    if options["view"] in ("logs", "cluster") and "logs" not in scene:
+        raise ProtocolError(f"this view requires logs, got a run of {protocol}; choose another view")
+
+
+def find_observer(name: str | None, system: System, narrations: Sequence[Sequence[Moment]]) -> int | None:
+    """Return the ID of the observer. There must be one if any moment is `observed`."""
+    is_required = any(moment.observed for narration in narrations for moment in narration)
+    if name is None and not is_required:
+        return None
+    if name not in system.names:
+        raise ProtocolError(f"observer must be one of the nodes {', '.join(system.names)}, got {name!r}")
+    return system.names.index(name)
+
+
+def find_still(still: int, count: int) -> int:
+    """Return the index from 0 of the resting moment, among `count` moments."""
+    if type(still) is not int or not -count <= still < count:
+        raise ProtocolError(f"'still' must be the index of one of the {count} moments, got {still!r}; -1 is the last")
+    return still % count
+
+
+def find_cliffhanger(cliffhanger: int | None, count: int) -> int | None:
+    """Return the index from 0 of the cliffhanger, which must leave at least one of `count` moments to reveal."""
+    if cliffhanger is None:
+        return None
+    if type(cliffhanger) is not int or not -count <= cliffhanger < count or cliffhanger % count == count - 1:
+        raise ProtocolError(
+            f"'cliffhanger' must be the index of one of the {count} moments other than the last, got {cliffhanger!r}; "
+            "-2 hides only the last"
+        )
+    return cliffhanger % count
+
+
+def list_roles(roles: Mapping[str, str] | None, system: System) -> list[str]:
+    """Return the role of each node, or "" if it has none."""
+    return _list_by_node("roles", roles or {}, system, default="")
+
+
+def list_fields(fields: Fields, systems: Sequence[System]) -> list[list[str] | None]:
+    """Return the names of the fields to show for each node, or None for its defaults."""
+    by_name = fields if isinstance(fields, Mapping) else dict.fromkeys(systems[0].names, fields)
+    known = _list_known_fields(systems)
+    by_node: list[list[str] | None] = []
+    for chosen in _list_by_node("fields", by_name, systems[0], default=None):
+        if chosen is None:
+            by_node.append(None)
+            continue
+        names = [chosen] if isinstance(chosen, str) else list(chosen)
+        for name in names:
+            if name not in known:
+                raise ProtocolError(f"fields must be among {', '.join(known)}, got {name!r}")
+        by_node.append(names)
+    return by_node
+
+
+def _list_known_fields(systems: Sequence[System]) -> list[str]:
+    names: list[str] = []
+    for system in systems:
+        for node in system.nodes:
+            names += system.default_fields(node)
+    return list(dict.fromkeys(names))
+
+
+def _list_by_node(option: str, by_name: Mapping[str, T], system: System, default: T) -> list[T]:
+    for name in by_name:
+        if name not in system.names:
+            raise ProtocolError(f"the keys of {option} must be among the nodes {', '.join(system.names)}, got {name!r}")
+    return [by_name.get(name, default) for name in system.names]

@@ -1,0 +1,1 @@
+"""Answer the browser's requests. Nothing here may import anywidget."""
