@@ -8,7 +8,9 @@ import os
 import pytest
 
 NO_BROWSER = "No browser found. Install Chrome or Chromium, or run `.venv/bin/playwright install chromium`."
-NO_TOOLS = "These need the development tools. Run `pip install -r requirements-dev.txt`, or `make test`."
+NO_TOOLS = (
+    "These need the development tools. Run `pip install -r tools/requirements/requirements-dev.txt`, or `make test`."
+)
 # The modules that tests import, and that only requirements-dev.txt installs.
 DEVELOPMENT_MODULES = {"axe_playwright_python", "distributed", "grimp", "hypothesis", "playwright", "pyright"}
 

@@ -92,7 +92,7 @@ def test_pytest_runs_what_it_can_and_says_in_one_line_what_the_rest_needs():
     files = "tests/model/test_script.py", "tests/model/test_step.py"
     result = run_without_development_tools(*files)
     assert result.returncode == 0 and " passed" in result.stdout
-    assert result.stdout.count("pip install -r requirements-dev.txt") == 1
+    assert result.stdout.count("pip install -r tools/requirements/requirements-dev.txt") == 1
     assert run_without_development_tools(*files, ci="true").returncode
 
 

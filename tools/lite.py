@@ -26,7 +26,7 @@ from tools.pyodide_wheel import write_wheel
 from tools.repository import link_to_repository
 
 BOOK = ROOT / "book"
-REQUIREMENTS = ROOT / "requirements-lite.txt"
+REQUIREMENTS = ROOT / "tools/requirements/requirements-lite.txt"
 PYODIDE = WEB / "node_modules" / "pyodide"
 PROGRAM = VENV / "lite" / "program"
 WHEELS = VENV / "lite" / "wheels"

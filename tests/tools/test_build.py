@@ -35,7 +35,7 @@ class Checkout:
         self.root, self.site = root, root / "_build" / "html"
         for name in "book", "consensus_lab", "tools", "web":
             shutil.copytree(ROOT / name, root / name, ignore=shutil.ignore_patterns("node_modules"))
-        for name in *SETTINGS, "requirements-lite.txt":
+        for name in SETTINGS:
             shutil.copy(ROOT / name, root / name)
         (root / ".venv").symlink_to(ROOT / ".venv")
         (root / "web" / "node_modules").symlink_to(ROOT / "web" / "node_modules")
