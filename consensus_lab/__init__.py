@@ -42,7 +42,7 @@ __all__ = [
 
 def _render_widget(obj: object) -> object:
     """Return the MIME bundle of an object's widget, or None if the widget dependencies are not installed."""
-    try:  # on first use, because the widgets need anywidget and the core doesn't; see `consensus_lab.model.rich_display`
+    try:  # on first use, because the widgets need anywidget and the core doesn't; see `model.rich_display`
         display = import_module("consensus_lab.widgets.display")
     except ImportError:
         return None

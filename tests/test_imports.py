@@ -16,7 +16,7 @@ PUBLIC_MODULE = re.compile(
 )
 # The attributes through which the model's classes share their representation with the checker and the simulator.
 PRIVATE_ATTRIBUTES = {
-    "derive", "explain_disabled", "list_non_faults", "list_starts", "local", "local_states", "pending_events", "runner",
+    "derive", "explain_disabled", "list_non_faults", "list_starts", "local", "local_states", "pending_events", "memo",
     "sort_key", "space", "trace", "vector", "with_messages",
 }  # fmt: skip
 OUTSIDE_THE_CORE = [

@@ -100,7 +100,7 @@ class _Continuations:
             self._doomed = self._find_doomed_states()
 
     def _fits(self, start: Configuration, max_states: int) -> bool:
-        search = Search(CrashStopSpace(start.system, start.space.runner), start.vector)
+        search = Search(CrashStopSpace(start.system, start.space.memo), start.vector)
         search.expand(max_states)
         return search.is_finished
 

@@ -14,7 +14,7 @@ from typing import Any
 
 from consensus_lab.checker.exhaustive.conclusions import describe_unused_handlers, list_called_handlers
 from consensus_lab.checker.exhaustive.constraint import Constraint
-from consensus_lab.checker.exhaustive.model_checker import ModelChecker, Runners
+from consensus_lab.checker.exhaustive.model_checker import Memos, ModelChecker
 from consensus_lab.checker.fuzzing.fuzz import search_randomly
 from consensus_lab.checker.results import Report, Result, build_interrupt
 from consensus_lab.checker.search.deadline import Deadline
@@ -162,13 +162,13 @@ class _Checks:
 
     def explore(self, max_states: float, deadline: Deadline) -> None:
         """Search each system. The smallest come first, so that what they leave of the limits goes to the larger."""
-        runners: Runners = {}  # the systems have most handler calls in common
+        memos: Memos = {}  # the systems have most handler calls in common
         for index, system in enumerate(self._systems):
             systems_left = len(self._systems) - index
             time_left = deadline.remaining
             seconds = None if time_left is None else time_left / systems_left
             limit = inf if max_states == inf else max(1, (max_states - self._state_count) // systems_left)
-            checker = ModelChecker(Run(system), self._properties, self._constraint, runners=runners)
+            checker = ModelChecker(Run(system), self._properties, self._constraint, memos=memos)
             # Iterating over a `Report` yields its results, one for each property.
             self._results += checker.run(limit, seconds)
 

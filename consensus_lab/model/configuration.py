@@ -339,7 +339,7 @@ class Configuration:
             attributes |= local.copy_fields()
             # Passing a string in place of a pick makes the node read-only: an action raises an error with that text.
             effects = Effects(self.system.nodes, local.snapshot.decisions, (), NO_ACTIONS)
-            self._views[node] = self.space.runner.instantiate(node, attributes, effects)
+            self._views[node] = self.space.memo.instantiate(node, attributes, effects)
         return self._views[node]
 
     @cached_property
@@ -367,7 +367,7 @@ def _restore(
     space = StateSpace(system)
     sites: list[Site] = []
     for node, (snapshot, envelopes) in enumerate(saved_sites):
-        local = space.runner.intern(LocalState(node, snapshot))
+        local = space.memo.intern(LocalState(node, snapshot))
         inbox = space.sort([space.get_packet(envelope) for envelope in envelopes])
         sites.append(space.get_site(local, inbox))
     return Configuration(system, (*sites, space.get_environment(budgets, proposals, lossy_senders)))

@@ -5,7 +5,7 @@ system and the events. Its *trace* is the node's reaction and the configuration 
 use by replaying the events. Whoever has just taken those steps assigns `Run.trace` instead, which saves the replay.
 
 The larger jobs are done by modules that know nothing of `Run`, and work on what it passes them: `transcript` formats
-it, `serialization` saves and loads it, `lifetimes` follows its messages and timers, and `happens_before` orders its
+it, `json_runs` saves and loads it, `lifetimes` follows its messages and timers, and `happens_before` orders its
 events.
 """
 
@@ -175,7 +175,7 @@ class Run(RichDisplayMixin):
         pick = pick_indices(index for _, index in expected.picks)
         try:
             with ignore_breakpoints():
-                actual = before.space.runner.call(before.local_states[event.node], event, pick, invoke=invoke)
+                actual = before.space.memo.call(before.local_states[event.node], event, pick, invoke=invoke)
         except ProtocolError:
             return False
         new = actual.local.snapshot.failure
@@ -367,7 +367,7 @@ class Run(RichDisplayMixin):
     def list_starts(self) -> list[Reaction]:
         """Return the result of each node's ``start``."""
         _, initial = self.trace[0]
-        return [initial.space.runner.start(node) for node in self.system.nodes]
+        return [initial.space.memo.start(node) for node in self.system.nodes]
 
     def effects(self, step: int) -> list[str]:
         """Describe each change that event number `step` made to its node, such as ``members[B] = SUSPECT``."""

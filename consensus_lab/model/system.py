@@ -148,7 +148,7 @@ class System(Parameters, RichDisplayMixin):  # numpydoc ignore=PR02
     def expand_choices(self, config: Configuration, event: Event) -> list[Event]:
         """Return one variant of `event` for each sequence of choices its handler can make in `config`."""
         site = self._adopt(config)[event.node]
-        return [reaction.event for reaction in site.space.runner.react(site.local, without_choices(event))]
+        return [reaction.event for reaction in site.space.memo.react(site.local, without_choices(event))]
 
     def is_quiescent(self, config: Configuration) -> bool:
         """Return whether only faults can happen in `config`: no proposal, delivery or timer is pending."""
@@ -196,12 +196,12 @@ class System(Parameters, RichDisplayMixin):  # numpydoc ignore=PR02
 
         It is None for a field that `start` creates, on this node or on another of its class.
         """
-        runner = self._get_space().runner
+        memo = self._get_space().memo
         fields: dict[str, Value] = {}
         for peer in self.nodes:
             if self.classes[peer] is self.classes[node]:
-                fields |= dict.fromkeys(runner.start(peer).local.snapshot.names)
-        return fields | runner.get_blank(node).copy_fields()
+                fields |= dict.fromkeys(memo.start(peer).local.snapshot.names)
+        return fields | memo.get_blank(node).copy_fields()
 
     @contextmanager
     def memoize(self) -> Generator[None]:
@@ -217,7 +217,7 @@ class System(Parameters, RichDisplayMixin):  # numpydoc ignore=PR02
 
     def is_library_module(self, module: str) -> bool:
         """Return whether `module` is part of Python, this package or an installed one other than the protocol's."""
-        return self._get_space().runner.guard.shared.is_library(module)
+        return self._get_space().memo.guard.shared.is_library(module)
 
     # -- Private to the model, the checker and the simulator --
 
@@ -276,7 +276,7 @@ class System(Parameters, RichDisplayMixin):  # numpydoc ignore=PR02
     def _take(self, vector: Vector, event: Event, pick: Pick) -> tuple[Reaction, Configuration]:
         """Take one step: get the node's reaction to an enabled event, and apply it with `advance`."""
         site = vector[event.node]
-        reaction = site.space.runner.sample(site.local, event, pick)
+        reaction = site.space.memo.sample(site.local, event, pick)
         move = site.create_move(vector[ENVIRONMENT], event, reaction)
         return reaction, Configuration(self, advance(vector, move))
 
@@ -287,20 +287,20 @@ class System(Parameters, RichDisplayMixin):  # numpydoc ignore=PR02
         """Return the state vector of `config` in the current space. Start a new space if the code has been edited."""
         is_valid = isinstance(config, Configuration)
         require(is_valid, "expected Configuration", config, "pass system.initial() or run.last")
-        if not self._is_memoizing and self._get_space().runner.guard.is_edited():
+        if not self._is_memoizing and self._get_space().memo.guard.is_edited():
             self._forget()
         space = self._get_space()
         # The configuration may date from before a notebook cell was run again, and hold instances of old classes.
         if config.space is not space:
             fields = [local.snapshot.values for local in config.local_states]
             messages = [packet.envelope.frozen_message for site in config.sites for packet in site.inbox]
-            space.runner.require_same_classes((*fields, *messages))
+            space.memo.require_same_classes((*fields, *messages))
         return space.adopt(config.vector)
 
     def _get_space(self) -> StateSpace:
         """Return the current space. Start a new one if there is none, or if it is full."""
         space = self._space
-        if space is None or len(space.sites) + space.runner.call_count > MAX_MEMOIZED:
+        if space is None or len(space.sites) + space.memo.call_count > MAX_MEMOIZED:
             self._forget()
             space = StateSpace(self)
             self._space = space

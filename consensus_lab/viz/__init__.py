@@ -1,6 +1,8 @@
 """Visualization of runs and state graphs.
 
-``scene`` computes the data and captions that widgets display, and ``figures`` draws static images.
+- `scene`: a run as JSON, with its captions, which widgets and pictures display.
+- `state_graph`: where each configuration of a state graph goes on the page.
+- `pictures`: static SVG images.
 """
 
 from consensus_lab.viz.pictures.picture import Picture

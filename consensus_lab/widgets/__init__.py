@@ -1,15 +1,12 @@
 """Interactive widgets for notebooks, each a thin Python class with an ES module.
 
-Start with `base`, which all of them build on, and `dispatch`, which answers their requests. Then, by widget:
+- `figure`: `Figure`, a run with captions.
+- `experiment`: `Experiment`, a function with sliders.
+- `requests`: the Python that answers a click.
+- `stage` and `graph_view`: the explorer of a run, and of a state graph.
 
-- `stage` and `figure` share `run_widget` and `payloads`. `stage_requests` changes their runs, with `parsing`.
-- `stage` explains a report with `counterexamples`.
-- `figure` uses `figure_options` and `recording`, and narrates with `moments`, `conditions` and `focus`.
-- `experiment` uses `measurements`, `experiment_frames` and `precompute`.
-- `graph_view` has `graph_requests`.
-
-`display` chooses the widget for a cell's value. The widgets are imported on first use, so that the request handlers can
-run in the browser without anywidget.
+All of them build on `base`, and `display` chooses one for a cell's value. The other modules are helpers that they
+share. The widgets are imported on first use, so that the request handlers can run in the browser without anywidget.
 """
 
 from importlib import import_module

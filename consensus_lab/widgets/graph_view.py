@@ -2,7 +2,7 @@
 
 `GraphMap` lays the graph out, and this module packs it into a `GraphPayload`, whose docstring defines *point* and
 *vertex*. A graph has thousands of points but few distinct labels, so the payload has tables of those, and refers to
-them by index. It includes the scenes of a few runs; `graph_requests` replays the path to any other point.
+them by index. It includes the scenes of a few runs; `requests.graphs` replays the path to any other point.
 """
 
 import json

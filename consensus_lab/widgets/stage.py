@@ -1,6 +1,6 @@
 """The stage, which is Explore as a widget of its own: a debugger for runs.
 
-This module records the runs that it is given. When the reader changes one, `stage_requests` computes the new run.
+This module records the runs that it is given. When the reader changes one, `requests.runs` computes the new run.
 """
 
 from collections.abc import Mapping, Sequence

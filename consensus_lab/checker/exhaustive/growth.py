@@ -11,7 +11,7 @@ from consensus_lab.checker.exhaustive.liveness import has_fewer_messages
 from consensus_lab.checker.search.bfs import Search
 from consensus_lab.checker.search.predicates import get_view
 from consensus_lab.checker.search.probing import probe
-from consensus_lab.model.engine.memo import Runner
+from consensus_lab.model.engine.memo import MemoizedHandlers
 from consensus_lab.model.engine.states import LocalState
 from consensus_lab.model.engine.transitions import StateSpace, Vector
 from consensus_lab.model.values.snapshots import thaw
@@ -49,18 +49,18 @@ def find_growing_field(space: StateSpace, node: int) -> str | None:
     first_armed = next((local for local in states if local.timeouts), None)
     if first_armed is None or space.system.budgets.timeouts is not None:
         return None
-    path = _fire_timers(space.runner, first_armed, limit)
+    path = _fire_timers(space.memo, first_armed, limit)
     for name in names:
         if len({local.fields.get(name) for local in path}) > limit:
             return name
     return None
 
 
-def _fire_timers(runner: Runner, start: LocalState, count: int) -> list[LocalState]:
+def _fire_timers(memo: MemoizedHandlers, start: LocalState, count: int) -> list[LocalState]:
     """Return the states that a node goes through if up to `count` timers fire, and nothing else happens."""
     path = [start]
     while len(path) <= count and path[-1].timeouts:
-        reactions = probe(runner, path[-1], path[-1].timeouts[0])
+        reactions = probe(memo, path[-1], path[-1].timeouts[0])
         if not reactions:
             break
         path.append(reactions[0].local)

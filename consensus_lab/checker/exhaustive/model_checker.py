@@ -23,7 +23,7 @@ from consensus_lab.checker.search.deadline import Deadline, OutOfTime
 from consensus_lab.checker.search.limits import GRACE_FACTOR, collect_less_garbage
 from consensus_lab.checker.search.predicates import ReadsMessages
 from consensus_lab.checker.search.reduction import ReducedSpace, can_discard_messages
-from consensus_lab.model.engine.memo import Runner, TooManyChoices
+from consensus_lab.model.engine.memo import MemoizedHandlers, TooManyChoices
 from consensus_lab.model.engine.shared_state import SharedState
 from consensus_lab.model.engine.transitions import StateSpace
 from consensus_lab.model.errors import HandlerError, ProtocolError
@@ -33,9 +33,9 @@ from consensus_lab.model.run import Run
 from consensus_lab.model.values.ordering import OrderMatters
 
 Progress = Callable[[int, int], object]  # receives the numbers of found and of unexpanded configurations
-# The runners, which memoize handler calls, keyed by whether they sort dicts. Searches of the same classes and network
+# The memos of handler calls, keyed by whether they sort dicts. Searches of the same classes and network
 # can share them.
-Runners = dict[bool, Runner]
+Memos = dict[bool, MemoizedHandlers]
 
 FIRST_ROUND = 750  # configurations
 ROUND_FACTOR = 4
@@ -59,13 +59,13 @@ class ModelChecker(Evidence):
         constraint: Constraint,
         reduce: bool = True,
         stop_on_violation: bool = False,
-        runners: Runners | None = None,
+        memos: Memos | None = None,
     ) -> None:
         _reject_history_properties(properties)
         super().__init__(_halt_if_needed(start), properties, constraint)
         self._reduce = reduce
         self._stop_on_violation = stop_on_violation
-        self._runners = {} if runners is None else runners
+        self._memos = {} if memos is None else memos
         if failure := check_property(constraint, self._start.last):
             _, advice = failure
             raise ProtocolError(f"the search must start within its bound ({constraint}); {advice}")
@@ -117,14 +117,14 @@ class ModelChecker(Evidence):
 
     def _create_space(self) -> StateSpace:
         system = self._start.system
-        if self._sorts_dicts not in self._runners:
-            self._runners[self._sorts_dicts] = Runner(system, self._sorts_dicts, halts_on_bugs=True)
-        runner = self._runners[self._sorts_dicts]
-        return ReducedSpace(system, runner) if self._discards else StateSpace(system, runner)
+        if self._sorts_dicts not in self._memos:
+            self._memos[self._sorts_dicts] = MemoizedHandlers(system, self._sorts_dicts, halts_on_bugs=True)
+        memo = self._memos[self._sorts_dicts]
+        return ReducedSpace(system, memo) if self._discards else StateSpace(system, memo)
 
     def _run_rounds(self, max_states: float, may_stop_early: bool, progress: Progress | None) -> StopReason:
         """Run rounds, and return why they stopped early, or None if the search finished or reached its size limit."""
-        self.space.runner.max_reactions = None if max_states == inf else int(max(max_states, MIN_REACTIONS))
+        self.space.memo.max_reactions = None if max_states == inf else int(max(max_states, MIN_REACTIONS))
         limit = FIRST_ROUND if self._reduce else inf
         try:
             search = self.begin()

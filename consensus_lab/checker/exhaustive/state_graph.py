@@ -322,7 +322,7 @@ class StateGraph(ReportDisplayMixin):
 
         indices = {vector: index for index, vector in enumerate(self._search.queue)}
         # To compute `exact`, take each step again in a space that discards no messages, and compare the results.
-        whole = StateSpace(self.system, self._search.space.runner)
+        whole = StateSpace(self.system, self._search.space.memo)
         for index, vector in enumerate(self._search.queue[: self._checker.covered]):
             source = whole.adopt(vector)
             results = {move.event: advance(source, move) for move in list_moves(source)}

@@ -7,7 +7,7 @@ https://doi.org/10.1145/78969.78972.
 
 In reading order:
 
-1. `history`: operations, and how to extract them from a run.
+1. `history`: operations, and how to extract them from a run. A `recording_node` is a client that records its own.
 2. `wing_gong`: the algorithm, which searches for an order of one object's operations.
 3. `conflicts`: if there is no order, narrows the blame to a few operations.
 4. `linearization`: `linearize`, which runs that search on each object of a history, and its result.

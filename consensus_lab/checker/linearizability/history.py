@@ -115,7 +115,7 @@ def extract_history(run: Run) -> tuple[Operation, ...]:
 def has_records(configuration: Configuration) -> bool:
     """Return whether any node of a configuration has recorded a call."""
     for node, cls in _find_recorders(configuration.system).items():
-        blank = configuration.space.runner.get_blank(node)
+        blank = configuration.space.memo.get_blank(node)
         if list(cls.diff_records(blank.copy_fields(), configuration.local_states[node].copy_fields())):
             return True
     return False
@@ -136,8 +136,8 @@ def _iter_records_by_step(run: Run) -> Iterator[list[_NodeRecord]]:
             "RecordingNode and call self.record_call(command) and self.record_return(result), or use the built-in "
             "Client"
         )
-    runner = run.configurations[0].space.runner
-    states = {node: runner.get_blank(node) for node in recorders}  # as they are before `start`
+    memo = run.configurations[0].space.memo
+    states = {node: memo.get_blank(node) for node in recorders}  # as they are before `start`
     for configuration in run.configurations:
         records = []
         for node, cls in recorders.items():

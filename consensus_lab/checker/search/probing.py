@@ -10,7 +10,7 @@ from collections.abc import Callable
 from types import FrameType
 from typing import Any
 
-from consensus_lab.model.engine.memo import Runner, TooManyChoices
+from consensus_lab.model.engine.memo import MemoizedHandlers, TooManyChoices
 from consensus_lab.model.engine.states import LocalState, Reaction
 from consensus_lab.model.errors import ProtocolError
 from consensus_lab.model.events import Event
@@ -20,22 +20,22 @@ MAX_PROBE_REACTIONS = 16
 MAX_PROBE_STEPS = 10_000  # loop iterations and function calls in a protocol's code
 
 
-def probe(runner: Runner, local: LocalState, event: Event) -> tuple[Reaction, ...] | None:
+def probe(memo: MemoizedHandlers, local: LocalState, event: Event) -> tuple[Reaction, ...] | None:
     """Return the reactions to an event that may be impossible in a state, or None if they can't be determined."""
     if known := local.reactions.get(event):
         return known
-    saved_invoke = runner.invoke
-    saved_max_reactions = runner.max_reactions
-    runner.invoke = _StepLimit().invoke
-    runner.max_reactions = MAX_PROBE_REACTIONS
+    saved_invoke = memo.invoke
+    saved_max_reactions = memo.max_reactions
+    memo.invoke = _StepLimit().invoke
+    memo.max_reactions = MAX_PROBE_REACTIONS
     try:
         with ignore_breakpoints():
-            return runner.react(local, event)
+            return memo.react(local, event)
     except (ProtocolError, TooManyChoices):  # which includes too many steps
         return None
     finally:
-        runner.invoke = saved_invoke
-        runner.max_reactions = saved_max_reactions
+        memo.invoke = saved_invoke
+        memo.max_reactions = saved_max_reactions
 
 
 class _TooManySteps(BaseException):  # not an Exception, so that a handler is unlikely to catch it

@@ -49,7 +49,7 @@ def _find_ignored_delivery(system: System, configuration: Configuration, kept: C
     for event in system.non_fault_events(configuration):
         if isinstance(event, Deliver) and event.envelope not in kept:
             receiver = configuration.vector[event.node].local
-            if configuration.space.runner.ignores(receiver, event):
+            if configuration.space.memo.ignores(receiver, event):
                 return event
     return None
 

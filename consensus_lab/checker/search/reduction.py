@@ -16,7 +16,7 @@ from collections import defaultdict
 
 from consensus_lab.checker.search.deadline import Deadline
 from consensus_lab.checker.search.probing import probe
-from consensus_lab.model.engine.memo import Runner
+from consensus_lab.model.engine.memo import MemoizedHandlers
 from consensus_lab.model.engine.states import LocalState
 from consensus_lab.model.engine.transitions import ENVIRONMENT, SITES, Packet, Site, StateSpace, Vector
 from consensus_lab.model.events import Restart
@@ -39,8 +39,8 @@ class ReducedSpace(StateSpace):
         The messages that a node is assumed to ignore from each of its states on.
     """
 
-    def __init__(self, system: Parameters, runner: Runner) -> None:
-        super().__init__(system, runner)
+    def __init__(self, system: Parameters, memo: MemoizedHandlers) -> None:
+        super().__init__(system, memo)
         self._kept: set[Packet] = set()
         self._ignored: dict[tuple[LocalState, Packet], bool] = {}
         self.discarded: dict[LocalState, set[Packet]] = defaultdict(set)
@@ -110,15 +110,15 @@ class ReducedSpace(StateSpace):
 
     def _ignores_now(self, local: LocalState, packet: Packet, is_reachable: bool) -> bool:
         if is_reachable:
-            reactions = self.runner.react(local, packet.delivery)
+            reactions = self.memo.react(local, packet.delivery)
         else:
-            reactions = probe(self.runner, local, packet.delivery)
+            reactions = probe(self.memo, local, packet.delivery)
         return reactions is not None and all(reaction.is_ignored for reaction in reactions)
 
     def _ignores_after_restart(self, local: LocalState, packet: Packet) -> bool:
         if self.system.budgets.restarts == 0:
             return True
-        restarts = probe(self.runner, local, Restart(local.node))
+        restarts = probe(self.memo, local, Restart(local.node))
         if restarts is None:
             return False
         return all(self._ignores(restart.local, packet, is_reachable=False) for restart in restarts)

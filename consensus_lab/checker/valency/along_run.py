@@ -16,7 +16,7 @@ from consensus_lab.checker.search.reduction import CrashStopSpace
 from consensus_lab.checker.valency.bounded import BoundedValency
 from consensus_lab.checker.valency.exact import Values, get_all_decided, get_decided, get_proposals
 from consensus_lab.model.configuration import Configuration
-from consensus_lab.model.engine.memo import Runner
+from consensus_lab.model.engine.memo import MemoizedHandlers
 from consensus_lab.model.engine.states import LocalState
 from consensus_lab.model.engine.transitions import StateSpace
 from consensus_lab.model.errors import ProtocolError
@@ -75,9 +75,9 @@ def compute_valencies(run: Run) -> tuple[frozenset[Value] | None, ...]:
     system = run.system.replace(**TIMEOUTS_ONLY._asdict(), atomic_broadcast=True)
     # The library's protocols don't depend on the order of dicts, so theirs can be sorted without the costly check.
     is_built_in = all(cls.__module__.startswith("consensus_lab.protocols.") for cls in system.classes)
-    runner = Runner(system, sorts_dicts=is_built_in)
-    runner.checks_order = False
-    space = CrashStopSpace(system, runner)
+    memo = MemoizedHandlers(system, sorts_dicts=is_built_in)
+    memo.checks_order = False
+    space = CrashStopSpace(system, memo)
 
     @cache  # most of a long run is never needed
     def get_config(step: int) -> Configuration:
@@ -163,7 +163,7 @@ class _UpperBound:
     """
 
     def __init__(self, space: StateSpace, budget: int) -> None:
-        self._runner = space.runner
+        self._runner = space.memo
         self.budget = budget  # the number of probes left
         self._values: set[Snapshot] = set()
         # For each node, the states and the inputs so far, as ordered sets. Each input is tried in each state.

@@ -4,7 +4,7 @@ The *valency* of a configuration is the set of values decided in the configurati
 and Paterson, 1985, section 3, https://doi.org/10.1145/3149.214121). It is *bivalent* if there are two, and *univalent*
 if there is one. Values are held as the model's hashable snapshots.
 
-`StateGraph` uses these functions directly. For systems that are too large to search, see `bounded_valency`.
+`StateGraph` uses these functions directly. For systems that are too large to search, see `bounded`.
 """
 
 from consensus_lab.checker.search.bfs import Search

@@ -202,7 +202,7 @@ class _Step:
         local = self._local
         effects = self._effects
         before = self._local.snapshot
-        # A node that hasn't started runs `start` first, whichever event this is; see `Runner.start`.
+        # A node that hasn't started runs `start` first, whichever event this is; see `MemoizedHandlers.start`.
         start = local if before.started else self._start()
         node = self._code.instantiate(local.node, start.copy_fields(), effects)
         match event:

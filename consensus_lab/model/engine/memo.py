@@ -1,8 +1,9 @@
 """Remember how each state of a node reacts to each event, so that a handler runs once for each.
 
-A `Runner` adds this memo to `Handlers`, and every `StateSpace` has one. A handler that calls ``self.choose`` has
-several reactions to one event. A search asks for all of them with `Runner.react`. A run asks for one with
-`Runner.sample`, and passes a *pick*: a function that is given the options of each choice, and returns an index.
+`MemoizedHandlers` adds this memo to `Handlers`, and every `StateSpace` has one. A handler that calls ``self.choose``
+has several reactions to one event. A search asks for all of them with `MemoizedHandlers.react`. A run asks for one with
+`MemoizedHandlers.sample`, and passes a *pick*: a function that is given the options of each choice, and returns an
+index.
 
 The memo is valid only if a handler depends on nothing but its node's fields and its arguments, which reproducible seeds
 need too. So a sample of calls is repeated, to see whether the result changes. If dicts are sorted, every call that
@@ -70,7 +71,7 @@ def pick_values(snapshots: Iterable[Snapshot]) -> Pick:
     return pick
 
 
-class Runner(Handlers):
+class MemoizedHandlers(Handlers):
     """The code of the nodes of a system, memoized. Equal states are one `LocalState`, which holds its reactions.
 
     Attributes
@@ -95,7 +96,7 @@ class Runner(Handlers):
         self._starts: dict[int, Reaction] = {}
 
     def intern(self, local: LocalState) -> LocalState:
-        """Return the one state that is equal to `local`, which must not belong to another runner."""
+        """Return the one state that is equal to `local`, which must not belong to another memo."""
         return self.states.setdefault((local.node, local.snapshot), local)
 
     def start(self, node: int) -> Reaction:

@@ -5,8 +5,8 @@ makes the answer meaningless. `handlers` and `properties` therefore make each ca
 compares those objects before and after; `shared_state` finds them. If the code can reach `random`, `time` or `hash`,
 the guard also watches for calls to those, with Python's profiling hook.
 
-This catches accidents; it isn't a sandbox. Anything else that varies is left to the `Runner`, which repeats a sample of
-calls.
+This catches accidents; it isn't a sandbox. Anything else that varies is left to `MemoizedHandlers`, which repeats a
+sample of calls.
 """
 
 # pyright: reportUnknownArgumentType=false, reportUnknownMemberType=false, reportUnknownVariableType=false

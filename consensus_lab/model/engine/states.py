@@ -1,7 +1,7 @@
 """The state of one node, and its reaction to one event.
 
-- A `NodeSnapshot` is the state as data. Its values are *snapshots*, the hashable copies that `values.freeze` makes.
-- A `LocalState` wraps one, and holds the `Runner`'s memo of what each event does in that state.
+- A `NodeSnapshot` is the state as data. Its values are *snapshots*, the hashable copies that `snapshots.freeze` makes.
+- A `LocalState` wraps one, and holds the memo of what each event does in that state.
 - A `Reaction` is one entry of that memo: the next state, the messages sent and the timers set.
 """
 
@@ -67,15 +67,15 @@ _get_all_but_values = attrgetter(*[name for name in NodeSnapshot._fields if name
 class LocalState:
     """A state of one node, with what has been learned about it.
 
-    A `Runner` keeps one of these per snapshot, so they are compared and hashed by identity, which is fast.
+    `MemoizedHandlers` keeps one of these per snapshot, so they are compared and hashed by identity, which is fast.
 
     Attributes
     ----------
     reactions : dict
-        The memo of `Runner.react`: for each event tried so far, its reaction for every sequence of choices.
+        The memo of `MemoizedHandlers.react`: for each event tried so far, its reaction for every sequence of choices.
     outcomes : dict
-        The memo of `Runner.sample`. A key is an event and the indices of the options chosen so far. Its value is the
-        options of the handler's next choice, or the reaction if there are no more. A handler that calls
+        The memo of `MemoizedHandlers.sample`. A key is an event and the indices of the options chosen so far. Its value
+        is the options of the handler's next choice, or the reaction if there are no more. A handler that calls
         ``self.choose(["x", "y"])`` once has those options at ``(event, ())``, and reactions at ``(event, (0,))`` and
         ``(event, (1,))``.
     """
@@ -103,7 +103,7 @@ class LocalState:
         return self.snapshot.freeze_again(sort=True)
 
     def is_same(self, other: LocalState) -> bool:
-        """Return whether two states, which may belong to different runners, are equal apart from the order of dicts."""
+        """Return whether two states, which may belong to different memos, are equal apart from the order of dicts."""
         if self is other:
             return True
         own, theirs = self.snapshot, other.snapshot

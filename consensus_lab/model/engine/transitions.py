@@ -21,7 +21,7 @@ from functools import cached_property
 from operator import attrgetter
 from typing import Any
 
-from consensus_lab.model.engine.memo import Runner
+from consensus_lab.model.engine.memo import MemoizedHandlers
 from consensus_lab.model.engine.states import LocalState, Reaction
 from consensus_lab.model.events import Crash, Deliver, Drop, Event, Propose, Restart, Timeout
 from consensus_lab.model.messages import Envelope
@@ -189,7 +189,7 @@ class Site:
         if environment not in self.moves:
             moves: list[Move] = []
             for event in self.list_events(environment):
-                for reaction in self.space.runner.react(self.local, event):
+                for reaction in self.space.memo.react(self.local, event):
                     moves.append(self.create_move(environment, event, reaction))
             self.moves[environment] = moves
         return self.moves[environment]
@@ -209,16 +209,16 @@ class Site:
 
 
 class StateSpace:
-    """The sites, packets and environments of a `system`, with one object for each, and the `runner` of its handlers.
+    """The sites, packets and environments of a `system`, with one object for each, and the `memo` of its handlers.
 
     They are compared by identity, so those of different spaces don't mix: use `adopt`. The code must not be edited
     while a space is in use. A `System` starts a new one for each run, and each search has its own.
     """
 
-    def __init__(self, system: Parameters, runner: Runner | None = None) -> None:
+    def __init__(self, system: Parameters, memo: MemoizedHandlers | None = None) -> None:
         self.system = system
         self.network = system.network
-        self.runner = runner or Runner(system)
+        self.memo = memo or MemoizedHandlers(system)
         # An inbox is kept sorted, so that the same messages give the same site in whichever order they were sent. On a
         # FIFO network, the order within a channel matters. The key is then only the sender, and ties stay as sent.
         self.inbox_order = attrgetter("sender" if self.network.is_fifo else "number")
@@ -267,11 +267,11 @@ class StateSpace:
 
     def is_worth_delivering(self, local: LocalState, packet: Packet) -> bool:
         """Return False if a delivery would change nothing at all, because it is ignored and stays in flight."""
-        return not (self.network.is_lossy and self.runner.ignores(local, packet.delivery))
+        return not (self.network.is_lossy and self.memo.ignores(local, packet.delivery))
 
     def create_initial(self) -> Vector:
         """Return the state vector after every node has run `start`."""
-        reactions = [self.runner.start(node) for node in self.system.nodes]
+        reactions = [self.memo.start(node) for node in self.system.nodes]
         inboxes: list[list[Packet]] = [[] for _ in reactions]
         for reaction in reactions:
             for envelope in reaction.envelopes:
@@ -297,18 +297,18 @@ class StateSpace:
     def translate(self, site: Site) -> tuple[LocalState, tuple[Packet, ...]]:
         """Return this space's versions of the state and the inbox of any site."""
         snapshot = site.local.snapshot
-        if site.space.runner.sorts_dicts != self.runner.sorts_dicts:
-            snapshot = snapshot.freeze_again(self.runner.sorts_dicts)
+        if site.space.memo.sorts_dicts != self.memo.sorts_dicts:
+            snapshot = snapshot.freeze_again(self.memo.sorts_dicts)
         inbox = self.sort([self.get_packet(packet.envelope) for packet in site.inbox])
-        return self.runner.intern(LocalState(site.local.node, snapshot)), inbox
+        return self.memo.intern(LocalState(site.local.node, snapshot)), inbox
 
     def retire(self) -> None:
         """Forget where events lead, so that a configuration that outlives this space keeps little else alive."""
         for site in list(self.sites.values()):
             site.with_packet.clear()
             site.moves.clear()
-        for local in list(self.runner.states.values()):
+        for local in list(self.memo.states.values()):
             local.reactions.clear()
             local.outcomes.clear()
         self.sites.clear()
-        self.runner.states.clear()
+        self.memo.states.clear()

@@ -40,7 +40,7 @@ from math import inf, isfinite
 from typing import Any, NamedTuple, NotRequired, Protocol, TypedDict
 
 from consensus_lab.model.configuration import Configuration
-from consensus_lab.model.engine.memo import Runner
+from consensus_lab.model.engine.memo import MemoizedHandlers
 from consensus_lab.model.engine.states import Reaction
 from consensus_lab.model.errors import REPLAY_HINT, DisabledEventError, ProtocolError
 from consensus_lab.model.events import Crash, Deliver, Drop, Duplicate, Event, Propose, Restart, Timeout, get_choices
@@ -222,9 +222,9 @@ class _Replay:
         self._allowance = length + FREE_EVENTS
         self._sent_count = 0
         self._copied_count = 0
-        runner = Runner(system)
+        memo = MemoizedHandlers(system)
         for node in system.nodes:  # start them one at a time, so that too much is noticed early
-            sent = len(runner.start(node).envelopes)
+            sent = len(memo.start(node).envelopes)
             self._count_work(sent, held=self._sent_count + sent)
         self._last = system.initial()
         self._sent_messages = _SentMessages(self._last.in_flight)

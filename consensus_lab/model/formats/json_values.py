@@ -1,4 +1,4 @@
-"""Convert values and messages to and from JSON, without losing their types. `serialization` documents the format.
+"""Convert values and messages to and from JSON, without losing their types. `json_runs` documents the format.
 
 JSON has no tuples, sets or classes, so such a value is *tagged*: it becomes an object with one key, the tag, which
 holds its items. ``(1, 2)`` is ``{"tuple": [1, 2]}``. Saved runs use this, and so do real processes, on sockets and

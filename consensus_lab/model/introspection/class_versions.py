@@ -93,7 +93,7 @@ def _freeze_globals(cls: type, namespace: dict[str, Any], previous: dict[str, ty
 
     `namespace` is the globals of the class's module, and `previous` has the old classes that override some of them. A
     function's globals can't be reassigned, so each function is replaced by a clone. This has nothing to do with
-    `values.freeze`.
+    `snapshots.freeze`.
     """
     available = namespace | previous
     frozen = {name: namespace[name] for name in _MODULE_ATTRIBUTES if name in namespace}

@@ -1,6 +1,6 @@
 """Inspect users' functions: the names that they use, and their source.
 
-`shared_state` and `class_versions` follow a function's globals to find what else its code can reach. `conditions` names
+`shared_state` and `class_versions` follow a function's globals to find what else its code can reach. `temporal` names
 a property after the source of its lambda. Source isn't always available, so whatever needs it has a fallback.
 """
 

@@ -1,8 +1,8 @@
 """Properties: the requirements that every run of a protocol must meet, and the three that define consensus.
 
 A property is checked one configuration at a time. A safety property can be violated at any step. An eventual property
-is violated only if a run ends, or can continue forever, without satisfying it. `consensus_lab.model.properties.temporal` has
-one-line constructors for your own, such as `always` and `leads_to`.
+is violated only if a run ends, or can continue forever, without satisfying it.
+`consensus_lab.model.properties.temporal` has one-line constructors for your own, such as `always` and `leads_to`.
 
 A property may be a user's code, so runs and searches call it through `evaluate`, at the end of this module.
 `check_property` does that for the `check` method, and also validates the result. `evaluate` takes three precautions:

@@ -1,4 +1,8 @@
-"""The values in fields and messages: how they are copied, ordered, compared and printed."""
+"""The values in fields and messages: `snapshots` copies them, `ordering` sorts them, and `text` prints them.
+
+A *snapshot* is a hashable copy of a value. `snapshots.freeze` makes one, and `snapshots.thaw` turns it back into a
+value. `decisions` says when two decided values are the same.
+"""
 
 from typing import Any
 

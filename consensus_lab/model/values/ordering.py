@@ -8,7 +8,7 @@ be a different configuration, so it sorts the dicts in a node's fields. That is 
 order that it forgot. So each call of a handler or property is made inside a `Trial`, which a sorted dict tells when it
 is iterated. If any was, `require_any_order` repeats the call in more trials, with the keys in every other order.
 
-`values.thaw` creates the sorted sets and dicts. To a handler, they look like the built-in ones.
+`snapshots.thaw` creates the sorted sets and dicts. To a handler, they look like the built-in ones.
 """
 
 # This module inspects arbitrary values, whose types are unknown.
@@ -253,8 +253,8 @@ def _with_arranged_keys(method: Callable[[Any], Any]) -> Any:
     """Wrap a dict method so that the first call to any such method puts the keys in the current trial's order."""
 
     def wrapper(self: dict[Any, Any]) -> Any:
-        # `values.thaw` sets this attribute to the keys that the dict had when it was frozen. Removing it means that the
-        # dict is arranged only once, and that `list(self)` below doesn't arrange it recursively.
+        # `snapshots.thaw` sets this attribute to the keys that the dict had when it was frozen. Removing it means that
+        # the dict is arranged only once, and that `list(self)` below doesn't arrange it recursively.
         sorted_keys = vars(self).pop("sorted_keys", None)
         if sorted_keys and _current.trial:
             keys = list(self)

@@ -104,7 +104,7 @@ def _choose_radius(layers: list[_Layer], spacing: _Spacing) -> float:
 
 
 class _Drawing:
-    """The SVG for one graph. `scene.graph_map` defines points and valency, and `GraphPayload` gives the format."""
+    """The SVG for one graph. `state_graph.layout` defines points and valency, and `GraphPayload` gives the format."""
 
     def __init__(self, payload: GraphPayload) -> None:
         self.payload = payload

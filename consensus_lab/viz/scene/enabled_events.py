@@ -16,7 +16,7 @@ from consensus_lab.model.lifetimes import MessageRecord
 from consensus_lab.model.messages import Envelope
 from consensus_lab.model.run import Run
 from consensus_lab.model.values.text import show
-from consensus_lab.viz.scene.types import EventKind, LabeledMoveRow, Move, MoveRow, Moves, PlainMoveRow
+from consensus_lab.viz.scene.types import EventKind, EventRequest, LabeledMoveRow, MoveRow, Moves, PlainMoveRow
 
 MAX_TOTAL_IN_FLIGHT = 200_000  # in-flight messages, summed over all steps
 
@@ -115,7 +115,7 @@ def _omit_default_deliveries(rows: Iterable[MoveRow], records: Sequence[MessageR
     return exceptions
 
 
-def event_to_request(run: Run, event: Event) -> Move:
+def event_to_request(run: Run, event: Event) -> EventRequest:
     """Encode an event enabled at the end of `run` in the format that widget requests use."""
     choice = _ChoiceNamer(run).name(event, len(run))
     if isinstance(event, (Deliver, Drop, Duplicate)):

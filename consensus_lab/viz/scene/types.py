@@ -173,7 +173,7 @@ class MessageRow(NamedTuple):
 Sign = Literal["ne", "cross", "none", "bang"]  # the symbol of a violation: ≠, ✕, ∅ or !
 
 
-class Property(TypedDict):
+class PropertyStatus(TypedDict):
     """The verdict on one property."""
 
     name: str
@@ -289,7 +289,7 @@ Moves = dict[EventKind, list[MoveRow]]
 """The enabled events of a run; see `tabulate_enabled_events`."""
 
 
-class Move(TypedDict):
+class EventRequest(TypedDict):
     """An event that the user chooses, as a request names it."""
 
     kind: EventKind
@@ -360,7 +360,7 @@ class Scene(TypedDict):
     shown: list[list[str]]  # the default fields on each node's card
     steps: list[Step]
     messages: list[MessageRow]  # in the order of `Run.message_records`
-    properties: list[Property]
+    properties: list[PropertyStatus]
     valency: list[ValencyChange] | None  # None if not requested, never known, or no node decides
     budgets: dict[str, int | None]  # by kind of event; None means unlimited, and a missing kind means zero
     run: RunJson | OutagesJson

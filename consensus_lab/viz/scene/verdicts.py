@@ -4,7 +4,7 @@ import re
 
 from consensus_lab.model.properties import definitions as properties
 from consensus_lab.model.run import Run
-from consensus_lab.viz.scene.types import Property, Sign
+from consensus_lab.viz.scene.types import PropertyStatus, Sign
 
 SIGNS: dict[str, Sign] = {"Agreement": "ne", "Validity": "cross", "Termination": "none"}  # any other has "bang"
 HEADLINES = {  # For any other property, the headline is the reason for the violation.
@@ -20,10 +20,10 @@ HEADLINES = {  # For any other property, the headline is the reason for the viol
 }
 
 
-def build_verdict(prop: properties.Property, run: Run) -> Property:
+def build_verdict(prop: properties.Property, run: Run) -> PropertyStatus:
     """Return whether, when and why a run violates a property."""
     violation = run.check([prop]).get(prop.name)
-    verdict: Property = {
+    verdict: PropertyStatus = {
         "name": prop.name,
         "sign": SIGNS.get(prop.name, "bang"),
         "violated": None,

@@ -1,7 +1,7 @@
 """Turn a figure's captions into the key moments of its payload.
 
 An author writes a *narration*, which is a list of `Moment`. Each becomes a `KeyMoment`, with the step that matches its
-condition (see `conditions`) and the things that its caption is about (see `focus`). A figure can play two runs, which
+condition (see `find_step`) and the things that its caption is about (see `focus`). A figure can play two runs, which
 are its *sides*. They share one narration, so the functions here take a run or scene for each side, and the key moments
 are a list for each side.
 """

@@ -7,7 +7,7 @@ turned into replies too.
 A handler is a function decorated with `handler`, which registers it when its module is imported. So that module must be
 imported wherever requests arrive:
 
-- For a kernel, `base` imports the library's `stage_requests` and `graph_requests`. Any other widget imports its own.
+- For a kernel, `base` imports the library's `runs` and `graphs`. Any other widget imports its own.
 - For Pyodide, the worker's entry point imports them all. It has no anywidget, so they must not import `base`.
 """
 

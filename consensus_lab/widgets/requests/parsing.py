@@ -110,7 +110,7 @@ def _check_run_size(data: dict[str, Any]) -> None:
 
 
 def read_event(data: Any, run: Run) -> Event:
-    """Decode a `Move`, which is an event to apply at the end of `run`."""
+    """Decode an `EventRequest`, which is an event to apply at the end of `run`."""
     kind = data.get("kind") if isinstance(data, dict) else None
     match kind:
         case "deliver":

@@ -9,7 +9,7 @@ import { describeMove, getMoveKey } from "#lab/player/branches.ts";
 import { getTime, listSteps } from "#lab/player/stops.ts";
 import type { Run } from "#lab/scene/run.ts";
 import { planTiming } from "#lab/scene/timing.ts";
-import type { Move } from "#lab/scene/types.ts";
+import type { EventRequest } from "#lab/scene/types.ts";
 import { clamp } from "#lab/shared/values.ts";
 import { Button } from "#lab/ui/controls.tsx";
 import { Popup } from "#lab/ui/popup.tsx";
@@ -43,7 +43,7 @@ export function Board({ game }: { game: GameModel }) {
   const pendingMove = status.moves.find((move) => tasks.isPending(getMoveKey(move)));
   const markedMove = pendingMove ?? game.hint.value?.move;
 
-  function play(move: Move) {
+  function play(move: EventRequest) {
     setMenu(null);
     game.move(move);
   }

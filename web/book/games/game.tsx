@@ -5,7 +5,7 @@
 
 import { useMemo, useRef } from "preact/hooks";
 import { useAnimation } from "#lab/player/player.ts";
-import type { Move } from "#lab/scene/types.ts";
+import type { EventRequest } from "#lab/scene/types.ts";
 import { Chips } from "#lab/ui/chips.tsx";
 import { Button, Select } from "#lab/ui/controls.tsx";
 import { NO_SCROLL, SUPPRESS_SHORTCUTS } from "#lab/ui/hooks.ts";
@@ -118,7 +118,7 @@ export function Game({ payload }: WidgetProps<GamePayload>) {
   );
 }
 
-function describeControls(moves: Move[]) {
+function describeControls(moves: EventRequest[]) {
   const actions = Object.entries(NODE_ACTIONS)
     .filter(([kind]) => moves.some((move) => move.kind === kind))
     .map(([, action]) => action);

@@ -12,7 +12,7 @@ import { batch, computed, signal, type Signal } from "@preact/signals";
 import { describeMove, getMoveKey } from "#lab/player/branches.ts";
 import { Player } from "#lab/player/player.ts";
 import { indexScene } from "#lab/scene/run.ts";
-import type { Move, Scene } from "#lab/scene/types.ts";
+import type { EventRequest, Scene } from "#lab/scene/types.ts";
 import type { Tasks } from "#lab/ui/tasks.ts";
 import type { Hint, HintReply, Level, Position } from "./payload.ts";
 
@@ -67,7 +67,7 @@ export class GameModel {
     if (this.player.playing.value) this.player.goTo(this.position.value.status.at);
   }
 
-  move(move: Move) {
+  move(move: EventRequest) {
     const key = getMoveKey(move);
     this.stop();
     this.tasks.run(key, describeMove(this.run.value, move), async (ask) => {

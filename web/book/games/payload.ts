@@ -1,6 +1,6 @@
 /* The JSON of a game. games/positions.py and chapters/flp/game_widget.py describe the fields. */
 
-import type { Chips, Move, Scene } from "#lab/scene/types.ts";
+import type { Chips, EventRequest, Scene } from "#lab/scene/types.ts";
 
 export interface Ending {
   title: string;
@@ -13,13 +13,13 @@ export interface Status {
   at: number;
   outlook: Chips;
   score: string[];
-  moves: Move[];
+  moves: EventRequest[];
   remark: string;
   ending: Ending | null;
 }
 
 export interface Hint {
-  move: Move;
+  move: EventRequest;
   text: string;
 }
 

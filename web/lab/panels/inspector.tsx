@@ -5,7 +5,7 @@ import { useState } from "preact/hooks";
 import { getMoveKey } from "../player/branches.ts";
 import { chipsText } from "../scene/chips.ts";
 import { isInFlight, remainingBudget, type Run } from "../scene/run.ts";
-import type { Chip, Move, NodeState } from "../scene/types.ts";
+import type { Chip, EventRequest, NodeState } from "../scene/types.ts";
 import { classes } from "../shared/values.ts";
 import { Chips } from "../ui/chips.tsx";
 import { Button } from "../ui/controls.tsx";
@@ -25,7 +25,7 @@ interface Row {
 
 interface Action {
   label: string;
-  move: Move;
+  move: EventRequest;
   /** Whether the node or message is in the right state for it, whatever the budgets say. */
   isPossible: boolean;
 }
@@ -137,7 +137,7 @@ interface Props {
   tasks: Tasks;
   /** Return the element to open beside. */
   anchor(): Element | null;
-  onMove(move: Move): void;
+  onMove(move: EventRequest): void;
   onClose(): void;
 }
 

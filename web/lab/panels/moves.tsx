@@ -5,7 +5,7 @@ import { useState } from "preact/hooks";
 import { getMoveKey } from "../player/branches.ts";
 import type { EnabledEvent } from "../scene/enabled_events.ts";
 import { formatMessage, remainingBudget, type Run } from "../scene/run.ts";
-import type { Move } from "../scene/types.ts";
+import type { EventRequest } from "../scene/types.ts";
 import { useKeptFocus } from "../ui/hooks.ts";
 import { Icon, NodeIcon, Swatch } from "../ui/icons.tsx";
 import type { Tasks } from "../ui/tasks.ts";
@@ -30,10 +30,10 @@ interface Props {
   k: number;
   events: EnabledEvent[];
   tasks: Tasks;
-  onMove(move: Move): void;
+  onMove(move: EventRequest): void;
   onHover?(target: Target | null): void;
   /** Return what to add to a move's button. */
-  annotate?(move: Move): ComponentChildren;
+  annotate?(move: EventRequest): ComponentChildren;
 }
 
 export function MoveList(props: Props) {
@@ -130,7 +130,10 @@ function renderButtons({ run, events, tasks, onMove, annotate }: Props, group?: 
 }
 
 /** Return the icon and the text of a move's button. */
-function labelMove(run: Run, { kind, msg, node, name, value }: Move): [ComponentChildren, string] {
+function labelMove(
+  run: Run,
+  { kind, msg, node, name, value }: EventRequest,
+): [ComponentChildren, string] {
   const { names } = run;
   if (msg !== undefined) {
     const message = run.messages[msg];

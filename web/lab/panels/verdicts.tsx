@@ -1,7 +1,7 @@
 /* The status of a run's properties, and the values that can still be decided. */
 
 import type { Run } from "../scene/run.ts";
-import type { Property } from "../scene/types.ts";
+import type { PropertyStatus } from "../scene/types.ts";
 import { splitCamelCase } from "../shared/text.ts";
 import { classes, isPresent } from "../shared/values.ts";
 import { Icon, SignIcon, Swatch } from "../ui/icons.tsx";
@@ -11,7 +11,11 @@ import { Icon, SignIcon, Swatch } from "../ui/icons.tsx";
  * `met` are step numbers. An eventual property, such as Termination, is open until it is met. Any
  * other property holds only "so far" before the last step. Callers compare these exact strings.
  */
-export function getStatus({ violated, eventual, met }: Property, k: number, { stepCount }: Run) {
+export function getStatus(
+  { violated, eventual, met }: PropertyStatus,
+  k: number,
+  { stepCount }: Run,
+) {
   if (isPresent(violated) && k >= violated) return "violated";
   if (eventual) {
     const isMet = isPresent(met) && k >= met;
@@ -20,7 +24,7 @@ export function getStatus({ violated, eventual, met }: Property, k: number, { st
   return k === stepCount ? "holds" : "holds so far";
 }
 
-export function PropertyChip({ property, status }: { property: Property; status: string }) {
+export function PropertyChip({ property, status }: { property: PropertyStatus; status: string }) {
   const isOpen = status === "still open";
   return (
     <span class={classes("cl-chip", isOpen && "open", status === "violated" && "violated")}>

@@ -7,7 +7,7 @@
  */
 
 import { formatMessage, type Run } from "../scene/run.ts";
-import type { Move, RunJson, Scene, Step } from "../scene/types.ts";
+import type { EventRequest, RunJson, Scene, Step } from "../scene/types.ts";
 
 /** Return the last step that two branches have in common. */
 export function lastCommonStep(branches: Scene[], first: number, second: number): number {
@@ -20,7 +20,10 @@ export function lastCommonStep(branches: Scene[], first: number, second: number)
 }
 
 /** Return whether a recorded step is the event that the reader chose. */
-export function matchesMove(step: Step | undefined, { kind, msg, node, name, value }: Move) {
+export function matchesMove(
+  step: Step | undefined,
+  { kind, msg, node, name, value }: EventRequest,
+) {
   if (step?.kind !== kind) return false;
   if (msg !== undefined) return step.msg === msg;
   return step.node === node && (!name || step.name === name) && (!value || step.value === value);
@@ -31,7 +34,7 @@ export function matchesMove(step: Step | undefined, { kind, msg, node, name, val
  * drop also matches a branch that drops the same message later. `steps[fork.step]` is the first
  * step that a branch doesn't share with its parent.
  */
-export const findBranch = (branches: Scene[], current: number, move: Move, k: number) =>
+export const findBranch = (branches: Scene[], current: number, move: EventRequest, k: number) =>
   branches.findIndex(({ fork, steps }) => {
     if (fork?.branch !== current || !matchesMove(steps[fork.step], move)) return false;
     return move.kind === "drop" ? k <= fork.step : k === fork.step;
@@ -84,7 +87,10 @@ export function describeBranch({ fork, steps }: Scene, index: number) {
 }
 
 /** Describe a move so that it completes the sentence "Asking Python to…". */
-export function describeMove({ messages, names }: Run, { kind, msg, node, name, value }: Move) {
+export function describeMove(
+  { messages, names }: Run,
+  { kind, msg, node, name, value }: EventRequest,
+) {
   let subject: string | undefined;
   if (msg === undefined) subject = names[node!];
   else if (messages[msg]) subject = formatMessage(messages[msg]);
@@ -95,5 +101,5 @@ export function describeMove({ messages, names }: Run, { kind, msg, node, name, 
 }
 
 /** Return a string that identifies a move. */
-export const getMoveKey = ({ kind, msg, node, name, value }: Move) =>
+export const getMoveKey = ({ kind, msg, node, name, value }: EventRequest) =>
   [kind, msg ?? node, name ?? value ?? ""].join(" ");

@@ -12,7 +12,7 @@
 import { batch, computed, signal } from "@preact/signals";
 import { indexScene } from "../scene/run.ts";
 import { buildLinearTimeline } from "../scene/timeline.ts";
-import type { Move, Scene } from "../scene/types.ts";
+import type { EventRequest, Scene } from "../scene/types.ts";
 import { createStore } from "../shared/store.ts";
 import type { Request } from "../ui/services.ts";
 import { type Display, isDiagram } from "../views/view.ts";
@@ -104,7 +104,7 @@ export class Session {
   }
 
   /** Make a move after step k, on a new branch if none has it. Return the step of the move. */
-  async apply(move: Move, k: number, fetchScene: FetchScene) {
+  async apply(move: EventRequest, k: number, fetchScene: FetchScene) {
     const { run, steps } = this.run.value;
     // `steps[k]` is the next step. If it is this move, there is no need to fork.
     if (matchesMove(steps[k], move)) return k + 1;

@@ -10,15 +10,15 @@
  */
 
 import { isInFlight, type Run } from "./run.ts";
-import type { Message, Move, MoveRow, Moves } from "./types.ts";
+import type { Message, EventRequest, MoveRow, Moves } from "./types.ts";
 
 export interface EnabledEvent {
-  move: Move;
+  move: EventRequest;
   /** The heading under which panels/moves.tsx lists it. Only uncommon events have one. */
   group?: string;
 }
 
-function toMove(kind: string, [id, _first, _last, text]: MoveRow): Move {
+function toMove(kind: string, [id, _first, _last, text]: MoveRow): EventRequest {
   if (kind === "drop") return { kind, msg: id };
   if (kind === "propose") return { kind, node: id, value: text };
   if (kind === "timeout") return { kind, node: id, name: text };

@@ -15,7 +15,7 @@ import {
   TAIL,
   type StepTimes,
 } from "./timeline.ts";
-import type { Field, Message, NodeState, Property, Scene, Slot, Violation } from "./types.ts";
+import type { Field, Message, NodeState, PropertyStatus, Scene, Slot, Violation } from "./types.ts";
 
 /** The slot shared by the values that have no color of their own. */
 export const SHARED_SLOT = 4;
@@ -89,7 +89,8 @@ export function indexScene(scene: Scene, times: StepTimes = buildTimeline(scene.
   };
 }
 
-const isViolation = (property: Property): property is Violation => isPresent(property.violated);
+const isViolation = (property: PropertyStatus): property is Violation =>
+  isPresent(property.violated);
 
 /** Apply a step's changed fields to a node's fields. */
 const mergeFields = (fields: Field[], changed: Field[]): Field[] => [

@@ -83,7 +83,7 @@ export type MessageRow = [
   content?: Chips,
 ];
 
-export interface Property {
+export interface PropertyStatus {
   name: string;
   sign: string;
   /** The step of the violation. */
@@ -95,7 +95,7 @@ export interface Property {
   eventual?: boolean;
 }
 
-export interface Violation extends Property {
+export interface Violation extends PropertyStatus {
   violated: number;
   /** What went wrong, in a few words. */
   headline: string;
@@ -163,7 +163,7 @@ export interface Scene {
   messages: MessageRow[];
   /** One character per message, drawn instead of its label. */
   symbols?: string[];
-  properties: Property[];
+  properties: PropertyStatus[];
   /** The values that can still be decided, from each of these steps on. Null means unknown. */
   valency: [step: number, outcomes: string[] | null][] | null;
   /**
@@ -206,7 +206,7 @@ export type MoveRow = [id: number, first: number, last?: number | null, text?: s
 export type Moves = Record<string, MoveRow[]>;
 
 /** An event chosen by the user. */
-export interface Move {
+export interface EventRequest {
   kind: string;
   msg?: number;
   node?: number;

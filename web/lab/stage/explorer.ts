@@ -17,7 +17,7 @@ import type { FetchScene, Location, Session } from "../player/session.ts";
 import { chooseMoments, everyStep, listStepStops } from "../player/stops.ts";
 import type { Run } from "../scene/run.ts";
 import { planTiming } from "../scene/timing.ts";
-import type { Move, RunJson, Scene } from "../scene/types.ts";
+import type { EventRequest, RunJson, Scene } from "../scene/types.ts";
 import type { Address } from "../ui/mount.tsx";
 import type { Tasks } from "../ui/tasks.ts";
 import type { Target } from "../views/view.ts";
@@ -120,7 +120,7 @@ export class Explorer {
 
   /* -- Changing the run -- */
 
-  move(move: Move) {
+  move(move: EventRequest) {
     const purpose = describeMove(this.run.value, move);
     this.#change(getMoveKey(move), purpose, async (session, k, fetch) => {
       const step = await session.apply(move, k, fetch);

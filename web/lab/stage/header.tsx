@@ -4,7 +4,7 @@ import { useState } from "preact/hooks";
 import { getStatus, PropertyChip } from "../panels/verdicts.tsx";
 import { describeBranch } from "../player/branches.ts";
 import type { Location } from "../player/session.ts";
-import type { Property } from "../scene/types.ts";
+import type { PropertyStatus } from "../scene/types.ts";
 import { pluralize, splitCamelCase } from "../shared/text.ts";
 import { isPresent } from "../shared/values.ts";
 import { Button, Select } from "../ui/controls.tsx";
@@ -125,7 +125,7 @@ export function Properties({ explorer }: ExplorerProps) {
 }
 
 /** The chip of a violated property, which leads to the step of the violation. */
-function ViolationChip({ explorer, property }: ExplorerProps & { property: Property }) {
+function ViolationChip({ explorer, property }: ExplorerProps & { property: PropertyStatus }) {
   const { name, sign, violated, why } = property;
   const action = `Go to event ${violated}`;
   return (

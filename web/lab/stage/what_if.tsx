@@ -5,7 +5,7 @@ import { MoveList } from "../panels/moves.tsx";
 import { findBranch, matchesMove } from "../player/branches.ts";
 import { getEnabledEvents } from "../scene/enabled_events.ts";
 import type { Run } from "../scene/run.ts";
-import type { Move, Moves } from "../scene/types.ts";
+import type { EventRequest, Moves } from "../scene/types.ts";
 import { getErrorMessage, isPresent } from "../shared/values.ts";
 import { Button } from "../ui/controls.tsx";
 import { useKeptFocus } from "../ui/hooks.ts";
@@ -64,7 +64,7 @@ export function WhatIf({ explorer }: ExplorerProps) {
     return player.playing.value ? "Pause to see the events." : "Listing the events…";
   }
   /** Say which branch already makes a move, if any does. */
-  function nameBranch(move: Move) {
+  function nameBranch(move: EventRequest) {
     if (matchesMove(run.steps[k], move)) return <span class="ef">this branch</span>;
     const branch = findBranch(branches.value, location.value.branch, move, k);
     return branch < 0 ? null : <span class="ef">{`branch ${branch + 1}`}</span>;

@@ -22,8 +22,8 @@ from typing import Any, NoReturn
 MAX_ITERATIONS = 100_000  # per execution of a loop, including those of the loops that run inside it
 
 # A clock that all guarded loops share. Each iteration advances it by one, so an inner loop also uses up the limit of
-# the loop around it. This is the iterator's method, and not the iterator, because `consensus_lab.model.engine.purity` rejects
-# a property that uses an iterator, and the reader's properties have guarded loops too.
+# the loop around it. This is the iterator's method, and not the iterator, because `consensus_lab.model.engine.purity`
+# rejects a property that uses an iterator, and the reader's properties have guarded loops too.
 _tick = count(1).__next__
 
 

@@ -1,1 +1,6 @@
-"""Write captions."""
+"""The sentences that say what happens in a run.
+
+Each step has a `full` caption, and a `short` one called its *story*. Both use `step_phrases`. `violations` words a
+property's verdict, and `ending` the last caption. `key_moments` picks the steps that a figure lists, if its author
+hasn't.
+"""

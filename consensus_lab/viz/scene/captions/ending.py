@@ -17,7 +17,7 @@ from consensus_lab.viz.scene.ballot_table import BallotTable
 from consensus_lab.viz.scene.logs import Change, list_servers
 from consensus_lab.viz.scene.printing.chips import to_text
 from consensus_lab.viz.scene.printing.phrases import join_phrases
-from consensus_lab.viz.scene.types import Property
+from consensus_lab.viz.scene.types import PropertyStatus
 from consensus_lab.viz.scene.view_model import RunViewModel
 
 NUMBERS = "zero", "one", "two", "three", "four", "five", "six", "seven", "eight", "nine"
@@ -25,7 +25,7 @@ MAX_NAMES = 4  # More nodes than this are counted instead.
 
 
 def describe_ending(
-    view_model: RunViewModel, verdicts: Sequence[Property], ballots: BallotTable, changes: Sequence[Change]
+    view_model: RunViewModel, verdicts: Sequence[PropertyStatus], ballots: BallotTable, changes: Sequence[Change]
 ) -> str:
     """Return the scene's "ending"; `verdicts` is its "properties" entry."""
     violations = [verdict for verdict in verdicts if verdict["violated"] is not None]

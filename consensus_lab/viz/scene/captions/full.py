@@ -1,7 +1,7 @@
 """Write the full caption of each step of a run, which Explore and the editor show.
 
 A caption says what arrived, which fields changed, and what was decided and sent: "B receives Prepare 1A from A. It sets
-promised to 1A and sends Promise 1A none to A." Figures show a shorter one; see `stories`.
+promised to 1A and sends Promise 1A none to A." Figures show a shorter one; see `short`.
 """
 
 from collections.abc import Iterator
@@ -23,7 +23,7 @@ from consensus_lab.viz.scene.printing.phrases import (
     join_phrases,
     share_verbs,
 )
-from consensus_lab.viz.scene.types import Mark, Property
+from consensus_lab.viz.scene.types import Mark, PropertyStatus
 from consensus_lab.viz.scene.view_model import RunViewModel
 
 
@@ -39,7 +39,7 @@ class Caption(NamedTuple):
 class Narrator:
     """Caption generator for one run; `verdicts` is the scene's "properties" entry."""
 
-    def __init__(self, view_model: RunViewModel, verdicts: list[Property]) -> None:
+    def __init__(self, view_model: RunViewModel, verdicts: list[PropertyStatus]) -> None:
         self._view_model = view_model
         self._run = view_model.run
         self._names = view_model.names

@@ -74,7 +74,7 @@ def choose_key_moments(scene: Scene, fork: int = 0) -> list[MomentRow]:
 def narrate_moment(scene: Scene, since: int, number: int) -> str:
     """Return the automatic caption of a moment at step `number`, which follows one at step `since`.
 
-    The caption is the step's story (see `stories`), preceded by a summary of as many of the latest skipped steps as fit
+    The caption is the step's story (see `short`), preceded by a summary of as many of the latest skipped steps as fit
     in `MAX_WORDS`. At the last step it is the run's ending. The story precedes that only if no step was skipped, and in
     a long run only if both fit.
     """

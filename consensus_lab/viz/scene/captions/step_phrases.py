@@ -1,4 +1,4 @@
-"""Phrases about one step that both its full caption (see `captions`) and its story (see `stories`) use."""
+"""Phrases about one step that both its full caption (see `full`) and its story (see `short`) use."""
 
 from collections.abc import Sized
 from typing import NamedTuple

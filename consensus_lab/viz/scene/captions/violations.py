@@ -8,11 +8,11 @@ from collections.abc import Iterable, Iterator
 from consensus_lab.model.properties.fairness import omit_delivered
 from consensus_lab.model.values.text import humanize_class_name
 from consensus_lab.viz.scene.printing.phrases import join_phrases
-from consensus_lab.viz.scene.types import Property
+from consensus_lab.viz.scene.types import PropertyStatus
 from consensus_lab.viz.scene.view_model import RunViewModel
 
 
-def describe_verdicts(view_model: RunViewModel, verdicts: Iterable[Property], step: int) -> Iterator[str]:
+def describe_verdicts(view_model: RunViewModel, verdicts: Iterable[PropertyStatus], step: int) -> Iterator[str]:
     """Yield a sentence for each of the scene's `verdicts` that is reached at `step`."""
     for verdict in verdicts:
         if verdict["violated"] == step:
@@ -21,7 +21,7 @@ def describe_verdicts(view_model: RunViewModel, verdicts: Iterable[Property], st
             yield _describe_termination(view_model, step)
 
 
-def _describe_violation(view_model: RunViewModel, verdict: Property, step: int) -> str:
+def _describe_violation(view_model: RunViewModel, verdict: PropertyStatus, step: int) -> str:
     run = view_model.run
     node = run.events[step - 1].node
     old_decisions = view_model.get_decisions(step - 1, node)

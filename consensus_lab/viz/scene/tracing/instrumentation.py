@@ -1,6 +1,6 @@
 """Compile a copy of a function that reports what it does, as pytest does for ``assert``.
 
-The copy calls the methods of a `trace_recorder.Frame`. Each method returns the value that it is given, so nothing is
+The copy calls the methods of a `recorder.Frame`. Each method returns the value that it is given, so nothing is
 evaluated twice. The original function is never changed. For example, ``if self.ok(x) and x < 3:`` becomes roughly::
 
     if frame.branches(
@@ -8,7 +8,7 @@ evaluated twice. The original function is never changed. For example, ``if self.
         frame.tested(2, frame.follow(self.ok)(x)) and frame.tested(3, frame.operand(x) < frame.operand(3)),
     ):
 
-Each number identifies a *site*: a statement or test in the original source.
+Each number identifies a *location*: a statement or test in the original source.
 """
 
 import ast
@@ -26,32 +26,32 @@ from consensus_lab.viz.scene.tracing.listing import Definition, Listing, build_l
 
 FRAME = "_frame_"  # the free variable through which a copy reaches its Frame
 FILE = "<traced>"  # so that debuggers and coverage don't mistake a copy for the original
-DEFINITION_SITE = 0  # the index of the site for the ``def`` itself
+DEFINITION_LOCATION = 0  # the index of the location for the ``def`` itself
 UNFOLLOWED_CALLS = ("set", "frozenset", "len", "super")
 UNTRACED_STATEMENTS = (ast.FunctionDef, ast.AsyncFunctionDef, ast.ClassDef, ast.Global, ast.Nonlocal)
 
 
-class Site(NamedTuple):
+class Location(NamedTuple):
     """A statement, ``case`` or test in the original source, and the lines that it occupies, not counting its body."""
 
     node: Any
     lines: range
 
-    def encloses(self, other: "Site") -> bool:
-        """Return whether another site is in the body of this one, or in its ``elif`` or ``else`` branches."""
+    def encloses(self, other: "Location") -> bool:
+        """Return whether another location is in the body of this one, or in its ``elif`` or ``else`` branches."""
         last: Any = self.node.body[-1] if isinstance(self.node, ast.match_case) else self.node
         return self.lines.start < other.lines.start <= last.end_lineno
 
-    def repeats(self, other: "Site") -> bool:
-        """Return whether another site runs within an iteration of this loop: in its body, but not in its ``else``."""
+    def repeats(self, other: "Location") -> bool:
+        """Return whether another location is in the body of this loop, as opposed to its ``else``."""
         return other is not self and self.lines.start <= other.lines.start <= self.node.body[-1].end_lineno
 
 
 class Instrumented(NamedTuple):
-    """The code of a copy, the sites that it refers to by index, and its source."""
+    """The code of a copy, the locations that it refers to by index, and its source."""
 
     code: CodeType
-    sites: list[Site]
+    locations: list[Location]
     listing: Listing
 
     def bind(self, original: FunctionType, frame: object) -> FunctionType:
@@ -91,7 +91,7 @@ def _instrument(code: CodeType, source: str, renumber: bool) -> Instrumented | N
     except (KeyError, SyntaxError, ValueError, RecursionError):
         return None
     listing = build_listing(source, definition.owner or definition.function, renumber)
-    return Instrumented(traced, rewriter.sites, listing)
+    return Instrumented(traced, rewriter.locations, listing)
 
 
 def _is_source_of(definition: Definition, code: CodeType) -> bool:
@@ -179,22 +179,22 @@ def _report(method: str, *arguments: Any) -> ast.Call:
 
 
 class _Rewriter:
-    """Builder for an instrumented definition. It copies each node that it changes, so sites hold the original ones."""
+    """Builder for an instrumented definition. It changes copies of nodes, so locations hold the originals."""
 
     def __init__(self, definition: ast.FunctionDef) -> None:
-        self.sites = [Site(definition, range(definition.lineno, definition.lineno + 1))]
+        self.locations = [Location(definition, range(definition.lineno, definition.lineno + 1))]
         body = definition.body
         if ast.get_docstring(definition) is not None:
             body = body[1:]
         self.result = _clone(definition)
         self.result.body = self._rewrite_block(body) or [ast.Pass()]
 
-    def _add_site(self, node: Any, header_end: Any = None) -> int:
-        """Add a site and return its index. For a statement with a body, `header_end` is the last part before that."""
+    def _add_location(self, node: Any, header_end: Any = None) -> int:
+        """Add a location and return its index. If a statement has a body, `header_end` is the part before that."""
         first = node.pattern if isinstance(node, ast.match_case) else node
         last: Any = header_end or node
-        self.sites.append(Site(node, range(first.lineno, last.end_lineno + 1)))
-        return len(self.sites) - 1
+        self.locations.append(Location(node, range(first.lineno, last.end_lineno + 1)))
+        return len(self.locations) - 1
 
     def _rewrite_block(self, statements: list[ast.stmt]) -> list[ast.stmt]:
         block = []
@@ -212,7 +212,7 @@ class _Rewriter:
                 setattr(new, name, self._rewrite_block(getattr(node, name)))
         match node:
             case ast.If(test) | ast.While(test) | ast.Assert(test):
-                new.test = self._rewrite_condition(self._add_site(node, test), test)
+                new.test = self._rewrite_condition(self._add_location(node, test), test)
                 return [new]
             case ast.Try() | ast.TryStar():
                 for handler, new_handler in zip(node.handlers, new.handlers):
@@ -221,20 +221,20 @@ class _Rewriter:
             case ast.Match(subject, cases):
                 new.subject = self._follow_calls(subject)
                 new.cases = [self._rewrite_case(case) for case in cases]
-                site = self._add_site(node, subject)
+                location = self._add_location(node, subject)
             case ast.For(iter=items):
                 new.iter = self._follow_calls(items)
-                site = self._add_site(node, items)
-                start_iteration = ast.Expr(_report("enter", site, True))
+                location = self._add_location(node, items)
+                start_iteration = ast.Expr(_report("enter", location, True))
                 new.body = [start_iteration, *_report_assignments(node), *new.body]
             case ast.With([*_, last_item]):
-                site = self._add_site(node, last_item.context_expr)
+                location = self._add_location(node, last_item.context_expr)
             case _:
                 return self._rewrite_simple_statement(node, new)
-        return [ast.Expr(_report("enter", site)), new]
+        return [ast.Expr(_report("enter", location)), new]
 
     def _rewrite_simple_statement(self, node: Any, new: Any) -> list[ast.stmt]:
-        site = self._add_site(node)
+        location = self._add_location(node)
         if value := getattr(node, "value", None):
             is_test = isinstance(value, (ast.Compare, ast.BoolOp, ast.UnaryOp))
             new.value = self._rewrite_test(value) if is_test else self._follow_calls(value)
@@ -244,7 +244,7 @@ class _Rewriter:
             # The whole statement is `frame.follow(function)(...)`, so tell `follow` that it is a statement.
             case ast.Expr(ast.Call(ast.Call(ast.Attribute(ast.Name(name)), arguments))) if name == FRAME:
                 arguments.append(ast.Constant(True))
-        return [ast.Expr(_report("enter", site)), new, *_report_assignments(node)]
+        return [ast.Expr(_report("enter", location)), new, *_report_assignments(node)]
 
     def _rewrite_case(self, case: ast.match_case) -> ast.match_case:
         """Move the comparisons in a pattern to its guard, where the frame can see the values that are compared.
@@ -259,17 +259,17 @@ class _Rewriter:
         if case.guard:
             tests.append(case.guard)
         guard = _join_with_and(tests)
-        site = self._add_site(ast.match_case(case.pattern, guard, case.body), case.guard or case.pattern)
-        return ast.match_case(pattern, self._rewrite_condition(site, guard), self._rewrite_block(case.body))
+        location = self._add_location(ast.match_case(case.pattern, guard, case.body), case.guard or case.pattern)
+        return ast.match_case(pattern, self._rewrite_condition(location, guard), self._rewrite_block(case.body))
 
-    def _rewrite_condition(self, site: int, test: ast.expr | None) -> ast.expr:
+    def _rewrite_condition(self, location: int, test: ast.expr | None) -> ast.expr:
         """Rewrite the condition of a statement. A ``case`` without a guard has none."""
-        starts_iteration = isinstance(self.sites[site].node, ast.While)
+        starts_iteration = isinstance(self.locations[location].node, ast.While)
         outcome: ast.expr = ast.Constant(True)
         if test:
             # `True if test else False` gives `branches` a bool, and checks the truth of the test only once.
             outcome = ast.IfExp(self._rewrite_test(test), ast.Constant(True), ast.Constant(False))
-        return _report("branches", _report("enter", site, starts_iteration), outcome)
+        return _report("branches", _report("enter", location, starts_iteration), outcome)
 
     def _rewrite_test(self, node: ast.expr) -> ast.expr:
         """Report each operand of ``and``, ``or`` and ``not``, and both sides of each comparison."""
@@ -280,8 +280,8 @@ class _Rewriter:
                 return ast.UnaryOp(operator, self._rewrite_test(operand))
             case ast.Compare(left, operators, others):
                 first, *rest = (_report("operand", self._follow_calls(operand)) for operand in (left, *others))
-                return _report("tested", self._add_site(node), ast.Compare(first, operators, [*rest]))
-        return _report("tested", self._add_site(node), self._follow_calls(node))
+                return _report("tested", self._add_location(node), ast.Compare(first, operators, [*rest]))
+        return _report("tested", self._add_location(node), self._follow_calls(node))
 
     def _follow_calls(self, node: ast.expr) -> ast.expr:
         """Return a copy of an expression in which each call goes through `Frame.follow`."""

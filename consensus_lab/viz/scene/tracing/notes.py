@@ -2,7 +2,7 @@
 
 The note on a condition lists the tests that explain the outcome, and never looks inside a call. It says "false" only if
 the whole condition is false: "1 = 2 is false", or "false, since leader is B". Otherwise the condition is true:
-"1 < 2 and vote is none", "not (1 = 2)", or just "true". `trace_recorder` defines tests, scopes and records.
+"1 < 2 and vote is none", "not (1 = 2)", or just "true". `recorder` defines tests, scopes and records.
 """
 
 import ast
@@ -47,7 +47,7 @@ class NoteWriter:
 
     def _print_values(self, record: Record) -> Chips:
         """Print the values that a statement assigned or returned, unless its source makes them obvious."""
-        if not is_computed(getattr(record.site.node, "value", None)):
+        if not is_computed(getattr(record.location.node, "value", None)):
             return []
         if len(record.values) > 1 and all(value is None for _, value in record.values):
             return []

@@ -1,14 +1,14 @@
 """Record what a handler does while it runs through the copies that `instrumentation` makes.
 
 A `StepRecorder` calls the copies. Each call gets a `Frame`, to which the copy reports its statements and values, and
-each statement that runs leaves a `Record`. `tracing` then chooses the records to show. Some terms:
+each statement that runs leaves a `Record`. `tracer` then chooses the records to show. Some terms:
 
-- A *site* is a statement or test in the source.
+- A *location* is a statement or test in the source.
 - A *scope* is one call of a function or one iteration of a loop. It has no class of its own: the `Record` of the
   ``def`` line or loop header represents it. A line can show only one of its executions, so scopes compete by score.
 - A *test* is an operand of ``and``, ``or`` or ``not``, or a whole condition that has none of those.
 - A *guard* is a condition, true or false, that the code evaluated on its way to the current statement. Guards are the
-  candidates for the one line that explains the step, which `tracing` calls the key.
+  candidates for the one line that explains the step, which `tracer` calls the key.
 - A call is an *action* if it is a handler, or if an action makes it as a statement of its own, as in ``self.vote()``.
   Any other call is a *helper*, which is made for its value, as in ``if self.has_quorum():``.
 - The step's *own* handler is the one for its event. Handlers for messages that the node sends to itself run after it,
@@ -28,7 +28,7 @@ from consensus_lab.model.values import Value
 from consensus_lab.model.values.snapshots import freeze, thaw
 from consensus_lab.viz.scene.printing.printer import COLLECTIONS
 from consensus_lab.viz.scene.tracing.expressions import checks_type, get_name, list_names
-from consensus_lab.viz.scene.tracing.instrumentation import DEFINITION_SITE, Instrumented, Site, list_targets
+from consensus_lab.viz.scene.tracing.instrumentation import DEFINITION_LOCATION, Instrumented, Location, list_targets
 from consensus_lab.viz.scene.tracing.listing import Listing
 
 MAX_STATEMENTS = 20_000  # per step
@@ -68,10 +68,10 @@ class NamedValue(NamedTuple):
 
 
 class Record:
-    """One execution of a site."""
+    """One execution of a location."""
 
-    def __init__(self, site: Site, listing: Listing) -> None:
-        self.site = site
+    def __init__(self, location: Location, listing: Listing) -> None:
+        self.location = location
         self.listing = listing
         self.path: tuple[Record, ...] = ()  # the scopes that it is in, outermost first; a scope is in itself
         self.outcome: bool | None = None  # of a condition
@@ -119,7 +119,7 @@ class StepRecorder:
         # the test for whether it is still running.
         self.own_records: list[Record] | None = None
         # The guards that were in effect when the own handler first decided (DECISION), when it first sent a message
-        # (MESSAGE), and at its latest condition (RESULT). `tracing` uses the first of these that is present.
+        # (MESSAGE), and at its latest condition (RESULT). `tracer` uses the first of these that is present.
         self.guards: dict[Reason, list[Record]] = {}
         self.culprit: Record | None = None  # the statement that raised the latest exception
         self._errors: dict[int, Exception] = {}  # by id(); holding each exception keeps its ID from being reused
@@ -240,7 +240,7 @@ class Frame:
         self.result: Record | None = None  # its ``return`` statement
         self.callers = self._find_caller_scopes()
         self.scopes: list[Record] = []  # this call, then the current iteration of each of its loops
-        self.enter(DEFINITION_SITE, is_scope=True)
+        self.enter(DEFINITION_LOCATION, is_scope=True)
 
     def _find_caller_scopes(self) -> tuple[Record, ...]:
         """Return the scopes that this call is inside, outermost first."""
@@ -250,7 +250,7 @@ class Frame:
         for depth, scope in enumerate(path):
             # This function is already running, so the call is recursive. Only one call of a function can be shown, so
             # make this call a sibling of the earlier one, with which it then competes.
-            if scope.site == self.function.sites[DEFINITION_SITE]:
+            if scope.location == self.function.locations[DEFINITION_LOCATION]:
                 return path[:depth]
         return path
 
@@ -258,14 +258,14 @@ class Frame:
     def _iterations(self) -> list[Record]:
         return self.scopes[1:]
 
-    def enter(self, site_index: int, is_scope: bool = False) -> None:
+    def enter(self, location_index: int, is_scope: bool = False) -> None:
         """Start a statement, condition, call or iteration."""
-        site = self.function.sites[site_index]
-        while len(self.scopes) > 1 and not self.scopes[-1].site.repeats(site):
-            # Nothing reports the end of an iteration. It is over once a site outside the loop's body runs, or the
+        location = self.function.locations[location_index]
+        while len(self.scopes) > 1 and not self.scopes[-1].location.repeats(location):
+            # Nothing reports the end of an iteration. It is over once a location outside the loop's body runs, or the
             # loop's header runs again.
             self.scopes.pop()
-        self.record = Record(site, self.function.listing)
+        self.record = Record(location, self.function.listing)
         if is_scope:
             self.scopes.append(self.record)
         self.record.path = (*self.callers, *self.scopes)
@@ -287,9 +287,9 @@ class Frame:
         self.operands.append(_take_snapshot(value))
         return value
 
-    def tested(self, site_index: int, value: Any) -> Any:
+    def tested(self, location_index: int, value: Any) -> Any:
         """Record a test."""
-        node = self.function.sites[site_index].node
+        node = self.function.locations[location_index].node
         self.tests[node] = Test(node, _take_snapshot(value), self.operands, self._find_fields(node))
         for result in self.results:
             # If the test's value came straight from a helper, prefer to show that call of the helper. The recorded
@@ -303,7 +303,7 @@ class Frame:
     def branches(self, _entered: None, outcome: bool) -> bool:
         """Finish a condition. The first argument only lets the copy call `enter` before it evaluates the second."""
         record = self.record
-        node = record.site.node
+        node = record.location.node
         self._finish(node.guard if isinstance(node, ast.match_case) else node.test, outcome)
         if isinstance(node, ast.While) and not outcome:
             record.score[Reason.PRECEDENCE] = -1  # The check that ends a loop must rank below every real iteration.
@@ -325,18 +325,18 @@ class Frame:
 
     def _is_top_level(self, statement: ast.stmt) -> bool:
         """Return whether a statement is directly in the function's body, going by indentation so that ``elif`` is."""
-        definition = self.function.sites[DEFINITION_SITE].node
+        definition = self.function.locations[DEFINITION_LOCATION].node
         return statement.col_offset == definition.body[0].col_offset
 
     def _add_guard(self, record: Record) -> None:
         """Make a condition the latest guard, and drop the earlier guards that don't enclose it."""
-        enclosing = [guard for guard in self.guards if guard.site.encloses(record.site)]
+        enclosing = [guard for guard in self.guards if guard.location.encloses(record.location)]
         finished = self.guards[len(enclosing) :]
         # If a `case` is among the guards to drop, this condition is a later `case` or comes after the `match`. The
         # earlier `case` says more about how the message was handled: when `case Vote() if ...` fails and `case _` runs,
         # the failed guard is the explanation. So only a `case` with tests of its own replaces it.
-        is_after_case = any(isinstance(guard.site.node, ast.match_case) for guard in finished)
-        is_guarded_case = isinstance(record.site.node, ast.match_case) and record.tests
+        is_after_case = any(isinstance(guard.location.node, ast.match_case) for guard in finished)
+        is_guarded_case = isinstance(record.location.node, ast.match_case) and record.tests
         if is_after_case and not is_guarded_case:
             return
         self.guards = [*enclosing, record]
@@ -346,7 +346,7 @@ class Frame:
     def assigned(self, *variables: Any) -> None:
         """Finish a statement that changed variables or fields. `variables` has the new value of each variable."""
         record = self.record
-        node = record.site.node
+        node = record.location.node
         new_values = iter(variables)
         for target in list_targets(node):
             if isinstance(target, ast.Name):
@@ -365,7 +365,7 @@ class Frame:
     def returns(self, value: Any) -> Any:
         """Finish a ``return`` statement."""
         record = self.record
-        expression = record.site.node.value
+        expression = record.location.node.value
         self.result = record
         record.values.append(NamedValue(get_name(expression), _take_snapshot(value)))
         self._finish(expression, value)

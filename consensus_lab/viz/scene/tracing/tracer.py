@@ -1,7 +1,7 @@
 """Find the lines of code that handled each step of a run, and the values that mattered.
 
-Each handler is called again, through the copies that `instrumentation` makes, while `trace_recorder` records it. This
-module chooses what to show, and `trace_notes` writes the note on each line. Nothing uses `sys.settrace`, so debuggers
+Each handler is called again, through the copies that `instrumentation` makes, while `recorder` records it. This
+module chooses what to show, and `notes` writes the note on each line. Nothing uses `sys.settrace`, so debuggers
 and coverage keep working. A step has no lines if its source is missing or edited, or if the second call has a
 different result.
 
@@ -13,7 +13,7 @@ One line is the step's *key*, which a figure shows on its own. It is the last co
 else before it first sends, or else before it returns. A condition that only rules out a type of message, such as a
 false ``isinstance(message, Vote)``, is passed over. If the handler fails, the key is the statement that raised.
 
-`trace_recorder` defines *site*, *record*, *guard* and *own handler*. A *line* is numbered as in its source file, and a
+`recorder` defines *location*, *record*, *guard* and *own handler*. A *line* is numbered as in its source file, and a
 *row* is an index into the scene's ``code``, which joins the listings of all the classes and functions that ran.
 """
 
@@ -23,7 +23,7 @@ from types import FunctionType
 
 from consensus_lab.model.events import Crash, Drop, Duplicate
 from consensus_lab.viz.scene.tracing.expressions import is_computed
-from consensus_lab.viz.scene.tracing.instrumentation import Instrumented, Site, instrument
+from consensus_lab.viz.scene.tracing.instrumentation import Instrumented, Location, instrument
 from consensus_lab.viz.scene.tracing.listing import Listing
 from consensus_lab.viz.scene.tracing.notes import NoteWriter
 from consensus_lab.viz.scene.tracing.recorder import Reason, Record, StepRecorder, credit
@@ -68,7 +68,7 @@ class RunTracer:
         return rows
 
     def _find_first_row(self, record: Record) -> int:
-        return self._add_listing(record.listing)[record.site.lines.start]
+        return self._add_listing(record.listing)[record.location.lines.start]
 
     def trace_step(self, step: int) -> StepTrace:
         """Return the keys to add to a step, which are none if no code ran or it can't be shown."""
@@ -98,10 +98,10 @@ class RunTracer:
 
         # Choose the key. The lowest Reason is the strongest, so `min` takes the guards of the decision, or else of the
         # first message, or else the last ones. A guard may be from an iteration that isn't shown, so use the record
-        # that is shown for the same site.
-        own_shown = {record.site: record for record in recorder.own_records if record in shown}
+        # that is shown for the same location.
+        own_shown = {record.location: record for record in recorder.own_records if record in shown}
         strongest_guards = recorder.guards[min(recorder.guards)] if recorder.guards else []
-        guards = [own_shown[guard.site] for guard in strongest_guards if guard.site in own_shown]
+        guards = [own_shown[guard.location] for guard in strongest_guards if guard.location in own_shown]
         key = culprit or _choose_key_record(list(own_shown.values()), guards)
 
         error = failure.description if failure else None
@@ -126,7 +126,7 @@ class RunTracer:
         notes: dict[int, Chips] = {}
         for record, label in shown.items():
             rows = self._add_listing(record.listing)
-            first_row, *other_rows = (rows[line] for line in record.site.lines if line in rows)
+            first_row, *other_rows = (rows[line] for line in record.location.lines if line in rows)
             note: Chips = self._notes.write(record, label)
             if error is not None and record is key and key.outcome is None:
                 note = [{"word": error}]
@@ -158,22 +158,22 @@ def _select_records(records: list[Record]) -> dict[Record, str]:
     """Return the records to show. Each maps to a label such as "call 2 of 3" if it starts a scope, or to ""."""
     scopes = [record for record in records if record is record.scope]
     chosen = _choose_scopes(scopes)
-    shown = {record: "" for record in records if chosen.get(record.scope.site) is record.scope}
+    shown = {record: "" for record in records if chosen.get(record.scope.location) is record.scope}
     for scope in chosen.values():
         shown[scope] = _label_scope(scope, scopes)
     return shown
 
 
-def _choose_scopes(scopes: list[Record]) -> dict[Site, Record]:
+def _choose_scopes(scopes: list[Record]) -> dict[Location, Record]:
     """Choose at most one scope for each function and loop. The highest score wins, and then the latest."""
     ranks = {scope: (scope.score, order) for order, scope in enumerate(scopes)}
-    chosen: dict[Site, Record] = {}
+    chosen: dict[Location, Record] = {}
     # Sort by the ranks along the whole path, outermost first. So a loop's iteration is chosen from within the best
     # call, even if another call has an iteration with a higher score.
     for scope in sorted(scopes, key=lambda scope: [ranks[outer] for outer in scope.path], reverse=True):
         for outer in scope.path:
-            if chosen.setdefault(outer.site, outer) is not outer:
-                break  # A better scope has this site, so nothing inside this one can be shown.
+            if chosen.setdefault(outer.location, outer) is not outer:
+                break  # A better scope has this location, so nothing inside this one can be shown.
     return chosen
 
 
@@ -183,8 +183,8 @@ def _label_scope(scope: Record, scopes: list[Record]) -> str:
     Calls are counted over the whole step, and iterations only within the enclosing call or iteration.
     """
     # The test that ends a `while` loop is a scope too, but no iteration.
-    peers = [other for other in scopes if other.site == scope.site and other.outcome is not False]
-    if isinstance(scope.site.node, ast.FunctionDef):
+    peers = [other for other in scopes if other.location == scope.location and other.outcome is not False]
+    if isinstance(scope.location.node, ast.FunctionDef):
         return f"call {peers.index(scope) + 1} of {len(peers)}" if len(peers) > 1 else ""
     iterations = [other for other in peers if other.parent is scope.parent]
     return f"iteration {iterations.index(scope) + 1} of {len(iterations)}" if iterations else ""
@@ -215,13 +215,13 @@ def _choose_key_record(records: list[Record], guards: list[Record]) -> Record:
     if guards and guards[-1].tests:
         return guards[-1]
     start = records.index(guards[-1]) if guards else 0
-    later = [record for record in records[start:] if not isinstance(record.site.node, (ast.FunctionDef, ast.Match))]
-    assignments = [each for each in later if each.values and not isinstance(each.site.node, (ast.Return, ast.For))]
+    later = [record for record in records[start:] if not isinstance(record.location.node, (ast.FunctionDef, ast.Match))]
+    assignments = [each for each in later if each.values and not isinstance(each.location.node, (ast.Return, ast.For))]
     for record in assignments:
         # `StepRecorder._decide` records the argument of `decide` as if it were assigned to a variable "decided".
         if record.values[0].name == "decided":
             return record
     for record in assignments:
-        if is_computed(record.site.node.value):
+        if is_computed(record.location.node.value):
             return record
     return later[0] if later else records[0]
