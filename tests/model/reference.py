@@ -84,7 +84,7 @@ class State(NamedTuple):
     proposers: frozenset  # the nodes that have yet to propose
     budgets: Budgets
 
-    def with_node(self, node, node_state):
+    def replace_node(self, node, node_state):
         nodes = list(self.nodes)
         nodes[node] = node_state
         return self._replace(nodes=tuple(nodes))
@@ -95,7 +95,7 @@ class State(NamedTuple):
                 return channel.messages
         return ()
 
-    def with_messages(self, sender, receiver, messages):
+    def replace_messages(self, sender, receiver, messages):
         channels = self.channels - {Channel(sender, receiver, self.get_messages(sender, receiver))}
         if messages:
             channels |= {Channel(sender, receiver, tuple(messages))}
@@ -197,7 +197,7 @@ class Model:
     def crash(self, state, node):
         if state.nodes[node].up and state.budgets.crashes != 0:
             crashed = self.programs[node].crash(state.nodes[node])
-            yield Step(state.spend("crashes").with_node(node, crashed), is_fault=True)
+            yield Step(state.spend("crashes").replace_node(node, crashed), is_fault=True)
 
     def restart(self, state, node):
         if not state.nodes[node].up and state.budgets.restarts != 0:
@@ -228,21 +228,21 @@ class Model:
 
     def apply(self, state, node, reaction):
         """Return the state after a node has changed, and has sent its messages."""
-        state = state.with_node(node, reaction.after)
+        state = state.replace_node(node, reaction.after)
         for receiver, message in reaction.sent:
             messages = [*state.get_messages(node, receiver), message]
             if self.network == "lossy":  # One copy is as good as many.
                 messages = set(messages)
             if self.network != "fifo":  # The order doesn't matter, so always use the same one.
                 messages = sorted(messages, key=hash)
-            state = state.with_messages(node, receiver, messages)
+            state = state.replace_messages(node, receiver, messages)
         return state
 
 
 def remove_message(state, sender, receiver, message):
     messages = list(state.get_messages(sender, receiver))
     messages.remove(message)
-    return state.with_messages(sender, receiver, messages)
+    return state.replace_messages(sender, receiver, messages)
 
 
 # -- Running a protocol's code --

@@ -95,7 +95,7 @@ def attacks():
 
 
 @pytest.mark.slow
-@pytest.mark.parametrize("situation", filter(Situation.can_occur, SITUATIONS), ids=str)
+@pytest.mark.parametrize("situation", list(filter(Situation.can_occur, SITUATIONS)), ids=str)
 def test_some_schedule_reaches_the_situation(situation, attacks):
     assert is_caught(type("Detector", (Detector,), {"situation": tuple(situation)}), attacks)
 
