@@ -212,8 +212,8 @@ class Model:
         # A lossy network keeps every message, so it may arrive again. It loses one by never delivering it.
         if self.network != "lossy":
             state = remove_message(state, sender, receiver, message)
-        elif all(reaction == Reaction(before) for reaction in reactions):
-            return  # Nothing at all would change.
+        elif all(reaction.does_nothing(before) for reaction in reactions):
+            return
         for reaction in reactions:
             yield Step(self.apply(state, receiver, reaction))
 
@@ -255,6 +255,9 @@ class Reaction(NamedTuple):
     sent: tuple = ()  # pairs of a receiver and a snapshot of a message
     has_set_timer: bool = False
     choices: tuple = ()  # the index of each option that it took
+
+    def does_nothing(self, before):
+        return self.after == before and not self.sent and not self.has_set_timer
 
 
 @dataclass

@@ -32,6 +32,7 @@ def summarize(result):
 def assert_same_as_in_editor(name, code):
     outcome, data = check_in_cell(name, code)
     expected = handle_request({"type": "check", "exercise": name, "code": code})["check"]
+    del expected["class_name"]  # A cell names its class itself.
     assert summarize(OutcomeView(outcome).payload["result"]) == summarize(expected)
     assert 'data-widget="outcome"' in data["text/html"] and data["text/plain"] == repr(outcome)
     return outcome
