@@ -13,8 +13,9 @@ const { loadPyodide } = await import("pyodide");
 const [wheel, output] = process.argv.slice(2);
 const python = await loadPyodide({ env: { PYTHONHASHSEED: "0" }, _makeSnapshot: true });
 python.unpackArchive(new Uint8Array(readFileSync(wheel)), "wheel");
-// Pyodide can't load a snapshot of more than its initial 30 MB, and all the handlers would need more.
+// Pyodide can't load a snapshot of more than its initial 30 MB, and the challenges would need more.
 python.runPython(`
 import consensus_lab.widgets.requests.dispatch, consensus_lab.widgets.requests.runs
-import consensus_book.chapters.paxos, consensus_book.chapters.replication, consensus_book.exercises`);
+import consensus_book.chapters.paxos, consensus_book.chapters.replication
+import consensus_book.grading.editor.checking`);
 writeFileSync(output, gzipSync(python.makeMemorySnapshot()));
