@@ -1,17 +1,17 @@
 """The page that the grading command saves for a student."""
 
-from pathlib import Path
+from pathlib import PurePosixPath
 
 from playwright.sync_api import expect
 
 from consensus_book.exercises import CATALOG
-from consensus_book.grade import save_page
+from consensus_book.grade.report import save_page
 from tests.book_package.grading.answers import check_code
 
 
 def open_page(page, folder, code):
     result = check_code(code, "off_by_one")
-    name = save_page(folder, Path("ada.py"), result)
+    name = save_page(folder, PurePosixPath("ada.html"), "ada.py", result)
     page.goto((folder / name).as_uri())
     expect(page.get_by_role("heading")).to_have_text(result["headline"])
     return result
@@ -19,6 +19,7 @@ def open_page(page, folder, code):
 
 def test_page_has_the_hint_and_plays_offline(page, tmp_path):
     result = open_page(page, tmp_path, CATALOG["off_by_one"].starter)
+    expect(page.get_by_text("Checked TidyVote.")).to_be_visible()
     page.get_by_text("Hint", exact=True).click()
     expect(page.get_by_text(result["hint"])).to_be_visible()
     position = page.locator(".cl-position")

@@ -27,8 +27,7 @@ PREVIOUS_QUESTION = """figure => [...document.querySelectorAll("[data-widget=pre
 def test_widget_mounts_near_viewport_without_shifting_text(site, page):
     page.goto(f"{site}/{LONG_CHAPTER}")
     page.wait_for_function("document.querySelector('.cl-fig')")
-    unmounted = page.locator(UNMOUNTED).count()
-    assert unmounted > 10
+    assert page.locator(UNMOUNTED).count() > 10
     page.add_style_tag(content="* { overflow-anchor: none }")  # some browsers lack scroll anchoring
     after_question = page.locator(".cell:has([data-widget=predict]) + .cell")
     figure = after_question.locator(f"{UNMOUNTED}[data-widget=figure]").last.element_handle()
@@ -38,7 +37,8 @@ def test_widget_mounts_near_viewport_without_shifting_text(site, page):
     page.wait_for_function(IS_MOUNTED, arg=figure)
     page.wait_for_function(IS_MOUNTED, arg=figure.evaluate_handle(PREVIOUS_QUESTION))
     assert abs(paragraph.bounding_box()["y"] - y) < 5
-    assert unmounted - page.locator(UNMOUNTED).count() < unmounted / 2  # widgets that were skipped stay unmounted
+    # How many widgets were near the viewport on the way depends on timing, but the last four never were.
+    assert not any(widget.evaluate(IS_MOUNTED) for widget in page.locator("[data-widget]").all()[-4:])
 
 
 # Scrolls to the second figure immediately and records the page's state when the theme's scripts start loading.
