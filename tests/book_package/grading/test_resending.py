@@ -3,8 +3,10 @@
 import pytest
 
 from consensus_book.exercises import CATALOG
+from consensus_book.grading import search
 from consensus_book.grading.submission import find_last_protocol, load_submission
-from tests.book_package.grading.answers import grade, read_solution
+from consensus_lab import explore
+from tests.book_package.grading.answers import check_code, grade, read_solution
 
 RESENDING = """
 class Resending({base}):
@@ -73,6 +75,22 @@ def test_client_that_retries_passes_and_the_result_says_what_was_searched():
 def test_retries_do_not_hide_a_mistake(old, new, violated):
     outcome = grade("hand_over", CATALOG["hand_over"].starter + RETRYING_CLIENT.replace(old, new))
     assert outcome.headline == f"{violated} is violated", outcome
+
+
+@pytest.mark.ci
+@pytest.mark.parametrize("seconds", [None, 30], ids=["notebook or command", "editor"])
+def test_known_violation_ends_the_search(seconds, monkeypatch):
+    graphs = []
+
+    def explore_and_record(*arguments, **options):
+        graphs.append(explore(*arguments, **options))
+        return graphs[-1]
+
+    monkeypatch.setattr(search, "explore", explore_and_record)
+    never_moves = RETRYING_CLIENT.replace("self.coordinator = B\n                self", "self")
+    result = check_code(CATALOG["hand_over"].starter + never_moves, seconds=seconds)
+    assert result["headline"] == "Termination is violated"
+    assert max(map(len, graphs)) <= search.MAX_STATES_AFTER_VIOLATION
 
 
 @pytest.mark.slow

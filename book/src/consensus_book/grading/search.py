@@ -41,6 +41,7 @@ from consensus_lab.model.values.text import capitalize, format_count
 MAX_STATES = 200_000  # for searches without a time limit
 MAX_SCHEDULES = 300  # for fuzzing without a time limit
 MAX_STATES_TIMED = 5_000_000  # caps memory for searches with a time limit
+MAX_STATES_AFTER_VIOLATION = 2_000  # The verdict is known, so the search can only shorten the counterexample.
 MAX_EVENTS = 500  # in a simulated run
 SEARCH_TIME_FRACTION = 0.6  # the rest is for building counterexamples and fuzzing
 MIN_FUZZ_FRACTION = 0.2  # of the time limit, even if the exploration has used all of it
@@ -124,6 +125,8 @@ class CaseSearch:
     def _explore(self, seconds: float | None) -> None:
         time_limit = None if seconds is None else SEARCH_TIME_FRACTION * seconds
         max_states = MAX_STATES if seconds is None else MAX_STATES_TIMED
+        if self.fuzz_violations:
+            max_states = MAX_STATES_AFTER_VIOLATION
         if self._graph is None:
             properties = *self.case.properties, *self.case.sometimes
             self._graph = explore(
@@ -255,11 +258,8 @@ class CaseSearch:
     def describe_discovery(self, run: Run) -> str:
         """Say, after a space, whether there may be a shorter counterexample than `run`, if that is known."""
         size = format_count(len(run), "event")
-        if self.fuzz_violations:
-            return (
-                f" Fuzzing found this counterexample with {size}. A shorter one may exist, because the exhaustive "
-                f"search only covered schedules of up to {self.graph.explored_depth} events."
-            )
+        if any(result.run is run for result in self.fuzz_violations):
+            return f" Fuzzing found this counterexample with {size}. A shorter one may exist."
         # Breadth-first search guarantees the shortest run only for a safety property, and only if it started from the
         # initial configuration.
         is_liveness = any(self.results[prop.name].run is run for prop in self.graph.properties if prop.eventual)
