@@ -23,7 +23,7 @@ from pathlib import Path
 from tools.bootstrap import VENV, run_pip
 from tools.cache import ROOT, WEB, compute_digest, run_if_changed
 from tools.pyodide_wheel import write_wheel
-from tools.repository import link_to_repository
+from tools.repository import link_to_repository, read_config
 
 BOOK = ROOT / "book"
 REQUIREMENTS = ROOT / "tools/requirements/requirements-lite.txt"
@@ -118,11 +118,12 @@ def configure(source, packages):
             copy.write_text(convert_links(text, page, edition), encoding="utf-8")
     options = {"lockFileURL": "./packages/pyodide-lock.json", "packages": packages}
     settings = {"pyodideUrl": "./../_static/pyodide/pyodide.mjs", "loadPyodideOptions": options}
+    title = read_config()["title"]
     write_json(
         source / "jupyter-lite.json",
         {
             "jupyter-lite-schema-version": 0,
-            "jupyter-config-data": {"appName": "Consensus Lab", "litePluginSettings": {f"{KERNEL}:kernel": settings}},
+            "jupyter-config-data": {"appName": title, "litePluginSettings": {f"{KERNEL}:kernel": settings}},
         },
     )
     write_json(

@@ -14,17 +14,21 @@ CHAPTERS = "consensus", "voting", "flp", "paxos", "replication", "raft_rules", "
 SUBCLASS = re.compile(r"^class (\w+)\(", re.MULTILINE)
 
 
-def collect_cells():
+def collect_cells(chapters=CHAPTERS):
     """Return the source of each visible cell that defines a subclass, by the name of the last one."""
-    cells = (cell for name in CHAPTERS for cell in nbformat.read(BOOK / f"{name}.ipynb", as_version=4).cells)
+    cells = (cell for name in chapters for cell in nbformat.read(BOOK / f"{name}.ipynb", as_version=4).cells)
     sources = (cell.source for cell in cells if cell.cell_type == "code" and not cell.metadata.get("tags"))
     return {names[-1]: f"{source.strip()}\n" for source in sources if (names := SUBCLASS.findall(source))}
 
 
 def main():
-    cells = collect_cells()
-    for path in PRINTED.glob("*.txt"):
-        path.unlink()
+    missing = [name for name in CHAPTERS if not (BOOK / f"{name}.ipynb").exists()]
+    for name in missing:
+        print(f"book/{name}.ipynb is missing. If you renamed it, update CHAPTERS in tools/printed.py.")
+    cells = collect_cells([name for name in CHAPTERS if name not in missing])
+    if not missing:  # The package still needs a missing chapter's classes.
+        for path in PRINTED.glob("*.txt"):
+            path.unlink()
     for name, source in cells.items():
         (PRINTED / f"{name}.txt").write_text(source, encoding="utf-8")
 

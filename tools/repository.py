@@ -22,9 +22,14 @@ GITHUB_REMOTE = re.compile(
 PARENT_LINK = re.compile(r"\[(?P<text>[^][]+)\]\((?P<target>\.\./[^)]*)\)")
 
 
+def read_config():
+    """Return the contents of ``_config.yml``."""
+    return yaml.safe_load((ROOT / "_config.yml").read_text(encoding="utf-8"))
+
+
 def read_settings():
     """Return the ``repository`` section of ``_config.yml``."""
-    return yaml.safe_load((ROOT / "_config.yml").read_text(encoding="utf-8"))["repository"]
+    return read_config()["repository"]
 
 
 def read_remote():

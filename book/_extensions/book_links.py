@@ -18,11 +18,12 @@ from pathlib import Path
 
 import pybtex.plugin
 from pybtex.database import parse_file
-from sphinx.errors import ExtensionError
+from sphinx.util import logging
 
 from tools.repository import link_to_repository
 
 BOOK = Path(__file__).resolve().parent.parent
+GLOSSARY = BOOK / "glossary.md"
 
 CITATION = r"\[[^][]+, (?:\d{4}|n\.d\.)\]\((https?://[^)]+)\)"
 PARENTHETICAL_CITATION = re.compile(rf"\[{CITATION}(?:; {CITATION})*\]")
@@ -33,6 +34,8 @@ EDIT_LINK = re.compile(r"\[([^][]+)\]\(([\w./]+)\.ipynb(#edit=[\w-]+)\)")
 FRAGMENT = re.compile(r"(\]\([^():#]*#)([^)]+)")
 BIBLIOGRAPHY_LINK = "The entries are in [references.bib](references.bib)."
 
+logger = logging.getLogger(__name__)
+
 
 def read_citation_keys():
     """Return the key of each bibliography entry, by the URL that pages link to."""
@@ -42,20 +45,28 @@ def read_citation_keys():
 
 def read_terms():
     """Return each glossary term, by its heading's fragment in JupyterLab."""
-    terms = re.findall(r"^### (.+)", (BOOK / "glossary.md").read_text(encoding="utf-8"), re.MULTILINE)
+    if not GLOSSARY.exists():
+        logger.warning(f"book/_extensions/book_links.py names book/{GLOSSARY.name}, which is missing; restore it")
+        return {}
+    terms = re.findall(r"^### (.+)", GLOSSARY.read_text(encoding="utf-8"), re.MULTILINE)
     return {term.replace(" ", "-"): term for term in terms}
 
 
-def convert_links(text, keys, terms):
+def convert_links(text, keys, terms, docname=None):
     """Return `text` with its citations and its links within the book in MyST syntax."""
 
-    def cite(role, urls):
+    def cite(role, urls, link):
         if unknown := [url for url in urls if url not in keys]:
-            raise ExtensionError(f"a citation must link to the URL or DOI of an entry in references.bib, got {unknown}")
+            logger.error(
+                f"a citation must link to the URL or DOI of an entry in references.bib, got {unknown}; "
+                "it stays an ordinary link until you add one",
+                location=docname,
+            )
+            return link
         return f"{{cite:{role}}}`{','.join(keys[url] for url in urls)}`"
 
-    text = PARENTHETICAL_CITATION.sub(lambda match: cite("p", re.findall(CITATION, match[0])), text)
-    text = TEXTUAL_CITATION.sub(lambda match: cite("t", [match[1]]), text)
+    text = PARENTHETICAL_CITATION.sub(lambda match: cite("p", re.findall(CITATION, match[0]), match[0]), text)
+    text = TEXTUAL_CITATION.sub(lambda match: cite("t", [match[1]], match[0]), text)
     text = GLOSSARY_LINK.sub(lambda m: f"{{term}}`{m[1]} <{terms[m[2]]}>`" if m[2] in terms else m[0], text)
     text = EDIT_LINK.sub(r'<a href="\2.html\3">\1</a>', text)
     text = FRAGMENT.sub(lambda match: match[1] + re.sub(r"[^\w-]", "", match[2].lower()), text)
@@ -74,7 +85,7 @@ def convert_page(app, docname, source):
     path = Path(app.env.doc2path(docname))
 
     def convert(markdown):
-        return convert_links(link_to_repository(markdown, path), keys, terms)
+        return convert_links(link_to_repository(markdown, path), keys, terms, docname)
 
     if path.suffix == ".ipynb":
         notebook = json.loads(source[0])

@@ -10,7 +10,7 @@ import re
 from pathlib import Path
 
 from docutils import nodes
-from sphinx.errors import ExtensionError
+from sphinx.util import logging
 
 from consensus_book.catalog import LISTINGS
 from consensus_lab.widgets.base import render_payload_script
@@ -19,14 +19,19 @@ from consensus_lab.widgets.compression import pack, unpack
 BOOK = Path(__file__).resolve().parent.parent
 RECORDED = BOOK / "recorded" / "suggestions"
 
+logger = logging.getLogger(__name__)
+
 
 def read_code(listing):
-    """Return the source of the cell that defines a listing's class."""
-    cells = json.loads((BOOK / f"{listing.chapter}.ipynb").read_bytes())["cells"]
+    """Return the source of the cell that defines a listing's class, raising ValueError unless there is just one."""
+    path = BOOK / f"{listing.chapter}.ipynb"
+    if not path.exists():
+        raise ValueError(f'its chapter must exist, got book/{path.name}; update chapter="{listing.chapter}"')
+    cells = json.loads(path.read_bytes())["cells"]
     definition = re.compile(rf"^class {listing.name}\(", re.MULTILINE)
     sources = list(filter(definition.search, ("".join(c["source"]) for c in cells if c["cell_type"] == "code")))
     if len(sources) != 1:
-        raise ExtensionError(f"one cell of {listing.chapter}.ipynb must define {listing.name}, got {len(sources)}")
+        raise ValueError(f"one cell of {listing.chapter}.ipynb must define {listing.name}, got {len(sources)}")
     return sources[0]
 
 
@@ -87,18 +92,33 @@ def build_payload(listing):
     }
 
 
+def find_definition(listing):
+    """Return the file and the line that name a listing, as Sphinx writes a location, or None if they aren't found."""
+    for path in sorted((BOOK / "src").rglob("*listings.py")):
+        for number, line in enumerate(path.read_text(encoding="utf-8").splitlines(), start=1):
+            if f'name="{listing.name}"' in line:
+                return f"{path}:{number}"
+    return None
+
+
 def add_bundles(app):
+    """Add the bundle of each listing that still matches its chapter, and warn about the others."""
     for name, listing in LISTINGS.items():
-        payload = json.dumps(build_payload(listing), ensure_ascii=False, separators=(",", ":"))
+        try:
+            payload = json.dumps(build_payload(listing), ensure_ascii=False, separators=(",", ":"))
+        except ValueError as error:
+            logger.warning(f"the listing {name} gets no Edit button: {error}", location=find_definition(listing))
+            continue
         app.config.widget_sources[f"listing_{name}"] = f'consensusLab.listing_{name} = {{"payload": {payload}}};\n'
 
 
-def list_listings(docname):
-    return [listing for listing in LISTINGS.values() if docname == f"book/{listing.chapter}"]
+def list_listings(app, docname):
+    bundled = [listing for name, listing in LISTINGS.items() if f"listing_{name}" in app.config.widget_sources]
+    return [listing for listing in bundled if docname == f"book/{listing.chapter}"]
 
 
 def add_buttons(app, doctree, docname):
-    for listing in list_listings(docname):
+    for listing in list_listings(app, docname):
         code = read_code(listing)
         [block] = [block for block in doctree.findall(nodes.literal_block) if block.astext() == code]
         entries = [{"id": edit.name, "question": edit.question} for edit in listing.suggestions]
@@ -110,7 +130,7 @@ def add_buttons(app, doctree, docname):
 
 def name_listings(app, pagename, templatename, context, doctree):
     """Tell the figures which classes can be edited. The first one is drawn before the listings are parsed."""
-    if names := " ".join(listing.name for listing in list_listings(pagename)):
+    if names := " ".join(listing.name for listing in list_listings(app, pagename)):
         context["metatags"] = f'<meta name="listings" content="{names}">\n{context.get("metatags", "")}'
 
 

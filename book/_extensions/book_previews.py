@@ -9,10 +9,23 @@ from html import escape
 from pathlib import Path
 
 import yaml
+from sphinx.util import logging
 
-PREVIEWS = yaml.safe_load((Path(__file__).resolve().parent.parent / "previews.yml").read_text(encoding="utf-8"))
+BOOK = Path(__file__).resolve().parent.parent
+PREVIEWS = yaml.safe_load((BOOK / "previews.yml").read_text(encoding="utf-8"))
 CHAPTER_LIST = re.compile(r'<div class="cl-chapters">.*?</div>', re.DOTALL)
 CHAPTER_ITEM = re.compile(r'<li>(?=<p><a class="reference internal" href="(?P<name>[\w/]+)\.html">)')
+
+logger = logging.getLogger(__name__)
+
+
+def report_missing_pages(app):
+    for name in PREVIEWS:
+        if not (BOOK / f"{name}.ipynb").exists():
+            logger.warning(
+                f"each entry of book/previews.yml must name a notebook, got {name!r}; "
+                "rename or delete the entry, and its pictures in book/_static/previews/"
+            )
 
 
 def add_pictures(app, pagename, templatename, context, doctree):
@@ -46,14 +59,15 @@ def find_preview(env, pagename):
 def add_card(app, pagename, templatename, context, doctree):
     """Give sphinxext-opengraph the page's image. Other sites need its full address, so that must be known."""
     site = app.config.ogp_site_url
-    if not site:
-        return
     name = find_preview(app.env, pagename)
+    if not site or name not in PREVIEWS:
+        return
     fields = {"og:image": f"{site}_static/previews/{name}-card.png", "og:image:alt": PREVIEWS[name]["alt"]}
     context["meta"] = fields | (context.get("meta") or {})
 
 
 def setup(app):
+    app.connect("builder-inited", report_missing_pages)
     app.connect("html-page-context", add_pictures)
     app.connect("html-page-context", add_card, priority=400)  # before sphinxext-opengraph
     return {"parallel_read_safe": True, "parallel_write_safe": True}

@@ -43,6 +43,13 @@ LONG_CALL = re.compile(r"[\w.]{12}\((?!\))")  # A line may break after this, ins
 EAGER_SVG = re.compile(r'<img (?![^<>]*loading=)([^<>]*)src="data:image/svg\+xml;base64,([\w+/=\s]+)"')
 
 
+def apply_title(app, config):
+    """Use ``title`` from ``_config.yml`` in the sidebar, the front page's header and the previews of links."""
+    config.project = config.html_title
+    logo = config.html_theme_options.setdefault("logo", {})
+    logo.setdefault("text", config.html_title)
+
+
 def rewrite_body(app, pagename, templatename, context, doctree):
     body = context.get("body", "")
     for old, new in ACCESSIBILITY_FIXES.items():
@@ -140,6 +147,7 @@ def setup(app):
         for listener in list(listeners):
             if listener.handler.__module__.startswith(UNUSED_EXTENSIONS):
                 app.disconnect(listener.id)
+    app.connect("config-inited", apply_title)
     app.connect("html-page-context", rewrite_body, priority=900)
     app.connect("html-page-context", expand_sidebar_parts, priority=900)
     app.connect("html-page-context", select_assets, priority=950)

@@ -1,10 +1,10 @@
 """The pages that a notebook reader sees need no Markdown extension, and the book still links them."""
 
 import re
+from unittest.mock import patch
 
 import nbformat
 import pytest
-from sphinx.errors import ExtensionError
 
 from book._extensions.book_links import convert_glossary, convert_links
 from tools.notebooks import BOOK, NOTEBOOKS
@@ -89,8 +89,11 @@ def test_plain_links_become_myst(plain, myst):
 
 
 def test_unknown_citation_is_an_error():
-    with pytest.raises(ExtensionError, match="references.bib"):
-        convert_links("[[A, 2001](https://a)]", {}, {})
+    link = "[[A, 2001](https://a)]"
+    with patch("book._extensions.book_links.logger") as logger:
+        assert convert_links(link, {}, {}) == link
+    (message,) = logger.error.call_args.args
+    assert "references.bib" in message
 
 
 def test_glossary_keeps_synonyms_and_surrounding_text():

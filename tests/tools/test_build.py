@@ -1,12 +1,7 @@
 """An incremental build produces the same site as a clean one. The tests edit and build a copy of the repository."""
 
 import os
-import re
 import shutil
-import subprocess
-import sys
-from contextlib import contextmanager
-from hashlib import sha256
 
 import pytest
 from playwright.sync_api import expect
@@ -14,8 +9,7 @@ from playwright.sync_api import expect
 from tests.browser import ExposedLiteHandler, load_page, serve_directory
 from tests.e2e.editor import check, get_headline, open_editor
 from tests.jupyterlab.chapter import NOTEBOOK, browse, open_chapter
-from tools.build import SETTINGS
-from tools.cache import ROOT
+from tests.tools.checkout import Checkout
 
 pytestmark = pytest.mark.slow
 
@@ -26,59 +20,6 @@ EDITS = {  # the file, its old and new text, and a built file that must show the
     "script": ("web/book/hosts/worker.ts", '"Loading Python"', '"Edited"', "*/module-python-*"),
     "style": ("book/_static/book.css", "*/", "Edited */", "_static/book.css"),
 }
-
-
-class Checkout:
-    """A copy of the sources that shares the repository's installed packages."""
-
-    def __init__(self, root):
-        self.root, self.site = root, root / "_build" / "html"
-        for name in "book", "consensus_lab", "tools", "web":
-            shutil.copytree(ROOT / name, root / name, ignore=shutil.ignore_patterns("node_modules"))
-        for name in SETTINGS:
-            shutil.copy(ROOT / name, root / name)
-        (root / ".venv").symlink_to(ROOT / ".venv")
-        (root / "web" / "node_modules").symlink_to(ROOT / "web" / "node_modules")
-        self.environment = os.environ | {"PYTHONPATH": os.pathsep.join(map(str, [root, root / "book" / "src"]))}
-
-    def edit(self, name, old, new):
-        """Edit a file but keep its modification time, as restoring a backup does."""
-        path = self.root / name
-        text, stat = path.read_text(encoding="utf-8"), path.stat()
-        assert old in text
-        path.write_text(text.replace(old, new, 1), encoding="utf-8")
-        os.utime(path, ns=(stat.st_atime_ns, stat.st_mtime_ns))
-
-    def start(self, *arguments):
-        options = {"cwd": self.root, "env": self.environment, "stdout": subprocess.PIPE, "stderr": subprocess.STDOUT}
-        return subprocess.Popen([sys.executable, *arguments], text=True, **options)
-
-    def build(self, status=0):
-        process = self.start("-c", "from tools import build, build_scripts; build_scripts.bundle(); build.build()")
-        output, _ = process.communicate()
-        assert process.returncode == status, output
-        return output
-
-    @contextmanager
-    def preview(self, patch, *options):
-        """Serve the book as `make book` does, after running the code `patch`, and yield its URL."""
-        script = f"from tools import build, preview\n{patch}\npreview.main()"
-        with self.start("-c", script, "0", *options) as process:
-            try:
-                yield next(url[0] for line in process.stdout if (url := re.search(r"http://\S+", line)))
-            finally:
-                process.kill()
-
-    def read_site(self):
-        """Return a digest of each built file, by path."""
-        files = [path for path in self.site.rglob("*") if path.is_file()]
-        return {str(path.relative_to(self.site)): sha256(read_reproducible_part(path)).hexdigest() for path in files}
-
-
-def read_reproducible_part(path):
-    if path.suffix == ".memory":  # It holds the time and a random seed. Its name has the wheel's digest.
-        return b""
-    return re.sub(rb'"(created|last_modified)": "[^"]*"', b"", path.read_bytes())  # JupyterLite's file listings
 
 
 def find_launch_link(page):
@@ -115,7 +56,7 @@ def test_warning_fails_every_build_until_it_is_fixed(checkout):
     before, edit = checkout.read_site(), ["\n\n", "\n\n{unknown}`role`\n\n"]
     checkout.edit("book/reference/api/environments.md", *edit)
     for _ in range(2):
-        assert "unknown" in checkout.build(status=1)
+        assert "unknown" in checkout.build(status=1, strict=True)
     assert checkout.read_site() == before
     checkout.edit("book/reference/api/environments.md", *reversed(edit))
     checkout.build()

@@ -1,0 +1,125 @@
+"""A warning doesn't stop an author from publishing, but it stops the strict build."""
+
+import json
+
+import nbformat
+import pytest
+from nbformat.v4 import new_code_cell, new_markdown_cell, new_notebook
+
+from tests.subprocesses import run_nbval
+from tests.tools.checkout import Checkout
+from tools.notebooks import store
+
+pytestmark = pytest.mark.ci
+
+TOC = """
+format: jb-book
+root: book/intro
+chapters:
+  - file: book/ballots
+  - file: book/week4
+  - file: book/week5
+"""
+PROSE = """
+# Week 4
+
+### Goals
+
+Read [Smith (2020)](https://example.org/smith).
+
+```mermaid
+graph TD; A-->B
+```
+"""
+WRITES_TO_STDERR = "import os, sys\nprint(os.getpid(), file=sys.stderr)"
+MARKDOWN_NOTEBOOK = """\
+---
+file_format: mystnb
+kernelspec: {name: python3, display_name: Python 3}
+---
+# Week 5
+
+```{code-cell} python
+1 + 1
+```
+"""
+
+
+def write_notebook(path, code, tags=()):
+    cells = [new_markdown_cell(PROSE), new_code_cell(code, metadata={"tags": list(tags)})]
+    nbformat.write(new_notebook(cells=cells), path)
+    return path
+
+
+@pytest.fixture(scope="module")
+def checkout(tmp_path_factory):
+    """Return a copy with a new title, a renamed chapter, two new pages, and none of the others in its contents."""
+    checkout = Checkout(tmp_path_factory.mktemp("checkout"))
+    book = checkout.root / "book"
+    checkout.edit("_config.yml", "title: Consensus Lab", "title: Systems 101")
+    (checkout.root / "_toc.yml").write_text(TOC)
+    (book / "voting.ipynb").rename(book / "ballots.ipynb")
+    store(write_notebook(book / "week4.ipynb", WRITES_TO_STDERR))
+    (book / "week5.md").write_text(MARKDOWN_NOTEBOOK)
+    return checkout
+
+
+@pytest.fixture(scope="module")
+def output(checkout):
+    return checkout.build()
+
+
+@pytest.mark.parametrize(
+    ("file", "problem"),
+    [
+        ("week4.ipynb", "H1 to H3"),
+        ("week4.ipynb", "stderr"),
+        ("week4.ipynb", "mermaid"),
+        ("week4.ipynb", "references.bib"),
+        ("week5.md", "MyST Markdown notebook"),
+        ("intro.ipynb", "paxos"),
+        ("chapters/voting/listings.py", "book/voting.ipynb"),
+        ("book/previews.yml", "voting"),
+    ],
+)
+def test_build_names_the_file_and_goes_on(file, problem, output):
+    assert any(file in line and problem in line for line in output.splitlines()), output
+
+
+def test_title_is_set_in_one_place(checkout, output):
+    html = (checkout.site / "book/week4.html").read_text(encoding="utf-8")
+    assert 'logo__title">Systems 101<' in html
+    assert "> Systems 101</p>" in (checkout.site / "book/intro.html").read_text(encoding="utf-8")
+    lite = json.loads((checkout.site / "lite/jupyter-lite.json").read_bytes())
+    assert lite["jupyter-config-data"]["appName"] == "Systems 101"
+
+
+def test_strict_build_fails_directly_after_a_forgiving_one(checkout, output):
+    assert "H1 to H3" in checkout.build(status=1, strict=True)
+
+
+def test_renamed_chapter_keeps_its_printed_classes(checkout):
+    assert "CHAPTERS in tools/printed.py" in checkout.run("from tools.printed import main; main()")
+    assert (checkout.root / "book/src/consensus_book/printed/MajorityVote.txt").exists()
+
+
+def test_cell_that_raises_fails_a_forgiving_build(tmp_path):
+    checkout = Checkout(tmp_path)
+    (tmp_path / "_toc.yml").write_text("format: jb-book\nroot: book/intro\nchapters: [{file: book/week4}]\n")
+    write_notebook(tmp_path / "book/week4.ipynb", "1 / 0")
+    output = checkout.run("from tools.build import run_sphinx; run_sphinx()", status=1)
+    assert "ZeroDivisionError" in output and "Traceback" not in output
+
+
+def test_nbval_ignores_standard_error(checkout):
+    assert run_nbval(checkout.root / "book/week4.ipynb").returncode == 0
+
+
+def test_nbval_names_the_tag_for_an_output_that_always_differs(tmp_path):
+    path = tmp_path / "index.ipynb"
+    code = "import uuid\nuuid.uuid4()"
+    store(write_notebook(path, code))
+    result = run_nbval(path)
+    assert result.returncode == 1 and "`nbval-ignore-output`" in result.stdout
+    store(write_notebook(path, code, tags=["nbval-ignore-output"]))
+    assert run_nbval(path).returncode == 0
