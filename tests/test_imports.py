@@ -69,6 +69,7 @@ def find_private_uses(code):
                 yield node.lineno
 
 
+@pytest.mark.ci
 @pytest.mark.parametrize("folder", OUTSIDE_THE_CORE)
 def test_only_the_core_uses_its_internals(folder):
     paths = (BOOK.parent / folder).rglob("*.py")

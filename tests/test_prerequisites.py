@@ -34,6 +34,7 @@ def write_program(path, status=0):
     path.chmod(0o755)
 
 
+@pytest.mark.ci
 @pytest.mark.parametrize(("ci", "status"), [("", 0), ("true", 1)])
 def test_missing_browser_is_reported_and_fails_only_in_ci(ci, status, tmp_path, pytestconfig):
     (tmp_path / "test_example.py").write_text(NEEDS_BROWSER)
@@ -96,6 +97,7 @@ def test_pytest_runs_what_it_can_and_says_in_one_line_what_the_rest_needs():
     assert run_without_development_tools(*files, ci="true").returncode
 
 
+@pytest.mark.ci
 def test_nbval_needs_no_development_tools():
     result = run_without_development_tools("--collect-only", "--nbval", "book/")
     assert result.returncode == 0 and "paxos.ipynb" in result.stdout

@@ -116,6 +116,7 @@ def test_transcript():
 """
 
 
+@pytest.mark.ci
 def test_pytest_explains_a_failed_check(tmp_path):
     (tmp_path / "test_user.py").write_text(FAILING_TESTS, encoding="utf-8")
     results = explore(System(TieBreakVote, 3, {0: "red", 1: "blue"}, timeouts=1)).results

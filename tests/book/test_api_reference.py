@@ -32,6 +32,7 @@ def test_protocols_and_their_messages_are_listed(suffix):
     assert set(import_module(f"consensus_lab.protocols{suffix}").__all__) <= set(listed)
 
 
+@pytest.mark.ci
 def test_first_page_example_finds_a_split_vote(tmp_path):
     page = (BOOK / "reference" / "api.md").read_text(encoding="utf-8")
     [code] = re.findall(r"```python\n([^`]*)```", page)

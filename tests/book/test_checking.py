@@ -5,6 +5,7 @@ import pytest
 from tests.book.paxos_checks import check_agreement, load_paxos
 
 
+@pytest.mark.ci
 @pytest.mark.parametrize(
     ("old", "new"),
     [

@@ -113,6 +113,7 @@ def test_comments_and_options_leave_the_captions():
     assert not figure.payload["about"] and "nobody can decide" in list_captions(figure)[-1]
 
 
+@pytest.mark.ci
 def test_titles_roles_and_phases_are_narration_too():
     figure = draw("consensus", "without_c =", ("Crash(A)", "Crash(B)"), ('"C crashes": w', '"No coordinator": w'))
     assert [entry["title"] for entry in figure.payload["entries"]] == ["Run 1", "No coordinator"]
@@ -184,6 +185,7 @@ def test_figures_follow_an_edited_listing_without_their_captions(name, edit):
         assert_has_only_automatic_captions(figure)
 
 
+@pytest.mark.ci
 def test_search_of_broken_paxos_shows_its_counterexample():
     namespace = {"__name__": "__main__"}
     imports, *cells = list_code_cells("paxos")

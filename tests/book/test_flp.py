@@ -39,6 +39,7 @@ def find_valency_after_crash(step):
     return explore(crashed.system, after=crashed, properties=()).valency(crashed.last)
 
 
+@pytest.mark.ci
 @pytest.mark.parametrize("protocol", [Coordinator, MajorityVote])
 def test_crash_at_two_way_step_blocks(protocol):
     steps = explore(System(protocol, 3, PROPOSALS)).two_way_steps()
@@ -100,6 +101,7 @@ def test_lemma_examples():
     assert not find_valency_after_crash(graph.two_way_steps()[0])
 
 
+@pytest.mark.ci
 def test_tie_break_needs_bounded_delays_and_complete_broadcasts():
     system = System(TieBreakVote, 3, PROPOSALS)
     for longest, disagrees in (1, False), (5, True):

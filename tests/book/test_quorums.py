@@ -37,6 +37,7 @@ class DoubleVoter(MajorityVote):
         pass
 
 
+@pytest.mark.ci
 @pytest.mark.parametrize("honest, violated", [(2, {"Agreement", "Termination"}), (3, {"Termination"})])
 def test_majority_vote_needs_three_honest_nodes_to_survive_a_liar(honest, violated):
     graph = explore(System([MajorityVote] * honest + [DoubleVoter], proposals={0: "red", 1: "blue"}))

@@ -252,6 +252,7 @@ def test_vote_from_an_old_term_must_be_ignored(protocol, leaders):
     assert [node for node in (A, B, C) if script.last[node].is_leader_of(2)] == leaders
 
 
+@pytest.mark.ci
 @pytest.mark.parametrize(("moment", "is_split"), [("healthy", False), ("committed", True)])
 def test_fork_of_the_partition_keeps_the_network_as_it_is(chapter, moment, is_split):
     at = vars(load_variables("replication", moment))[moment]
@@ -261,6 +262,7 @@ def test_fork_of_the_partition_keeps_the_network_as_it_is(chapter, moment, is_sp
     assert [end for _start, end, _links in fork["run"].get("outages", [])] == ([None] if is_split else [])
 
 
+@pytest.mark.ci
 def test_raft_safety_page():
     page = load_variables("deeper/raft_safety", "graph, repair, second_case")
     assert page.graph.results
@@ -276,6 +278,7 @@ def test_majority_across_ballots_is_not_chosen():
     assert run.decisions == {B: "blue"} and chosen_proposals(recorded.last) == {((3, B), "blue")}
 
 
+@pytest.mark.ci
 def test_raft_production_page():
     page = load_variables("deeper/raft_production", "snapshot, slow_clock, read_with_lease")
     assert [server.state[0] for server in page.snapshot.last] == [40, 40, 40]
@@ -285,6 +288,7 @@ def test_raft_production_page():
     assert simulate_isolated_leader(CheckQuorum).decisions and not simulate_isolated_leader(PreVote).decisions
 
 
+@pytest.mark.ci
 @pytest.mark.parametrize("protocol", [CheckQuorum, MultiPaxos])
 def test_only_multi_paxos_elects_an_outdated_server(protocol):
     early, late = (simulate_constrained_election(protocol, until=until).last[5].answers for until in (45, 200))

@@ -41,6 +41,7 @@ class Display(Node):
         self.went_down, self.price = message.value < self.price, message.value
 
 
+@pytest.mark.ci
 @pytest.mark.parametrize(
     "protocol, faults, prop, length",
     [

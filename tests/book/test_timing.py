@@ -48,12 +48,14 @@ def finishes(protocol, n, seed):
     return False
 
 
+@pytest.mark.ci
 @pytest.mark.parametrize("n", [3, 4, 5])
 def test_eventually_strong_detector_is_enough_only_with_nacks(with_nack, n):
     assert all(finishes(with_nack, n, seed) for seed in range(examples(40)))
     assert not all(finishes(RotatingCoordinator, n, seed) for seed in range(40))
 
 
+@pytest.mark.ci
 def test_nacks_are_safe(with_nack):
     system = System(with_nack, 3, {0: "red", 1: "blue", 2: "red"}, network="lossy", crashes=1, timeouts=None)
     assert fuzz(system, properties=[Agreement(), Validity()], schedules=100, seconds=3600).property is None

@@ -14,6 +14,7 @@ RUNS = [json.loads(line) for line in Path(__file__).with_name("saved_runs.jsonl"
 WORKER = "from consensus_book.worker import handle_request_json; print(handle_request_json(input()))"
 
 
+@pytest.mark.ci
 @pytest.mark.parametrize("run", RUNS, ids=lambda run: str(run["system"]["protocol"]))
 def test_saved_run_opens_in_a_new_worker(run):
     request = json.dumps({"type": "open", "run": run})

@@ -153,6 +153,7 @@ def clock(monkeypatch):
     set_clock(monkeypatch)
 
 
+@pytest.mark.ci
 @pytest.mark.parametrize("kind", VALUES)
 def test_explore(kind, clock):
     def search(prop=HOLDS, timeouts=None, on_tick=lambda ticks: None, **options):
@@ -175,6 +176,7 @@ def test_explore(kind, clock):
     assert_prints(interrupted.resume(), "holds", "configurations explored")
 
 
+@pytest.mark.ci
 @pytest.mark.parametrize("kind", VALUES)
 def test_verdict(kind, clock):
     def search(prop=HOLDS, on_tick=lambda ticks: None, **options):
@@ -191,6 +193,7 @@ def test_verdict(kind, clock):
     assert_prints(catch_interrupt(search, on_tick=interrupt_once()), "inconclusive", "search interrupted")
 
 
+@pytest.mark.ci
 @pytest.mark.parametrize("kind", VALUES)
 def test_fuzz(kind, clock):
     def search(prop=HOLDS, on_tick=lambda ticks: None, seconds=10**6):

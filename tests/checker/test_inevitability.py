@@ -38,6 +38,7 @@ def can_succeed(run, prop):
     return bool(graph.witnesses)
 
 
+@pytest.mark.ci
 @pytest.mark.parametrize("name", CASES)
 def test_inevitable_step_is_exact(name):
     system, prop = CASES[name]

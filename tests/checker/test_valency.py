@@ -34,6 +34,7 @@ def test_valencies_match_exhaustive_search(run):
         assert values is None or values == graph.valency(configuration)
 
 
+@pytest.mark.ci
 @pytest.mark.parametrize("system", SMALL, ids=str)
 def test_small_systems_have_known_valencies(system):
     for seed in range(5):

@@ -1,4 +1,4 @@
-"""A reader's way through the first chapter of the built book. This is the one browser test in `make test`."""
+"""A reader's way through the first chapter of the built book."""
 
 from playwright.sync_api import expect
 

@@ -85,6 +85,7 @@ ARGUMENTS = [
 ]  # fmt: skip
 
 
+@pytest.mark.ci
 @pytest.mark.parametrize("call, name", ARGUMENTS, ids=lambda part: part)
 def test_hostile_arguments_raise_only_protocol_error(call, name):
     function, valid_arguments = CALLS[call]

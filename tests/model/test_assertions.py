@@ -42,6 +42,7 @@ def load(source=SOURCE):
     return load_submission(source)["Ordered"]
 
 
+@pytest.mark.ci
 @pytest.mark.parametrize("search", SEARCHES)
 def test_search_reports_shortest_run(search, capsys):
     protocol = load()

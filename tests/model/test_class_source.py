@@ -40,6 +40,7 @@ def notebook_output():
     return json.loads(run_cells(*CELLS))
 
 
+@pytest.mark.ci
 def test_source_contains_only_class_and_dependencies(notebook_output):
     names = {}
     exec(notebook_output["source"], names)
@@ -47,6 +48,7 @@ def test_source_contains_only_class_and_dependencies(notebook_output):
     assert not {"Old", "unrelated", "math", "run"} & names.keys()
 
 
+@pytest.mark.ci
 def test_request_handler_loads_extracted_source(notebook_output):
     request = json.dumps({"type": "continue", "run": notebook_output["run"], "at": 1, "seed": 4})
     reply = json.loads(handle_request_json(request, notebook_output["source"]))

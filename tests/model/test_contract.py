@@ -57,11 +57,13 @@ def test_stuck_runs_are_sorted_by_length(graph):
         assert len(run.decisions) < 4
 
 
+@pytest.mark.ci
 def test_only_termination_is_violated(graph):
     assert graph.violations.keys() == {"Termination"}
     assert len(graph.violations["Termination"]) == len(graph.stuck[0])
 
 
+@pytest.mark.ci
 def test_initial_configuration_is_bivalent(graph, system):
     assert graph.valency(system.initial()) == frozenset({"red", "blue"})
 
@@ -76,6 +78,7 @@ def test_messages_are_immutable():
         VoteFor("red").value = "blue"
 
 
+@pytest.mark.ci
 def test_run_public_attributes(system):
     run = simulate(system, seed=7)
     assert run.system is system
@@ -86,6 +89,7 @@ def test_run_public_attributes(system):
     assert str(run).count("\n") >= len(run.events)
 
 
+@pytest.mark.ci
 def test_configuration_public_attributes(system):
     run = simulate(system, seed=7)
     middle = run.configurations[len(run) // 2]

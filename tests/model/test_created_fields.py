@@ -89,6 +89,7 @@ def test_source_code_is_not_needed():
     assert simulate(System(names["Typed"], 1)).last[0].count == 1
 
 
+@pytest.mark.ci
 def test_unpickled_system_has_its_fields():
     code = "import pickle, sys; print(pickle.load(sys.stdin.buffer).initial()[1].followers)"
     output = subprocess.check_output([sys.executable, "-c", code], input=pickle.dumps(System(Creates, 2)))

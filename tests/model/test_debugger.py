@@ -32,6 +32,7 @@ def debug(tmp_path, tool, commands, statement="breakpoint()"):
     return subprocess.run([sys.executable, script], input=commands, capture_output=True, text=True)
 
 
+@pytest.mark.ci
 @pytest.mark.parametrize("tool", TOOLS)
 @pytest.mark.parametrize("statement", ["breakpoint()", "import pdb; pdb.set_trace()"])
 def test_debugger_answers(tmp_path, tool, statement):
@@ -40,12 +41,14 @@ def test_debugger_answers(tmp_path, tool, statement):
     assert "captured" not in output
 
 
+@pytest.mark.ci
 @pytest.mark.parametrize("tool", TOOLS[:3])
 def test_repeated_calls_do_not_stop(tmp_path, tool):
     output = debug(tmp_path, tool, "continue\n" * 10).stdout
     assert output.count("(Pdb)") == 1 and "finished" in output
 
 
+@pytest.mark.ci
 @pytest.mark.parametrize("tool", TOOLS)
 def test_quitting_the_debugger_is_not_a_failure_of_the_protocol(tmp_path, tool):
     process = debug(tmp_path, tool, "quit\n")

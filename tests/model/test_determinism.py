@@ -124,6 +124,7 @@ print(run)
 """
 
 
+@pytest.mark.ci
 def test_set_order_is_the_same_for_any_hash_seed(tmp_path):
     (tmp_path / "script.py").write_text(SET_ORDER_SCRIPT, encoding="utf-8")
     texts = set()

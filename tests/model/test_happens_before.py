@@ -66,6 +66,7 @@ def assert_agrees_with_clocks(run):
         assert (b in reachable[a]) == all(x <= y for x, y in zip(clocks[a], clocks[b])), (a, b)
 
 
+@pytest.mark.ci
 @pytest.mark.parametrize("network", ["reliable", "fifo", "lossy"])
 def test_paths_agree_with_vector_clocks(network):
     system = System(Clocked, 3, {0: "a", 2: "b"}, network=network, crashes=2, restarts=2, timeouts=2)

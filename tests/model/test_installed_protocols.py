@@ -77,11 +77,13 @@ def outputs(tmp_path_factory):
     return texts
 
 
+@pytest.mark.ci
 def test_reports_do_not_depend_on_location(outputs):
     in_source, installed = outputs
     assert in_source == installed and installed.count("configurations explored") == 2
 
 
+@pytest.mark.ci
 def test_installed_protocol_cannot_change_a_global(outputs):
     _, installed = outputs
     assert installed.count("it changes SEEN") == 2

@@ -151,6 +151,7 @@ def test_leads_to_reports_only_fair_cycles():
     assert not rests.violation(run.rewind(5)), "the cycle is not closed yet"
 
 
+@pytest.mark.ci
 def test_verdict_checks_all_proposal_assignments():
     blue, green = (sometimes(lambda c, value=value: c[0].decided == value, name=value) for value in ("blue", "green"))
     answered = leads_to(lambda c: c.proposed, lambda c: c.decisions, name="answered")

@@ -34,6 +34,7 @@ def test_budget_limits_losses():
     assert collect_logs(network="fifo", losses=2) == {(), (0,), (0, 1), (0, 1, 2), (1,), (2,), (0, 2), (1, 2)}
 
 
+@pytest.mark.ci
 @pytest.mark.parametrize("network", ["reliable", "fifo"])
 def test_searches_agree_with_losses(network):
     system = System(MajorityVote, 3, {0: "red"}, network=network, losses=2)

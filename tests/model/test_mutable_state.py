@@ -136,6 +136,7 @@ def test_parameters_identify_a_protocol():
         Courier(lable=1)
 
 
+@pytest.mark.ci
 @pytest.mark.parametrize(
     "options", [{}, {"network": "lossy"}, {"network": "fifo", "losses": 1}, {"crashes": 1, "restarts": 1}]
 )

@@ -131,6 +131,7 @@ def test_message_keeps_the_order_of_its_dict():
     assert Note({1: 1, 2: 1}) == Note({2: 1, 1: 1})
 
 
+@pytest.mark.ci
 @pytest.mark.parametrize("read", [lambda c: c[0].votes, lambda c: c.state(0)["votes"]])
 def test_property_sees_the_real_order_in_every_tool(read):
     system, properties = elect(len), [never(lambda c: list(read(c)) == [2, 3, 1], name="rotated")]
@@ -159,6 +160,7 @@ def test_decisions_agree_whatever_the_order_of_their_dicts():
     assert explore(System(Decider, 2, {0: {"a": 1, "b": 2}, 1: {"b": 2, "a": 1}})).results
 
 
+@pytest.mark.ci
 def test_paxos_can_pick_the_highest_ballot_with_max():
     class ByBallot(Synod):
         def select_value(self):

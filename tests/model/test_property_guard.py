@@ -192,6 +192,7 @@ class Parcel(Message):
     content: object
 
 
+@pytest.mark.ci
 @pytest.mark.parametrize("value", [{1}, deque([1]), Counter(a=1), OrderedDict(a=1), [{1}]], ids=repr)
 def test_property_sees_the_message_that_a_handler_would(value):
     class Sender(Node):

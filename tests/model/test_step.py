@@ -101,6 +101,7 @@ def get_visible_state(c):
     return [c.state(i) for i in c.system.nodes], [c.timers(i) for i in c.system.nodes], c.in_flight
 
 
+@pytest.mark.ci
 @given(systems())
 def test_step_accepts_only_enabled_or_manual_events(system):
     configurations = find_reachable(system, 60)[:60]
@@ -163,6 +164,7 @@ def test_schedules_of_disjoint_nodes_commute(system, data):
     assert after_first == after_second
 
 
+@pytest.mark.ci
 @pytest.mark.parametrize("network", NETWORK_NAMES)
 @pytest.mark.parametrize("name", BOOK)
 def test_events_at_different_nodes_commute(name, network):

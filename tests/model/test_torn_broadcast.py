@@ -25,6 +25,7 @@ def test_only_crashed_senders_lose_messages():
         Run(atomic, torn.events[:-1]).then(lost[0])
 
 
+@pytest.mark.ci
 @pytest.mark.parametrize("network", ["reliable", "fifo"])
 def test_searches_agree_with_torn_broadcasts(network):
     system = System(MajorityVote, 3, {0: "red"}, network=network, crashes=1, atomic_broadcast=False)

@@ -92,6 +92,7 @@ def test_correct_protocol_has_no_diagnostics(diagnostics):
     assert [line for line, *_ in diagnostics["protocol"] if line < PROTOCOL.count("\n")] == []
 
 
+@pytest.mark.ci
 @pytest.mark.parametrize("snippet", TYPE_ERRORS)
 def test_type_error_is_reported(diagnostics, snippet):
     before, _, _ = (PROTOCOL + "\n".join(TYPE_ERRORS)).rpartition(snippet)

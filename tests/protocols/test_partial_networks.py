@@ -17,6 +17,7 @@ def test_pre_vote_prevents_disruptive_elections():
     assert get_final_terms(PreVote) == {1} == get_final_terms(CheckQuorum)
 
 
+@pytest.mark.ci
 @pytest.mark.parametrize("protocol, decides", [(Raft, True), (PreVote, False), (CheckQuorum, True)])
 def test_pre_vote_needs_check_quorum_to_replace_isolated_leader(protocol, decides):
     for seed in range(3):

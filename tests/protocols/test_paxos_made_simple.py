@@ -96,6 +96,7 @@ def buggy_graph():
     return explore(system, properties=PROPERTIES)
 
 
+@pytest.mark.ci
 def test_search_is_complete(graph):
     assert graph.complete
 

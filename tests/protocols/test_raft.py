@@ -141,6 +141,7 @@ def test_configuration_check_requires_history():
         FIGURE_3[0].check(run.last)
 
 
+@pytest.mark.ci
 def test_timeouts_are_determined_by_seed():
     def leaders(seed):
         run = simulate(System(Raft, 5, {4: "x"}), seed, faults=[(20.0, Crash(0)), (60.0, Crash(1))], until=120)
@@ -160,6 +161,7 @@ def test_follower_forwards_command():
         assert run.decisions == {0: "x", 1: "x", 2: "x"}
 
 
+@pytest.mark.ci
 def test_termination_is_not_guaranteed():
     run = play_adversary(System(Raft, 3, {0: "red", 1: "blue"}, timeouts=None), rounds=2)
     assert len(find_round_boundaries(run)) > 2 and not run.decisions

@@ -24,6 +24,7 @@ def test_live_nodes_agree(protocol, n, proposals):
         assert len(run.decisions) >= n - 1 and not run.violations
 
 
+@pytest.mark.ci
 def test_ben_or_decides_unanimous_value_in_first_round():
     graph = explore(System(BenOr, 3, {0: "red", 1: "red", 2: "red"}))
     assert graph.complete

@@ -17,6 +17,7 @@ from tests.runtime.nodes import Clock, Dice, FailsOnBoo, Hangs, Orderly, Recorde
 from tests.runtime.values import Address, Parcel, Size
 
 
+@pytest.mark.ci
 def test_nodes_import_classes_of_proposed_value():
     value = Parcel(Size.LARGE, Address("Oslo"))
     with Cluster(Synod, 3) as cluster:
@@ -40,6 +41,7 @@ def test_cluster_survives_value_that_nodes_cannot_import(monkeypatch):
         assert wait_for_value(cluster, 0) == "red"
 
 
+@pytest.mark.ci
 def test_mutable_values_cross_processes_and_survive_a_restart():
     with Cluster([CoinCourier, Courier(label=["second"])]) as cluster:
         cluster.propose(0, VALUES)
@@ -50,6 +52,7 @@ def test_mutable_values_cross_processes_and_survive_a_restart():
     assert strict_equal(state["log"], [VALUES]) and state["label"] == ["second"]
 
 
+@pytest.mark.ci
 def test_nodes_agree_on_competing_proposals():
     with Cluster(Coordinator, n=2) as cluster:
         cluster.propose(0, "shipped")
@@ -77,6 +80,7 @@ class Amnesiac(Synod):
     durable = ()
 
 
+@pytest.mark.ci
 def test_volatile_promise_is_lost_on_kill():
     with Cluster(Amnesiac, n=1, tick=1000) as cluster:
         cluster.propose(0, "red")
@@ -86,6 +90,7 @@ def test_volatile_promise_is_lost_on_kill():
         assert cluster.state(0)["decided"] == "red"  # decisions are always durable
 
 
+@pytest.mark.ci
 def test_durable_fields_survive_repeated_kills():
     with Cluster(Recorder, n=2) as cluster:
         for attempt in range(2):
@@ -115,6 +120,7 @@ def test_invalid_reply_timeout_is_rejected(seconds):
         Cluster(Synod, n=1, reply_timeout=seconds)
 
 
+@pytest.mark.ci
 def test_dead_coordinator_blocks_other_nodes():
     with Cluster(Coordinator, n=2, result_timeout=0.3) as cluster:
         cluster.kill(1)
@@ -123,6 +129,7 @@ def test_dead_coordinator_blocks_other_nodes():
         assert cluster.decisions == {}
 
 
+@pytest.mark.ci
 def test_handler_exception_reaches_callers():
     with Cluster(FailsOnBoo, n=2) as cluster:
         with pytest.raises(ProtocolError, match=r"FailsOnBoo, node 0 \(A\), in propose\('boo'\).*handler failed"):
@@ -135,6 +142,7 @@ def test_handler_exception_reaches_callers():
         assert cluster.decisions == {}
 
 
+@pytest.mark.ci
 def test_requests_to_dead_node_raise():
     with Cluster(Synod, n=1) as cluster:
         cluster.kill(0)
@@ -176,6 +184,7 @@ def test_explicit_directory_is_kept(tmp_path):
         pass
 
 
+@pytest.mark.ci
 def test_stuck_handler_times_out():
     with Cluster(Hangs, n=1, reply_timeout=0.5) as cluster:
         with pytest.raises(ProtocolError, match="node A did not respond within 0.5 s .* increase reply_timeout"):
@@ -208,6 +217,7 @@ def test_handlers_behave_as_in_the_model(tmp_path):
     assert (tmp_path / "node-0.log").read_text() == "".join(f"proposed {value}\n" for value in values)
 
 
+@pytest.mark.ci
 def test_node_that_failed_can_restart_and_decide():
     with Cluster(FailsOnBoo, n=1) as cluster:
         with pytest.raises(ProtocolError, match="handler failed"):

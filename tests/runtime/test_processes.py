@@ -74,6 +74,7 @@ def test_only_the_protocols_messages_are_decoded(name, fields):
         ClassRegistry([Synod]).message(name, fields)
 
 
+@pytest.mark.ci
 def test_close_releases_all_resources():
     files, threads = psutil.Process().num_fds(), threading.active_count()
     with Cluster(Synod, n=2) as cluster:
@@ -108,6 +109,7 @@ with Cluster(Hangs, n=2, reply_timeout=0.5, directory={str(tmp_path)!r}) as clus
     wait_until(lambda: all(map(has_exited, pids)))
 
 
+@pytest.mark.ci
 def test_externally_killed_process_is_detected():
     with Cluster(Coordinator, n=2) as cluster:
         os.kill(cluster.processes[0], signal.SIGTERM)

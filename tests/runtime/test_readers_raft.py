@@ -24,6 +24,7 @@ def run_script(folder, code):
     return subprocess.run([sys.executable, "run_raft.py"], cwd=folder, capture_output=True, encoding="utf-8")
 
 
+@pytest.mark.ci
 def test_solution_commits_outlives_its_leader_and_catches_up(tmp_path):
     process = run_script(tmp_path, read_solution("write_raft"))
     assert process.returncode == 0, process.stderr
@@ -32,11 +33,13 @@ def test_solution_commits_outlives_its_leader_and_catches_up(tmp_path):
     assert second.count(": down") == 1 and "down" not in third
 
 
+@pytest.mark.ci
 def test_error_in_the_server_names_its_line(tmp_path):
     process = run_script(tmp_path, edit({"self.votes.add(voter)": "self.votes.append(voter)"}))
     assert process.returncode == 1 and re.search(r"AttributeError.*write_raft.py, line \d+", process.stderr)
 
 
+@pytest.mark.ci
 def test_commit_without_a_majority_times_out():
     with Cluster(Raft, n=3) as cluster:
         cluster.kill(1)

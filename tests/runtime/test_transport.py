@@ -44,6 +44,7 @@ def undecided():
         yield cluster
 
 
+@pytest.mark.ci
 def test_valid_proof_is_accepted():
     with Cluster(Synod, n=2) as cluster, connect(cluster, 0) as connection:
         send_forged_decision(cluster, connection)
@@ -71,6 +72,7 @@ def test_idle_connection_is_closed(undecided):
         assert len(read_until_closed(connection)) == CHALLENGE_BYTES
 
 
+@pytest.mark.ci
 def test_hostile_connections_do_not_affect_nodes():
     rng = random.Random(7)
     with Cluster(Synod, n=3) as cluster, ExitStack() as connections:
@@ -107,6 +109,7 @@ def test_impostor_cannot_take_dead_nodes_port():
             socket.create_server(cluster.addresses[0])
 
 
+@pytest.mark.ci
 def test_backlog_for_dead_node_is_bounded():
     link = Link("token", 0, 1, ("127.0.0.1", 1))
     for number in range(MAX_BACKLOG + 5):
@@ -114,6 +117,7 @@ def test_backlog_for_dead_node_is_bounded():
     assert len(link._backlog) == MAX_BACKLOG and link._backlog[0] == b"5"
 
 
+@pytest.mark.ci
 def test_token_does_not_leak_to_files_or_process_list(tmp_path):
     with Cluster(FailsOnBoo, n=2, directory=tmp_path) as cluster:
         with pytest.raises(ProtocolError, match="handler failed"):
@@ -125,5 +129,6 @@ def test_token_does_not_leak_to_files_or_process_list(tmp_path):
     assert not [path for path in paths if token.encode() in path.read_bytes()]
 
 
+@pytest.mark.ci
 def test_nodes_listen_on_loopback(undecided):
     assert {host for host, _ in undecided.addresses.values()} == {"127.0.0.1"}

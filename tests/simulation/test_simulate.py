@@ -146,6 +146,7 @@ def count_event_types(run):
     return Counter(type(event) for event in run.events)
 
 
+@pytest.mark.ci
 @pytest.mark.parametrize("delay, low, high, average", [
     (constant(2.0), 2.0, 2.0, 2.0),
     (uniform(0.5, 1.5), 0.5, 1.5, 1.0),
@@ -171,6 +172,7 @@ def test_reliable_network_delivers_once_in_any_order():
     assert sorted(received) == list(range(100)) and list(received) != sorted(received)
 
 
+@pytest.mark.ci
 @pytest.mark.parametrize("loss", [0.0, 0.3, 1.0])
 def test_loss_rate_matches_probability(loss):
     run = simulate(System(Sender, 2, {0: 600}, network="lossy"), loss=loss)
@@ -180,6 +182,7 @@ def test_loss_rate_matches_probability(loss):
     assert len(lost) / 600 == pytest.approx(loss, abs=0.04)
 
 
+@pytest.mark.ci
 @pytest.mark.parametrize("duplication", [0.0, 0.25, 1.0])
 def test_duplication_rate_matches_probability(duplication):
     run = simulate(System(Sender, 2, {0: 600}, network="lossy"), duplication=duplication)
@@ -391,6 +394,7 @@ def test_choices_depend_on_seed():
     assert simulate(system, 1).events == (Propose(0, "toss", (tosses[1],)),)
 
 
+@pytest.mark.ci
 @pytest.mark.parametrize("options", [("only",), (1, 1.0, True)])
 def test_cached_handler_results_do_not_change_run(options):
     class Chooser(Sender):

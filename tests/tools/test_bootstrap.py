@@ -52,6 +52,7 @@ def test_unreachable_pypi_is_explained(write_program):
         bootstrap.install("a package", "package")
 
 
+@pytest.mark.ci
 def test_unreachable_npm_registry_is_explained(tmp_path):
     shutil.copytree(ROOT / "tools", tmp_path / "tools")
     shutil.copytree(ROOT / "web", tmp_path / "web", ignore=shutil.ignore_patterns("node_modules"))

@@ -82,6 +82,7 @@ def build_with_buttons(folder):
     return html
 
 
+@pytest.mark.ci
 @pytest.mark.parametrize(
     ("book_url", "origin", "prefix"),
     [("", "https://alice.github.io", "/fork/"), ("https://book.example", "https://book.example", "/")],
@@ -97,6 +98,7 @@ def test_page_links_to_the_fork(book_url, origin, prefix, clone, tmp_path, monke
     assert f'href="{prefix}_static/' in (tmp_path / "_build" / "html" / "404.html").read_text(encoding="utf-8")
 
 
+@pytest.mark.ci
 def test_page_without_an_address_has_no_dead_link_or_empty_menu(clone, tmp_path):
     clone(None)
     html = build_with_buttons(tmp_path)

@@ -48,6 +48,7 @@ def test_missing_extra_leaves_the_file_alone(figure, tmp_path, monkeypatch, name
     assert_refused(figure, tmp_path / name, ModuleNotFoundError, r"pip install -e '\.\[export\]'")
 
 
+@pytest.mark.ci
 def test_missing_browser_leaves_the_file_alone(figure, tmp_path, monkeypatch):
     monkeypatch.setattr(recording, "find_chromium", lambda playwright: None)
     assert_refused(figure, tmp_path / "vote.gif", RuntimeError, "playwright install chromium")

@@ -153,6 +153,7 @@ except ImportError as error:
 """
 
 
+@pytest.mark.ci
 def test_only_widgets_import_other_packages():
     result = subprocess.run([sys.executable, "-c", WITHOUT_OPTIONAL_DEPENDENCIES], capture_output=True, text=True)
     assert result.stdout == "traitlets\n", result.stderr

@@ -140,6 +140,7 @@ def test_marks_two_way_steps(graph):
         assert len(graph_map.get_category(point).valency) == 2 and "settles the outcome" in caption
 
 
+@pytest.mark.ci
 def test_large_graph_is_grouped():
     graph = explore(System(MajorityVote, 4, {0: "red", 2: "blue"}), max_states=MAX_POINTS + 500)
     view = GraphView(graph)
@@ -183,6 +184,7 @@ JSON = st.recursive(
 )
 
 
+@pytest.mark.ci
 @given(run=JSON, events=JSON)
 def test_state_request_handles_arbitrary_json(run, events):
     # A crash in the handler would add an "internal" key.

@@ -303,6 +303,7 @@ def test_wrong_quorums_fail(quorums, kind, hint):
     assert outcome.kind == kind and hint in outcome.hint, outcome
 
 
+@pytest.mark.ci
 @pytest.mark.parametrize("mistake", ["stale Accepted", "reuses a ballot after a restart", "can't outbid a higher node"])
 def test_failure_is_encoded_for_the_page(mistake):
     _, rule, *edits = (UNSAFE | STALLING)[mistake]
@@ -318,6 +319,7 @@ def test_provided_half_is_the_chapters_code(role, next_role):
     assert "self.promise" in half and half in read_printed("Paxos")
 
 
+@pytest.mark.ci
 def test_helper_named_start_is_explained():
     outcome = grade("write_paxos", edit("write_paxos", ("start_ballot", "start")))
     assert "named start is called when the node boots" in outcome.hint and not outcome.passed
@@ -329,6 +331,7 @@ def test_answering_every_decision_fails():
     assert outcome.headline == "The messages never stop" and "A Decided needs none" in outcome.hint
 
 
+@pytest.mark.ci
 @pytest.mark.parametrize(
     "is_stuck", ["len(self.promises) == 2 < self.majority", "len(self.votes) == 2 < self.majority"]
 )

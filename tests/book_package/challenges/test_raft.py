@@ -126,6 +126,7 @@ def test_equal_commands_must_both_be_committed(edits):
     assert grade("raft_commit", edit(edits)).headline == "Not enough progress"
 
 
+@pytest.mark.ci
 def test_backing_up_past_the_start_of_the_log_fails():
     outcome = grade("raft_replication", read_solution("raft_replication").replace("] < reply", "] <= reply"))
     assert "loses an entry that it had acknowledged" in outcome.why
@@ -186,6 +187,7 @@ def test_fields_may_be_created_in_a_start_that_chooses():
     )
 
 
+@pytest.mark.ci
 def test_a_pass_opens_at_the_step_that_breaks_a_rule():
     outcome = grade(
         "raft_election",
@@ -197,6 +199,7 @@ def test_a_pass_opens_at_the_step_that_breaks_a_rule():
     assert outcome.summary.startswith(f"Passed, but at step {outcome.step}, {'ABCDE'[voter]} granted a vote without")
 
 
+@pytest.mark.ci
 @pytest.mark.parametrize(
     ("edits", "fix"),
     [
@@ -251,6 +254,7 @@ def test_a_failure_plays_and_forks_with_the_readers_class(mistake, violated):
         assert [prop["name"] for prop in shown["properties"] if prop["violated"]] == violated
 
 
+@pytest.mark.ci
 @pytest.mark.parametrize(
     ("mistake", "field"), [("forgets its last term in a restart", "last_term"), ("loses its vote", "voted_for")]
 )

@@ -26,6 +26,7 @@ def test_adversary_without_crashes_only_delays_decision():
     assert run.events[:2] == (Propose(0, "red"), Propose(1, "blue"))
 
 
+@pytest.mark.ci
 @pytest.mark.parametrize("protocol, rounds", [(BenOr, 6), (RotatingCoordinator, 6)])
 def test_adversary_prevents_decision_for_all_rounds(protocol, rounds):
     system = System(protocol, 3, PROPOSALS, timeouts=None)
@@ -38,6 +39,7 @@ def test_adversary_prevents_decision_for_all_rounds(protocol, rounds):
     assert played == rounds
 
 
+@pytest.mark.ci
 def test_adversary_continues_existing_run():
     system = System(BenOr, 3, PROPOSALS)
     prefix = Run(system).then(Propose(1, "blue"))

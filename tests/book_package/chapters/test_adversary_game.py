@@ -131,6 +131,7 @@ def test_unfair_play_scores_no_round_and_gets_a_reminder(monkeypatch):
     assert status["ending"]["title"] == "Still undecided" and status["moves"] == []
 
 
+@pytest.mark.ci
 def test_following_hints_scores_fair_rounds():
     position = build_position(build_opening(make_system(RotatingCoordinator)), judge)
     for _ in range(12):
@@ -141,6 +142,7 @@ def test_following_hints_scores_fair_rounds():
     assert not position["status"]["ending"] and int(position["status"]["score"][1].split()[0]) >= 2
 
 
+@pytest.mark.ci
 @pytest.mark.parametrize("cls", PROTOCOLS)
 def test_recorded_opening_matches_live_replies_and_demo_ends(cls):
     with precomputing():

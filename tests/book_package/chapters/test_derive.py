@@ -40,6 +40,7 @@ def test_payload_lists_all_drafts_and_fixes(payload):
         }
 
 
+@pytest.mark.ci
 def test_correct_fix_position_varies(payload):
     drafts = {draft["name"]: draft for draft in payload["drafts"]}
     steps = payload["steps"]
@@ -47,6 +48,7 @@ def test_correct_fix_position_varies(payload):
     assert len(positions) > 1
 
 
+@pytest.mark.ci
 @every_draft
 def test_counterexample_replays_and_violates_property(payload, draft):
     details = unpack(payload["packed"])[draft.protocol.__name__]
@@ -62,12 +64,14 @@ def test_counterexample_replays_and_violates_property(payload, draft):
         assert list(Run.from_object(details["scene"]["run"], [Paxos]).decisions.values()) == ["red"] * 3
 
 
+@pytest.mark.ci
 def test_only_the_synod_holds(payload):
     kinds = {draft["name"]: draft["found"]["kind"] for draft in payload["drafts"]}
     assert {name for name, kind in kinds.items() if kind == "holds"} == {"Paxos"}
     assert {name for name, kind in kinds.items() if kind == "stuck"} == {"OneBallot", "VoteAsBefore"}
 
 
+@pytest.mark.ci
 def test_rerun_matches_recorded_result(payload):
     recorded = {draft["name"]: draft["found"] for draft in payload["drafts"]}
     for name in ("OneBallot", "ManyBallots"):
@@ -104,6 +108,7 @@ def test_compression_round_trip():
     assert unpack(pack({"a": [1, None, "é≠"]})) == {"a": [1, None, "é≠"]}
 
 
+@pytest.mark.ci
 def test_static_output_lists_all_drafts(widget):
     data, _ = widget._repr_mimebundle_()
     assert data["text/plain"] == "Derive(5 drafts and 13 wrong turns)"

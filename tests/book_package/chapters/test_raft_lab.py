@@ -79,6 +79,7 @@ def test_forced_timeout_fires_at_once():
     assert isinstance(run.events[-1], Timeout) and run.last[C].role == "candidate"
 
 
+@pytest.mark.ci
 @pytest.mark.parametrize("seed", range(10))
 def test_random_actions_preserve_the_past_and_respect_cuts(seed):
     rng, actions, is_down = random.Random(seed), [], [False] * 5
@@ -125,6 +126,7 @@ def test_committed_entry_is_lost_only_without_its_rule(rule):
     assert ("lost" in get_missions(play(*outage, rule=rule))) == (rule == "Save the log to disk")
 
 
+@pytest.mark.ci
 def test_late_excerpt_is_short_and_labels_old_terms():
     spec = make_spec((15, "command"), (25, "timeout", B))
     scene = handle_request({"type": "raft_live", "time": 500} | spec)["excerpt"]["scene"]
@@ -133,6 +135,7 @@ def test_late_excerpt_is_short_and_labels_old_terms():
     assert ("T1", 1) in scene["values"] and {view["status"] for view in scene["nodes"]} == {"leader", "follower"}
 
 
+@pytest.mark.ci
 @pytest.mark.parametrize("rule", [CORRECT, "Save the log to disk"])
 def test_crashed_server_looks_the_same_in_every_excerpt(rule):
     spec = make_spec((17, "command"), (30, "crash", A), rule=rule)

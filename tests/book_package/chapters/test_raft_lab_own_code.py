@@ -69,6 +69,7 @@ def test_scene_has_only_the_readers_lines_and_fields():
     assert all("lines" in step for step in scene["steps"]) and "history_" not in str(scene)
 
 
+@pytest.mark.ci
 def test_notes_claim_only_what_the_code_did():
     leader = find_leader(play(code := edit(CHECK_QUORUM)))
     follower = (leader + 1) % 5
@@ -77,6 +78,7 @@ def test_notes_claim_only_what_the_code_did():
     assert f"{'ABCDE'[leader]} steps down." in notes
 
 
+@pytest.mark.ci
 @pytest.mark.parametrize(
     ("old", "new", "words"),
     [
@@ -95,6 +97,7 @@ def test_error_stops_the_run_at_its_line(old, new, words):
     assert play(code, time=500)["stop"] == excerpt["stop"]
 
 
+@pytest.mark.ci
 def test_violation_stops_the_run():
     actions = (6, "timeout", A), (6.01, "timeout", B)
     excerpt = play(edit(MISTAKES["votes twice"].edits), *actions, time=6)
@@ -109,6 +112,7 @@ def test_starter_runs_and_does_nothing():
     assert "election timer isn't set" in request(starter, (6, "timeout", A))["error"]
 
 
+@pytest.mark.ci
 @pytest.mark.parametrize(
     ("code", "error"),
     [

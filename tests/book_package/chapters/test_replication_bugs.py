@@ -30,12 +30,14 @@ def test_nondeterministic_command_diverges_replicas():
     assert not counterexample_lengths(System(within(ReplicatedLog, 1), 2, {0: PutIfAbsent("today", "Ada")}))
 
 
+@pytest.mark.ci
 @pytest.mark.parametrize("protocol, expected", [(AppliesPastGaps, {"SameStates": 13}), (ReplicatedLog, {})])
 def test_applying_past_gap_violates_same_states(protocol, expected):
     proposals = {3: (Put("x", 1), Put("x", 2))}
     assert counterexample_lengths(System([within(protocol, 1)] * 3 + [Client], proposals=proposals)) == expected
 
 
+@pytest.mark.ci
 def test_applying_past_gaps_diverges_final_states():
     def finals(protocol):
         system = System([protocol] * 3 + [Client], proposals={3: tuple(Put(key, 1) for key in "uvwxyz")})

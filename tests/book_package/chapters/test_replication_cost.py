@@ -17,6 +17,7 @@ def test_single_client_cost(protocol, messages, latency):
     assert measure_costs(protocol, clients=1) == Costs(messages, latency, latency, 1 / latency, messages)
 
 
+@pytest.mark.ci
 def test_contention_slows_register_but_not_leader():
     leader, register = measure_costs(MultiPaxos, clients=3), measure_costs(Register, clients=3)
     assert leader.latency == 4 and leader.throughput == pytest.approx(0.75, abs=0.01)

@@ -54,12 +54,14 @@ def test_shortest_counterexample_length(draft):
         assert draft.violates in run.check(draft.properties) and run.system.classes[0] is draft.protocol
 
 
+@pytest.mark.ci
 @every_draft
 def test_counterexample_round_trips_through_json(draft):
     if draft.counterexample:
         assert Run.from_json(draft.counterexample.to_json()) == draft.counterexample
 
 
+@pytest.mark.ci
 @pytest.mark.parametrize("protocol, crashes, status", [(OneBallot, 1, "violated"), (Paxos, 0, "inconclusive")])
 def test_draft_termination(protocol, crashes, status):
     report = verdict(protocol, proposals={0: "red", 1: "blue"}, crashes=crashes, max_states=1_000, schedules=50)
@@ -75,6 +77,7 @@ def test_drafts_form_chain_to_synod():
     assert [draft.predecessor for draft in DRAFTS] == [None, *(draft.protocol for draft in DRAFTS[:-1])]
 
 
+@pytest.mark.ci
 @pytest.mark.parametrize("broken", DRAFTS[:-1], ids=lambda draft: draft.protocol.__name__)
 def test_each_fix_is_checked_in_a_system_that_breaks_the_draft_before_it(broken):
     for fix in find_fixes(broken.protocol):
@@ -150,11 +153,13 @@ def list_members(protocol):
     return {k: v for k, v in members.items() if k[0] != "_" and k not in ("card_fields", "format_field", "phase_2")}
 
 
+@pytest.mark.ci
 @every_draft
 def test_displayed_diff_is_the_whole_change(draft):
     assert list_members(load(rebuild(draft))) == list_members(draft.protocol)
 
 
+@pytest.mark.ci
 def test_shared_ballots_shows_two_changes_that_are_each_safe():
     draft = find_draft(SharedBallots)
     _, *hunks = re.split(r"\n(?=@@)", draft.diff())  # the first one renames the class
@@ -214,6 +219,7 @@ def test_vote_as_before_is_safe_but_blocks():
     assert graph.complete and graph.valency(run.last) == set() and "Agreement" not in graph.violations
 
 
+@pytest.mark.ci
 @pytest.mark.parametrize("protocol, durable", [
     (PromiseAndAdopt, set()), (ForgetsPromise, {"accepted"}), (ForgetsVote, {"promised"})
 ])  # fmt: skip
@@ -225,12 +231,14 @@ def test_missing_durable_field_violates_agreement(protocol, durable):
     assert graph.complete and "Agreement" not in graph.violations, "the bug must require a restart"
 
 
+@pytest.mark.ci
 def test_durable_promise_and_vote_are_sufficient():
     graph = explore(System(within(Paxos, 1), 3, PROPOSALS, network="lossy", timeouts=None, crashes=2, restarts=2))
     assert graph.complete and not graph.violations.keys() & {"Agreement", "Validity"}
     assert set(Paxos.durable) == {"promised", "accepted"}
 
 
+@pytest.mark.ci
 def test_shared_rounds_and_repeated_promises_fail_only_together():
     for protocol in (SharedRounds, PromiseAgain):
         graph = explore(System(within(protocol, 1), 3, PROPOSALS, network="lossy", timeouts=None))
@@ -242,6 +250,7 @@ def test_shared_rounds_and_repeated_promises_fail_only_together():
 # -- Invariant violations precede disagreement --
 
 
+@pytest.mark.ci
 @pytest.mark.parametrize("protocol, unsafe, p2c, agreement", [
     (PromiseOnly, 6, 7, 10), (ForgetsVote, 8, 9, 12),
     pytest.param(AdoptAny, 9, 10, 13, marks=pytest.mark.slow),

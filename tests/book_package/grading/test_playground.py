@@ -33,6 +33,7 @@ class Counts(Node):
         self.send((self.id + 1) % 3, Number(self.count % 1000))
 
 
+@pytest.mark.ci
 def test_each_resume_fuzzes_more_schedules():
     grader = create_grader(Counts, case_from_settings({}))
     schedule_counts = []

@@ -65,6 +65,7 @@ def test_client_that_retries_passes_and_the_result_says_what_was_searched():
     assert outcome.passed and "one copy of each message" in repr(outcome), outcome
 
 
+@pytest.mark.ci
 @pytest.mark.parametrize(
     ("old", "new", "violated"),
     [

@@ -7,6 +7,9 @@ from consensus_book.grading.submission import load_submission
 from tests.book.variables import PAGES, list_exercises
 from tests.book_package.grading.answers import grade, grade_protocol, read_solution
 
+QUICK = "hand_over", "single_coordinator", "paxos_acceptor", "raft_election", "pay_once"
+SOLUTIONS = [name if name in QUICK else pytest.param(name, marks=pytest.mark.ci) for name in CATALOG]
+
 
 def test_every_exercise_is_in_a_chapter_and_has_a_solution():
     shown = {name for page in PAGES for name in list_exercises(page)}
@@ -18,7 +21,7 @@ def test_starter_fails(name):
     assert grade(name, CATALOG[name].starter).kind in ("violated", "unreachable")
 
 
-@pytest.mark.parametrize("name", CATALOG)
+@pytest.mark.parametrize("name", SOLUTIONS)
 def test_book_solution_passes(name):
     outcome = grade(name, f"{CATALOG[name].starter}\n\n{read_solution(name)}")
     assert outcome.passed and not outcome.note, outcome

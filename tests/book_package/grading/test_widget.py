@@ -67,6 +67,7 @@ def test_pass_reports_bounds_and_state_counts():
 PRINTS = 'print("top", 1)\nclass Empty:\n    print("body")\n'
 
 
+@pytest.mark.ci
 @pytest.mark.parametrize(
     ("code", "kind"),
     [(STARTER, "violated"), (FIXED, "passed"), ("1 / 0", "error"), ("raise SystemExit", "error"), ("", "error")],
@@ -121,6 +122,7 @@ def test_every_early_tie_break_fails(rule, headline):
     assert grade("tie_break", edit_starter("tie_break", ("votes[min(votes)]", rule))).headline == headline
 
 
+@pytest.mark.ci
 def test_unresolved_tie_violates_termination():
     outcome = grade("tie_break", edit_starter("tie_break", ("votes[min(votes)]", "None")))
     assert outcome.headline == "Termination is violated"
@@ -253,6 +255,7 @@ def test_playground_reports_each_property_with_run():
     assert "It can decide red or blue." in result["why"]
 
 
+@pytest.mark.ci
 @pytest.mark.parametrize(
     ("text", "headline", "line"),
     [
@@ -357,6 +360,7 @@ def test_submission_can_extend_starter_classes():
     assert check_code("x = Handover\n1 / 0", "hand_over")["line"] == 2
 
 
+@pytest.mark.ci
 @pytest.mark.parametrize(("last_is_right", "kind"), [(True, "passed"), (False, "violated")])
 def test_last_class_is_graded_even_if_it_reuses_a_name(last_is_right, kind):
     wrong = CATALOG["off_by_one"].starter
@@ -366,6 +370,7 @@ def test_last_class_is_graded_even_if_it_reuses_a_name(last_is_right, kind):
     assert check_code(code, "off_by_one")["kind"] == kind
 
 
+@pytest.mark.ci
 def test_messages_can_have_postponed_annotations():
     code = "from __future__ import annotations\n" + edit_starter("off_by_one", (">= len", "> len"))
     assert check_code(code, "off_by_one")["kind"] == "passed"

@@ -113,6 +113,7 @@ def test_wrong_answer_fails_with_relevant_hint(name, bug):
     assert outcome.kind in ("violated", "unreachable") and outcome.runs and hint in outcome.hint, outcome
 
 
+@pytest.mark.ci
 @pytest.mark.parametrize(("name", "old", "new"), [
     ("hand_over", "self.value is None", "self.decided is None"),
     ("withdraw", "if self.offered:", "if self.offered or self.decided is not None:"),

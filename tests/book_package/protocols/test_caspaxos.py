@@ -24,6 +24,7 @@ def answers(run, client):
     return [answer for *_, answer in run.last.state(client)["answers"]]
 
 
+@pytest.mark.ci
 @pytest.mark.parametrize("rounds, options", [
     (1, {"crashes": 1, "restarts": 1, "timeouts": None}),
     pytest.param(2, {"timeouts": 1}, marks=pytest.mark.slow),
@@ -35,6 +36,7 @@ def test_two_proposers_are_safe(rounds, options):
     assert graph.valency(system.initial()) == {"red", "blue"}
 
 
+@pytest.mark.ci
 def test_concurrent_compare_and_set_has_one_winner():
     system = System(
         [within(Register, 2)] * 3 + [Client] * 2,
@@ -49,6 +51,7 @@ def test_concurrent_compare_and_set_has_one_winner():
     assert outcomes == {(), ("shipped",), ("canceled",), ("shipped", "shipped"), ("canceled", "canceled")}
 
 
+@pytest.mark.ci
 @pytest.mark.parametrize("commands", [(CompareAndSet(None, 1), CompareAndSet(None, 2)), (Write(1), Read())])
 def test_histories_are_linearizable(commands):
     system = System([within(Register, 1)] * 3 + [Client] * 2, proposals=dict(enumerate(commands, 3)), network="lossy")
@@ -57,6 +60,7 @@ def test_histories_are_linearizable(commands):
     assert any(op.returned for op in extract_history(simulate(system, until=50))), "there is something to check"
 
 
+@pytest.mark.ci
 def test_changes_apply_once_under_faults():
     for seed in range(examples(5)):
         run = run_soak(with_counter(Register), seed)
@@ -81,6 +85,7 @@ def test_all_nodes_decide_first_command(n):
         assert len(run.decisions) == n and not run.violations
 
 
+@pytest.mark.ci
 def test_termination_is_not_guaranteed():
     run = play_adversary(System(Register, 3, {0: "red", 1: "blue"}, timeouts=None), rounds=2)
     assert len(find_round_boundaries(run)) > 2 and not run.decisions

@@ -119,6 +119,7 @@ def test_compacted_entries_count_as_matching():
     assert reply.success
 
 
+@pytest.mark.ci
 def test_snapshots_preserve_safety():
     protocol = within(with_history(SnapshotAlways), frozenset({A}), frozenset({B}))
     system = System(protocol, 3, {0: "x"}, network="lossy", timeouts=2)
@@ -126,6 +127,7 @@ def test_snapshots_preserve_safety():
     assert graph.complete and not graph.violations
 
 
+@pytest.mark.ci
 @pytest.mark.parametrize("protocol", [CountingRaft, CountingSnapshots])
 @pytest.mark.parametrize("seed", range(5))
 def test_retried_commands_apply_once(protocol, seed):

@@ -30,6 +30,7 @@ def read_behind_partition(protocol, seed) -> Run:
     return simulate(system, seed, faults=[*before, partition, *after], until=130)
 
 
+@pytest.mark.ci
 @pytest.mark.parametrize("protocol, stale", [
     (Raft, False), (LocalReadRaft, True), (QuorumReadRaft, False), (LeaseReadRaft, False), (SlowClockRaft, True),
 ])  # fmt: skip

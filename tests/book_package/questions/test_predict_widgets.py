@@ -17,6 +17,7 @@ def render_html(widget):
     return data["text/html"]
 
 
+@pytest.mark.ci
 @pytest.mark.parametrize("name", QUESTIONS)
 def test_each_misconception_has_a_narrated_figure_that_opens_on_its_last_moment(name):
     payload = Predict(name).payload

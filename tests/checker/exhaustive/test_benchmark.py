@@ -1,10 +1,13 @@
 """The implementations that the benchmarks compare do the same work, and the tables report the right ratios."""
 
+import pytest
+
 from benchmarks import explore
 from benchmarks.naive import search_naively
 from tests.checker.exhaustive.reference_paxos import COUNTS
 
 
+@pytest.mark.ci
 def test_naive_search_matches_reference_count():
     expected = COUNTS[1, 1, "lossy"]
     assert len(search_naively((1, 1))) == explore.run_explore((1, 1))[0] == expected

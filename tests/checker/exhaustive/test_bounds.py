@@ -68,6 +68,7 @@ def test_verdict_names_the_limit_that_stopped_it(seconds, max_states, limit):
     assert report["Agreement"].reason == f"search incomplete; raise {limit}"
 
 
+@pytest.mark.ci
 @pytest.mark.parametrize("kind", ["always", "leads_to", "reads messages"])
 @pytest.mark.parametrize("search", ["explore", "verdict"])
 def test_time_limit_covers_property_checks(kind, search, monkeypatch):

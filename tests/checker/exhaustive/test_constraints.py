@@ -316,6 +316,7 @@ def test_every_check_finds_the_shortest_bad_step():
     assert explore(system.replace(crashes=0), properties=[keeps_vote])
 
 
+@pytest.mark.ci
 @pytest.mark.parametrize("stop_on_violation", [False, True])
 def test_a_search_stops_once_every_property_is_violated(stop_on_violation):
     properties = [every_step(lambda before, after: after[0].count < 900), always(lambda c: c[0].count < 901)]

@@ -33,6 +33,7 @@ def test_each_order_leads_to_univalent_state(protocol, reduce):
     assert lengths == sorted(lengths)
 
 
+@pytest.mark.ci
 def test_all_forks_are_found():
     system = System(MajorityVote, 3, PROPOSALS)
     graph = explore(system, reduce=False)

@@ -78,6 +78,7 @@ def get_valency(graph, c):
         return None
 
 
+@pytest.mark.ci
 def test_state_limit_is_exact_and_resumable():
     system = System(MajorityVote, 2, PROPOSALS)
     full = explore(system, reduce=False)
@@ -97,12 +98,14 @@ def test_many_values_can_be_decided():
     assert graph and graph.valency(system.initial()) == set(range(100))
 
 
+@pytest.mark.ci
 @pytest.mark.parametrize("network", NETWORK_NAMES)
 def test_many_distinct_messages(network):
     system = System(Wide, 2, {0: "red"}, network=network)
     assert set(explore(system, reduce=False)) == set(explore_naively(system))
 
 
+@pytest.mark.ci
 def test_many_successors():
     assert len(explore(System(ManyTimers, 1, timeouts=1), reduce=False)) == 1 + 300 * 20
 

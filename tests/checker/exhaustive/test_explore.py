@@ -155,6 +155,7 @@ def test_book_protocols_match_naive_search(name, network):
     assert_matches_naive(system, depths, explore(system), explore(system, reduce=False))
 
 
+@pytest.mark.ci
 @given(systems())
 def test_reduction_preserves_stuck_states(system):
     search_naively(system)
@@ -187,6 +188,7 @@ class Repeater(Node):
         self.heard += (message.text,)
 
 
+@pytest.mark.ci
 @pytest.mark.parametrize("reduce", [True, False])
 @pytest.mark.parametrize("network", ["reliable", "fifo"])
 def test_sent_messages_queue_behind_in_flight_messages(network, reduce):
@@ -217,6 +219,7 @@ def test_error_in_unreachable_state_is_ignored():
     assert graph.complete and "Agreement" in graph.violations
 
 
+@pytest.mark.ci
 @given(systems(), st.integers(1, 60))
 def test_bounded_search_is_sound_and_reported_incomplete(system, max_states):
     depths = search_naively(system)
@@ -252,6 +255,7 @@ def test_search_is_deterministic(system):
     assert [run.events for run in first.stuck] == [run.events for run in second.stuck]
 
 
+@pytest.mark.ci
 @given(systems(BUDGETS))
 @settings(max_examples=20)
 def test_to_networkx_matches_model(system):
@@ -271,6 +275,7 @@ def test_to_networkx_matches_model(system):
 # State counts.
 
 
+@pytest.mark.ci
 def test_majority_vote_state_count():
     system = System(MajorityVote, 3, {0: "red", 1: "blue"})
     assert len(explore_naively(system)) == len(explore(system, reduce=False)) == 2_377
@@ -450,6 +455,7 @@ def test_progress_leaves_stdout_and_result_unchanged(capsys):
     assert capsys.readouterr().out == ""
 
 
+@pytest.mark.ci
 def test_progress_accepts_callback():
     reports = []
     graph = explore(
@@ -481,6 +487,7 @@ def test_interrupt_in_handler_returns_partial_graph(call):
         graph.valency(system.initial())
 
 
+@pytest.mark.ci
 @pytest.mark.parametrize("reduce", [True, False])
 def test_interrupt_in_progress_callback_returns_partial_graph(reduce):
     def interrupt(found, remaining):

@@ -88,6 +88,7 @@ class Pick(Message):
     number: int
 
 
+@pytest.mark.ci
 def test_max_states_limits_handler_outcomes():
     calls = Spy()
 
@@ -242,6 +243,7 @@ class Sleeper(Node):
         self.pinged = self.ticks == 3
 
 
+@pytest.mark.ci
 @pytest.mark.parametrize("limit", ["max_states", "seconds"])
 def test_unfinished_search_claims_only_what_it_verified(limit, monkeypatch):
     set_clock(monkeypatch)

@@ -155,6 +155,7 @@ def test_counterexample_reports_only_its_property():
     assert set(split.violations) == {"Agreement"}
 
 
+@pytest.mark.ci
 def test_stop_on_violation_finds_shortest_counterexample():
     system = paxos_system(2, 2, "lossy")
     decided = type("NobodyDecides", (Property,), {
@@ -170,6 +171,7 @@ def test_stop_on_violation_finds_shortest_counterexample():
     assert not stuck.complete and len(stuck) < len(explore(crash)) and stuck.violations["Termination"]
 
 
+@pytest.mark.ci
 @pytest.mark.parametrize("reduce", [True, False])
 def test_search_can_start_after_run(reduce):
     system = System(MajorityVote, 3, PROPOSALS, crashes=1)
@@ -295,6 +297,7 @@ ARBITRARY_VALUES = (
 )
 
 
+@pytest.mark.ci
 @pytest.mark.parametrize("name", list(inspect.signature(explore).parameters)[1:])
 def test_argument_errors_name_the_argument(name):
     for value in ARBITRARY_VALUES:
@@ -309,6 +312,7 @@ def test_run_of_another_system_is_rejected():
         explore(SYSTEM, after=simulate(System(MajorityVote, 3, {0: "red"})))
 
 
+@pytest.mark.ci
 @pytest.mark.parametrize(
     "system", [System(MajorityVote, 2, PROPOSALS, crashes=1), System(TieBreakVote, 2, PROPOSALS, timeouts=1)], ids=str
 )

@@ -122,6 +122,7 @@ def module(tmp_path, monkeypatch):
     del sys.modules["counting"]
 
 
+@pytest.mark.ci
 def test_process_pool_gives_the_serial_result():
     with start_pool(2) as pool:
         check_cases(pool)
@@ -170,6 +171,7 @@ if __name__ == "__main__":  # so that, as with a notebook, a worker can't import
 """
 
 
+@pytest.mark.ci
 @pytest.mark.parametrize("method", ["fork", "spawn"])
 def test_code_from_the_main_module_is_copied_on_every_call(tmp_path, method):
     (tmp_path / "script.py").write_text(SCRIPT)
@@ -185,6 +187,7 @@ def test_threads_give_the_serial_result_and_leave_the_classes_alone():
     assert dict(vars(protocol)) == members
 
 
+@pytest.mark.ci
 def test_failed_assertion_in_a_worker_is_a_violation(module):
     system = System(type("Small", (module.Counter,), {"limit": 2}), 3, PROPOSALS)
     with start_pool() as pool:
@@ -221,6 +224,7 @@ def test_value_that_cannot_be_sent_is_an_error():
         fuzz(System(MajorityVote, 3, PROPOSALS), properties=[always(lambda c: not lock.locked())], executor=pool)
 
 
+@pytest.mark.ci
 @pytest.mark.parametrize("elsewhere, report", [(lambda: False, "a violation of Here"), (lambda: 1 / 0, ".*by zero")])
 def test_failure_that_cannot_be_repeated_is_an_error(elsewhere, report):
     here = os.getpid()
@@ -236,6 +240,7 @@ def test_violation_that_workers_miss_is_an_error():
         fuzz(System(MajorityVote, 3, PROPOSALS), properties=[prop], executor=pool, **LIMITS)
 
 
+@pytest.mark.ci
 def test_missing_argument_is_an_error_with_workers_too():
     with start_pool() as pool, pytest.raises(ProtocolError, match="timers never fired"):
         fuzz(System(Synod, 3, PROPOSALS), properties=[Agreement()], executor=pool, **LIMITS)

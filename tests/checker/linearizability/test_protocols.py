@@ -60,6 +60,7 @@ def test_replicated_map_is_linearizable_under_faults(protocol, seed):
     assert sum(isinstance(event, Crash) for event in run.events) >= 2
 
 
+@pytest.mark.ci
 @pytest.mark.parametrize("protocol", MACHINES, ids=lambda protocol: protocol.__name__)
 def test_retried_commands_apply_exactly_once(protocol):
     run = simulate_with_faults(with_counter(protocol), lambda rng: Add(1), seed=1)
@@ -91,6 +92,7 @@ class AnswersEarly(Raft):
             self.reply(entry, answer)
 
 
+@pytest.mark.ci
 @pytest.mark.parametrize("protocol", [LocalReads, AnswersEarly])
 def test_early_responses_violate_linearizability(protocol):
     results = (simulate_with_faults(protocol, get_or_put, seed).check([Linearizable(KeyValue())]) for seed in range(12))

@@ -97,6 +97,7 @@ def test_only_proposer_may_crash():
     assert verdict([Leader, Follower, Follower])["Termination"].run.last.crashed == {0}
 
 
+@pytest.mark.ci
 @pytest.mark.parametrize("protocol, name", [(MajorityVote, "Termination"), (TieBreakVote, "Agreement")])
 def test_counterexample_is_shortest(protocol, name):
     result = verdict(protocol, proposals=PROPOSALS)[name]
@@ -110,6 +111,7 @@ def test_every_assignment_is_checked():
     assert "no crashes; 26 of 26 proposal assignments explored completely" in report.scope
 
 
+@pytest.mark.ci
 def test_sampled_assignments_prove_nothing():
     report = verdict(Coordinator, 2, values=range(9), crashes=0)
     assert {result.summary.partition(";")[0] for result in report} == {
@@ -147,6 +149,7 @@ def test_cycle_that_starves_a_message_is_ignored():
     assert verdict(Patient, 2, proposals={0: "red"}, crashes=0)
 
 
+@pytest.mark.ci
 def test_verdict_is_deterministic():
     first, second = (verdict(Failover, max_states=50) for _ in range(2))
     assert first.transcript() == second.transcript() and "random schedules" in first.scope
@@ -213,6 +216,7 @@ def test_verdict_checks_custom_properties_without_deciders():
     assert passing.headline == "AtMost holds"
 
 
+@pytest.mark.ci
 def test_property_replaces_the_one_with_its_name():
     options = {"values": ("commit", "abort"), "schedules": 25}
     assert "Validity" in verdict(AtomicCommit, **options).counterexamples

@@ -114,6 +114,7 @@ def test_extend_enforces_budgets():
 ANYTHING = st.one_of(st.none(), st.integers(-1, 30), st.text(max_size=3), st.just([]), st.just({}), st.booleans())
 
 
+@pytest.mark.ci
 @settings(max_examples=examples(150), deadline=None)
 @given(st.dictionaries(st.sampled_from(["kind", "node", "msg", "name", "value"]), ANYTHING), st.data())
 def test_extend_handles_arbitrary_events(event, data):

@@ -79,6 +79,7 @@ def list_elections(scene):
     return [majority["step"] for majority in scene["majorities"] if " wins term " in majority["text"]]
 
 
+@pytest.mark.ci
 def test_fork_of_a_fork_has_moments_for_its_election_and_keeps_some_earlier_ones():
     script = RaftScript(Raft, "ABCDE")
     script.elect(0, 1, 2, 3, 4)

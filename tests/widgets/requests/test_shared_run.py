@@ -100,6 +100,7 @@ JSON = st.recursive(
 )
 
 
+@pytest.mark.ci
 @settings(max_examples=examples(100), deadline=None)
 @given(JSON)
 def test_open_run_handles_arbitrary_json(value):

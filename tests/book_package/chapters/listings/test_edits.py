@@ -104,6 +104,7 @@ def test_a_failed_row_names_only_what_failed(edit):
         assert {*names} & {*subjects}
 
 
+@pytest.mark.ci
 @pytest.mark.parametrize(
     ("old", "new", "about"),
     [
@@ -118,6 +119,7 @@ def test_a_proposer_must_forget_its_previous_ballot(old, new, about):
     assert requirement.start(namespace["Paxos"], namespace)(None, False).kind in ("violated", "unreachable")
 
 
+@pytest.mark.ci
 def test_a_stall_says_how_many_timeouts_were_allowed():
     why = check_listing("Paxos", "self.promised[0] + 1", "1")["why"]
     assert why.startswith("This check requires Termination with at most 1 timeout, but")
@@ -165,12 +167,14 @@ def test_an_edit_can_fix_one_failure_and_keep_the_other():
     )
 
 
+@pytest.mark.ci
 def test_a_comment_is_not_an_edit_and_other_classes_are_ignored():
     assert check_listing("Failover", "after=5)", "after=5)  # slow")["comparison"].startswith("This is what the text")
     result = check_listing("Failover", "self.request))", "self.request))\nclass Other(Node): pass")
     assert result["headline"] == AGREEMENT and get_scene(result)["protocol"] == "Failover"
 
 
+@pytest.mark.ci
 def test_an_incomplete_search_does_not_pass_and_can_be_resumed(monkeypatch):
     code = read_listing("TakesOver")
     request = {"type": "check", "exercise": "TakesOver", "code": code, "original": code}
@@ -181,6 +185,7 @@ def test_an_incomplete_search_does_not_pass_and_can_be_resumed(monkeypatch):
     assert send(request | {"resume": True})["check"]["kind"] == "passed"
 
 
+@pytest.mark.ci
 def test_a_fork_runs_the_edited_class_and_not_its_namesake():
     original = read_listing("Failover")
     code = original.replace("[-2]", "[0]")

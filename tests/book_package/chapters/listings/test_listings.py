@@ -19,6 +19,7 @@ def test_the_printed_code_fails_exactly_the_requirements_that_name_a_failure(nam
     assert all(failure in result["comparison"] for failure in failures)
 
 
+@pytest.mark.ci
 @every_listing
 def test_the_run_shows_the_code_and_can_be_forked(name):
     stage = check_listing(name)["stage"]

@@ -55,11 +55,13 @@ def test_a_stall_does_not_hide_figure_8():
     assert result["comparison"] == "Your edit kept Figure 8. It also stalls where the printed code doesn't."
 
 
+@pytest.mark.ci
 def test_entries_that_look_alike_are_told_apart_by_their_terms():
     result = check_listing("Follower", "min(request.leader_commit, index)", "request.leader_commit")
     assert result["why"].startswith("At index 3, A applied NoOp from term 3 and C NoOp from term 2.")
 
 
+@pytest.mark.ci
 def test_a_pass_says_that_it_is_not_a_proof():
     result = check_listing("Voter")
     text = " ".join([result["why"], *(line for _, line in result["lines"])])
