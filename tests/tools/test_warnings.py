@@ -115,6 +115,12 @@ def test_nbval_ignores_standard_error(checkout):
     assert run_nbval(checkout.root / "book/week4.ipynb").returncode == 0
 
 
+def test_nbval_honors_a_final_semicolon(tmp_path):
+    path = write_notebook(tmp_path / "index.ipynb", "1 + 1;")
+    store(path)
+    assert run_nbval(path).returncode == 0
+
+
 def test_nbval_names_the_tag_for_an_output_that_always_differs(tmp_path):
     path = tmp_path / "index.ipynb"
     code = "import uuid\nuuid.uuid4()"
