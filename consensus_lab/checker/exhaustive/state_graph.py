@@ -10,7 +10,7 @@ from __future__ import annotations
 
 import sys
 from collections.abc import Iterator
-from functools import cached_property
+from functools import cache, cached_property
 from math import inf
 from typing import TYPE_CHECKING, Any, NamedTuple
 
@@ -323,17 +323,19 @@ class StateGraph(ReportDisplayMixin):
         indices = {vector: index for index, vector in enumerate(self._search.queue)}
         # To compute `exact`, take each step again in a space that discards no messages, and compare the results.
         whole = StateSpace(self.system, self._search.space.memo)
-        for index, vector in enumerate(self._search.queue[: self._checker.covered]):
-            source = whole.adopt(vector)
+        adopted = [whole.adopt(vector) for vector in self._search.queue]
+        describe_move = cache(lambda move: describe(move.event, self.system.names))  # Many edges share one move.
+        for index, source in enumerate(adopted[: self._checker.covered]):
             results = {move.event: advance(source, move) for move in list_moves(source)}
             for move, after in self._search.list_known_steps(index):
+                target = indices[after]
                 attributes: dict[str, object] = {
-                    "label": describe(move.event, self.system.names),
-                    "exact": results[move.event] == whole.adopt(after),
+                    "label": describe_move(move),
+                    "exact": results[move.event] == adopted[target],
                 }
                 if not text:
                     attributes["event"] = move.event
-                graph.add_edge(index, indices[after], **attributes)
+                graph.add_edge(index, target, **attributes)
         return graph
 
     @cached_property
