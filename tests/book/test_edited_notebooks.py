@@ -91,7 +91,11 @@ def test_figures_keep_their_captions_when_they_are_run_again(page):
     ("page", "title", "old", "new"),
     [
         ("intro", "A split vote", 'A: "red", D: "blue"}', 'A: "red", D: "blue", B: "red"}'),
-        ("intro", "A split vote", "{C: D})", "{C: A})"),  # only a branch changes
+        ("intro", "A split vote", "build_branches(run)", "build_branches(run)[1:]"),  # only the branches change
+        ("intro", "A split vote", "crash(C)", "crash(B)"),
+        ("intro", "A split vote", "script.crash(C)", ""),
+        ("intro", "A split vote", "n=5", "n=6"),
+        ("intro", "A split vote", 'A: "red"', 'A: "soup"'),
         ("consensus", "Ask the coordinator", "seed=1", "seed=2"),
         ("voting", "A split vote", "n=4", "n=5"),
         ("flp", "A run that never decides", "constant(7)", "constant(1)"),
@@ -139,7 +143,8 @@ def test_readers_moment_must_match():
 def test_caption_that_moves_to_another_step_or_branch_is_dropped():
     figure = draw("consensus", "Ask the coordinator", ('("start", "A picks', '(0, "A picks'))
     assert figure.payload["about"] == MOMENT_MOVED and [*map(bool, list_captions(figure))] == [False, True, True, True]
-    figure = draw("intro", "A split vote", ("if node == E", "if node == D"))
+    swapped = "[(fork, build_branches(run)[i][1]) for (fork, _), i in zip(build_branches(run), (0, 1, 3, 2, 4))]"
+    figure = draw("intro", "A split vote", ("build_branches(run)", swapped))  # D's captions are now E's
     assert figure.payload["about"] == MOMENT_MOVED and "two against two again" not in str(figure.payload["moments"])
 
 
