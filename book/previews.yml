@@ -1,6 +1,6 @@
 # The picture of each chapter, for the front page and for the card that chats and social sites show with a link.
 # `figure` is the title of one of the page's figures, or of its first run, and `step` is numbered as in that figure's list.
-# After an edit here, or to one of these figures, run `python -m tools.record_pictures`.
+# After an edit here, or to one of these figures, run `make pictures`.
 intro:
   figure: A split vote
   step: 4

@@ -9,8 +9,15 @@ from consensus_lab.checker.results import Report
 from consensus_lab.model.run import Run
 from consensus_lab.viz.scene.build import build_scene
 from consensus_lab.widgets.counterexamples import build_report_entries
-from consensus_lab.widgets.payloads import Entry, StagePayload
-from consensus_lab.widgets.run_widget import RunGroup, RunWidget, build_stage_payload, group_runs, make_entry_ids
+from consensus_lab.widgets.payloads import Entry, StagePayload, get_main_scene
+from consensus_lab.widgets.run_widget import (
+    RunGroup,
+    RunWidget,
+    build_stage_payload,
+    group_runs,
+    make_entry_ids,
+    render_steps,
+)
 
 
 class Stage(RunWidget[StagePayload]):
@@ -68,6 +75,17 @@ class Stage(RunWidget[StagePayload]):
         if type(step) is not int or not 0 <= step <= len(first_run):
             raise ValueError(f"step must be an integer from 0 to {len(first_run)}, got {step!r}")
         super().__init__(build_stage_payload(groups, entries, step), groups)
+
+    @property
+    def fallback_html(self) -> str:
+        """The key moments of the first run, as numbered steps."""
+        entry = self.payload["entries"][0]
+        captions = dict(get_main_scene(entry).get("moments") or ())  # by step
+        length = len(self._first_run)
+        step = min(self.step, length)
+        pictured = list(captions).index(step) if step in captions else None
+        alt = f"{entry['title']}, after {step} of {length} events. {captions.get(step, '')}".strip()
+        return self._render_fallback(alt, entry["title"], entry["about"], render_steps([*captions.values()], pictured))
 
 
 def _record_entries(groups: Sequence[RunGroup], about: str | Mapping[str, str]) -> list[Entry]:

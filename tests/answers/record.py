@@ -27,11 +27,11 @@ from consensus_book.worker import handle_request_json
 from consensus_lab import FuzzResult, StateGraph, explore, fuzz, verdict
 from consensus_lab.checker.fuzzing.fuzz import search_randomly
 from consensus_lab.model.values.text import format_count, show
-from consensus_lab.widgets.compression import unpack
-from tests.book.variables import PAGES, PAYLOAD, read_cells
+from tests.book.variables import PAGES, read_cells
 from tests.book_package.grading.answers import read_solution
 from tools.cells import run_cell
-from tools.notebooks import BOOK, decompress_payloads
+from tools.notebooks import BOOK
+from tools.payloads import decompress_payloads, iter_widgets
 
 FILE = Path(__file__).with_name("answers.txt")
 RUN_START = re.compile(r'\{"format": ?"consensus-lab run"')
@@ -78,8 +78,8 @@ def log_searches(lines):
 def describe_widgets(cell):
     """Describe the runs of each widget in a cell's stored output, which nbval checks against the code."""
     for output in cell.get("outputs", ()):
-        for widget, encoding, text in PAYLOAD.findall(output.get("data", {}).get("text/html", "")):
-            text = decompress_payloads(json.dumps(json.loads(text) if encoding == "json" else unpack(text)))
+        for widget, payload in iter_widgets(output.get("data", {}).get("text/html", "")):
+            text = decompress_payloads(json.dumps(payload))
             if runs := [json.JSONDecoder().raw_decode(text, match.start())[0] for match in RUN_START.finditer(text)]:
                 schedules = [run["events"] for run in runs]
                 size = f"{format_count(len(runs), 'run')}, {sum(map(len, schedules))} events"

@@ -11,7 +11,7 @@ from tools.cache import ROOT
 
 FOLDER = ROOT / "book" / "_static" / "previews"
 MAX_BYTES = 40_000
-ADVICE = "run `python -m tools.record_pictures`"
+ADVICE = "run `make pictures`"
 
 
 @pytest.mark.parametrize("name", PREVIEWS)
@@ -24,12 +24,6 @@ def test_preview_names_a_step_of_a_figure_and_has_a_card(name):
 
 def test_pictures_are_small():
     assert [path.name for path in FOLDER.iterdir() if path.stat().st_size > MAX_BYTES] == []
-
-
-def test_introduction_stores_the_recorded_picture():
-    (output,) = [output for cell in read_cells("intro") for output in cell.get("outputs", ())]
-    assert "image/png" in output.data and "image/svg+xml" not in output.data, ADVICE
-    assert 'src="data:image/png' in output.data["text/html"]
 
 
 def test_page_has_its_own_preview_or_its_chapter_s_or_the_front_page_s():

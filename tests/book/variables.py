@@ -1,17 +1,15 @@
 """Access to what the book's notebooks compute, without running them again in full."""
 
-import json
 import re
 from types import SimpleNamespace
 
 import nbformat
 
-from consensus_lab.widgets.compression import unpack
 from tools.cells import find_dependencies, run_cell
 from tools.notebooks import BOOK, NOTEBOOKS
+from tools.payloads import iter_widgets
 
 PAGES = [path.relative_to(BOOK).with_suffix("").as_posix() for path in NOTEBOOKS]
-PAYLOAD = re.compile(r'data-widget="(\w+)"[^>]*><script type="application/(\w+)">(.*?)</script>')
 EXERCISE = re.compile(r'^Exercise\("(\w+)"\)$', re.MULTILINE)
 WIDGETS = "Exercise", "Experiment", "Figure", "Predict"
 
@@ -43,9 +41,9 @@ def read_payloads(cells, widget):
     """Yield the stored payloads of one kind of widget. nbval checks that they are up to date."""
     for cell in cells:
         for output in cell.get("outputs", ()):
-            for kind, encoding, text in PAYLOAD.findall(output.get("data", {}).get("text/html", "")):
+            for kind, payload in iter_widgets(output.get("data", {}).get("text/html", "")):
                 if kind == widget:
-                    yield json.loads(text) if encoding == "json" else unpack(text)
+                    yield payload
 
 
 def read_experiment(page, function):

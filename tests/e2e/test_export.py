@@ -37,13 +37,13 @@ def test_standalone_figure_plays_offline(page, tmp_path):
     expect(page.get_by_label("Timeline")).to_have_value("1")
 
 
-def test_standalone_html_shows_image_without_javascript(new_page, tmp_path):
+def test_standalone_html_lists_its_steps_without_javascript(new_page, tmp_path):
     path = tmp_path / "run.html"
-    Stage(simulate(System(MajorityVote, 2, {0: "red"}, names=["A'><b>", 'B"&#']), seed=1)).to_html(path)
+    Stage(simulate(System(MajorityVote, 2, {0: "red"}, names=["A'><i>", 'B"&#']), seed=1)).to_html(path)
     page = new_page(java_script_enabled=False)
     page.goto(path.as_uri())
-    assert page.locator("img").evaluate("image => image.naturalWidth") > 0
-    assert page.locator("b").count() == 0
+    assert "A'><i> proposes red" in page.locator("ol").inner_text()
+    assert page.locator("i").count() == 0 and "cell" not in page.locator("main").inner_text()
 
 
 MARKUP = "</title></script></pre>'\"><script>window.injected = 1</script><!--<script>"

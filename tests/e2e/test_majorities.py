@@ -63,4 +63,4 @@ def test_largest_cluster_fits_a_phone_and_is_accessible(show, axe, scheme, story
 
 
 def test_fallback_describes_the_overlap():
-    assert "C is in both" in Majorities().picture.alt
+    assert "C is in both" in Majorities().fallback_html

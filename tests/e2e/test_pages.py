@@ -108,11 +108,12 @@ def test_every_widget_starts(name, origin, site, book, tab):
 
 
 # Return [details text, alt text, whether the image is visible, transcript] for each widget.
-# Questions and lists have only the details text, and a listing's buttons need no fallback.
+# Questions, lists and editors have only text, and a listing's buttons need no fallback.
 READ_FALLBACKS = """() => Promise.all([...document.querySelectorAll("[data-widget]:not(.cl-listing)")]
     .map(async widget => {
     const readText = selector => widget.querySelector(selector).innerText.trim();
     if (widget.querySelector(".admonition, :scope > ul, :scope > ol")) return [readText("details")];
+    if (widget.matches(".cl-exercise")) return [readText("figcaption"), readText("pre")];
     const picture = widget.querySelector("figure img");
     picture.loading = "eager";
     await picture.decode();
@@ -127,6 +128,7 @@ def test_fallbacks_render_without_javascript(name, site, tab):
     expand_details(page)
     widgets = page.evaluate(READ_FALLBACKS)
     assert widgets and all(all(parts) for parts in widgets)
+    assert page.locator(".cl-rerun:visible").count() == 0
 
 
 def test_pages_without_widgets_omit_widget_scripts(site, page):

@@ -1,4 +1,4 @@
-"""Stored notebooks are normalized and accessible."""
+"""Stored notebooks are normalized and accessible, and have their pictures."""
 
 import re
 
@@ -7,6 +7,10 @@ import pytest
 
 from tests.book.variables import read_payloads
 from tools.notebooks import NOTEBOOKS, find_problems
+from tools.payloads import iter_widgets
+from tools.stills import find_still
+
+TEXT_WIDGETS = "exercise", "outcome", "predict", "quiz"
 
 every_notebook = pytest.mark.parametrize("path", NOTEBOOKS, ids=lambda path: path.stem)
 
@@ -14,6 +18,19 @@ every_notebook = pytest.mark.parametrize("path", NOTEBOOKS, ids=lambda path: pat
 @every_notebook
 def test_is_normalized(path):
     assert list(find_problems(path)) == [], "run `make notebooks`"
+
+
+@every_notebook
+def test_every_figure_has_its_own_still(path):
+    missing = []
+    for cell in nbformat.read(path, as_version=4).cells:
+        for output in cell.get("outputs", ()):
+            html = output.get("data", {}).get("text/html", "")
+            for kind, payload in iter_widgets(html):
+                is_measurement = kind == "experiment" and "measurements" in payload["frames"][0]
+                if kind not in TEXT_WIDGETS and not is_measurement and not find_still(html):
+                    missing.append(cell.id)
+    assert missing == [], "run `make browser notebooks`"
 
 
 @every_notebook

@@ -9,7 +9,8 @@ import nbformat
 import pytest
 
 from tests.subprocesses import run_nbval
-from tools.notebooks import BOOK, decompress_payloads
+from tools.notebooks import BOOK
+from tools.payloads import decompress_payloads
 
 
 def pack(data, level):
@@ -37,7 +38,7 @@ def test_nbval_accepts_other_bytes_but_not_a_figure_that_has_lost_its_narration(
     nbformat.write(notebook, path)
     assert other != packed and run_nbval(path).returncode == 0
 
-    cell.source = cell.source.replace("{C: D})", "{C: A})", 1)
+    cell.source = cell.source.replace("crash(C)", "crash(B)", 1)
     nbformat.write(notebook, path)
     result = run_nbval(path)
     assert "1 failed" in result.stdout and "Cell outputs differ" in result.stdout

@@ -31,7 +31,7 @@ def test_value_displays_as_widget(display, name, monkeypatch):
     if hasattr(value, "results"):
         report, data = shown
         assert report == {"text/plain": str(value.results)}
-    assert f'data-widget="{kind}"' in data["text/html"] and "<svg" in data["image/svg+xml"]
+    assert f'data-widget="{kind}"' in data["text/html"] and "run this cell again" in data["text/html"]
     assert data["text/plain"] == repr(value) and "application/vnd.jupyter.widget-view+json" in data
 
 

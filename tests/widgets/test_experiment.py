@@ -130,7 +130,13 @@ def test_book_output_has_every_run_and_one_picture(monkeypatch):
     html = Experiment(vote, nodes=[1, 2])._repr_mimebundle_()["text/html"]
     frames = json.loads(re.search("<script.*?>(.*)</script>", html)[1])["frames"]
     assert [get_main_scene(frame["figure"]["entries"][0])["names"] for frame in frames] == [["A"], ["A", "B"]]
-    assert html.count("<img") == 1
+    assert html.count("data-alt=") == 1
+
+
+def test_fallback_describes_the_last_moment_where_the_experiment_rests():
+    moments = [("start", "Asked."), ("end", "Agreed.")]
+    experiment = Experiment(lambda nodes: Figure(simulate_vote(nodes), moments=moments, still=0), nodes=[3])
+    assert "<li>Asked.</li><li><b>Agreed.</b></li>" in experiment._repr_mimebundle_()["text/html"]
 
 
 def test_result_must_be_measurements_or_a_figure_without_a_plot():

@@ -93,13 +93,12 @@ def test_html_escapes_markup():
     stage = Stage(simulate(system, seed=1), title=MARKUP, about=MARKUP)
     html = bundle(stage)["text/html"]
     page = Page(html)
-    assert [tag for tag, _ in page.tags] == ["div", "script", "figure", "img", "details", "summary", "pre"]
+    assert {tag for tag, _ in page.tags} == set("div script figure p figcaption b br ol li details summary pre".split())
     assert html.count("<script") == 1 and "<!--" not in html and "\u2028" not in html.split("</script>")[0]
     assert json.loads(page.data["script"]) == json.loads(json.dumps(stage.payload))
     assert MARKUP.splitlines()[0] in page.data["pre"]
-    attributes = dict(page.tags)["img"]
-    assert set(attributes) == {"alt", "src"} and attributes["alt"] == stage.picture.alt
-    assert "alert(1)>" not in bundle(stage)["image/svg+xml"]
+    attributes = dict(page.tags)["p"]
+    assert set(attributes) == {"class", "data-alt"} and attributes["data-alt"].startswith(MARKUP)
 
 
 def test_static_representations_are_complete_and_deterministic():
@@ -108,10 +107,10 @@ def test_static_representations_are_complete_and_deterministic():
     assert page.tags[0] == ("div", {"class": "cl-stage", "data-widget": "stage"})
     assert page.tags[1] == ("script", {"type": "application/json"})
     assert page.data["summary"] == "Transcript" and page.data["pre"] == str(RUN)
-    assert data["image/svg+xml"].startswith("<svg") and data["text/plain"].startswith("Stage('A vote'")
+    assert "run this cell again" in page.data["p"] and data["text/plain"].startswith("Stage('A vote'")
     assert "application/vnd.jupyter.widget-view+json" in data
     second = bundle(Stage(RUN, title="A vote"))
-    assert all(data[kind] == second[kind] for kind in ("text/html", "text/plain", "image/svg+xml"))
+    assert all(data[kind] == second[kind] for kind in ("text/html", "text/plain"))
 
 
 def test_requests_prefer_stage_classes():
@@ -142,9 +141,8 @@ import consensus_lab
 import consensus_book.worker
 from consensus_lab.protocols import MajorityVote
 from consensus_lab.widgets.requests.dispatch import handle_request
-from consensus_lab.viz import Picture, draw_run
+from consensus_lab.viz import Picture, plot_run
 run = consensus_lab.simulate(consensus_lab.System(MajorityVote, 3, {0: "red"}), seed=1)
-draw_run(run)
 assert "scene" in handle_request({"type": "seed", "run": __import__("json").loads(run.to_json()), "seed": 1})
 try:
     from consensus_lab.widgets import Stage

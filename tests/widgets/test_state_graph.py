@@ -1,7 +1,6 @@
 """Tests for GraphMap, the GraphView widget and its request handler."""
 
 import json
-import xml.etree.ElementTree as ET
 
 import pytest
 from hypothesis import given
@@ -151,16 +150,16 @@ def test_large_graph_is_grouped():
     for point in range(0, len(payload["kind"]), 4):
         reply = handle_request({"type": "state", "run": payload["run"], "events": get_events_to(payload, point)})
         assert get_final_labels(reply["scene"]) == [payload["states"][state] for state in payload["nodes"][point]]
-    ET.fromstring(view.picture.svg)
+    assert "search is incomplete" in view.fallback_html
 
 
 def test_static_output(vote):
     assert repr(vote) == f"GraphView('MajorityVote': {len(vote.payload['kind'])} configurations in 11 layers)"
-    assert "25 red or blue" in vote.picture.alt and "After 10 events: 2 red decided, 2 blue decided" in vote.transcript
-    assert ET.fromstring(vote.picture.svg).get("viewBox")
-    data, _ = GraphView(explore(SYSTEMS["coordinator"]), "</script><b>")._repr_mimebundle_()
-    assert 'data-widget="state_graph"' in data["text/html"] and "<b>" not in data["text/html"]
-    assert "<b>" not in data["image/svg+xml"]
+    assert (
+        "25 red or blue" in vote.fallback_html and "After 10 events: 2 red decided, 2 blue decided" in vote.transcript
+    )
+    data, _ = GraphView(explore(SYSTEMS["coordinator"]), "</script><i>")._repr_mimebundle_()
+    assert 'data-widget="state_graph"' in data["text/html"] and "<i>" not in data["text/html"]
 
 
 def test_rejects_non_graph():

@@ -1,4 +1,4 @@
-"""An SVG image with alt text, which is what every static figure returns.
+"""An SVG image with alt text, which is how the book shows a plot.
 
 A picture has two forms. The themed one refers to the palette's colors as CSS variables, so it follows a page's light or
 dark theme. The other has the light colors written out, for programs that don't understand those variables.
@@ -107,14 +107,13 @@ class Picture:
 
 
 def _resolve_styles(svg: str) -> str:
-    """Replace the CSS that only browsers understand: variables, the generic font and weights between the usual ones."""
+    """Replace the CSS that only browsers understand: variables and the generic font."""
 
     def resolve(match: re.Match[str]) -> str:
         markup = style.VARIABLE_DEFINITIONS.sub("", match[0])
         for name, (light, _) in style.COLORS.items():
             markup = markup.replace(f"var(--{name})", light)
-        markup = markup.replace("Arial, sans-serif", "Arial, 'Liberation Sans', 'DejaVu Sans', sans-serif")
-        return markup.replace("font-weight:650", "font-weight:700")
+        return markup.replace("Arial, sans-serif", "Arial, 'Liberation Sans', 'DejaVu Sans', sans-serif")
 
     # Rewrite only style sheets and tags. Any other text is displayed, and must stay as the user wrote it.
     return re.sub("<style.*?</style>|<[^>]*>", resolve, svg, flags=re.DOTALL)

@@ -34,7 +34,7 @@ COLORS = {
 SLOTS = ("red", "blue", "amber", "violet", "grey")  # value colors, by palette slot
 FONT = "-apple-system, 'Segoe UI', 'Helvetica Neue', Arial, sans-serif"
 # Matches what `build_css` returns, so that `picture` can remove it from a standalone image:
-# `.cl-run{--ink:...}@media(prefers-color-scheme:dark){.cl-run{--ink:...}}`
+# `.cl-plot{--ink:...}@media(prefers-color-scheme:dark){.cl-plot{--ink:...}}`
 VARIABLE_DEFINITIONS = re.compile(r"\.[\w-]+\{--[^}]*\}@media\(prefers-color-scheme:dark\)\{[^}]*\}\}")
 
 

@@ -216,7 +216,7 @@ def test_default_payload_and_static_output():
         assert level["start"]["status"]["outlook"][1:] == ["red", "blue"]
     data, _ = widget._repr_mimebundle_()
     assert 'data-widget="adversary_game"' in data["text/html"]
-    assert "C crashes" in widget.transcript and "adversary" in widget.picture.alt
+    assert "C crashes" in widget.transcript and "a game against Coordinator" in widget.fallback_html
 
 
 def test_accepts_systems_and_custom_names():

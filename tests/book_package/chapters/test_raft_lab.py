@@ -12,7 +12,7 @@ from consensus_book.chapters.replication.raft_lab.narration import narrate
 from consensus_book.chapters.replication.raft_lab.servers import BookServers
 from consensus_book.chapters.replication.raft_lab.spec import LINK_ACTIONS, NODE_ACTIONS
 from consensus_book.chapters.replication.raft_lab.variants import VARIANTS
-from consensus_book.chapters.replication.raft_lab.widget import OPENING
+from consensus_book.chapters.replication.raft_lab.widget import OPENING, PICTURED_UNTIL
 from consensus_book.widgets import RaftLab
 from consensus_lab import Deliver, Drop, Timeout
 from consensus_lab.viz.scene.build import build_scene
@@ -40,7 +40,9 @@ def get_missions(run):
 
 
 def test_static_output(lab):
-    assert "A times out (election)" in lab.transcript and "<svg" in lab.picture.svg
+    assert "A times out (election)" in lab.transcript and "A has won the first election" in lab.fallback_html
+    servers = simulate_spec(OPENING, PICTURED_UNTIL).run.last
+    assert servers[A].role == "leader" and [server.commit_index for server in servers] == [1] * 5
 
 
 @pytest.mark.ci

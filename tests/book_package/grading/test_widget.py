@@ -305,7 +305,8 @@ def test_static_output_includes_task_and_starter(widget):
     data, _ = widget._repr_mimebundle_()
     assert 'data-widget="exercise"' in data["text/html"]
     assert widget.payload["templates"][0]["code"].splitlines()[-1].strip() in data["text/html"]
-    assert widget.payload["title"] in data["image/svg+xml"] and data["text/plain"] == repr(widget)
+    assert widget.payload["title"] in widget.fallback_html and data["text/plain"] == repr(widget)
+    assert "brings back your answer" in widget.fallback_html
     assert len({budget["name"] for budget in SETTINGS}) == len(SETTINGS)
 
 

@@ -55,7 +55,7 @@ function bypassLoadTimeout(model: Model) {
 
 /**
  * Make JupyterLab save our widgets as their static HTML. A saved view outlives its kernel, and
- * then shows "model not found" in place of the picture. Saving the widgets' state doesn't help:
+ * then shows "model not found" in place of the steps. Saving the widgets' state doesn't help:
  * a second save discards it, and JupyterLite may never load it.
  */
 function saveAsStaticHtml(model: Model) {

@@ -3,7 +3,7 @@
  * Python; kernel.ts is the one for notebooks.
  *
  * Python writes each widget as an element with a `data-widget` attribute, which holds its payload
- * in a script and a static picture as a fallback. `start` mounts them as they come near the
+ * in a script and some static HTML as a fallback. `start` mounts them as they come near the
  * viewport. Their requests go to Pyodide, which is loaded when the reader first uses a widget.
  */
 
@@ -178,7 +178,9 @@ function createMounter(
     function report(error: unknown): undefined {
       console.error(`The ${element.dataset.widget} failed to start:`, error);
     }
-    if (!widgets.has(element)) widgets.set(element, render(element).catch(report));
+    // The book hides the fallback's picture until now, so that it is fetched only after a failure.
+    const settle = () => element.toggleAttribute("data-settled", true);
+    if (!widgets.has(element)) widgets.set(element, render(element).catch(report).finally(settle));
     return widgets.get(element)!;
   }
   return mount;

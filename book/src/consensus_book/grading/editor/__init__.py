@@ -3,7 +3,7 @@
 In reading order:
 
 - `payload`: the JSON that the editor receives.
-- `editor_widgets`: the widgets that show an editor, and `code_picture`, their static fallback.
+- `editor_widgets`: the widgets that show an editor.
 - `targets`: what an editor's code is checked as, and `user_property`, which parses the playground's custom property.
 - `checking`: what happens when the reader presses Check.
 - `check_result`: an `Outcome` as JSON, with runs to replay.

@@ -1,22 +1,15 @@
-"""Space-time diagrams, state graphs and matplotlib pictures."""
+"""A plot as a `Picture`, which has alt text and follows the page's theme."""
 
 import io
-import re
 import subprocess
 import sys
 import xml.etree.ElementTree as ET
 from contextlib import redirect_stdout
 
 import pytest
-from hypothesis import given
 
-from consensus_lab import Crash, Restart, Run, System, constant, simulate
-from consensus_lab.protocols import MajorityVote, RotatingCoordinator, Synod, TieBreakVote
-from consensus_lab.viz import Picture, draw_run
-from consensus_lab.viz.pictures.spacetime import draw_scene
+from consensus_lab.viz import Picture
 from consensus_lab.viz.pictures.style import COLORS, color, style
-from consensus_lab.viz.scene.build import build_scene
-from tests.widgets.schedules import runs
 
 SVG = '<svg xmlns="http://www.w3.org/2000/svg"/>'
 
@@ -30,49 +23,6 @@ def check_svg(picture, max_size):
     assert root[0].attrib == {"width": "100%", "height": "100%", "style": "fill:#ffffff;stroke:none"}
     assert "nan" not in picture.svg.lower().replace("nano", "")
     return root
-
-
-@given(runs())
-def test_arbitrary_run_renders(run):
-    check_svg(draw_run(run), 25_000)
-
-
-def test_axis_shows_simulated_time():
-    run = simulate(System(MajorityVote, 3, {0: "red"}), delay=constant(2.5))
-    svg = draw_run(run).svg
-    assert re.findall(r'class="step mid"[^>]*>([^<]*)<', svg) == ["0", "2.5", "5"] and ">time<" in svg
-
-
-def test_svg_is_valid_xml_for_any_name():
-    names = ["a\x00b\x1f", "<b>&\ufffe", "--", "]]>"]
-    run = simulate(System(TieBreakVote, 4, {0: "re\x07d", 3: "b<&\"'\uffff"}, names=names), seed=1)
-    check_svg(draw_run(run), 25_000)
-
-
-def test_run_figure_text_and_alt_text():
-    system = System(TieBreakVote, 5, {0: "red", 4: "blue"}, network="lossy")
-    candidates = (
-        simulate(system, seed=seed, faults=[(1.6, Crash(2)), (3.0, Restart(2))], loss=0.06) for seed in range(200)
-    )
-    run = next(run for run in candidates if "Agreement" in run.violations)
-    picture = draw_run(run, "A late vote")
-    root = check_svg(picture, 25_000)
-    texts = ["".join(text.itertext()) for text in root.iter("{http://www.w3.org/2000/svg}text")]
-    assert texts[:2] == ["A late vote", "TieBreakVote, 5 nodes, lossy network"]
-    assert any(text.startswith(f"Agreement violated at step {run.violations['Agreement'].step}:") for text in texts)
-    crashed = ("C crashes at step", "C restarts at step", "lost.")
-    for phrase in ("A late vote. Space-time diagram of TieBreakVote, 5 nodes on a lossy network", *crashed):
-        assert phrase in picture.alt
-    for phrase in ("A proposes red and E proposes blue.", "decides blue at step"):
-        assert phrase in picture.alt
-    assert draw_run(run, "A late vote").svg == picture.svg
-
-
-def test_long_run_is_cropped():
-    run = simulate(System(MajorityVote, 9, {i: "abcde"[i % 5] for i in range(9)}), seed=1)
-    picture = draw_run(run)
-    assert f"of {len(run)}" in picture.svg
-    check_svg(picture, 25_000)
 
 
 def test_picture_mimebundle():
@@ -157,24 +107,10 @@ def test_theme_leaves_the_text_of_a_plot_alone():
 
 
 def test_exported_svg_has_literal_colors_but_keeps_the_users_text():
-    picture = draw_run(simulate(System(MajorityVote, 3, {0: "red"})), "var(--ink)")
-    assert f"stroke:{color('red')}" in picture.svg
+    from matplotlib.figure import Figure
+
+    figure = Figure()
+    figure.text(0, 0, "var(--ink)", color=color("red"))
+    picture = Picture.of(figure, "A label")
+    assert f"fill: {color('red')}" in picture.svg
     assert picture.svg.count("var(--ink)") == 1
-
-
-def test_empty_run_renders():
-    assert "Nobody decides" in draw_run(Run(System(MajorityVote, 3))).alt
-
-
-def test_ballots_and_chosen_value_are_shown():
-    picture = draw_run(simulate(System(Synod, 3, {0: "red", 1: "blue"}), seed=1))
-    assert ">Prepare 1A<" in picture.svg and ">Prepare 1B<" in picture.svg
-    assert picture.alt.endswith("Ballot 1B chooses blue at step 9.")
-
-
-def test_timeouts_ignored_messages_and_fields_are_labeled():
-    run = simulate(System(RotatingCoordinator, 3, {0: "red", 1: "blue"}), delay=constant(7), until=7)
-    svg = draw_scene(build_scene(run), fields=[["round", "role"]] * 3, roles=["", "", "idle"], focus=[0]).svg
-    for text in ("times out", "ignored", "round 1, coordinator", "round 2", "idle", "Estimate round 1 red"):
-        assert f">{text}<" in svg
-    assert ">Estimate round 2" not in svg

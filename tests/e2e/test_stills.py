@@ -1,0 +1,60 @@
+"""The recorder pictures what each caption describes, and a page fetches a still only when it has to show it."""
+
+import nbformat
+import pytest
+from playwright.sync_api import expect
+
+from consensus_book.widgets import Majorities, RaftLab
+from consensus_lab import System, simulate
+from consensus_lab.protocols import MajorityVote
+from consensus_lab.widgets import Figure
+from tests.browser import load_page, scroll_to_widget
+from tools.notebooks import NOTEBOOKS
+from tools.screenshots import PICTURES, open_widget, record_still
+from tools.stills import find_still, list_pictured_outputs, remove_still
+
+
+def test_figure_with_a_cliffhanger_is_recorded_at_its_still(chromium):
+    run = simulate(System(MajorityVote, 3, {0: "red"}))
+
+    def record(**options):
+        figure = Figure(run, moments=[("start", "Asked."), ("decides", "One knows."), ("end", "All know.")], **options)
+        return find_still(record_still(chromium, figure.render_html(figure.static_payload)))["png"]
+
+    assert record(still=1, cliffhanger=0) == record(still=1) != record(still=0)
+
+
+def test_games_are_recorded_in_the_positions_that_their_alt_text_describes(chromium):
+    with open_widget(chromium, "majorities", Majorities().payload, scale=1) as page:
+        expect(page.locator(".cl-score")).to_contain_text(["a majority", "a majority"])
+        expect(page.get_by_role("status")).to_contain_text("C")
+    with open_widget(chromium, "raft_lab", RaftLab().payload, scale=1) as page:
+        expect(page.locator(".cl-cluster")).to_contain_text("leader")
+
+
+@pytest.mark.slow
+@pytest.mark.parametrize("kind", PICTURES)
+def test_each_kind_of_widget_gives_the_same_still_twice(kind, chromium):
+    outputs = (data for path in NOTEBOOKS for data in list_pictured_outputs(nbformat.read(path, as_version=4)))
+    html = next(remove_still(data["text/html"]) for data in outputs if f'data-widget="{kind}"' in data["text/html"])
+    recorded = record_still(chromium, html)
+    assert find_still(recorded) and record_still(chromium, recorded) == recorded
+
+
+def test_page_fetches_its_stills_only_for_print(site, page):
+    urls = set()
+    page.on("request", lambda request: "/still-" in request.url and urls.add(request.url))
+    load_page(page, f"{site}/book/consensus.html")
+    scroll_to_widget(page.locator("[data-widget=figure]").last)
+    assert not urls
+    page.pdf()
+    assert len(urls) == page.request.get(page.url).text().count('class="cl-still"') > 0
+
+
+def test_widget_that_fails_to_load_shows_its_still(site, new_page):
+    page = new_page(logs=())
+    page.context.route("**/_static/module-book-*", lambda route: route.abort())
+    page.goto(f"{site}/book/flp.html")
+    game = page.locator("[data-widget=adversary_game]")
+    scroll_to_widget(game)
+    expect(game.locator(".cl-still")).to_be_visible()
